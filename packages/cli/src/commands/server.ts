@@ -73,7 +73,10 @@ function installShutdownHandlers(running: RunningMember): void {
   // A dev cluster stops as a whole, so there is no point in transferring leadership.
   const isDevMember = process.channel !== undefined;
   process.once('SIGINT', () => guardShutdown(isDevMember ? running.stop() : running.retire()));
-  if (isDevMember) process.once('disconnect', () => guardShutdown(running.stop()));
+  if (!isDevMember) return;
+  // The channel may have closed while the member was starting.
+  if (process.connected) process.once('disconnect', () => guardShutdown(running.stop()));
+  else guardShutdown(running.stop());
 }
 
 const leaderPollMs = 50;
@@ -81,13 +84,15 @@ const leaderPollMs = 50;
 /** Notifies `conclave dev` when the member is listening and whenever the leader changes. */
 function notifyParent({ clientPort, member, stopped }: RunningMember): void {
   if (process.send === undefined) return;
-  process.send({ event: 'listening', clientPort });
+  // The callback ignores the error from a closed channel, which would otherwise crash the member during its shutdown.
+  const send = (message: object): void => void process.send?.(message, () => {});
+  send({ event: 'listening', clientPort });
   let lastLeader: number | null = null;
   const timer = setInterval(() => {
     const { leader } = member.raft;
     if (leader === lastLeader) return;
     lastLeader = leader;
-    process.send?.({ event: 'leader', leader });
+    send({ event: 'leader', leader });
   }, leaderPollMs);
   void stopped.finally(() => clearInterval(timer)).catch(() => {});
 }

@@ -55,17 +55,17 @@ class Dev implements AsyncDisposable {
     return new Map(pids);
   }
 
-  async waitForAllToExit(): Promise<void> {
-    await waitFor(
-      () => this.child.runningPids.length === 0,
-      waitTimeoutMs,
-      () => `still running: ${this.child.runningPids.join(', ')}\n${this.child.output()}`,
-    );
-  }
-
   async [Symbol.asyncDispose](): Promise<void> {
     await this.child[Symbol.asyncDispose]();
   }
+}
+
+async function waitForAllToExit(child: Child): Promise<void> {
+  await waitFor(
+    () => child.runningPids.length === 0,
+    waitTimeoutMs,
+    () => `still running: ${child.runningPids.join(', ')}\n${child.output()}`,
+  );
 }
 
 function launchDev(flags: readonly string[]): Child {
@@ -100,7 +100,7 @@ test('conclave dev prints one ready line, keeps its data, and leaves no process 
     assert.ok(dev.child.runningPids.length > 3, 'the members must be among the tracked processes');
     dev.child.signal('SIGTERM');
     assert.deepEqual(await dev.child.waitForExit(waitTimeoutMs), { code: 0, signal: null });
-    await dev.waitForAllToExit();
+    await waitForAllToExit(dev.child);
     assert.equal(readOutput(dev.child, 'stdout').split('\n').length, 1);
   }
   {
@@ -108,13 +108,13 @@ test('conclave dev prints one ready line, keeps its data, and leaves no process 
     await assertDataKept(dev);
     dev.child.signal('SIGINT');
     assert.deepEqual(await dev.child.waitForExit(waitTimeoutMs), { code: 0, signal: null });
-    await dev.waitForAllToExit();
+    await waitForAllToExit(dev.child);
   }
   await using dev = await Dev.start(data);
   await assertDataKept(dev);
   assert.deepEqual(readdirSync(data).toSorted(), ['founding.secret', 'member-1', 'member-2', 'member-3']);
   process.kill(dev.child.pid, 'SIGKILL');
-  await dev.waitForAllToExit();
+  await waitForAllToExit(dev.child);
 });
 
 test('npm start keeps its data, and leaves no process after Ctrl-C or after TERM or KILL of npm', {
@@ -134,7 +134,7 @@ test('npm start keeps its data, and leaves no process after Ctrl-C or after TERM
     await using dev = await Dev.start(data, launch);
     await (index === 0 ? write(dev) : assertDataKept(dev));
     shutDown(dev);
-    await dev.waitForAllToExit();
+    await waitForAllToExit(dev.child);
   }
 });
 
@@ -148,14 +148,27 @@ async function assertDataKept(dev: Dev): Promise<void> {
   assert.equal((await client.get('greeting'))?.text(), 'hello');
 }
 
+/** Returns an environment in which member 1 waits for the promise `expression` before it starts. */
+function delayMember1(folder: string, expression: string): Record<string, string> {
+  const preload = join(folder, 'delay-member-1.mjs');
+  writeFileSync(preload, `if (process.argv.join().includes('--id,1')) await ${expression};`);
+  return { NODE_OPTIONS: `--import=${pathToFileURL(preload).href}` };
+}
+
+test('a member stops cleanly if conclave dev is killed while the member starts', { timeout }, async () => {
+  using data = temporaryDirectory();
+  const untilOrphaned = "new Promise((go) => { process.once('disconnect', go); console.error('waiting'); })";
+  const env = delayMember1(data.path, untilOrphaned);
+  await using dev = conclave(['dev', '--port', '0', '--data', data.path], { env });
+  await dev.line(/^waiting$/, waitTimeoutMs);
+  process.kill(dev.pid, 'SIGKILL');
+  await waitForAllToExit(dev);
+  assert.doesNotMatch(dev.output(), /Unhandled 'error' event/);
+});
+
 test('conclave dev is not ready until its slowest member listens', { timeout }, async () => {
   using data = temporaryDirectory();
-  const preload = join(data.path, 'delay-member-1.mjs');
-  writeFileSync(
-    preload,
-    "if (process.argv.join().includes('--id,1')) await new Promise((go) => setTimeout(go, 4000));",
-  );
-  const env = { NODE_OPTIONS: `--import=${pathToFileURL(preload).href}` };
+  const env = delayMember1(data.path, 'new Promise((go) => setTimeout(go, 4000))');
   await using dev = await Dev.start(data.path, (flags) => conclave(['dev', ...flags], { env }));
   const response = await fetch(`${dev.endpoints[0]?.replace(/^ws/, 'http')}/metrics`);
   assert.equal(response.status, 200, await response.text());
