@@ -70,7 +70,8 @@ export const bounds = {
    * a dropped SYN is only retried after 1, 3 and 7 s.
    */
   listenBacklog: 12_000,
-  /** Longest time that other work is postponed to accept connections from the backlog. */
+  /** A busy member accepts one connection per interval, in bursts. A burst may exceed its limit by one turn. */
+  acceptIntervalMs: 1,
   maxAcceptBurstMs: 50,
   /** A WebSocket connection counts as short if it is rejected or closed within this time. */
   shortConnectionMs: 1_000,

@@ -135,7 +135,7 @@ class DevCluster {
   readonly #security: DevSecurity | null;
   readonly #json: boolean;
   readonly #children = new Map<number, ChildProcess>();
-  /** The leader that each member knows. A member has no entry until it listens. */
+  /** The leader that each member last reported. A member has no entry until it listens. */
   readonly #leaders = new Map<number, number | null>();
   #announced = false;
   #stopping = false;

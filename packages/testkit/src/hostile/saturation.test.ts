@@ -27,28 +27,24 @@ test('every member throttles a flood that another client competes with', options
   });
 });
 
-test(
-  'a client connects to saturated members from behind 500 others in the listen backlog',
-  options,
-  async (context) => {
-    await using cluster = await startTarget();
-    using attacker = await Attacker.start();
-    const joinBacklog = async (endpoint: string): Promise<void> => {
-      const socket = connect({ host: '127.0.0.1', port: Number(new URL(endpoint).port), localAddress: hostileAddress });
-      context.after(() => socket.destroy());
-      await once(socket, 'connect');
-      socket.on('error', () => {});
-    };
-    const { ended } = await attackDuring(cluster, attacker, { attack: 'quiet-writers' }, async () => {
-      await waitFor(
-        () => (attacker.counts['writes'] ?? 0) > 15_000,
-        60_000,
-        () => `the attack has not reached its full rate: ${JSON.stringify(attacker.counts)}`,
-      );
-      await Promise.all(Array.from({ length: 500 }, () => cluster.endpoints.map(joinBacklog)).flat());
-      const client = await OrdinaryClient.connect(cluster.endpoints);
-      await client[Symbol.asyncDispose]();
-    });
-    assert.deepEqual(ended, []);
-  },
-);
+test('a client queued behind 500 connections can connect to a saturated member', options, async (context) => {
+  await using cluster = await startTarget();
+  using attacker = await Attacker.start();
+  const joinBacklog = async (endpoint: string): Promise<void> => {
+    const socket = connect({ host: '127.0.0.1', port: Number(new URL(endpoint).port), localAddress: hostileAddress });
+    context.after(() => socket.destroy());
+    await once(socket, 'connect');
+    socket.on('error', () => {});
+  };
+  const { ended } = await attackDuring(cluster, attacker, { attack: 'quiet-writers' }, async () => {
+    await waitFor(
+      () => (attacker.counts['writes'] ?? 0) > 15_000,
+      60_000,
+      () => `the attack has not reached its full rate: ${JSON.stringify(attacker.counts)}`,
+    );
+    await Promise.all(Array.from({ length: 500 }, () => cluster.endpoints.map(joinBacklog)).flat());
+    const client = await OrdinaryClient.connect(cluster.endpoints);
+    await client[Symbol.asyncDispose]();
+  });
+  assert.deepEqual(ended, []);
+});
