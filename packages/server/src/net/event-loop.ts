@@ -4,9 +4,9 @@ import { bounds } from '../bounds.ts';
 /**
  * Keeps a busy event loop accepting connections.
  *
- * libuv accepts one connection per port in each turn (libuv pull request 3696). If a turn takes 100 ms, a client behind
- * 200 others in the listen backlog waits 20 seconds before any fair queue sees it. A long turn is therefore followed by
- * a burst of short ones, which accept connections and postpone all tasks.
+ * libuv accepts one connection per port in each turn (libuv pull request 3696). If a turn takes 100 ms, a client
+ * behind 200 others in the listen backlog waits 20 seconds before any fair queue sees it. A long turn is therefore
+ * followed by a burst of short ones, which accept connections and postpone all tasks.
  *
  * A burst only makes up for the time that the long turn took. If it drained the backlog, a flood of connections would
  * delay every step of the connected clients' requests.
