@@ -1,11 +1,14 @@
-# Three members in the namespace `conclave`, with TLS and enforced access rules. The pods wait for their two Secrets:
+# Three members in the namespace `conclave`, with TLS and enforced access rules. The pods wait for their certificate:
 #   kubectl apply -f conclave.yaml
+#   openssl rand -hex 32 | kubectl -n conclave create secret generic conclave-founding --from-file secret=/dev/stdin
 #   conclave certs create --ca certs 'conclave.conclave.svc,*.conclave.conclave.svc,localhost'
 #   kubectl -n conclave create secret tls conclave-tls \
 #     --cert certs/conclave.conclave.svc.crt --key certs/conclave.conclave.svc.key
-#   openssl rand -hex 32 | kubectl -n conclave create secret generic conclave-founding --from-file secret=/dev/stdin
 #   kubectl -n conclave rollout status statefulset/conclave
 #   kubectl -n conclave exec conclave-0 -- conclave auth token create ana --role admin --data /data/member
+#   kubectl -n conclave delete secret conclave-founding
+# Without the founding secret, pods that lose their volumes cannot found an empty cluster in the place of this one.
+# docs/upgrading.md shows how to replace such a pod.
 # cert-manager can maintain conclave-tls instead. Members load a renewed certificate without a restart.
 # Adjust the image, storage class and sizes. If you rename the StatefulSet, Service or Namespace, update the member URLs.
 # Programs in the cluster connect to wss://conclave.conclave.svc:7400, with certs/ca.crt and a token.
@@ -102,8 +105,12 @@ spec:
       containers:
         - name: conclave
           image: conclave:0.1.0
-          # conclave-0 is member 1.
+          # conclave-0 has the address of member 1. A member that replaces it keeps this command.
           command: ['sh', '-c', 'exec conclave server --config /etc/conclave/conclave.json --id "$((${HOSTNAME##*-} + 1))"']
+          env:
+            - name: CONCLAVE_JOIN
+              valueFrom:
+                secretKeyRef: { name: conclave-join, key: token, optional: true }
           ports:
             - { name: clients, containerPort: 7400 }
             - { name: peers, containerPort: 7500 }
@@ -141,7 +148,7 @@ spec:
         - name: tls
           secret: { secretName: conclave-tls, defaultMode: 288 }
         - name: founding
-          secret: { secretName: conclave-founding, defaultMode: 288 }
+          secret: { secretName: conclave-founding, defaultMode: 288, optional: true }
         - name: configuration
           configMap: { name: conclave }
   volumeClaimTemplates:

@@ -27,6 +27,7 @@ export const endpointOptions: Readonly<Record<string, Option>> = {
 /** Flags for commands that connect to a cluster. */
 export const clientOptions: Readonly<Record<string, Option>> = {
   ...endpointOptions,
+  data: { type: 'string', value: 'DIR', help: 'connect as an admin through the data directory of a running member' },
   'timeout-ms': { type: 'string', value: 'MS', help: 'command timeout', default: '10000' },
 };
 
@@ -52,8 +53,25 @@ export interface Target extends Pick<ConnectOptions, 'ca' | 'credentials'> {
   readonly endpoints: readonly string[];
 }
 
-export function parseTarget(parsed: Arguments): Target {
+export async function parseTarget(parsed: Arguments): Promise<Target> {
+  if (parsed.has('data')) return { endpoints: [`unix:${await findAdminSocket(parsed)}`] };
   return { endpoints: parseEndpoints(parsed), ca: parseCa(parsed), credentials: parseCredentials(parsed) };
+}
+
+async function findAdminSocket(parsed: Arguments): Promise<string> {
+  const directory = parsed.required('data');
+  const conflict = ['endpoints', 'token-file', 'ca'].find((flag) => parsed.has(flag));
+  if (conflict !== undefined) throw new UsageError(`--data cannot be combined with --${conflict}`);
+  const path = (await import('@conclave/server')).adminSocketPath(directory);
+  try {
+    statSync(path);
+  } catch (error) {
+    // A missing socket is left to `connect`, because the member may be starting.
+    if ((error as NodeJS.ErrnoException).code === 'EACCES') {
+      throw new ConclaveError('PERMISSION_DENIED', `cannot open ${directory}: run this as the user that owns it`);
+    }
+  }
+  return path;
 }
 
 /** Without the flag, the SDK reads `$CONCLAVE_CA`. */
@@ -80,7 +98,7 @@ function parseEndpoints(parsed: Arguments): string[] {
 }
 
 export function hasExplicitEndpoints(parsed: Arguments): boolean {
-  return parsed.has('endpoints') || process.env['CONCLAVE_ENDPOINTS'] !== undefined;
+  return parsed.has('endpoints') || parsed.has('data') || process.env['CONCLAVE_ENDPOINTS'] !== undefined;
 }
 
 export function parseTimeout(parsed: Arguments): number {
@@ -112,10 +130,16 @@ export async function withClient<T>(
   identity: 'session' | 'idempotency-key' = 'idempotency-key',
 ): Promise<T> {
   const author = `${userName()} (conclave)`;
-  // Without a timeout, `connect` fails early if the cluster is down.
-  const timeout = parsed.has('timeout-ms') ? { timeoutMs: Math.min(parseTimeout(parsed), defaultTimeoutMs) } : {};
+  const directory = parsed.text('data');
+  // Without a timeout, `connect` fails early if the cluster is down. With --data, the member may be starting.
+  const waits = parsed.has('timeout-ms') || directory !== undefined;
+  const timeout = waits ? { timeoutMs: Math.min(parseTimeout(parsed), defaultTimeoutMs) } : {};
   // A command may be aimed at one member, so it stays there.
-  await using client = await connect({ ...parseTarget(parsed), author, identity, preferLeader: false, ...timeout });
+  const options = { ...(await parseTarget(parsed)), author, identity, preferLeader: false, ...timeout };
+  await using client = await connect(options).catch((cause: ConclaveError) => {
+    if (directory === undefined) throw cause;
+    throw new ConclaveError(cause.code, `no member is running in ${directory}: ${cause.message}`, { cause });
+  });
   if (identity === 'session') return await work(client);
   // A watch would wait forever for the token file to change.
   let refusal = null as ConclaveError | null;
@@ -126,31 +150,6 @@ export async function withClient<T>(
   return await work(client).catch((error: unknown) => {
     throw ConclaveError.is(error, 'CLIENT_CLOSED') ? (refusal ?? error) : error;
   });
-}
-
-/** Like `withClient`, but connects as an admin through the socket in the `--data` directory. */
-export async function withHostAdmin<T>(parsed: Arguments, work: (client: Client) => Promise<T>): Promise<T> {
-  const directory = parsed.required('data');
-  const conflict = ['endpoints', 'token-file'].find((flag) => parsed.has(flag));
-  if (conflict !== undefined) throw new UsageError(`--data cannot be combined with --${conflict}`);
-  const path = (await import('@conclave/server')).adminSocketPath(directory);
-  try {
-    statSync(path);
-  } catch (error) {
-    // A missing socket is left to `connect`, because the member may be starting.
-    if ((error as NodeJS.ErrnoException).code === 'EACCES') {
-      throw new ConclaveError('PERMISSION_DENIED', `cannot open ${directory}: run this as the user that owns it`);
-    }
-  }
-  const options = {
-    endpoints: [`unix:${path}`],
-    identity: 'idempotency-key',
-    timeoutMs: parseTimeout(parsed),
-  } as const;
-  await using client = await connect(options).catch((cause: ConclaveError) => {
-    throw new ConclaveError(cause.code, `no member is running in ${directory}: ${cause.message}`, { cause });
-  });
-  return await work(client);
 }
 
 export function isAccessError(error: unknown): boolean {

@@ -72,6 +72,8 @@ export async function surveyCluster(target: Target, timeoutMs: number): Promise<
       });
       clients.set({ url, status, member: connectedMember(client) ?? 0 }, client);
       onResponse();
+      // The admin socket gives no access to other members.
+      if (url.startsWith('unix:')) return;
       await queryAll(status.members.map(({ clientUrl }) => clientUrl).filter((advertised) => advertised !== ''));
     } catch (error) {
       if (!ConclaveError.is(error)) throw error;

@@ -71,6 +71,15 @@ test('the client avoids members of an earlier incarnation', async (context) => {
   }
 });
 
+test('the client refuses a second restore that reuses an incarnation, whose fences would repeat', async (context) => {
+  const harness = await Harness.start(context);
+  const { client, network } = await harness.client();
+  network.filters.replace = (sent) =>
+    sent.type === 'welcome' ? { ...sent, clusterId: `${sent.clusterId}~0123abcd` } : sent;
+  await cut(client, network);
+  await assert.rejects(client.get('k', { timeoutMs: 5_000 }), /incarnation 1, expected at least 2/);
+});
+
 /** Cuts the connection and waits for the state event. Polling could miss a fast reconnect. */
 async function cut(client: Client, network: TestNetwork): Promise<void> {
   const noticed = new Promise<void>((resolve) => {

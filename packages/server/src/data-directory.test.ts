@@ -6,7 +6,9 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MemberId } from '@conclave/member';
-import { type FoundingOptions, resolveIdentity } from './config/options.ts';
+import { encodeJoinToken, joinSecretBytes } from '@conclave/protocol';
+import { resolveIdentity } from './config/identity.ts';
+import type { FoundingOptions, MemberOptions } from './config/options.ts';
 import { openDataDirectory } from './data-directory.ts';
 import { startMember } from './start-member.ts';
 
@@ -25,13 +27,18 @@ function founder(host = '127.0.0.1', ids = [1, 2]): FoundingOptions {
 }
 
 async function open(
-  options: FoundingOptions,
+  options: MemberOptions,
   { meetsPeer = false } = {},
-): Promise<Record<'clusterId' | 'by' | 'key', string>> {
-  const { enrollment, key, storage } = await openDataDirectory(options, resolveIdentity(options));
+): Promise<Record<'clusterId' | 'by' | 'key', string> & { id: number }> {
+  const { enrollment, key, storage } = await openDataDirectory(options.directory, await resolveIdentity(options));
   if (meetsPeer) await storage.log.notePeerStore(2 as MemberId, randomUUID(), []);
   await storage.close();
-  return { clusterId: storage.identity.clusterId, by: enrollment.by, key: key.publicKey };
+  return {
+    clusterId: storage.identity.clusterId,
+    id: storage.identity.memberId,
+    by: enrollment.by,
+    key: key.publicKey,
+  };
 }
 
 const secret = 'a'.repeat(32);
@@ -61,6 +68,78 @@ test('the secret can be dropped after the founding, and the member then trusts o
   await assert.rejects(open(options), /--founding-secret differs/);
   const first = await open(withSecret, { meetsPeer: true });
   assert.deepEqual(await open(options), { ...first, by: 'none' });
+});
+
+test('without the file of its secret, a founder restarts but does not found the cluster again', async () => {
+  const foundingSecret = secretFile(secret);
+  const options = { ...founder(), foundingSecret };
+  const first = await open(options, { meetsPeer: true });
+  rmSync(foundingSecret);
+  assert.deepEqual(await open(options), { ...first, by: 'none' });
+  rmSync(options.directory, { recursive: true });
+  await assert.rejects(open(options), /cannot found a cluster.*replace it or restore a backup/);
+  assert.equal(existsSync(options.directory), false);
+});
+
+test('the list of members can change once the cluster is founded, and its name cannot', async () => {
+  const options = founder('127.0.0.1', [1, 2, 3]);
+  const { members } = founder('127.0.0.1', [1, 2, 4]);
+  await open(options);
+  await assert.rejects(open({ ...options, members }), /created for the members 1, 2, 3, but --member lists 1, 2, 4/);
+  const { clusterId } = await open(options, { meetsPeer: true });
+  assert.equal((await open({ ...options, members })).clusterId, clusterId);
+  await assert.rejects(open({ ...options, cluster: 'other' }), { code: 'wrong-member' });
+  await assert.rejects(open({ ...options, id: 2 }), { code: 'wrong-member' });
+});
+
+/** Returns a token for a new member at the address of the founder with the ID `place`. */
+function tokenFor(clusterId: string, member: number, place: number): string {
+  const members = founder('127.0.0.1', [1, 2, 3]).members.map((one) => ({ ...one, key: null }));
+  const { clientUrl = '', peerUrl = '' } = members[place - 1] ?? {};
+  const others = members.filter(({ id }) => id !== place);
+  return encodeJoinToken({
+    clusterId,
+    member,
+    secret: new Uint8Array(joinSecretBytes),
+    clientUrl,
+    peerUrl,
+    members: others,
+  });
+}
+
+test('a join token that all servers receive replaces only the member at its address', async () => {
+  const healthy = founder('127.0.0.1', [1, 2, 3]);
+  const { clusterId } = await open(healthy, { meetsPeer: true });
+  const token = tokenFor(clusterId, 4, 3);
+  assert.equal((await open({ ...healthy, join: token })).id, 1);
+  await assert.rejects(
+    open({ ...founder('127.0.0.1', [1, 2, 3]), join: token }),
+    /member 4 at .*, but --id selects member 1/,
+  );
+
+  const lost = { ...founder('127.0.0.1', [1, 2, 3]), id: 3 };
+  // Its supervisor has already restarted it on the empty disk.
+  await open(lost);
+  assert.equal((await open({ ...lost, join: token })).by, 'token');
+  await assert.rejects(open(lost), /member 4 has not joined yet/);
+  const joined = await open({ ...lost, join: token }, { meetsPeer: true });
+  assert.equal(joined.id, 4);
+  // The token is deleted, or the next replacement overwrites it.
+  assert.deepEqual(await open(lost), { ...joined, by: 'none' });
+  assert.deepEqual(await open({ ...lost, join: tokenFor(clusterId, 5, 1) }), { ...joined, by: 'none' });
+});
+
+test('a join token never replaces a directory with data, or joins a cluster of another name', async () => {
+  const options = founder('127.0.0.1', [1, 2, 3]);
+  const first = await open(options, { meetsPeer: true });
+  const token = tokenFor(first.clusterId, 4, 1);
+  await assert.rejects(open({ ...options, join: token }), /holds the data of member 1 .*: use an empty directory/);
+  await assert.rejects(open({ directory: options.directory, join: token }), /holds the data of member 1/);
+  assert.deepEqual(await open(options), first);
+  await assert.rejects(
+    open({ ...founder(), cluster: 'other', join: token }),
+    /for the cluster orders, but --cluster is other/,
+  );
 });
 
 test('a member whose key file is missing, damaged or exchanged does not run', { timeout: 60_000 }, async () => {

@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { EnrollmentMethod } from '@conclave/member';
-import { initStorage, openStorage, readIdentity, type Storage } from '@conclave/storage';
-import { haveSameFounders } from './config/cluster-id.ts';
+import { initStorage, openStorage, type Storage } from '@conclave/storage';
 import { Founding } from './config/founding.ts';
-import { foundingConfiguration, type MemberIdentity, type MemberOptions } from './config/options.ts';
+import { initialConfiguration, type MemberIdentity } from './config/identity.ts';
+import { OptionError } from './config/options.ts';
 import { hasParticipated, type MemberKey, openMemberKey } from './peers/member-key.ts';
 
 export interface DataDirectory {
@@ -14,23 +14,22 @@ export interface DataDirectory {
 }
 
 /** Opens a member's directory, creating it on first start. Rejects with OptionError or StorageError. */
-export async function openDataDirectory(options: MemberOptions, identity: MemberIdentity): Promise<DataDirectory> {
-  const { directory } = options;
-  const memberId = identity.id;
-  const founding = 'join' in options ? null : new Founding(options);
-  let clusterId = founding?.newClusterId() ?? identity.clusterId;
-  if (existsSync(join(directory, 'member.json'))) {
-    // A founder's options determine only a part of the ID. The directory records the rest.
-    const stored = (await readIdentity(directory)).clusterId;
-    if (founding !== null && haveSameFounders(stored, clusterId)) clusterId = stored;
-  } else {
-    founding?.assertPossible(clusterId);
-    await initStorage({ directory, clusterId, memberId, configuration: foundingConfiguration(identity) });
+export async function openDataDirectory(directory: string, identity: MemberIdentity): Promise<DataDirectory> {
+  const { clusterId, id: memberId, members, origin } = identity;
+  const isFounder = origin instanceof Founding;
+  if (!existsSync(join(directory, 'member.json'))) {
+    const configuration = initialConfiguration(isFounder ? members : []);
+    if (isFounder) origin.assertPossible(clusterId, configuration.voters);
+    await initStorage({ directory, clusterId, memberId, configuration });
   }
   const storage = await openStorage({ directory, clusterId, memberId });
   try {
-    if (!hasParticipated(storage)) founding?.assertPossible(clusterId);
-    const enrollment = identity.token ?? founding?.method(clusterId) ?? { by: 'none' };
+    if (!hasParticipated(storage)) {
+      if (isFounder) origin.assertPossible(clusterId, storage.log.recovered.configuration.voters);
+      else if (origin.by === 'none')
+        throw new OptionError(`member ${memberId} has not joined yet: pass its join token`);
+    }
+    const enrollment = isFounder ? origin.method(clusterId) : origin;
     return { storage, enrollment, key: await openMemberKey(directory, storage) };
   } catch (error) {
     await storage.close();

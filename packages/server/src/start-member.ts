@@ -1,21 +1,20 @@
 import { createHash, createHmac } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Environment, LostAcknowledgedError, Member, type MemberAddress } from '@conclave/member';
+import {
+  type EnrollmentMethod,
+  type Environment,
+  LostAcknowledgedError,
+  Member,
+  type MemberAddress,
+} from '@conclave/member';
 import { quarantineDirectory } from '@conclave/storage';
 import type { Logger } from 'pino';
 import { bounds } from './bounds.ts';
 import { ClientPorts } from './clients/client-ports.ts';
 import { certificateOptions, checkScheme, isExposed, requiredAccess } from './config/exposure.ts';
-import {
-  type Endpoint,
-  type MemberIdentity,
-  type MemberOptions,
-  OptionError,
-  parseEndpoint,
-  parseListen,
-  resolveIdentity,
-} from './config/options.ts';
+import { type MemberIdentity, resolveIdentity } from './config/identity.ts';
+import { type Endpoint, type MemberOptions, OptionError, parseEndpoint, parseListen } from './config/options.ts';
 import { parseAllowed } from './config/origin-policy.ts';
 import { type DataDirectory, openDataDirectory } from './data-directory.ts';
 import { createFenceSigner } from './fence-signer.ts';
@@ -59,7 +58,7 @@ export interface RunningMember extends AsyncDisposable {
  * such as EADDRINUSE, or a fatal error of the member during startup.
  */
 export async function startMember(options: MemberOptions): Promise<RunningMember> {
-  const identity = resolveIdentity(options);
+  const identity = await resolveIdentity(options);
   // Invalid options are rejected before the directory is created.
   parseAllowed(options);
   await checkClientPort(options, ownAddress(identity).clientUrl);
@@ -75,14 +74,10 @@ export async function startMember(options: MemberOptions): Promise<RunningMember
   }
   if (isExposed(options, ownAddress(identity).clientUrl)) warnAboutExposure(options, log);
   const dashboard = options.dashboard === undefined ? null : await readWebFiles(options.dashboard);
-  const data = await openDataDirectory(options, identity);
+  const data = await openDataDirectory(options.directory, identity);
   const { storage } = data;
   try {
-    return await run(options, { ...identity, clusterId: storage.identity.clusterId }, data, {
-      dashboard,
-      limits,
-      log,
-    });
+    return await run(options, identity, data, { dashboard, limits, log });
   } catch (error) {
     await storage.close();
     throw error;
@@ -112,6 +107,15 @@ function warnAboutExposure({ insecure }: MemberOptions, log: Logger): void {
   if (outdated !== null) log.warn(outdated);
 }
 
+/** The directory and the member table take precedence over options that describe the cluster's first start. */
+function logIgnoredOptions(options: MemberOptions, { by }: EnrollmentMethod, member: Member, log: Logger): void {
+  if ('join' in options && by !== 'token') log.info('ignoring the join token, which is for another member');
+  const highestId = Math.max(...member.members.map(({ id }) => id));
+  const unknown = (options.members ?? []).map(({ id }) => id).filter((id) => id > highestId);
+  if (unknown.length === 0) return;
+  log.warn({ unknown }, 'some configured members are not in the member table: add them with `conclave member add`');
+}
+
 async function run(
   options: MemberOptions,
   identity: MemberIdentity,
@@ -119,7 +123,7 @@ async function run(
   { dashboard, limits, log }: { dashboard: ReadonlyMap<string, WebFile> | null; limits: ConnectionLimits; log: Logger },
 ): Promise<RunningMember> {
   for (const note of storage.notes) log.warn(note);
-  const { id } = identity;
+  const { clusterId, id, members, peerUrl } = identity;
   const links = new PeerLinks(() => member, log, dialerOptions(key.certificate, id));
   let fail: (error: Error) => void = () => {};
   const failed = new Promise<never>((_resolve, reject) => (fail = reject));
@@ -170,7 +174,10 @@ async function run(
     },
   };
   const settings = {
-    ...identity,
+    clusterId,
+    id,
+    members,
+    peerUrl,
     key: key.publicKey,
     enrollment,
     electionMs: options.electionMs ?? 1_000,
@@ -180,6 +187,7 @@ async function run(
     pid: process.pid,
   };
   const member: Member = await Member.open(settings, environment, storage.storeUuid);
+  logIgnoredOptions(options, enrollment, member, log);
   const peers: PeerListener = new PeerListener(
     member,
     key.certificate,

@@ -10,7 +10,7 @@ export { makeDirectory } from './directory/file-system.ts';
 export { type Quarantine, quarantineDirectory } from './directory/quarantine.ts';
 export { createReadOnlyCopy, type ReadOnlyCopy } from './directory/read-only-copy.ts';
 export { type InitOptions, initStorage, type RestoredState } from './init.ts';
-export { type OpenOptions, openStorage, readIdentity } from './open.ts';
+export { discardUnusedStorage, type OpenOptions, openStorage, readIdentity } from './open.ts';
 export type { SnapshotHead } from './snapshot/chunk.ts';
 export {
   openSnapshotFile,

@@ -1,4 +1,4 @@
-import { chmod, readdir, rm } from 'node:fs/promises';
+import { chmod, readdir, rename, rm } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { defaultLowSpaceBytes, defaultReserveBytes, stateWriteBufferBytes } from './bounds.ts';
 import { directoryMode, lockDirectory } from './directory/file-system.ts';
@@ -136,6 +136,23 @@ async function open(
  */
 export async function readIdentity(directory: string): Promise<Identity & { readonly storeUuid: string }> {
   return readMember(layoutOf(resolve(directory)));
+}
+
+/**
+ * Marks the directory as uninitialized if its member never voted, admitted a peer or stored an entry, so that
+ * `initStorage` can start over. Resolves to false if the member was in use. Rejects like `openStorage`.
+ */
+export async function discardUnusedStorage(directory: string): Promise<boolean> {
+  const layout = layoutOf(resolve(directory));
+  const storage = await openStorage({ directory, ...(await readMember(layout)), allowQuarantined: true });
+  try {
+    const { peerStores, recovered } = storage.log;
+    const isUnused = peerStores.size === 0 && recovered.hardState.term === 0;
+    if (isUnused) await rename(layout.memberFile, layout.initializing);
+    return isUnused;
+  } finally {
+    await storage.close();
+  }
 }
 
 async function identify(

@@ -1,4 +1,4 @@
-import { clientOptions, parseReason, parseTimeout, reasonOption, withClient, withHostAdmin } from '../client.ts';
+import { clientOptions, parseReason, parseTimeout, reasonOption, withClient } from '../client.ts';
 import type { Arguments, Command, Option } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
 import type { Action, Work } from './auth/action.ts';
@@ -61,7 +61,6 @@ export const auth: Command = {
     'Every subcommand except whoami requires the admin role. See docs/security.md.',
   ].join('\n'),
   options: {
-    data: { type: 'string', value: 'DIR', help: 'act as admin through the data directory of a running member' },
     ...actionOptions,
     ...reasonOption,
     ...clientOptions,
@@ -69,8 +68,7 @@ export const auth: Command = {
   run: async (parsed) => {
     const work = prepare(parsed);
     const call = { timeoutMs: parseTimeout(parsed), ...parseReason(parsed) };
-    const connect = parsed.has('data') ? withHostAdmin : withClient;
-    await connect(parsed, async (client) => work({ call, client, parsed }));
+    await withClient(parsed, async (client) => work({ call, client, parsed }));
     return exitCode.ok;
   },
 };

@@ -47,7 +47,7 @@ export const bench: Command = {
 };
 
 async function runBenchmark(parsed: Arguments, signal: AbortSignal): Promise<LoadReport> {
-  const target = parseTarget(parsed);
+  const target = await parseTarget(parsed);
   const options = {
     work: parseWorkload(parsed),
     endpoints: target.endpoints,

@@ -41,7 +41,7 @@ export const check: Command = {
   options: { ...clientOptions },
   run: async (parsed) => {
     const timeoutMs = parseTimeout(parsed);
-    const target = parseTarget(parsed);
+    const target = await parseTarget(parsed);
     const findings = await diagnose(target, timeoutMs, hasExplicitEndpoints(parsed));
     const hasProblem = findings.some(({ severity }) => severity === 'problem');
     if (parsed.flag('json')) printJson({ ok: !hasProblem, findings });

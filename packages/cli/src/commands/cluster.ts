@@ -77,7 +77,7 @@ export const cluster: Command = {
 
 async function show(parsed: Arguments): Promise<number> {
   const timeoutMs = parseTimeout(parsed);
-  await using survey = await surveyCluster(parseTarget(parsed), timeoutMs);
+  await using survey = await surveyCluster(await parseTarget(parsed), timeoutMs);
   const { client, status } = survey;
   const history = { type: 'history', key: null, before: null, limit: 0 } as const;
   const { oldest, retention } = await client.perform(history, { timeoutMs, consistency: 'local' });

@@ -1,6 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join, resolve as resolvePath } from 'node:path';
@@ -67,6 +67,7 @@ async function run(parsed: Arguments): Promise<number> {
 async function planMembers(parsed: Arguments, data: string, security: DevSecurity | null): Promise<MemberPlan[]> {
   const count = parsed.number('members', 1, maxMembers, 3);
   const port = parsed.number('port', 0, 65_535 - 100 - maxMembers, 7_400);
+  checkMemberCount(data, count);
   const { electionMs, heartbeatMs } = parseTiming(parsed);
   const ports = port === 0 ? await freePorts(2 * count) : null;
   const members = Array.from({ length: count }, (_, i) => ({
@@ -97,6 +98,13 @@ async function planMembers(parsed: Arguments, data: string, security: DevSecurit
     ...member,
     arguments: ['server', '--data', member.directory, '--id', `${member.id}`, ...shared],
   }));
+}
+
+/** The first start decides who the founders are. */
+function checkMemberCount(data: string, count: number): void {
+  const existing = existsSync(data) ? readdirSync(data).filter((name) => /^member-\d+$/.test(name)).length : 0;
+  if (existing === 0 || existing === count) return;
+  throw new UsageError(`${data} holds a cluster of ${existing}: pass --members ${existing}, or another --data DIR`);
 }
 
 /** Returns the path of a random secret. It gives the cluster a unique ID, so clients never mistake another for it. */

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
-import type { Entry, Selector } from '@conclave/client';
+import type { Client, DeleteDone, Entry, Selector, WriteOptions } from '@conclave/client';
 import {
   base64Option,
+  ConclaveError,
   clientOptions,
   consistencyOption,
   parseConsistency,
@@ -189,9 +190,15 @@ export const list: Command = {
 export const remove: Command = {
   name: 'delete',
   usage: 'KEY | --prefix P | --all',
-  summary: 'Delete one or more keys.\n\nExits with 1 if no key matches.',
+  summary: [
+    'Delete one or more keys.',
+    '',
+    'One atomic deletion covers up to 10,000 keys and 16 MiB of values. Use --in-batches for more.',
+    'Exits with 1 if no key matches.',
+  ].join('\n'),
   options: {
     ...selectorOptions,
+    'in-batches': { type: 'boolean', help: 'delete in key order, in as many revisions as needed' },
     ...reasonOption,
     ...base64Option,
     ...clientOptions,
@@ -199,12 +206,48 @@ export const remove: Command = {
   run: async (parsed) => {
     const selector = parseSelector(parsed);
     const options = { ...parseReason(parsed), timeoutMs: parseTimeout(parsed) };
-    const { deleted, revision } = await withClient(parsed, (client) => client.delete(selector, options));
+    const remove = parsed.flag('in-batches') ? deleteInBatches : deleteAtOnce;
+    const { deleted, revision } = await withClient(parsed, async (client) => remove(client, selector, options));
     if (parsed.flag('json')) printJson({ revision, deleted });
     else console.log(`${deleted} deleted`);
     return deleted === 0 ? exitCode.negative : exitCode.ok;
   },
 };
+
+type Deletion = Pick<DeleteDone, 'deleted' | 'revision'>;
+
+async function deleteAtOnce(client: Client, selector: Selector, options: WriteOptions): Promise<Deletion> {
+  return client.delete(selector, options).catch((cause: unknown) => {
+    if (!ConclaveError.is(cause, 'TOO_LARGE')) throw cause;
+    throw new ConclaveError(cause.code, `${cause.message}. Nothing was deleted: pass --in-batches`, { cause });
+  });
+}
+
+const maxBatchKeys = 1_000;
+
+/** Halves a batch until its values fit into one revision. `timeoutMs` applies to each request. */
+async function deleteInBatches(client: Client, selector: Selector, options: WriteOptions): Promise<Deletion> {
+  const { reason: _reason, ...call } = options;
+  const listKeys = async (range: Selector, limit: number, reverse = false): Promise<Uint8Array[]> =>
+    (await client.list(range, { ...call, keysOnly: true, limit, reverse })).entries.map(({ keyBytes }) => keyBytes);
+  // A fixed end keeps other writers from prolonging the loop.
+  const [last] = await listKeys(selector, 1, true);
+  let [from] = await listKeys(selector, 1);
+  let [batchKeys, deleted] = [maxBatchKeys, 0];
+  while (from !== undefined && last !== undefined && Buffer.compare(from, last) < 0) {
+    const to: Uint8Array = (await listKeys({ from, to: last }, batchKeys + 1))[batchKeys] ?? last;
+    try {
+      deleted += (await client.delete({ from, to }, options)).deleted;
+      from = to;
+      batchKeys = Math.min(2 * batchKeys, maxBatchKeys);
+    } catch (error) {
+      if (!ConclaveError.is(error, 'TOO_LARGE') || batchKeys === 1) throw error;
+      batchKeys = Math.ceil(batchKeys / 2);
+    }
+  }
+  const rest = await client.delete(selector, options);
+  return { deleted: deleted + rest.deleted, revision: rest.revision };
+}
 
 export function parseSelector(parsed: Arguments): Selector {
   const prefix = parsed.text('prefix');

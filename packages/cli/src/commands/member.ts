@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client, ClusterStatus } from '@conclave/client';
-import { addMember, listMembers, setMemberRole } from '@conclave/client/admin';
+import { addMember, listMembers, type MemberRecord, setMemberRole } from '@conclave/client/admin';
 import type { Progress } from '@conclave/server';
 import { clientOptions, parseReason, parseTarget, parseTimeout, reasonOption, withClient } from '../client.ts';
 import { describeCatchUp, surveyCluster } from '../cluster-survey.ts';
@@ -21,7 +21,7 @@ const subcommands: Readonly<Record<string, Subcommand>> = {
 
 export const member: Command = {
   name: 'member',
-  usage: 'list | add URLS | update ID | promote ID | demote ID | remove ID | replace ID URLS',
+  usage: 'list | add URLS | update ID | promote ID | demote ID | remove ID | replace ID [URLS]',
   summary: [
     'Manage cluster membership.',
     '',
@@ -31,9 +31,9 @@ export const member: Command = {
     '  promote  Make a learner a voter once it has caught up',
     '  demote   Make a voter a learner, which replicates the log but does not vote',
     '  remove   Remove a member permanently. Its ID is never reused',
-    '  replace  Add a member, wait for it to take over the role, then remove member ID',
+    '  replace  Print the token for a new member, and wait until it has taken over the role of member ID',
     '',
-    'URLS is CLIENT_URL,PEER_URL.',
+    'URLS is CLIENT_URL,PEER_URL. Without them, replace reuses the addresses of member ID, which must be down.',
   ].join('\n'),
   options: {
     name: { type: 'string', value: 'TEXT', help: 'display name of the member' },
@@ -60,11 +60,12 @@ const maxTimeoutMs = 3_600_000;
 const maxMemberId = 2 ** 32 - 1;
 
 type Role = 'voter' | 'learner' | 'removed';
+type Urls = Pick<MemberRecord, 'clientUrl' | 'peerUrl'>;
 
 export async function list(parsed: Arguments): Promise<number> {
   expectArguments(parsed, 0, 'list');
   const timeoutMs = parseTimeout(parsed);
-  await using survey = await surveyCluster(parseTarget(parsed), timeoutMs);
+  await using survey = await surveyCluster(await parseTarget(parsed), timeoutMs);
   const { client, status } = survey;
   const recorded = await listMembers(client, { timeoutMs });
   const catchUp = await describeCatchUp(client, status, timeoutMs);
@@ -107,7 +108,7 @@ async function add(parsed: Arguments): Promise<number> {
   const [urls] = expectArguments(parsed, 1, 'add CLIENT_URL,PEER_URL');
   const role = parsed.flag('learner') ? 'learner' : 'voter';
   return withClient(parsed, async (client) => {
-    const memberId = await register(client, parsed, urls, role);
+    const memberId = await register(client, parsed, parseUrls(urls), role);
     if (!parsed.flag('wait')) return exitCode.ok;
     if (!(await waitForRole(client, parsed, memberId, role))) return exitCode.unavailable;
     if (!parsed.flag('json')) printError(`Member ${memberId} ${roleMessages[role]}.`);
@@ -116,12 +117,10 @@ async function add(parsed: Arguments): Promise<number> {
 }
 
 /** Returns the new member's ID. Prints the join token right away, so the member can be started during `--wait`. */
-async function register(client: Client, parsed: Arguments, urls: string, role: 'voter' | 'learner'): Promise<number> {
-  const [clientUrl, peerUrl] = parseUrls(urls);
+async function register(client: Client, parsed: Arguments, urls: Urls, role: 'voter' | 'learner'): Promise<number> {
   const name = parsed.text('name');
   const { id: memberId, token } = await addMember(client, {
-    clientUrl,
-    peerUrl,
+    ...urls,
     role,
     ...(name === undefined ? {} : { name }),
     timeoutMs: parseTimeout(parsed),
@@ -174,8 +173,11 @@ async function setRole(parsed: Arguments, role: Role): Promise<number> {
 }
 
 async function replace(parsed: Arguments): Promise<number> {
-  const [id, urls] = expectArguments(parsed, 2, 'replace ID CLIENT_URL,PEER_URL');
+  const [, id, text, ...extra] = parsed.positionals;
+  if (id === undefined || extra.length > 0)
+    throw new UsageError('usage: conclave member replace ID [CLIENT_URL,PEER_URL]');
   const oldId = parseId(id);
+  const newUrls = text === undefined ? null : parseUrls(text);
   return withClient(parsed, async (client) => {
     const { members } = await listMembers(client, { timeoutMs: parseTimeout(parsed) });
     const oldRecord = members.find((record) => record.id === oldId && record.role !== 'removed');
@@ -184,9 +186,14 @@ async function replace(parsed: Arguments): Promise<number> {
       return exitCode.negative;
     }
     const role = oldRecord.role === 'learner' ? 'learner' : 'voter';
+    const urls = newUrls ?? { clientUrl: oldRecord.clientUrl, peerUrl: oldRecord.peerUrl };
+    // Two members cannot share an address, so the old one must go first.
+    const isInPlace = urls.clientUrl === oldRecord.clientUrl || urls.peerUrl === oldRecord.peerUrl;
+    if (isInPlace) await removeStopped(client, parsed, oldId);
     const newId = await register(client, parsed, urls, role);
     if (!(await waitForRole(client, parsed, newId, role))) {
-      console.error(`Once member ${newId} has caught up, finish with \`conclave member remove ${oldId}\`.`);
+      if (!isInPlace)
+        console.error(`Once member ${newId} has caught up, finish with \`conclave member remove ${oldId}\`.`);
       return exitCode.unavailable;
     }
     await setDesiredRole(client, parsed, oldId, 'removed');
@@ -195,6 +202,15 @@ async function replace(parsed: Arguments): Promise<number> {
     else console.log(`member ${newId} has replaced member ${oldId}`);
     return exitCode.ok;
   });
+}
+
+/** Refuses a member that still works, so that a mistyped ID cannot cost the cluster its majority. */
+async function removeStopped(client: Client, parsed: Arguments, memberId: number): Promise<void> {
+  const { members } = await client.status({ timeoutMs: parseTimeout(parsed) });
+  if (members.some(({ id, role }) => id === memberId && role !== 'unreachable')) {
+    throw new UsageError(`member ${memberId} is still running: stop it first, or give the new member other URLs`);
+  }
+  await setDesiredRole(client, parsed, memberId, 'removed');
 }
 
 async function setDesiredRole(client: Client, parsed: Arguments, memberId: number, role: Role): Promise<boolean> {
@@ -239,23 +255,23 @@ function catchUpProgress(
 }
 
 /** Returns exactly `count` arguments following the subcommand. */
-function expectArguments<N extends 0 | 1 | 2>(
+function expectArguments<N extends 0 | 1>(
   { positionals }: Arguments,
   count: N,
   usage: string,
-): N extends 1 ? [string] : N extends 2 ? [string, string] : [] {
+): N extends 1 ? [string] : [] {
   const args = positionals.slice(1);
   if (args.length !== count) throw new UsageError(`usage: conclave member ${usage}`);
-  return args as N extends 1 ? [string] : N extends 2 ? [string, string] : [];
+  return args as N extends 1 ? [string] : [];
 }
 
 function parseId(text: string): number {
   return parseInteger('ID', text, 1, maxMemberId);
 }
 
-function parseUrls(text: string): [string, string] {
+function parseUrls(text: string): Urls {
   const [clientUrl, peerUrl, ...extra] = text.split(',');
-  if (clientUrl !== undefined && peerUrl !== undefined && extra.length === 0) return [clientUrl, peerUrl];
+  if (clientUrl !== undefined && peerUrl !== undefined && extra.length === 0) return { clientUrl, peerUrl };
   throw new UsageError(
     `expected CLIENT_URL,PEER_URL such as ws://10.0.0.4:7400,ws://10.0.0.4:7500, got ${JSON.stringify(text)}`,
   );

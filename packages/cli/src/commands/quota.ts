@@ -1,5 +1,5 @@
 import { connectedMember, getQuotas, type Quotas, setPrefixQuota, setPrincipalQuota } from '@conclave/client/admin';
-import { clientOptions, parseReason, parseTimeout, reasonOption, withClient, withHostAdmin } from '../client.ts';
+import { clientOptions, parseReason, parseTimeout, reasonOption, withClient } from '../client.ts';
 import { type Arguments, type Command, expectNoArguments, parseInteger, parseSize, runSubcommand } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
 import { formatKey, jsonBytes, printJson, printLine, printTable } from '../output.ts';
@@ -33,7 +33,6 @@ export const quota: Command = {
     watches: { type: 'string', value: 'N', help: 'set: its watches on one member' },
     sessions: { type: 'string', value: 'N', help: 'set: its sessions and leases in the cluster' },
     waiters: { type: 'string', value: 'N', help: 'set: its waiting lock requests in the cluster' },
-    data: { type: 'string', value: 'DIR', help: "connect as an admin through a running member's data directory" },
     ...reasonOption,
     ...clientOptions,
   },
@@ -88,8 +87,7 @@ async function changeAndShow(
 ): Promise<number> {
   expectNoArguments('quota', parsed);
   const call = { timeoutMs: parseTimeout(parsed) };
-  const withConnection = parsed.has('data') ? withHostAdmin : withClient;
-  await withConnection(parsed, async (client) => {
+  await withClient(parsed, async (client) => {
     if (target !== null && limits !== null) {
       const setQuota = target.kind === 'prefix' ? setPrefixQuota : setPrincipalQuota;
       await setQuota(client, target.name, limits, { ...call, ...parseReason(parsed) });

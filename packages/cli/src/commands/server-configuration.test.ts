@@ -49,15 +49,10 @@ test('flags override the environment, which overrides the file and the defaults'
   });
 });
 
-test("a member's identity comes from a single configuration source", (context) => {
-  const path = writeConfig(context, { data: 'f', id: 1, cluster: 'f' });
-  const joined = loadConfiguration(parse(server, ['--config', path, '--join', 'token']), {});
-  assert.deepEqual([joined.join, joined.id, joined.cluster], ['token', undefined, undefined]);
-  const founding = loadConfiguration(parse(server, ['--id', '1', '--cluster', 'c']), {
-    CONCLAVE_JOIN: 't',
-    CONCLAVE_DATA: 'd',
-  });
-  assert.deepEqual([founding.join, founding.id], [undefined, 1]);
+test('a join token and an ID from different sources both take effect', () => {
+  const flags = parse(server, ['--id', '1', '--cluster', 'c']);
+  const { id, join: token } = loadConfiguration(flags, { CONCLAVE_JOIN: 't', CONCLAVE_DATA: 'd' });
+  assert.deepEqual([id, token], [1, 't']);
 });
 
 test('a configuration error names the setting and its source', (context) => {
@@ -81,7 +76,6 @@ test('a configuration error names the setting and its source', (context) => {
     /electionMs must be at least 3 times heartbeatMs \(100\), got 200/,
   );
   assertInvalid(['--data', 'd', '--id', '1'], {}, /cluster is required/);
-  assertInvalid([...required, '--join', 't'], {}, /id cannot be combined with a join token/);
 });
 
 test('docs/server-configuration.md lists every setting with its flag and variable', () => {

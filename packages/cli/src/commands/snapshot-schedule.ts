@@ -1,4 +1,4 @@
-import { mkdir, readdir, rename, rm } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -20,6 +20,7 @@ const maxKeep = 10_000;
 /** Only files that match this pattern are ever pruned. */
 const backupNamePattern = /^backup-\d{8}T\d{9}Z\.snapshot$/;
 const metricsName = 'conclave_backup.prom';
+const verifiedMetric = 'conclave_backup_verified_timestamp_seconds';
 
 interface BackupResult {
   readonly file: string;
@@ -33,16 +34,18 @@ export async function schedule(parsed: Arguments, directory: string, timeoutMs: 
   const everyMs = parsed.number('every-ms', minEveryMs, maxEveryMs, defaultEveryMs);
   const keep = parsed.number('keep', 1, maxKeep, defaultKeep);
   await mkdir(directory, { recursive: true, mode: 0o700 });
-  let verifiedAtMs: number | null = null;
   for (;;) {
     const startMs = performance.now();
     const result = await tryBackup(parsed, directory, keep, timeoutMs);
-    if (!(result instanceof Error)) verifiedAtMs = Date.now();
-    await writeMetrics(directory, verifiedAtMs, result);
+    // A full disk fails both the backup and its metrics, and must not end the schedule.
+    const hasMetrics = await writeMetrics(join(directory, metricsName), result).then(
+      () => true,
+      (error: Error) => printError(`conclave snapshot: cannot update ${metricsName}: ${error.message}`),
+    );
     if (result instanceof Error) printError(`conclave snapshot: backup failed: ${result.message}`);
     else if (parsed.flag('json')) printJson(result);
     else printLine(`${result.file}: ${result.keys} keys at revision ${result.revision}, verified by a test restore`);
-    if (parsed.flag('once')) return result instanceof Error ? exitCode.unavailable : exitCode.ok;
+    if (parsed.flag('once')) return result instanceof Error || !hasMetrics ? exitCode.unavailable : exitCode.ok;
     await delay(Math.max(0, everyMs - (performance.now() - startMs)));
   }
 }
@@ -61,7 +64,7 @@ async function tryBackup(
     const { saved } = await testRestore(unverified, parsed.text('scratch') ?? tmpdir());
     const file = join(directory, name);
     await rename(unverified, file);
-    return { file, keys: saved.keys, revision: saved.revision, removed: await pruneBackups(directory, keep) };
+    return { file, keys: saved.keys, revision: saved.revision, removed: await pruneBackups(directory, name, keep) };
   } catch (error) {
     await rm(unverified, { force: true });
     if (error instanceof Error) return error;
@@ -69,35 +72,35 @@ async function tryBackup(
   }
 }
 
-async function pruneBackups(directory: string, keep: number): Promise<string[]> {
+/** Keeps `newest` even if a wrong clock has given other backups a later name. */
+async function pruneBackups(directory: string, newest: string, keep: number): Promise<string[]> {
   // The names contain a timestamp, so they sort oldest first.
-  const old = (await readdir(directory))
-    .filter((name) => backupNamePattern.test(name))
-    .toSorted()
-    .slice(0, -keep);
+  const others = (await readdir(directory))
+    .filter((name) => backupNamePattern.test(name) && name !== newest)
+    .toSorted();
+  const old = others.slice(0, Math.max(0, others.length + 1 - keep));
   for (const name of old) await rm(join(directory, name));
   return old;
 }
 
 /** Writes metrics for the textfile collector of the Prometheus node exporter. */
-async function writeMetrics(
-  directory: string,
-  verifiedAtMs: number | null,
-  result: BackupResult | Error,
-): Promise<void> {
+async function writeMetrics(path: string, result: BackupResult | Error): Promise<void> {
+  const verifiedAt = result instanceof Error ? await readVerifiedAt(path) : Date.now() / 1_000;
   const lines = [
     '# HELP conclave_backup_failed Whether the last backup or its test restore failed.',
     '# TYPE conclave_backup_failed gauge',
     `conclave_backup_failed ${result instanceof Error ? 1 : 0}`,
+    `# HELP ${verifiedMetric} Unix time of the last verified backup, or 0 if there was none.`,
+    `# TYPE ${verifiedMetric} gauge`,
+    `${verifiedMetric} ${verifiedAt}`,
   ];
-  if (verifiedAtMs !== null) {
-    lines.push(
-      '# HELP conclave_backup_verified_timestamp_seconds Unix time of the last verified backup.',
-      '# TYPE conclave_backup_verified_timestamp_seconds gauge',
-      `conclave_backup_verified_timestamp_seconds ${verifiedAtMs / 1_000}`,
-    );
-  }
-  await using file = await openOutputFile(join(directory, metricsName), { mode: 0o644 });
+  await using file = await openOutputFile(path, { mode: 0o644 });
   await file.write(Buffer.from(`${lines.join('\n')}\n`));
   await file.commit();
+}
+
+/** Returns the time that an earlier run recorded. Without one, 0 makes the alert on old backups fire. */
+async function readVerifiedAt(path: string): Promise<number> {
+  const text = await readFile(path, 'utf8').catch(() => '');
+  return Number(new RegExp(`^${verifiedMetric} ([\\d.]+)$`, 'm').exec(text)?.[1] ?? 0);
 }

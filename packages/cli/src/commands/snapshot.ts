@@ -6,7 +6,7 @@ import type { Arguments, Command } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
 import { printError, printJson, printTable } from '../output.ts';
 import { withProgress } from '../progress-line.ts';
-import { parseMember } from './server-flags.ts';
+import { loadConfiguration } from './server-configuration.ts';
 import { schedule } from './snapshot-schedule.ts';
 
 /** Generous, because the first chunk waits for a leader and a checkpoint. */
@@ -32,12 +32,17 @@ export const snapshot: Command = {
     '  restore   Create the data directory of one founding member of a new cluster',
     '  schedule  Save backups periodically, verify each with a test restore, and delete the oldest',
     '',
-    'Restore the same file for every member, using --data, --id, --cluster and --member. Then start `conclave server`',
-    'with the same flags. See docs/disaster.md.',
+    'Restore the same file for every member, with the --config file or the --data, --id, --cluster and --member flags',
+    'that `conclave server` will use. See docs/disaster.md.',
     'JSON for schedule: {file,keys,revision,removed} per backup',
   ].join('\n'),
   options: {
-    data: { type: 'string', value: 'DIR', help: 'restore: data directory, which must be empty or absent' },
+    config: {
+      type: 'string',
+      value: 'FILE',
+      help: "restore: the member's configuration file",
+      default: '$CONCLAVE_CONFIG',
+    },
     id: { type: 'string', value: 'N', help: 'restore: ID of this member' },
     cluster: {
       type: 'string',
@@ -67,6 +72,11 @@ export const snapshot: Command = {
       default: 'system temporary directory',
     },
     ...clientOptions,
+    data: {
+      type: 'string',
+      value: 'DIR',
+      help: 'save, schedule: data directory of a running member; restore: an empty one',
+    },
     'timeout-ms': {
       type: 'string',
       value: 'MS',
@@ -163,29 +173,32 @@ function report(
 }
 
 async function restore(parsed: Arguments, file: string): Promise<number> {
-  const directory = parsed.required('data');
-  parsed.required('id');
+  const { cluster, data: directory, id, members } = loadConfiguration(parsed, process.env);
+  if (id === undefined || cluster === undefined) {
+    throw new UsageError('a restore founds a new cluster, so it needs --id, --cluster and --member, not a join token');
+  }
   const requested = parsed.number('incarnation', 1, maxIncarnation);
   const options = {
     file,
     directory,
-    id: parsed.number('id', 1, 2 ** 32 - 1, 0),
-    cluster: parsed.required('cluster'),
-    members: parsed.texts('member').map(parseMember),
+    id,
+    cluster,
+    members,
     revokeTokens: parsed.flag('revoke-tokens'),
     ...(requested === undefined ? {} : { incarnation: requested }),
   };
-  const { clusterId, id, incarnation, keys, revision } = await withProgress(parsed, async (onProgress) =>
+  const { clusterId, incarnation, keys, previousName, revision } = await withProgress(parsed, async (onProgress) =>
     restoreMember({ ...options, onProgress }),
   );
+  if (previousName !== cluster) {
+    printError(`conclave snapshot: the backup is of the cluster ${previousName}, so its clients must be restarted`);
+  }
   if (parsed.flag('json')) printJson({ clusterId, id, data: directory, incarnation, revision, keys });
   else {
     console.log(
       `restored ${directory} as member ${id} of ${clusterId}, incarnation ${incarnation}: ${keys} keys at revision ${revision}`,
     );
-    console.error(
-      'Restore the same file for each of the other members, then run `conclave server` with the same flags.',
-    );
+    console.error('Restore the same file for each of the other members, then start them with the same settings.');
   }
   return exitCode.ok;
 }

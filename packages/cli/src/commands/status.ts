@@ -23,7 +23,7 @@ export const status: Command = {
     watch: { type: 'boolean', short: 'w', help: 'refresh every second' },
   },
   run: async (parsed) => {
-    const [target, timeoutMs] = [parseTarget(parsed), parseTimeout(parsed)];
+    const [target, timeoutMs] = [await parseTarget(parsed), parseTimeout(parsed)];
     for (;;) {
       await using survey = await surveyCluster(target, timeoutMs);
       if (parsed.flag('json')) printStatusJson(survey);

@@ -235,9 +235,11 @@ export class Link {
   }
 
   #welcomed(connection: Connection, welcome: Welcome, helloSentMs: number): void {
-    if (welcome.incarnation < this.#incarnation) {
-      // This member predates a restore from backup, so its revisions belong to a different history.
-      const reason = `the member has incarnation ${welcome.incarnation}, expected ${this.#incarnation}`;
+    const expected = this.#incarnation + (welcome.clusterId === this.#clusterId ? 0 : 1);
+    if (welcome.incarnation < expected) {
+      // The member predates a restore, or a second restore has reused an incarnation. Either way, its revisions and
+      // fences belong to a different history.
+      const reason = `the member has incarnation ${welcome.incarnation}, expected at least ${expected}`;
       return connection.end(endByClient(reason, bounds.backoffCapMs));
     }
     const { principal } = welcome.access;

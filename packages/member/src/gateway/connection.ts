@@ -218,7 +218,7 @@ export class ClientConnection {
     const { settings, traced } = this.#gateway.context;
     // A restored cluster accepts the clients of the original. They detect the restore from the incarnation.
     if (hello.clusterId !== null && originalClusterId(hello.clusterId) !== originalClusterId(settings.clusterId)) {
-      const message = `this is cluster ${settings.clusterId}, not ${hello.clusterId}`;
+      const message = `this is cluster ${settings.clusterId}, not ${hello.clusterId}: check the endpoints, or restart the client`;
       return this.#closeWithError(new ProtocolError('INVALID_ARGUMENT', message));
     }
     const refusal = this.#quota.refusal();

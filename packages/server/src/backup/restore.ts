@@ -11,15 +11,10 @@ import {
   verifySnapshot,
 } from '@conclave/member';
 import { originalClusterId, restoredClusterId } from '@conclave/protocol';
-import {
-  initStorage,
-  openSnapshotFile,
-  type SnapshotHead,
-  type SnapshotSummary,
-  StorageError,
-} from '@conclave/storage';
-import { haveSameFounders } from '../config/cluster-id.ts';
-import { foundingConfiguration, type MemberUrls, OptionError, resolveIdentity } from '../config/options.ts';
+import { initStorage, openSnapshotFile, type SnapshotSummary, StorageError } from '@conclave/storage';
+import { clusterName } from '../config/cluster-id.ts';
+import { foundingIdentity, initialConfiguration } from '../config/identity.ts';
+import { type MemberUrls, OptionError } from '../config/options.ts';
 import { type RunningMember, startMember } from '../start-member.ts';
 import { type OnProgress, readRecordsWithProgress } from './progress.ts';
 
@@ -29,7 +24,10 @@ export interface RestoreOptions {
   /** Created if absent. Must be empty, except for leftovers of an interrupted restore. */
   readonly directory: string;
   readonly id: number;
-  /** Name of the new cluster. All founding members must use the same name and `members`. */
+  /**
+   * Name of the new cluster. Clients of the old cluster accept it only under the old name. All founding members must
+   * use the same name and `members`.
+   */
   readonly cluster: string;
   readonly members: readonly MemberUrls[];
   /**
@@ -47,6 +45,8 @@ export interface RestoreOptions {
 export interface RestoredMember extends StateContents {
   readonly clusterId: string;
   readonly id: MemberId;
+  /** The name of the cluster that the backup came from. */
+  readonly previousName: string;
 }
 
 /**
@@ -58,7 +58,7 @@ export interface RestoredMember extends StateContents {
  */
 export async function restoreMember(options: RestoreOptions): Promise<RestoredMember> {
   const { cluster, directory, file, id, members, onProgress, reserveBytes, revokeTokens = false } = options;
-  const identity = resolveIdentity({ directory, cluster, id, members });
+  const identity = foundingIdentity({ directory, cluster, id, members });
   if (!(await stat(file)).isFile()) throw new OptionError(`${file} must be a plain file: a restore reads it twice`);
   // Verify the whole file before creating anything.
   const { contents: saved, head } = await inspectSnapshot(file, onProgress);
@@ -68,10 +68,14 @@ export async function restoreMember(options: RestoreOptions): Promise<RestoredMe
       `incarnation must be an integer from ${saved.incarnation + 1} to ${maxIncarnation}, got ${incarnation} (the snapshot has ${saved.incarnation})`,
     );
   }
+  const previousName = clusterName(head.clusterId);
   // Keeping the original ID lets running clients reconnect.
-  const baseId = haveSameFounders(head.clusterId, identity.clusterId) ? head.clusterId : identity.clusterId;
-  const clusterId = restoredClusterId(originalClusterId(baseId), restoreSuffix(head, incarnation, revokeTokens));
-  const configuration = foundingConfiguration(identity);
+  const baseId = previousName === cluster ? originalClusterId(head.clusterId) : identity.clusterId;
+  const configuration = initialConfiguration(identity.members);
+  const clusterId = restoredClusterId(
+    baseId,
+    restoreSuffix(head.meta.id, incarnation, configuration.voters, revokeTokens),
+  );
   await using source = await openSnapshotFile(file);
   let contents: StateContents | null = null;
   await initStorage({
@@ -89,17 +93,15 @@ export async function restoreMember(options: RestoreOptions): Promise<RestoredMe
     },
   });
   if (contents === null) throw new Error('nothing was restored');
-  return { clusterId, id: identity.id, ...(contents as StateContents) };
+  return { clusterId, id: identity.id, previousName, ...(contents as StateContents) };
 }
 
 /** Each incarnation has 2^40 revisions, and all revisions must be safe integers. */
 const maxIncarnation = 4_096;
 
 /** Returns the cluster ID suffix, which keeps members apart if they restored different states. */
-function restoreSuffix({ meta }: SnapshotHead, incarnation: number, revokeTokens: boolean): string {
-  return crc32(`${meta.id} ${incarnation}${revokeTokens ? ' without tokens' : ''}`)
-    .toString(16)
-    .padStart(8, '0');
+function restoreSuffix(...inputs: readonly unknown[]): string {
+  return crc32(JSON.stringify(inputs)).toString(16).padStart(8, '0');
 }
 
 export interface InspectedSnapshot extends SnapshotSummary {

@@ -55,6 +55,6 @@ export async function listenOnAdminSocket(listener: ClientListener, directory: s
     await chmod(path, 0o600);
   } catch (error) {
     await listener.close();
-    log.warn({ error: String(error) }, 'cannot open the admin socket: conclave auth --data will not work here');
+    log.warn({ error: String(error) }, 'cannot open the admin socket: commands with --data will not work here');
   }
 }

@@ -103,20 +103,12 @@ export function readConfigurationFile(path: string): ConfigurationLayer {
   }
 }
 
-/** The first layer that sets any of these decides whether the member founds or joins a cluster. */
-const identitySettings = ['id', 'cluster', 'join'] as const;
-
 /** Merges and validates the layers. Earlier layers take precedence. Throws OptionError. */
 export function mergeConfiguration(layers: readonly ConfigurationLayer[]): MemberConfiguration {
-  const identityLayer = layers.find((source) => identitySettings.some((name) => source[name] !== undefined)) ?? {};
   const merged: Record<string, unknown> = { ...defaults };
   for (const source of layers.toReversed()) {
     for (const [name, value] of Object.entries(source)) if (value !== undefined) merged[name] = value;
   }
-  if (identityLayer.join !== undefined && identityLayer.id === undefined && identityLayer.cluster === undefined) {
-    delete merged['id'];
-    delete merged['cluster'];
-  } else if (identityLayer.join === undefined) delete merged['join'];
   const validated = validateLayer(merged, 'configuration');
   if (validated.data === undefined) throw new OptionError(describeMissing('data'));
   // All other required settings have defaults.
@@ -126,11 +118,6 @@ export function mergeConfiguration(layers: readonly ConfigurationLayer[]): Membe
   if (electionMs < heartbeatMs * heartbeatsPerElection) {
     const minimum = `${heartbeatsPerElection} times heartbeatMs (${heartbeatMs})`;
     throw new OptionError(`electionMs must be at least ${minimum}, got ${electionMs}`);
-  }
-  if (join !== undefined && (id !== undefined || cluster !== undefined)) {
-    throw new OptionError(
-      `${id === undefined ? 'cluster' : 'id'} cannot be combined with a join token, which already contains it`,
-    );
   }
   if (join === undefined && (id === undefined || cluster === undefined)) {
     throw new OptionError(`${describeMissing(id === undefined ? 'id' : 'cluster')}, or use a join token`);
@@ -150,8 +137,14 @@ export function toMemberOptions(configuration: MemberConfiguration): MemberOptio
     ...(listen === undefined ? {} : { listen }),
     ...(listenPeer === undefined ? {} : { listenPeer }),
   };
-  if (join !== undefined) return { ...runOptions, join, members };
-  return { ...runOptions, id: id ?? 0, cluster: cluster ?? '', members };
+  if (join === undefined) return { ...runOptions, id: id ?? 0, cluster: cluster ?? '', members };
+  return {
+    ...runOptions,
+    join,
+    members,
+    ...(id === undefined ? {} : { id }),
+    ...(cluster === undefined ? {} : { cluster }),
+  };
 }
 
 function validateLayer(value: unknown, source: string): ConfigurationLayer {

@@ -1,9 +1,8 @@
 // Decides which cluster a founder belongs to, and how it recognizes the other founders.
 import { randomBytes } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import type { EnrollmentMethod } from '@conclave/member';
-import { originalClusterId } from '@conclave/protocol';
-import { deriveClusterId } from './cluster-id.ts';
+import { deriveClusterId, isRestored } from './cluster-id.ts';
 import { type FoundingOptions, isLoopback, OptionError, parseEndpoint, parseListen } from './options.ts';
 
 const minSecretBytes = 32;
@@ -13,10 +12,11 @@ export class Founding {
   readonly #options: FoundingOptions;
   readonly #secret: Uint8Array | null;
 
-  /** Reads the founding secret. Throws OptionError. */
+  /** Reads the founding secret, unless its file has been deleted. Throws OptionError. */
   constructor(options: FoundingOptions) {
+    const path = options.foundingSecret;
     this.#options = options;
-    this.#secret = options.foundingSecret === undefined ? null : readSecret(options.foundingSecret);
+    this.#secret = path !== undefined && existsSync(path) ? readSecret(path) : null;
   }
 
   /** Returns the ID for a new data directory. A sole founder needs no shared secret to pick a unique one. */
@@ -27,13 +27,27 @@ export class Founding {
   /** Returns how this member enrolls founders of the cluster that its directory belongs to. */
   method(clusterId: string): EnrollmentMethod {
     if (this.#secret !== null) return { by: 'secret', secret: this.#secret };
-    // Dropping the flag must not open a cluster that was founded with a secret.
-    return this.#trustsNetwork() && this.#matches(clusterId) ? { by: 'network' } : { by: 'none' };
+    // Dropping the flag or the file must not open a cluster that was founded with a secret.
+    const hadNoSecret = this.#options.foundingSecret === undefined && this.#matches(clusterId);
+    return hadNoSecret && this.#trustsNetwork() ? { by: 'network' } : { by: 'none' };
   }
 
   /** Throws OptionError if a member that has never met the other founders could not do so with these options. */
-  assertPossible(clusterId: string): void {
-    const { directory, members } = this.#options;
+  assertPossible(clusterId: string, founders: readonly number[]): void {
+    const { directory, foundingSecret, members } = this.#options;
+    // The value is left out, because it may be the secret itself.
+    if (foundingSecret !== undefined && this.#secret === null) {
+      throw new OptionError(
+        `cannot found a cluster in ${directory}: --founding-secret is not the path of a readable file. ` +
+          'If this member lost its disk, replace it or restore a backup (see docs/disaster.md)',
+      );
+    }
+    if (members.length !== founders.length || members.some(({ id }) => !founders.includes(id))) {
+      const ids = members.map(({ id }) => id).join(', ');
+      throw new OptionError(
+        `${directory} was created for the members ${founders.join(', ')}, but --member lists ${ids}`,
+      );
+    }
     if (members.length === 1) return;
     if (!this.#matches(clusterId)) {
       throw new OptionError(
@@ -49,7 +63,7 @@ export class Founding {
 
   /** A restored cluster takes its ID from the backup, so it can be founded with any secret. */
   #matches(clusterId: string): boolean {
-    return originalClusterId(clusterId) !== clusterId || clusterId === this.#clusterId(this.#secret);
+    return isRestored(clusterId) || clusterId === this.#clusterId(this.#secret);
   }
 
   #clusterId(seed: Uint8Array | null): string {

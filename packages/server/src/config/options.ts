@@ -1,6 +1,4 @@
-import type { Configuration, EnrollmentMethod, MemberAddress, MemberId } from '@conclave/member';
-import { decodeJoinToken, type JoinToken, memberUrlProblem, ProtocolError } from '@conclave/protocol';
-import { deriveClusterId } from './cluster-id.ts';
+import { memberUrlProblem } from '@conclave/protocol';
 
 /** An invalid option. The message names it and the expected form. */
 export class OptionError extends Error {
@@ -24,13 +22,16 @@ export interface FoundingOptions extends RunOptions {
   readonly members: readonly MemberUrls[];
   /**
    * Path of a file with at least 32 random bytes, the same for all founding members. They use it to recognize each
-   * other at first contact. Required beyond loopback, unless `insecure` is set.
+   * other at first contact. Required beyond loopback, unless `insecure` is set. The file can be deleted after that.
    */
   readonly foundingSecret?: string | undefined;
 }
 
-/** Options for a member added to a running cluster. */
-export interface JoiningOptions extends RunOptions {
+/**
+ * Options for a member added to a running cluster. They can include those of a founder, and the new member then takes
+ * that founder's place. A token for another address is ignored, provided that the data directory exists.
+ */
+export interface JoiningOptions extends RunOptions, Partial<Omit<FoundingOptions, keyof RunOptions>> {
   /** The token printed by `conclave member add`. */
   readonly join: string;
   /** Overrides for member addresses that are out of date in the token or the member table. */
@@ -82,86 +83,6 @@ interface RunOptions extends AllowOptions, ClientPortOptions {
 export interface Endpoint {
   readonly host: string;
   readonly port: number;
-}
-
-const maxClusterNameBytes = 40;
-const clusterNamePattern = /^[\x21-\x7e]+$/;
-
-/** A member's identity and initial peers, derived from its options. */
-export interface MemberIdentity {
-  readonly clusterId: string;
-  readonly id: MemberId;
-  /** Includes this member. */
-  readonly members: readonly MemberAddress[];
-  /** This member's peer URL if it was given explicitly, or `null` if it only comes from the join token. */
-  readonly peerUrl: string | null;
-  /** `null` for a founding member. */
-  readonly token: Extract<EnrollmentMethod, { by: 'token' }> | null;
-}
-
-/** Derives the member's identity from its options. Throws OptionError if they are invalid. */
-export function resolveIdentity(options: MemberOptions): MemberIdentity {
-  return 'join' in options ? joiningIdentity(options) : foundingIdentity(options);
-}
-
-function foundingIdentity({ cluster, id, members }: FoundingOptions): MemberIdentity {
-  if (!clusterNamePattern.test(cluster) || cluster.length > maxClusterNameBytes) {
-    throw new OptionError(
-      `cluster name must be 1 to ${maxClusterNameBytes} printable ASCII characters without spaces, got ${JSON.stringify(cluster)}`,
-    );
-  }
-  checkMemberId(id);
-  const addresses = parseAddresses(members);
-  const ids = addresses.map((member) => member.id);
-  const own = addresses.find((member) => member.id === id);
-  if (own === undefined) throw new OptionError(`member ${id} is not among the configured members: ${ids.join(', ')}`);
-  return {
-    clusterId: deriveClusterId(cluster, ids, null),
-    id: own.id,
-    members: addresses,
-    peerUrl: own.peerUrl,
-    token: null,
-  };
-}
-
-/** Returns the initial Raft configuration. It is empty for a joining member, which waits for the leader to add it. */
-export function foundingConfiguration({ members, token }: MemberIdentity): Configuration {
-  const voters = token === null ? members.map(({ id }) => id).toSorted((a, b) => a - b) : [];
-  return { voters, votersOutgoing: [], learners: [], learnersNext: [], leaseReads: false };
-}
-
-function joiningIdentity({ join, members = [] }: JoiningOptions): MemberIdentity {
-  const { clientUrl, clusterId, member, members: others, peerUrl, secret } = parseToken(join);
-  const urlsById = new Map([...others, { id: member, clientUrl, peerUrl }, ...members].map((spec) => [spec.id, spec]));
-  const own = members.find(({ id }) => id === member)?.peerUrl ?? null;
-  const addresses = parseAddresses([...urlsById.values()]);
-  const keys = new Map(others.flatMap(({ id, key }) => (key === null ? [] : [[id as MemberId, key] as const])));
-  return { clusterId, id: member as MemberId, members: addresses, peerUrl: own, token: { by: 'token', secret, keys } };
-}
-
-function parseToken(join: string): JoinToken {
-  try {
-    return decodeJoinToken(join);
-  } catch (error) {
-    if (!(error instanceof ProtocolError)) throw error;
-    throw new OptionError(error.message, { cause: error });
-  }
-}
-
-function parseAddresses(members: readonly MemberUrls[]): MemberAddress[] {
-  const seen = new Set<number>();
-  return members.map(({ clientUrl, id, peerUrl }) => {
-    checkMemberId(id);
-    if (seen.has(id)) throw new OptionError(`member ${id} is given twice`);
-    seen.add(id);
-    for (const url of [clientUrl, peerUrl]) parseEndpoint(url);
-    return { id: id as MemberId, name: `member-${id}`, clientUrl, peerUrl };
-  });
-}
-
-function checkMemberId(id: number): void {
-  const isMemberId = Number.isInteger(id) && id > 0 && id < 2 ** 32;
-  if (!isMemberId) throw new OptionError(`member ID must be an integer from 1 to 4294967295, got ${id}`);
 }
 
 export function parseEndpoint(url: string): Endpoint {

@@ -94,7 +94,8 @@ test('a restore with --revoke-tokens keeps the roles, and does not mix with a re
     `snapshot restore backup --revoke-tokens --json --data ${directory} --id 1 --cluster restored --member 1=${url},${url}`,
   );
   const plain = await restoreMember({ ...founding, file: join(cwd, 'backup'), directory: join(cwd, 'with') });
-  assert.notEqual(JSON.parse(output).clusterId, plain.clusterId);
+  assert.match(output, /its clients must be restarted/);
+  assert.notEqual(JSON.parse(output.split('\n')[0] ?? '').clusterId, plain.clusterId);
   await using _member = await startMember({
     ...founding,
     directory,
@@ -104,6 +105,12 @@ test('a restore with --revoke-tokens keeps the roles, and does not mix with a re
   });
   await using local = await connect({ endpoints: [`unix:${adminSocketPath(directory)}`] });
   assert.deepEqual(await getAccessRules(local), { ...(await getAccessRules(admin)), index: 0, tokens: [] });
+});
+
+test('--data makes an admin of every administrative command', async () => {
+  const commands = ['status', 'check', 'cluster', 'member list', 'member update 1 --name one', 'snapshot save local'];
+  for (const command of commands) await run(`${command} --data ${cluster.optionsOf(1).directory}`, 0, 'invalid');
+  assert.match(await run(`status --data ${cwd} --endpoints ws://h:1`, 2), /--data cannot be combined with --endpoints/);
 });
 
 test('a member whose audit log fails raises an alarm and keeps serving', async () => {

@@ -94,18 +94,28 @@ export class Machines implements AsyncDisposable {
       'npm',
       `[ "$1" = install ] || exit 0
       install -D ${program} node_modules/.bin/conclave
-      ln -s ${repository}/node_modules/@conclave node_modules/`,
+      ln -sf ${repository}/node_modules/@conclave node_modules/`,
     );
     this.#script(
       'systemctl',
       `unit=/etc/systemd/system/\${!#}.service
       setting() { sed -n "s/^$1=//p" $unit; }
-      if [ "$1" = reload ]; then MAINPID=$(cat $unit.pid) exec sh -c "$(setting ExecReload)"; fi
-      user=$(setting User)
-      install -d -o $user -m $(setting StateDirectoryMode) /var/lib/$(setting StateDirectory)
-      umask $(setting UMask)
-      setpriv --reuid $user --regid $user --clear-groups env $(setting Environment) $(setting ExecStart) &> ~/$SERVER.log &
-      echo $! > $unit.pid`,
+      case $1 in
+        cat) cat $unit ;;
+        reload) MAINPID=$(cat $unit.pid) sh -c "$(setting ExecReload)" ;;
+        stop | kill)
+          [ -e $unit.pid ] || exit 0
+          pid=$(cat $unit.pid)
+          rm $unit.pid
+          kill -s $([ $1 = stop ] && echo TERM || echo KILL) $pid
+          while ps -o state= -p $pid | grep -qv Z; do sleep 0.05; done ;;
+        start)
+          user=$(setting User)
+          variables="$(setting Environment) $(cat $(setting EnvironmentFile | tr -d -) 2>/dev/null || true)"
+          umask $(setting UMask)
+          setpriv --reuid $user --regid $user --clear-groups env $variables $(setting ExecStart) &>> ~/$SERVER.log &
+          echo $! > $unit.pid ;;
+      esac`,
     );
   }
 

@@ -7,7 +7,7 @@ import { startMember } from '@conclave/server';
 import { runConclave } from '../processes/conclave-program.ts';
 import { temporaryDirectory } from '../processes/temporary-directory.ts';
 
-test('scheduled backups are verified by a restore and rotated, and a failed backup deletes none', {
+test('scheduled backups are verified by a restore and rotated, and a failed backup erases nothing', {
   timeout: 90_000,
 }, async () => {
   using directory = temporaryDirectory();
@@ -64,6 +64,8 @@ test('scheduled backups are verified by a restore and rotated, and a failed back
       .map((name) => join(backups, name)),
     results.slice(1).map(({ file }) => file),
   );
+  const readMetrics = (): string => readFileSync(join(backups, 'conclave_backup.prom'), 'utf8');
+  const verified = /^conclave_backup_verified_timestamp_seconds [1-9].*$/m.exec(readMetrics())?.[0] ?? 'no time';
   await member.stop();
   assert.equal((await runBackup()).code, 3);
   assert.equal(listBackups().length, 2);
@@ -71,5 +73,6 @@ test('scheduled backups are verified by a restore and rotated, and a failed back
     readdirSync(backups).filter((name) => name.startsWith('.')),
     [],
   );
-  assert.match(readFileSync(join(backups, 'conclave_backup.prom'), 'utf8'), /^conclave_backup_failed 1$/m);
+  assert.match(readMetrics(), /^conclave_backup_failed 1$/m);
+  assert.ok(readMetrics().includes(verified), `the time of the last good backup is gone:\n${readMetrics()}`);
 });

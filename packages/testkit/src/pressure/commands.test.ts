@@ -155,6 +155,21 @@ test('list --json returns sorted entries and a more flag, and delete --prefix de
   assert.equal(none.code, 1, 'deleting nothing must exit with 1');
 });
 
+test('delete --in-batches deletes a prefix that is too large for one revision', { timeout }, async () => {
+  const value = new Uint8Array(1_000_000);
+  for (let i = 0; i < 18; i++) await client.put(`large/${i}`, value);
+  await Promise.all(Array.from({ length: 1_100 }, async (_, i) => client.put(`large/small/${i}`, '')));
+  await client.put('large0', 'just behind the prefix');
+  const refused = await runConclave(['delete', '--prefix', 'large/', ...endpoints]);
+  assert.match(refused.stderr, /Nothing was deleted: pass --in-batches/);
+  const { stdout } = await runConclave(['delete', '--prefix', 'large/', '--in-batches', ...endpoints]);
+  assert.equal(stdout.trim(), '1118 deleted');
+  assert.deepEqual(
+    (await client.list('large')).entries.map(({ key }) => key),
+    ['large0'],
+  );
+});
+
 test('put --if-revision writes only if the revision matches', { timeout }, async () => {
   const { revision } = await client.put('guarded', 'one');
   const lost = await runConclave(['put', 'guarded', 'two', '--if-revision', `${revision - 1}`, ...endpoints]);

@@ -1,4 +1,4 @@
-// Runs the commands in docs/disaster.md, substituting only addresses, paths and the cluster name.
+// Backups and restores on loopback. operations/production.test.ts runs the commands in docs/disaster.md.
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,18 +10,13 @@ import { hashFiles } from '../processes/fingerprint.ts';
 import { stablePorts } from '../processes/stable-ports.ts';
 import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
-import { root } from '../workspace/packages.ts';
 
 const timeout = 120_000;
 const timingFlags = ['--heartbeat-ms', '50', '--election-ms', '500', '--log-level', 'warn'];
-const document = readFileSync(join(root, 'docs/disaster.md'), 'utf8');
 
-// Placeholders used in the document.
-const allEndpoints = 'ws://10.0.0.1:7400,ws://10.0.0.2:7400,ws://10.0.0.3:7400';
-const oldDirectory = '/var/lib/conclave/old';
-
-/** Runs the document's command blocks with local ports and paths. */
-class Runbook implements AsyncDisposable {
+/** A cluster that is restored from a backup of a `TestCluster`. Its member IDs are those after a replacement. */
+class RestoredCluster implements AsyncDisposable {
+  readonly ids = [1, 2, 4];
   readonly #directory: string;
   readonly #ports: readonly number[];
   readonly #running: Child[] = [];
@@ -31,59 +26,38 @@ class Runbook implements AsyncDisposable {
     this.#ports = ports;
   }
 
-  static async create(directory: string): Promise<Runbook> {
-    writeFileSync(join(directory, 'founding.secret'), 's'.repeat(32));
-    return new Runbook(directory, await stablePorts(6));
+  static async create(directory: string): Promise<RestoredCluster> {
+    return new RestoredCluster(directory, await stablePorts(6));
   }
 
   get endpoints(): string[] {
-    return [1, 2, 3].map((id) => `ws://127.0.0.1:${this.#ports[id - 1]}`);
+    return this.ids.map((_, i) => `ws://127.0.0.1:${this.#ports[i]}`);
   }
 
   get file(): string {
-    return join(this.#directory, 'orders.snapshot');
+    return this.data('test.snapshot');
   }
 
   data(name: string): string {
     return join(this.#directory, name);
   }
 
-  /** Returns the `conclave` arguments of each command in a block. */
-  commands(block: string, replaced: Readonly<Record<string, string>> = {}): string[][] {
-    const match = new RegExp(`\`\`\`sh\\n([^\`]*)\`\`\`\\n\\n<!-- executed: ${block} -->`).exec(document);
-    assert.ok(match?.[1], `docs/disaster.md has no block ${block}`);
-    return match[1]
-      .trim()
-      .split('\n')
-      .map((line) => {
-        const args = line.split(' ');
-        assert.deepEqual(args.slice(0, 2), ['npx', 'conclave']);
-        return args.slice(2).map((word) => replaced[word] ?? this.#localize(word));
-      });
+  /** Returns the flags that `snapshot restore` and `server` share. */
+  flags(id: number, data = this.data(`new-${id}`)): string[] {
+    const members = this.ids.map((member, i) => ({
+      id: member,
+      clientUrl: this.endpoints[i],
+      peerUrl: `ws://127.0.0.1:${this.#ports[i + 3]}`,
+    }));
+    writeFileSync(this.data(`${id}.json`), JSON.stringify({ id, cluster: 'test', members }));
+    return ['--config', this.data(`${id}.json`), '--data', data];
   }
 
-  #localize(word: string): string {
-    return word
-      .replaceAll(/10\.0\.0\.(\d):7400/g, (_, id: string) => `127.0.0.1:${this.#ports[Number(id) - 1]}`)
-      .replaceAll(/10\.0\.0\.(\d):7500/g, (_, id: string) => `127.0.0.1:${this.#ports[Number(id) + 2]}`)
-      .replace('/var/lib/conclave', this.#directory)
-      .replace(/^orders\.snapshot$/, this.file)
-      .replace(/^orders$/, 'test');
-  }
-
-  /** Runs the commands of a block in sequence and returns the stdout of each. */
-  async run(block: string, replaced?: Readonly<Record<string, string>>): Promise<string[]> {
-    const printed: string[] = [];
-    for (const command of this.commands(block, replaced)) {
-      const { code, stderr, stdout } = await runConclave(command);
-      assert.equal(code, 0, `${command.join(' ')}: ${stderr}`);
-      printed.push(stdout);
+  async restoreAndStart(): Promise<void> {
+    for (const id of this.ids) {
+      assert.match(await succeed('snapshot', 'restore', this.file, ...this.flags(id)), /~[0-9a-f]{8}, incarnation 2/);
+      this.#running.push(conclave(['server', ...this.flags(id), ...timingFlags]));
     }
-    return printed;
-  }
-
-  start(): void {
-    for (const command of this.commands('run')) this.#running.push(conclave([...command, ...timingFlags]));
   }
 
   output(): string {
@@ -93,6 +67,12 @@ class Runbook implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.#running.map(async (child) => child[Symbol.asyncDispose]()));
   }
+}
+
+async function succeed(...args: readonly string[]): Promise<string> {
+  const { code, stderr, stdout } = await runConclave(args);
+  assert.equal(code, 0, `${args.join(' ')}: ${stderr}`);
+  return stdout;
 }
 
 async function status(endpoints: readonly string[]): Promise<Awaited<ReturnType<Client['status']>>> {
@@ -113,7 +93,7 @@ test('a backup taken under load restores all earlier writes into a cluster with 
   timeout,
 }, async () => {
   await using cluster = await TestCluster.start();
-  await using runbook = await Runbook.create(cluster.directory.path);
+  await using target = await RestoredCluster.create(cluster.directory.path);
   await using client = await cluster.connect();
   const acknowledged: string[] = [];
   const load = { isOver: false };
@@ -132,15 +112,13 @@ test('a backup taken under load restores all earlier writes into a cluster with 
   // Back up through a follower, which must first catch up with everything that the leader has acknowledged.
   const [follower = 0] = await cluster.followers();
   const before = [...acknowledged];
-  await runbook.run('backup', { [allEndpoints]: cluster.endpoint(follower) });
+  await succeed('snapshot', 'save', target.file, '--data', cluster.directoryOf(follower));
   load.isOver = true;
   await writing;
   const { fence } = lock;
 
-  const [restored = ''] = await runbook.run('restore');
-  assert.match(restored, /~[0-9a-f]{8}, incarnation 2/);
-  runbook.start();
-  await using survivor = await connect({ endpoints: runbook.endpoints, timeoutMs: waitTimeoutMs });
+  await target.restoreAndStart();
+  await using survivor = await connect({ endpoints: target.endpoints, timeoutMs: waitTimeoutMs });
   const found = new Set<string>();
   for await (const { key } of survivor.list({ prefix: 'k/' })) found.add(key);
   assert.deepEqual(
@@ -149,13 +127,13 @@ test('a backup taken under load restores all earlier writes into a cluster with 
   );
   const after = await survivor.lock('held');
   assert.ok(after.fence >= fence + 2 ** 40, `${after.fence} after ${fence}`);
-  const [{ members, ...current }, previous] = await Promise.all([status(runbook.endpoints), status(cluster.endpoints)]);
+  const [{ members, ...current }, previous] = await Promise.all([status(target.endpoints), status(cluster.endpoints)]);
   assert.equal(current.incarnation, previous.incarnation + 1);
   assert.match(current.clusterId, new RegExp(`^${previous.clusterId}~[0-9a-f]{8}$`));
   await waitFor(
-    async () => (await status(runbook.endpoints)).members.every(({ role }) => role === 'leader' || role === 'follower'),
+    async () => (await status(target.endpoints)).members.every(({ role }) => role === 'leader' || role === 'follower'),
     waitTimeoutMs,
-    () => runbook.output(),
+    () => target.output(),
   );
   assert.equal(members.length, 3);
 });
@@ -164,9 +142,9 @@ test('after two of three members are lost, data and clients move from the surviv
   timeout,
 }, async () => {
   await using cluster = await TestCluster.start();
-  await using runbook = await Runbook.create(cluster.directory.path);
+  await using target = await RestoredCluster.create(cluster.directory.path);
   await using writer = await cluster.connect();
-  await using client = await connect({ endpoints: [...cluster.endpoints, ...runbook.endpoints] });
+  await using client = await connect({ endpoints: [...cluster.endpoints, ...target.endpoints] });
   await using watch = client.watch({ prefix: 'k/' }, { initial: 'snapshot' });
   const batches = watch[Symbol.asyncIterator]();
   assert.deepEqual(await describeNextBatch(batches), ['initial']);
@@ -174,10 +152,10 @@ test('after two of three members are lost, data and clients move from the surviv
   const session = await client.session({ ttlMs: 10_000 });
   const leader = await cluster.leader();
   const old = cluster.directoryOf(leader);
-  const running = await runConclave(['data', 'export', old, runbook.file]);
+  const running = await runConclave(['data', 'export', old, target.file]);
   assert.equal(running.code, 3);
   assert.match(running.stderr, /in use/);
-  assert.ok(!existsSync(runbook.file));
+  assert.ok(!existsSync(target.file));
   // With one follower down, every quorum includes the leader, so each acknowledged write is on the leader's disk.
   const killed = cluster.ids.find((id) => id !== leader) ?? leader;
   await cluster.kill(killed);
@@ -187,13 +165,12 @@ test('after two of three members are lost, data and clients move from the surviv
   for (const id of cluster.ids) if (id !== leader) rmSync(cluster.directoryOf(id), { recursive: true });
 
   const untouched = hashFiles(old);
-  const [verified = ''] = await runbook.run('verify', { [oldDirectory]: old });
+  const verified = await succeed('data', 'verify', old, '--json');
   const { intact } = JSON.parse(verified) as { readonly intact: boolean };
   assert.ok(intact, verified);
-  await runbook.run('export', { [oldDirectory]: old });
+  await succeed('data', 'export', old, target.file);
   assert.deepEqual(hashFiles(old), untouched, 'verify and export must not modify the directory');
-  await runbook.run('restore');
-  runbook.start();
+  await target.restoreAndStart();
 
   const found = await client.get(`k/${last}`, { timeoutMs: waitTimeoutMs });
   assert.equal(Buffer.from(found?.value ?? []).toString(), `${last}`, 'the last acknowledged write is missing');
@@ -215,10 +192,8 @@ test('after two of three members are lost, data and clients move from the surviv
   await client.put('k/after', 'written by a client of the old cluster');
 
   // A member of the old cluster does not link to the new one, even with the new cluster's configuration.
-  const command = runbook.commands('run')[leader - 1] ?? [];
   const elsewhere = ['--listen', '127.0.0.1:0', '--listen-peer', '127.0.0.1:0'];
-  const staleCommand = command.map((word) => (word === runbook.data(`new-${leader}`) ? old : word));
-  await using started = conclave([...staleCommand, ...elsewhere, ...timingFlags]);
+  await using started = conclave(['server', ...target.flags(Math.min(leader, 2), old), ...elsewhere, ...timingFlags]);
   await started.line(/has a different key than before|belongs to another cluster/, waitTimeoutMs);
 });
 
@@ -226,7 +201,7 @@ test('snapshot and data commands explain a bad file or directory and use the rig
   timeout,
 }, async () => {
   await using cluster = await TestCluster.start({ members: 1 });
-  await using runbook = await Runbook.create(cluster.directory.path);
+  await using target = await RestoredCluster.create(cluster.directory.path);
   await using client = await cluster.connect();
   await client.put('k', 'v');
   const endpoints = ['--endpoints', cluster.endpoints.join(',')];
@@ -236,41 +211,41 @@ test('snapshot and data commands explain a bad file or directory and use the rig
     assert.match(result.stderr, message);
     return result.stdout;
   };
-  const saved = JSON.parse(await run(0, /^$/, 'snapshot', 'save', runbook.file, '--json', ...endpoints)) as object;
-  assert.deepEqual(JSON.parse(await run(0, /^$/, 'snapshot', 'inspect', runbook.file, '--json')), saved);
+  const saved = JSON.parse(await run(0, /^$/, 'snapshot', 'save', target.file, '--json', ...endpoints)) as object;
+  assert.deepEqual(JSON.parse(await run(0, /^$/, 'snapshot', 'inspect', target.file, '--json')), saved);
   const memberFlags = ['--id', '1', '--cluster', 'test', '--member', '1=ws://127.0.0.1:7401,ws://127.0.0.1:7501'];
   const data = cluster.directoryOf(1);
-  await run(3, /already belongs to a member/, 'snapshot', 'restore', runbook.file, '--data', data, ...memberFlags);
+  await run(3, /already belongs to a member/, 'snapshot', 'restore', target.file, '--data', data, ...memberFlags);
   await run(
     2,
     /incarnation must be an integer from 2 to/,
     'snapshot',
     'restore',
-    runbook.file,
+    target.file,
     '--data',
-    runbook.data('x'),
+    target.data('x'),
     ...memberFlags,
     '--incarnation',
     '1',
   );
-  await run(2, /--data is required/, 'snapshot', 'restore', runbook.file, ...memberFlags);
-  await run(2, /expected save FILE, inspect FILE, restore FILE/, 'snapshot', 'take', runbook.file);
+  await run(2, /data is required/, 'snapshot', 'restore', target.file, ...memberFlags);
+  await run(2, /expected save FILE, inspect FILE, restore FILE/, 'snapshot', 'take', target.file);
   await run(2, /verify DIR or export DIR FILE/, 'data', 'verify');
-  await run(3, /There is no directory/, 'data', 'verify', runbook.data('none'));
-  truncateSync(runbook.file, readFileSync(runbook.file).length - 1);
-  const cut = await run(1, /is not a valid snapshot/, 'snapshot', 'inspect', runbook.file, '--json');
+  await run(3, /There is no directory/, 'data', 'verify', target.data('none'));
+  truncateSync(target.file, readFileSync(target.file).length - 1);
+  const cut = await run(1, /is not a valid snapshot/, 'snapshot', 'inspect', target.file, '--json');
   assert.equal((JSON.parse(cut) as { intact: boolean }).intact, false);
   await run(
     3,
     /is not a valid snapshot/,
     'snapshot',
     'restore',
-    runbook.file,
+    target.file,
     '--data',
-    runbook.data('y'),
+    target.data('y'),
     ...memberFlags,
   );
-  assert.ok(!existsSync(runbook.data('y')), 'restore must verify the file before it creates the directory');
+  assert.ok(!existsSync(target.data('y')), 'restore must verify the file before it creates the directory');
   await cluster.kill(1);
   await run(0, /^$/, 'data', 'verify', data);
   truncateSync(join(data, 'anchor'), 100);

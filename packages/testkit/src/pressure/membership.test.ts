@@ -197,6 +197,41 @@ test('a member that was removed while down or has a wiped disk is rejected and l
   await cluster.member(wiped).line(/was its disk wiped/, waitTimeoutMs);
 });
 
+test('a member that lost its disk is replaced at its address, with one command and token for all servers', {
+  timeout,
+}, async () => {
+  await using cluster = await TestCluster.start();
+  await waitForVoters(cluster, [1, 2, 3]);
+  const replace = ['member', 'replace', '3', '--data', cluster.directoryOf(1)];
+  assert.match((await runConclave(replace)).stderr, /member 3 is still running/);
+  await cluster.kill(3);
+  await rm(cluster.directoryOf(3), { recursive: true });
+  // A supervisor restarts it before the operator notices.
+  cluster.run(3);
+  await cluster.member(3).line(/was its disk wiped/, waitTimeoutMs);
+  await cluster.kill(3);
+  const isDown = async (): Promise<boolean> => /^3 .* unreachable /m.test(await member(cluster, 'list'));
+  await waitFor(isDown, waitTimeoutMs, () => cluster.output());
+
+  await using replacing = conclave(replace);
+  const token = await replacing.line(/^[\w-]{100,}$/, waitTimeoutMs);
+  const env = { CONCLAVE_JOIN: token };
+  {
+    await using _joining = conclave(cluster.commandOf(3), { env });
+    assert.equal((await replacing.waitForExit(waitTimeoutMs)).code, 0, replacing.output());
+  }
+  // The new member no longer needs the token, and another member ignores it. Together they are a majority.
+  await cluster.kill(1, 2);
+  await using _joined = conclave(cluster.commandOf(3));
+  await using _founder = conclave(cluster.commandOf(2), { env });
+  await using client = await connect({ endpoints: [cluster.endpoint(3)], timeoutMs: waitTimeoutMs });
+  await client.put('key', 'value');
+  assert.deepEqual(
+    (await client.status()).members.map(({ id }) => id),
+    [1, 2, 4],
+  );
+});
+
 test('a cluster starts after all addresses have changed, and member update records the new ones', {
   timeout,
 }, async () => {

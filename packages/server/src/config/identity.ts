@@ -1,0 +1,152 @@
+// Decides which member a process runs as.
+//
+// A server keeps its configuration when its member is replaced, and all pods of a StatefulSet share one. So `id` only
+// selects a place in `members`. The data directory records who holds that place, and a join token hands it to a new
+// member.
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Configuration, EnrollmentMethod, MemberAddress, MemberId } from '@conclave/member';
+import { decodeJoinToken, type JoinToken, ProtocolError } from '@conclave/protocol';
+import { discardUnusedStorage, type Identity, readIdentity } from '@conclave/storage';
+import { clusterName, deriveClusterId, isRestored } from './cluster-id.ts';
+import { Founding } from './founding.ts';
+import { type FoundingOptions, type MemberOptions, type MemberUrls, OptionError, parseEndpoint } from './options.ts';
+
+const maxClusterNameBytes = 40;
+const clusterNamePattern = /^[\x21-\x7e]+$/;
+
+/** A member's identity and initial peers. */
+export interface MemberIdentity {
+  readonly clusterId: string;
+  readonly id: MemberId;
+  /** Includes this member. */
+  readonly members: readonly MemberAddress[];
+  /** This member's peer URL if it was given explicitly, or `null` if it only comes from the join token. */
+  readonly peerUrl: string | null;
+  /** How the member first meets its peers. `none` for a member that joined and whose token is gone. */
+  readonly origin: Founding | Extract<EnrollmentMethod, { by: 'token' | 'none' }>;
+}
+
+/**
+ * Returns the identity that the options and the data directory call for. A join token replaces a directory that never
+ * held data. Rejects with OptionError or StorageError.
+ */
+export async function resolveIdentity(options: MemberOptions): Promise<MemberIdentity> {
+  const { directory } = options;
+  const stored = existsSync(join(directory, 'member.json')) ? await readIdentity(directory) : null;
+  if (!('join' in options)) return configuredIdentity(options, stored);
+  const token = parseToken(options.join);
+  const isTokenOfDirectory = stored?.clusterId === token.clusterId && stored.memberId === token.member;
+  if (isTokenOfDirectory) return joiningIdentity(options, token);
+  const mismatch = describeMismatch(options, token);
+  if (stored !== null && isFounding(options) && (mismatch !== null || isSuperseded(token, stored))) {
+    return configuredIdentity(options, stored);
+  }
+  if (mismatch !== null) throw new OptionError(mismatch);
+  // A supervisor restarts a member that lost its disk, which then creates an empty directory under its old ID.
+  if (stored !== null && !(await discardUnusedStorage(directory))) {
+    throw new OptionError(
+      `the join token is for member ${token.member} of ${token.clusterId}, but ${directory} holds the data of member ` +
+        `${stored.memberId} of ${stored.clusterId}: use an empty directory`,
+    );
+  }
+  return joiningIdentity(options, token);
+}
+
+function isFounding(options: MemberOptions): options is FoundingOptions {
+  const { cluster, id, members = [] } = options;
+  return cluster !== undefined && members.some((member) => member.id === id);
+}
+
+/** Explains why the token is not meant for the server with these options. Returns `null` if it is. */
+function describeMismatch({ cluster, id, members = [] }: MemberOptions, token: JoinToken): string | null {
+  if (cluster !== undefined && cluster !== clusterName(token.clusterId)) {
+    return `the join token is for the cluster ${clusterName(token.clusterId)}, but --cluster is ${cluster}`;
+  }
+  const peerUrl = members.find((member) => member.id === id)?.peerUrl;
+  if (id === undefined || id === token.member || peerUrl === token.peerUrl) return null;
+  const configured = peerUrl === undefined ? `member ${id}` : `member ${id} at ${peerUrl}`;
+  return `the join token is for member ${token.member} at ${token.peerUrl}, but --id selects ${configured}`;
+}
+
+/** Returns whether a later replacement or a restore has filled the directory since the token was used. */
+function isSuperseded({ clusterId, member }: JoinToken, stored: Identity): boolean {
+  return stored.clusterId === clusterId ? stored.memberId > member : isRestored(stored.clusterId);
+}
+
+/** Returns the configured founder, or the member that has taken its place. Storage rejects any other directory. */
+function configuredIdentity(options: FoundingOptions, stored: Identity | null): MemberIdentity {
+  const { cluster, id, members } = options;
+  const founder = foundingIdentity(options);
+  const isSameCluster = stored !== null && clusterName(stored.clusterId) === cluster;
+  if (isSameCluster && stored.memberId > id && !members.some((member) => member.id === stored.memberId)) {
+    const addresses = parseAddresses(renumber(members, id, stored.memberId));
+    return { ...founder, clusterId: stored.clusterId, id: stored.memberId, members: addresses, origin: { by: 'none' } };
+  }
+  const origin = new Founding(options);
+  return { ...founder, clusterId: isSameCluster ? stored.clusterId : origin.newClusterId(), origin };
+}
+
+/** Validates the options of a founder. The cluster ID is the one for a cluster without a founding secret. */
+export function foundingIdentity({ cluster, id, members }: FoundingOptions): Omit<MemberIdentity, 'origin'> {
+  if (!clusterNamePattern.test(cluster) || cluster.length > maxClusterNameBytes) {
+    throw new OptionError(
+      `cluster name must be 1 to ${maxClusterNameBytes} printable ASCII characters without spaces, got ${JSON.stringify(cluster)}`,
+    );
+  }
+  checkMemberId(id);
+  const addresses = parseAddresses(members);
+  const ids = addresses.map((member) => member.id);
+  const own = addresses.find((member) => member.id === id);
+  if (own === undefined) throw new OptionError(`member ${id} is not among the configured members: ${ids.join(', ')}`);
+  return { clusterId: deriveClusterId(cluster, ids, null), id: own.id, members: addresses, peerUrl: own.peerUrl };
+}
+
+/** Returns the initial Raft configuration. A joining member passes no founders, and waits for the leader to add it. */
+export function initialConfiguration(founders: readonly MemberAddress[]): Configuration {
+  const voters = founders.map(({ id }) => id).toSorted((a, b) => a - b);
+  return { voters, votersOutgoing: [], learners: [], learnersNext: [], leaseReads: false };
+}
+
+function joiningIdentity(options: MemberOptions, token: JoinToken): MemberIdentity {
+  const { clientUrl, clusterId, member, members: others, peerUrl, secret } = token;
+  const overrides = renumber(options.members ?? [], options.id, member);
+  const urlsById = new Map([...others, { id: member, clientUrl, peerUrl }, ...overrides].map((one) => [one.id, one]));
+  const keys = new Map(others.flatMap(({ id, key }) => (key === null ? [] : [[id as MemberId, key] as const])));
+  return {
+    clusterId,
+    id: member as MemberId,
+    members: parseAddresses([...urlsById.values()]),
+    peerUrl: overrides.find(({ id }) => id === member)?.peerUrl ?? null,
+    origin: { by: 'token', secret, keys },
+  };
+}
+
+function renumber(members: readonly MemberUrls[], from: number | undefined, to: number): MemberUrls[] {
+  return members.map((member) => (member.id === from ? { ...member, id: to } : member));
+}
+
+function parseToken(text: string): JoinToken {
+  try {
+    return decodeJoinToken(text);
+  } catch (error) {
+    if (!(error instanceof ProtocolError)) throw error;
+    throw new OptionError(error.message, { cause: error });
+  }
+}
+
+function parseAddresses(members: readonly MemberUrls[]): MemberAddress[] {
+  const seen = new Set<number>();
+  return members.map(({ clientUrl, id, peerUrl }) => {
+    checkMemberId(id);
+    if (seen.has(id)) throw new OptionError(`member ${id} is given twice`);
+    seen.add(id);
+    for (const url of [clientUrl, peerUrl]) parseEndpoint(url);
+    return { id: id as MemberId, name: `member-${id}`, clientUrl, peerUrl };
+  });
+}
+
+function checkMemberId(id: number): void {
+  const isMemberId = Number.isInteger(id) && id > 0 && id < 2 ** 32;
+  if (!isMemberId) throw new OptionError(`member ID must be an integer from 1 to 4294967295, got ${id}`);
+}
