@@ -49,8 +49,8 @@ catalogs:
       specifier: 3.0.0
       version: 3.0.0
     croner:
-      specifier: 11.0.0
-      version: 11.0.0
+      specifier: 11.2.0
+      version: 11.2.0
     diff:
       specifier: 9.0.0
       version: 9.0.0
@@ -267,7 +267,7 @@ importers:
         version: 2.5.0
       croner:
         specifier: 'catalog:'
-        version: 11.0.0
+        version: 11.2.0
       ws:
         specifier: 'catalog:'
         version: 8.23.0
@@ -1857,8 +1857,8 @@ packages:
   commander@2.20.3:
     resolution: {integrity: sha512-GpVkmM8vF2vQUkj2LvZmD35JxeJOLCwJ9cUkugyk2nuhbv3+mJvpLYYt+0+USMxE+oj+ey/lJEnhZw75x/OMcQ==}
 
-  croner@11.0.0:
-    resolution: {integrity: sha512-T17ADjdttrVToyzLpLq9Xb9xzcMwpQ/M3Qs9szhh0MVNTbv6NWQ9OFYa2qlzPYXFMn+uoDlnW1IpIv6cAvFtyA==}
+  croner@11.2.0:
+    resolution: {integrity: sha512-+Aq6/3KuXdJLKVS7sjykUMyqgfIOogCJwcaqhB/6QU/toTrOnEWNhr5EPblhms5Wx+rlOr63N9m7al6lQR0NrQ==}
     engines: {node: '>=18.0'}
 
   detect-libc@2.1.2:
@@ -3271,7 +3271,7 @@ snapshots:
 
   commander@2.20.3: {}
 
-  croner@11.0.0: {}
+  croner@11.2.0: {}
 
   detect-libc@2.1.2: {}
 

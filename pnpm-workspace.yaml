@@ -17,7 +17,7 @@ catalog:
   '@types/ws': 8.18.2
   axe-core: 4.14.1
   classic-level: 3.0.0
-  croner: 11.0.0
+  croner: 11.2.0
   diff: 9.0.0
   dockerfile-utils: 0.16.3
   esbuild: 0.28.2

@@ -78,6 +78,7 @@ async function runJob(parsed: Arguments, client: Client, name: string): Promise<
     const result = await runChild(parsed.childCommand, name, context, settings).catch((error: unknown) => {
       throw error instanceof CommandNotStarted ? new JobNotStartedError(error.message, { cause: error }) : error;
     });
+    running = false;
     code = result.code;
     // An interrupted run must not be recorded as an outcome.
     if (wasSignaled || result.wasTerminated) interrupted.abort();
@@ -98,8 +99,7 @@ async function runJob(parsed: Arguments, client: Client, name: string): Promise<
   } catch (error) {
     if (error instanceof JobNotStartedError) throw error.cause;
     if (!ConclaveError.is(error)) throw error;
-    const gaveUp =
-      interrupted.signal.aborted || (error.code === 'DEADLINE_EXCEEDED' && waitMs !== undefined && !running);
+    const gaveUp = interrupted.signal.aborted || (error.code === 'DEADLINE_EXCEEDED' && waitMs !== undefined);
     if (!gaveUp) throw error;
     const reason = code === exitCode.holdLost ? 'lock lost' : 'interrupted or timed out';
     printError(`conclave once: ${name}: ${reason}, no outcome recorded`);

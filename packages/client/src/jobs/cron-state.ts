@@ -19,15 +19,19 @@ import {
   parseOutcome,
   parseRunStart,
   type RunStart,
+  writeGuarded,
 } from './run.ts';
-import { parseSchedule } from './schedule.ts';
+import { parseSchedule, type Schedule } from './schedule.ts';
 
+export const maxScheduleBytes = 1_024;
 /** Keeps the deletion of old runs within the size limit of a transaction. */
 const maxDeletesPerTrim = 500;
+/** The state is padded to this size. It then does not grow when a run starts, so a full quota does not stop the job. */
+const stateBytes = 512;
 
 /** The stored state of a scheduled job. */
 export interface CronState {
-  /** The cron expression of the instance that last scheduled the job. Each instance follows its own. */
+  /** The cron expression of the instance that last took over the job. */
   readonly schedule: string;
   /** The IANA time zone of `schedule`. */
   readonly timezone: string;
@@ -44,22 +48,41 @@ export type CronRun = JobOutcome & {
 };
 
 /** Returns `null` for a new job. */
-export async function readState(client: Client, path: string): Promise<CronState | null> {
-  const entry = await client.get(`jobs/cron/${path}`);
+export async function readState(client: Client, path: string, call: CallOptions): Promise<CronState | null> {
+  const entry = await client.get(`jobs/cron/${path}`, call);
   return entry === null ? null : parseState(entry);
 }
 
 function parseState(entry: Entry): CronState {
   const fields = parseFields(entry);
   const { running, schedule, timezone } = fields;
-  if (typeof schedule !== 'string' || typeof timezone !== 'string') {
-    throw invalidRecord(entry, 'schedule or timezone is missing');
+  if (!isScheduleText(schedule) || !isScheduleText(timezone)) {
+    throw invalidRecord(entry, `schedule and timezone must be strings of at most ${maxScheduleBytes} bytes`);
   }
   const state = { schedule, timezone, last: parseDate(entry, fields, 'last') };
   if (running === null) return { ...state, running };
   if (typeof running !== 'object') throw invalidRecord(entry, 'running is not an object');
   const start = running as Readonly<Record<string, unknown>>;
-  return { ...state, running: { ...parseRunStart(entry, start), firing: parseDate(entry, start, 'firing') } };
+  const firing = parseDate(entry, start, 'firing');
+  return { ...state, running: firing > state.last ? { ...parseRunStart(entry, start), firing } : null };
+}
+
+function isScheduleText(value: unknown): value is string {
+  return typeof value === 'string' && value.length <= maxScheduleBytes;
+}
+
+/** Returns the time up to which all firings have started or were skipped. */
+export function startedUntil({ last, running }: CronState): Date {
+  return running?.firing ?? last;
+}
+
+/** Returns `null` if this instance cannot parse the schedule, for example because it does not know the time zone. */
+export function storedSchedule({ schedule, timezone }: CronState): Schedule | null {
+  try {
+    return parseSchedule(schedule, timezone);
+  } catch {
+    return null;
+  }
 }
 
 /** The result of `inspectCron`. */
@@ -86,33 +109,31 @@ export async function inspectCron(client: Client, name: string, options: CallOpt
 
 /** Includes the next firing, so that readers such as the dashboard need no cron parser. */
 function serializeState(state: CronState): string {
-  const { last, running, schedule, timezone } = state;
-  return JSON.stringify({ ...state, next: parseSchedule(schedule, timezone).next(running?.firing ?? last) });
+  const next = storedSchedule(state)?.next(startedUntil(state)) ?? null;
+  return JSON.stringify({ ...state, next }).padEnd(stateBytes);
 }
 
-export function stateSteps(path: string, state: CronState): readonly TxnStep[] {
-  return [{ put: `jobs/cron/${path}`, value: serializeState(state) }];
+export function stateStep(path: string, state: CronState): TxnStep {
+  return { put: `jobs/cron/${path}`, value: serializeState(state) };
 }
 
-/** Returns the steps that atomically record an outcome and mark its firing as handled. */
-export function outcomeSteps(path: string, state: CronState, { firing, ...outcome }: CronRun): readonly TxnStep[] {
-  const key = `jobs/runs/${path}/${firing.toISOString()}`;
-  return [
-    { put: key, value: JSON.stringify(outcomeJson(outcome)) },
-    ...stateSteps(path, { ...state, last: firing, running: null }),
-  ];
+export function runStep(path: string, { firing, ...outcome }: CronRun): TxnStep {
+  return { put: `jobs/runs/${path}/${firing.toISOString()}`, value: JSON.stringify(outcomeJson(outcome)) };
 }
 
-/** Returns the recorded runs, newest first. */
+/** Returns the recorded runs, newest first. Skips invalid records, so that one of them cannot hide the others. */
 export async function listRuns(client: Client, path: string, limit: number, call: CallOptions): Promise<CronRun[]> {
   const prefix = `jobs/runs/${path}/`;
-  const runs: CronRun[] = [];
-  for await (const entry of client.list({ prefix }, { ...call, reverse: true, limit })) {
-    const outcome = parseOutcome(entry);
-    const firing = new Date(entry.key.slice(prefix.length));
-    if (outcome !== null) runs.push({ ...outcome, firing });
-  }
-  return runs;
+  const { entries } = await client.list({ prefix }, { ...call, reverse: true, limit });
+  return entries.flatMap((entry) => {
+    try {
+      const outcome = parseOutcome(entry);
+      const firing = parseDate(entry, { firing: entry.key.slice(prefix.length) }, 'firing');
+      return outcome === null ? [] : [{ ...outcome, firing }];
+    } catch {
+      return [];
+    }
+  });
 }
 
 /** Deletes the oldest runs in excess of `keep`. */
@@ -121,30 +142,39 @@ export async function trimRuns(client: Client, lock: Lock, path: string, keep: n
   for await (const { keyBytes } of client.list({ prefix: `jobs/runs/${path}/` }, { keysOnly: true }))
     keys.push(keyBytes);
   const old = keys.slice(0, Math.min(maxDeletesPerTrim, Math.max(0, keys.length - keep)));
-  if (old.length > 0) await client.txn({ if: [lock.guard()], then: old.map((key) => ({ delete: key })) });
+  if (old.length > 0)
+    await writeGuarded(
+      client,
+      lock,
+      old.map((key) => ({ delete: key })),
+    );
 }
 
 /**
- * Repairs a job after an instance with a fast clock marked future firings as handled. The job resumes with the next
- * firing from now. Fix that clock first. Returns `false` if there was nothing to repair.
+ * Repairs a job whose record is invalid, or in which an instance with a fast clock marked future firings as handled.
+ * Fix that clock first. The job resumes with the next firing from now. Returns `false` if there was nothing to repair.
  */
 export async function resetCron(client: Client, name: string, options: CallOptions = {}): Promise<boolean> {
   checkClient(client);
-  const path = escapeName(name);
-  const key = `jobs/cron/${path}`;
+  const key = `jobs/cron/${escapeName(name)}`;
   for (;;) {
     const entry = await client.get(key, options);
     if (entry === null) return false;
-    const { last, running, schedule, timezone } = parseState(entry);
-    const currentTime = now(client);
-    if (last <= currentTime) return false;
-    const state: CronState = {
-      schedule,
-      timezone,
-      last: currentTime,
-      running: running !== null && running.firing <= currentTime ? running : null,
-    };
-    const { ok } = await client.put(key, serializeState(state), { ...options, ifRevision: entry.modRevision });
+    const state = parseStateOrNull(entry);
+    const last = now(client);
+    if (state !== null && startedUntil(state) <= last) return false;
+    const unchanged = { ...options, ifRevision: entry.modRevision };
+    const { ok } = await (state === null
+      ? client.delete(key, unchanged)
+      : client.put(key, serializeState({ ...state, last, running: null }), unchanged));
     if (ok) return true;
+  }
+}
+
+function parseStateOrNull(entry: Entry): CronState | null {
+  try {
+    return parseState(entry);
+  } catch {
+    return null;
   }
 }

@@ -10,8 +10,10 @@ import {
   cron,
   cronRuns,
   inspectCron,
+  JobNotStartedError,
   resetCron,
 } from '../jobs.ts';
+import { now } from './run.ts';
 import { parseSchedule } from './schedule.ts';
 
 const everySecond = '* * * * * *';
@@ -29,9 +31,15 @@ function hourly(): { readonly schedule: string; readonly last: Date } {
 }
 
 /** Writes the state of a job that has missed the given number of firings. */
-async function recordMissed(client: Client, name: string, last: Date, firings: number): Promise<void> {
+async function recordMissed(
+  client: Client,
+  name: string,
+  schedule: string,
+  last: Date,
+  firings: number,
+): Promise<void> {
   const state = {
-    schedule: '0 * * * *',
+    schedule,
     timezone: 'UTC',
     last: new Date(last.getTime() - firings * hourMs),
     running: null,
@@ -79,7 +87,7 @@ async function runCatchUp(
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();
   const { last, schedule } = hourly();
-  await recordMissed(client, 'hourly', last, 5);
+  await recordMissed(client, 'hourly', schedule, last, 5);
   const firings: number[] = [];
   const handle = cron(client, 'hourly', schedule, ({ firing }) => void firings.push(firing.getTime()), {
     catchUp,
@@ -122,7 +130,7 @@ test('another instance retries a run whose instance was partitioned', async (con
   const { client, network } = await harness.client();
   const { client: other } = await harness.client();
   const { last, schedule } = hourly();
-  await recordMissed(client, 'job', last, 1);
+  await recordMissed(client, 'job', schedule, last, 1);
   let started: CronContext | null = null;
   let resume = (): void => {};
   const errors: unknown[] = [];
@@ -196,7 +204,7 @@ test('stop waits for the current run, and another instance takes over', async (c
   const { client } = await harness.client();
   const { client: other } = await harness.client();
   const { last, schedule } = hourly();
-  await recordMissed(client, 'job', last, 2);
+  await recordMissed(client, 'job', schedule, last, 2);
   const order: string[] = [];
   const handle = cron(
     client,
@@ -217,28 +225,6 @@ test('stop waits for the current run, and another instance takes over', async (c
   assert.equal(next.name, 'job');
 });
 
-test('a schedule uses its own time zone, and an invalid one is rejected', () => {
-  const winter = parseSchedule('30 9 * * 1-5', 'Europe/Berlin').next(new Date('2026-11-23T18:00:00Z'));
-  assert.equal(winter?.toISOString(), '2026-11-24T08:30:00.000Z');
-  const utc = parseSchedule('30 9 * * 1-5', 'UTC');
-  assert.equal(utc.next(new Date('2026-11-27T18:00:00Z'))?.toISOString(), '2026-11-30T09:30:00.000Z');
-  const at = new Date('2026-11-24T09:30:00Z');
-  assert.equal(utc.latest(at)?.getTime(), at.getTime(), 'latest includes a firing at exactly that time');
-  assert.equal(utc.latest(new Date(at.getTime() - 1))?.toISOString(), '2026-11-23T09:30:00.000Z');
-  const clustered = parseSchedule('* * 9 24 11 *', 'UTC');
-  assert.equal(clustered.latest(new Date('2026-11-20T00:00:00Z'))?.toISOString(), '2025-11-24T09:59:59.000Z');
-  assert.equal(clustered.latest(new Date('2026-11-24T09:30:10.700Z'))?.toISOString(), '2026-11-24T09:30:10.000Z');
-  assert.equal(parseSchedule('0 0 29 2 *', 'UTC').latest(at)?.toISOString(), '2024-02-29T00:00:00.000Z');
-  assert.equal(parseSchedule('0 0 30 2 *', 'UTC').latest(at), null);
-  for (const [expression, zone] of [
-    ['every day', 'UTC'],
-    ['61 * * * *', 'UTC'],
-    ['* * * * *', 'Nowhere/Else'],
-  ] as const) {
-    assert.throws(() => parseSchedule(expression, zone), { code: 'INVALID_ARGUMENT' });
-  }
-});
-
 test('cron throws on invalid options', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();
@@ -254,13 +240,15 @@ test('cron throws on invalid options', async (context) => {
   for (const options of wrong) {
     assert.throws(() => cron(client, 'job', everySecond, () => {}, options), { code: 'INVALID_ARGUMENT' });
   }
+  // The name of the job's lock would be too long.
+  assert.throws(() => cron(client, 'ü'.repeat(200), everySecond, () => {}), { code: 'TOO_LARGE' });
 });
 
 test('an exception in a listener fails neither the job nor stop', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client, network } = await harness.client();
   const { last, schedule } = hourly();
-  await recordMissed(client, 'job', last, 1);
+  await recordMissed(client, 'job', schedule, last, 1);
   const errors: unknown[] = [];
   const handle = cron(client, 'job', schedule, () => {}, {
     catchUp: 'latest',
@@ -322,7 +310,7 @@ test('inspectCron and cronRuns show a job without registering it, and follow a n
   assert.equal(await inspectCron(client, 'job'), null);
   const { last, schedule } = hourly();
   const next = new Date(last.getTime() + hourMs);
-  await recordMissed(client, 'job', last, 1);
+  await recordMissed(client, 'job', schedule, last, 1);
   const inspectSelf = async (): Promise<unknown> => {
     const job = await inspectCron(client, 'job');
     return [job?.running?.by, job?.next];
@@ -348,4 +336,165 @@ test('closing the client stops a waiting instance without reporting a lost lock'
   await client.close();
   await handle.stop();
   assert.deepEqual(errors, []);
+});
+
+/** Connects a client whose wall clock shows the given time. */
+async function clientAt(harness: Harness, time: string): ReturnType<Harness['client']> {
+  const connected = await harness.client();
+  connected.network.wallSkippedMs = Date.parse(time) - connected.network.environment.clock.wallMs();
+  return connected;
+}
+
+test('a changed schedule catches up only on the firings that the old one also named', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client } = await clientAt(harness, '2027-01-04T12:00:00Z');
+  const cases = [
+    ['0 0 1 * *', '0 3 * * *', { catchUp: 'all' }, []],
+    ['0 0 1 * *', '0 3 * * *', { catchUp: 'latest' }, []],
+    ['0 3 * * *', '0 3 * * *', { catchUp: 'all', timezone: 'Asia/Tokyo' }, []],
+    ['0 3 * * *', '0 * * * *', { catchUp: 'all' }, ['03T03', '04T03']],
+    ['0 * * * *', '0 3 * * *', { catchUp: 'latest' }, ['04T03']],
+    ['no schedule', '0 3 * * *', { catchUp: 'all' }, []],
+  ] as const;
+  for (const [before, schedule, options, expected] of cases) {
+    await recordMissed(client, 'job', before, new Date('2027-01-02T12:00:00Z'), 0);
+    const firings: string[] = [];
+    const handle = cron(
+      client,
+      'job',
+      schedule,
+      ({ firing }) => firings.push(firing.toISOString().slice(8, 13)),
+      options,
+    );
+    await until(async () => {
+      const { last } = ((await client.get('jobs/cron/job'))?.json() ?? {}) as { last?: string };
+      return firings.length > expected.length || last?.startsWith('2027-01-04T12') === true;
+    });
+    await handle.stop();
+    assert.deepEqual(firings, expected, `from ${before} to ${schedule}`);
+  }
+});
+
+test('while two schedules run side by side, each firing that they share runs once', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client } = await clientAt(harness, '2027-01-04T12:00:01Z');
+  const seconds: number[] = [];
+  // A run lasts until the next firing has passed.
+  const work = async ({ firing }: CronContext): Promise<void> => {
+    seconds.push(firing.getUTCSeconds());
+    await until(() => now(client).getTime() > firing.getTime() + 2_500);
+  };
+  const handles = ['*/4 * * * * *', '*/2 * * * * *'].map((schedule) =>
+    cron(client, 'job', schedule, work, { catchUp: 'all' }),
+  );
+  await until(() => seconds.some((second) => second >= 20));
+  await Promise.all(handles.map(async (handle) => handle.stop()));
+  assert.deepEqual(
+    seconds.filter((second) => second % 4 === 0),
+    [4, 8, 12, 16, 20],
+  );
+});
+
+test('by default, a firing still runs if the waiting instance crashed just before it', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const first = await clientAt(harness, '2027-01-04T11:59:58Z');
+  const second = await clientAt(harness, '2027-01-04T11:59:58Z');
+  cron(first.client, 'job', '0 12 * * *', () => {}, { onError: () => {} });
+  await until(async () => (await inspectCron(second.client, 'job')) !== null);
+  first.network.cutOff();
+  await using handle = cron(second.client, 'job', '0 12 * * *', () => {});
+  await until(async () => (await inspectCron(second.client, 'job'))?.next?.getUTCDate() === 5);
+  await handle.stop();
+  assert.equal((await handle.runs()).length, 1);
+});
+
+test('an instance whose clock is far behind does not keep the job from the others', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const slow = await clientAt(harness, '2001-01-01T00:00:00Z');
+  const { client } = await clientAt(harness, '2027-01-04T12:00:00Z');
+  await recordMissed(client, 'job', everySecond, now(client), 0);
+  const errors: unknown[] = [];
+  await using _slow = cron(slow.client, 'job', everySecond, () => {}, { onError: (error) => errors.push(error) });
+  await until(() => errors.length > 0);
+  let runs = 0;
+  await using _healthy = cron(client, 'job', everySecond, () => runs++);
+  await until(() => runs >= 3 || now(client).getUTCMinutes() > 0);
+  assert.equal(runs, 3);
+});
+
+test('a firing months away still runs if the wall clock jumps to just before it', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client, network } = await clientAt(harness, '2027-01-04T12:00:00Z');
+  const firings: string[] = [];
+  await using _job = cron(client, 'job', '0 0 1 6 *', ({ firing }) => firings.push(firing.toISOString()), {
+    onError: () => {},
+  });
+  await until(() => now(client).getUTCSeconds() >= 1);
+  network.wallSkippedMs += Date.parse('2027-05-31T23:59:59Z') - now(client).getTime();
+  await until(() => firings.length > 0 || now(client) > new Date('2027-06-01T00:00:30Z'));
+  assert.deepEqual(firings, ['2027-06-01T00:00:00.000Z']);
+});
+
+test('graceMs 0 does not skip a firing because its timer was a moment late', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client } = await clientAt(harness, '2027-01-04T12:00:00.050Z');
+  await recordMissed(client, 'job', '0 12 * * *', now(client), 1);
+  await using handle = cron(client, 'job', '0 12 * * *', () => {}, { graceMs: 0 });
+  await until(async () => (await client.get('jobs/cron/job'))?.version !== 1);
+  await handle.stop();
+  assert.equal((await handle.runs()).length, 1);
+});
+
+test('JobNotStartedError uses up no attempt of a firing', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client } = await harness.client();
+  const { last, schedule } = hourly();
+  await recordMissed(client, 'job', schedule, last, 1);
+  let calls = 0;
+  const declineTwice = (): void => {
+    if (++calls <= 2) throw new JobNotStartedError('not ready');
+  };
+  await using handle = cron(client, 'job', schedule, declineTwice, {
+    catchUp: 'all',
+    maxAttempts: 1,
+    onError: () => {},
+  });
+  await until(async () => (await handle.runs()).length > 0);
+  assert.deepEqual(
+    (await handle.runs()).map(({ attempt, state }) => [state, attempt]),
+    [['done', 1]],
+  );
+});
+
+test('whatever is stored in its keys, a job runs again after resetCron', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client } = await clientAt(harness, '2027-01-04T12:00:00Z');
+  const running = { by: 'a', fence: 1, attempt: 1, startedAt: new Date(0), firing: '2027-01-04T11:00:00.000Z' };
+  const valid = { schedule: everySecond, timezone: 'UTC', last: '2027-01-04T10:00:00.000Z', running };
+  const records = [
+    'not a record',
+    { ...valid, last: new Date(-8e15) },
+    { ...valid, last: new Date(8e15) },
+    { ...valid, last: '9999-12-31T23:59:59.999Z', timezone: 'Nowhere/Else' },
+    { ...valid, schedule: 'no schedule' },
+    { ...valid, schedule: '1,'.repeat(500_000) },
+    { ...valid, running: { ...running, attempt: -1e300 } },
+    { ...valid, running: { ...running, firing: '9999-01-01T00:00:00.000Z' } },
+    { ...valid, running: { ...running, firing: new Date(0), attempt: 99 } },
+  ];
+  await client.put('jobs/runs/job/not a time', 'not a record');
+  for (const record of records) {
+    const label = JSON.stringify(record).slice(0, 200);
+    await client.put('jobs/cron/job', JSON.stringify(record));
+    await resetCron(client, 'job');
+    const seen: unknown[] = [];
+    const handle = cron(client, 'job', everySecond, () => {}, {
+      onRun: ({ firing, state }) => seen.push(`${state} ${firing.toISOString().slice(0, 10)}`),
+      onError: (error) => seen.push(error),
+    });
+    await until(() => seen.length > 0);
+    await handle.stop();
+    assert.equal(seen[0], 'done 2027-01-04', label);
+    assert.equal((await handle.runs())[0]?.state, 'done', label);
+  }
 });

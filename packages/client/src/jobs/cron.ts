@@ -9,24 +9,41 @@ import {
   type Rules,
   shortText,
 } from '../argument.ts';
-import { type CallOptions, Condition, callRules, onAbort } from '../call.ts';
+import { bounds } from '../bounds.ts';
+import { type CallOptions, callRules, onAbort } from '../call.ts';
 import type { Client } from '../client.ts';
 import { checkClient, getCore } from '../client-handle.ts';
 import { ConclaveError } from '../error.ts';
 import type { Lock } from '../lock/handle.ts';
 import { ttlRule } from '../session/session.ts';
-import { type CronRun, type CronState, listRuns, outcomeSteps, readState, stateSteps, trimRuns } from './cron-state.ts';
+import {
+  type CronRun,
+  type CronState,
+  listRuns,
+  maxScheduleBytes,
+  readState,
+  runStep,
+  startedUntil,
+  stateStep,
+  storedSchedule,
+  trimRuns,
+} from './cron-state.ts';
 import {
   abandonedOutcome,
+  defaultMaxAttempts,
   escapeName,
   executeRun,
   instanceName,
   type JobContext,
+  type JobOutcome,
   maxByBytes,
   now,
   releaseQuietly,
+  retryMs,
+  sleep,
+  writeGuarded,
 } from './run.ts';
-import { parseSchedule, type Schedule } from './schedule.ts';
+import { findFiring, parseSchedule, type Schedule } from './schedule.ts';
 
 export type { CronRun } from './cron-state.ts';
 
@@ -51,7 +68,10 @@ export interface CronOptions {
   readonly catchUp?: CatchUp;
   /** IANA time zone of the schedule. Default: `UTC`, regardless of the machine's time zone. */
   readonly timezone?: string;
-  /** With `catchUp: 'none'`, how many milliseconds late a run may still start, 0 to `Infinity`. Default: 10,000. */
+  /**
+   * With `catchUp: 'none'`, how many milliseconds late a run may still start, 0 to `Infinity`. Default: `ttlMs` plus
+   * 10,000, so that the takeover from a crashed instance skips no firing.
+   */
   readonly graceMs?: number;
   /** Milliseconds until another instance takes over from a crashed one, 1,000 to 300,000. Default: 15,000. */
   readonly ttlMs?: number;
@@ -80,20 +100,23 @@ export interface CronHandle extends AsyncDisposable {
   readonly name: string;
   /** Returns the recent runs of all instances, newest first. */
   runs(options?: RunsOptions): Promise<CronRun[]>;
-  /** Stops scheduling on this instance, and waits for its current run to finish. Never rejects. */
+  /**
+   * Stops scheduling on this instance, and waits until its current run has finished and is recorded. The job itself
+   * must therefore not await it. Never rejects.
+   */
   stop(): Promise<void>;
 }
 
 /** A recorded firing further in the future than this indicates a wrong clock. */
 const maxAheadMs = 60_000;
-const defaultGraceMs = 10_000;
-const defaultMaxAttempts = 5;
+/** The default `graceMs` exceeds the TTL by this much. */
+const graceMarginMs = 10_000;
 const defaultKeep = 100;
 const maxKeep = 1_000;
-const maxScheduleBytes = 1_024;
-/** The wall clock can jump, so long sleeps are split. */
-const maxSleepMs = 30_000;
-const retryMs = 1_000;
+/** Timers fire late, so a run that starts within its second is on time whatever `graceMs` is. */
+const minGraceMs = 1_000;
+/** Long sleeps are split, so that a jump of the wall clock is noticed within the default grace period. */
+const maxSleepMs = 5_000;
 
 /**
  * Runs a job on a cron schedule, on one of the instances that register the same name. `schedule` has five fields, or
@@ -101,7 +124,7 @@ const retryMs = 1_000;
  *
  * The cluster records completed firings, so clock differences never repeat one. If an instance crashes during a run,
  * another one retries it with a larger fence, so the job should be idempotent.
- * @throws `INVALID_ARGUMENT` if the schedule or an option is invalid.
+ * @throws `INVALID_ARGUMENT` if the schedule is invalid or never fires, or if an option is invalid.
  */
 export function cron(
   client: Client,
@@ -164,9 +187,9 @@ class CronInstance implements CronHandle {
     this.#run = run;
     this.#options = options;
     this.#path = escapeName(name);
-    onAbort(options.signal, () => this.#stopping.abort(options.signal?.reason));
+    const stopListening = onAbort(options.signal, () => this.#stopping.abort(options.signal?.reason));
     if (options.signal?.aborted === true) this.#stopping.abort(options.signal.reason);
-    this.#stopped = this.#runLoop();
+    this.#stopped = this.#runLoop().finally(stopListening);
   }
 
   async runs(options: RunsOptions = {}): Promise<CronRun[]> {
@@ -230,15 +253,22 @@ class CronInstance implements CronHandle {
       let state = await this.#loadState(lock);
       while (!this.#isStopping && !lock.signal.aborted) {
         const currentTime = now(this.#client);
-        const due = this.#findDue(state, currentTime);
         if (this.#isAhead(state, currentTime)) {
           await this.#sleep(retryMs, lock.signal);
+          // The wrong clock may be this instance's own, so the others get their turn.
+          if (lock.isContended) return;
           state = await this.#loadState(lock);
-        } else if (state.schedule !== schedule || state.timezone !== timezone) {
-          state = await this.#record(lock, { ...state, schedule, timezone });
-        } else if (due === null) await this.#sleepUntil(this.#schedule.next(state.last), lock.signal);
-        else if (due.runs) return await this.#execute(lock, state, due.firing);
-        else state = await this.#record(lock, { ...state, last: due.firing });
+          continue;
+        }
+        const due = this.#findDue(state, currentTime);
+        if (due?.runs === true) return await this.#execute(lock, state, due.firing);
+        if (due !== null) state = await this.#record(lock, { ...state, last: due.firing });
+        else if (this.#follows(state)) await this.#sleepUntil(this.#schedule.next(state.last), lock.signal);
+        else {
+          // A changed schedule starts now. Its earlier times were never scheduled, so they were not missed.
+          const last = currentTime > state.last ? currentTime : state.last;
+          state = await this.#record(lock, { schedule, timezone, last, running: null });
+        }
       }
       lock.signal.throwIfAborted();
     } finally {
@@ -248,24 +278,30 @@ class CronInstance implements CronHandle {
 
   /** A new job starts now, so earlier firings do not count as missed. */
   async #loadState(lock: Lock): Promise<CronState> {
-    const state = await readState(this.#client, this.#path);
+    const state = await readState(this.#client, this.#path, { signal: this.#stopping.signal });
     const { expression: schedule, timezone } = this.#schedule;
     return state ?? this.#record(lock, { schedule, timezone, last: now(this.#client), running: null });
   }
 
   async #record(lock: Lock, state: CronState): Promise<CronState> {
-    const { ok } = await this.#client.txn({ if: [lock.guard()], then: stateSteps(this.#path, state) });
-    if (!ok) throw new ConclaveError('LOCK_LOST', `cron ${this.name}: the job's lock was lost`);
+    await writeGuarded(this.#client, lock, [stateStep(this.#path, state)]);
     return state;
   }
 
-  /** Whether an instance with a fast clock has marked future firings as handled. Reports the problem once. */
-  #isAhead({ last }: CronState, currentTime: Date): boolean {
-    const isAhead = last.getTime() - currentTime.getTime() > maxAheadMs;
+  /** Whether this instance has the schedule that the cluster has stored. */
+  #follows({ schedule, timezone }: CronState): boolean {
+    return schedule === this.#schedule.expression && timezone === this.#schedule.timezone;
+  }
+
+  /** Whether the job has started firings that are in this instance's future. Reports the problem once. */
+  #isAhead(state: CronState, currentTime: Date): boolean {
+    const until = startedUntil(state);
+    const isAhead = until.getTime() - currentTime.getTime() > maxAheadMs;
     if (isAhead && !this.#hasReportedAhead) {
       const message =
-        `cron ${this.name}: paused until ${last.toISOString()} by an instance whose clock was ahead ` +
-        `(it is now ${currentTime.toISOString()}). Fix that clock, then call resetCron()`;
+        `cron ${this.name}: paused until ${until.toISOString()}, because the job has already run up to that time. ` +
+        `This instance's clock says ${currentTime.toISOString()}. If that is right, another clock was ahead: ` +
+        'fix it, then call resetCron()';
       this.#handleError(new ConclaveError('UNAVAILABLE', message));
     }
     this.#hasReportedAhead = isAhead;
@@ -273,42 +309,64 @@ class CronInstance implements CronHandle {
   }
 
   /** Returns the next due firing, and whether to run it or skip ahead to it. */
-  #findDue({ last, running }: CronState, currentTime: Date): { readonly firing: Date; readonly runs: boolean } | null {
+  #findDue(state: CronState, currentTime: Date): { readonly firing: Date; readonly runs: boolean } | null {
     // The instance that started this run lost its lock before it recorded an outcome.
-    if (running !== null && running.firing > last) return { firing: running.firing, runs: true };
-    const { catchUp = 'none', graceMs = defaultGraceMs } = this.#options;
-    const firing = catchUp === 'all' ? this.#schedule.next(last) : this.#schedule.latest(currentTime);
-    if (firing === null || firing > currentTime || firing <= last) return null;
-    return { firing, runs: catchUp !== 'none' || currentTime.getTime() - firing.getTime() <= graceMs };
+    if (state.running !== null) return { firing: state.running.firing, runs: true };
+    const { catchUp = 'none', ttlMs = bounds.defaultSessionTtlMs, graceMs = ttlMs + graceMarginMs } = this.#options;
+    const schedules = [this.#schedule];
+    // Until a change of schedule is recorded, only the firings that both schedules name can have been missed.
+    if (!this.#follows(state)) {
+      const previous = storedSchedule(state);
+      if (previous === null) return null;
+      schedules.push(previous);
+    }
+    const firing = findFiring(schedules, catchUp === 'all' ? 'first' : 'last', state.last, currentTime);
+    if (firing === null) return null;
+    const lateMs = currentTime.getTime() - firing.getTime();
+    return { firing, runs: catchUp !== 'none' || lateMs <= Math.max(minGraceMs, graceMs) };
   }
 
   async #execute(lock: Lock, state: CronState, firing: Date): Promise<void> {
     const { by, keep, maxAttempts = defaultMaxAttempts, onRun, signal } = this.#options;
     const interrupted = state.running;
-    if (interrupted !== null && interrupted.attempt >= maxAttempts) {
-      const run: CronRun = { ...abandonedOutcome(interrupted, now(this.#client)), firing };
-      const { ok } = await this.#client.txn({ if: [lock.guard()], then: outcomeSteps(this.#path, state, run) });
-      if (ok) this.#callListener(() => onRun?.(run, null), 'onRun');
-      return;
-    }
     const start = {
       by: instanceName(lock, by),
       fence: lock.fence,
       attempt: (interrupted?.attempt ?? 0) + 1,
       startedAt: now(this.#client),
     };
-    const { cause, outcome } = await executeRun(this.#client, {
-      name: this.name,
-      label: `cron ${this.name}`,
-      lock,
-      start,
-      signal,
-      begin: () => stateSteps(this.#path, { ...state, running: { ...start, firing } }),
-      end: (ended) => outcomeSteps(this.#path, state, { ...ended, firing }),
-      run: (context) => this.#run({ ...context, firing }),
-    });
-    await trimRuns(this.#client, lock, this.#path, keep);
+    const end = (outcome: JobOutcome): Promise<CronRun> => this.#finish(lock, state, { ...outcome, firing });
+    const { cause, outcome } =
+      interrupted !== null && interrupted.attempt >= maxAttempts
+        ? { cause: null, outcome: await end(abandonedOutcome(interrupted, now(this.#client))) }
+        : await executeRun(this.#client, {
+            name: this.name,
+            label: `cron ${this.name}`,
+            lock,
+            start,
+            signal,
+            begin: () => this.#record(lock, { ...state, running: { ...start, firing } }),
+            undo: () => this.#record(lock, state),
+            end,
+            run: (context) => this.#run({ ...context, firing }),
+            onError: (error) => this.#handleError(error),
+          });
     this.#callListener(() => onRun?.({ ...outcome, firing }, cause), 'onRun');
+    await trimRuns(this.#client, lock, this.#path, keep);
+  }
+
+  /** Marks the run's firing as handled, and adds the run to the history unless the cluster refuses that. */
+  async #finish(lock: Lock, state: CronState, run: CronRun): Promise<CronRun> {
+    const handled = { ...state, last: run.firing, running: null };
+    try {
+      await writeGuarded(this.#client, lock, [runStep(this.#path, run), stateStep(this.#path, handled)]);
+    } catch (error) {
+      if (!ConclaveError.is(error) || !['LIMIT_EXCEEDED', 'PERMISSION_DENIED'].includes(error.code)) throw error;
+      await this.#record(lock, handled);
+      const message = `cron ${this.name}: the run of ${run.firing.toISOString()} is missing from the history`;
+      this.#handleError(new ConclaveError(error.code, `${message}: ${error.message}`, { cause: error }));
+    }
+    return run;
   }
 
   async #sleepUntil(next: Date | null, lost: AbortSignal): Promise<void> {
@@ -318,10 +376,6 @@ class CronInstance implements CronHandle {
 
   /** Returns early if the instance stops or `signal` aborts. */
   async #sleep(durationMs: number, signal?: AbortSignal): Promise<void> {
-    const { environment } = getCore(this.#client);
-    const deadline = { atMs: environment.clock.nowMs() + durationMs, signal };
-    const stopped = new Condition(environment, 'sleep', this.#stopping.signal);
-    // The wait rejects on timeout, stop and abort. None of these is an error here.
-    await stopped.until(() => this.#isStopping, deadline).catch(() => {});
+    await sleep(this.#client, durationMs, this.#stopping.signal, signal);
   }
 }

@@ -62,6 +62,13 @@ test('a result that cannot be recorded fails the job, and a corrupt record is re
   assert.match(large.state === 'failed' ? large.error : '', /at most 65536 bytes, got 70002/);
   const odd = await once(client, 'odd', () => () => 1);
   assert.match(odd.state === 'failed' ? odd.error : '', /not JSON/);
+  const controller = new AbortController();
+  const finishDespiteSignal = (): bigint => {
+    controller.abort();
+    return 1n;
+  };
+  const late = await once(client, 'late', finishDespiteSignal, { signal: controller.signal });
+  assert.match(late.state === 'failed' ? late.error : '', /succeeded, but its result cannot be recorded/);
   await client.put('jobs/once/damaged', '"running"');
   await assert.rejects(
     once(client, 'damaged', () => 1),
@@ -133,6 +140,19 @@ test('another instance retries a canceled job', async (context) => {
   await assert.rejects(canceled, (error) => ConclaveError.is(error, 'CANCELLED'));
   const outcome = await once(other, 'job', ({ attempt }) => attempt);
   assert.deepEqual([outcome.state === 'done' && outcome.result, outcome.ran], [2, true]);
+});
+
+test('a job that is canceled while its start is recorded does not run', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client } = await harness.client();
+  const controller = new AbortController();
+  const txn = client.txn.bind(client);
+  client.txn = async (...call) => txn(...call).finally(() => controller.abort());
+  await assert.rejects(
+    once(client, 'job', () => 1, { signal: controller.signal }),
+    { code: 'CANCELLED' },
+  );
+  assert.equal(await inspectOnce(client, 'job'), null);
 });
 
 test('JobNotStartedError leaves the record unchanged and does not count as an attempt', async (context) => {

@@ -1,16 +1,17 @@
 import { callback, check, checkOptions, integer, type Rules, shortText } from '../argument.ts';
 import { type CallOptions, callRules } from '../call.ts';
 import type { Client } from '../client.ts';
-import { checkClient } from '../client-handle.ts';
+import { checkClient, getCore } from '../client-handle.ts';
 import { ConclaveError } from '../error.ts';
+import type { Lock } from '../lock/handle.ts';
 import { type Session, sessionRule, ttlRule } from '../session/session.ts';
 import {
   abandonedOutcome,
+  defaultMaxAttempts,
   escapeName,
   executeRun,
   instanceName,
   type JobContext,
-  JobNotStartedError,
   type JobOutcome,
   maxByBytes,
   now,
@@ -20,9 +21,11 @@ import {
   parseRunStart,
   type RunStart,
   releaseQuietly,
+  writeGuarded,
 } from './run.ts';
 
-const defaultMaxAttempts = 5;
+/** A running job's record is padded by this much, so that a short outcome can replace it even at a full quota. */
+const reservedBytes = 256;
 
 export type OnceContext = JobContext;
 
@@ -60,6 +63,7 @@ export type OnceOutcome = JobOutcome & {
  *
  * If the instance crashes during the run, another one retries with a larger fence, so the job should be idempotent. The
  * result must be JSON of at most 64 KiB. `timeoutMs` limits the wait for other instances, not the job.
+ * If the cluster refuses to record the outcome, the call reports that to the client's `onError` and keeps trying.
  * @throws `LOCK_LOST` if this instance lost the job's lock during the run.
  * @throws `JobNotStartedError` if the job throws it.
  */
@@ -89,9 +93,7 @@ export async function once<T>(
     if (outcome !== null) return { ...outcome, ran: false, cause: null };
     const interrupted: RunStart | null = entry === null ? null : parseRunStart(entry, parseFields(entry));
     if (interrupted !== null && interrupted.attempt >= maxAttempts) {
-      const abandoned = abandonedOutcome(interrupted, now(client));
-      const { ok } = await client.txn({ if: [lock.guard()], then: [{ put: key, value: serializeOutcome(abandoned) }] });
-      if (!ok) throw new ConclaveError('LOCK_LOST', `once ${name}: the job's lock was lost`);
+      const abandoned = await writeOutcome(client, lock, key, abandonedOutcome(interrupted, now(client)));
       return { ...abandoned, ran: false, cause: null };
     }
     const start = {
@@ -100,21 +102,19 @@ export async function once<T>(
       attempt: (interrupted?.attempt ?? 0) + 1,
       startedAt: now(client),
     };
+    const label = `once ${name}`;
+    const running = JSON.stringify({ state: 'running', ...start }) + ' '.repeat(reservedBytes);
     const ended = await executeRun(client, {
       name,
-      label: `once ${name}`,
+      label,
       lock,
       start,
       signal,
-      begin: () => [{ put: key, value: JSON.stringify({ state: 'running', ...start }) }],
-      end: (result) => [{ put: key, value: serializeOutcome(result) }],
+      begin: () => writeGuarded(client, lock, [{ put: key, value: running }]),
+      undo: () => writeGuarded(client, lock, [entry === null ? { delete: key } : { put: key, value: entry.value }]),
+      end: (result) => writeOutcome(client, lock, key, result),
       run,
-    }).catch(async (error: unknown) => {
-      // JobNotStartedError does not count as an attempt, so restore the previous record.
-      const restore = entry === null ? { delete: key } : { put: key, value: entry.value };
-      if (error instanceof JobNotStartedError)
-        await client.txn({ if: [lock.guard()], then: [restore] }).catch(() => {});
-      throw error;
+      onError: (error) => getCore(client).environment.report(error, label),
     });
     return { ...ended.outcome, ran: true, cause: ended.cause };
   } finally {
@@ -169,6 +169,21 @@ function recordKey(name: string): string {
   return `jobs/once/${escapeName(name)}`;
 }
 
-function serializeOutcome(outcome: JobOutcome): string {
-  return JSON.stringify(outcomeJson(outcome));
+/** Returns the outcome as it was recorded. If a quota has no room for it, that is a failure with a short message. */
+async function writeOutcome(client: Client, lock: Lock, key: string, outcome: JobOutcome): Promise<JobOutcome> {
+  const write = async (recorded: JobOutcome): Promise<JobOutcome> => {
+    await writeGuarded(client, lock, [{ put: key, value: JSON.stringify(outcomeJson(recorded)) }]);
+    return recorded;
+  };
+  try {
+    return await write(outcome);
+  } catch (refusal) {
+    if (!ConclaveError.is(refusal, 'LIMIT_EXCEEDED')) throw refusal;
+    const { attempt, by, endedAt, fence, startedAt, state } = outcome;
+    const error =
+      state === 'done'
+        ? 'the job succeeded, but a quota left no room for its result'
+        : 'the job failed, and a quota left no room for its error';
+    return write({ state: 'failed', error, by, fence, attempt, startedAt, endedAt });
+  }
 }

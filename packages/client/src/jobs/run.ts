@@ -1,6 +1,6 @@
 import { limits } from '@conclave/protocol';
 import { check, checkSize, shortText } from '../argument.ts';
-import { onAbort } from '../call.ts';
+import { Condition, onAbort } from '../call.ts';
 import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';
 import { ConclaveError, canceledError } from '../error.ts';
@@ -14,6 +14,15 @@ const maxResultBytes = 65_536;
 const maxErrorCharacters = 1_024;
 /** Size limit of the `by` option. */
 export const maxByBytes = 1_024;
+/** Leaves room for `jobs/once/` or `jobs/cron/` in the name of the job's lock. */
+const maxEscapedNameBytes = limits.maxLockNameBytes - 'jobs/once/'.length;
+export const defaultMaxAttempts = 5;
+/** The pause after a failed request. */
+export const retryMs = 1_000;
+/** The client retries a write silently for this long. A lasting failure is reported afterward. */
+const writeTimeoutMs = 10_000;
+/** How long an instance that may not record its outcome keeps the job from the instances that may. */
+const maxDeniedMs = 600_000;
 
 /** The argument of a job function. */
 export interface JobContext {
@@ -60,7 +69,7 @@ export interface RunStart {
   readonly startedAt: Date;
 }
 
-/** One run of a job. Its records are written in transactions that the lock guards. */
+/** One run of a job. It writes its records with `writeGuarded`. */
 export interface RunPlan {
   readonly name: string;
   /** Names the job in error messages. */
@@ -69,19 +78,40 @@ export interface RunPlan {
   readonly start: RunStart;
   /** The caller's signal. If the job throws after it aborts, no outcome is recorded. */
   readonly signal: AbortSignal | undefined;
-  readonly begin: (start: RunStart) => readonly TxnStep[];
-  readonly end: (outcome: JobOutcome) => readonly TxnStep[];
+  /** Records the start. It must take enough room that `end` can succeed at a full quota. */
+  readonly begin: () => Promise<unknown>;
+  /** Reverts `begin`, so that a job that did not start uses up no attempt. */
+  readonly undo: () => Promise<unknown>;
+  /** Marks the run as finished, and returns the outcome as it was recorded. Must be idempotent. */
+  readonly end: (outcome: JobOutcome) => Promise<JobOutcome>;
   readonly run: (context: JobContext) => unknown;
+  /** Called if `end` fails and will be retried. */
+  readonly onError: (error: unknown) => void;
 }
 
-/** Records the start, runs the job and records the outcome. Rejects with LOCK_LOST, CANCELLED or JobNotStartedError. */
+type JobResult =
+  | { readonly state: 'done'; readonly result: unknown; readonly cause: null }
+  | { readonly state: 'failed'; readonly error: string; readonly cause: unknown };
+
+/** Records the start, runs the job and records the outcome. */
 export async function executeRun(client: Client, plan: RunPlan): Promise<{ outcome: JobOutcome; cause: unknown }> {
-  const { start, lock, name, signal, label } = plan;
-  await writeGuarded(client, plan, plan.begin(start));
+  await plan.begin();
+  const { cause, ...result } = await callJob(plan);
+  const outcome = await recordOutcome(client, plan, { ...result, ...plan.start, endedAt: now(client) });
+  return { outcome, cause };
+}
+
+/** Rejects with LOCK_LOST, CANCELLED or JobNotStartedError if the run has no outcome. */
+async function callJob({ label, lock, name, run, signal, start, undo }: RunPlan): Promise<JobResult> {
+  // The process may have been paused or told to stop while it recorded the start.
+  lock.assertHeld();
+  if (signal?.aborted) {
+    await undo().catch(() => {});
+    throw canceledError(signal, label);
+  }
   const controller = new AbortController();
   const stopWatchingLock = onAbort(lock.signal, () => controller.abort(lock.signal.reason));
   const stopListening = onAbort(signal, () => controller.abort(signal?.reason));
-  if (signal?.aborted === true) controller.abort(signal.reason);
   const context: JobContext = {
     name,
     signal: controller.signal,
@@ -91,43 +121,82 @@ export async function executeRun(client: Client, plan: RunPlan): Promise<{ outco
     assertHeld: () => lock.assertHeld(),
     guard: () => lock.guard(),
   };
-  let ended:
-    | { readonly state: 'done'; readonly result: unknown }
-    | { readonly state: 'failed'; readonly error: string };
-  let cause: unknown = null;
   try {
-    ended = { state: 'done', result: toRecordedResult(await plan.run(context)) };
+    return toJobResult(await run(context));
   } catch (error) {
-    if (error instanceof JobNotStartedError) throw error;
-    if (signal?.aborted === true) throw canceledError(signal, label);
-    cause = error;
-    ended = { state: 'failed', error: describeError(error) };
+    if (error instanceof JobNotStartedError) {
+      await undo().catch(() => {});
+      throw error;
+    }
+    if (signal?.aborted) throw canceledError(signal, label);
+    return { state: 'failed', error: describeError(error), cause: error };
   } finally {
     stopWatchingLock();
     stopListening();
   }
-  const outcome: JobOutcome = { ...ended, ...start, endedAt: now(client) };
-  await writeGuarded(client, plan, plan.end(outcome));
-  return { outcome, cause };
 }
 
-async function writeGuarded(client: Client, { lock, label }: RunPlan, steps: readonly TxnStep[]): Promise<void> {
-  lock.assertHeld();
-  const { ok } = await client.txn({ if: [lock.guard()], then: steps });
-  if (!ok) throw new ConclaveError('LOCK_LOST', `${label}: the job's lock was lost, so the run will be retried`);
+/**
+ * Keeps trying for as long as the lock is held, because the next holder would take a run without an outcome for an
+ * interrupted one and repeat it.
+ */
+async function recordOutcome(client: Client, plan: RunPlan, outcome: JobOutcome): Promise<JobOutcome> {
+  const { label, lock, signal } = plan;
+  const { clock } = getCore(client).environment;
+  const deniedUntilMs = clock.nowMs() + maxDeniedMs;
+  let reportedCode: string | null = null;
+  for (;;) {
+    try {
+      return await plan.end(outcome);
+    } catch (error) {
+      if (!ConclaveError.is(error) || error.code === 'LOCK_LOST' || error.code === 'CLIENT_CLOSED') throw error;
+      lock.assertHeld();
+      if (error.code === 'PERMISSION_DENIED' && clock.nowMs() >= deniedUntilMs) throw error;
+      if (error.code !== reportedCode) {
+        const message = `${label}: the job has ended, and is waiting to record its outcome: ${error.message}`;
+        plan.onError(new ConclaveError(error.code, message, { cause: error }));
+      }
+      reportedCode = error.code;
+    }
+    await sleep(client, retryMs, lock.signal, signal);
+    if (signal?.aborted) throw canceledError(signal, label);
+  }
+}
+
+/** Applies the steps, or rejects with LOCK_LOST if another instance may have taken over the job. */
+export async function writeGuarded(client: Client, lock: Lock, steps: readonly TxnStep[]): Promise<void> {
+  const { ok } = await client.txn({ if: [lock.guard()], then: steps }, { timeoutMs: writeTimeoutMs });
+  if (!ok) throw new ConclaveError('LOCK_LOST', `the job's lock ${lock.name} was lost`);
+}
+
+/** Returns early if either signal aborts. */
+export async function sleep(
+  client: Client,
+  durationMs: number,
+  first: AbortSignal,
+  second?: AbortSignal,
+): Promise<void> {
+  const { environment } = getCore(client);
+  const deadline = { atMs: environment.clock.nowMs() + durationMs, signal: second };
+  // The wait rejects on timeout and on abort. Neither is an error here.
+  await new Condition(environment, 'sleep', first).until(() => false, deadline).catch(() => {});
 }
 
 export function now(client: Client): Date {
   return new Date(getCore(client).environment.clock.wallMs());
 }
 
-/** Returns the result after a JSON round trip, as other instances will see it. */
-function toRecordedResult(result: unknown): unknown {
-  if (result === undefined) return null;
-  const text = JSON.stringify(result);
-  if (text === undefined) throw new ConclaveError('INVALID_ARGUMENT', "the job's result is not JSON");
-  checkSize("the job's result", toBytes(text, 'result'), 0, maxResultBytes);
-  return JSON.parse(text);
+/** Passes the job's return value through JSON, so that this instance sees what the others will see. */
+function toJobResult(returned: unknown): JobResult {
+  try {
+    const text = JSON.stringify(returned ?? null);
+    if (text === undefined) throw new ConclaveError('INVALID_ARGUMENT', 'it is not JSON');
+    checkSize('it', toBytes(text, 'result'), 0, maxResultBytes);
+    return { state: 'done', result: JSON.parse(text), cause: null };
+  } catch (cause) {
+    const error = `the job succeeded, but its result cannot be recorded: ${describeError(cause)}`;
+    return { state: 'failed', error, cause };
+  }
 }
 
 function describeError(error: unknown): string {
@@ -151,7 +220,9 @@ export function abandonedOutcome(start: RunStart, endedAt: Date): JobOutcome {
 /** Escapes the name, so that a slash in it cannot put one job's keys under another job's prefix. */
 export function escapeName(name: string): string {
   check('name', name, shortText(limits.maxKeyBytes, 1));
-  return encodeURIComponent(name);
+  const escaped = encodeURIComponent(name);
+  checkSize('the URL-encoded name', toBytes(escaped, 'name'), 1, maxEscapedNameBytes);
+  return escaped;
 }
 
 /** A release that times out continues in the background, and must not hide the job's outcome. */
@@ -174,10 +245,15 @@ export function parseFields(entry: Entry): Fields {
 
 export function parseRunStart(entry: Entry, fields: Fields): RunStart {
   const { attempt, by, fence } = fields;
-  if (typeof by !== 'string' || typeof fence !== 'number' || typeof attempt !== 'number') {
-    throw invalidRecord(entry, 'by, fence or attempt is missing');
+  if (typeof by !== 'string' || by.length > maxByBytes) {
+    throw invalidRecord(entry, `by must be a string of at most ${maxByBytes} bytes`);
   }
+  if (!isCount(fence) || !isCount(attempt)) throw invalidRecord(entry, 'fence and attempt must be positive integers');
   return { by, fence, attempt, startedAt: parseDate(entry, fields, 'startedAt') };
+}
+
+function isCount(value: unknown): value is number {
+  return Number.isSafeInteger(value) && (value as number) > 0;
 }
 
 /** Returns `null` if the run is in progress or was interrupted. */
@@ -193,8 +269,9 @@ export function parseOutcome(entry: Entry): JobOutcome | null {
 
 export function parseDate(entry: Entry, fields: Fields, name: string): Date {
   const text = fields[name];
-  const date = new Date(typeof text === 'string' ? text : Number.NaN);
-  if (Number.isNaN(date.getTime())) throw invalidRecord(entry, `${name} is not a date`);
+  // Date also accepts formats such as "1", which it reads in the machine's time zone.
+  const date = new Date(typeof text === 'string' && /^\d{4}-.*Z$/.test(text) ? text : Number.NaN);
+  if (Number.isNaN(date.getTime())) throw invalidRecord(entry, `${name} is not an ISO time in UTC`);
   return date;
 }
 

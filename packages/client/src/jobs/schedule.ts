@@ -1,3 +1,4 @@
+// Cron expressions. docs/decisions/cron-library.md explains the choice of library and dialect.
 import { Cron } from 'croner';
 import { ConclaveError } from '../error.ts';
 
@@ -11,21 +12,24 @@ export interface Schedule {
   latest(time: Date): Date | null;
 }
 
-/** Upper bound on the gap between two firings. Leap days can be eight years apart. */
-const maxGapMs = 9 * 366 * 86_400_000;
-const resolutionMs = 1_000;
+/** A valid schedule fires after this time. It is recent, because the rules of time zones change. */
+const referenceTime = new Date('2026-01-01T00:00:00Z');
+/** Limits the search for a firing that two schedules share, which blocks the event loop. */
+const maxSearchSteps = 1_000;
 
 /** Parses a cron expression with five fields, or six with leading seconds. */
 export function parseSchedule(expression: string, timezone: string): Schedule {
   try {
-    const cron = new Cron(expression, { timezone, paused: true });
-    // croner detects an unknown time zone only when it computes a time.
-    cron.nextRun(new Date(0));
+    rejectAmbiguous(expression, timezone);
+    const cron = new Cron(expression, { timezone, mode: '5-or-6-parts', fixedTimeRule: 'no-wildcard' });
+    // This also detects an unknown time zone.
+    if (cron.nextRun(referenceTime) === null) throw new Error('no date matches it, so the job would never run');
     return {
       expression,
       timezone,
       next: (after) => cron.nextRun(after),
-      latest: (time) => findLatest((after) => cron.nextRun(after), time.getTime()),
+      // `previousRuns` excludes the whole second that it starts from.
+      latest: (time) => cron.previousRuns(1, new Date(time.getTime() + 1_000))[0] ?? null,
     };
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
@@ -33,23 +37,39 @@ export function parseSchedule(expression: string, timezone: string): Schedule {
   }
 }
 
-/** Searches with `next` only, because `previousRuns` in croner 11.0.0 is inconsistent across the hours of a day. */
-function findLatest(next: (after: Date) => Date | null, atMs: number): Date | null {
-  const nextDue = (fromMs: number): Date | null => {
-    const firing = next(new Date(fromMs));
-    return firing === null || firing.getTime() > atMs ? null : firing;
-  };
-  let lookbackMs = resolutionMs;
-  let dueFiring = nextDue(atMs - lookbackMs);
-  while (dueFiring === null && lookbackMs < maxGapMs) dueFiring = nextDue(atMs - (lookbackMs *= 2));
-  if (dueFiring === null) return null;
-  // More firings may follow the one found. Bisect to find the last.
-  let [low, high] = [dueFiring.getTime(), atMs];
-  while (high - low >= resolutionMs) {
-    const middleMs = Math.floor((low + high) / 2);
-    const later = nextDue(middleMs);
-    if (later === null) high = middleMs;
-    else low = later.getTime();
+/** Rejects input that croner accepts, but may read differently than its author meant it. */
+function rejectAmbiguous(expression: string, timezone: string): void {
+  // Every Quartz and AWS expression has a question mark.
+  if (expression.includes('?')) {
+    throw new Error(
+      '"?" belongs to Quartz and AWS, whose fields and weekday numbers differ. ' +
+        'Write [SECOND] MINUTE HOUR DAY MONTH WEEKDAY, with "*" for "?", names for weekdays and no year',
+    );
   }
-  return new Date(low);
+  if (expression.includes(':')) throw new Error('expected [SECOND] MINUTE HOUR DAY MONTH WEEKDAY, not a date or time');
+  // For example, Intl reads BST as Bangladesh, and EST has no daylight saving time.
+  if (/^(?!UTC|GMT)[A-Z]{3}$/i.test(timezone)) {
+    throw new Error('time zone abbreviations are ambiguous. Use a name such as Europe/London');
+  }
+}
+
+/** Returns the first or last firing in the interval (`after`, `until`] that all the schedules share, or `null`. */
+export function findFiring(
+  schedules: readonly Schedule[],
+  which: 'first' | 'last',
+  after: Date,
+  until: Date,
+): Date | null {
+  let time = which === 'first' ? new Date(after.getTime() + 1) : until;
+  // Each schedule in turn moves `time` to its nearest firing, until none of them has to move it.
+  let agreeing = 0;
+  for (let step = 0; step < maxSearchSteps; step++) {
+    const schedule = schedules[step % schedules.length] as Schedule;
+    const firing = which === 'first' ? schedule.next(new Date(time.getTime() - 1)) : schedule.latest(time);
+    if (firing === null || firing <= after || firing > until) return null;
+    agreeing = firing.getTime() === time.getTime() ? agreeing + 1 : 1;
+    if (agreeing === schedules.length) return firing;
+    time = firing;
+  }
+  return null;
 }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { setPrefixQuota } from '@conclave/client/admin';
 import { type CommandResult, conclave, runConclave } from '../processes/conclave-program.ts';
 import { temporaryDirectory } from '../processes/temporary-directory.ts';
 import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
@@ -104,4 +105,22 @@ test('an interrupted command has no recorded outcome and runs again', { timeout 
   assert.equal((await first.waitForExit(waitTimeoutMs)).code, 143, first.output());
   const next = await once('interrupted', 'echo $CONCLAVE_ATTEMPT');
   assert.deepEqual([next.code, next.stdout], [0, '2']);
+});
+
+test('a command is recorded as done even if a quota fills up while it runs', { timeout }, async () => {
+  using directory = temporaryDirectory();
+  const gate = join(directory.path, 'gate');
+  const running = once('quota', `until test -e ${gate}; do sleep 0.05; done`);
+  await using client = await cluster.connect();
+  const key = 'jobs/once/quota';
+  await waitFor(
+    async () => (await client.get(key)) !== null,
+    waitTimeoutMs,
+    () => 'the command has not started',
+  );
+  await setPrefixQuota(client, key, { bytes: 1 });
+  await writeFile(gate, '');
+  const result = await running;
+  assert.equal(result.code, 0, result.stderr);
+  assert.equal(parseOutcome(result)['state'], 'done');
 });
