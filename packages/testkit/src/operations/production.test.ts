@@ -68,7 +68,7 @@ test('the guides lead from empty servers through a replacement, an upgrade and t
   const latest = (label: string): number =>
     Number([...readOutput(app, 'stdout').matchAll(new RegExp(`^${label} (\\d+)\\n`, 'gm'))].at(-1)?.[1]);
   /** Each restore raises the fences by 2^40. */
-  const waitForApplication = async (limit: number, restores: number): Promise<void> =>
+  const waitForApplication = async (limit: number, restores: number): Promise<boolean> =>
     waitFor(
       () => latest('limit') === limit && Math.floor(latest('fence') / 2 ** 40) === restores,
       waitTimeoutMs,
