@@ -123,7 +123,7 @@ async function run(
   { dashboard, limits, log }: { dashboard: ReadonlyMap<string, WebFile> | null; limits: ConnectionLimits; log: Logger },
 ): Promise<RunningMember> {
   for (const note of storage.notes) log.warn(note);
-  const { clusterId, id, members, peerUrl } = identity;
+  const { clusterId, id, peerUrl } = identity;
   const links = new PeerLinks(() => member, log, dialerOptions(key.certificate, id));
   let fail: (error: Error) => void = () => {};
   const failed = new Promise<never>((_resolve, reject) => (fail = reject));
@@ -176,7 +176,7 @@ async function run(
   const settings = {
     clusterId,
     id,
-    members,
+    members: identity.members,
     peerUrl,
     key: key.publicKey,
     enrollment,

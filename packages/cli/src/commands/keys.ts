@@ -206,8 +206,8 @@ export const remove: Command = {
   run: async (parsed) => {
     const selector = parseSelector(parsed);
     const options = { ...parseReason(parsed), timeoutMs: parseTimeout(parsed) };
-    const remove = parsed.flag('in-batches') ? deleteInBatches : deleteAtOnce;
-    const { deleted, revision } = await withClient(parsed, async (client) => remove(client, selector, options));
+    const deleteKeys = parsed.flag('in-batches') ? deleteInBatches : deleteAtOnce;
+    const { deleted, revision } = await withClient(parsed, async (client) => deleteKeys(client, selector, options));
     if (parsed.flag('json')) printJson({ revision, deleted });
     else console.log(`${deleted} deleted`);
     return deleted === 0 ? exitCode.negative : exitCode.ok;
@@ -232,10 +232,11 @@ async function deleteInBatches(client: Client, selector: Selector, options: Writ
     (await client.list(range, { ...call, keysOnly: true, limit, reverse })).entries.map(({ keyBytes }) => keyBytes);
   // A fixed end keeps other writers from prolonging the loop.
   const [last] = await listKeys(selector, 1, true);
-  let [from] = await listKeys(selector, 1);
+  if (last === undefined) return client.delete(selector, options);
+  let [from = last] = await listKeys(selector, 1);
   let [batchKeys, deleted] = [maxBatchKeys, 0];
-  while (from !== undefined && last !== undefined && Buffer.compare(from, last) < 0) {
-    const to: Uint8Array = (await listKeys({ from, to: last }, batchKeys + 1))[batchKeys] ?? last;
+  while (Buffer.compare(from, last) < 0) {
+    const to = (await listKeys({ from, to: last }, batchKeys + 1))[batchKeys] ?? last;
     try {
       deleted += (await client.delete({ from, to }, options)).deleted;
       from = to;
