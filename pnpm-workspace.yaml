@@ -13,6 +13,7 @@ catalog:
   '@preact/signals': 2.11.4
   '@redis/client': 6.3.1
   '@types/node': 20.19.43
+  '@types/oidc-provider': 8.8.1
   '@types/pg': 8.23.1
   '@types/ws': 8.18.2
   axe-core: 4.14.1
@@ -22,6 +23,7 @@ catalog:
   dockerfile-utils: 0.16.3
   esbuild: 0.28.2
   fast-check: 4.10.2
+  https-proxy-agent: 9.1.0
   jose: 6.3.0
   knip: 6.44.2
   kubernetes-models: 5.1.0
@@ -29,6 +31,7 @@ catalog:
   marked: 18.4.1
   msgpackr: 2.1.3
   node-sqlite3-wasm: 0.8.60
+  oidc-provider: 8.8.1
   oxlint-tsgolint: 7.0.2007
   oxlint: 1.94.0
   pg: 8.23.1

@@ -199,6 +199,8 @@ export interface Environment {
    * identifies the sender for fair scheduling. If this function is omitted, JWTs are refused.
    */
   readonly verifyJwt?: (jwt: string, issuers: readonly Issuer[], client: string) => Promise<VerifiedJwt>;
+  /** Rejects with the reason if the issuer has no usable key. `stored` is the issuer that it would replace. */
+  readonly checkIssuer?: (issuer: Issuer, stored: Issuer | undefined) => Promise<void>;
   /** Receives every audit event, without a rate limit. Must not throw. */
   readonly audit?: (event: AuditEvent) => void;
   /** SHA-256. */

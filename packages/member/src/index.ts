@@ -2,6 +2,7 @@ export type { Configuration, MemberId } from '@conclave/core';
 export { DamagedStateError, UnknownCommandError } from '@conclave/state-machine';
 export type { Applicant } from './access/access-control.ts';
 export { clientIdentity } from './access/client-identity.ts';
+export { CredentialsError, quote } from './access/credentials-error.ts';
 export { FairQueue } from './admission/fair-queue.ts';
 export type { Commands } from './command-level.ts';
 export {

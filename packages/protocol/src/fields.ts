@@ -27,7 +27,8 @@ export const delayMs = integer(0, limits.maxTtlMs);
 /** Milliseconds since the Unix epoch. */
 export const wallTimeMs = integer(0);
 export const valueBytes = bytes(0, limits.maxValueBytes);
-export const author = nullable(string(limits.maxAuthorBytes));
+export const principal = string(limits.maxPrincipalBytes);
+export const author = nullable(principal);
 export const reason = nullable(string(limits.maxReasonBytes));
 export const metadata = record(limits.maxSessionMetadataBytes);
 /** Page size of a list query. 0 requests as many entries as fit in one result. */

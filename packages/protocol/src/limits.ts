@@ -76,8 +76,11 @@ export const limits = {
   maxRetentionPrefixBytes: 256,
   /** Ten years. */
   maxRetentionMs: 315_360_000_000,
+  /** A name in the access rules, or the author that a client without credentials gives. */
   maxAuthorBytes: 128,
-  maxClientHostBytes: 129,
+  /** `ISSUER/SUBJECT`. OpenID Connect allows subjects of 255 ASCII characters. */
+  maxPrincipalBytes: 384,
+  maxClientHostBytes: 385,
   maxReasonBytes: 512,
   /** Encoded size of all access rules together. */
   maxRulesBytes: 1_048_576,
@@ -86,6 +89,8 @@ export const limits = {
   maxRoles: 1_024,
   maxGrantsPerRole: 256,
   maxPrincipals: 4_096,
+  /** Blocks may exceed `maxRulesBytes`, but the rules must still fit in `maxResponseBytes`. */
+  maxBlockedPrincipals: 2_048,
   maxRolesPerPrincipal: 32,
   maxTokens: 4_096,
   tokenHashBytes: 32,
@@ -112,7 +117,8 @@ export const wireLimits = {
   /** Size of a `mutate` or `query` without its operation. */
   maxRequestOverheadBytes: 1_024,
   sessionSecretBytes: 16,
-  maxCredentialsBytes: 16_384,
+  /** Enough for a JWT that lists 500 groups by UUID. */
+  maxCredentialsBytes: 32_768,
   maxSessionsPerConnection: 256,
   maxLeasesPerKeepalive: 1_024,
   maxHoldsPerKeepalive: 1_024,

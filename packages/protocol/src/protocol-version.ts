@@ -3,7 +3,7 @@
 // with its own golden files.
 //
 // History (version, schema hash, changes):
-// 1 065cee7e6bfbbca2 Initial version.
+// 1 e363e6cff998dbd5 Initial version.
 
 export const protocolVersion = 1;
 

@@ -1,6 +1,6 @@
 // Statistics and alarms. They are not replicated state: each member measures itself and broadcasts to its peers.
 
-import { count, memberId, shortString, wallTimeMs } from './fields.ts';
+import { author, count, memberId, shortString, wallTimeMs } from './fields.ts';
 import { wireLimits } from './limits.ts';
 import { list, nullable, struct, union, variantBy } from './schema/composites.ts';
 import { boolean, choice, integer, string } from './schema/primitives.ts';
@@ -126,7 +126,7 @@ export const StatsUpdate = struct({ members: list<MemberStats>(MemberStats, wire
 /** One client connection. */
 export interface ClientDetails extends Infer<typeof ClientDetails> {}
 export const ClientDetails = struct({
-  author: nullable(shortString),
+  author,
   address: nullable(shortString),
   sinceMs: wallTimeMs,
   sessions: count,

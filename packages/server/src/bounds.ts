@@ -112,6 +112,8 @@ export const bounds = {
 
   /** Time to send the headers of the next request. This also closes idle connections. */
   headersTimeoutMs: 5_000,
+  /** Size of the headers of one request, in addition to the largest credentials. This is the default of Node.js. */
+  maxHeaderBytes: 16_384,
   /** Time to send the request body and read the whole response. */
   requestTimeoutMs: 60_000,
   /** Input buffered per connection ahead of the HTTP parser. */

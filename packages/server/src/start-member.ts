@@ -168,6 +168,7 @@ async function run(
     verify: verifyMemberSignature,
     hmac: (secret, message) => createHmac('sha256', secret).update(message).digest(),
     verifyJwt: async (jwt, issuers, client) => jwts.verify(jwt, issuers, client),
+    checkIssuer: async (issuer, stored) => jwts.checkIssuer(issuer, stored),
     audit: (event) => auditLog?.record(event),
     onFatal: (error) => {
       fatalHandling = handleFatal(error);

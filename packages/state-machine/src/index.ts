@@ -1,4 +1,5 @@
 export type { AccessRules } from './access/rules.ts';
+export { validateIssuer } from './access/validation.ts';
 export type { Applied } from './apply.ts';
 export type { DeadlineChange, Notification, SessionEnd } from './apply-context.ts';
 export { type LoadOptions, StateLoader, type StateRecord } from './checkpoint/load.ts';

@@ -12,7 +12,7 @@ const maxEntries = 64;
 const countBytes = 1_024;
 
 /** Upper bound on the size of one lease or lock in a list. */
-const maxListedBytes = 1_408;
+const maxListedBytes = 1_280 + limits.maxPrincipalBytes;
 
 /**
  * Estimates the size of the response from the index alone. The estimate is an upper bound for the current state.
@@ -100,5 +100,5 @@ function listBytes(limit: number, count: number): number {
 
 function requestsBytes(lock: Lock | undefined): number {
   const requests = lock === undefined ? 0 : lock.holders.size + lock.queue.size;
-  return overheadBytes + requests * (overheadBytes + limits.maxAuthorBytes);
+  return overheadBytes + requests * (overheadBytes + limits.maxPrincipalBytes);
 }

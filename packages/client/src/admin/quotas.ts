@@ -41,7 +41,7 @@ export interface Quotas {
 }
 
 const limitRule = orNull(integer(0));
-const nameRule = shortText(limits.maxAuthorBytes, 1);
+const nameRule = shortText(limits.maxPrincipalBytes, 1);
 const prefixRules: Rules<PrefixQuota> = { keys: limitRule, bytes: limitRule };
 const principalRules: Rules<PrincipalQuota> = {
   connections: limitRule,

@@ -83,7 +83,7 @@ export interface CreatedToken {
   readonly expiresAt: Date | null;
 }
 
-/** An identity provider, for `setIssuer`. Exactly one of `keys` and `keysUrl` is required. */
+/** An identity provider, for `setIssuer`. Members get its keys from `keys` or from `keysUrl`. */
 export interface IssuerDefinition {
   /** The issuer's JWTs authenticate the principal `NAME/SUBJECT`. */
   readonly name: string;
@@ -93,7 +93,10 @@ export interface IssuerDefinition {
   readonly audience: string;
   /** The public keys, as the text of a JSON Web Key Set. */
   readonly keys?: string | null;
-  /** The `https://` URL from which members fetch the key set. */
+  /**
+   * The `https://` URL of the key set or of a discovery document. Default without `keys`: `issuer`, followed by
+   * `/.well-known/openid-configuration`.
+   */
   readonly keysUrl?: string | null;
   /** PEM certificates to trust for `keysUrl`. Default: those of Node.js. */
   readonly ca?: string | null;
@@ -108,6 +111,7 @@ const tokenIdBytes = 6;
 const tokenSecretBytes = 32;
 
 const nameRule = shortText(limits.maxAuthorBytes, 1);
+const principalRule = shortText(limits.maxPrincipalBytes, 1);
 const textRule = shortText(limits.maxRuleTextBytes);
 const tokenRules: Rules<CreateTokenOptions> = {
   ...writeRules,
@@ -200,13 +204,13 @@ export async function deletePrincipal(client: Client, name: string, options: Wri
 
 /** Disconnects a principal, which may be `ISSUER/SUBJECT`, and refuses its credentials until `unblockPrincipal`. */
 export async function blockPrincipal(client: Client, name: string, options: WriteOptions = {}): Promise<void> {
-  check('name', name, nameRule);
+  check('name', name, principalRule);
   await change(client, 'blockPrincipal', [{ type: 'blockSet', principal: name, blocked: true }], options);
 }
 
 /** Accepts the credentials of a blocked principal again. */
 export async function unblockPrincipal(client: Client, name: string, options: WriteOptions = {}): Promise<void> {
-  check('name', name, nameRule);
+  check('name', name, principalRule);
   await change(client, 'unblockPrincipal', [{ type: 'blockSet', principal: name, blocked: false }], options);
 }
 
@@ -248,14 +252,16 @@ export async function revokeToken(client: Client, id: string, options: WriteOpti
 }
 
 /**
- * Creates or replaces an issuer of JWTs.
+ * Creates or replaces an issuer of JWTs. If the source of its keys is new, the connected member tries it first.
+ * @throws `INVALID_ARGUMENT` if that member gets no usable key.
  * @throws `NOT_FOUND` if a rule names a role that does not exist.
  */
 export async function setIssuer(client: Client, issuer: IssuerDefinition, options: WriteOptions = {}): Promise<void> {
   checkPart('issuer', issuer, issuerRules);
-  const { bearerFile = null, ca = null, keys = null, keysUrl = null } = issuer;
-  if ((keys === null) === (keysUrl === null))
-    throw new ConclaveError('INVALID_ARGUMENT', 'issuer must have exactly one of keys and keysUrl');
+  checkOptions(options, writeRules);
+  const { bearerFile = null, ca = null, keys = null } = issuer;
+  const discoveryUrl = `${issuer.issuer.replace(/\/$/, '')}/.well-known/openid-configuration`;
+  const keysUrl = issuer.keysUrl ?? (keys === null ? discoveryUrl : null);
   if (keysUrl?.startsWith('https://') === false) throw invalidArgument('issuer.keysUrl', 'an https:// URL', keysUrl);
   if (keys !== null && !isPublicKeySet(keys)) {
     throw new ConclaveError(
@@ -265,12 +271,9 @@ export async function setIssuer(client: Client, issuer: IssuerDefinition, option
   }
   if (ca?.includes('PRIVATE KEY') === true)
     throw new ConclaveError('INVALID_ARGUMENT', 'issuer.ca must not contain a private key');
-  await change(
-    client,
-    'setIssuer',
-    [{ type: 'issuerSet', issuer: { ...issuer, bearerFile, ca, keys, keysUrl } }],
-    options,
-  );
+  const record = { ...issuer, bearerFile, ca, keys, keysUrl };
+  await getCore(client).control('setIssuer', 'issuerCheck', { issuer: record }, options);
+  await change(client, 'setIssuer', [{ type: 'issuerSet', issuer: record }], options);
 }
 
 /**

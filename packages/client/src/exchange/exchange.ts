@@ -45,6 +45,7 @@ const controlResultTypes = {
   accessRequest: 'access',
   authenticate: 'access',
   backupRead: 'backupChunk',
+  issuerCheck: 'issuerChecked',
   keepalive: 'keepaliveResponse',
   leaseTimes: 'leaseTimesResponse',
   proofRequest: 'proof',

@@ -145,9 +145,17 @@ test('a JWT gets the roles of its claims, and a renewal with fewer roles ends it
 test('a JWT is refused if no rule matches, its subject is blocked or unusable, or its verification throws', async (t) => {
   const cluster = await start(t);
   await cluster.change({ type: 'issuerSet', issuer }, { type: 'blockSet', principal: 'ci/bad', blocked: true });
-  const subjects = ['bad', '', 7, 'x'.repeat(126), 'a\nb', '\ud800'].map((sub) => jwt({ sub }));
+  const subjects = ['bad', '', 7, 'x'.repeat(382), 'a\nb', '\ud800'].map((sub) => jwt({ sub }));
   for (const credentials of [...subjects, jwt({ team: 'x' }), jwt({ exp: 1 }), jwt({ exp: 1e300 }), '.{']) {
     assert.equal(await handshakeOf(cluster.connect({ credentials })), 'UNAUTHENTICATED', credentials);
+  }
+});
+
+test('subjects that differ only in their last byte, case or normalization are different principals', async (t) => {
+  const cluster = await start(t);
+  await cluster.change({ type: 'issuerSet', issuer });
+  for (const sub of [`${'ü'.repeat(190)}a`, `${'ü'.repeat(190)}A`, '\u00e9', 'e\u0301']) {
+    assert.equal((await cluster.connect({ credentials: jwt({ sub }) }).wait('welcome')).access.principal, `ci/${sub}`);
   }
 });
 
@@ -174,6 +182,16 @@ test('a claim rule matches exact values, prefixes, array elements and nested cla
     rolesForClaims({ rules: [{ claims: rule, roles: [] }] }, claims) !== null;
   assert.equal(matches({ id: '7', sub: 'repo:*', groups: 'b', '/k8s.io/name~1space': 'shop' }), true);
   for (const rule of [{ sub: 'repo:' }, { id: '7', groups: 'c' }, { none: '*' }, { '/constructor/name': '*' }]) {
+    assert.equal(matches(rule), false, JSON.stringify(rule));
+  }
+});
+
+test('scope and scp are lists of scopes, and no other claim is split', () => {
+  const claims = { scope: 'openid read:all deploy', scp: ['a', 'b'], team: 'Domain Admins', verified: true };
+  const matches = (rule: Record<string, string>): boolean =>
+    rolesForClaims({ rules: [{ claims: rule, roles: [] }] }, claims) !== null;
+  assert.equal(matches({ scope: 'deploy openid', '/scope': 'read:*', scp: 'b a', verified: 'true' }), true);
+  for (const rule of [{ scope: 'read' }, { scope: 'deploy admin' }, { scope: '' }, { team: 'Admins' }]) {
     assert.equal(matches(rule), false, JSON.stringify(rule));
   }
 });

@@ -1,4 +1,12 @@
-import { type Grant, type Permission, ProtocolError, type Requester, wireLimits } from '@conclave/protocol';
+import {
+  type Grant,
+  type Issuer,
+  type Permission,
+  ProtocolError,
+  type Requester,
+  wireLimits,
+} from '@conclave/protocol';
+import { validateIssuer } from '@conclave/state-machine';
 import { asError, type MemberContext } from '../component.ts';
 import type { ClientSocket } from '../environment.ts';
 import { encodeUtf8 } from '../peers/wire.ts';
@@ -38,7 +46,7 @@ export class AccessControl implements CallerServices {
    */
   authenticate(caller: Caller, applicant: Applicant, request: string, done: Callback): void {
     const finish: Callback = (error) => {
-      if (error !== null) caller.audit('unauthenticated', request, [error.message]);
+      if (error !== null) caller.auditRefusal(error, request);
       else if (caller.principal !== null) caller.audit('authenticated', request);
       else if (this.policy.mode === 'observe') caller.audit('observed', request, ['no credentials']);
       done(error);
@@ -89,6 +97,18 @@ export class AccessControl implements CallerServices {
     if (error instanceof ProtocolError) return error;
     this.context.log.error({ error: asError(error).message }, 'the verification of a JWT failed unexpectedly');
     return unauthenticated('the JWT could not be verified');
+  }
+
+  /** Rejects with INVALID_ARGUMENT if this member could not verify any JWT of the issuer. */
+  async checkIssuer(caller: Caller, issuer: Issuer): Promise<void> {
+    const { checkIssuer, machine, settings } = this.context;
+    validateIssuer(issuer);
+    // The member sends this request even if the issuer is never stored, so the audit trail would miss it.
+    if (issuer.keysUrl !== null) caller.audit('action', 'issuerCheck', [`fetch keys from ${issuer.keysUrl}`]);
+    await checkIssuer?.(issuer, machine.rules.issuers.get(issuer.name)).catch((error: unknown) => {
+      const message = `member ${settings.id} cannot load the keys of issuer ${issuer.name}: ${asError(error).message}`;
+      throw new ProtocolError('INVALID_ARGUMENT', message);
+    });
   }
 
   /** Calls `done(true)` once the state contains every acknowledged change, or `done(false)` if that takes too long. */

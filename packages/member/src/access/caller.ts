@@ -20,6 +20,7 @@ import type { AuditEvent } from '../environment.ts';
 import type { Auditor } from './auditor.ts';
 import { clientIdentity } from './client-identity.ts';
 import { anonymous, type Credential, identify, type Subject, unauthenticated } from './credential.ts';
+import { CredentialsError } from './credentials-error.ts';
 import type { Policy } from './policy.ts';
 
 export interface CallerServices {
@@ -181,6 +182,14 @@ export class Caller {
     this.audit('denied', type, [grant]);
     const message = `${this.principal ?? 'a client without credentials'} lacks the permission ${grant}`;
     return new ProtocolError('PERMISSION_DENIED', message, 'not-applied', { permission: missing.permission });
+  }
+
+  /** Records that the credentials were refused, with the reason that the client does not get. */
+  auditRefusal(error: ProtocolError, request: string): void {
+    this.audit('unauthenticated', request, [
+      error.message,
+      ...(error instanceof CredentialsError ? [error.reason] : []),
+    ]);
   }
 
   audit(event: AuditEvent['event'], request: string, details: readonly string[] = []): void {

@@ -1,7 +1,8 @@
 import { type Access, type Issuer, limits, ProtocolError, utf8Length } from '@conclave/protocol';
 import type { AccessRules } from '@conclave/state-machine';
 import type { VerifiedJwt } from '../environment.ts';
-import { rolesForClaims } from './claims.ts';
+import { describeMismatches, rolesForClaims } from './claims.ts';
+import { CredentialsError } from './credentials-error.ts';
 
 /** A verified credential. It holds no secret, and is evaluated again whenever the access rules change. */
 export type Credential =
@@ -59,10 +60,11 @@ function identifyWorkload(
   }
   const principal = `${issuer.name}/${sub}`;
   const bytes = utf8Length(principal);
-  if (bytes > limits.maxAuthorBytes) {
-    return unauthenticated(`the principal of the JWT has ${bytes} bytes; the limit is ${limits.maxAuthorBytes}`);
+  if (bytes > limits.maxPrincipalBytes) {
+    return unauthenticated(`the principal of the JWT has ${bytes} bytes; the limit is ${limits.maxPrincipalBytes}`);
   }
   const roles = rolesForClaims(issuer, claims);
-  if (roles === null) return unauthenticated(`no rule matches the JWT with the subject ${sub}`);
-  return { principal, tokenId: null, expiresAtMs, roles };
+  if (roles !== null) return { principal, tokenId: null, expiresAtMs, roles };
+  const reason = `issuer ${issuer.name}: ${describeMismatches(issuer, claims)}`;
+  return new CredentialsError('UNAUTHENTICATED', `no rule matches the JWT with the subject ${sub}`, reason);
 }

@@ -3,6 +3,7 @@ import {
   type BackupRead,
   type ClusterStatus,
   encodeStatsResult,
+  type IssuerCheck,
   type MemberMessage,
   missingForMessage,
   type Ping,
@@ -31,7 +32,7 @@ export interface StatsService {
   unsubscribe(outbox: Outbox): void;
 }
 
-/** Handles one connection's requests for status, statistics, backups and leadership transfers. */
+/** Handles one connection's requests for status, statistics, backups, issuer checks and leadership transfers. */
 export class AdminRequests {
   readonly #gateway: Gateway;
   readonly #stats: StatsService;
@@ -79,6 +80,12 @@ export class AdminRequests {
       this.#connection.access.audit('action', 'transferLeader', [`transfer leadership to member ${leaderId}`]);
       return { type: 'transferred', id, leaderId };
     });
+  }
+
+  checkIssuer({ id, issuer }: IssuerCheck, bytes: number): void {
+    const leaveWindow = this.#connection.window.enter(bytes);
+    const check = this.#gateway.access.checkIssuer(this.#connection.access, issuer);
+    this.#respond(id, leaveWindow, check, () => ({ type: 'issuerChecked', id }));
   }
 
   readBackup(request: BackupRead, bytes: number): void {

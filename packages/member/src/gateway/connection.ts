@@ -175,6 +175,8 @@ export class ClientConnection {
         return this.#renewCredentials(message, bytes);
       case 'accessRequest':
         return this.#admin.describeAccess(message.id, bytes);
+      case 'issuerCheck':
+        return this.#admin.checkIssuer(message, bytes);
       case 'ping':
         return this.#admin.ping(message, bytes);
       case 'statusRequest':
@@ -277,7 +279,7 @@ export class ClientConnection {
     if (this.#state !== 'handshake' && this.#state !== 'open') return;
     const refusal = this.access.refresh();
     if (refusal !== null) {
-      this.access.audit('unauthenticated', 'connection', [refusal.message]);
+      this.access.auditRefusal(refusal, 'connection');
       this.goodbye(refusal, null);
     } else if (mayForbidWatches) this.#recheckStreams();
   }

@@ -109,6 +109,7 @@ const messages: Table<ClientMessage> = {
   statsSubscribe: (sender, { on }) => (on ? all(sender, 'cluster read') : null),
   transferLeader: clusterOperate,
   backupRead: admin,
+  issuerCheck: admin,
 };
 
 /** Returns the first grant that the sender lacks for the operation, or `null` if it is allowed. */

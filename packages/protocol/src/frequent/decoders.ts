@@ -125,7 +125,7 @@ function readCommand(input: Cursor): Command {
   input.array(6);
   return {
     identity: readIdentity(input),
-    author: input.nullableText(limits.maxAuthorBytes),
+    author: input.nullableText(limits.maxPrincipalBytes),
     reason: input.nullableText(limits.maxReasonBytes),
     client: input.nil(),
     rulesIndex: input.nullableInteger(0),

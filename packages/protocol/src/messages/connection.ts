@@ -1,7 +1,7 @@
 // Opening and closing a connection, and discovering members.
 
-import { author, memberId, Revision, requestId, shortString } from '../fields.ts';
-import { wireLimits } from '../limits.ts';
+import { memberId, Revision, requestId, shortString } from '../fields.ts';
+import { limits, wireLimits } from '../limits.ts';
 import { SessionTtl } from '../operations/leases.ts';
 import { list, nullable, struct, variant } from '../schema/composites.ts';
 import { boolean, integer, string } from '../schema/primitives.ts';
@@ -18,7 +18,7 @@ export const Hello = variant('hello', 1, {
   minVersion: version,
   maxVersion: version,
   /** Recorded with every mutation from this connection. With credentials, the principal is recorded instead. */
-  author,
+  author: nullable(string(limits.maxAuthorBytes)),
   /** The cluster that the client last connected to, or `null` to accept any. */
   clusterId: nullable(shortString),
   /** Sessions to resume, as in `sessionResume`. */

@@ -2,7 +2,7 @@
 
 import { author, requestId, shortString, wallTimeMs } from '../fields.ts';
 import { limits, wireLimits } from '../limits.ts';
-import { AccessMode, Grant } from '../operations/rules.ts';
+import { AccessMode, Grant, Issuer } from '../operations/rules.ts';
 import { list, nullable, struct, variant } from '../schema/composites.ts';
 import { integer, string } from '../schema/primitives.ts';
 import type { Infer } from '../schema/schema.ts';
@@ -41,3 +41,14 @@ export const AccessRequest = variant('accessRequest', 24, { id: requestId });
 
 export interface AccessMessage extends Infer<typeof AccessMessage> {}
 export const AccessMessage = variant('access', 93, { id: requestId, access: Access });
+
+/**
+ * Asks the member to load an issuer's keys, without storing the issuer. Fails with `INVALID_ARGUMENT` and the reason if
+ * it gets no usable key. The member skips this if a stored issuer of that name gets its keys in the same way.
+ */
+export interface IssuerCheck extends Infer<typeof IssuerCheck> {}
+export const IssuerCheck = variant('issuerCheck', 31, { id: requestId, issuer: Issuer });
+
+/** The response to `issuerCheck`. */
+export interface IssuerChecked extends Infer<typeof IssuerChecked> {}
+export const IssuerChecked = variant('issuerChecked', 101, { id: requestId });

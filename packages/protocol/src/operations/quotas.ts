@@ -1,12 +1,12 @@
 // Quotas: limits that admins set for key prefixes and for principals.
 
+import { principal } from '../fields.ts';
 import { limits } from '../limits.ts';
 import { list, nullable, struct, variant } from '../schema/composites.ts';
-import { boolean, bytes, choice, integer, string } from '../schema/primitives.ts';
+import { boolean, bytes, choice, integer } from '../schema/primitives.ts';
 import type { Infer } from '../schema/schema.ts';
 
 const prefix = bytes(0, limits.maxQuotaPrefixBytes);
-const principal = string(limits.maxAuthorBytes);
 const amount = integer(0);
 
 /** The number of keys under a prefix, or the total size of those keys and their current values. */

@@ -1,6 +1,6 @@
 // The access rules: roles, principals and credentials.
 
-import { Revision, wallTimeMs } from '../fields.ts';
+import { principal, Revision, wallTimeMs } from '../fields.ts';
 import { limits } from '../limits.ts';
 import { list, nullable, struct, union, variant } from '../schema/composites.ts';
 import { boolean, bytes, choice, integer, record, string } from '../schema/primitives.ts';
@@ -73,7 +73,8 @@ export interface ClaimRule extends Infer<typeof ClaimRule> {}
 export const ClaimRule = struct({
   /**
    * Expected values by claim name, at least one besides `iss` and `aud`. A name that starts with `/` is a JSON Pointer.
-   * A value that ends with `*` is a prefix. A claim that is an array matches if one element does.
+   * A value that ends with `*` is a prefix. A claim that is an array matches if one element does. `scope` and `scp` are
+   * lists separated by spaces, and match if they contain all expected scopes.
    */
   claims: record(limits.maxRuleTextBytes),
   roles: roleNames,
@@ -85,11 +86,11 @@ export const Issuer = struct({
   name,
   /** The expected `iss` claim. */
   issuer: text,
-  /** The expected `aud` claim. */
+  /** The expected `aud` claim, or the `client_id` of a JWT that has no `aud`. */
   audience: text,
   /** The public keys as a JSON Web Key Set, or `null` to fetch them. */
   keys: document,
-  /** The URL to fetch the key set from. */
+  /** The HTTPS URL of the key set, or of a discovery document that names it. */
   keysUrl: nullable(text),
   /** PEM certificates to trust when fetching, or `null` for the default ones. */
   ca: document,
@@ -111,7 +112,7 @@ export const RuleChange = union('rule change', [
   /** Also revokes the principal's tokens. */
   variant('principalDelete', 5, { name }),
   /** Refuses all credentials of a principal, which may be `ISSUER/SUBJECT`, or accepts them again. */
-  variant('blockSet', 6, { principal: name, blocked: boolean }),
+  variant('blockSet', 6, { principal, blocked: boolean }),
   /** Registers a token that the client generated for an existing principal. A token contains no dot. */
   variant('tokenAdd', 7, {
     /** A unique public name for the token. */
@@ -158,7 +159,7 @@ export const RulesResult = variant('rules', 41, {
   /** Excludes the built-in roles. */
   roles: list<Role>(Role, limits.maxRoles),
   principals: list<Principal>(Principal, limits.maxPrincipals),
-  blocked: list(name, limits.maxPrincipals),
+  blocked: list(principal, limits.maxBlockedPrincipals),
   /** Expired tokens stay in the list until their space is needed. */
   tokens: list<TokenDescription>(TokenDescription, limits.maxTokens),
   issuers: list<Issuer>(Issuer, limits.maxIssuers),

@@ -1,35 +1,106 @@
 import { readFile, stat } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
-import { get } from 'node:https';
+import { get, type RequestOptions } from 'node:https';
+import { checkServerIdentity } from 'node:tls';
+import { gunzipSync } from 'node:zlib';
+import { quote } from '@conclave/member';
 import { type Issuer, wireLimits } from '@conclave/protocol';
+import { HttpsProxyAgent } from 'https-proxy-agent';
+import { proxyFor } from './proxy.ts';
 
-/** Shorter than the time that a client waits for its welcome. */
+/** Time for all requests of one fetch. Shorter than the time that a client waits for its welcome. */
 const timeoutMs = 3_000;
-const maxKeySetBytes = 262_144;
+const maxRequests = 5;
+const maxDocumentBytes = 262_144;
+const redirectStatuses = new Set([301, 302, 303, 307, 308]);
 
-/** Downloads an issuer's JSON Web Key Set over HTTPS. Redirects are not followed. */
-export async function fetchKeySet({ bearerFile, ca, keysUrl }: Issuer): Promise<string> {
-  const headers = {
-    accept: 'application/jwk-set+json, application/json',
-    'user-agent': 'conclave',
-    ...(bearerFile !== null && { authorization: `Bearer ${await readBearerToken(bearerFile)}` }),
-  };
-  const options = { agent: false, headers, signal: AbortSignal.timeout(timeoutMs), ...(ca !== null && { ca }) };
-  const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    get(keysUrl ?? '', options, resolve).on('error', reject);
-  });
-  if (response.statusCode !== 200) {
-    response.destroy();
-    throw new Error(`expected HTTP status 200, got ${response.statusCode}`);
+/** A JSON document, or the URL to request next. */
+type Step = { readonly document: unknown } | { readonly next: URL };
+
+/** Downloads an issuer's JSON Web Key Set. Follows redirects and OpenID Connect discovery, but only over HTTPS. */
+export async function fetchKeySet({ bearerFile, ca, issuer, keysUrl }: Issuer): Promise<unknown> {
+  const first = parseUrl(keysUrl);
+  const bearer = bearerFile === null ? null : await readBearerToken(bearerFile);
+  const signal = AbortSignal.timeout(timeoutMs);
+  let url = first;
+  for (let requests = 0; requests < maxRequests; requests++) {
+    const headers = {
+      accept: 'application/json, application/jwk-set+json',
+      'user-agent': 'conclave',
+      // The admin entrusted the token only to the server of `keysUrl`.
+      ...(bearer !== null && url.origin === first.origin && { authorization: `Bearer ${bearer}` }),
+    };
+    const proxy = proxyFor(url, process.env);
+    try {
+      const response = await request(url, proxy, { headers, signal, ...(ca !== null && { ca }) });
+      const step = await readStep(response, url, issuer).finally(() => response.destroy());
+      if ('document' in step) return step.document;
+      url = step.next;
+    } catch (error) {
+      const route = proxy === null ? url.href : `${url.href} through the proxy ${proxy.host}`;
+      const reason = signal.aborted ? `no complete response within ${timeoutMs} ms` : describe(error as Error);
+      throw new Error(`GET ${route}: ${reason}`, { cause: error });
+    }
   }
+  throw new Error(`GET ${first.href}: no key set after ${maxRequests} requests, because of redirects`);
+}
+
+async function request(url: URL, proxy: URL | null, options: RequestOptions): Promise<IncomingMessage> {
+  const tunnel =
+    proxy !== null &&
+    ({
+      // Without the signal, a proxy that never responds would keep the request and its socket forever.
+      agent: new HttpsProxyAgent(proxy, { signal: options.signal }),
+      // The agent does not pass an IP address on to TLS, which would then expect the proxy's name in the certificate.
+      checkServerIdentity: (_name, certificate) =>
+        checkServerIdentity(url.hostname.replace(/^\[|\]$/g, ''), certificate),
+    } satisfies RequestOptions);
+  return new Promise((resolve, reject) => {
+    get(url, { agent: false, ...options, ...tunnel }, resolve).on('error', reject);
+  });
+}
+
+async function readStep(response: IncomingMessage, url: URL, expectedIssuer: string): Promise<Step> {
+  const { headers, statusCode = 0 } = response;
+  if (redirectStatuses.has(statusCode)) return { next: parseUrl(headers.location, url) };
+  if (statusCode !== 200) throw new Error(`expected HTTP status 200, got ${statusCode}`);
+  const document = await readJson(response);
+  const { issuer, jwks_uri: keysUrl, keys } = (document ?? {}) as Readonly<Record<string, unknown>>;
+  if (keys !== undefined || keysUrl === undefined) return { document };
+  // OpenID Connect Discovery 1.0 §4.3.
+  if (issuer === expectedIssuer) return { next: parseUrl(keysUrl) };
+  throw new Error(`the discovery document is for the issuer ${quote(issuer)}, not ${quote(expectedIssuer)}`);
+}
+
+/** Ignores the content type, because many providers serve static files with a wrong one. */
+async function readJson(response: IncomingMessage): Promise<unknown> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of response as AsyncIterable<Buffer>) {
     bytes += chunk.length;
-    if (bytes > maxKeySetBytes) throw new Error(`the key set has more than ${maxKeySetBytes} bytes`);
+    if (bytes > maxDocumentBytes) throw new Error(`the response has more than ${maxDocumentBytes} bytes`);
     chunks.push(chunk);
   }
-  return Buffer.concat(chunks).toString();
+  let body = Buffer.concat(chunks);
+  // Object stores serve a compressed file as it is, whatever the request accepts.
+  if (response.headers['content-encoding'] === 'gzip') body = gunzipSync(body, { maxOutputLength: maxDocumentBytes });
+  try {
+    return JSON.parse(new TextDecoder().decode(body));
+  } catch {
+    // The SyntaxError quotes the body, which must stay out of the log.
+    throw new Error(`expected JSON, got the content type ${quote(response.headers['content-type'])}`);
+  }
+}
+
+function parseUrl(text: unknown, base?: URL): URL {
+  const url = typeof text === 'string' && URL.canParse(text, base?.href) ? new URL(text, base) : null;
+  if (url?.protocol === 'https:') return url;
+  throw new Error(`expected an https:// URL, got ${quote(text)}`);
+}
+
+/** Node.js reports a failure to reach any of several addresses as an AggregateError without a message. */
+function describe(error: Error): string {
+  return error instanceof AggregateError ? error.errors.map(describe).join(', ') : error.message;
 }
 
 /** Accepts only a JWT. Otherwise an admin could make the member send any of its files, such as its private key. */

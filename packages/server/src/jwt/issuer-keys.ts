@@ -1,76 +1,76 @@
 import type { Environment } from '@conclave/member';
 import type { Issuer } from '@conclave/protocol';
-import { type CryptoKey, createLocalJWKSet, errors, type JWSHeaderParameters } from 'jose';
+import { type KeySet, parseKeySet, type SigningKey } from './key-set.ts';
 
 /** A key that the provider withdraws stops working within this time. */
 const maxAgeMs = 600_000;
-/** Limits the load on the provider, because anyone can trigger a fetch by presenting an unknown key ID. */
+/** Limits the load on the provider, because anyone can trigger a fetch by presenting a forged JWT. */
 const minFetchIntervalMs = 5_000;
-/** Maximum number of keys to try for a JWT without a key ID. */
-const maxCandidates = 4;
 
 export interface KeysEnvironment {
   readonly clock: Environment['clock'];
   readonly log: Pick<Environment['log'], 'warn'>;
-  /** Returns the text of the issuer's JSON Web Key Set. */
-  readonly fetchKeySet: (issuer: Issuer) => Promise<string>;
+  /** Returns the issuer's JSON Web Key Set as parsed JSON. */
+  readonly fetchKeySet: (issuer: Issuer) => Promise<unknown>;
+}
+
+/** Returns whether two issuers get their keys in the same way. Discovery depends on the expected `iss`. */
+export function haveSameKeys(a: Issuer, b: Issuer): boolean {
+  return (['issuer', 'keys', 'keysUrl', 'ca', 'bearerFile'] as const).every((field) => a[field] === b[field]);
+}
+
+export async function loadKeySet(issuer: Issuer, { fetchKeySet }: KeysEnvironment): Promise<KeySet> {
+  return parseKeySet(issuer.keys === null ? await fetchKeySet(issuer) : JSON.parse(issuer.keys));
 }
 
 /** Caches an issuer's public keys. Unlike jose's remote key set, it keeps them while the provider is unreachable. */
 export class IssuerKeys {
-  readonly #issuer: Issuer;
+  readonly issuer: Issuer;
   readonly #environment: KeysEnvironment;
-  #keySet: ReturnType<typeof createLocalJWKSet> = createLocalJWKSet({ keys: [] });
+  #keys: readonly SigningKey[] = [];
   #loadedMs = Number.NEGATIVE_INFINITY;
   #attemptedMs = Number.NEGATIVE_INFINITY;
   #loading: Promise<void> = Promise.resolve();
-  #isFailing = false;
+  #failure: string | null = null;
 
   constructor(issuer: Issuer, environment: KeysEnvironment) {
-    this.#issuer = issuer;
+    this.issuer = issuer;
     this.#environment = environment;
   }
 
-  hasSameSource(other: Issuer): boolean {
-    return (['keys', 'keysUrl', 'ca', 'bearerFile'] as const).every((field) => other[field] === this.#issuer[field]);
+  /** Why the latest attempt to load the keys failed, or `null` if it succeeded. */
+  get failure(): string | null {
+    return this.#failure;
   }
 
-  /** Returns the keys that match a JWT's header, or `null` if none is known and the provider is unreachable. */
-  async find(header: JWSHeaderParameters): Promise<readonly CryptoKey[] | null> {
-    const known = await this.#match(header);
-    const nowMs = this.#environment.clock.nowMs();
-    if (known.length > 0 && nowMs - this.#loadedMs < maxAgeMs) return known;
-    if (nowMs - this.#attemptedMs >= minFetchIntervalMs) this.#loading = this.#load(nowMs);
+  /** Returns the keys, after reloading them if they are too old. */
+  async get(): Promise<readonly SigningKey[]> {
+    if (this.#environment.clock.nowMs() - this.#loadedMs < maxAgeMs) return this.#keys;
+    const reloaded = this.reload();
     // Once a fetch has failed, clients with a known key no longer wait for the retries.
-    if (known.length > 0 && this.#isFailing) return known;
+    return this.#failure === null ? reloaded : this.#keys;
+  }
+
+  /** Returns the newest keys that the rate limit allows. Never rejects. */
+  async reload(): Promise<readonly SigningKey[]> {
+    const nowMs = this.#environment.clock.nowMs();
+    if (nowMs - this.#attemptedMs >= minFetchIntervalMs) this.#loading = this.#load(nowMs);
     await this.#loading;
-    const keys = await this.#match(header);
-    return keys.length === 0 && this.#isFailing ? null : keys;
+    return this.#keys;
   }
 
   async #load(nowMs: number): Promise<void> {
-    const { fetchKeySet, log } = this.#environment;
     this.#attemptedMs = nowMs;
     try {
-      this.#keySet = createLocalJWKSet(JSON.parse(this.#issuer.keys ?? (await fetchKeySet(this.#issuer))));
-      this.#loadedMs = nowMs;
-      this.#isFailing = false;
+      const { keys, problem } = await loadKeySet(this.issuer, this.#environment);
+      // A set without usable keys also replaces the cache, because the provider has withdrawn the old ones.
+      this.#keys = keys;
+      this.#failure = problem;
     } catch (error) {
-      this.#isFailing = true;
-      // A SyntaxError quotes the response body, which must stay out of the log.
-      const reason = error instanceof SyntaxError ? 'the key set is not JSON' : String(error);
-      log.warn({ issuer: this.#issuer.name, reason }, 'could not load the keys of a JWT issuer');
+      this.#failure = (error as Error).message;
     }
-  }
-
-  async #match(header: JWSHeaderParameters): Promise<readonly CryptoKey[]> {
-    try {
-      return [await this.#keySet(header)];
-    } catch (error) {
-      if (!(error instanceof errors.JWKSMultipleMatchingKeys)) return [];
-      const keys: CryptoKey[] = [];
-      for await (const key of error) if (keys.push(key) === maxCandidates) break;
-      return keys;
-    }
+    const { issuer, failure: reason } = this;
+    if (reason === null) this.#loadedMs = nowMs;
+    else this.#environment.log.warn({ issuer: issuer.name, reason }, 'could not load the keys of a JWT issuer');
   }
 }

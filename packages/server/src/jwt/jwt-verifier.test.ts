@@ -36,7 +36,7 @@ function setUp() {
     log: { warn: () => {} },
     fetchKeySet: async () => {
       world.fetches++;
-      return world.published ?? assert.fail('the provider is down');
+      return JSON.parse(world.published ?? assert.fail('the provider is down'));
     },
   });
   return {
@@ -46,16 +46,24 @@ function setUp() {
   };
 }
 
-test('the four algorithms are accepted, and no others', async () => {
+test('all common asymmetric algorithms are accepted, and no others', async () => {
   const { verify, world } = setUp();
   const [rsa, edwards] = [generateKeyPairSync('rsa', { modulusLength: 2_048 }), generateKeyPairSync('ed25519')];
-  world.published = keySet({ first, second, rsa, edwards });
-  for (const [alg, pair] of Object.entries({ RS256: rsa, PS256: rsa, ES256: second, EdDSA: edwards })) {
+  const pairs = {
+    ...Object.fromEntries(['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512'].map((alg) => [alg, rsa])),
+    ES256: first,
+    ES384: generateKeyPairSync('ec', { namedCurve: 'P-384' }),
+    ES512: generateKeyPairSync('ec', { namedCurve: 'P-521' }),
+    EdDSA: edwards,
+    Ed25519: edwards,
+  };
+  world.published = keySet(pairs);
+  for (const [alg, pair] of Object.entries(pairs)) {
     assert.deepEqual(await verify(sign({}, pair, { alg })), { issuer: 'idp', claims });
   }
   const publicKey = Buffer.from(rsa.publicKey.export({ type: 'spki', format: 'pem' }));
   const hmac = await new SignJWT(claims).setProtectedHeader({ alg: 'HS256' }).sign(publicKey);
-  for (const jwt of [hmac, new UnsecuredJWT(claims).encode(), await sign({}, rsa, { alg: 'RS512' })]) {
+  for (const jwt of [hmac, new UnsecuredJWT(claims).encode()]) {
     await assert.rejects(verify(jwt), { code: 'UNAUTHENTICATED', message: /algorithm must be/ });
   }
 });
@@ -63,8 +71,17 @@ test('the four algorithms are accepted, and no others', async () => {
 test('a wrong issuer, audience or key gets the same refusal, even with its own key in the header', async () => {
   const { verify } = setUp();
   await verify(sign({ aud: ['vault', 'conclave'] }));
-  for (const changes of [{ iss: 'https://idp/' }, { aud: 'conclave-test' }, { aud: undefined }, { aud: [] }]) {
-    await assert.rejects(verify(sign(changes)), untrusted);
+  await verify(sign({ aud: undefined, client_id: 'conclave' }));
+  for (const [jwt, reason] of [
+    [sign({ iss: 'https://idp/' }), 'no issuer has the iss "https://idp/"'],
+    [sign({ iss: 'x'.repeat(9_000) }), /^no issuer has the iss "x{255}…$/],
+    [sign({ aud: 'vault', client_id: 'conclave' }), 'the aud is "vault", but issuer idp expects "conclave"'],
+    [sign({ aud: undefined }), /aud is missing/],
+    [sign({ aud: [] }), /aud is \[\]/],
+    [sign({}, first, { kid: 'new' }), 'issuer idp has no ES256 key with the ID "new"'],
+    [sign({}, second), 'no ES256 key of issuer idp signed it'],
+  ] as const) {
+    await assert.rejects(verify(jwt), { ...untrusted, reason });
   }
   await assert.rejects(verify(sign({}, second, { jwk: second.publicKey.export({ format: 'jwk' }) })), untrusted);
   for (const jwt of ['.', 'a.b.c', 'e30.bnVsbA.']) await assert.rejects(verify(jwt), { code: 'UNAUTHENTICATED' });
@@ -74,11 +91,11 @@ test('a JWT needs a subject, must be valid now and must expire within a day', as
   const { verify } = setUp();
   await verify(sign({ nbf: 30, exp: 86_430 }));
   for (const [changes, message] of [
-    [{ exp: 0 }, /has expired/],
-    [{ exp: -600 }, /has expired/],
+    [{ exp: 0 }, /expired 0 seconds/],
+    [{ exp: -600 }, /expired 600 seconds before the member's time, 1970/],
     [{ exp: undefined }, /"exp"/],
     [{ sub: undefined }, /"sub"/],
-    [{ nbf: 600 }, /"nbf"/],
+    [{ nbf: 600 }, /"nbf" is 600 seconds after/],
     [{ exp: 90_000 }, /within 86400 seconds, got 90000/],
   ] as const) {
     await assert.rejects(verify(sign(changes)), { code: 'UNAUTHENTICATED', message });
@@ -96,12 +113,49 @@ test('a new key is fetched on demand at a limited rate, and a withdrawn key stop
   await assert.rejects(verify(jwt), untrusted);
 });
 
+test('a key that replaces another under the same ID, or without one, is fetched at a limited rate', async () => {
+  for (const header of [{ kid: 'signing' }, {}]) {
+    const { verify, world } = setUp();
+    world.published = keySet({ signing: first });
+    await verify(sign({}, first, header));
+    world.published = keySet({ signing: second });
+    await assert.rejects(verify(sign({}, second, header)), untrusted);
+    world.nowMs = 5_000;
+    await verify(sign({}, second, header));
+    await assert.rejects(verify(sign({}, first, header)), untrusted);
+    assert.equal(world.fetches, 2);
+  }
+});
+
+test('unusable keys do not spoil a key set, and key IDs may be missing or repeated', async () => {
+  const { verify, world } = setUp();
+  const [jwk, other] = [first, second].map(({ publicKey }) => publicKey.export({ format: 'jwk' }));
+  const unusable = [null, 7, { kty: 'AKP' }, { kty: 'oct', k: 'AA' }, { ...other, x: '' }];
+  const notForJwts = [{ use: 'enc' }, { use: 'x509-svid' }, { alg: 'ECDH-ES' }, { key_ops: ['deriveKey'] }];
+  const rest = [...unusable, ...notForJwts.map((fields) => ({ ...other, ...fields }))];
+  const publish = (...keys: unknown[]): void => {
+    world.nowMs += 600_000;
+    world.published = JSON.stringify({ keys });
+  };
+  for (const keys of [
+    [{ ...jwk, kid: 'a', use: 'jwt-svid', x5c: ['AA=='] }],
+    [jwk],
+    [...Array.from({ length: 10 }, () => ({ ...other, kid: 'a' })), { ...jwk, kid: 'a' }],
+    [...Array.from({ length: 100 }, (_, i) => ({ ...other, kid: `${i}` })), { ...jwk, kid: 'a' }],
+  ]) {
+    publish(...rest, ...keys);
+    await verify(sign({}, first, { kid: 'a', typ: 'at+jwt' }));
+  }
+  publish(...rest, second.privateKey.export({ format: 'jwk' }));
+  for (const pair of [first, second]) await assert.rejects(verify(sign({}, pair)), { reason: /has no usable key/ });
+});
+
 test('known keys outlast an outage of the provider and a change of the claim rules', async () => {
   const { verify, world } = setUp();
   await verify(sign());
   Object.assign(world, { nowMs: 86_400_000, published: null });
   await verify(sign(), [{ ...issuer, rules: [{ claims: { sub: 'api' }, roles: [] }] }]);
-  await assert.rejects(verify(sign({}, second, { kid: 'second' })), { code: 'UNAVAILABLE' });
+  await assert.rejects(verify(sign({}, second, { kid: 'second' })), { code: 'UNAVAILABLE', reason: /is down/ });
 });
 
 test('the key decides between issuers with the same iss, and replaced keys stop working at once', async () => {

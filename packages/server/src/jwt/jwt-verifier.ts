@@ -1,18 +1,23 @@
-import type { VerifiedJwt } from '@conclave/member';
+import type { KeyObject } from 'node:crypto';
+import { CredentialsError, quote, type VerifiedJwt } from '@conclave/member';
 import { type Issuer, ProtocolError } from '@conclave/protocol';
-import { type CryptoKey, decodeJwt, decodeProtectedHeader, errors, type JWTPayload, jwtVerify } from 'jose';
+import { decodeJwt, decodeProtectedHeader, errors, type JWTPayload, jwtVerify } from 'jose';
 import { CheckQueue } from './check-queue.ts';
-import { IssuerKeys, type KeysEnvironment } from './issuer-keys.ts';
+import { haveSameKeys, IssuerKeys, type KeysEnvironment, loadKeySet } from './issuer-keys.ts';
+import { algorithms, selectKeys } from './key-set.ts';
 
-/** Only asymmetric algorithms, so that a public key can never serve as an HMAC secret (RFC 8725 §2.1). */
-const algorithms = ['RS256', 'PS256', 'ES256', 'EdDSA'];
 /** JWTs cannot be revoked individually, so they must be short-lived. */
 const maxLifetimeSeconds = 86_400;
 /** How far the issuer's clock may be ahead. Expiry has no tolerance, because the member disconnects at `exp`. */
 const clockToleranceSeconds = 60;
 
-/** One message covers a wrong issuer, audience, key or signature, so that it reveals nothing about the rules. */
-const untrusted = 'the JWT was not signed by a trusted issuer for this audience';
+/** The fields of a JWT that select its issuer and key. */
+interface Unverified {
+  readonly alg: string;
+  readonly kid: unknown;
+  readonly iss: unknown;
+  readonly aud: unknown;
+}
 
 /** Verifies JWTs against the issuers in the access rules. The member maps their claims to roles. */
 export class JwtVerifier {
@@ -27,25 +32,45 @@ export class JwtVerifier {
 
   /** Rejects with UNAUTHENTICATED, or with UNAVAILABLE if the JWT cannot be checked right now. */
   async verify(jwt: string, issuers: readonly Issuer[], client: string): Promise<VerifiedJwt> {
-    const { alg, aud, iss, kid } = decodeUnverified(jwt);
-    if (!algorithms.includes(alg)) throw refusal(`the JWT's algorithm must be one of ${algorithms.join(', ')}`);
-    // Several Kubernetes clusters can have the same `iss` and different keys.
-    const candidates = issuers.filter(({ audience, issuer }) => issuer === iss && [aud].flat().includes(audience));
-    let failure = refusal(untrusted);
-    for (const issuer of candidates) {
-      const keys = await this.#keysOf(issuer, issuers).find(kid === undefined ? { alg } : { alg, kid });
-      if (keys === null) failure = new ProtocolError('UNAVAILABLE', "the member cannot fetch the JWT's key");
-      for (const key of keys ?? []) {
-        const claims = await this.#checks.run(client, async () => this.#check(jwt, key));
-        if (claims !== null) return { issuer: issuer.name, claims };
+    const fields = decodeUnverified(jwt);
+    const { alg, kid } = fields;
+    if (!algorithms.includes(alg)) {
+      throw refusal(`the JWT's algorithm must be one of ${algorithms.join(', ')}, got ${quote(alg)}`);
+    }
+    const candidates = selectIssuers(issuers, fields).map((issuer) => this.#keysOf(issuer, issuers));
+    const tried = new Set<KeyObject>();
+    // If no cached key fits, the provider may have added one, or replaced one and kept its ID.
+    for (const lookUp of ['get', 'reload'] as const) {
+      for (const candidate of candidates) {
+        for (const key of selectKeys(await candidate[lookUp](), alg, kid)) {
+          if (tried.has(key)) continue;
+          tried.add(key);
+          const claims = await this.#checks.run(client, async () => this.#check(jwt, key));
+          if (claims !== null) return { issuer: candidate.issuer.name, claims };
+        }
       }
     }
-    throw failure;
+    const failing = candidates.find(({ failure }) => failure !== null);
+    if (failing !== undefined) {
+      const reason = `issuer ${failing.issuer.name}: ${failing.failure}`;
+      throw new CredentialsError('UNAVAILABLE', "the member cannot fetch the JWT's key", reason);
+    }
+    const names = candidates.map(({ issuer }) => issuer.name).join(' or ');
+    const key = `${alg} key${kid === undefined ? '' : ` with the ID ${quote(kid)}`}`;
+    throw untrusted(tried.size === 0 ? `issuer ${names} has no ${key}` : `no ${key} of issuer ${names} signed it`);
+  }
+
+  /** See `Environment.checkIssuer`. */
+  async checkIssuer(issuer: Issuer, stored: Issuer | undefined): Promise<void> {
+    // An admin must be able to tighten the rules while the provider is down.
+    if (stored !== undefined && haveSameKeys(issuer, stored)) return;
+    const { problem } = await loadKeySet(issuer, this.#environment);
+    if (problem !== null) throw new Error(problem);
   }
 
   #keysOf(issuer: Issuer, issuers: readonly Issuer[]): IssuerKeys {
     const known = this.#keys.get(issuer.name);
-    if (known?.hasSameSource(issuer) === true) return known;
+    if (known !== undefined && haveSameKeys(known.issuer, issuer)) return known;
     for (const name of this.#keys.keys()) if (!issuers.some((other) => other.name === name)) this.#keys.delete(name);
     const keys = new IssuerKeys(issuer, this.#environment);
     this.#keys.set(issuer.name, keys);
@@ -53,34 +78,66 @@ export class JwtVerifier {
   }
 
   /** Returns the claims, or `null` if this key did not sign the JWT. */
-  async #check(jwt: string, key: CryptoKey): Promise<JWTPayload | null> {
-    const wallMs = this.#environment.clock.wallMs();
+  async #check(jwt: string, key: KeyObject): Promise<JWTPayload | null> {
+    const now = new Date(this.#environment.clock.wallMs());
     let claims: JWTPayload;
     try {
-      const times = { currentDate: new Date(wallMs), clockTolerance: clockToleranceSeconds };
+      const times = { currentDate: now, clockTolerance: clockToleranceSeconds };
       claims = (await jwtVerify(jwt, key, { algorithms, requiredClaims: ['exp', 'sub'], ...times })).payload;
     } catch (error) {
-      // jose checks the claims only after the signature.
-      if (error instanceof errors.JWTExpired) throw refusal('the JWT has expired');
-      if (error instanceof errors.JWTClaimValidationFailed) throw refusal(`the JWT is invalid: ${error.message}`);
-      return null;
+      if (error instanceof errors.JWSSignatureVerificationFailed) return null;
+      throw error instanceof errors.JOSEError ? describeInvalid(error, now) : error;
     }
-    const seconds = Math.ceil((claims.exp ?? 0) - wallMs / 1_000);
-    if (seconds <= 0) throw refusal('the JWT has expired');
+    const seconds = secondsUntil(claims.exp, now);
+    if (seconds <= 0) throw expired(claims, now);
     if (seconds <= maxLifetimeSeconds + clockToleranceSeconds) return claims;
     throw refusal(`the JWT must expire within ${maxLifetimeSeconds} seconds, got ${seconds}`);
   }
 }
 
-/** Returns the fields that select the key. Keys and key URLs in the header are ignored. */
-function decodeUnverified(jwt: string): { alg: string; aud: unknown; iss: unknown; kid: string | undefined } {
+/** Keys and key URLs in the header are ignored. */
+function decodeUnverified(jwt: string): Unverified {
   try {
     const { alg = 'none', kid } = decodeProtectedHeader(jwt);
-    const { aud, iss } = decodeJwt(jwt);
-    return { alg, aud, iss, kid };
+    const { aud, client_id: clientId, iss } = decodeJwt(jwt);
+    // Amazon Cognito's access tokens have no audience. They name only the application that they were issued to.
+    return { alg, kid, iss, aud: aud ?? clientId };
   } catch {
-    throw refusal('the credentials are neither an access token nor a JWT');
+    throw refusal('the credentials are neither an access token nor a signed JWT');
   }
+}
+
+/** Returns at least one issuer. Several Kubernetes clusters can have the same `iss` and different keys. */
+function selectIssuers(issuers: readonly Issuer[], { aud, iss }: Unverified): readonly Issuer[] {
+  const named = issuers.filter(({ issuer }) => issuer === iss);
+  if (named.length === 0) throw untrusted(`no issuer has the iss ${quote(iss)}`);
+  const selected = named.filter(({ audience }) => [aud].flat().includes(audience));
+  if (selected.length > 0) return selected;
+  const expectations = named.map(({ audience, name }) => `issuer ${name} expects ${quote(audience)}`);
+  throw untrusted(`the aud is ${quote(aud)}, but ${expectations.join(' and ')}`);
+}
+
+function describeInvalid(error: errors.JOSEError, now: Date): ProtocolError {
+  // jose checks the claims only after the signature, so the client may learn what is wrong with them.
+  if (error instanceof errors.JWTExpired) return expired(error.payload, now);
+  if (!(error instanceof errors.JWTClaimValidationFailed)) return untrusted(`it is malformed: ${quote(error.message)}`);
+  if (error.claim !== 'nbf' || error.reason !== 'check_failed') return refusal(`the JWT is invalid: ${error.message}`);
+  const seconds = secondsUntil(error.payload.nbf, now);
+  return refusal(`the JWT's "nbf" is ${seconds} seconds after the member's time, ${now.toISOString()}`);
+}
+
+function expired({ exp }: JWTPayload, now: Date): ProtocolError {
+  return refusal(`the JWT expired ${-secondsUntil(exp, now)} seconds before the member's time, ${now.toISOString()}`);
+}
+
+function secondsUntil(unixSeconds: number | undefined, now: Date): number {
+  return Math.ceil((unixSeconds ?? 0) - now.getTime() / 1_000);
+}
+
+/** The client gets one message for a wrong issuer, audience, key or signature, so it learns nothing about the rules. */
+function untrusted(reason: string): ProtocolError {
+  const message = "the JWT was not signed by a trusted issuer for this audience (the member's log has details)";
+  return new CredentialsError('UNAUTHENTICATED', message, reason);
 }
 
 function refusal(message: string): ProtocolError {

@@ -1,6 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createNetServer, type Server as NetServer, type Socket } from 'node:net';
 import { clientIdentity } from '@conclave/member';
+import { wireLimits } from '@conclave/protocol';
 import type { Logger } from 'pino';
 import type { WebSocketServer } from 'ws';
 import { bounds } from '../bounds.ts';
@@ -51,7 +52,8 @@ export class HttpPort {
     this.#log = log;
     this.#events = events;
     this.#listener = createNetServer({ allowHalfOpen: true, noDelay: true }, (socket) => this.#accept(socket));
-    this.#http = createServer((request, response) => void this.#request(request, response));
+    const maxHeaderSize = bounds.maxHeaderBytes + wireLimits.maxCredentialsBytes;
+    this.#http = createServer({ maxHeaderSize }, (request, response) => void this.#request(request, response));
     this.#http.on('upgrade', (request: IncomingMessage, stream, head: Buffer) => {
       const { head: rest, transport } = (stream as unknown as HttpStream).detach(head);
       this.#measureLifetime(transport);

@@ -177,7 +177,7 @@ class RulesBuilder {
       mode: this.#mode,
       roles: toList(this.#roles.values(), 'roles', limits.maxRoles),
       principals: toList(this.#principals.values(), 'principals', limits.maxPrincipals),
-      blocked: toList(this.#blocked, 'blocked principals', limits.maxPrincipals),
+      blocked: toList(this.#blocked, 'blocked principals', limits.maxBlockedPrincipals),
       tokens: tokens.map(({ token }) => token),
       issuers: toList(this.#issuers.values(), 'issuers', limits.maxIssuers),
     });

@@ -73,6 +73,11 @@ test('an invalid change rejects the whole command', () => {
     [{ type: 'blockSet', principal: 'host/1', blocked: true }, /NOT_FOUND/],
     [{ type: 'issuerSet', issuer: { ...issuer, name: 'host' } }, /reserved/],
     [{ type: 'issuerSet', issuer: { ...issuer, rules: [{ claims: { aud: 'a' }, roles: [] }] } }, /besides iss and aud/],
+    [{ type: 'issuerSet', issuer: { ...issuer, rules: [{ claims: { sub: 'a*b' }, roles: [] }] } }, /only at the end/],
+    [{ type: 'issuerSet', issuer: { ...issuer, keys: null } }, /exactly one/],
+    [{ type: 'issuerSet', issuer: { ...issuer, bearerFile: '/token' } }, /neither a CA nor a bearer file/],
+    [{ type: 'issuerSet', issuer: { ...issuer, keys: null, keysUrl: 'https://a:b@idp/' } }, /password/],
+    [{ type: 'issuerSet', issuer: { ...issuer, keys: null, keysUrl: 'https://idp', ca: '' } }, /PEM certificates/],
   ];
   for (const [invalid, error] of cases) assert.match(change(member, role('first'), invalid), error);
   member.do({ type: 'rulesSet', changes: [role('first')], ifIndex: 0 });
@@ -191,4 +196,14 @@ test('the rules record is encoded as specified in docs/state-format.md', () => {
   const hashes = `0000000100000020${hex(token('t').hash)}`;
   const rules = '0000001b98290102909192a3616e6190909195a174a3616e61a0cd03e8c090';
   assert.equal(hex(record.subarray(0, -8)), `010000000000000001${hashes}${rules}`);
+});
+
+test('full rules still fit in a response after the most and longest blocks', () => {
+  const member = start();
+  const blocks = Array.from({ length: limits.maxBlockedPrincipals }, (_, i): RuleChange => {
+    return { type: 'blockSet', principal: `ci/${i}`.padEnd(limits.maxPrincipalBytes, 'x'), blocked: true };
+  });
+  while (blocks.length > 0) assert.equal(change(member, ...blocks.splice(0, limits.maxRuleChanges)), 'ok');
+  const total = member.machine.rules.encodedListing.length + limits.maxRulesBytes;
+  assert.ok(total <= limits.maxResponseBytes, `the rules can take ${total} bytes`);
 });

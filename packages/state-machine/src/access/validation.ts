@@ -1,6 +1,7 @@
 // Validates a rule change on its own, without looking at the existing rules.
 import {
   builtInRoles,
+  type ClaimRule,
   compareBytes,
   describeGrant,
   type Grant,
@@ -21,7 +22,7 @@ export function validateChange(change: RuleChange): void {
   } else if (change.type === 'roleDelete') checkRoleName(change.name);
   else if (change.type === 'principalSet') checkName('a principal name', change.principal.name);
   else if (change.type === 'tokenAdd') checkName('a token ID', change.id);
-  else if (change.type === 'issuerSet') checkIssuer(change.issuer);
+  else if (change.type === 'issuerSet') validateIssuer(change.issuer);
 }
 
 export function invalid(message: string): ProtocolError {
@@ -48,12 +49,30 @@ function checkGrant(grant: Grant): void {
   if (end !== null && end.length > 0 && compareBytes(key, end) >= 0) throw reject('the range is empty');
 }
 
-function checkIssuer({ audience, issuer, name, rules }: Issuer): void {
+/** Throws INVALID_ARGUMENT. Whether the keys work depends on the member, so `issuerCheck` tests that beforehand. */
+export function validateIssuer({ audience, bearerFile, ca, issuer, keys, keysUrl, name, rules }: Issuer): void {
   checkName('an issuer name', name);
   if (name === 'host') throw invalid('the issuer name host is reserved for host administrators');
   if (issuer === '' || audience === '') throw invalid(`issuer ${name} needs the expected iss and aud claims`);
+  if ((keys === null) === (keysUrl === null)) throw invalid(`issuer ${name} needs exactly one of keys and a key URL`);
+  if (keysUrl === null && (ca !== null || bearerFile !== null)) {
+    throw invalid(`issuer ${name} has stored keys, so it takes neither a CA nor a bearer file`);
+  }
+  // The audit trail and the log show the URL, so it must not contain a password.
+  if (keysUrl !== null && !/^https:\/\/[^\s/?@]+(?:[/?]\S*)?$/.test(keysUrl)) {
+    throw invalid(`the key URL of issuer ${name} must be https://HOST/PATH, without spaces or a password`);
+  }
+  if (ca?.includes('CERTIFICATE-----') === false) throw invalid(`the CA of issuer ${name} must be PEM certificates`);
+  for (const rule of rules) checkClaimRule(name, rule);
+}
+
+function checkClaimRule(issuer: string, { claims }: ClaimRule): void {
   // Any user of a public provider such as GitHub can get a JWT for any audience.
-  if (rules.some(({ claims }) => Object.keys(claims).every((claim) => /^\/?(?:iss|aud)$/.test(claim)))) {
-    throw invalid(`each rule of issuer ${name} must name a claim besides iss and aud`);
+  if (Object.keys(claims).every((claim) => /^\/?(?:iss|aud)$/.test(claim))) {
+    throw invalid(`each rule of issuer ${issuer} must name a claim besides iss and aud`);
+  }
+  const misplaced = Object.values(claims).find((value) => value.slice(0, -1).includes('*'));
+  if (misplaced !== undefined) {
+    throw invalid(`a rule of issuer ${issuer} can use * only at the end of a value, got ${JSON.stringify(misplaced)}`);
   }
 }

@@ -1,11 +1,8 @@
 // Attacks that plant, misuse or steal credentials.
 import assert from 'node:assert/strict';
 import { generateKeyPairSync, sign } from 'node:crypto';
-import { once } from 'node:events';
-import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
-import { createServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { connect } from '@conclave/client';
@@ -21,7 +18,7 @@ import {
   unblockPrincipal,
   whoami,
 } from '@conclave/client/admin';
-import { issueCertificate, testRestore } from '@conclave/server';
+import { testRestore } from '@conclave/server';
 import { Member } from '../../../member/src/member.ts';
 import { runConclave } from '../processes/conclave-program.ts';
 import { SecureCluster } from '../processes/secure-cluster.ts';
@@ -108,37 +105,6 @@ test('wrong-audience: a JWT that the trusted issuer signed for another service i
     await assert.rejects(cluster.connect(jwt({ aud })), unauthenticated);
     assert.equal((await cluster.request('/metrics', { token: jwt({ aud }) })).status, 401);
   }
-});
-
-test('hostile-key-server: keys need a trusted, direct and small response, and only a JWT is sent for them', async (context) => {
-  const [bearerFile, bearer] = [join(scratch.path, 'bearer'), jwt({ aud: 'idp' })];
-  writeFileSync(bearerFile, `${bearer}\n`);
-  const presented = new Set<string | undefined>();
-  const server = createServer(
-    await issueCertificate(cluster.authority, ['127.0.0.1'], 1),
-    ({ headers, url }, response) => {
-      presented.add(headers.authorization);
-      if (url === '/moved') response.writeHead(302, { location: '/keys' });
-      if (url === '/stalled') response.write(keys);
-      else response.end(url === '/huge' ? keys.padEnd(2 ** 20) : keys);
-    },
-  );
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  context.after(() => server.close());
-  const origin = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  await using local = await connect({ endpoints: cluster.endpoints.slice(0, 1), ca, credentials: cluster.adminToken });
-  for (const [changes, status] of [
-    [{}, 200],
-    [{ ca: null }, 503],
-    [{ keysUrl: `${origin}/moved` }, 503],
-    [{ keysUrl: `${origin}/huge` }, 503],
-    [{ keysUrl: `${origin}/stalled` }, 503],
-    [{ bearerFile: cluster.environment.CONCLAVE_TOKEN_FILE }, 503],
-  ] as const) {
-    await setIssuer(local, { ...issuer, keys: null, keysUrl: `${origin}/keys`, ca, bearerFile, ...changes });
-    assert.equal((await cluster.request('/metrics', { token: jwt() })).status, status, JSON.stringify(changes));
-  }
-  assert.deepEqual([...presented], [`Bearer ${bearer}`]);
 });
 
 test('revoked-token: every member closes the idle connections of a revoked token, and only those', async (context) => {

@@ -191,6 +191,17 @@ type CoveredSeparately =
   | 'progressRequest'
   | 'statsSubscribe';
 
+const issuer = {
+  name: 'i',
+  issuer: 'i',
+  audience: 'a',
+  keys: '{}',
+  keysUrl: null,
+  ca: null,
+  bearerFile: null,
+  rules: [],
+};
+
 const messages: Cases<Exclude<ClientMessage, { type: CoveredSeparately }>> = {
   ping: [[everyone, ({ id }) => ({ id })]],
   accessRequest: [[everyone, ({ id }) => ({ id })]],
@@ -216,6 +227,7 @@ const messages: Cases<Exclude<ClientMessage, { type: CoveredSeparately }>> = {
   statsRequest: [[monitors, ({ id }) => ({ id, query: encodeStatsQuery({ about: 'health' }) })]],
   transferLeader: [[operators, ({ id }) => ({ id, to: 9 })]],
   backupRead: [[adminOnly, ({ id }) => ({ id, chunk: 0 })]],
+  issuerCheck: [[adminOnly, ({ id }) => ({ id, issuer })]],
 };
 
 function proofOf(kind: LockKind, name: string): Cases<ClientMessage>['proofRequest'][number][1] {

@@ -1,8 +1,9 @@
 // The dashboard of a cluster that enforces access rules. Each test opens a tab of its own.
 import assert from 'node:assert/strict';
+import { generateKeyPairSync, sign } from 'node:crypto';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { createToken, revokeToken, setIssuer, setRole, whoami } from '@conclave/client/admin';
+import { blockPrincipal, createToken, revokeToken, setIssuer, setRole, whoami } from '@conclave/client/admin';
 import { keyHistory } from '@conclave/client/history';
 import { once } from '@conclave/client/jobs';
 import type { BrowserContext, Locator, Page } from 'playwright-core';
@@ -228,8 +229,9 @@ test('an admin manages roles and tokens, and the audit trail records it', option
   await submitDialog(page, 'Delete');
 
   const issuer = 'https://ci.example';
+  const keys = JSON.stringify({ keys: [generateKeyPairSync('ed25519').publicKey.export({ format: 'jwk' })] });
   const rules = [{ claims: { repository_id: '42' }, roles: ['payments'] }];
-  await setIssuer(cluster.admin, { name: 'ci', issuer, audience: 'conclave', keysUrl: `${issuer}/keys`, rules });
+  await setIssuer(cluster.admin, { name: 'ci', issuer, audience: 'conclave', keys, rules });
   await visit(page, 'access?show=issuers', 'repository_id = 42');
   await checkAppearance(page, 'issuers');
   await visit(page, 'access?show=audit', 'delete principal billing');
@@ -237,4 +239,26 @@ test('an admin manages roles and tokens, and the audit trail records it', option
   assert.match(await record.innerText(), /root.*Reason: pasted into a chat/s);
   await checkAppearance(page, 'audit');
   assert.deepEqual(tab.problems, []);
+});
+
+test('a large JWT signs in, and the longest principal widens no page', options, async () => {
+  const { privateKey, publicKey } = generateKeyPairSync('ed25519');
+  const keys = JSON.stringify({ keys: [publicKey.export({ format: 'jwk' })] });
+  const rules = [{ claims: { sub: 'x*' }, roles: ['admin'] }];
+  await setIssuer(cluster.admin, { name: 'sso', issuer: 'sso', audience: 'conclave', keys, rules });
+  const sub = 'x'.repeat(380);
+  const claims = { iss: 'sso', aud: 'conclave', sub, exp: Date.now() / 1_000 + 600, groups: 'g'.repeat(20_000) };
+  const parts = [{ alg: 'EdDSA' }, claims].map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'));
+  const jwt = [...parts, sign(null, Buffer.from(parts.join('.')), privateKey).toString('base64url')].join('.');
+  const client = await cluster.connect(jwt);
+  await client.put('config/long', '1');
+  await client.lock('long');
+  await blockPrincipal(client, `sso/${'y'.repeat(380)}`);
+  await using tab = await openTab(jwt);
+  const paths = ['access', 'access?show=audit', 'clients', 'events', 'locks?lock=long', 'keys?key=config/long'];
+  for (const path of paths) {
+    await visit(tab.page, path, /x{380}|y{380}/);
+    const widths = await tab.page.evaluate('[...document.querySelectorAll("html, table")].map((e) => e.scrollWidth)');
+    assert.equal(Math.max(...(widths as number[])), desktop.width, path);
+  }
 });

@@ -134,10 +134,15 @@ test('quota shows usage and limits, and rejects flags that do not apply', async 
 });
 
 test('every command and program in docs/quotas.md and docs/security.md works', async () => {
-  writeFileSync(join(cwd, 'kube-ca.crt'), cluster.ca);
+  writeFileSync(join(cwd, 'provider.crt'), cluster.ca);
   symlinkSync(join(root, 'node_modules'), join(cwd, 'node_modules'));
   const pages = ['quotas.md', 'security.md'].map((name) => readFileSync(join(root, 'docs', name), 'utf8'));
-  const page = pages.join('').replaceAll('/var/lib/conclave', cluster.optionsOf(1).directory);
+  const page = pages
+    .join('')
+    .replaceAll('/var/lib/conclave', cluster.optionsOf(1).directory)
+    // The providers are unreachable here, so their keys are stored. identity-provider.test.ts covers fetching.
+    .replaceAll(/--(?:keys-url|keys-ca|bearer-file) \S+/g, '')
+    .replaceAll(/issuer set (?!web)\w+/g, '$& --keys provider.crt');
   const program = [process.execPath, ...conclaveArguments([])].map((word) => `'${word}'`).join(' ');
   const defaults = "```ts\nawait (await (await import('@conclave/client')).connect()).close();```";
   for (const [, language, code = ''] of (defaults + page).matchAll(/```(sh|ts)\n([^]*?)```/g)) {

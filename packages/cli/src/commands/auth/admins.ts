@@ -2,7 +2,7 @@
 
 import { type AccessRules, listMembers } from '@conclave/client/admin';
 import { type Context, formatTime, labeledRows } from './action.ts';
-import { formatRule } from './issuers.ts';
+import { formatRule } from './claim-rules.ts';
 
 /** A custom role can have the admin permission too. */
 export function includesAdmin(rules: AccessRules, roles: readonly string[]): boolean {

@@ -1,9 +1,10 @@
 import { createPublicKey } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { type ClaimRule, deleteIssuer, getAccessRules, type IssuerDefinition, setIssuer } from '@conclave/client/admin';
+import { deleteIssuer, getAccessRules, type IssuerDefinition, setIssuer } from '@conclave/client/admin';
 import type { Arguments } from '../../command.ts';
 import { UsageError } from '../../exit.ts';
 import { type Action, type Context, labeledRows, report } from './action.ts';
+import { formatRule, parseRule } from './claim-rules.ts';
 import { reportRevocation } from './revocation.ts';
 
 export const issuerActions: readonly Action[] = [
@@ -42,7 +43,8 @@ export const issuerActions: readonly Action[] = [
 function parseIssuer(parsed: Arguments, name: string): IssuerDefinition {
   if (!parsed.has('rule')) throw new UsageError('--rule is required');
   const rules = parsed.texts('rule').map(parseRule);
-  if (parsed.has('keys') === parsed.has('keys-url')) throw new UsageError('use exactly one of --keys and --keys-url');
+  const fetchFlag = ['keys-url', 'keys-ca', 'bearer-file'].find((flag) => parsed.has(flag));
+  if (parsed.has('keys') && fetchFlag !== undefined) throw new UsageError(`--${fetchFlag} does not apply with --keys`);
   return {
     name,
     issuer: parsed.required('issuer'),
@@ -58,37 +60,18 @@ function parseIssuer(parsed: Arguments, name: string): IssuerDefinition {
 function readFile(parsed: Arguments, flag: string, convert: (text: string) => string): string | null {
   const path = parsed.text(flag);
   try {
-    return path === undefined ? null : convert(readFileSync(path, 'utf8'));
+    // The decoder drops the byte order mark that Windows tools write.
+    return path === undefined ? null : convert(new TextDecoder().decode(readFileSync(path)));
   } catch (error) {
-    throw new UsageError(`--${flag}: cannot read ${path}: ${(error as NodeJS.ErrnoException).code}`);
+    throw new UsageError(`--${flag}: cannot read ${path}: ${(error as Error).message}`);
   }
 }
 
+/** Converts all PEM keys or certificates in the text. Any other text must already be a key set. */
 function toKeySet(text: string): string {
-  return text.includes('-----BEGIN')
-    ? JSON.stringify({ keys: [createPublicKey(text).export({ format: 'jwk' })] })
-    : text;
-}
-
-/** Parses `ROLE,ROLE CLAIM=VALUE CLAIM=VALUE`. A value may contain spaces. */
-function parseRule(text: string): ClaimRule {
-  const [roles = '', ...conditions] = text.trim().split(/\s+(?=[^\s=]+=)/);
-  const claims = new Map(conditions.map((condition) => condition.split(/=(.*)/s, 2) as [string, string]));
-  if (
-    /[\s=]/.test(roles) ||
-    claims.size === 0 ||
-    claims.size < conditions.length ||
-    [...claims.values()].includes('')
-  ) {
-    throw new UsageError(
-      `--rule must be roles and distinct claims, such as 'deploy repository_id=42', got ${JSON.stringify(text)}`,
-    );
-  }
-  return { roles: roles.split(','), claims: Object.fromEntries(claims) };
-}
-
-export function formatRule({ claims, roles }: ClaimRule): string {
-  return [roles.join(), ...Object.entries(claims).map(([name, value]) => `${name}=${value}`)].join(' ');
+  if (!text.includes('-----BEGIN')) return text;
+  const blocks = text.split(/(?=-----BEGIN)/).filter((block) => block.startsWith('-----BEGIN'));
+  return JSON.stringify({ keys: blocks.map((block) => createPublicKey(block).export({ format: 'jwk' })) });
 }
 
 async function list({ call, client, parsed }: Context): Promise<void> {

@@ -103,7 +103,7 @@ function ClientTable({ clients }: { readonly clients: readonly ConnectedClient[]
         <tbody>
           {clients.map((connection) => (
             <tr key={`${connection.member} ${connection.address ?? ''} ${connection.sinceMs}`}>
-              <td>{connection.author ?? <span class="muted">unnamed</span>}</td>
+              <td class="long-name">{connection.author ?? <span class="muted">unnamed</span>}</td>
               <td class="mono muted wide-only">{connection.address ?? '–'}</td>
               <td>
                 <MemberLabel id={connection.member} />
