@@ -1,10 +1,10 @@
 // A directory with a certificate authority (ca.crt, ca.key) and the certificates that it has issued.
-import { createPrivateKey, randomUUID, X509Certificate } from 'node:crypto';
+import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { openOutputFile } from '@conclave/output-file';
-import { createAuthority, issueCertificate, type KeyedCertificate } from '@conclave/server';
+import { CertificateChain, createAuthority, issueCertificate } from '@conclave/server';
 import { UsageError } from './exit.ts';
 
 export const authorityDays = 3_650;
@@ -27,32 +27,37 @@ export async function writeCertificate(
 ): Promise<WrittenCertificate> {
   await mkdir(directory, { recursive: true, mode: 0o700 });
   const ca = join(directory, 'ca');
-  const issued = await issueCertificate(await openAuthority(ca), hosts, days);
+  await ensureAuthority(ca);
+  const issued = await issue(ca, hosts, days);
   const stem = join(directory, (hosts[0] ?? '').replaceAll(/[*:]/g, '_').replace(/^ca$/, 'ca-host'));
   await replaceFile(`${stem}.key`, issued.key, 0o600);
-  await replaceFile(`${stem}.crt`, issued.cert, 0o644);
-  const expiresAt = new Date(new X509Certificate(issued.cert).validTo).toISOString();
+  await replaceFile(`${stem}.crt`, issued.path.join(''), 0o644);
+  const expiresAt = new Date(issued.leaf.validTo).toISOString();
   return { cert: `${stem}.crt`, key: `${stem}.key`, ca: `${ca}.crt`, expiresAt };
 }
 
-async function openAuthority(stem: string): Promise<KeyedCertificate> {
+async function ensureAuthority(stem: string): Promise<void> {
   const [certFile, keyFile] = [`${stem}.crt`, `${stem}.key`];
   if (!existsSync(certFile) && !existsSync(keyFile)) {
     const { cert, key } = await createAuthority(`Conclave CA ${randomUUID().slice(0, 8)}`, authorityDays);
     await writeFile(keyFile, key, { mode: 0o600, flag: 'wx', flush: true });
     await writeFile(certFile, cert, { mode: 0o644, flag: 'wx', flush: true });
   }
+}
+
+/** Checks the result as a member will, because a company's CA may be restricted to certain names or purposes. */
+async function issue(stem: string, hosts: readonly string[], days: number): Promise<CertificateChain> {
   try {
-    const authority = { cert: await readFile(certFile, 'utf8'), key: await readFile(keyFile, 'utf8') };
-    const [certificate, key] = [new X509Certificate(authority.cert), createPrivateKey(authority.key)];
-    if (!certificate.ca) throw new Error('it is not a CA certificate');
-    if (!certificate.checkPrivateKey(key)) throw new Error(`${keyFile} is not its key`);
-    if (key.asymmetricKeyDetails?.namedCurve !== 'prime256v1') throw new Error('its key is not a P-256 key');
-    if (Date.parse(certificate.validTo) < Date.now()) throw new Error(`it expired on ${certificate.validTo}`);
-    return authority;
+    const { key, leaf, path } = await CertificateChain.read(`${stem}.crt`, `${stem}.key`);
+    if (!leaf.ca) throw new Error('it is not a CA certificate');
+    if (Date.parse(leaf.validTo) < Date.now()) throw new Error(`it expired on ${leaf.validTo}`);
+    const issued = CertificateChain.parse(await issueCertificate({ cert: path.join(''), key }, hosts, days));
+    const problem = await issued.findProblem();
+    if (problem !== null) throw new Error(`the new certificate ${problem}`);
+    return issued;
   } catch (error) {
     throw new UsageError(
-      `cannot sign with ${certFile}: ${(error as Error).message}. For a new CA, use an empty directory`,
+      `cannot sign with ${stem}.crt: ${(error as Error).message}. For a new CA, use an empty directory`,
     );
   }
 }

@@ -55,7 +55,8 @@ export interface Target extends Pick<ConnectOptions, 'ca' | 'credentials'> {
 
 export async function parseTarget(parsed: Arguments): Promise<Target> {
   if (parsed.has('data')) return { endpoints: [`unix:${await findAdminSocket(parsed)}`] };
-  return { endpoints: parseEndpoints(parsed), ca: parseCa(parsed), credentials: parseCredentials(parsed) };
+  // Without --ca, the SDK reads $CONCLAVE_CA.
+  return { endpoints: parseEndpoints(parsed), ca: parseCaFile(parsed, 'ca'), credentials: parseCredentials(parsed) };
 }
 
 async function findAdminSocket(parsed: Arguments): Promise<string> {
@@ -74,12 +75,12 @@ async function findAdminSocket(parsed: Arguments): Promise<string> {
   return path;
 }
 
-/** Without the flag, the SDK reads `$CONCLAVE_CA`. */
-function parseCa(parsed: Arguments): string | undefined {
-  const path = parsed.text('ca');
+/** Returns the certificates in the file that a flag names, as PEM text. */
+export function parseCaFile(parsed: Arguments, flag: string): string | undefined {
+  const path = parsed.text(flag);
   if (path === undefined) return undefined;
   try {
-    return readCaFile('--ca', path);
+    return readCaFile(`--${flag}`, path);
   } catch (error) {
     throw new UsageError((error as Error).message);
   }

@@ -56,8 +56,8 @@ export interface ConnectOptions extends CallOptions {
    */
   readonly metadata?: Readonly<Record<string, string>>;
   /**
-   * The certificate authorities to trust for `wss://`, as the contents of a PEM file. Default: the file that
-   * `$CONCLAVE_CA` names, or else the authorities that Node.js trusts. Browsers ignore it and use their own list.
+   * The root or intermediate certificate authorities to trust for `wss://`, as the contents of a PEM file. Default: the
+   * file that `$CONCLAVE_CA` names, or else the authorities that Node.js trusts. Browsers ignore it.
    */
   readonly ca?: string | Uint8Array | undefined;
   /** A prefix for all keys and names. See `Client.namespace`. Default: no prefix. */

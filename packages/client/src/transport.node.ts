@@ -1,8 +1,9 @@
 // The connection below a WebSocket in Node.js: TCP, TLS or a Unix socket.
-import { getFips } from 'node:crypto';
+import { getFips, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { connect, isIP, type Socket } from 'node:net';
-import tls, { type SecureContext } from 'node:tls';
+import tls, { type PeerCertificate, type SecureContext } from 'node:tls';
+import { parsePemCertificates } from '@conclave/protocol';
 import type { Trust } from './environment.ts';
 
 interface TlsSession {
@@ -17,7 +18,7 @@ const maxSessions = 16;
 
 export const unixScheme = 'unix:';
 
-/** Opens the connection for a `ws://`, `wss://` or `unix:` endpoint. Throws if `$CONCLAVE_CA` is unusable. */
+/** Opens the connection for a `ws://`, `wss://` or `unix:` endpoint. Throws if the trusted CAs are unusable. */
 export function openTransport(url: string, trust: Trust): Socket {
   if (url.startsWith(unixScheme)) return connect({ path: url.slice(unixScheme.length) });
   const { hostname, port, protocol } = new URL(url);
@@ -31,7 +32,8 @@ export function openTransport(url: string, trust: Trust): Socket {
     host,
     port: Number(port || 443),
     servername,
-    secureContext: secureContextFor(ca),
+    secureContext: secureContextFor(ca, trust.ca === undefined ? `$CONCLAVE_CA ${process.env['CONCLAVE_CA']}` : 'ca'),
+    checkServerIdentity,
     session,
     ALPNProtocols: ['http/1.1'],
   });
@@ -44,12 +46,20 @@ export function openTransport(url: string, trust: Trust): Socket {
   return socket.setNoDelay();
 }
 
+/** In Node.js 22.23 and 24.17, no certificate matches an IPv6 address (nodejs/node#64144). */
+function checkServerIdentity(host: string, certificate: PeerCertificate): Error | undefined {
+  if (isIP(host) === 6 && new X509Certificate(certificate.raw).checkIP(host) !== undefined) return undefined;
+  return tls.checkServerIdentity(host, certificate);
+}
+
 let latestContext: { readonly ca: string | undefined; readonly context: SecureContext } | null = null;
 
 /** Reuses the latest context, because creating one parses the certificates again. */
-function secureContextFor(ca: string | undefined): SecureContext {
+function secureContextFor(ca: string | undefined, source: string): SecureContext {
   if (latestContext === null || latestContext.ca !== ca) {
-    latestContext = { ca, context: tls.createSecureContext({ ca, ecdhCurve: keyExchangeGroups() }) };
+    // Like curl and Go, trust a listed intermediate CA without its root.
+    const trusted = ca === undefined ? {} : { ca: parseAuthorities(source, ca), allowPartialTrustChain: true };
+    latestContext = { ca, context: tls.createSecureContext({ ...trusted, ecdhCurve: keyExchangeGroups() }) };
   }
   return latestContext.context;
 }
@@ -65,42 +75,72 @@ function keyExchangeGroups(): string {
   return mayChoose ? 'X25519:P-256:P-384:P-521:X448' : tls.DEFAULT_ECDH_CURVE;
 }
 
-class CaFileError extends Error {}
+class CaError extends Error {}
 
 /** Reads the file for each connection, so that a running process picks up a new authority. */
 function readDefaultCa(): string | undefined {
   const path = process.env['CONCLAVE_CA'] ?? '';
-  return path === '' ? undefined : readCaFile('$CONCLAVE_CA', path);
+  return path === '' ? undefined : readText('$CONCLAVE_CA', path);
 }
 
 /** Returns the PEM certificates in a file, or throws an error that names `source`, the setting that gave the path. */
 export function readCaFile(source: string, path: string): string {
-  let problem = 'no certificate found';
-  try {
-    const text = readFileSync(path, 'utf8');
-    if (text.includes('CERTIFICATE-----')) return text;
-  } catch (error) {
-    problem = String((error as NodeJS.ErrnoException).code);
-  }
-  throw new CaFileError(`${source} must name a file with PEM certificates, got ${path}: ${problem}`);
+  return parseAuthorities(`${source} ${path}`, readText(source, path)).join('');
 }
+
+function readText(source: string, path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    throw new CaError(`${source} must name a file with PEM certificates, got ${path}: ${code}`);
+  }
+}
+
+/** Leaves out expired intermediates, because OpenSSL would prefer one to the renewed copy that a member sends. */
+function parseAuthorities(source: string, text: string): string[] {
+  try {
+    const all = parsePemCertificates(text, (pem) => {
+      const { issuer, subject, validTo } = new X509Certificate(pem);
+      return { pem, isStale: issuer !== subject && Date.parse(validTo) < Date.now() };
+    });
+    const usable = all.filter(({ isStale }) => !isStale);
+    return (usable.length > 0 ? usable : all).map(({ pem }) => pem);
+  } catch (error) {
+    throw new CaError(`cannot use ${source}: ${(error as Error).message}`);
+  }
+}
+
+const trustRemedy = "Trust the cluster's certificate authority with the ca option, --ca or $CONCLAVE_CA";
 
 /** Remedies by error code. */
 const remedies: readonly (readonly [RegExp, string])[] = [
   [
-    /^(?:UNABLE_TO_(?:VERIFY_LEAF|GET_ISSUER)|(?:DEPTH_ZERO_)?SELF_SIGNED_CERT|CERT_SIGNATURE_FAILURE)/,
-    "Trust the cluster's certificate authority with the ca option, --ca or $CONCLAVE_CA",
+    /^UNABLE_TO_(?:VERIFY_LEAF|GET_ISSUER)/,
+    `${trustRemedy}. If you already do, add the intermediate certificates to the member's --tls-cert`,
   ],
+  [/^(?:(?:DEPTH_ZERO_)?SELF_SIGNED_CERT|CERT_SIGNATURE_FAILURE)/, trustRemedy],
   [/^ERR_TLS_CERT_ALTNAME_INVALID/, 'Connect under one of those names, or add this host to the certificate'],
-  [/^CERT_(?:HAS_EXPIRED|NOT_YET_VALID)/, "Check this machine's clock, or renew the member's certificate"],
+  [
+    /^CERT_(?:HAS_EXPIRED|NOT_YET_VALID)/,
+    "Check this machine's clock, then renew the member's certificate or that of a CA in its chain",
+  ],
+  // Node.js has no code for name constraints and weak keys.
+  [
+    /^(?:INVALID_(?:PURPOSE|CA)|PATH_LENGTH_EXCEEDED|CERT_REJECTED|UNSPECIFIED)$/,
+    "The member's certificate chain is not valid for this server, and must be issued again",
+  ],
 ];
 
 /** Explains a TLS error that a retry will not fix. Returns `null` for any other error. */
 export function explainTlsError(error: NodeJS.ErrnoException): string | null {
   const { code, message } = error;
-  if (error instanceof CaFileError) return message;
+  if (error instanceof CaError) return message;
   if (/wrong version number|packet length too long/.test(message)) {
     return 'this port does not speak TLS: use ws://, or start the member with --tls-cert';
+  }
+  if (message.includes('alert handshake failure')) {
+    return 'the member refused the TLS handshake. It probably has no usable certificate: see its log';
   }
   const remedy = remedies.find(([pattern]) => pattern.test(code ?? ''))?.[1];
   return remedy === undefined ? null : `${message}. ${remedy}`;

@@ -54,6 +54,7 @@ export { isClientOperation, isLeaderOperation, isQuery, isReadOnly } from './ope
 export type * from './operations/quotas.ts';
 export type * from './operations/rules.ts';
 export type * from './operations/txn.ts';
+export * from './pem.ts';
 export * from './protocol-version.ts';
 export { utf8Length } from './schema/utf8.ts';
 export type * from './stats.ts';

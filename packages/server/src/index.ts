@@ -26,4 +26,5 @@ export {
 export type { FoundingOptions, JoiningOptions, MemberOptions } from './config/options.ts';
 export { OptionError } from './config/options.ts';
 export { type RunningMember, startMember } from './start-member.ts';
+export { CertificateChain } from './tls/certificate-chain.ts';
 export { createAuthority, issueCertificate, type KeyedCertificate } from './tls/certificates.ts';

@@ -3,7 +3,9 @@ import { domainToASCII } from 'node:url';
 import { authorityDays, defaultCertificateDays, writeCertificate } from '../certificate-directory.ts';
 import { type Arguments, type Command, runSubcommand } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
-import { printJson, printTable } from '../output.ts';
+import { printError, printJson, printTable } from '../output.ts';
+
+const dayMs = 86_400_000;
 
 export const certs: Command = {
   name: 'certs',
@@ -15,7 +17,8 @@ export const certs: Command = {
     'several names, separate them with commas: db1.example,10.0.0.1.',
     '',
     'The first run also creates a certificate authority (CA): ca.crt and ca.key. Run the command again to renew',
-    'certificates or to add a member.',
+    'certificates or to add a member. To sign with your own CA, put its unencrypted key in ca.key, and its certificate',
+    'and those above it in ca.crt.',
   ].join('\n'),
   options: {
     ca: { type: 'string', value: 'DIR', help: 'directory of the CA and the certificates' },
@@ -32,8 +35,13 @@ async function create(parsed: Arguments): Promise<number> {
   if (hostLists.length === 0) throw new UsageError(`usage: conclave certs ${certs.usage}`);
   const repeated = hostLists.map(([first]) => first).find((first, i, all) => all.indexOf(first) !== i);
   if (repeated !== undefined) throw new UsageError(`each certificate needs its own first name, got ${repeated} twice`);
+  // Certificates have no milliseconds.
+  const wantedMs = Date.now() + days * dayMs - 1_000;
   const certificates = [];
   for (const hosts of hostLists) certificates.push({ hosts, ...(await writeCertificate(directory, hosts, days)) });
+  if (certificates.some(({ expiresAt }) => Date.parse(expiresAt) < wantedMs)) {
+    printError(`warning: the certificates last less than ${days} days, because the CA expires before then`);
+  }
   if (parsed.flag('json')) {
     printJson({ certificates });
     return exitCode.ok;

@@ -1,11 +1,10 @@
 // The certificate and the admin token of `conclave dev --secure`. Both are reused across restarts.
-import { X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { ConclaveError, connect } from '@conclave/client';
 import { createToken } from '@conclave/client/admin';
-import { adminSocketPath } from '@conclave/server';
+import { adminSocketPath, CertificateChain } from '@conclave/server';
 import { defaultCertificateDays, writeCertificate } from '../certificate-directory.ts';
 
 const principal = 'dev';
@@ -28,13 +27,18 @@ export class DevSecurity {
   /** Creates or renews the certificate, and returns the flags for `conclave server`. */
   async prepareMembers(): Promise<string[]> {
     const [cert, key] = [join(this.#certificates, 'localhost.crt'), join(this.#certificates, 'localhost.key')];
-    const isComplete = [cert, key, this.ca].every((path) => existsSync(path));
-    const expiresAtMs = isComplete ? Date.parse(new X509Certificate(await readFile(cert)).validTo) : 0;
     // Each new certificate makes the browser warn again.
-    if (expiresAtMs - Date.now() < renewBeforeMs) {
+    if (!(await this.#canReuse(cert, key).catch(() => false))) {
       await writeCertificate(this.#certificates, ['localhost', '127.0.0.1', '::1'], defaultCertificateDays);
     }
     return ['--tls-cert', cert, '--tls-key', key, '--enforce-access'];
+  }
+
+  /** Rejects if a file is missing or damaged. */
+  async #canReuse(cert: string, key: string): Promise<boolean> {
+    const { leaf } = await CertificateChain.read(cert, key);
+    const authority = await CertificateChain.read(this.ca, join(this.#certificates, 'ca.key'));
+    return leaf.verify(authority.leaf.publicKey) && Date.parse(leaf.validTo) - Date.now() > renewBeforeMs;
   }
 
   /** Writes a new admin token unless this running member accepts the one in the file. */

@@ -6,7 +6,7 @@ import { after, type TestContext, test } from 'node:test';
 import { pino } from 'pino';
 import { bounds } from '../bounds.ts';
 import { CertificateFiles } from './certificate-files.ts';
-import { createAuthority, issueCertificate, type KeyedCertificate } from './certificates.ts';
+import { createAuthority, generateKey, issueCertificate, type KeyedCertificate } from './certificates.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'conclave-tls-'));
 after(() => rmSync(directory, { recursive: true }));
@@ -33,8 +33,8 @@ test('unusable files never replace a working certificate, and the periodic reloa
   const applied = context.mock.method(files.acceptor, 'setCertificate');
   const next = await issue(365);
   for (const [bad, alarm] of [
-    [{ ...next, key: authority.key }, /is not the key of/],
-    [{ ...next, key: '' }, /cannot read an unencrypted private key/],
+    [{ ...next, key: generateKey() }, /is not the key of/],
+    [{ ...next, key: '' }, /cannot read a private key/],
     [{ ...next, cert: next.cert + authority.cert.slice(0, 200) }, /cannot read a certificate/],
     [await issue(-0.01), /is ignored because it expired/],
   ] as const) {

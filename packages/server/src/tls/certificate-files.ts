@@ -1,21 +1,13 @@
-import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { readFile, stat } from 'node:fs/promises';
-import { isIP } from 'node:net';
-import { createSecureContext } from 'node:tls';
 import type { Logger } from 'pino';
 import { bounds } from '../bounds.ts';
 import { OptionError, parseEndpoint } from '../config/options.ts';
-import type { KeyedCertificate } from './certificates.ts';
+import { CertificateChain } from './certificate-chain.ts';
 import { TlsAcceptor } from './tls-acceptor.ts';
 
 export interface CertificateOptions {
   readonly tlsCert: string;
   readonly tlsKey: string;
   readonly plaintext: boolean;
-}
-
-interface LoadedCertificate extends KeyedCertificate {
-  readonly leaf: X509Certificate;
 }
 
 /**
@@ -28,7 +20,7 @@ export class CertificateFiles {
   readonly #options: CertificateOptions;
   readonly #clientUrl: () => string;
   readonly #log: Pick<Logger, 'info' | 'warn'>;
-  #current: LoadedCertificate | null = null;
+  #current: { readonly chain: CertificateChain; readonly cert: string } | null = null;
   #alarm: string | null = null;
   #reloading: Promise<void> = Promise.resolve();
   #timer: NodeJS.Timeout | undefined;
@@ -67,67 +59,41 @@ export class CertificateFiles {
   }
 
   async #load(): Promise<string | null> {
-    const loaded = await readCertificate(this.#options);
+    const chain = await CertificateChain.read(this.#options.tlsCert, this.#options.tlsKey);
     const url = this.#clientUrl();
-    const problem = findProblem(loaded.leaf, url);
-    const isWorking = this.#current !== null && findProblem(this.#current.leaf, url) === null;
-    if (problem !== null && isWorking) return `the new certificate is ignored because it ${problem}`;
-    if (loaded.cert !== this.#current?.cert) {
-      this.acceptor.setCertificate(loaded);
-      this.#current = loaded;
-      this.#log.info({ serial: loaded.leaf.serialNumber, expires: loaded.leaf.validTo }, 'loaded a TLS certificate');
+    const { host } = parseEndpoint(url);
+    const problem = await chain.findProblem(host);
+    const objection = problem ?? (await chain.findMissingIssuer(this.#current?.chain ?? null));
+    if (objection !== null && (await this.#isWorking(host))) {
+      return `the new certificate is ignored because it ${objection}`;
     }
+    this.#serve(chain);
     if (problem !== null) return `the certificate ${problem}`;
     if (!this.#options.plaintext && url.startsWith('ws:')) return `the port requires TLS, but its client URL is ${url}`;
-    return expiresSoon(loaded.leaf) ? `the certificate expires on ${loaded.leaf.validTo}` : null;
+    const warning = (await chain.findMissingIssuer(null)) ?? chain.findExpiryWarning();
+    return warning === null ? null : `the certificate ${warning}`;
+  }
+
+  /** Whether clients can use the current certificate. */
+  async #isWorking(host: string): Promise<boolean> {
+    return this.#current !== null && (await this.#current.chain.findProblem(host)) === null;
+  }
+
+  #serve(chain: CertificateChain): void {
+    const { anchor, leaf, served } = chain;
+    if (served.cert !== this.#current?.cert) {
+      this.acceptor.setCertificate(served);
+      this.#log.info({ serial: leaf.serialNumber, expires: leaf.validTo, ca: anchor }, 'loaded a TLS certificate');
+    }
+    this.#current = { chain, cert: served.cert };
   }
 }
 
 /** Rejects with OptionError unless the files hold a certificate that clients can use at `clientUrl`. */
-export async function checkCertificateFiles(options: CertificateOptions, clientUrl: string): Promise<void> {
-  const problem = findProblem((await readCertificate(options)).leaf, clientUrl);
-  if (problem !== null) throw new OptionError(`the certificate in ${options.tlsCert} ${problem}`);
-}
-
-async function readCertificate({ tlsCert, tlsKey }: CertificateOptions): Promise<LoadedCertificate> {
-  const [cert, leaf] = await readPem(tlsCert, 'a certificate', (text) => {
-    // This also parses the rest of the chain, which is incomplete in a half-written file.
-    createSecureContext({ cert: text });
-    return new X509Certificate(text);
-  });
-  const [key, privateKey] = await readPem(tlsKey, 'an unencrypted private key', createPrivateKey);
-  if (!leaf.checkPrivateKey(privateKey)) throw new OptionError(`${tlsKey} is not the key of ${tlsCert}`);
-  return { cert, key, leaf };
-}
-
-async function readPem<T>(path: string, content: string, parse: (text: string) => T): Promise<[string, T]> {
-  try {
-    // Reading a pipe would block one of the threads that write the log.
-    const file = await stat(path);
-    if (!file.isFile() || file.size > bounds.maxCertificateFileBytes) {
-      throw new Error(`expected a regular file of at most ${bounds.maxCertificateFileBytes} bytes`);
-    }
-    const text = await readFile(path, 'utf8');
-    return [text, parse(text)];
-  } catch (error) {
-    const reason = (error as NodeJS.ErrnoException).code ?? messageOf(error);
-    throw new OptionError(`cannot read ${content} in PEM format from ${path}: ${reason}`, { cause: error });
-  }
-}
-
-function findProblem(leaf: X509Certificate, clientUrl: string): string | null {
-  if (Date.now() > Date.parse(leaf.validTo)) return `expired on ${leaf.validTo}`;
-  if (Date.now() < Date.parse(leaf.validFrom)) return `is not valid before ${leaf.validFrom}`;
-  const { host } = parseEndpoint(clientUrl);
-  const match = isIP(host) === 0 ? leaf.checkHost(host.replace(/\.$/, '')) : leaf.checkIP(host);
-  if (match !== undefined) return null;
-  return `does not cover ${host}, the host of the client URL. It covers ${leaf.subjectAltName ?? leaf.subject}`;
-}
-
-/** Automatic renewal usually starts with a third of the lifetime left, so the alarm waits for the last quarter. */
-function expiresSoon({ validFrom, validTo }: X509Certificate): boolean {
-  const lifetimeMs = Date.parse(validTo) - Date.parse(validFrom);
-  return Date.parse(validTo) - Date.now() < Math.min(bounds.certificateWarningMs, lifetimeMs / 4);
+export async function checkCertificateFiles({ tlsCert, tlsKey }: CertificateOptions, clientUrl: string): Promise<void> {
+  const chain = await CertificateChain.read(tlsCert, tlsKey);
+  const problem = await chain.findProblem(parseEndpoint(clientUrl).host);
+  if (problem !== null) throw new OptionError(`the certificate in ${tlsCert} ${problem}`);
 }
 
 function messageOf(error: unknown): string {

@@ -1,6 +1,7 @@
-// Creates X.509 certificates. All keys are P-256, whose handshakes are the cheapest that every browser supports.
-import { createPrivateKey, createPublicKey, generateKeyPairSync, webcrypto } from 'node:crypto';
+// Creates X.509 certificates. All new keys are P-256, whose handshakes are the cheapest that every browser supports.
+import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, webcrypto } from 'node:crypto';
 import { isIP } from 'node:net';
+import { parsePemCertificates } from '@conclave/protocol';
 import type * as X509 from '@peculiar/x509';
 
 /** A certificate and its private key as PEM text, named like the options of `node:tls`. */
@@ -9,7 +10,14 @@ export interface KeyedCertificate {
   readonly key: string;
 }
 
-const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
+/** Web Crypto's signature algorithm for each curve or key type that a CA may have. */
+const algorithms: Readonly<Record<string, { name: string; namedCurve?: string; hash?: string }>> = {
+  prime256v1: { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' },
+  secp384r1: { name: 'ECDSA', namedCurve: 'P-384', hash: 'SHA-384' },
+  secp521r1: { name: 'ECDSA', namedCurve: 'P-521', hash: 'SHA-512' },
+  rsa: { name: 'RSASSA-PKCS1-v1_5', hash: 'SHA-256' },
+  ed25519: { name: 'Ed25519' },
+};
 const dayMs = 86_400_000;
 /** Certificates are backdated, so that a machine whose clock is behind accepts them at once. */
 const backdateMs = 3_600_000;
@@ -19,7 +27,7 @@ const maxNameLength = 64;
 
 /** Returns a new private key as PEM text. */
 export function generateKey(): string {
-  const { privateKey } = generateKeyPairSync('ec', { namedCurve: algorithm.namedCurve });
+  const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   return privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
 }
 
@@ -38,7 +46,10 @@ export async function createAuthority(name: string, days: number): Promise<Keyed
   return sign({ name, key: generateKey(), days, authority: null, extensions });
 }
 
-/** Creates a server certificate for DNS names and IP addresses. It never outlives `authority`. */
+/**
+ * Creates a server certificate for DNS names and IP addresses, followed by the certificates of `authority`, which must
+ * start with the signing one. It outlives none of them.
+ */
 export async function issueCertificate(
   authority: KeyedCertificate,
   hosts: readonly string[],
@@ -51,7 +62,10 @@ export async function issueCertificate(
     new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth]),
     new x509.SubjectAlternativeNameExtension(hosts.map((value) => ({ type: isIP(value) === 0 ? 'dns' : 'ip', value }))),
   ];
-  return sign({ name: hosts[0] ?? '', key: generateKey(), days, authority, extensions });
+  // OpenSSL would check a bare IP address in the common name against a CA's constraints on DNS names.
+  const name = `Conclave ${hosts[0]}`;
+  const { cert, key } = await sign({ name, key: generateKey(), days, authority, extensions });
+  return { cert: cert + authority.cert, key };
 }
 
 interface SigningRequest {
@@ -65,26 +79,39 @@ interface SigningRequest {
 
 async function sign({ authority, days, extensions, key, name }: SigningRequest): Promise<KeyedCertificate> {
   const x509 = await loadLibrary();
-  const issuer = authority === null ? null : new x509.X509Certificate(authority.cert);
+  const issuers =
+    authority === null ? [] : parsePemCertificates(authority.cert, (pem) => new x509.X509Certificate(pem));
+  const [issuer] = issuers;
   const subject = [{ CN: [name.slice(0, maxNameLength)] }];
   const publicKey = new x509.PublicKey(createPublicKey(key).export({ type: 'spki', format: 'pem' }).toString());
-  const signingKey = createPrivateKey(authority?.key ?? key).export({ type: 'pkcs8', format: 'der' });
+  const signingKey = createPrivateKey(authority?.key ?? key);
+  const algorithm = algorithmOf(signingKey);
+  const pkcs8 = signingKey.export({ type: 'pkcs8', format: 'der' });
+  // Clients compare this with the CA's own identifier, which CAs compute in different ways.
+  const issuerKeyId = issuer?.getExtension(x509.SubjectKeyIdentifierExtension)?.keyId;
   const certificate = await x509.X509CertificateGenerator.create({
     subject,
     issuer: issuer?.subjectName ?? subject,
     notBefore: new Date(Date.now() - backdateMs),
-    notAfter: new Date(Math.min(Date.now() + days * dayMs, issuer?.notAfter.getTime() ?? Number.POSITIVE_INFINITY)),
+    notAfter: new Date(Math.min(Date.now() + days * dayMs, ...issuers.map(({ notAfter }) => notAfter.getTime()))),
     publicKey,
-    signingKey: await webcrypto.subtle.importKey('pkcs8', signingKey, algorithm, false, ['sign']),
+    signingKey: await webcrypto.subtle.importKey('pkcs8', pkcs8, algorithm, false, ['sign']),
     signingAlgorithm: algorithm,
     // The key identifiers distinguish two CAs of the same name while a bundle holds both.
     extensions: [
       ...extensions,
       await x509.SubjectKeyIdentifierExtension.create(publicKey),
-      await x509.AuthorityKeyIdentifierExtension.create(issuer?.publicKey ?? publicKey),
+      ...(issuerKeyId === undefined ? [] : [new x509.AuthorityKeyIdentifierExtension(issuerKeyId)]),
     ],
   });
   return { cert: `${certificate.toString('pem').trimEnd()}\n`, key };
+}
+
+function algorithmOf({ asymmetricKeyDetails, asymmetricKeyType }: KeyObject): (typeof algorithms)[string] {
+  const type = asymmetricKeyDetails?.namedCurve ?? asymmetricKeyType ?? '';
+  const algorithm = algorithms[type];
+  if (algorithm === undefined) throw new Error(`its key must be RSA, P-256, P-384, P-521 or Ed25519, got ${type}`);
+  return algorithm;
 }
 
 /** Loads the library on first use, because it is large and most processes never create a certificate. */

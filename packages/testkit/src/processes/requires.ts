@@ -5,11 +5,13 @@ import { delimiter, join } from 'node:path';
 
 export type Facility =
   | 'chromium'
+  | 'curl'
   | 'git'
   | 'linux'
   | 'namespaces'
   | 'nginx'
   | 'npm'
+  | 'openssl'
   | 'plpython'
   | 'postgres'
   | 'promtool'
@@ -22,9 +24,11 @@ export type Facility =
 
 const programs: Readonly<Partial<Record<Facility, readonly string[]>>> = {
   chromium: ['chromium', 'chromium-browser', 'google-chrome'],
+  curl: ['curl'],
   git: ['git'],
   nginx: ['nginx'],
   npm: ['npm'],
+  openssl: ['openssl'],
   postgres: ['initdb'],
   promtool: ['promtool'],
   redis: ['redis-server'],

@@ -1,6 +1,8 @@
 import { createPublicKey } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { deleteIssuer, getAccessRules, type IssuerDefinition, setIssuer } from '@conclave/client/admin';
+import { limits } from '@conclave/client/internal';
+import { parseCaFile } from '../../client.ts';
 import type { Arguments } from '../../command.ts';
 import { UsageError } from '../../exit.ts';
 import { type Action, type Context, labeledRows, report } from './action.ts';
@@ -51,7 +53,7 @@ function parseIssuer(parsed: Arguments, name: string): IssuerDefinition {
     audience: parsed.required('audience'),
     keys: readFile(parsed, 'keys', toKeySet),
     keysUrl: parsed.text('keys-url') ?? null,
-    ca: readFile(parsed, 'keys-ca', String),
+    ca: parseKeysCa(parsed),
     bearerFile: parsed.text('bearer-file') ?? null,
     rules,
   };
@@ -65,6 +67,15 @@ function readFile(parsed: Arguments, flag: string, convert: (text: string) => st
   } catch (error) {
     throw new UsageError(`--${flag}: cannot read ${path}: ${(error as Error).message}`);
   }
+}
+
+function parseKeysCa(parsed: Arguments): string | null {
+  const ca = parseCaFile(parsed, 'keys-ca') ?? null;
+  if (ca === null || ca.length <= limits.maxIssuerDocumentBytes) return ca;
+  throw new UsageError(
+    `--keys-ca may have at most ${limits.maxIssuerDocumentBytes} bytes of certificates, got ${ca.length}. ` +
+      'Pass only the CA of the identity provider, or omit the flag for a public CA',
+  );
 }
 
 /** Converts all PEM keys or certificates in the text. Any other text must already be a key set. */

@@ -1,0 +1,201 @@
+import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { readFile, stat } from 'node:fs/promises';
+import { isIP } from 'node:net';
+import { parsePemCertificates } from '@conclave/protocol';
+import { bounds } from '../bounds.ts';
+import { OptionError } from '../config/options.ts';
+import type { KeyedCertificate } from './certificates.ts';
+import { tryHandshake } from './trial-handshake.ts';
+
+/**
+ * A private key, its certificate, and the certificates of the CAs above it.
+ *
+ * Problems are phrased to follow the words "the certificate".
+ */
+export class CertificateChain {
+  /** The certificate of the key. */
+  readonly leaf: X509Certificate;
+  /** PEM text. */
+  readonly key: string;
+  /** The leaf, its issuer, and so on, as far as the file has them. */
+  readonly path: readonly X509Certificate[];
+  /** The other certificates of the file. Some clients may need them, such as a cross-signed root. */
+  readonly #others: readonly X509Certificate[];
+
+  /** Accepts the certificates in any order. Rejects with OptionError unless one of them belongs to the key. */
+  static async read(certFile: string, keyFile: string): Promise<CertificateChain> {
+    const certificates = await readPem(certFile, 'a certificate', parseCertificates);
+    const key = await readPem(keyFile, 'a private key', parseKey);
+    const leaf = pickBest(certificates.filter((certificate) => certificate.checkPrivateKey(key)));
+    if (leaf === undefined) throw new OptionError(`${keyFile} is not the key of ${certFile}`);
+    return new CertificateChain(leaf, key, certificates);
+  }
+
+  /** Parses a key and a chain that starts with its certificate. */
+  static parse({ cert, key }: KeyedCertificate): CertificateChain {
+    return new CertificateChain(new X509Certificate(cert), parseKey(key), parseCertificates(cert));
+  }
+
+  private constructor(leaf: X509Certificate, key: KeyObject, certificates: readonly X509Certificate[]) {
+    const unused = new Map(certificates.map((each) => [each.fingerprint256, each]));
+    const path: X509Certificate[] = [];
+    for (
+      let next: X509Certificate | undefined = leaf;
+      next !== undefined;
+      next = findIssuer(next, [...unused.values()])
+    ) {
+      path.push(next);
+      unused.delete(next.fingerprint256);
+    }
+    this.leaf = leaf;
+    this.key = key.export({ type: 'pkcs8', format: 'pem' }).toString();
+    this.path = path;
+    this.#others = [...unused.values()];
+  }
+
+  /** The key, and the certificates to send. Roots are left out, because a client trusts only its own copy. */
+  get served(): KeyedCertificate {
+    const authorities = [...this.path.slice(1), ...this.#others.filter(isCurrent)].filter((each) => !isRoot(each));
+    return { cert: [this.leaf, ...authorities].join(''), key: this.key };
+  }
+
+  /** The distinguished name of the CA at which the path ends. Clients must trust this CA or one below it. */
+  get anchor(): string {
+    return this.#top.issuer;
+  }
+
+  get #top(): X509Certificate {
+    return this.path.at(-1) ?? this.leaf;
+  }
+
+  /** Returns why a client that trusts the end of the path would reject the chain, or `null`. */
+  async findProblem(host?: string): Promise<string | null> {
+    const dateProblem = this.#findDateProblem();
+    // A client that trusts a public root ignores an expired cross-signature above it.
+    if (dateProblem !== null && !(await this.#isPubliclyTrusted())) return dateProblem;
+    if (host !== undefined && !covers(this.leaf, host)) {
+      const { subject, subjectAltName = subject } = this.leaf;
+      return `does not cover ${host}, the host of the client URL. It covers ${subjectAltName}`;
+    }
+    return dateProblem === null ? tryHandshake(this.served, this.#top.toString()) : null;
+  }
+
+  #findDateProblem(): string | null {
+    const invalid = this.path.find((each) => !isCurrent(each));
+    if (invalid === undefined) return null;
+    const { validFrom, validTo } = invalid;
+    const isExpired = Date.now() > expiryMs(invalid);
+    return this.#about(invalid, isExpired ? `expired on ${validTo}` : `is not valid before ${validFrom}`);
+  }
+
+  /**
+   * Returns a problem if the path seems to stop short of the CA that clients trust, or `null`. The member does not know
+   * that CA, so it goes by the chain that clients use now, if there is one.
+   */
+  async findMissingIssuer(working: CertificateChain | null): Promise<string | null> {
+    if (isRoot(this.#top)) return null;
+    const isSuspect =
+      working === null
+        ? this.#others.some((other) => this.path.length === 1 || isRoot(other))
+        : this.path.every(({ issuer }) => issuer !== working.anchor);
+    if (!isSuspect || (await this.#isPubliclyTrusted())) return null;
+    const remedy = 'Append the missing intermediate certificate, or the root certificate if the CA has changed';
+    return `depends on the CA ${shortName(this.anchor)}, which is not in the file. ${remedy}`;
+  }
+
+  /**
+   * Automatic renewal usually starts with a third of the lifetime left, so the warning waits for the last quarter. A
+   * CA's lifetime counts as at least that of the leaf, whose renewal would come too late to replace it.
+   */
+  findExpiryWarning(): string | null {
+    const [first] = this.path
+      .filter((each) => {
+        const warningMs = Math.max(lifetimeMs(each), lifetimeMs(this.leaf)) / 4;
+        return isCurrent(each) && expiryMs(each) - Date.now() < Math.min(bounds.certificateWarningMs, warningMs);
+      })
+      .toSorted((a, b) => expiryMs(a) - expiryMs(b));
+    return first === undefined ? null : this.#about(first, `expires on ${first.validTo}`);
+  }
+
+  async #isPubliclyTrusted(): Promise<boolean> {
+    return (await tryHandshake(this.served)) === null;
+  }
+
+  #about(certificate: X509Certificate, fact: string): string {
+    return certificate === this.leaf ? fact : `depends on the CA ${shortName(certificate.subject)}, which ${fact}`;
+  }
+}
+
+/** Only puts the certificates in order. OpenSSL decides in a handshake whether the issuer was allowed to sign. */
+function findIssuer(certificate: X509Certificate, candidates: X509Certificate[]): X509Certificate | undefined {
+  if (isRoot(certificate)) return undefined;
+  return pickBest(candidates.filter(({ publicKey }) => certificate.verify(publicKey)));
+}
+
+/** Chooses among certificates for the same key: a valid one, then a root, then the one that lasts longest. */
+function pickBest(candidates: readonly X509Certificate[]): X509Certificate | undefined {
+  return candidates.toSorted(
+    (a, b) =>
+      Number(isCurrent(b)) - Number(isCurrent(a)) || Number(isRoot(b)) - Number(isRoot(a)) || expiryMs(b) - expiryMs(a),
+  )[0];
+}
+
+function covers(leaf: X509Certificate, host: string): boolean {
+  return (isIP(host) === 0 ? leaf.checkHost(host.replace(/\.$/, '')) : leaf.checkIP(host)) !== undefined;
+}
+
+function isRoot(certificate: X509Certificate): boolean {
+  return certificate.subject === certificate.issuer && certificate.verify(certificate.publicKey);
+}
+
+function isCurrent(certificate: X509Certificate): boolean {
+  return Date.parse(certificate.validFrom) <= Date.now() && Date.now() <= expiryMs(certificate);
+}
+
+function expiryMs({ validTo }: X509Certificate): number {
+  return Date.parse(validTo);
+}
+
+function lifetimeMs({ validFrom, validTo }: X509Certificate): number {
+  return Date.parse(validTo) - Date.parse(validFrom);
+}
+
+/** Prefers the common name, because the detail of an alarm is short. Node.js gives no string for an empty name. */
+function shortName(distinguishedName = ''): string {
+  return `"${/^CN=(.*)/m.exec(distinguishedName)?.[1] ?? distinguishedName.replaceAll('\n', ', ')}"`;
+}
+
+function parseCertificates(text: string): X509Certificate[] {
+  const count = parsePemCertificates(text, String).length;
+  if (count > bounds.maxChainCertificates) {
+    throw new Error(`it has ${count} certificates, and a chain may have at most ${bounds.maxChainCertificates}`);
+  }
+  return parsePemCertificates(text, (pem) => new X509Certificate(pem));
+}
+
+function parseKey(text: string): KeyObject {
+  const start = text.search(/-----BEGIN [A-Z ]*PRIVATE KEY-----/);
+  if (start === -1) throw new Error('it has no PEM key. Convert a DER or PKCS #12 file with openssl');
+  if (/BEGIN ENCRYPTED|Proc-Type: 4,ENCRYPTED/.test(text)) {
+    throw new Error('it is encrypted. Remove the passphrase with openssl pkey');
+  }
+  try {
+    return createPrivateKey(text.slice(start));
+  } catch (cause) {
+    throw new Error('it is incomplete or damaged', { cause });
+  }
+}
+
+async function readPem<T>(path: string, content: string, parse: (text: string) => T): Promise<T> {
+  try {
+    // Reading a pipe would block one of the threads that write the log.
+    const file = await stat(path);
+    if (!file.isFile() || file.size > bounds.maxCertificateFileBytes) {
+      throw new Error(`expected a regular file of at most ${bounds.maxCertificateFileBytes} bytes`);
+    }
+    return parse(await readFile(path, 'utf8'));
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    throw new OptionError(`cannot read ${content} from ${path}: ${code ?? message}`, { cause: error });
+  }
+}
