@@ -39,13 +39,11 @@ export class CertificateChain {
   private constructor(leaf: X509Certificate, key: KeyObject, certificates: readonly X509Certificate[]) {
     const unused = new Map(certificates.map((each) => [each.fingerprint256, each]));
     const path: X509Certificate[] = [];
-    for (
-      let next: X509Certificate | undefined = leaf;
-      next !== undefined;
-      next = findIssuer(next, [...unused.values()])
-    ) {
+    let next: X509Certificate | undefined = leaf;
+    while (next !== undefined) {
       path.push(next);
       unused.delete(next.fingerprint256);
+      next = findIssuer(next, [...unused.values()]);
     }
     this.leaf = leaf;
     this.key = key.export({ type: 'pkcs8', format: 'pem' }).toString();
@@ -105,7 +103,7 @@ export class CertificateChain {
 
   /**
    * Automatic renewal usually starts with a third of the lifetime left, so the warning waits for the last quarter. A
-   * CA's lifetime counts as at least that of the leaf, whose renewal would come too late to replace it.
+   * CA with a shorter lifetime than the leaf gets the leaf's notice, because it expires before the next renewal.
    */
   findExpiryWarning(): string | null {
     const [first] = this.path
