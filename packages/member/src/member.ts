@@ -5,7 +5,7 @@ import { assertLevelSupported } from './command-level.ts';
 import { asError, type Component, type MemberContext, type MemberEvents } from './component.ts';
 import type { Channel, ClientSocket, Environment, PeerConnection, Timers } from './environment.ts';
 import type { ClientConnection } from './gateway/connection.ts';
-import { Gateway } from './gateway/gateway.ts';
+import { Gateway, notReady } from './gateway/gateway.ts';
 import { LeaderRole } from './leader/leader.ts';
 import { Meters } from './meters.ts';
 import type { PeerHello } from './peers/handshake.ts';
@@ -151,7 +151,7 @@ export class Member {
     if (unready === null) return connection;
     // The client is not authenticated yet.
     const isPrivate = this.accessMode === 'enforce' && socket.isHostAdmin !== true;
-    connection.goodbye(new ProtocolError('UNAVAILABLE', isPrivate ? 'this member is not ready' : unready), null);
+    connection.goodbye(new ProtocolError('UNAVAILABLE', isPrivate ? notReady : unready), null);
     return connection;
   }
 

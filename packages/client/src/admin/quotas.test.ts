@@ -24,7 +24,7 @@ test('setPrefixQuota waits until all keys are counted, and is audited once', asy
   await assert.rejects(admin.put('a/more', ''), {
     code: 'LIMIT_EXCEEDED',
     outcome: 'not-applied',
-    details: { resource: 'keys', used: 11_000, limit: 11_000 },
+    details: { resource: 'keys', limit: 11_000 },
   });
   const trail = await auditTrail(admin, { subject: 'settings' });
   assert.deepEqual(

@@ -28,6 +28,9 @@ import { WritePipeline } from './writes/write-pipeline.ts';
 
 const deadlineSweepMs = 250;
 
+/** Replaces the specific reason for a client that is not authenticated. */
+export const notReady = 'this member is not ready';
+
 /** The cluster as the welcome message describes it. */
 type ClusterView = Pick<
   Extract<MemberMessage, { type: 'welcome' }>,
@@ -198,10 +201,12 @@ export class Gateway implements Component {
     this.writes.leaderLinkLost(channel);
   }
 
-  /** Disconnects all clients, after making sure that they know the other members. */
+  /** Disconnects all clients, after making sure that they know the other members. The reason may name those members. */
   redirectClients(reason: string): void {
     this.membersChanged();
-    this.#disconnectAll(new ProtocolError('UNAVAILABLE', reason));
+    for (const connection of this.#connections) {
+      connection.goodbye(new ProtocolError('UNAVAILABLE', connection.isOpen ? reason : notReady), 0);
+    }
   }
 
   stop(reason: ProtocolError): void {
@@ -209,10 +214,6 @@ export class Gateway implements Component {
     for (const part of [this.#staleness, this.#placement, this.throttle, this.backups]) part.stop();
     // Fail pending requests before the goodbye, so that each client learns their exact outcome.
     for (const part of [this.writes, this.keepalives, this.renewals, this.reads, this.scheduler]) part.stop();
-    this.#disconnectAll(reason);
-  }
-
-  #disconnectAll(reason: ProtocolError): void {
     for (const connection of this.#connections) connection.goodbye(reason, 0);
   }
 }

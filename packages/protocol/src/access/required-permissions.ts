@@ -3,11 +3,11 @@
 import type { LeaseId } from '../fields.ts';
 import type { ClientMessage } from '../messages/message.ts';
 import type { WatchCreate } from '../messages/watches.ts';
-import { electionsIn, isReservedKey } from '../operations/keys.ts';
+import { electionsIn, isReservedKey, type KeyRange } from '../operations/keys.ts';
 import type { LockKind, LockName } from '../operations/locks.ts';
 import type { ClientOperation } from '../operations/operation.ts';
 import type { Grant, Permission } from '../operations/rules.ts';
-import type { Compare } from '../operations/txn.ts';
+import type { Compare, TxnOperation } from '../operations/txn.ts';
 import type { Permissions } from './permissions.ts';
 
 /** The sender of a request. */
@@ -26,6 +26,12 @@ type Table<Request extends { readonly type: string }> = {
   readonly [Type in Request['type']]: Row<Extract<Request, { readonly type: Type }>>;
 };
 
+/**
+ * Keys that one request may change without the permission to read them. So few cannot reach a limit on the size of a
+ * command, whatever their values are. A larger request could be padded until the refusal reveals an unreadable key.
+ */
+const maxUnreadWrites = 8;
+
 const nothing: Row<unknown> = () => null;
 const admin: Row<unknown> = (sender) => all(sender, 'admin');
 const clusterRead: Row<unknown> = (sender) => all(sender, 'cluster read');
@@ -39,12 +45,9 @@ const operations: Table<ClientOperation> = {
     (returnPrevious ? read(sender, key, null) : null) ??
     (lease === null ? null : controlLease(sender, lease)),
   delete: (sender, { range: { end, key }, returnPrevious }) =>
-    scoped(sender, 'keys write', key, end) ?? (returnPrevious ? read(sender, key, end) : null),
+    scoped(sender, 'keys write', key, end) ?? (returnPrevious || end !== null ? read(sender, key, end) : null),
   // Both branches count, so the decision does not depend on the state in which the transaction is applied.
-  txn: (sender, txn) =>
-    each(sender, txn.compares, compare) ??
-    each(sender, txn.then, missingForOperation) ??
-    each(sender, txn.else, missingForOperation),
+  txn: (sender, txn) => each(sender, txn.compares, compare) ?? branch(sender, txn.then) ?? branch(sender, txn.else),
 
   leaseGrant: nothing,
   leaseRevoke: (sender, { lease }) => controlLease(sender, lease),
@@ -148,6 +151,21 @@ function read(sender: Requester, key: Uint8Array, end: Uint8Array | null): Grant
   if (!isReservedKey(key)) return scoped(sender, 'keys read', key, end);
   const names = electionsIn({ key, end });
   return names === null ? all(sender, 'admin') : scoped(sender, 'elections read', names.key, names.end);
+}
+
+function branch(sender: Requester, steps: readonly TxnOperation[]): Grant | null {
+  const writes = steps.filter(({ type }) => type !== 'range');
+  const isSmall = writes.length <= maxUnreadWrites && writes.every((step) => rangeOf(step).end === null);
+  return each(sender, steps, missingForOperation) ?? (isSmall ? null : each(sender, writes, readTarget));
+}
+
+function readTarget(sender: Requester, step: TxnOperation): Grant | null {
+  const { end, key } = rangeOf(step);
+  return read(sender, key, end);
+}
+
+function rangeOf(step: TxnOperation): KeyRange {
+  return step.type === 'put' ? { key: step.key, end: null } : step.range;
 }
 
 function compare(sender: Requester, condition: Compare): Grant | null {

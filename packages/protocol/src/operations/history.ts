@@ -87,6 +87,7 @@ export const KeyChange = struct({
 export interface HistoryResult extends Infer<typeof HistoryResult> {}
 export const HistoryResult = variant('history', 40, {
   revision: Revision,
+  /** For a key, it lists only the extended prefixes that cover the key. */
   retention: Retention,
   /** The oldest readable revision of the key, or of all keys if none was given. 0 if nothing is compacted. */
   oldest: Revision,

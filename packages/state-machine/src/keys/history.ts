@@ -1,10 +1,12 @@
 // Reads past changes: by revision for watches, and by key for the `history` query.
 import {
+  compareBytes,
   type HistoryQuery,
   type HistoryResult,
   type KeyChange,
   type KeyEvent,
   limits,
+  type Retention,
   type Revision,
   type RevisionEvents,
 } from '@conclave/protocol';
@@ -103,7 +105,15 @@ export function* queryHistoryInSteps(state: State, { before, key, limit }: Histo
     changes.push(readChange(state, version, oldest));
     if (changes.length % changesPerStep === 0) yield;
   }
-  return { type: 'history', revision, retention: describeRetention(state), oldest, changes, more };
+  return { type: 'history', revision, retention: retentionFor(state, key), oldest, changes, more };
+}
+
+/** The permission to read one key does not extend to the names of other prefixes. */
+function retentionFor(state: State, key: Uint8Array | null): Retention {
+  const retention = describeRetention(state);
+  if (key === null) return retention;
+  const covers = (prefix: Uint8Array): boolean => compareBytes(prefix, key.subarray(0, prefix.length)) === 0;
+  return { ...retention, extendedPrefixes: retention.extendedPrefixes.filter(covers) };
 }
 
 /** Yields, newest first, the changes since `oldest` and the value that was current at `oldest`. */

@@ -136,21 +136,22 @@ export class WritePlan {
 
 /**
  * Throws LIMIT_EXCEEDED if the lease would grow too large to end in one entry. Expiry cannot be rejected, so the limit
- * is enforced when keys and lock requests are attached.
+ * is enforced when keys and lock requests are attached. The error omits the totals, because the writer may not be
+ * allowed to read what others have attached.
  */
 export function checkLeaseCapacity(lease: Lease, addedChanges: number, addedEventBytes: number): void {
   const { session } = lease;
   const changes = lease.keys.size + (session === null ? 0 : session.requestWeight) + addedChanges;
   if (changes > limits.maxChangesPerEntry) {
     throw limitExceeded(
-      `lease ${lease.id} has too many keys and locks: ending it would take ${changes} changes`,
+      `lease ${lease.id} would have too many keys and locks to end in one log entry`,
       limits.maxChangesPerEntry,
     );
   }
   const bytes = lease.keyEventBytes + (session === null ? 0 : session.requestEventBytes) + addedEventBytes;
   if (bytes > limits.maxEventBytesPerEntry) {
     throw limitExceeded(
-      `lease ${lease.id} is too large: ending it would produce ${bytes} bytes of events`,
+      `lease ${lease.id} would hold too many bytes to end in one log entry`,
       limits.maxEventBytesPerEntry,
     );
   }

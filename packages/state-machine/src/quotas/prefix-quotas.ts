@@ -48,12 +48,13 @@ class PrefixQuota {
     return key >= this.span.low && key < this.span.high;
   }
 
+  /** The error omits the usage, which would reveal the sizes of values that the writer may not read. */
   check(resource: PrefixResource, added: number): void {
     const [used, limit] = [this.used[resource], this.limits.get(resource)];
     if (limit === null || used + added <= limit) return;
     const name = printable(fromLatin1(this.prefix));
-    const message = `the prefix "${name}" would have ${used + added} ${resource}; the quota is ${limit}`;
-    throw new ProtocolError('LIMIT_EXCEEDED', message, 'not-applied', { resource, used, limit });
+    const message = `the prefix "${name}" would exceed its quota of ${limit} ${resource}`;
+    throw new ProtocolError('LIMIT_EXCEEDED', message, 'not-applied', { resource, limit });
   }
 }
 

@@ -65,8 +65,8 @@ test('a write must fit every quota that covers its key', () => {
   member.do(limitPrefix('a/', 'bytes', 12));
   member.do(limitPrefix('a/b/', 'keys', 1));
   reload(member);
-  assert.equal(outcome(member.do(put('a/b/', ''))), 'the prefix "a/b/" would have 2 keys; the quota is 1');
-  assert.equal(outcome(member.do(put('a/c', 'xy'))), 'the prefix "a/" would have 13 bytes; the quota is 12');
+  assert.equal(outcome(member.do(put('a/b/', ''))), 'the prefix "a/b/" would exceed its quota of 1 keys');
+  assert.equal(outcome(member.do(put('a/c', 'xy'))), 'the prefix "a/" would exceed its quota of 12 bytes');
   for (const key of ['a/c', 'a', 'a0']) assert.equal(outcome(member.do(put(key, 'x'))), 'ok');
   assert.deepEqual(prefixUsage(member), [2, 12, 1, 8]);
   member.do(limitPrefix('a/', 'bytes', null));
@@ -84,7 +84,7 @@ test('above the limit, a command passes unless its net effect is growth', () => 
     assert.equal(outcome(member.do(write)), 'ok');
   }
   const rejected = member.do(txn([put('b', ''), put('a5', ''), put('a6', ''), remove(one('a4'))]));
-  assert.match(outcome(rejected), /would have 3 keys/);
+  assert.match(outcome(rejected), /quota of 0 keys/);
   assert.equal(rejected.events, null);
   assert.deepEqual(prefixUsage(member), [2, 7]);
 });

@@ -80,6 +80,7 @@ const guard = { target: 'lock', fence: 1, holder: null } as const;
 const exists = { target: 'version', relation: '>', operand: 0 } as const;
 const page = { after: null, before: null, limit: 0 };
 const url = 'ws://same:1';
+const manyWrites = (length: number) => Array.from({ length }, (_, i) => write(`app/${i}`));
 
 const operations: Cases<ClientOperation> = {
   range: [
@@ -109,14 +110,16 @@ const operations: Cases<ClientOperation> = {
     [adminOnly, ({ foreign }) => write(inside, { lease: foreign })],
   ],
   delete: [
-    [writers, () => ({ range: scope('app/'), returnPrevious: false })],
+    [writers, () => ({ range: scope(inside), returnPrevious: false })],
+    [['keys read,write'], () => ({ range: scope('app/'), returnPrevious: false })],
     [['keys read,write'], () => ({ range: scope(inside), returnPrevious: true })],
     [adminOnly, () => ({ range: between('app/', ''), returnPrevious: false })],
   ],
   txn: [
     [readers, () => txn({ compares: [{ ...exists, key: bytes(inside) }] })],
     [observers('lock'), () => txn({ compares: [{ ...guard, name: named('lock', inside) }] })],
-    [writers, () => txn({ then: [write(inside)] })],
+    [writers, () => txn({ then: manyWrites(8), else: manyWrites(8) })],
+    [['keys read,write'], () => txn({ then: manyWrites(9) })],
     [['keys read,write'], () => txn({ then: [write(inside)], else: [read(inside)] })],
     [adminOnly, () => txn({ then: [write(inside), write(outside)] })],
   ],
