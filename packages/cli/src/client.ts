@@ -5,6 +5,7 @@ import { readCaFile } from '@conclave/client/internal';
 import type { Arguments, Option } from './command.ts';
 import { parseCredentials } from './credentials.ts';
 import { exitCode, UsageError } from './exit.ts';
+import { formatError, printError } from './output.ts';
 
 /** Flags for commands that connect to a cluster but have no timeout. */
 export const endpointOptions: Readonly<Record<string, Option>> = {
@@ -124,6 +125,11 @@ function userName(): string {
   }
 }
 
+/** The SDK's default would print a stack trace. */
+function onError(error: unknown, where: string): void {
+  printError(`conclave: ${where}: ${formatError(error)}`);
+}
+
 /** Connects, runs `work` and disconnects. Uses idempotency keys by default, to avoid opening a session. */
 export async function withClient<T>(
   parsed: Arguments,
@@ -136,7 +142,7 @@ export async function withClient<T>(
   const waits = parsed.has('timeout-ms') || directory !== undefined;
   const timeout = waits ? { timeoutMs: Math.min(parseTimeout(parsed), defaultTimeoutMs) } : {};
   // A command may be aimed at one member, so it stays there.
-  const options = { ...(await parseTarget(parsed)), author, identity, preferLeader: false, ...timeout };
+  const options = { ...(await parseTarget(parsed)), author, identity, preferLeader: false, onError, ...timeout };
   await using client = await connect(options).catch((cause: ConclaveError) => {
     if (directory === undefined) throw cause;
     throw new ConclaveError(cause.code, `no member is running in ${directory}: ${cause.message}`, { cause });

@@ -108,7 +108,10 @@ async function waitForConnectError(url: string): Promise<string> {
     const socket = openSocket({ host, port: Number(port) || (protocol === 'wss:' ? 443 : 80) });
     socket.setTimeout(graceMs, () => socket.destroy());
     socket.once('connect', () => socket.destroy());
-    socket.once('error', ({ message }) => resolve(message));
+    // If a host name has several addresses, Node.js reports an AggregateError without a message.
+    socket.once('error', (error) =>
+      resolve(((error instanceof AggregateError ? error.errors[0] : error) as Error).message),
+    );
   });
 }
 

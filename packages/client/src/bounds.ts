@@ -14,6 +14,10 @@ export const bounds = {
   /** Exponential backoff with full jitter: retry n waits a random time up to min(base * 2^n, cap). */
   backoffBaseMs: 25,
   backoffCapMs: 2_000,
+  /** A client reports to `onError` after this long without a connection, and again after each doubled interval. */
+  outageReportMs: 15_000,
+  /** A client also reports after this many rejected watches in a row. One watch gets there in about 15 seconds. */
+  reportedWatchRejections: 20,
   /** A connection that lasts this long resets the reconnect backoff. */
   stableConnectionMs: 1_000,
   /** A client that leaves the same member again after less than this time tries all other addresses first. */

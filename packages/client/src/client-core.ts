@@ -2,7 +2,7 @@ import type { ClientMutation, Consistency, Query, Txn } from '@conclave/protocol
 import { bounds } from './bounds.ts';
 import { type CallOptions, createDeferred, toDeadline, type WriteOptions, waitFor } from './call.ts';
 import { Emitter } from './emitter.ts';
-import type { Environment, Timers } from './environment.ts';
+import type { Cancel, Environment, Timers } from './environment.ts';
 import { ConclaveError, clientClosedError } from './error.ts';
 import {
   type ControlFields,
@@ -68,6 +68,7 @@ export class ClientCore {
   readonly #usesTls: boolean;
   readonly #firstConnection = createDeferred<ConclaveError | null>();
   #onRefused: (() => void) | null = null;
+  #cancelOutageReport: Cancel | null = null;
   #closed: Promise<void> | null = null;
 
   constructor(base: Environment, options: CoreOptions) {
@@ -101,6 +102,8 @@ export class ClientCore {
       beforeFrame: () => this.checkDeadlines(),
       stateChanged: (state, error) => {
         if (state === 'ready') this.#firstConnection.resolve(null);
+        this.#cancelOutageReport?.();
+        if (state === 'reconnecting') this.#reportOutageAfter(bounds.outageReportMs, error);
         this.events.emit('state', state, error);
       },
       refused: () => this.#onRefused?.(),
@@ -153,8 +156,18 @@ export class ClientCore {
   /** Starts connecting. No caller is waiting, so a permanent rejection becomes a warning. */
   async connectInBackground(): Promise<void> {
     this.link.start();
+    this.#reportOutageAfter(bounds.outageReportMs, null);
     const cause = await this.#firstConnection.promise;
     if (cause !== null) this.environment.warn?.(rejectedError(cause, this.#hasCredentials).message);
+  }
+
+  /** Watches and mirrors wait without a time limit, so the application would not learn why they are silent. */
+  #reportOutageAfter(delayMs: number, cause: ConclaveError | null): void {
+    this.#cancelOutageReport = this.environment.timers.after(delayMs, () => {
+      this.#reportOutageAfter(2 * delayMs, cause);
+      const error = this.link.lastError ?? cause;
+      if (error !== null) this.environment.report(error, 'reconnecting');
+    });
   }
 
   async #failWhenRefused(): Promise<never> {

@@ -78,7 +78,10 @@ export interface ConnectOptions extends CallOptions {
    * bypasses a proxy or load balancer if it can reach the leader. Default: it moves, but bypasses no proxy.
    */
   readonly preferLeader?: boolean | undefined;
-  /** Receives errors that have no caller, such as exceptions from event listeners. Default: `console.error`. */
+  /**
+   * Receives errors that have no caller, such as exceptions from event listeners, or the reason why the client has had
+   * no connection for 15 seconds. Default: `console.error`.
+   */
   readonly onError?: (error: unknown, where: string) => void;
   /** Receives warnings about probable mistakes, such as waiting for one's own lock. Default: `console.warn`. */
   readonly onWarning?: (message: string) => void;

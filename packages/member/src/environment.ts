@@ -48,7 +48,12 @@ export interface ProcessUsage {
   readonly stateBytes: number | null;
 }
 
-/** Values and secrets must never be logged. */
+/**
+ * Values and secrets must never be logged.
+ *
+ * The host limits the rate. It tells lines apart by their message, which must be constant, and by the fields `reason`,
+ * `code`, `operation`, `peer`, `principal` and `address`. Within a reason, quote any text that a client has chosen.
+ */
 export interface Logger {
   info(fields: Readonly<Record<string, unknown>>, message: string): void;
   warn(fields: Readonly<Record<string, unknown>>, message: string): void;
@@ -92,6 +97,8 @@ export interface PeerTransport {
   send(to: MemberId, channel: Channel, frame: Uint8Array): boolean;
   /** Returns the size of the send buffer, or 0 if the peer is not connected. */
   bufferedBytes(to: MemberId, channel: Channel): number;
+  /** Returns why the last attempt to connect to the peer failed, or `null`. Alarms show it. */
+  failure?(peer: MemberId): string | null;
   /** Sets the peers to stay connected to, and closes the links to all others. */
   setPeers(peers: readonly PeerRoute[]): void;
 }

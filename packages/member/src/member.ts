@@ -149,6 +149,7 @@ export class Member {
     const connection = this.#gateway.connect(socket, this.stats);
     const { unready } = this;
     if (unready === null) return connection;
+    this.#context.log.info({ address: socket.address, reason: unready }, 'turned a client away');
     // The client is not authenticated yet.
     const isPrivate = this.accessMode === 'enforce' && socket.isHostAdmin !== true;
     connection.goodbye(new ProtocolError('UNAVAILABLE', isPrivate ? notReady : unready), null);

@@ -174,8 +174,6 @@ export const bounds = {
   proofLifetimeSeconds: 600,
   /** Slower requests are logged. */
   slowRequestMs: 1_000,
-  /** Log lines per second, counted separately for slow and for rejected requests. */
-  maxRequestsLogged: 10,
 
   // Placement of clients
 

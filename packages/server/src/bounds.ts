@@ -16,6 +16,9 @@ export const bounds = {
   duplicatePingMs: 1_000,
   minReconnectMs: 50,
   maxReconnectMs: 1_000,
+  /** A peer that cannot be reached is logged after this long, and again at this interval. */
+  linkFailureGraceMs: 5_000,
+  linkFailureReminderMs: 60_000,
 
   // Detecting dead connections (net/liveness.ts)
 
@@ -139,10 +142,11 @@ export const bounds = {
 
   /** Minimum interval between renderings of `/metrics`. */
   metricsIntervalMs: 250,
-  /** Log lines per second with the same message. */
-  maxLogLines: 10,
-  /** Distinct log messages per second. */
-  maxLogMessages: 100,
+  /** Log lines per window with the same message, with also the same cause or the same source, and with all three. */
+  maxLogLines: 100,
+  maxSimilarLogLines: 20,
+  maxRepeatedLogLines: 3,
+  logWindowMs: 10_000,
   /** Interval between measurements of the log and state sizes. */
   diskUsageIntervalMs: 10_000,
   /** Sampling interval for event loop lag. Each sample wakes an idle process. */

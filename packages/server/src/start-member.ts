@@ -154,6 +154,7 @@ async function run(
     transport: {
       send: (to, channel, frame) => links.send(to, channel, frame),
       bufferedBytes: (to, channel) => links.bufferedBytes(to, channel),
+      failure: (peer) => links.failure(peer),
       setPeers: (members) => {
         links.setPeers(members);
         peers.setPeers(members);

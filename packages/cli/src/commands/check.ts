@@ -14,7 +14,14 @@ import {
   parseTimeout,
   type Target,
 } from '../client.ts';
-import { agree, describeDisagreement, type MemberView, type Survey, surveyCluster } from '../cluster-survey.ts';
+import {
+  agree,
+  describeCatchUp,
+  describeDisagreement,
+  type MemberView,
+  type Survey,
+  surveyCluster,
+} from '../cluster-survey.ts';
 import type { Command } from '../command.ts';
 import { exitCode } from '../exit.ts';
 import { colorize, escapeControls, formatCount, printJson, printLine } from '../output.ts';
@@ -121,6 +128,7 @@ async function examine(survey: Survey, timeoutMs: number, explicitEndpoints: rea
   const details = await Promise.all(reachable.map(async ({ id }) => fetchDetails(client, id, timeoutMs)));
   return [
     ...findings,
+    ...(await checkProgress(survey, timeoutMs)),
     ...checkElections(terms),
     ...details.flatMap((member) => (member === null ? [] : checkWatchLag(member))),
     ...checkVersions(details),
@@ -162,6 +170,18 @@ function checkEndpoints({ status, unreachable }: Survey, explicitEndpoints: read
         ? 'Correct --endpoints.'
         : 'Its peers can reach it. If clients must use this address, correct it with `conclave member update`.';
     return [{ severity: 'note', message: `${subject} at ${url} from here: ${reason}.`, remedy }];
+  });
+}
+
+/** Reports the members that respond, but are behind or in the middle of a membership change. */
+async function checkProgress({ client, status }: Survey, timeoutMs: number): Promise<Finding[]> {
+  const catchUp = await describeCatchUp(client, status, timeoutMs / 2);
+  return status.members.flatMap(({ id, membership, role }): Finding[] => {
+    const change = membership === 'joining' || membership === 'leaving' ? membership : undefined;
+    const state = catchUp.has(id) ? `catching up: ${catchUp.get(id)}` : change;
+    if (state === undefined || role === 'unreachable') return [];
+    const remedy = "If this lasts, the leader's log says why a snapshot fails or a membership change is waiting.";
+    return [{ severity: 'note', message: `Member ${id} is ${state}.`, remedy }];
   });
 }
 

@@ -52,7 +52,7 @@ test('a new watch beyond the quota fails, but an established one resumes when th
   const { admin, harness, issue } = await startSecured(context, urls);
   const { token: credentials } = await issue();
   await setPrincipalQuota(admin, 'app', { watches: 1 });
-  const [{ client }, { client: other }] = [
+  const [{ client, network }, { client: other }] = [
     await harness.client({ credentials }),
     await harness.client({ credentials }),
   ];
@@ -66,6 +66,8 @@ test('a new watch beyond the quota fails, but an established one resumes when th
   getCore(client).link.leave('test');
   await client.put('a', '1');
   await until(async () => (await usedByApp(admin, 'watches')) === 0);
+  await until(() => network.errors.length > 0);
+  assert.match(String(network.errors[0]), /the quota is 0/);
   await setPrincipalQuota(admin, 'app', { watches: 1 });
   await until(() => mirror.get('a') !== null);
   await mirror[Symbol.asyncDispose]();

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encodeMemberMessage, joinFrame, protocolVersion, type Welcome } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
+import { bounds } from '../bounds.ts';
 import type { Environment, SocketEvents } from '../environment.ts';
 import { realEnvironment } from '../environment.ts';
 import { CredentialSource } from './credentials.ts';
@@ -131,4 +132,23 @@ test('the client leaves a member that has no quorum', async (context) => {
   harness.cluster.isolate(alone);
   assert.equal((await client.put('k', 'v')).ok, true);
   assert.notEqual(network.current?.memberId, alone);
+});
+
+test('a lasting outage is reported to onError with its reason, ever more rarely, and a short one is not', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client, network } = await harness.client();
+  const sleep = async (delayMs: number): Promise<void> =>
+    new Promise((resolve) => void network.environment.timers.after(delayMs, resolve));
+  const outage = async (durationMs: number): Promise<void> => {
+    await harness.cluster.kill(1);
+    await sleep(durationMs);
+    await harness.cluster.restart(1);
+    await until(() => client.state === 'ready');
+    await sleep(4 * bounds.outageReportMs);
+  };
+  await outage(bounds.outageReportMs / 2);
+  assert.equal(network.errors.length, 0);
+  await outage(6 * bounds.outageReportMs);
+  assert.equal(network.errors.length, 2);
+  assert.match(String(network.errors[0]), /ws:\/\/m1:1: \w+/);
 });

@@ -172,7 +172,7 @@ test('a fast consumer gets each revision, and a slow one gets the net difference
 
 test('a mirror that exceeds maxBytes ends with LIMIT_EXCEEDED and serves no stale data', async (context) => {
   const harness = await Harness.start(context);
-  const { client } = await harness.client();
+  const { client, network } = await harness.client();
   const maxBytes = 50_000;
   await using mirror = await client.mirror({ prefix: 'k/' }, { maxBytes });
   let n = 0;
@@ -185,6 +185,7 @@ test('a mirror that exceeds maxBytes ends with LIMIT_EXCEEDED and serves no stal
   const isExceeded = (error: unknown): boolean =>
     ConclaveError.is(error, 'LIMIT_EXCEEDED') && error.details['limit'] === maxBytes;
   assert.ok(isExceeded(mirror.signal.reason));
+  assert.deepEqual(network.errors.map(isExceeded), [true]);
   assert.throws(() => mirror.get('k/0'), isExceeded);
   await assert.rejects(mirror.waitFor(1), isExceeded);
   await assert.rejects(client.mirror({ prefix: 'k/' }, { maxBytes }), isExceeded);

@@ -232,8 +232,8 @@ export class MirrorHandle implements Mirror {
     } catch (error) {
       this.#ended.abort(asConclaveError(error));
       // No call is waiting for this error, and a configuration would otherwise go stale without notice.
-      const isRefused = ConclaveError.is(error, 'PERMISSION_DENIED') || ConclaveError.is(error, 'UNAUTHENTICATED');
-      if (isRefused && this.#view !== null) this.#core.environment.report(error, 'a mirror or config stopped updating');
+      if (this.#view !== null && !this.#core.isClosed)
+        this.#core.environment.report(error, 'a mirror or config stopped updating');
     }
     this.#view = null;
     this.#lastTransition = null;

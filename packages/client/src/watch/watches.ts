@@ -6,8 +6,9 @@ import {
   type Welcome,
   wireLimits,
 } from '@conclave/protocol';
+import { bounds } from '../bounds.ts';
 import type { Environment } from '../environment.ts';
-import { asConclaveError, ConclaveError, clientClosedError } from '../error.ts';
+import { asConclaveError, ConclaveError, clientClosedError, fromBody } from '../error.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import { backoffMs } from '../link/endpoints.ts';
 import type { Link, LinkListener } from '../link/link.ts';
@@ -140,7 +141,12 @@ export class Watches implements LinkListener, StreamWire {
   #endedByMember({ error, watch }: WatchEnded): void {
     const stream = this.#byWireId.get(watch);
     this.#byWireId.delete(watch);
-    if (stream?.endedByMember(error) === true) this.#createLater(stream);
+    if (stream?.endedByMember(error) !== true) return;
+    this.#createLater(stream);
+    // The iterator sees none of these retries, so the application would not learn why its watch is silent.
+    if (error !== null && this.#rejections === bounds.reportedWatchRejections) {
+      this.#environment.report(fromBody(error), 'reconnecting a watch');
+    }
   }
 
   close(): void {

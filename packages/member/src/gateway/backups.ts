@@ -100,7 +100,13 @@ export class Backups {
       this.#end(backup);
       return null;
     }
-    backup.cancelTimeout = this.#context.timers.after(bounds.snapshotTimeoutMs, () => this.#end(backup));
+    backup.cancelTimeout = this.#context.timers.after(bounds.snapshotTimeoutMs, () => {
+      this.#context.log.warn(
+        { reason: `its client read nothing for ${bounds.snapshotTimeoutMs} ms` },
+        'aborted a backup',
+      );
+      this.#end(backup);
+    });
     return value;
   }
 

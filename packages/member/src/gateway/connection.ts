@@ -18,6 +18,7 @@ import {
   type QueryRequest,
   type Traced,
   toErrorBody,
+  type WatchCreate,
   wireLimits,
 } from '@conclave/protocol';
 import { Caller } from '../access/caller.ts';
@@ -164,7 +165,7 @@ export class ClientConnection {
       case 'proofRequest':
         return this.#proofs.handle(message, bytes);
       case 'watchCreate':
-        return this.#watches.create(message);
+        return this.#createWatch(message);
       case 'watchCredit':
         return this.#watches.credit(message);
       case 'watchCancel':
@@ -224,7 +225,7 @@ export class ClientConnection {
       return this.#closeWithError(new ProtocolError('INVALID_ARGUMENT', message));
     }
     const refusal = this.#quota.refusal();
-    if (refusal !== null) return this.goodbye(refusal, overQuotaRetryMs);
+    if (refusal !== null) return this.#closeWithError(refusal, overQuotaRetryMs);
     this.#quota.use(1);
     const { principal } = this.access;
     if (principal !== null) {
@@ -237,7 +238,8 @@ export class ClientConnection {
     this.#sessions.claim(hello.sessions, (sessions) => {
       if (this.#state !== 'handshake') return;
       if (sessions === null) {
-        return this.goodbye(new ProtocolError('UNAVAILABLE', 'no leader confirmed the sessions'), leaderlessRetryMs);
+        const error = new ProtocolError('UNAVAILABLE', 'no leader confirmed the sessions');
+        return this.#closeWithError(error, leaderlessRetryMs);
       }
       this.#state = 'open';
       this.#cancelHelloTimer();
@@ -294,7 +296,7 @@ export class ClientConnection {
       this.#closeWithError(new ProtocolError('PROTOCOL', `no hello within ${bounds.helloTimeoutMs} ms`));
     } else {
       const message = `the ${this.#state === 'handshake' ? 'sessions' : 'credentials'} could not be confirmed in time`;
-      this.goodbye(new ProtocolError('UNAVAILABLE', message), leaderlessRetryMs);
+      this.#closeWithError(new ProtocolError('UNAVAILABLE', message), leaderlessRetryMs);
     }
   }
 
@@ -399,6 +401,11 @@ export class ClientConnection {
     reads.submit(read);
   }
 
+  #createWatch(message: WatchCreate): void {
+    const refusal = this.#watches.create(message);
+    if (refusal !== null) this.responder.logRejection(message.watch, refusal);
+  }
+
   #startTrace(id: number, type: string): RequestTrace | null {
     return this.#traceContext?.id === id ? new RequestTrace(this.#gateway.context, this.#traceContext, type) : null;
   }
@@ -454,13 +461,13 @@ export class ClientConnection {
     else this.#gateway.context.events.failed(error);
   }
 
-  #closeWithError(error: ProtocolError): void {
-    this.#gateway.context.log.warn({ code: error.code, reason: error.message }, 'closing a client connection');
-    this.goodbye(error, null);
+  #closeWithError(error: ProtocolError, retryAfterMs: number | null = null): void {
+    this.responder.logClosing(error.message, error.code);
+    this.goodbye(error, retryAfterMs);
   }
 
   #disconnectSlowClient(reason: string): void {
-    this.#gateway.context.log.warn({ client: this.#socket.address, author: this.responder.author }, reason);
+    this.responder.logClosing(reason);
     this.closed();
     this.#socket.close();
   }

@@ -19,7 +19,6 @@ import { OutboxFlusher } from './outbox-flusher.ts';
 import { Placement } from './placement/placement.ts';
 import { ReadPipeline } from './reads/read-pipeline.ts';
 import { Staleness } from './reads/staleness.ts';
-import { RequestLog } from './request-log.ts';
 import { RequestScheduler } from './request-scheduler.ts';
 import { Attachments } from './sessions/attachments.ts';
 import { Keepalives } from './sessions/keepalives.ts';
@@ -61,7 +60,6 @@ export class Gateway implements Component {
   readonly requestTables: RequestTables = new RequestTables();
   readonly scheduler: RequestScheduler;
   readonly flusher: OutboxFlusher;
-  readonly requestLog: RequestLog;
   readonly #directory: Directory;
   readonly #placement: Placement;
   readonly #staleness: Staleness;
@@ -75,7 +73,7 @@ export class Gateway implements Component {
   #sweepTimer: Cancel | null = null;
 
   constructor(context: MemberContext, { peers, replication, watches }: GatewayDependencies) {
-    const { clock, log, timers } = context;
+    const { clock, timers } = context;
     const { barrier, checkpointer, driver, transfers } = replication;
     const { links } = peers;
     this.context = context;
@@ -90,7 +88,6 @@ export class Gateway implements Component {
     this.frames = new FrameScheduler(clock, timers);
     this.flusher = new OutboxFlusher(clock, timers);
     this.scheduler = new RequestScheduler(clock, timers, this.flusher);
-    this.requestLog = new RequestLog(clock, log);
 
     this.writes = new WritePipeline(context, { driver, transfers, links, throttle: this.throttle });
     this.#staleness = new Staleness(context, barrier);

@@ -1,13 +1,15 @@
-import { encodeResult, type Identity, ProtocolError, toErrorBody } from '@conclave/protocol';
+import { type ErrorCode, encodeResult, type Identity, ProtocolError, toErrorBody } from '@conclave/protocol';
 import type { Response } from '@conclave/state-machine';
 import type { Gateway } from './gateway.ts';
 import type { Outbox } from './outbox.ts';
-import type { RequestInfo } from './request-log.ts';
 
 /** The state machine's response, or the error with which this member failed the request. */
 export type RequestResult = { readonly response: Response } | { readonly error: ProtocolError };
 
-/** Encodes the responses of one connection, and logs its slow and rejected requests. */
+/** Errors from the state machine that an operator may have to act on. The others are regular outcomes. */
+const loggedOutcomes: ReadonlySet<ErrorCode> = new Set(['LIMIT_EXCEEDED', 'TOO_LARGE']);
+
+/** Encodes the responses of one connection, and logs what goes wrong on it. */
 export class Responder {
   /** The principal, or without credentials the name that the client gave in its hello. */
   author: string | null = null;
@@ -26,9 +28,9 @@ export class Responder {
       this.#gateway.context.meters.countRejection(result.error.code);
       return this.reject(id, result.error, identity);
     }
-    // An error from the state machine is a regular outcome, so it is not logged or counted as refused.
     if (result.response.type === 'error') {
       this.#gateway.context.meters.countIfOverQuota(result.response);
+      if (loggedOutcomes.has(result.response.code)) this.logRejection(id, result.response, identity);
       return this.#outbox.add({ type: 'error', id, error: result.response });
     }
     try {
@@ -41,15 +43,27 @@ export class Responder {
   /** Sends a `ProtocolError` to the client. Any other error is a bug and is rethrown. */
   reject(id: number, error: unknown, identity?: Identity): void {
     if (!(error instanceof ProtocolError)) throw error;
-    this.#gateway.requestLog.rejected(this.#describe(id, identity), error.code);
+    this.logRejection(id, error, identity);
     this.#outbox.add({ type: 'error', id, error: toErrorBody(error) });
   }
 
-  logSlow(id: number, operationType: string, tookMs: number, identity?: Identity): void {
-    this.#gateway.requestLog.slow(this.#describe(id, identity), operationType, tookMs);
+  logRejection(id: number, { code, message }: Pick<ProtocolError, 'code' | 'message'>, identity?: Identity): void {
+    this.#gateway.context.log.warn({ ...this.#describe(id, identity), code, reason: message }, 'rejected a request');
   }
 
-  #describe(request: number, identity: Identity | undefined): RequestInfo {
-    return { request, identity, author: this.author, address: this.#address };
+  logClosing(reason: string, code?: ErrorCode): void {
+    const fields = { author: this.author, address: this.#address, code, reason };
+    this.#gateway.context.log.warn(fields, 'closing a client connection');
+  }
+
+  logSlow(id: number, operation: string, tookMs: number, identity?: Identity): void {
+    const fields = { ...this.#describe(id, identity), operation, tookMs: Math.round(tookMs) };
+    this.#gateway.context.log.warn(fields, 'slow request');
+  }
+
+  /** Returns identifiers that the client also knows, so that the logs of both can be correlated. */
+  #describe(request: number, identity: Identity | undefined): Readonly<Record<string, unknown>> {
+    const session = identity?.by === 'session' ? { session: identity.session, sequence: identity.sequence } : {};
+    return { ...session, author: this.author, address: this.#address, request };
   }
 }

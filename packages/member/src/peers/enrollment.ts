@@ -53,13 +53,26 @@ export class Enrollment {
   /** Returns the proof to put in a hello. Throws `PeerRefusedError` if the other end must not receive a hello. */
   proofFor(to: MemberId, connection: PeerConnection): Uint8Array | null {
     const { enrollment, id } = this.#context.settings;
-    if (!this.#hasKnownKey(to, connection) && !this.#acceptsAsFounder(to)) {
+    this.#checkAddress(to, connection);
+    if (this.keyOf(to) === null && !this.#acceptsAsFounder(to)) {
       if (enrollment.by !== 'none' || !this.#directory.isUnenrolledFounder(to)) throw new EnrollmentPendingError(to);
       throw new PeerRefusedError(`the key of founder ${to} is unknown: restart member ${id} with --founding-secret`);
     }
     // A founder always sends its proof, because the receiver may be a founder that has no member table yet.
     if (enrollment.by === 'secret') return this.#foundingProof(enrollment.secret, id, to, connection);
     return enrollment.by === 'token' && !this.#isRecorded(id) ? enrollment.secret : null;
+  }
+
+  /**
+   * Throws `PeerRefusedError` if the other end has the wrong key. It has not claimed to be member `to` yet, so the
+   * likely cause is an outdated address. A member with a wiped disk is recognized when it connects to this one.
+   */
+  #checkAddress(to: MemberId, { key }: PeerConnection): void {
+    const expected = this.keyOf(to);
+    if (expected === null || expected === key) return;
+    const found = this.#directory.participants.find(({ id }) => this.keyOf(id) === key);
+    const problem = found === undefined ? 'has a different key than before' : `is member ${found.id}`;
+    throw new PeerRefusedError(`the process at the address of member ${to} ${problem}: check DNS and the peer URL`);
   }
 
   /** Throws `PeerRefusedError` unless the other end of the connection is the member that it claims to be. */

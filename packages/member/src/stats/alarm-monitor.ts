@@ -16,7 +16,7 @@ const expiryAlarmLifeMs = 300_000;
 /** Grace period before a new leader reports other members as down. */
 const settlingMs = 5_000;
 
-/** Raises and clears the alarms that operators see. Only the leader reports unreachable members and clock skew. */
+/** Raises, clears and logs the alarms for operators. Only the leader reports unreachable members and clock skew. */
 export class AlarmMonitor {
   readonly #context: MemberContext;
   readonly #sources: StatsSources;
@@ -52,30 +52,28 @@ export class AlarmMonitor {
   /** Updates all alarms. Called once a second with the current members. */
   check(members: readonly MemberId[]): void {
     const { clock, settings } = this.#context;
-    this.#checkSelf(clock.nowMs());
-    this.#checkPeers(
-      members.filter((member) => member !== settings.id),
-      clock.nowMs(),
-    );
-    for (const [key, { member }] of this.#alarms) {
-      if (member !== settings.id && !members.includes(member as MemberId)) this.#alarms.delete(key);
+    const peers = members.filter((member) => member !== settings.id);
+    this.#checkSelf(peers, clock.nowMs());
+    this.#checkPeers(peers, clock.nowMs());
+    for (const { kind, member } of this.#alarms.values()) {
+      if (member !== settings.id && !members.includes(member as MemberId)) this.#set(kind, member, null);
     }
   }
 
-  #checkSelf(nowMs: number): void {
+  #checkSelf(peers: readonly MemberId[], nowMs: number): void {
     const { electionMs, id } = this.#context.settings;
     const { disk } = this.#sources.replication;
     const { current: leader, expiryAlarm } = this.#sources.leaderRole;
     this.#leaderlessSinceMs = this.#context.raft.status().leader === null ? (this.#leaderlessSinceMs ?? nowMs) : null;
     const isLeaderless = nowMs - (this.#leaderlessSinceMs ?? nowMs) >= leaderlessElections * electionMs;
-    this.#set('noLeader', id, isLeaderless ? 'no leader is known: only local reads are served' : null);
+    this.#set('noLeader', id, isLeaderless ? this.#withLinkFailures('no leader is known', peers) : null);
     this.#set('diskLow', id, disk.isLow ? `${mebibytes(disk.freeBytes)} MiB are free` : null);
     const isOutOfSpace = leader?.space.isOutOfSpace ?? false;
     this.#set('writesRefused', id, isOutOfSpace ? 'disks are low: only writes that free space are accepted' : null);
     this.#set('diskSlow', id, this.#slowSyncDetail);
     const tokens = leader === null ? [] : this.#context.machine.rules.listing.tokens;
     this.#set('tokenExpiry', id, describeExpiringTokens(tokens, this.#context.clock.wallMs()));
-    for (const [kind, check] of this.#context.host?.alarms ?? []) this.#set(kind, id, fitDetail(check()));
+    for (const [kind, check] of this.#context.host?.alarms ?? []) this.#set(kind, id, check());
     const expiry = expiryAlarm.last;
     const isRecent = expiry !== null && nowMs - expiry.atMs < expiryAlarmLifeMs;
     this.#set('massExpiry', id, isRecent ? `${expiry.expired} of ${expiry.total} leases expired together` : null);
@@ -88,7 +86,7 @@ export class AlarmMonitor {
     const isSettled = this.#leaderSinceMs !== null && nowMs - this.#leaderSinceMs >= settlingMs;
     for (const member of members) {
       const isDown = isSettled && replication.reports.get(member) === null;
-      this.#set('memberDown', member, isDown ? 'the leader cannot reach it' : null);
+      this.#set('memberDown', member, isDown ? this.#withLinkFailures('the leader cannot reach it', [member]) : null);
       this.#set('dataLost', member, peers.withDataLoss.has(member) ? 'its disk has lost acknowledged entries' : null);
       this.#set('clockSkew', member, isLeader ? this.#describeSkew(member) : null);
     }
@@ -97,9 +95,22 @@ export class AlarmMonitor {
   /** Raises or updates an alarm, or clears it if `detail` is `null`. */
   #set(kind: AlarmKind, member: number, detail: string | null): void {
     const key = `${kind} ${member}`;
-    const sinceMs = this.#alarms.get(key)?.sinceMs ?? this.#context.clock.wallMs();
-    if (detail === null) this.#alarms.delete(key);
-    else this.#alarms.set(key, { kind, member, sinceMs, detail });
+    const { clock, log } = this.#context;
+    const raised = this.#alarms.get(key);
+    if (detail === null) {
+      if (this.#alarms.delete(key)) log.info({ alarm: kind, member }, 'cleared an alarm');
+      return;
+    }
+    if (raised === undefined) log.warn({ alarm: kind, member, reason: detail }, 'raised an alarm');
+    this.#alarms.set(key, { kind, member, sinceMs: raised?.sinceMs ?? clock.wallMs(), detail: fitDetail(detail) });
+  }
+
+  #withLinkFailures(problem: string, peers: readonly MemberId[]): string {
+    const failures = peers.flatMap((peer) => {
+      const reason = this.#context.transport.failure?.(peer) ?? null;
+      return reason === null ? [] : [`link to member ${peer}: ${reason}`];
+    });
+    return [problem, ...failures].join('; ');
   }
 
   #describeSkew(member: number): string | null {
@@ -112,8 +123,8 @@ export class AlarmMonitor {
 }
 
 /** The host's text can contain paths of any length. Replacing all but ASCII makes each character one byte. */
-function fitDetail(detail: string | null): string | null {
-  return detail?.replaceAll(/[^\x20-\x7e]/g, '?').slice(0, statsLimits.maxAlarmDetailBytes) ?? null;
+function fitDetail(detail: string): string {
+  return detail.replaceAll(/[^\x20-\x7e]/g, '?').slice(0, statsLimits.maxAlarmDetailBytes);
 }
 
 function mebibytes(bytes: number): number {

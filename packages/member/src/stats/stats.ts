@@ -187,8 +187,8 @@ export class Stats implements Component, StatsService {
     try {
       update = decodeStatsUpdate(bytes);
     } catch (error) {
-      if (error instanceof ProtocolError) return;
-      throw error;
+      if (!(error instanceof ProtocolError)) throw error;
+      return this.#context.log.warn({ peer: from, reason: error.message }, "cannot read a peer's alarms and samples");
     }
     this.terms.learn(update.terms);
     const memberStats = update.members.find(({ member }) => member === from);

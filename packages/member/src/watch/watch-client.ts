@@ -64,7 +64,8 @@ export class WatchClient {
     if (this.#hasLargeFanout) this.outbox.budget.charge(watches * costMs.notification);
   }
 
-  create(message: WatchCreate): void {
+  /** Returns the error with which the watch was refused, or `null` if it was created. */
+  create(message: WatchCreate): ProtocolError | null {
     if (this.#watches.has(message.watch)) {
       throw new ProtocolError('PROTOCOL', `watchCreate: watch ${message.watch} already exists`);
     }
@@ -74,17 +75,21 @@ export class WatchClient {
         `watchCreate: the limit of ${wireLimits.maxWatchesPerConnection} watches is reached`,
       );
     }
-    const refusal = this.#quota.refusal();
-    if (refusal !== null)
-      return this.outbox.add({ type: 'watchEnded', watch: message.watch, error: toErrorBody(refusal) });
-    if (!this.#share.hasRoom(this.#bytes + estimateMemory(message))) {
-      const reason = `the ${this.#watches.size} watches on this connection have used up the client's memory quota`;
-      const error = toErrorBody(new ProtocolError('OVERLOADED', reason));
-      return this.outbox.add({ type: 'watchEnded', watch: message.watch, error });
+    const refusal = this.#quota.refusal() ?? this.#checkMemory(message);
+    if (refusal !== null) {
+      this.outbox.add({ type: 'watchEnded', watch: message.watch, error: toErrorBody(refusal) });
+      return refusal;
     }
     const watch = this.#hub.create(this, message);
     this.#watches.set(message.watch, watch);
     this.#updateUsage(estimateMemory(watch.filter));
+    return null;
+  }
+
+  #checkMemory(message: WatchCreate): ProtocolError | null {
+    if (this.#share.hasRoom(this.#bytes + estimateMemory(message))) return null;
+    const reason = `the ${this.#watches.size} watches on this connection have used up the client's memory quota`;
+    return new ProtocolError('OVERLOADED', reason);
   }
 
   /** Accounts for watches that were added or removed. `bytes` is the change in their memory usage. */

@@ -14,8 +14,8 @@ import { LivenessMonitor, type LivenessOptions } from '../net/liveness.ts';
 import { RequestSlots } from '../net/request-slots.ts';
 import {
   closeWebSocket,
+  failWebSocket,
   policyViolation,
-  rejectUpgrade,
   sendFrame,
   webSocketServerOptions,
 } from '../net/web-socket.ts';
@@ -81,6 +81,7 @@ export class ClientListener {
       : {
           member,
           policy,
+          log,
           dashboard,
           metrics: new MetricsPage(member),
           slots: new RequestSlots(bounds.maxHttpRequests),
@@ -101,12 +102,11 @@ export class ClientListener {
 
   #upgrade(request: IncomingMessage, transport: Socket, head: Buffer): void {
     const rejection = this.#checkUpgrade(request, transport);
+    if (rejection !== null) return this.#port.refuseUpgrade(transport, rejection.status, rejection.reason);
     const originRejection = this.#policy.checkUpgrade(request.headers);
-    const reason = rejection?.reason ?? originRejection;
-    if (reason !== null) this.#log.warn({ address: transport.remoteAddress, reason }, 'refused a client');
-    if (rejection !== null) return rejectUpgrade(transport, rejection.status, rejection.reason);
     this.#sockets.handleUpgrade(request, transport, head, (client) => {
       if (originRejection === null) return this.#accept(client, transport);
+      this.#port.logRefusal(transport.remoteAddress, originRejection);
       // A web page can read a WebSocket's close reason, but not the response to a rejected upgrade.
       client.on('error', () => {});
       this.#reader.attach(client, transport);
@@ -121,22 +121,26 @@ export class ClientListener {
     const offered = (request.headers['sec-websocket-protocol'] ?? '').split(',').map((protocol) => protocol.trim());
     if (!offered.includes(subprotocol))
       return { status: 400, reason: `the WebSocket subprotocol must be ${subprotocol}` };
-    const { connections } = this.#port;
-    if (connections.hasRoomFor(transport)) return null;
-    return {
-      status: 503,
-      reason: `this member has ${connections.establishedLimit} client connections, which is its limit`,
-    };
+    return this.#port.connections.hasRoomFor(transport) ? null : { status: 503, reason: this.#describeLimit() };
+  }
+
+  #describeLimit(): string {
+    return `this member has ${this.#port.connections.establishedLimit} client connections, which is its limit`;
   }
 
   #accept(client: WebSocket, transport: Socket): void {
+    const address = transport.remoteAddress;
+    const logClosing = (reason: string): void => this.#log.warn({ address, reason }, 'closing a client connection');
     client.binaryType = 'nodebuffer';
     let handledMs = 0;
     // This listener must run first: `LargeMessages` keeps the slot of a message if the member pauses the socket here.
     client.on('message', (data: Buffer, isBinary) => {
       const startedMs = performance.now();
       if (isBinary) connection.receive(data);
-      else client.close(1003, 'binary frames only');
+      else {
+        logClosing('the client sent a text frame');
+        client.close(1003, 'binary frames only');
+      }
       handledMs += performance.now() - startedMs;
     });
     const input = this.#reader.attach(client, transport, (tookMs) => {
@@ -145,39 +149,32 @@ export class ClientListener {
       handledMs = 0;
     });
     const flow = this.#largeMessages.watch(client, transport, input, (): string => connection.address.host);
-    const liftLimit = limitInput(transport, bounds.maxBytesBeforeWelcome, () => {
-      const fields = { address: transport.remoteAddress, limitBytes: bounds.maxBytesBeforeWelcome };
-      this.#log.warn(fields, 'closed a client connection that sent too much before its welcome');
-      client.terminate();
-    });
+    const liftLimit = limitInput(transport, bounds.maxBytesBeforeWelcome, () =>
+      failWebSocket(client, `the client sent too much before its welcome: over ${bounds.maxBytesBeforeWelcome} bytes`),
+    );
     const connection = this.#member.connectClient({
       send: (frame) => sendFrame(client, transport, frame),
       get bufferedBytes(): number {
         return client.bufferedAmount;
       },
-      address: transport.remoteAddress,
+      address,
       port: transport.remotePort,
       ...flow,
       isHostAdmin: this.#isHostAdmin,
       welcomed: () => {
         liftLimit();
-        if (!this.#port.connections.establish(transport)) client.terminate();
+        if (!this.#port.connections.establish(transport)) failWebSocket(client, this.#describeLimit());
       },
       close: () => client.close(),
     });
     this.#liveness.watch(client, transport);
-    respondToPings(client, () => {
-      const fields = { address: transport.remoteAddress, limitPerSecond: bounds.maxControlFramesPerSecond };
-      this.#log.warn(fields, 'closed a client connection that sent too many pings or pongs');
-    });
-    client.on('error', (error: NodeJS.ErrnoException) =>
-      this.#log.warn(
-        { error: error.message },
-        error.code === 'WS_ERR_UNSUPPORTED_MESSAGE_LENGTH'
-          ? `a client sent a frame of more than ${wireLimits.maxClientFrameBytes} bytes`
-          : 'client connection failed',
-      ),
+    respondToPings(client, () =>
+      logClosing(`the client sent more than ${bounds.maxControlFramesPerSecond} pings or pongs per second`),
     );
+    client.on('error', ({ code, message }: NodeJS.ErrnoException) => {
+      const isTooLarge = code === 'WS_ERR_UNSUPPORTED_MESSAGE_LENGTH';
+      logClosing(isTooLarge ? `a client sent a frame of more than ${wireLimits.maxClientFrameBytes} bytes` : message);
+    });
     client.on('close', () => connection.closed());
   }
 }

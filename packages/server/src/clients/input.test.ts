@@ -62,7 +62,7 @@ for (const [end, maxBytes] of [
 /** A fake WebSocket and TCP socket whose input the test controls. */
 class FakeConnection {
   readonly transport: EventEmitter & { readonly remoteAddress: string };
-  readonly socket: EventEmitter = new EventEmitter();
+  readonly socket: EventEmitter = new EventEmitter().on('error', () => {});
   readonly flow: FlowControl;
   isOpen = true;
   isPaused = false;

@@ -6,6 +6,7 @@ import { bounds } from '../bounds.ts';
 import { eventLoop } from '../net/event-loop.ts';
 import { RequestSlots } from '../net/request-slots.ts';
 import { TaskQueue } from '../net/task-queue.ts';
+import { failWebSocket } from '../net/web-socket.ts';
 
 /** Pauses and resumes reading from one connection. Calls nest. */
 export interface FlowControl {
@@ -124,7 +125,8 @@ export class LargeMessages {
     let timeout: NodeJS.Timeout | undefined;
     const restartTimeout = (): void => {
       clearTimeout(timeout);
-      timeout = setTimeout(() => socket.terminate(), bounds.messageTimeoutMs);
+      const reason = `a large message did not arrive within ${bounds.messageTimeoutMs} ms`;
+      timeout = setTimeout(() => failWebSocket(socket, reason), bounds.messageTimeoutMs);
     };
     const releaseSlot = (): void => {
       clearTimeout(timeout);

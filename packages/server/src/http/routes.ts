@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { clientIdentity, type Member } from '@conclave/member';
 import { type ClusterStatus, type ErrorCode, ProtocolError } from '@conclave/protocol';
+import type { Logger } from 'pino';
 import type { OriginPolicy } from '../config/origin-policy.ts';
 import { fenceKeys } from '../fence-signer.ts';
 import type { RequestSlots } from '../net/request-slots.ts';
@@ -15,6 +16,7 @@ import type { WebFile } from './web-files.ts';
 export interface RouteContext {
   readonly member: Member;
   readonly policy: OriginPolicy;
+  readonly log: Logger;
   /** Files of the dashboard by path, or `null` to serve a status page instead. */
   readonly dashboard: ReadonlyMap<string, WebFile> | null;
   readonly metrics: MetricsPage;
@@ -59,8 +61,16 @@ export async function routeRequest(
     if (!(error instanceof ProtocolError)) throw error;
     const { code, message, outcome } = error;
     if (code === 'UNAUTHENTICATED') response.setHeader('www-authenticate', 'Bearer');
-    sendJson(response, statuses[code] ?? 500, { error: code, message, outcome });
+    const status = statuses[code] ?? 500;
+    // The message of an invalid request can quote the body, and values are never logged.
+    logRefusal(routes, request, status, status === 400 ? 'the request is invalid' : message);
+    sendJson(response, status, { error: code, message, outcome });
   }
+}
+
+/** The caller gets the reason too, but health checks, scrapers and proxies discard it. */
+function logRefusal({ log }: RouteContext, { method, socket }: IncomingMessage, status: number, reason: string): void {
+  log.info({ address: socket.remoteAddress, method, code: status, reason }, 'refused an HTTP request');
 }
 
 async function route(
@@ -70,19 +80,25 @@ async function route(
   signal: AbortSignal,
 ): Promise<void> {
   const { dashboard, member, metrics, policy, slots } = routes;
+  const refuse = (status: number, reason: string): void => {
+    logRefusal(routes, request, status, reason);
+    sendText(response, status, reason);
+  };
   const rejection = policy.checkRequest(request.headers);
-  if (rejection !== null) return sendText(response, 403, rejection);
+  if (rejection !== null) return refuse(403, rejection);
+  if (request.headers['sec-websocket-key'] !== undefined) {
+    return refuse(426, 'this WebSocket request lacks its Upgrade or Connection header: does a proxy drop them?');
+  }
   const path = (request.url ?? '/').replace(/\?.*$/, '');
   // Health checks never wait for other requests, because supervisors restart a member that does not respond to them.
   if (path === '/livez') return sendText(response, 200, 'event loop: ok');
   if (path === '/readyz') return sendReadiness(member, request, response);
   if (path === keysPath || path.startsWith(`${keysPath}/`)) return serveKeys(routes, request, response, signal);
-  if (request.method !== 'GET' && request.method !== 'HEAD')
-    return sendText(response, 405, 'only GET and HEAD are allowed');
+  if (request.method !== 'GET' && request.method !== 'HEAD') return refuse(405, 'only GET and HEAD are allowed');
   if (path === '/v1/fence-keys') return sendFenceKeys(member, response);
   const file = dashboard?.get(path);
   if (file !== undefined) return sendFile(request, response, file);
-  if (path !== '/metrics' && path !== '/') return sendText(response, 404, `not found: ${path}`);
+  if (path !== '/metrics' && path !== '/') return refuse(404, `not found: ${JSON.stringify(path)}`);
   await requireClusterRead(member, request, path);
   if (!(await slots.take(clientIdentity(request.socket.remoteAddress), signal))) return;
   if (path === '/metrics') return send(response, 200, metrics.contentType, await metrics.render());

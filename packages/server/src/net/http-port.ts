@@ -6,11 +6,12 @@ import type { Logger } from 'pino';
 import type { WebSocketServer } from 'ws';
 import { bounds } from '../bounds.ts';
 import type { Endpoint } from '../config/options.ts';
-import type { TlsAcceptor } from '../tls/tls-acceptor.ts';
+import { handshakeRecord, type TlsAcceptor } from '../tls/tls-acceptor.ts';
 import { ConnectionTable, ReconnectDelay } from './connection-limits.ts';
 import { eventLoop } from './event-loop.ts';
 import { HttpStream } from './http-stream.ts';
 import { TaskQueue } from './task-queue.ts';
+import { rejectUpgrade } from './web-socket.ts';
 
 export interface PortEvents {
   /** Handles a request. `signal` aborts when the response ends, the client disconnects or the request times out. */
@@ -38,6 +39,7 @@ export class HttpPort {
   readonly #reconnects = new ReconnectDelay();
   readonly #sockets: WebSocketServer;
   readonly #tls: TlsAcceptor | null;
+  #port = 0;
 
   constructor(
     maxConnections: number,
@@ -59,6 +61,7 @@ export class HttpPort {
       this.#measureLifetime(transport);
       events.upgrade(request, transport, rest);
     });
+    sockets.on('wsClientError', ({ message }, transport) => this.refuseUpgrade(transport as Socket, 400, message));
   }
 
   /** Rejects if the address is in use. Resolves to the port, which the system chooses if it is 0. */
@@ -67,8 +70,10 @@ export class HttpPort {
       this.#listener.once('error', reject);
       this.#listener.listen({ ...endpoint, backlog: bounds.listenBacklog }, () => {
         this.#listener.off('error', reject);
+        this.#listener.on('error', ({ message }) => this.#log.error({ reason: message }, 'cannot accept a connection'));
         const address = this.#listener.address();
-        resolve(typeof address === 'object' && address !== null ? address.port : 0);
+        this.#port = typeof address === 'object' && address !== null ? address.port : 0;
+        resolve(this.#port);
       });
     });
   }
@@ -90,13 +95,23 @@ export class HttpPort {
     await closed;
   }
 
+  /** Responds to an upgrade request with an HTTP error, and logs the reason. */
+  refuseUpgrade(transport: Socket, status: number, reason: string): void {
+    this.logRefusal(transport.remoteAddress, reason);
+    rejectUpgrade(transport, status, reason);
+  }
+
+  logRefusal(address: string | undefined, reason: string): void {
+    this.#log.warn({ address, port: this.#port, reason }, 'refused a connection');
+  }
+
   #accept(socket: Socket): void {
     eventLoop.accepted();
     // Every error is followed by `close`, which does the cleanup.
     socket.on('error', () => {});
     const closed = this.connections.add(socket);
     if (closed !== null) {
-      const fields = { client: clientIdentity(closed.remoteAddress), limit: this.connections.limit };
+      const fields = { address: closed.remoteAddress, port: this.#port, limit: this.connections.limit };
       this.#log.warn(fields, 'connection limit reached: closed a connection of the client that has the most');
     }
     const delayMs = this.#reconnects.delayMs(clientIdentity(socket.remoteAddress), performance.now());
@@ -107,14 +122,22 @@ export class HttpPort {
   #read(socket: Socket): void {
     if (socket.destroyed) return;
     if (this.#tls === null) return this.#serve(socket);
-    this.#tls.accept(socket, (transport) => {
+    // A socket forgets its address when the other end resets the connection.
+    const { remoteAddress } = socket;
+    const onReady = (transport: Socket): void => {
       this.connections.alias(transport, socket);
       this.#serve(transport);
-    });
+    };
+    this.#tls.accept(socket, onReady, (reason) => this.logRefusal(remoteAddress, reason));
   }
 
   #serve(transport: Socket): void {
-    this.#http.emit('connection', new HttpStream(transport, this.#parsing));
+    const stream = new HttpStream(transport, this.#parsing);
+    stream.on('error', (error: HttpError) => {
+      const reason = describeHttpError(error);
+      if (reason !== null) this.logRefusal(stream.remoteAddress, reason);
+    });
+    this.#http.emit('connection', stream);
   }
 
   #measureLifetime(transport: Socket): void {
@@ -145,4 +168,13 @@ export class HttpPort {
       response.destroy();
     }
   }
+}
+
+/** An error of an `HttpStream`. Those of Node's parser include the input. */
+type HttpError = NodeJS.ErrnoException & { readonly rawPacket?: Buffer };
+
+/** Returns `null` if the client has merely disconnected. */
+function describeHttpError({ code, message, rawPacket }: HttpError): string | null {
+  if (rawPacket?.[0] === handshakeRecord) return 'the client uses TLS, but this port has no certificate';
+  return code === undefined || code.startsWith('HPE_') ? message : null;
 }

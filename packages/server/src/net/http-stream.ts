@@ -109,7 +109,7 @@ export class HttpStream extends Duplex {
     this.#received = Buffer.concat([this.#received, chunk]);
     if (this.#received.length >= bounds.maxUnparsedBytes) {
       // A large body gets backpressure. This much pipelining means that the client is not reading its responses.
-      if (this.#isBusy) return void this.destroy();
+      if (this.#isBusy) return void this.destroy(new Error('the client sends requests without reading responses'));
       this.#transport.pause();
     }
     this.#advance();
@@ -161,7 +161,8 @@ export class HttpStream extends Duplex {
     return setTimeout(() => {
       // If input is waiting for the parser, the delay is ours and not the client's.
       if (this.#isQueued) this.#restartTimeout(timeoutMs);
-      else this.destroy();
+      else if (this.#pendingResponses === 0) this.destroy();
+      else this.destroy(new Error(`the request did not finish within ${timeoutMs} ms`));
     }, timeoutMs);
   }
 }

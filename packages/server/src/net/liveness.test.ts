@@ -136,7 +136,7 @@ test('a slow link survives while data is in flight, and then has the normal time
   await once(link.near, 'pong');
   link.bytesPerSecond = 0;
   link.pings = 0;
-  await once(link.near, 'close');
+  await once(link.near, 'error');
   assert.ok(link.pings < 10, `terminated after ${link.pings} pings with nothing in flight`);
 });
 
@@ -169,7 +169,7 @@ test('a stalled bulk transfer is detected once its next ping is overdue', {
   link.bytesPerSecond = 0;
   sendBulk();
   link.pings = 0;
-  await once(link.near, 'close');
+  await once(link.near, 'error');
   // Two normal checks, plus the time for about three pieces. Waiting for all pieces would take 60.
   assert.ok(link.pings <= 6, `dead after ${link.pings} pings`);
 });
@@ -180,7 +180,7 @@ test('a stalled link is terminated once its data would have arrived at the minim
   const link = await SlowLink.open(context);
   link.bytesPerSecond = 0;
   link.near.send(Buffer.alloc(131_072));
-  await once(link.near, 'close');
+  await once(link.near, 'error');
   // One second at the minimum rate, plus the two normal checks.
   assert.ok(link.pings >= 20 && link.pings < 30, `dead after ${link.pings} pings`);
 });
@@ -201,13 +201,16 @@ function watchFakeSocket(context: TestContext): {
   };
   const transport = { bytesRead: 0, bytesWritten: 0 };
   const calls: string[] = [];
-  const socket = Object.assign(new EventEmitter(), {
-    OPEN: WebSocket.OPEN,
-    readyState: WebSocket.OPEN,
-    isPaused: false,
-    ping: () => calls.push('ping'),
-    terminate: () => calls.push('terminate'),
-  });
+  const socket = Object.assign(
+    new EventEmitter().on('error', () => {}),
+    {
+      OPEN: WebSocket.OPEN,
+      readyState: WebSocket.OPEN,
+      isPaused: false,
+      ping: () => calls.push('ping'),
+      terminate: () => calls.push('terminate'),
+    },
+  );
   watch.watch(socket as unknown as WebSocket, transport as Socket);
   return { socket, transport, calls, check };
 }

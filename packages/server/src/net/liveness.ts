@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
 import { bounds } from '../bounds.ts';
+import { failWebSocket } from './web-socket.ts';
 
 export interface LivenessOptions {
   readonly pingIntervalMs: number;
@@ -45,7 +46,7 @@ export class LivenessMonitor {
     this.#timer.unref();
   }
 
-  /** Monitors a WebSocket until it closes. `transport` is its TCP socket. */
+  /** Monitors a WebSocket until it closes. It must have an `error` listener. `transport` is its TCP socket. */
   watch(socket: WebSocket, transport: Socket): void {
     const state = {
       transport,
@@ -75,7 +76,7 @@ export class LivenessMonitor {
     for (const [socket, state] of this.#sockets) {
       if (socket.readyState !== socket.OPEN) continue;
       state.silentChecks = isAlive(socket, state) ? 0 : state.silentChecks + 1;
-      if (state.silentChecks >= this.#allowedSilentChecks(state)) socket.terminate();
+      if (state.silentChecks >= this.#allowedSilentChecks(state)) failWebSocket(socket, 'no response to pings');
       else if (state.silentChecks > 0 || bytesSincePing(state) >= this.#minBytesPerCheck) ping(socket, state);
     }
   }

@@ -66,6 +66,12 @@ export function closeWebSocket(socket: WebSocket, code: number, reason: string):
   socket.resume();
 }
 
+/** Terminates a WebSocket after giving the reason to its `error` listener, as ws does for a protocol violation. */
+export function failWebSocket(socket: WebSocket, reason: string): void {
+  socket.emit('error', new Error(reason));
+  socket.terminate();
+}
+
 /**
  * Responds to an upgrade request with an HTTP error and destroys the socket. Node's HTTP server no longer times out
  * such a socket, so a client that never closed its side would hold it forever.

@@ -16,6 +16,7 @@ import { TaskQueue } from '../net/task-queue.ts';
 import { type RunningMember, startMember } from '../start-member.ts';
 import { createSelfSigned } from '../tls/certificates.ts';
 import { RecordStream } from '../tls/record-stream.ts';
+import { LinkFailures } from './link-failures.ts';
 import { PeerLink } from './peer-links.ts';
 import { peerSubprotocol } from './peer-listener.ts';
 import { dialerOptions } from './peer-tls.ts';
@@ -77,7 +78,8 @@ test('a link interleaves pings with bulk data', {
       acceptedBy: () => resolve(),
       peerLost: () => {},
     };
-    const link = new PeerLink(far, 'snapshot', () => member as Member, log, liveness, dialerOptions(certificate, near));
+    const shared = { log, liveness, tls: dialerOptions(certificate, near), failures: new LinkFailures(far, log) };
+    const link = new PeerLink('snapshot', { peer: far, member: () => member as Member, ...shared });
     context.after(() => {
       link.close();
       liveness.close();

@@ -14,16 +14,30 @@ import type { Logger } from 'pino';
 import { WebSocket } from 'ws';
 import { bounds } from '../bounds.ts';
 import { LivenessMonitor } from '../net/liveness.ts';
-import { sendFrame } from '../net/web-socket.ts';
+import { describeNetworkError } from '../net/network-error.ts';
+import { failWebSocket, sendFrame } from '../net/web-socket.ts';
+import { type LinkFailure, LinkFailures } from './link-failures.ts';
 import { enrollingCode, leftClusterCode, peerLiveness, peerSubprotocol, verdictCodes } from './peer-listener.ts';
 import { type DialerOptions, describeConnection } from './peer-tls.ts';
+
+/** What the links to one peer share. */
+interface LinkContext {
+  readonly peer: MemberId;
+  readonly member: () => Member;
+  readonly log: Logger;
+  readonly liveness: LivenessMonitor;
+  readonly tls: DialerOptions;
+  readonly failures: LinkFailures;
+}
+
+type LinksToPeer = Readonly<Record<Channel, PeerLink>> & Pick<LinkContext, 'failures'>;
 
 /** This member's outgoing links: one per channel to each peer. */
 export class PeerLinks {
   readonly #member: () => Member;
   readonly #log: Logger;
   readonly #tls: DialerOptions;
-  readonly #links = new Map<MemberId, Readonly<Record<Channel, PeerLink>>>();
+  readonly #links = new Map<MemberId, LinksToPeer>();
   readonly #liveness = new LivenessMonitor(peerLiveness);
   #isClosed = false;
 
@@ -39,6 +53,10 @@ export class PeerLinks {
 
   bufferedBytes(to: MemberId, channel: Channel): number {
     return this.#links.get(to)?.[channel].bufferedBytes ?? 0;
+  }
+
+  failure(peer: MemberId): string | null {
+    return this.#links.get(peer)?.failures.latest ?? null;
   }
 
   /** Whether Raft messages can be sent to the peer. */
@@ -57,12 +75,7 @@ export class PeerLinks {
     }
     for (const route of peers) {
       const { id } = route;
-      const existing = this.#links.get(id);
-      const links = existing ?? {
-        control: this.#createLink(id, 'control'),
-        bulk: this.#createLink(id, 'bulk'),
-        snapshot: this.#createLink(id, 'snapshot'),
-      };
+      const links = this.#links.get(id) ?? this.#createLinks(id);
       this.#links.set(id, links);
       for (const channel of channels) links[channel].setRoute(route);
     }
@@ -74,8 +87,11 @@ export class PeerLinks {
     if (links !== undefined) for (const channel of channels) links[channel].retryNow();
   }
 
-  #createLink(peer: MemberId, channel: Channel): PeerLink {
-    return new PeerLink(peer, channel, this.#member, this.#log, this.#liveness, this.#tls);
+  #createLinks(peer: MemberId): LinksToPeer {
+    const failures = new LinkFailures(peer, this.#log);
+    const context = { peer, member: this.#member, log: this.#log, liveness: this.#liveness, tls: this.#tls, failures };
+    const link = (channel: Channel): PeerLink => new PeerLink(channel, context);
+    return { control: link('control'), bulk: link('bulk'), snapshot: link('snapshot'), failures };
   }
 
   close(): void {
@@ -96,7 +112,10 @@ export class PeerLink {
   readonly #log: Logger;
   readonly #liveness: LivenessMonitor;
   readonly #tls: DialerOptions;
+  readonly #failures: LinkFailures;
   #socket: WebSocket | null = null;
+  /** The first thing that went wrong with `#socket`. */
+  #failure: LinkFailure | null = null;
   /** The TLS socket under `#socket`. */
   #transport: Socket | null = null;
   /** Set once the hello was sent on `#socket`. */
@@ -108,25 +127,21 @@ export class PeerLink {
   /** Earliest time at which `retryNow` may skip the backoff again. */
   #nextEarlyRetryMs = 0;
 
-  constructor(
-    peer: MemberId,
-    channel: Channel,
-    member: () => Member,
-    log: Logger,
-    liveness: LivenessMonitor,
-    tls: DialerOptions,
-  ) {
+  constructor(channel: Channel, { failures, liveness, log, member, peer, tls }: LinkContext) {
     this.#tls = tls;
     this.#liveness = liveness;
     this.#peer = peer;
     this.#channel = channel;
     this.#member = member;
-    this.#log = log.child({ peer, channel });
+    this.#log = log;
+    this.#failures = failures;
   }
 
   /** Updates the peer's addresses. An open connection is kept, unless it uses the wrong key. */
   setRoute({ key, urls }: PeerRoute): void {
-    if (key !== null && this.#connection !== null && key !== this.#connection.key) this.#socket?.terminate();
+    if (key !== null && this.#socket !== null && this.#connection !== null && key !== this.#connection.key) {
+      failWebSocket(this.#socket, `the cluster has recorded another key for member ${this.#peer}`);
+    }
     const hasChanged = urls.join() !== this.#urls.join();
     this.#urls = urls;
     if (!hasChanged || this.#socket !== null) return;
@@ -166,18 +181,22 @@ export class PeerLink {
       generateMask: (mask) => mask.fill(0),
     });
     this.#socket = socket;
+    const onError = (error: Error): void => {
+      if (socket === this.#socket) this.#failure ??= { kind: 'unreachable', reason: describeNetworkError(error) };
+    };
     socket.on('upgrade', ({ socket: transport }) => {
-      this.#transport = transport;
+      // ws does not pass on the errors of an open connection.
+      this.#transport = transport.on('error', onError);
       this.#liveness.watch(socket, transport);
     });
     socket.on('open', () => this.#sendHello(socket));
-    socket.on('error', (error) => this.#log.debug({ error: error.message }, 'link failed'));
+    socket.on('error', onError);
     socket.on('close', (code, reason) => {
       for (const verdict of ['removed', 'lost'] as const) {
         if (code !== verdictCodes[verdict] || this.#connection === null) continue;
         this.#member().rejectedBy(this.#peer, verdict, this.#connection);
       }
-      this.#onClose(socket, code, reason.toString());
+      this.#onClose(socket, url, code, reason.toString());
     });
   }
 
@@ -187,7 +206,8 @@ export class PeerLink {
       socket.send(this.#member().hello(this.#peer, connection));
       this.#connection = connection;
       // A stranger at this address must not keep the link from trying the peer's other addresses.
-      const timer = setTimeout(() => socket.terminate(), bounds.peerHelloTimeoutMs);
+      const timeoutMs = bounds.peerHelloTimeoutMs;
+      const timer = setTimeout(() => failWebSocket(socket, `no hello within ${timeoutMs} ms`), timeoutMs);
       socket.once('close', () => clearTimeout(timer));
       socket.once('message', (data: Buffer) => {
         clearTimeout(timer);
@@ -199,8 +219,8 @@ export class PeerLink {
   }
 
   #refuse(socket: WebSocket, error: unknown): void {
-    const level = error instanceof EnrollmentPendingError ? 'debug' : 'warn';
-    this.#log[level]({ reason: error instanceof Error ? error.message : String(error) }, 'refused a peer');
+    const kind = error instanceof EnrollmentPendingError ? 'enrolling' : 'refusedHere';
+    if (socket === this.#socket) this.#failure ??= { kind, reason: describeNetworkError(error) };
     socket.terminate();
   }
 
@@ -242,25 +262,30 @@ export class PeerLink {
     this.#isReady = true;
     this.#member().acceptedBy(this.#peer);
     this.#attempts = 0;
-    this.#log.info('linked');
+    this.#failures.linked();
+    this.#log.info({ peer: this.#peer, channel: this.#channel }, 'linked');
   }
 
-  #onClose(socket: WebSocket, code: number, reason: string): void {
+  #onClose(socket: WebSocket, url: string, code: number, closeReason: string): void {
     if (socket !== this.#socket || this.#isClosed) return;
     const wasReady = this.#isReady;
+    const failure = this.#failure ?? describeClose(code, closeReason);
+    this.#failure = null;
     this.#socket = null;
     this.#connection = null;
     this.#isReady = false;
     if (wasReady) {
-      if (code === leftClusterCode) this.#log.info({ reason }, 'the peer closed the link');
-      else this.#log.warn({ reason }, 'link lost');
+      const fields = { peer: this.#peer, channel: this.#channel, reason: failure.reason };
+      if (code === leftClusterCode) this.#log.info(fields, 'the peer closed the link');
+      else this.#log.warn(fields, 'link lost');
       this.#member().peerLost(this.#peer, this.#channel);
-    } else if (code === enrollingCode) {
-      this.#log.info('the peer accepted the join token: waiting for the leader to record the key');
-    } else if (reason !== '') {
-      this.#log.warn({ reason }, 'the peer refused the link');
-    }
+    } else this.#failures.record(url, failure, performance.now());
     const ceiling = Math.min(bounds.maxReconnectMs, bounds.minReconnectMs * 2 ** this.#attempts++);
     this.#dialAfter(ceiling * (0.5 + Math.random() / 2));
   }
+}
+
+function describeClose(code: number, reason: string): LinkFailure {
+  if (reason === '') return { kind: 'unreachable', reason: 'the other end closed the connection' };
+  return { kind: code === enrollingCode ? 'enrolling' : 'refusedByPeer', reason };
 }

@@ -16,7 +16,7 @@ import { bounds } from '../bounds.ts';
 import type { Endpoint } from '../config/options.ts';
 import { HttpPort, type PortEvents } from '../net/http-port.ts';
 import { LivenessMonitor, type LivenessOptions } from '../net/liveness.ts';
-import { closeWebSocket, policyViolation, rejectUpgrade, webSocketServerOptions } from '../net/web-socket.ts';
+import { closeWebSocket, failWebSocket, policyViolation, webSocketServerOptions } from '../net/web-socket.ts';
 import type { KeyedCertificate } from '../tls/certificates.ts';
 import { TlsAcceptor } from '../tls/tls-acceptor.ts';
 import { describeConnection, listenerOptions } from './peer-tls.ts';
@@ -35,6 +35,8 @@ export const peerLiveness: LivenessOptions = {
   silenceMs: bounds.peerSilenceMs,
 };
 
+const wrongPort = 'this port is for the other members';
+
 interface AdmittedLink {
   readonly peer: MemberId;
   readonly connection: PeerConnection;
@@ -49,6 +51,7 @@ export class PeerListener {
   readonly #port: HttpPort;
   readonly #sockets: WebSocketServer;
   readonly #admitted = new Map<WebSocket, AdmittedLink>();
+  readonly #addresses = new WeakMap<WebSocket, string | undefined>();
   readonly #liveness = new LivenessMonitor(peerLiveness);
   readonly #duplicates = new DuplicateDetector();
 
@@ -70,12 +73,14 @@ export class PeerListener {
       handleProtocols: (offered) => (offered.has(peerSubprotocol) ? peerSubprotocol : false),
     });
     const events: PortEvents = {
-      request: async (_request, response) => {
-        response.writeHead(426, { connection: 'close' }).end('this port is for the other members\n');
+      request: async (request, response) => {
+        this.#port.logRefusal(request.socket.remoteAddress, wrongPort);
+        response.writeHead(426, { connection: 'close' }).end(`${wrongPort}\n`);
       },
       upgrade: (request, transport, head) => {
-        if (request.headers.origin !== undefined)
-          return rejectUpgrade(transport, 403, 'this port is for the other members');
+        const { origin, 'sec-websocket-protocol': offered = '' } = request.headers;
+        const isMember = origin === undefined && offered.includes(peerSubprotocol);
+        if (!isMember) return this.#port.refuseUpgrade(transport, 403, wrongPort);
         this.#sockets.handleUpgrade(request, transport, head, (socket) => {
           this.#liveness.watch(socket, transport);
           this.#accept(socket, transport as TLSSocket);
@@ -110,21 +115,24 @@ export class PeerListener {
   }
 
   #accept(socket: WebSocket, transport: TLSSocket): void {
+    const address = transport.remoteAddress;
+    this.#addresses.set(socket, address);
     let hasSentHello = false;
     let from: MemberId | null = null;
     let receivedBytes = 0;
     const limitHello = (data: Buffer): void => {
       receivedBytes += data.length;
       if (receivedBytes <= bounds.maxPeerHelloBytes) return;
-      this.#log.warn({ limitBytes: bounds.maxPeerHelloBytes }, 'a peer sent too much before it was admitted');
-      socket.terminate();
+      failWebSocket(socket, `received more than ${bounds.maxPeerHelloBytes} bytes before the hello was accepted`);
     };
     transport.on('data', limitHello);
     const timer = setTimeout(
       () => this.#drop(socket, `no hello within ${bounds.peerHelloTimeoutMs} ms`),
       bounds.peerHelloTimeoutMs,
     );
-    socket.on('error', (error) => this.#log.warn({ error: error.message }, 'a link from a peer failed'));
+    socket.on('error', ({ message }) =>
+      this.#log.warn({ peer: from, address, reason: message }, 'a link from a peer failed'),
+    );
     socket.on('close', () => {
       clearTimeout(timer);
       this.#admitted.delete(socket);
@@ -179,7 +187,7 @@ export class PeerListener {
   }
 
   #drop(socket: WebSocket, reason: string, code = policyViolation): void {
-    this.#log.warn({ reason }, 'dropped a link from a peer');
+    this.#log.warn({ address: this.#addresses.get(socket), reason }, 'dropped a link from a peer');
     closeWebSocket(socket, code, reason);
   }
 }

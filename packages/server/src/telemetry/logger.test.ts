@@ -1,21 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { bounds } from '../bounds.ts';
-import { formatLine, LogLimit } from './logger.ts';
-
-test('a repeated message is suppressed until the next second, and the next line reports the count', () => {
-  const limit = new LogLimit();
-  for (let line = 0; line < bounds.maxLogLines; line++) assert.equal(limit.take('refused', 5_000), 0);
-  for (let line = 0; line < 100; line++) assert.equal(limit.take('refused', 5_999), null);
-  assert.equal(limit.take('another', 5_999), 100);
-  assert.equal(limit.take('refused', 6_000), 0);
-});
-
-test('the number of distinct messages per second is limited', () => {
-  const limit = new LogLimit();
-  const taken = Array.from({ length: 1_000 }, (_, line) => limit.take(`${line} bytes`, 0));
-  assert.equal(taken.filter((suppressed) => suppressed !== null).length, bounds.maxLogMessages);
-});
+import { formatLine } from './logger.ts';
 
 test('a text log line stays on one line, whatever its values contain', () => {
   const time = new Date(2026, 0, 2, 3, 4, 5).getTime();

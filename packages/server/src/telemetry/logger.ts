@@ -1,7 +1,7 @@
 import type { MemberId } from '@conclave/member';
 import { destination, type Logger, type LoggerOptions, pino } from 'pino';
-import { bounds } from '../bounds.ts';
 import type { MemberOptions } from '../config/options.ts';
+import { LogLimit } from './log-limit.ts';
 
 /** Creates the member's rate-limited logger. Never log stored values or secrets with it. */
 export function createLogger({ log, logFormat, logLevel }: MemberOptions, id: MemberId): Logger {
@@ -14,41 +14,13 @@ export function createLogger({ log, logFormat, logLevel }: MemberOptions, id: Me
   const limit = new LogLimit();
   const hooks: LoggerOptions['hooks'] = {
     logMethod(line, write) {
-      const message = line.find((part: unknown) => typeof part === 'string') ?? '';
-      const suppressed = limit.take(message, performance.now());
-      if (suppressed === null) return;
-      if (suppressed > 0) write.call(this, { lines: suppressed }, 'suppressed repeated log messages');
-      write.apply(this, line);
+      const [fields, message] = typeof line[0] === 'string' ? [{}, line[0]] : [line[0] as object, String(line[1])];
+      const suppressedLines = limit.take(message, fields, performance.now());
+      if (suppressedLines === 0) write.apply(this, line);
+      else if (suppressedLines !== null) write.call(this, { ...fields, suppressedLines }, message);
     },
   };
   return pino({ level: logLevel ?? 'info', base: null, hooks }, logFormat === 'text' ? textTarget : target);
-}
-
-/** Rate-limits log lines, so that a misbehaving client cannot flood the log. */
-export class LogLimit {
-  #second = 0;
-  /** Line counts by message for the current second. */
-  #lines = new Map<string, number>();
-  #suppressed = 0;
-
-  /** Returns `null` to suppress this line. Otherwise returns the number of lines suppressed since the last one. */
-  take(message: string, nowMs: number): number | null {
-    const second = Math.floor(nowMs / 1_000);
-    if (second !== this.#second) {
-      this.#second = second;
-      this.#lines = new Map();
-    }
-    const lines = this.#lines.get(message) ?? 0;
-    // Distinct messages are limited too, because some contain numbers and never repeat.
-    if (lines >= bounds.maxLogLines || this.#lines.size >= bounds.maxLogMessages) {
-      this.#suppressed++;
-      return null;
-    }
-    this.#lines.set(message, lines + 1);
-    const suppressed = this.#suppressed;
-    this.#suppressed = 0;
-    return suppressed;
-  }
 }
 
 const levels: Readonly<Record<number, string>> = { 20: 'debug', 30: 'info', 40: 'warning', 50: 'error', 60: 'error' };

@@ -118,7 +118,7 @@ export class RecordStream extends Duplex {
 
   #passOn(end: number): void {
     if (this.#restriction !== null) {
-      if (end > this.#restriction.allowedBytes) return void this.destroy();
+      if (end > this.#restriction.allowedBytes) return void this.destroy(new Error('the TLS handshake is too large'));
       this.#restriction.allowedBytes -= end;
     }
     const record = this.#received.subarray(0, end);

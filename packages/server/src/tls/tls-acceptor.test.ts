@@ -148,7 +148,7 @@ class RecordWriter {
 async function connectRaw(context: TestContext) {
   const acceptor = new TlsAcceptor(certificate);
   const server = createServer({ allowHalfOpen: true }, (socket) =>
-    acceptor.accept(socket, (transport) => server.emit('ready', transport)),
+    acceptor.accept(socket, (transport) => server.emit('ready', transport), assert.fail),
   );
   await once(server.listen(0, host), 'listening');
   const raw = connectTcp((server.address() as AddressInfo).port, host).on('error', () => {});

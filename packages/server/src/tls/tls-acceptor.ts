@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import { createSecureContext, type SecureContext, TLSSocket, type TlsOptions } from 'node:tls';
 import { clientIdentity } from '@conclave/member';
 import { bounds } from '../bounds.ts';
+import { describeNetworkError } from '../net/network-error.ts';
 import { TaskQueue } from '../net/task-queue.ts';
 import { rejectUpgrade } from '../net/web-socket.ts';
 import type { KeyedCertificate } from './certificates.ts';
@@ -10,7 +11,8 @@ import { HandshakeGate } from './handshake-gate.ts';
 import { RecordBudget, RecordStream, recordEnd } from './record-stream.ts';
 
 /** The first byte of a TLS connection (RFC 8446 §5.1). */
-const handshakeRecord = 0x16;
+export const handshakeRecord = 0x16;
+const tlsRequired = 'this port requires TLS: use wss:// or https://';
 
 interface AcceptorOptions {
   /** Also accepts connections that do not start with a TLS handshake. */
@@ -58,38 +60,60 @@ export class TlsAcceptor {
     this.#secureContext = createSecureContext({ ...this.#options, cert, key });
   }
 
-  /** Calls `onReady` with the socket that carries the connection's plain text, or closes the connection. */
-  accept(socket: Socket, onReady: (transport: Socket) => void): void {
+  /**
+   * Calls `onReady` with the socket that carries the connection's plain text, or closes the connection and calls
+   * `onFailed`. A connection that sends nothing, such as a TCP health check, is closed without a call.
+   */
+  accept(socket: Socket, onReady: (transport: Socket) => void, onFailed: (reason: string) => void): void {
     const deadlineMs = performance.now() + bounds.handshakeTimeoutMs;
-    const close = (): void => void socket.destroy();
-    let timeout = setTimeout(close, bounds.handshakeTimeoutMs);
     let received = Buffer.alloc(0);
+    let isSettled = false;
+    const fail = (reason: string): void => {
+      if (!isSettled && received.length > 0) onFailed(reason);
+      isSettled = true;
+      socket.destroy();
+    };
+    const onEnd = (): void => fail('the other end left during the TLS handshake: does it trust the certificate?');
+    const onTimeout = (): void => fail(`no TLS handshake within ${bounds.handshakeTimeoutMs} ms`);
+    let timeout = setTimeout(onTimeout, bounds.handshakeTimeoutMs);
     let leaveGate: (() => void) | null = null;
     const cleanUp = (): void => {
-      socket.off('close', cleanUp);
+      socket.off('close', cleanUp).off('error', onEnd);
       clearTimeout(timeout);
       leaveGate?.();
     };
     const finish = (transport: Socket): void => {
+      isSettled = true;
+      // The error listeners keep this variable alive for as long as the connection lasts.
+      received = Buffer.alloc(0);
       cleanUp();
       onReady(transport);
       transport.resume();
     };
-    const stopReading = (): Socket => socket.off('data', onData).off('end', close).pause();
+    const stopReading = (): Socket => socket.off('data', onData).off('end', onEnd).pause();
     const startHandshake = (remainingMs: number): void => {
       if (socket.destroyed) return;
       stopReading();
-      timeout = setTimeout(close, remainingMs);
-      const transport = this.#wrap(socket, received).on('end', close);
-      transport.once('secure', () => finish(transport.off('end', close)));
+      timeout = setTimeout(onTimeout, remainingMs);
+      const transport = this.#wrap(socket, received).on('end', onEnd);
+      // Without a tls.Server, Node.js reports an invalid record only as `_tlsError`, and leaves the socket open.
+      for (const event of ['error', '_tlsError']) {
+        transport.on(event, (error) => {
+          fail(describeNetworkError(error));
+          transport.destroy();
+        });
+      }
+      transport.once('secure', () => finish(transport.off('end', onEnd)));
     };
     const onData = (chunk: Buffer): void => {
       received = Buffer.concat([received, chunk]);
       if (received[0] !== handshakeRecord) {
         stopReading().unshift(received);
-        if (this.#allowsPlaintext) finish(socket);
-        else rejectUpgrade(socket, 400, 'this port requires TLS: use wss:// or https://');
-      } else if (received.length > bounds.maxClientHelloBytes) close();
+        if (this.#allowsPlaintext) return finish(socket);
+        isSettled = true;
+        onFailed(tlsRequired);
+        rejectUpgrade(socket, 400, tlsRequired);
+      } else if (received.length > bounds.maxClientHelloBytes) fail('the TLS handshake is too large');
       else if (leaveGate === null && recordEnd(received, 0) !== null) {
         clearTimeout(timeout);
         const remainingMs = Math.max(1, deadlineMs - performance.now());
@@ -97,7 +121,7 @@ export class TlsAcceptor {
       }
     };
     // Reading continues at the gate, so that a client that gave up does not use a turn.
-    socket.on('data', onData).on('end', close).on('close', cleanUp);
+    socket.on('data', onData).on('end', onEnd).on('error', onEnd).on('close', cleanUp);
   }
 
   /** Stops pacing the input of a connection, once its other end has proved that it is a member. */
@@ -114,8 +138,6 @@ export class TlsAcceptor {
     const restBytes = options.requestCert === true ? bounds.maxCertificateHandshakeBytes : bounds.maxClientHelloBytes;
     // Every record is queued, because the client decides which one triggers the key exchange.
     transport.once('secure', records.restrict(this.#handshakes, (recordEnd(received, 0) ?? 0) + restBytes));
-    // Without a tls.Server, Node.js reports an invalid record only as `_tlsError`, and leaves the socket open.
-    for (const event of ['error', '_tlsError']) transport.on(event, () => transport.destroy());
     return Object.defineProperties(transport, {
       remoteAddress: { value: socket.remoteAddress },
       remotePort: { value: socket.remotePort },

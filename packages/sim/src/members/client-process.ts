@@ -159,7 +159,10 @@ export class ClientProcess {
           close: () => socket.close(),
         };
       },
-      report: (error, where) => this.#fail(`${where}: ${String(error)}`),
+      report: (error, where) => {
+        // Long outages are part of the simulation.
+        if (!where.startsWith('reconnecting')) this.#fail(`${where}: ${String(error)}`);
+      },
     };
   }
 

@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import type { Member } from '@conclave/member';
 import { encodeOperation } from '@conclave/protocol';
 import { TestCluster } from '../../testing/cluster.ts';
-import { get, put, RawClient } from '../../testing/raw-client.ts';
+import { bytes, get, put, RawClient } from '../../testing/raw-client.ts';
+import { grant, outcomeOf, SecureCluster, scope, watch } from '../../testing/secure-cluster.ts';
 import { bounds } from '../settings.ts';
-import { RequestLog } from './request-log.ts';
 
 test('slow and rejected requests are logged with their IDs, but without keys or values', async (context) => {
   const cluster = await TestCluster.start(1);
@@ -38,22 +38,28 @@ test('slow and rejected requests are logged with their IDs, but without keys or 
   assert.doesNotMatch(JSON.stringify(logs), /secret/);
 });
 
-test('log lines are limited per second, and the next line reports how many were suppressed', () => {
-  let nowMs = 0;
-  const lines: Readonly<Record<string, unknown>>[] = [];
-  const warn = (fields: Readonly<Record<string, unknown>>): void => void lines.push(fields);
-  const log = new RequestLog({ nowMs: () => nowMs, wallMs: () => 0 }, { info: warn, warn, error: warn });
-  const reject = (request: number): void => log.rejected({ request, author: null, address: undefined }, 'OVERLOADED');
-  for (let request = 1; request <= 1_000; request++) reject(request);
-  assert.equal(lines.length, bounds.maxRequestsLogged);
-  nowMs = 1_000;
-  reject(1_001);
-  reject(1_002);
+test('a write, a watch and a connection over a quota are logged with the reason', async (context) => {
+  const cluster = await SecureCluster.start(1);
+  context.after(() => cluster.members.stop());
+  const { client, name: principal, token } = await cluster.user(grant('keys read'), grant('keys write'));
+  await client.wait('welcome');
+  await cluster.admin().call({
+    type: 'quotaSet',
+    prefixes: [{ prefix: bytes('a'), resource: 'keys', limit: 0 }],
+    principals: [
+      { principal, resource: 'watches', limit: 0 },
+      { principal, resource: 'connections', limit: 1 },
+    ],
+  });
+  await assert.rejects(client.call(put('a', '')), /LIMIT_EXCEEDED/);
+  await outcomeOf(client, watch(scope('a')));
+  await cluster.connect({ credentials: token }).wait('goodbye');
   assert.deepEqual(
-    lines.slice(-2).map(({ suppressedLines, request }) => [request, suppressedLines]),
+    cluster.members.logs.map(({ fields }) => fields['reason']),
     [
-      [1_001, 1_000 - bounds.maxRequestsLogged],
-      [1_002, undefined],
+      'the prefix "a" would exceed its quota of 0 keys',
+      'user-1 would have 1 watches on this member; the quota is 0',
+      'user-1 would have 2 connections to this member; the quota is 1',
     ],
   );
 });
