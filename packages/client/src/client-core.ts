@@ -69,6 +69,7 @@ export class ClientCore {
   readonly #firstConnection = createDeferred<ConclaveError | null>();
   #onRefused: (() => void) | null = null;
   #cancelOutageReport: Cancel | null = null;
+  #wasRejected = false;
   #closed: Promise<void> | null = null;
 
   constructor(base: Environment, options: CoreOptions) {
@@ -102,12 +103,18 @@ export class ClientCore {
       beforeFrame: () => this.checkDeadlines(),
       stateChanged: (state, error) => {
         if (state === 'ready') this.#firstConnection.resolve(null);
+        this.#wasRejected = false;
         this.#cancelOutageReport?.();
         if (state === 'reconnecting') this.#reportOutageAfter(bounds.outageReportMs, error);
         this.events.emit('state', state, error);
       },
       refused: () => this.#onRefused?.(),
-      rejected: this.#firstConnection.resolve,
+      rejected: (error) => {
+        this.#firstConnection.resolve(error);
+        // Waiting will not help, for example if the addresses now belong to another cluster.
+        if (this.link.state === 'reconnecting' && !this.#wasRejected) environment.report(error, 'reconnecting');
+        this.#wasRejected = true;
+      },
     });
     this.#livenessProbe = new LivenessProbe(environment, this.link, {
       checkEveryMs: () => this.#capByTtl(bounds.responseSilenceMs) / checksPerSilenceLimit,
