@@ -415,6 +415,9 @@ importers:
       '@conclave/member':
         specifier: workspace:*
         version: link:../member
+      '@conclave/output-file':
+        specifier: workspace:*
+        version: link:../output-file
       '@conclave/protocol':
         specifier: workspace:*
         version: link:../protocol

@@ -1,9 +1,8 @@
 // A directory with a certificate authority (ca.crt, ca.key) and the certificates that it has issued.
 import { randomUUID } from 'node:crypto';
-import { existsSync } from 'node:fs';
-import { mkdir, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { openOutputFile } from '@conclave/output-file';
+import { makeDirectory, resolveDestination, writeOutputFile } from '@conclave/output-file';
 import { CertificateChain, createAuthority, issueCertificate } from '@conclave/server';
 import { UsageError } from './exit.ts';
 
@@ -25,20 +24,22 @@ export async function writeCertificate(
   hosts: readonly string[],
   days: number,
 ): Promise<WrittenCertificate> {
-  await mkdir(directory, { recursive: true, mode: 0o700 });
+  await makeDirectory(directory);
   const ca = join(directory, 'ca');
   await ensureAuthority(ca);
   const issued = await issue(ca, hosts, days);
   const stem = join(directory, (hosts[0] ?? '').replaceAll(/[*:]/g, '_').replace(/^ca$/, 'ca-host'));
-  await replaceFile(`${stem}.key`, issued.key, 0o600);
-  await replaceFile(`${stem}.crt`, issued.path.join(''), 0o644);
+  await writeOutputFile(`${stem}.key`, issued.key);
+  await writeOutputFile(`${stem}.crt`, issued.path.join(''), { mode: 0o644 });
   const expiresAt = new Date(issued.leaf.validTo).toISOString();
   return { cert: `${stem}.crt`, key: `${stem}.key`, ca: `${ca}.crt`, expiresAt };
 }
 
 async function ensureAuthority(stem: string): Promise<void> {
   const [certFile, keyFile] = [`${stem}.crt`, `${stem}.key`];
-  if (!existsSync(certFile) && !existsSync(keyFile)) {
+  // An authority that another user planted would let that user impersonate every member.
+  const files = [await resolveDestination(certFile), await resolveDestination(keyFile)];
+  if (files.every(({ stats }) => stats === null)) {
     const { cert, key } = await createAuthority(`Conclave CA ${randomUUID().slice(0, 8)}`, authorityDays);
     await writeFile(keyFile, key, { mode: 0o600, flag: 'wx', flush: true });
     await writeFile(certFile, cert, { mode: 0o644, flag: 'wx', flush: true });
@@ -60,10 +61,4 @@ async function issue(stem: string, hosts: readonly string[], days: number): Prom
       `cannot sign with ${stem}.crt: ${(error as Error).message}. For a new CA, use an empty directory`,
     );
   }
-}
-
-async function replaceFile(path: string, text: string, mode: number): Promise<void> {
-  await using file = await openOutputFile(path, { mode });
-  await file.write(Buffer.from(text));
-  await file.commit();
 }

@@ -1,5 +1,4 @@
 import { existsSync } from 'node:fs';
-import { launcherExited } from './launcher.ts';
 
 /** Exit codes shared by all commands. */
 export const exitCode = {
@@ -53,20 +52,4 @@ function describeSpawnError(command: string, code: string | undefined, message: 
 /** An invalid command line. The process prints the message and exits with code 2. */
 export class UsageError extends Error {
   override readonly name = 'UsageError';
-}
-
-export const terminationSignals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
-
-/**
- * Handles each termination signal once, so repeating it kills the process. The death of `npx` counts as a signal.
- * Returns a function that unsubscribes.
- */
-export function onTerminationSignal(handler: () => void): () => void {
-  for (const name of terminationSignals) process.once(name, handler);
-  if (launcherExited.aborted) handler();
-  launcherExited.addEventListener('abort', handler);
-  return () => {
-    launcherExited.removeEventListener('abort', handler);
-    for (const name of terminationSignals) process.off(name, handler);
-  };
 }

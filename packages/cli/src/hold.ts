@@ -2,8 +2,9 @@
 import type { Client, Held, LockOptions, Session } from '@conclave/client';
 import { ConclaveError, clientOptions, parseTimeout, toJsonNameFields, withClient } from './client.ts';
 import type { Arguments, Option } from './command.ts';
-import { exitCode, onTerminationSignal, UsageError } from './exit.ts';
+import { exitCode, UsageError } from './exit.ts';
 import { escapeControls, formatError, printError, printJson } from './output.ts';
+import { onTerminationSignal } from './signals.ts';
 import { supervise } from './supervisor.ts';
 
 export const holdOptions: Readonly<Record<string, Option>> = {

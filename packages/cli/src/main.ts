@@ -3,8 +3,8 @@ import { ConclaveError, clientOptions, toExitCode } from './client.ts';
 import { type Command, formatFlags, formatHelp, parse, splitCommandLine } from './command.ts';
 import { allCommands, loadCommand } from './commands.ts';
 import { CommandNotStarted, exitCode, exitDescriptions, UsageError } from './exit.ts';
-import { watchLauncher } from './launcher.ts';
 import { printError } from './output.ts';
+import { flushAndExit, handleSignals } from './signals.ts';
 
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   // The reader has closed the pipe, as `head` does.
@@ -13,14 +13,8 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   process.exit(exitCode.unavailable);
 });
 process.stderr.on('error', () => {});
-watchLauncher();
+handleSignals();
 await flushAndExit(await main(process.argv.slice(2)));
-
-/** Exits explicitly, because Node.js 20.20 can hang in its own teardown after child processes were killed. */
-async function flushAndExit(code: number): Promise<never> {
-  for (const stream of [process.stdout, process.stderr]) await new Promise((resolve) => stream.write('', resolve));
-  process.exit(code);
-}
 
 async function main(words: readonly string[]): Promise<number> {
   const { argv, name } = splitCommandLine(words, clientOptions);

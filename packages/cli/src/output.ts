@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { styleText } from 'node:util';
 import type { Entry } from '@conclave/client';
 
@@ -78,6 +79,16 @@ export function printLine(text: string): void {
 /** Prints an escaped line to stderr. */
 export function printError(text: string): void {
   console.error(escapeControls(text));
+}
+
+/** Waits while the reader of stdout is behind, or until `signal` aborts. It bounds the memory of endless output. */
+export async function waitForReader(signal?: AbortSignal): Promise<void> {
+  if (process.stdout.writableNeedDrain) await once(process.stdout, 'drain', { signal }).catch(() => {});
+}
+
+/** Like `printLine`, but skips the line while the reader of stdout is behind. For periodic work that cannot wait. */
+export function printOrSkip(text: string): void {
+  if (!process.stdout.writableNeedDrain) printLine(text);
 }
 
 export function printJson(value: unknown): void {

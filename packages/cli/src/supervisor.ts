@@ -1,10 +1,12 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { standardError } from '@conclave/output-file';
 import { ConclaveError } from './client.ts';
-import { CommandNotStarted, exitCode, terminationSignals } from './exit.ts';
+import { CommandNotStarted, exitCode } from './exit.ts';
 import { launcherExited } from './launcher.ts';
-import { formatError, printError } from './output.ts';
+import { escapeControls, formatError } from './output.ts';
+import { forwardSignals } from './signals.ts';
 
 export interface SupervisorOptions {
   readonly command: readonly string[];
@@ -88,12 +90,12 @@ class Supervisor {
   #forwardSignals(): () => void {
     const { foreground, killAfterMs } = this.#options;
     const forward = (name: NodeJS.Signals): void => void this.#send(name);
-    // The terminal already sends these two signals to the whole foreground process group.
-    const shouldForward = (name: NodeJS.Signals): boolean => !(foreground && (name === 'SIGINT' || name === 'SIGQUIT'));
-    const ignore = (): void => {};
+    const stopForwarding = forwardSignals((name) => {
+      // The terminal already sends these two signals to the whole foreground process group.
+      if (!(foreground && (name === 'SIGINT' || name === 'SIGQUIT'))) forward(name);
+    });
     const suspend = (): void => this.#suspend();
     const resume = (): void => this.#resume();
-    for (const name of terminationSignals) process.on(name, shouldForward(name) ? forward : ignore);
     process.on('SIGTSTP', suspend);
     process.on('SIGCONT', resume);
     let killTimer: NodeJS.Timeout | undefined;
@@ -106,7 +108,7 @@ class Supervisor {
     return () => {
       clearTimeout(killTimer);
       launcherExited.removeEventListener('abort', stop);
-      for (const name of terminationSignals) process.off(name, forward).off(name, ignore);
+      stopForwarding();
       process.off('SIGTSTP', suspend).off('SIGCONT', resume);
     };
   }
@@ -181,8 +183,9 @@ class Supervisor {
     while (this.#target?.exists === true && this.#killAtMs === null) await sleep(checkIntervalMs);
   }
 
+  /** Never blocks, because the child must be stopped on time even if it has filled the pipe that it shares with us. */
   #warn(text: string): void {
-    printError(`${this.#options.title}: ${text}`);
+    standardError.write(`${escapeControls(`${this.#options.title}: ${text}`)}\n`);
   }
 }
 

@@ -1,8 +1,8 @@
 // `@conclave/client/file-cache`: a configuration cache in a file. Node.js only.
 import { createHash } from 'node:crypto';
-import { mkdir, readFile, stat } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { openOutputFile } from '@conclave/output-file';
+import { makeDirectory, resolveDestination, writeOutputFile } from '@conclave/output-file';
 import { check } from './argument.ts';
 import type { ConfigCache } from './config/cache.ts';
 import { ConclaveError } from './error.ts';
@@ -28,15 +28,10 @@ export function fileCache(path: string): ConfigCache {
 }
 
 async function load(path: string): Promise<string | null> {
-  let content: string;
-  try {
-    const { size } = await stat(path);
-    if (size > maxCacheBytes) throw corruptError(path, `the file has ${size} bytes, the limit is ${maxCacheBytes}`);
-    content = await readFile(path, 'utf8');
-  } catch (error) {
-    if (isMissing(error)) return null;
-    throw error;
-  }
+  const size = await sizeOf(path);
+  if (size === null) return null;
+  if (size > maxCacheBytes) throw corruptError(path, `the file has ${size} bytes, the limit is ${maxCacheBytes}`);
+  const content = await readFile(path, 'utf8');
   const end = content.indexOf('\n');
   const text = content.slice(end + 1);
   if (content.slice(0, end) !== createHeader(text)) throw corruptError(path, 'checksum mismatch');
@@ -44,26 +39,16 @@ async function load(path: string): Promise<string | null> {
 }
 
 async function save(path: string, text: string): Promise<void> {
-  await mkdir(dirname(path), { recursive: true, mode: 0o700 });
+  if ((await sizeOf(path)) === null) await makeDirectory(dirname(path));
+  await writeOutputFile(path, `${createHeader(text)}\n${text}`);
+}
+
+/** Returns `null` if the file does not exist. Rejects if another user may have planted it. */
+async function sizeOf(path: string): Promise<number | null> {
+  const { stats } = await resolveDestination(path);
   // A pipe or device could not be read back.
-  if (!(await isFileOrMissing(path))) throw new ConclaveError('INVALID_ARGUMENT', `cache ${path}: not a file`);
-  await using file = await openOutputFile(path);
-  await file.write(Buffer.from(`${createHeader(text)}\n${text}`));
-  await file.commit();
-}
-
-async function isFileOrMissing(path: string): Promise<boolean> {
-  try {
-    return (await stat(path)).isFile();
-  } catch (error) {
-    if (isMissing(error)) return true;
-    throw error;
-  }
-}
-
-function isMissing(error: unknown): boolean {
-  // Under Jest, errors from Node.js belong to another realm and fail `instanceof Error`.
-  return (error as { readonly code?: unknown }).code === 'ENOENT';
+  if (stats?.isFile() === false) throw new ConclaveError('INVALID_ARGUMENT', `cache ${path}: not a file`);
+  return stats?.size ?? null;
 }
 
 function rethrow(path: string, cause: unknown): never {

@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { constants, type Stats, write as writeDescriptor } from 'node:fs';
-import { access, copyFile, type FileHandle, lstat, open, readlink, realpath, rename, rm } from 'node:fs/promises';
-import { basename, dirname, join, resolve } from 'node:path';
+import { access, copyFile, type FileHandle, open, rename } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { assertNotPlanted, type Destination, resolveDestination, systemError } from './destination.ts';
+import { type TemporaryPath, temporaryPath } from './temporary-path.ts';
 
-/** Linux's limit for a chain of symbolic links. */
-const maxLinks = 40;
 /** Delay before retrying a write to a full non-blocking pipe. */
 const fullPipeRetryMs = 5;
 
@@ -22,65 +22,59 @@ export interface OutputFile extends AsyncDisposable {
 
 /**
  * Opens a user-specified path for writing, following symbolic links. A regular file is replaced atomically on commit.
- * Pipes, devices and descriptors are written directly. `mode` applies only to new files.
+ * Pipes, devices and descriptors are written directly. `mode` applies only to new files. Rejects with EACCES if
+ * another user may have planted any part of the path.
  */
 export async function openOutputFile(path: string, { mode = 0o600 }: { mode?: number } = {}): Promise<OutputFile> {
-  if (/[/\\]$/.test(path)) {
-    throw Object.assign(new Error(`EISDIR: a file name is missing, open '${path}'`), { code: 'EISDIR' });
-  }
+  if (/[/\\]$/.test(path)) throw systemError('EISDIR', `a file name is missing, open '${path}'`);
   const destination = await resolveDestination(path);
-  if (typeof destination === 'number') return new Descriptor(destination);
-  // Omit O_CREAT, which Linux rejects for another user's pipe in a sticky directory such as /tmp.
-  if (destination.stats !== null && !destination.stats.isFile())
-    return new Stream(await open(destination.path, constants.O_WRONLY));
+  if (destination.descriptor !== null) return new Descriptor(destination.descriptor);
+  if (destination.stats !== null && !destination.stats.isFile()) return new Stream(await openInPlace(destination, 0));
   // Check the permission explicitly, because a rename would replace even a read-only file.
   if (destination.stats !== null) await access(destination.path, constants.W_OK);
-  const temporary = join(dirname(destination.path), `.conclave-${randomUUID()}.partial`);
-  return new Replacement(await open(temporary, 'wx', 0o600), temporary, destination, mode);
-}
-
-interface Destination {
-  readonly path: string;
-  /** `null` if the path does not exist. */
-  readonly stats: Stats | null;
-}
-
-/** Resolves symbolic links. Returns a number if the path refers to one of this process's file descriptors. */
-async function resolveDestination(path: string): Promise<Destination | number> {
-  let current = path;
-  for (let links = 0; links <= maxLinks; links++) {
-    const directory = await realpath(dirname(current));
-    current = join(directory, basename(current));
-    const descriptor = parseDescriptor(directory, basename(current));
-    if (descriptor !== null) return descriptor;
-    const stats = await lstat(current).catch((error: NodeJS.ErrnoException) => {
-      if (error.code === 'ENOENT') return null;
-      throw error;
-    });
-    if (stats === null || !stats.isSymbolicLink()) return { path: current, stats };
-    current = resolve(directory, await readlink(current));
+  const temporary = temporaryPath(join(dirname(destination.path), `.conclave-${randomUUID()}.partial`));
+  try {
+    return new Replacement(await open(temporary.path, 'wx', 0o600), temporary, destination, mode);
+  } catch (error) {
+    await temporary[Symbol.asyncDispose]();
+    throw error;
   }
-  throw Object.assign(new Error(`ELOOP: more than ${maxLinks} symbolic links, open '${path}'`), { code: 'ELOOP' });
 }
 
-/**
- * Recognizes the paths behind `/dev/stdout` and process substitution. Reopening such a path would overwrite a
- * redirected file from its start, and fails for a socket.
- */
-function parseDescriptor(directory: string, name: string): number | null {
-  const isOwn = directory === '/dev/fd' || directory === `/proc/${process.pid}/fd`;
-  return isOwn && /^\d+$/.test(name) ? Number(name) : null;
+/** Writes a whole file through `openOutputFile`. */
+export async function writeOutputFile(path: string, text: string, options: { mode?: number } = {}): Promise<void> {
+  await using file = await openOutputFile(path, options);
+  await file.write(Buffer.from(text));
+  await file.commit();
+}
+
+/** Appends to a file, which is created with mode 0600. Rejects instead of waiting for the reader of a pipe. */
+export async function appendToFile(path: string, text: string): Promise<void> {
+  const flags = constants.O_APPEND | constants.O_CREAT | constants.O_NONBLOCK;
+  await using file = await openInPlace(await resolveDestination(path), flags);
+  await file.writeFile(text);
+}
+
+/** Checks the file again once it is open, because another user may have planted it since it was resolved. */
+async function openInPlace({ descriptor, directory, path }: Destination, flags: number): Promise<FileHandle> {
+  const file = await open(path, constants.O_WRONLY | flags | (descriptor === null ? constants.O_NOFOLLOW : 0), 0o600);
+  try {
+    assertNotPlanted(path, await file.stat(), directory);
+    return file;
+  } catch (error) {
+    await file.close();
+    throw error;
+  }
 }
 
 class Replacement implements OutputFile {
   readonly isPlainFile = true;
   readonly #file: FileHandle;
-  readonly #temporary: string;
+  readonly #temporary: TemporaryPath;
   readonly #destination: Destination;
   readonly #mode: number;
-  #state: 'open' | 'closed' | 'renamed' = 'open';
 
-  constructor(file: FileHandle, temporary: string, destination: Destination, mode: number) {
+  constructor(file: FileHandle, temporary: TemporaryPath, destination: Destination, mode: number) {
     this.#file = file;
     this.#temporary = temporary;
     this.#destination = destination;
@@ -96,14 +90,13 @@ class Replacement implements OutputFile {
     if (stats !== null) await this.#keepOwner(stats);
     await this.#file.chmod(stats === null ? this.#mode : stats.mode & 0o777);
     await this.#file.sync();
-    await this.#close();
+    await this.#file.close();
     try {
-      await rename(this.#temporary, path);
+      await rename(this.#temporary.path, path);
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'EBUSY') throw error;
-      return overwrite(path, this.#temporary);
+      return overwrite(path, this.#temporary.path);
     }
-    this.#state = 'renamed';
     await syncDirectory(dirname(path));
   }
 
@@ -116,15 +109,9 @@ class Replacement implements OutputFile {
     });
   }
 
-  async #close(): Promise<void> {
-    if (this.#state !== 'open') return;
-    this.#state = 'closed';
-    await this.#file.close();
-  }
-
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#close();
-    if (this.#state !== 'renamed') await rm(this.#temporary, { force: true });
+    await this.#file.close();
+    await this.#temporary[Symbol.asyncDispose]();
   }
 }
 
@@ -172,6 +159,20 @@ class Stream implements OutputFile {
 
 const writeAsync = promisify(writeDescriptor);
 
+/** Writes to a file descriptor in the thread pool, and waits for as long as it is full. */
+export async function writeAll(descriptor: number, bytes: Uint8Array): Promise<void> {
+  let written = 0;
+  while (written < bytes.length) {
+    try {
+      written += (await writeAsync(descriptor, bytes, written)).bytesWritten;
+    } catch (error) {
+      // Node.js switches a pipe to non-blocking mode when it uses it as stdout.
+      if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') throw error;
+      await delay(fullPipeRetryMs);
+    }
+  }
+}
+
 class Descriptor implements OutputFile {
   readonly isPlainFile = false;
   readonly #descriptor: number;
@@ -181,16 +182,7 @@ class Descriptor implements OutputFile {
   }
 
   async write(bytes: Uint8Array): Promise<void> {
-    let written = 0;
-    while (written < bytes.length) {
-      try {
-        written += (await writeAsync(this.#descriptor, bytes, written)).bytesWritten;
-      } catch (error) {
-        // Node.js switches a pipe to non-blocking mode when it uses it as stdout.
-        if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') throw error;
-        await delay(fullPipeRetryMs);
-      }
-    }
+    await writeAll(this.#descriptor, bytes);
   }
 
   async commit(): Promise<void> {}

@@ -6,7 +6,7 @@ export {
   maxSnapshotExports,
   maxValueBytes,
 } from './bounds.ts';
-export { makeDirectory } from './directory/file-system.ts';
+export { isStateName } from './directory/layout.ts';
 export { type Quarantine, quarantineDirectory } from './directory/quarantine.ts';
 export { createReadOnlyCopy, type ReadOnlyCopy } from './directory/read-only-copy.ts';
 export { type InitOptions, initStorage, type RestoredState } from './init.ts';

@@ -1,9 +1,10 @@
 import { randomUUID } from 'node:crypto';
-import { chmod, mkdir, rename, rm } from 'node:fs/promises';
+import { chmod, mkdir, realpath, rename, rm } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import type { Configuration, Index, LogPosition, Term } from '@conclave/core';
+import { makeDirectory } from '@conclave/output-file';
 import { defaultReserveBytes } from './bounds.ts';
-import { directoryMode, lockDirectory, makeDirectory, syncDirectory } from './directory/file-system.ts';
+import { assertOwnDirectory, directoryMode, lockDirectory, syncDirectory } from './directory/file-system.ts';
 import {
   classifyDirectory,
   type Layout,
@@ -49,7 +50,8 @@ export interface RestoredState {
  * The last step renames a marker file to `member.json`. A crash before that leaves the marker, and the next call starts
  * over. An interrupted restore can only be followed by another restore, so that an empty member never takes its place.
  *
- * Rejects with `already-initialized`, `foreign-directory`, `half-restored`, `locked`, `corrupt` or `no-space`.
+ * Rejects with `already-initialized`, `foreign-directory`, `wrong-owner`, `half-restored`, `locked`, `corrupt` or
+ * `no-space`.
  */
 export async function initStorage(options: InitOptions): Promise<void> {
   assertIdentity(options);
@@ -57,6 +59,7 @@ export async function initStorage(options: InitOptions): Promise<void> {
   let release: (() => void) | null = null;
   try {
     const firstCreated = await makeDirectory(layout.directory);
+    await assertOwnDirectory(layout.directory);
     release = await lockDirectory(layout.directory);
     const { restored } = options;
     await prepareDirectory(layout, restored !== undefined);
@@ -64,7 +67,7 @@ export async function initStorage(options: InitOptions): Promise<void> {
     const member = { clusterId: options.clusterId, memberId: options.memberId, storeUuid: randomUUID() };
     await writeMemberFile(marker, member);
     await syncDirectory(layout.directory);
-    await syncParents(layout.directory, firstCreated);
+    await syncParents(await realpath(layout.directory), firstCreated);
     await createStores(layout, member, options.configuration, restored);
     await createAnchor(layout.anchor, member);
     if (!(await fillReserve(layout.reserve, options.reserveBytes ?? defaultReserveBytes))) {

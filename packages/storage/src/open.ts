@@ -1,7 +1,7 @@
 import { chmod, readdir, rename, rm } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { defaultLowSpaceBytes, defaultReserveBytes, stateWriteBufferBytes } from './bounds.ts';
-import { directoryMode, lockDirectory } from './directory/file-system.ts';
+import { assertOwnDirectory, directoryMode, lockDirectory } from './directory/file-system.ts';
 import {
   classifyDirectory,
   isStateName,
@@ -45,7 +45,7 @@ const openSlackBytes = 8 * 1024 * 1024;
 
 /**
  * Verifies and opens the data directory of an existing member. Rejects with `not-initialized`, `half-restored`,
- * `wrong-member`, `unknown-format`, `locked`, `corrupt`, `lost-acknowledged` or `no-space`.
+ * `wrong-member`, `wrong-owner`, `unknown-format`, `locked`, `corrupt`, `lost-acknowledged` or `no-space`.
  */
 export async function openStorage(options: OpenOptions): Promise<Storage> {
   assertIdentity(options);
@@ -160,6 +160,7 @@ async function identify(
   expected: OpenOptions,
 ): Promise<{ readonly member: StoreIdentity; readonly quarantine: string | null }> {
   const member = await readMember(layout);
+  await assertOwnDirectory(layout.directory);
   if (!sameIdentity(member, expected)) {
     throw new StorageError(
       'wrong-member',

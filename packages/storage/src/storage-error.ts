@@ -4,6 +4,7 @@ export type StorageErrorCode =
   | 'foreign-directory'
   | 'half-restored'
   | 'wrong-member'
+  | 'wrong-owner'
   | 'unknown-format'
   | 'locked'
   | 'corrupt'
@@ -25,6 +26,7 @@ const adviceByCode: Readonly<Record<StorageErrorCode, string>> = {
   'foreign-directory': "Use an empty directory or this member's own data directory.",
   'half-restored': 'Run the same `conclave snapshot restore` again.',
   'wrong-member': 'Start this member with its own data directory. Never edit member.json.',
+  'wrong-owner': 'Run the command as the owner, change the owner with `chown -R`, or use a new subdirectory.',
   'unknown-format': 'Run the release that wrote it, or a newer one.',
   locked: 'Stop the process that has it open. Never remove the LOCK file.',
   corrupt:
@@ -137,6 +139,9 @@ export function asStorageError(error: unknown, prefix: string): StorageError {
   const reason = causeMessage(error);
   const found = `${prefix}: ${reason}`;
   if (isOutOfSpace(reason)) return new StorageError('no-space', found, { cause: error });
+  // LevelDB reports this as an I/O error, but replacing the member would be the wrong advice.
+  if (/Permission denied|Read-only file system/.test(reason))
+    return new StorageError('unusable', found, { cause: error });
   const candidates = [error, error instanceof Error ? error.cause : undefined];
   // Corruption in a table can also surface as an I/O error.
   if (candidates.some((candidate) => isErrno(candidate, 'LEVEL_CORRUPTION') || isErrno(candidate, 'LEVEL_IO_ERROR'))) {

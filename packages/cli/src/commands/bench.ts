@@ -4,6 +4,7 @@ import { endpointOptions, parseTarget } from '../client.ts';
 import type { Arguments, Command } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
 import { printJson, printTable } from '../output.ts';
+import { interruption } from '../signals.ts';
 
 export const bench: Command = {
   name: 'bench',
@@ -37,9 +38,7 @@ export const bench: Command = {
     ...endpointOptions,
   },
   run: async (parsed) => {
-    const interrupted = new AbortController();
-    for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => interrupted.abort());
-    const report = await runBenchmark(parsed, interrupted.signal);
+    const report = await runBenchmark(parsed, interruption());
     if (parsed.flag('json')) printJson(report);
     else print(report);
     return report.verified !== null && report.verified.missing > 0 ? exitCode.negative : exitCode.ok;

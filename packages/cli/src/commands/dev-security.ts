@@ -1,9 +1,10 @@
 // The certificate and the admin token of `conclave dev --secure`. Both are reused across restarts.
 import { existsSync } from 'node:fs';
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { ConclaveError, connect } from '@conclave/client';
 import { createToken } from '@conclave/client/admin';
+import { writeOutputFile } from '@conclave/output-file';
 import { adminSocketPath, CertificateChain } from '@conclave/server';
 import { defaultCertificateDays, writeCertificate } from '../certificate-directory.ts';
 
@@ -52,7 +53,7 @@ export class DevSecurity {
     if (await this.#hasValidToken(clientUrl)) return;
     await using client = await connect({ endpoints: [`unix:${adminSocketPath(directory)}`] });
     const { token } = await createToken(client, principal, { roles: ['admin'], ttlMs: null, note: 'conclave dev' });
-    await writeFile(this.tokenFile, `${token}\n`, { mode: 0o600 });
+    await writeOutputFile(this.tokenFile, `${token}\n`);
   }
 
   async #hasValidToken(clientUrl: string): Promise<boolean> {

@@ -1,13 +1,12 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
-import { join, resolve as resolvePath } from 'node:path';
-import { makeDirectory } from '@conclave/storage';
+import { join } from 'node:path';
+import { makeDirectory, resolveDestination, writeOutputFile } from '@conclave/output-file';
 import type { Arguments, Command } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
-import { launcherExited } from '../launcher.ts';
+import { onTerminationSignal } from '../signals.ts';
 import { DevSecurity } from './dev-security.ts';
 import { allowOptions, logLevelOption, parseLogLevel, parseTiming, timeOptions } from './server-flags.ts';
 
@@ -110,9 +109,9 @@ function checkMemberCount(data: string, count: number): void {
 /** Returns the path of a random secret. It gives the cluster a unique ID, so clients never mistake another for it. */
 async function ensureFoundingSecret(data: string): Promise<string> {
   const path = join(data, 'founding.secret');
-  if (existsSync(path)) return path;
-  await makeDirectory(resolvePath(data));
-  await writeFile(path, `${randomBytes(32).toString('hex')}\n`, { mode: 0o600, flush: true });
+  if ((await resolveDestination(path)).stats !== null) return path;
+  await makeDirectory(data);
+  await writeOutputFile(path, `${randomBytes(32).toString('hex')}\n`);
   return path;
 }
 
@@ -157,9 +156,7 @@ class DevCluster {
 
   async run(): Promise<number> {
     const exits = this.#plans.map((plan) => this.#start(plan));
-    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => this.#stop());
-    if (launcherExited.aborted) this.#stop();
-    launcherExited.addEventListener('abort', () => this.#stop());
+    onTerminationSignal(() => this.#stop());
     await Promise.all(exits);
     return this.#failed ? 1 : exitCode.ok;
   }

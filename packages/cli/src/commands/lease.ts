@@ -12,8 +12,9 @@ import {
 } from '@conclave/client/admin';
 import { clientOptions, parseReason, parseTimeout, reasonOption, withClient } from '../client.ts';
 import { type Arguments, type Command, expectId, expectNoArguments, runSubcommand } from '../command.ts';
-import { exitCode, onTerminationSignal, UsageError } from '../exit.ts';
-import { formatKey, jsonKey, printError, printJson, printLine, printTable } from '../output.ts';
+import { exitCode, UsageError } from '../exit.ts';
+import { formatKey, jsonKey, printError, printJson, printLine, printOrSkip, printTable } from '../output.ts';
+import { interruption } from '../signals.ts';
 
 const minTtlMs = 1_000;
 const maxTtlMs = 300_000;
@@ -70,18 +71,20 @@ async function renewUntilInterrupted(
   id: number,
   fullTtlMs: number,
 ): Promise<number> {
-  const interrupted = new AbortController();
-  const interrupt = (): void => interrupted.abort();
-  onTerminationSignal(interrupt);
-  for (;;) {
-    // Wait up to a full TTL, to ride out an election.
-    const ttlMs = await renewLease(client, id, { timeoutMs: parsed.flag('once') ? parseTimeout(parsed) : fullTtlMs });
-    if (ttlMs === null) return reportNotFound(id, null);
-    if (parsed.flag('json')) printJson({ id, ttlMs });
-    else printLine(`lease ${id} renewed for ${ttlMs} ms`);
-    if (parsed.flag('once')) return exitCode.ok;
-    await sleep(ttlMs / renewalsPerTtl, undefined, { signal: interrupted.signal }).catch(() => {});
-    if (interrupted.signal.aborted) return exitCode.ok;
+  const signal = interruption();
+  try {
+    for (;;) {
+      // Wait up to a full TTL, to ride out an election.
+      const timeoutMs = parsed.flag('once') ? parseTimeout(parsed) : fullTtlMs;
+      const ttlMs = await renewLease(client, id, { signal, timeoutMs });
+      if (ttlMs === null) return reportNotFound(id, null);
+      printOrSkip(parsed.flag('json') ? JSON.stringify({ id, ttlMs }) : `lease ${id} renewed for ${ttlMs} ms`);
+      if (parsed.flag('once')) return exitCode.ok;
+      await sleep(ttlMs / renewalsPerTtl, undefined, { signal });
+    }
+  } catch (error) {
+    if (signal.aborted && !parsed.flag('once')) return exitCode.ok;
+    throw error;
   }
 }
 

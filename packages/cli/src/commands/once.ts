@@ -9,10 +9,11 @@ import {
 } from '@conclave/client/jobs';
 import { ConclaveError, parseTimeout, withClient } from '../client.ts';
 import type { Arguments, Command } from '../command.ts';
-import { CommandNotStarted, exitCode, onTerminationSignal, UsageError } from '../exit.ts';
+import { CommandNotStarted, exitCode, UsageError } from '../exit.ts';
 import { holdOptions, parseHoldSettings } from '../hold.ts';
 import { rejectMissingSeparator } from '../missing-separator.ts';
 import { printError, printJson, printLine } from '../output.ts';
+import { onTerminationSignal } from '../signals.ts';
 import { supervise } from '../supervisor.ts';
 
 export const once: Command = {

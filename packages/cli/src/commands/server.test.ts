@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { standardError } from '@conclave/output-file';
 import { exitCode } from '../exit.ts';
 import { guardShutdown } from './server.ts';
 
 const never = new Promise<void>(() => {});
 
 test('the process exits if shutdown times out or fails', async (context) => {
-  context.mock.method(console, 'error', () => {});
+  context.mock.method(standardError, 'write', () => {});
   // The shutdown timer is unref'd, so keep the event loop alive.
   const alive = setInterval(() => {}, 1_000);
   const late = new Promise<number>((resolve) => {

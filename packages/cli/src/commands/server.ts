@@ -2,9 +2,12 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
+import { standardError } from '@conclave/output-file';
 import { type RunningMember, startMember, toMemberOptions } from '@conclave/server';
 import type { Arguments, Command } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
+import { formatError } from '../output.ts';
+import { exitPromptly, onReloadSignal, onTerminationSignal } from '../signals.ts';
 import { loadConfiguration, memberOptions } from './server-configuration.ts';
 
 export const server: Command = {
@@ -47,36 +50,39 @@ async function run(parsed: Arguments): Promise<number> {
   setFlagsFromString(heapGrowthFlag);
   if (process.versions.node.startsWith('20.')) setFlagsFromString(earlyOptimizationFlag);
   const dashboard = findDashboard();
-  const running = await startMember({
+  const starting = startMember({
     ...toMemberOptions(configuration),
     ...(dashboard === undefined ? {} : { dashboard }),
   });
+  // A reload during startup takes effect afterward, because the certificate may have been read already.
+  onReloadSignal(
+    () =>
+      void starting.then(
+        async (started) => started.reloadCertificate(),
+        () => {},
+      ),
+  );
+  const running = await starting;
   installShutdownHandlers(running);
-  // Handle SIGHUP even without a certificate, because `systemctl reload` must never end the member.
-  process.on('SIGHUP', () => void running.reloadCertificate());
   notifyParent(running);
   try {
     await running.stopped;
   } catch (error) {
-    // The disk may have failed, so exit without waiting for any I/O.
-    console.error(`conclave server: ${error instanceof Error ? error.message : String(error)}`);
-    process.exit(exitCode.unavailable);
+    standardError.write(`conclave server: ${formatError(error)}\n`);
+    return exitPromptly(exitCode.unavailable);
   }
-  // The channel to the parent would keep this process alive.
-  if (process.connected) process.disconnect();
-  return exitCode.ok;
+  return exitPromptly(exitCode.ok);
 }
 
 /** Under `conclave dev`, the member also stops when the IPC channel closes, which covers a killed parent. */
 function installShutdownHandlers(running: RunningMember): void {
-  process.once('SIGTERM', () => guardShutdown(running.retire()));
+  onTerminationSignal(() => guardShutdown(running.retire()));
+  if (process.send === undefined) return;
   // A dev cluster stops as a whole, so there is no point in transferring leadership.
-  const isDevMember = process.channel !== undefined;
-  process.once('SIGINT', () => guardShutdown(isDevMember ? running.stop() : running.retire()));
-  if (!isDevMember) return;
+  const stop = (): void => guardShutdown(running.stop());
   // The channel may have closed while the member was starting.
-  if (process.connected) process.once('disconnect', () => guardShutdown(running.stop()));
-  else guardShutdown(running.stop());
+  if (process.connected) process.once('disconnect', stop);
+  else stop();
 }
 
 const leaderPollMs = 50;
@@ -103,17 +109,17 @@ const shutdownTimeoutMs = 10_000;
 /** Forces the process to exit if shutdown fails or times out. */
 export function guardShutdown(
   stopping: Promise<void>,
-  exit: (code: number) => void = (code) => process.exit(code),
+  exit: (code: number) => void = (code) => void exitPromptly(code),
   timeoutMs: number = shutdownTimeoutMs,
 ): void {
   const timer = setTimeout(() => {
-    console.error(`conclave server: shutdown timed out after ${timeoutMs} ms, exiting`);
+    standardError.write(`conclave server: shutdown timed out after ${timeoutMs} ms, exiting\n`);
     exit(exitCode.unavailable);
   }, timeoutMs).unref();
   stopping.then(
     () => clearTimeout(timer),
     (error: unknown) => {
-      console.error(error);
+      standardError.write(`conclave server: shutdown failed: ${formatError(error)}\n`);
       exit(exitCode.negative);
     },
   );

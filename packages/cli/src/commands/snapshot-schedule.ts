@@ -1,14 +1,14 @@
-import { mkdir, readdir, readFile, rename, rm } from 'node:fs/promises';
+import { readdir, readFile, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { openOutputFile } from '@conclave/output-file';
+import { makeDirectory, openOutputFile, temporaryPath } from '@conclave/output-file';
 import { testRestore } from '@conclave/server';
 import { writeSnapshotFile } from '@conclave/storage';
 import { withClient } from '../client.ts';
 import type { Arguments } from '../command.ts';
 import { exitCode } from '../exit.ts';
-import { printError, printJson, printLine } from '../output.ts';
+import { printError, printOrSkip } from '../output.ts';
 
 const minEveryMs = 1_000;
 /** Node.js timers overflow at about 24.8 days. */
@@ -33,7 +33,7 @@ interface BackupResult {
 export async function schedule(parsed: Arguments, directory: string, timeoutMs: number): Promise<number> {
   const everyMs = parsed.number('every-ms', minEveryMs, maxEveryMs, defaultEveryMs);
   const keep = parsed.number('keep', 1, maxKeep, defaultKeep);
-  await mkdir(directory, { recursive: true, mode: 0o700 });
+  await makeDirectory(directory);
   for (;;) {
     const startMs = performance.now();
     const result = await tryBackup(parsed, directory, keep, timeoutMs);
@@ -43,8 +43,8 @@ export async function schedule(parsed: Arguments, directory: string, timeoutMs: 
       (error: Error) => printError(`conclave snapshot: cannot update ${metricsName}: ${error.message}`),
     );
     if (result instanceof Error) printError(`conclave snapshot: backup failed: ${result.message}`);
-    else if (parsed.flag('json')) printJson(result);
-    else printLine(`${result.file}: ${result.keys} keys at revision ${result.revision}, verified by a test restore`);
+    else if (parsed.flag('json')) printOrSkip(JSON.stringify(result));
+    else printOrSkip(`${result.file}: ${result.keys} keys at revision ${result.revision}, verified by a test restore`);
     if (parsed.flag('once')) return result instanceof Error || !hasMetrics ? exitCode.unavailable : exitCode.ok;
     await delay(Math.max(0, everyMs - (performance.now() - startMs)));
   }
@@ -58,15 +58,14 @@ async function tryBackup(
   timeoutMs: number,
 ): Promise<BackupResult | Error> {
   const name = `backup-${new Date().toISOString().replaceAll(/[-:.]/g, '')}.snapshot`;
-  const unverified = join(directory, `.${name}.unverified`);
   try {
-    await withClient(parsed, async (client) => writeSnapshotFile(unverified, client.backup({ timeoutMs })));
-    const { saved } = await testRestore(unverified, parsed.text('scratch') ?? tmpdir());
+    await using unverified = temporaryPath(join(directory, `.${name}.unverified`));
+    await withClient(parsed, async (client) => writeSnapshotFile(unverified.path, client.backup({ timeoutMs })));
+    const { saved } = await testRestore(unverified.path, parsed.text('scratch') ?? tmpdir());
     const file = join(directory, name);
-    await rename(unverified, file);
+    await rename(unverified.path, file);
     return { file, keys: saved.keys, revision: saved.revision, removed: await pruneBackups(directory, name, keep) };
   } catch (error) {
-    await rm(unverified, { force: true });
     if (error instanceof Error) return error;
     throw error;
   }

@@ -4,7 +4,7 @@ import { clientOptions, parseTarget, parseTimeout } from '../client.ts';
 import { agree, describeCatchUp, describeDisagreement, type Survey, surveyCluster } from '../cluster-survey.ts';
 import type { Command } from '../command.ts';
 import { exitCode } from '../exit.ts';
-import { colorize, escapeControls, printJson, printLine, printTable } from '../output.ts';
+import { colorize, escapeControls, printJson, printLine, printTable, waitForReader } from '../output.ts';
 
 /** Members report to each other once a second. */
 const watchIntervalMs = 1_000;
@@ -30,6 +30,7 @@ export const status: Command = {
       else await printStatus(survey, timeoutMs, parsed.flag('watch') && process.stdout.isTTY);
       if (!parsed.flag('watch')) return exitCode.ok;
       await delay(watchIntervalMs);
+      await waitForReader();
     }
   },
 };

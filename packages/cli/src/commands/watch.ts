@@ -2,7 +2,17 @@ import type { WatchBatch } from '@conclave/client';
 import { base64Option, ConclaveError, clientOptions, withClient } from '../client.ts';
 import type { Command } from '../command.ts';
 import { exitCode } from '../exit.ts';
-import { formatKey, formatValue, jsonEntry, jsonKey, jsonValue, printCells, printJson } from '../output.ts';
+import {
+  formatKey,
+  formatValue,
+  jsonEntry,
+  jsonKey,
+  jsonValue,
+  printCells,
+  printJson,
+  waitForReader,
+} from '../output.ts';
+import { interruption } from '../signals.ts';
 import { parseSelector, selectorOptions } from './keys.ts';
 
 export const watch: Command = {
@@ -19,16 +29,17 @@ export const watch: Command = {
     'timeout-ms': { type: 'string', value: 'MS', help: 'connection timeout', default: '10000' },
   },
   run: async (parsed) => {
-    const interrupted = new AbortController();
-    for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => interrupted.abort());
     const selector = parseSelector(parsed);
     const from = parsed.number('from', 1, Number.MAX_SAFE_INTEGER);
     const start = from === undefined ? ({ initial: parsed.flag('snapshot') ? 'snapshot' : 'none' } as const) : { from };
     const print = parsed.flag('json') ? printJsonBatch : printBatch;
     return withClient(parsed, async (client) => {
-      const { signal } = interrupted;
+      const signal = interruption();
       try {
-        for await (const batch of client.watch(selector, { ...start, signal })) print(batch);
+        for await (const batch of client.watch(selector, { ...start, signal })) {
+          print(batch);
+          await waitForReader(signal);
+        }
       } catch (error) {
         if (!(signal.aborted && ConclaveError.is(error, 'CANCELLED'))) throw error;
       }

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { rm, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import {
@@ -10,6 +10,7 @@ import {
   type StateContents,
   verifySnapshot,
 } from '@conclave/member';
+import { temporaryPath } from '@conclave/output-file';
 import { originalClusterId, restoredClusterId } from '@conclave/protocol';
 import { initStorage, openSnapshotFile, type SnapshotSummary, StorageError } from '@conclave/storage';
 import { clusterName } from '../config/cluster-id.ts';
@@ -138,40 +139,35 @@ const pollMs = 20;
  * all its permanent keys and a higher revision. Rejects with StorageError if the file is corrupt.
  */
 export async function testRestore(file: string, scratch: string): Promise<TestRestoreResult> {
-  const directory = join(scratch, `conclave-trial-${randomUUID()}`);
+  await using trial = temporaryPath(join(scratch, `conclave-trial-${randomUUID()}`));
+  const directory = trial.path;
   const url = 'ws://127.0.0.1:1';
   const memberOptions = { directory, id: 1, cluster: 'trial', members: [{ id: 1, clientUrl: url, peerUrl: url }] };
+  const { contents: saved } = await inspectSnapshot(file);
+  // A restore deletes the keys of sessions and leases, so it can leave fewer keys than the file has.
+  const { keys } = await restoreMember({ ...memberOptions, file });
+  const addresses = { listen: '127.0.0.1:0', listenPeer: '127.0.0.1:0' } as const;
+  const running = await startMember({
+    ...memberOptions,
+    ...addresses,
+    // Other users of this machine can reach the port.
+    enforceAccess: true,
+    electionMs: 100,
+    heartbeatMs: 20,
+    logLevel: 'silent',
+  });
   try {
-    const { contents: saved } = await inspectSnapshot(file);
-    // A restore deletes the keys of sessions and leases, so it can leave fewer keys than the file has.
-    const { keys } = await restoreMember({ ...memberOptions, file });
-    const addresses = { listen: '127.0.0.1:0', listenPeer: '127.0.0.1:0' } as const;
-    const running = await startMember({
-      ...memberOptions,
-      ...addresses,
-      // Other users of this machine can reach the port.
-      enforceAccess: true,
-      electionMs: 100,
-      heartbeatMs: 20,
-      logLevel: 'silent',
-    });
-    try {
-      const restored = await waitForLeadership(running);
-      if (
-        restored.keys !== (saved.leases + saved.sessions === 0 ? saved.keys : keys) ||
-        restored.revision <= saved.revision
-      ) {
-        const actual = `${restored.keys} keys at revision ${restored.revision}`;
-        throw new Error(
-          `${file} has ${saved.keys} keys at revision ${saved.revision}, but restoring it gave ${actual}`,
-        );
-      }
-      return { saved, restored };
-    } finally {
-      await running.stop();
+    const restored = await waitForLeadership(running);
+    if (
+      restored.keys !== (saved.leases + saved.sessions === 0 ? saved.keys : keys) ||
+      restored.revision <= saved.revision
+    ) {
+      const actual = `${restored.keys} keys at revision ${restored.revision}`;
+      throw new Error(`${file} has ${saved.keys} keys at revision ${saved.revision}, but restoring it gave ${actual}`);
     }
+    return { saved, restored };
   } finally {
-    await rm(directory, { recursive: true, force: true });
+    await running.stop();
   }
 }
 

@@ -1,8 +1,9 @@
 // The Unix socket in a member's data directory. The directory's mode, 0700, is its authentication.
-import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdtempSync, symlinkSync } from 'node:fs';
 import { chmod, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { temporaryPath } from '@conclave/output-file';
 import type { Logger } from 'pino';
 import type { ClientListener } from './client-listener.ts';
 
@@ -30,15 +31,10 @@ export function adminSocketPath(directory: string): string {
 function shortcutTo(directory: string): string {
   const known = shortcuts.get(directory);
   if (known !== undefined) return known;
-  const folder = mkdtempSync(join(tmpdir(), 'conclave-'));
-  if (shortcuts.size === 0) process.once('exit', removeShortcuts);
+  const folder = temporaryPath(mkdtempSync(join(tmpdir(), 'conclave-'))).path;
   shortcuts.set(directory, folder);
   symlinkSync(directory, join(folder, 'data'));
   return folder;
-}
-
-function removeShortcuts(): void {
-  for (const folder of shortcuts.values()) rmSync(folder, { recursive: true, force: true });
 }
 
 /**

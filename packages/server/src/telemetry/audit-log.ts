@@ -1,7 +1,6 @@
-import { constants } from 'node:fs';
-import { appendFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { AuditEvent, Environment } from '@conclave/member';
+import { appendToFile } from '@conclave/output-file';
 import { OptionError } from '../config/options.ts';
 
 const flushDelayMs = 100;
@@ -12,12 +11,6 @@ const maxRefusalsPerSecond = 200;
 const maxRefusalsPerSourcePerSecond = 20;
 /** Keeps the alarm up long enough for monitoring to see a short failure. */
 const alarmMs = 300_000;
-
-/** Without O_NONBLOCK, a named pipe that has no reader would block a thread forever. */
-const fileOptions = {
-  flag: constants.O_WRONLY | constants.O_APPEND | constants.O_CREAT | constants.O_NONBLOCK,
-  mode: 0o600,
-};
 
 /**
  * Writes audit events as JSON lines, without ever delaying a request. Each batch opens the file by name, so log
@@ -41,8 +34,8 @@ export class AuditLog {
 
   /** Creates the file if necessary. Rejects with OptionError if it cannot be opened. */
   static async open(path: string, member: number, clock: Environment['clock']): Promise<AuditLog> {
-    await appendFile(path, '', fileOptions).catch((cause: NodeJS.ErrnoException) => {
-      throw new OptionError(`cannot open the audit log ${path}: ${cause.code}`, { cause });
+    await appendToFile(path, '').catch((cause: Error) => {
+      throw new OptionError(`cannot open the audit log ${path}: ${cause.message}`, { cause });
     });
     return new AuditLog(resolve(path), member, clock);
   }
@@ -92,7 +85,7 @@ export class AuditLog {
     if (text === '') return;
     try {
       // A failed write may have left half a line.
-      await appendFile(this.#path, this.#hasWriteFailed ? `\n${text}` : text, fileOptions);
+      await appendToFile(this.#path, this.#hasWriteFailed ? `\n${text}` : text);
       this.#hasWriteFailed = false;
     } catch (error) {
       this.#hasWriteFailed = true;

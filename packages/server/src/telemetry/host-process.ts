@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { type IntervalHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
 import type { Host, ProcessUsage } from '@conclave/member';
 import type { AlarmKind } from '@conclave/protocol';
+import { isStateName } from '@conclave/storage';
 import { bounds } from '../bounds.ts';
 import { createCpuMeter } from './cpu-meter.ts';
 
@@ -53,11 +54,11 @@ export class HostProcess implements Host {
 }
 
 async function diskUsage(directory: string): Promise<Pick<ProcessUsage, 'logBytes' | 'stateBytes'>> {
-  const sizes = { logBytes: 0, stateBytes: 0 };
-  for (const { name } of (await readdir(directory, { withFileTypes: true })).filter((entry) => entry.isDirectory())) {
-    sizes[name === 'log' ? 'logBytes' : 'stateBytes'] += await directorySize(join(directory, name));
+  let stateBytes = 0;
+  for (const name of (await readdir(directory)).filter(isStateName)) {
+    stateBytes += await directorySize(join(directory, name));
   }
-  return sizes;
+  return { logBytes: await directorySize(join(directory, 'log')), stateBytes };
 }
 
 /** Sums the file sizes, skipping files that LevelDB deletes meanwhile. */

@@ -1,11 +1,12 @@
 import type { MemberId } from '@conclave/member';
-import { destination, type Logger, type LoggerOptions, pino } from 'pino';
+import { standardError } from '@conclave/output-file';
+import { type Logger, type LoggerOptions, pino } from 'pino';
 import type { MemberOptions } from '../config/options.ts';
 import { LogLimit } from './log-limit.ts';
 
 /** Creates the member's rate-limited logger. Never log stored values or secrets with it. */
 export function createLogger({ log, logFormat, logLevel }: MemberOptions, id: MemberId): Logger {
-  const target = log ?? destination({ dest: 2, sync: false });
+  const target = log ?? standardError;
   const textTarget = {
     write: (line: string): void => {
       target.write(formatLine(line, id));
@@ -20,7 +21,9 @@ export function createLogger({ log, logFormat, logLevel }: MemberOptions, id: Me
       else if (suppressedLines !== null) write.call(this, { ...fields, suppressedLines }, message);
     },
   };
-  return pino({ level: logLevel ?? 'info', base: null, hooks }, logFormat === 'text' ? textTarget : target);
+  const logger = pino({ level: logLevel ?? 'info', base: null, hooks }, logFormat === 'text' ? textTarget : target);
+  standardError.onResume = (lines) => logger.error({ lines }, 'dropped log lines that standard error did not accept');
+  return logger;
 }
 
 const levels: Readonly<Record<number, string>> = { 20: 'debug', 30: 'info', 40: 'warning', 50: 'error', 60: 'error' };

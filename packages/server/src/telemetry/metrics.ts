@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Histogram, Member } from '@conclave/member';
+import { standardError } from '@conclave/output-file';
 import { collectDefaultMetrics, type Metric, Registry } from 'prom-client';
 import { bounds } from '../bounds.ts';
 import { version } from './host-process.ts';
@@ -214,6 +215,11 @@ const metrics: Readonly<Record<string, Definition>> = {
     type: 'gauge',
     help: 'Size of the state on disk.',
     read: ({ stats }) => stats.disk.stateBytes,
+  },
+  conclave_dropped_log_lines_total: {
+    type: 'counter',
+    help: 'Log lines lost because standard error failed or was not read.',
+    read: () => standardError.droppedLines,
   },
   conclave_alarm: {
     type: 'gauge',

@@ -1,5 +1,6 @@
-import { mkdir, open, realpath, stat } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { open, readdir, realpath, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { resolveDestination } from '@conclave/output-file';
 import { isErrno, StorageError } from '../storage-error.ts';
 
 /** Owner only. LevelDB may create world-readable files, so the directory has to protect them. */
@@ -7,22 +8,16 @@ export const directoryMode = 0o700;
 export const fileMode = 0o600;
 
 /**
- * Creates an absolute path and its missing parents. Returns the topmost directory it had to create.
- *
- * Node's `recursive` option spins forever where mkdir fails with ENOENT, as in /proc (seen in v20.20 and v22).
+ * Rejects unless an existing data directory belongs to this user, and nobody else can have planted it or its contents.
+ * Root could use any directory, but the files that it creates would lock the owner out.
  */
-export async function makeDirectory(directory: string): Promise<string | undefined> {
-  const missing: string[] = [];
-  for (let path = directory; !(await exists(path)); path = dirname(path)) missing.push(path);
-  for (const path of missing.toReversed()) {
-    try {
-      await mkdir(path, { mode: directoryMode });
-    } catch (error) {
-      // Another member starting at the same time may have created a shared parent.
-      if (!isErrno(error, 'EEXIST')) throw error;
-    }
+export async function assertOwnDirectory(directory: string): Promise<void> {
+  const { uid } = await stat(directory);
+  const user = process.geteuid?.() ?? uid;
+  if (uid !== user) {
+    throw new StorageError('wrong-owner', `${directory} belongs to user ${uid}, but this process runs as user ${user}`);
   }
-  return missing.at(-1);
+  for (const name of await readdir(directory)) await resolveDestination(join(directory, name));
 }
 
 export async function exists(path: string): Promise<boolean> {

@@ -1,9 +1,11 @@
 // LevelDB cannot open a database without writing to it: it rewrites its logs as tables and starts a new MANIFEST. That
 // destroys evidence of corruption, so offline tools open a cheap copy of the data directory instead.
+import { randomUUID } from 'node:crypto';
 import { constants } from 'node:fs';
-import { access, copyFile, mkdir, mkdtemp, readdir, rm, symlink } from 'node:fs/promises';
+import { access, copyFile, mkdir, readdir, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
+import { resolveDestination, temporaryPath } from '@conclave/output-file';
 import { assertUnlocked } from '../leveldb/open-level.ts';
 import { isErrno, StorageError } from '../storage-error.ts';
 import { directoryMode, exists, lockDirectory } from './file-system.ts';
@@ -25,29 +27,29 @@ export interface ReadOnlyCopy extends AsyncDisposable {
 export async function createReadOnlyCopy(directory: string): Promise<ReadOnlyCopy> {
   const original = resolve(directory);
   const release = await lockDirectory(original);
-  let temporary: string | null = null;
-  try {
-    temporary = await mkdtemp(join(tmpdir(), 'conclave-data-'));
-    await assertNotRunning(original, temporary);
-    await copyDirectory(original, temporary);
-  } catch (error) {
+  const copy = temporaryPath(join(tmpdir(), `conclave-data-${randomUUID()}`));
+  const dispose = async (): Promise<void> => {
     release();
-    if (temporary !== null) await rm(temporary, { recursive: true, force: true });
-    throw withOriginalPath(error, temporary, original);
+    await copy[Symbol.asyncDispose]();
+  };
+  try {
+    await resolveDestination(copy.path);
+    await mkdir(copy.path, { mode: directoryMode });
+    await assertNotRunning(original, copy.path);
+    await copyDirectory(original, copy.path);
+  } catch (error) {
+    await dispose();
+    throw withOriginalPath(error, copy.path, original);
   }
-  const copy = temporary;
   return {
-    directory: copy,
-    explain: (error) => withOriginalPath(error, copy, original),
-    [Symbol.asyncDispose]: async () => {
-      release();
-      await rm(copy, { recursive: true, force: true });
-    },
+    directory: copy.path,
+    explain: (error) => withOriginalPath(error, copy.path, original),
+    [Symbol.asyncDispose]: dispose,
   };
 }
 
-function withOriginalPath(error: unknown, copy: string | null, original: string): unknown {
-  if (!(error instanceof StorageError) || copy === null) return error;
+function withOriginalPath(error: unknown, copy: string, original: string): unknown {
+  if (!(error instanceof StorageError)) return error;
   return new StorageError(error.code, error.found.replaceAll(copy, original), { cause: error.cause });
 }
 

@@ -1,10 +1,21 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { lstatSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  chownSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { fileCache } from '@conclave/client/file-cache';
 import { Child } from '../processes/child.ts';
 import { conclaveArguments, readOutput, runConclave } from '../processes/conclave-program.ts';
+import { requires } from '../processes/requires.ts';
 import { TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 
 const timeout = 90_000;
@@ -92,4 +103,29 @@ test('a backup rejected by the cluster is not reported as a permission error', {
   assert.equal(code, 3);
   assert.match(stderr, /backup/);
   assert.doesNotMatch(stderr, /permission/);
+});
+
+test('no command uses a directory that another user planted, and root does not take over a data directory', {
+  skip: requires('root'),
+  timeout,
+}, async () => {
+  const [planted, service] = [file('shared/planted'), file('service')];
+  for (const directory of [planted, service]) {
+    mkdirSync(directory, { recursive: true });
+    chownSync(directory, 12_345, 12_345);
+  }
+  chmodSync(file('shared'), 0o1777);
+  const member = ['--id', '1', '--cluster', 'c', '--member', '1=ws://127.0.0.1:1,ws://127.0.0.1:2'];
+  const commands = [
+    ['certs', 'create', '--ca', planted, 'localhost'],
+    ['dev', '--secure', '--data', planted],
+    ['snapshot', 'schedule', planted, '--once', ...endpoints],
+    ['server', '--data', join(planted, 'data'), ...member],
+    ['server', '--data', file('audited'), '--audit-log', join(planted, 'audit.log'), ...member],
+  ];
+  for (const args of commands) assert.match((await runConclave(args)).stderr, /planted belongs to user 12345/);
+  await assert.rejects(fileCache(join(planted, 'cache')).load(), /planted belongs to user 12345/);
+  const { stderr } = await runConclave(['server', '--data', service, ...member]);
+  assert.match(stderr, /service belongs to user 12345, but this process runs as user 0/);
+  assert.deepEqual([...readdirSync(planted), ...readdirSync(service)], []);
 });

@@ -16,7 +16,7 @@ const mayImport: Readonly<Record<string, readonly string[] | typeof everything>>
   storage: ['types:core', 'output-file'],
   'state-machine': ['protocol'],
   member: ['core', 'protocol', 'state-machine', 'types:storage'],
-  server: ['member', 'storage', 'protocol'],
+  server: ['member', 'storage', 'protocol', 'output-file'],
   client: ['protocol', 'output-file'],
   load: ['client'],
   cli: ['client', 'output-file', 'server', 'storage', 'load'],
