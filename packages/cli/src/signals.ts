@@ -1,6 +1,8 @@
 // How every command reacts to signals, and how it exits. docs/signals.md is the specification.
+import { closeSync } from 'node:fs';
 import { constants } from 'node:os';
 import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
+import { isatty } from 'node:tty';
 import { onTemporaryPath, removeTemporaryPaths, standardError } from '@conclave/output-file';
 import { launcherExited, watchLauncher } from './launcher.ts';
 
@@ -30,6 +32,15 @@ export function handleSignals(): void {
     if (interruptedAtMs === null) interrupt('SIGTERM');
   });
   watchLauncher();
+  closeLostTerminalsOnExit();
+}
+
+/** Node.js restores the terminal's settings at exit, and aborts with a core dump if the terminal has hung up. */
+function closeLostTerminalsOnExit(): void {
+  const terminals = [0, 1, 2].filter((descriptor) => isatty(descriptor));
+  process.on('exit', () => {
+    for (const descriptor of terminals) if (!isatty(descriptor)) closeSync(descriptor);
+  });
 }
 
 /**

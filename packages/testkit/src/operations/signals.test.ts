@@ -1,7 +1,18 @@
 // The claims of docs/signals.md, for real processes.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { chmodSync, closeSync, constants, existsSync, mkdirSync, openSync, readdirSync, writeSync } from 'node:fs';
+import {
+  chmodSync,
+  closeSync,
+  constants,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  writeSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { type Client, connect } from '@conclave/client';
@@ -159,6 +170,17 @@ test('an interrupted watch does not wait for a reader that has stalled', linux, 
   await watcher.line(/\d/, waitTimeoutMs);
   process.kill(watcher.pid, 'SIGTERM');
   await until('the watch has ended', () => !isRunning(watcher.pid));
+});
+
+test('a command whose terminal hangs up exits normally', { skip: requires('linux', 'script') }, async () => {
+  const command = [process.execPath, ...conclaveArguments(['watch', 'key', '--snapshot', ...endpoints])].join(' ');
+  // The shell passes the hangup on, as a login shell does.
+  const session = `trap 'kill -HUP $!; wait $!; echo $? >${path('status')}' HUP; ${command} & wait`;
+  await using terminal = new Child(['-qc', session, '/dev/null'], { program: 'script', env: { SHELL: '/bin/sh' } });
+  await terminal.line(/snapshot/, waitTimeoutMs);
+  process.kill(terminal.pid, 'SIGKILL');
+  await until('the watch has ended', () => existsSync(path('status')) && statSync(path('status')).size > 0);
+  assert.equal(readFileSync(path('status'), 'utf8'), '0\n');
 });
 
 test('an interrupted backup, test restore or export leaves no files behind', linux, async () => {
