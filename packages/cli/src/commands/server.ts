@@ -55,13 +55,8 @@ async function run(parsed: Arguments): Promise<number> {
     ...(dashboard === undefined ? {} : { dashboard }),
   });
   // A reload during startup takes effect afterward, because the certificate may have been read already.
-  onReloadSignal(
-    () =>
-      void starting.then(
-        async (started) => started.reloadCertificate(),
-        () => {},
-      ),
-  );
+  const started = starting.catch(() => null);
+  onReloadSignal(() => void started.then(async (member) => member?.reloadCertificate()));
   const running = await starting;
   installShutdownHandlers(running);
   notifyParent(running);
