@@ -87,7 +87,8 @@ function fullPipe(name: string): Disposable & { readonly path: string } {
 
 test('SIGHUP, SIGUSR1 and SIGUSR2 neither end a member nor open a debugger, and SIGQUIT stops it', async () => {
   const member = await planMember('signaled');
-  await using child = conclave(member.args);
+  // The executable installs the first handlers, so this test cannot run the command from source.
+  await using child = new Child([join(import.meta.dirname, '../../../cli/bin/conclave.js'), ...member.args]);
   await until('the member is starting', () => existsSync(path('signaled')));
   const signalAll = (): void => {
     for (const name of ['SIGHUP', 'SIGUSR1', 'SIGUSR2'] as const) child.signal(name);
@@ -187,7 +188,7 @@ test('an interrupted backup, test restore or export leaves no files behind', lin
   const [backups, scratch] = [path('backups'), path('scratch')];
   for (const directory of [backups, scratch]) mkdirSync(directory);
   const interrupt = async (args: readonly string[], busy: string, name: NodeJS.Signals): Promise<void> => {
-    await using child = conclave(args, { env: { TMPDIR: scratch } });
+    await using child = conclave(args, { env: { TMPDIR: scratch, TSX_DISABLE_CACHE: '1' } });
     await until(`${args.join(' ')} has created files`, () => readdirSync(busy).length > 0);
     child.signal(name);
     assert.equal((await child.waitForExit(waitTimeoutMs)).signal, name);
