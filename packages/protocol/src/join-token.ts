@@ -1,5 +1,5 @@
 import { ProtocolError } from './error.ts';
-import { memberUrlProblem } from './operations/cluster.ts';
+import { memberUrlProblem } from './member-url.ts';
 
 /** Everything a new member needs to join. Keep it secret: until it is used, anyone can join with it. */
 export interface JoinToken {

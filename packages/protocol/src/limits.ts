@@ -93,7 +93,11 @@ export const limits = {
   maxBlockedPrincipals: 2_048,
   maxRolesPerPrincipal: 32,
   maxTokens: 4_096,
+  /** Additional principals, tokens and principal quotas for host administrators, so that recovery always finds room. */
+  reservedRules: 64,
   tokenHashBytes: 32,
+  /** The last millisecond that a JavaScript `Date` can hold. */
+  maxWallTimeMs: 8_640_000_000_000_000,
   maxIssuers: 32,
   /** Rules of one issuer. */
   maxClaimRules: 256,

@@ -3,7 +3,7 @@
 // with its own golden files.
 //
 // History (version, schema hash, changes):
-// 1 e363e6cff998dbd5 Initial version.
+// 1 89cd41fdabd9bc68 Initial version.
 
 export const protocolVersion = 1;
 

@@ -213,7 +213,7 @@ function dispatch(state: State, context: ApplyContext, operation: Operation): Re
     case 'rulesSet':
       return rulesSet(state, context, operation);
     case 'quotaSet':
-      return quotaSet(state, operation);
+      return quotaSet(state, context, operation);
     case 'retentionSet':
       return retentionSet(state, operation);
     case 'retentionApply':

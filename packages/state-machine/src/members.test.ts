@@ -59,6 +59,15 @@ test("a member's addresses can be reused only after it is removed", () => {
   assert.deepEqual(member.do(add('m2')).response, { type: 'memberAdd', member: 3 });
 });
 
+test('a voter that has never joined cannot be the only one left', () => {
+  const member = seededMember(1);
+  member.do({ type: 'memberEnroll', member: 1, key: 'one', endorsements: [] });
+  member.do(add('b'));
+  assertRejected(member, role(1, 'removed'), 'INVALID_ARGUMENT', /member 1 is the last voter that has joined/);
+  member.do({ type: 'memberEnroll', member: 2, key: 'two', endorsements: [] });
+  assert.deepEqual(member.do(role(1, 'removed')).response, { type: 'memberRole', changed: true });
+});
+
 test('the last voter is neither removed nor demoted', () => {
   const member = seededMember(1, 2);
   member.do(role(2, 'learner'));

@@ -144,9 +144,7 @@ export function memberRole(state: State, context: ApplyContext, { member, role }
   }
   const record = requireMember(state, member);
   if (record.role === role) return { type: 'memberRole', changed: false };
-  if (record.role === 'voter' && countRole(state, 'voter') === 1) {
-    throw new ProtocolError('INVALID_ARGUMENT', `member ${member} is the last voter and cannot be removed or demoted`);
-  }
+  if (record.role === 'voter') checkSuccessor(state, record);
   if (role !== 'removed') checkRoleLimit(state, role);
   record.role = role;
   state.tracker.markDirty(record);
@@ -213,6 +211,14 @@ function checkSeeded(state: State): void {
   if (state.cluster.isSeeded) return;
   // Not UNAVAILABLE: the client would retry under the same identity and keep getting this cached response.
   throw new ProtocolError('NOT_FOUND', 'the founding members are not recorded yet; try again shortly');
+}
+
+/** A voter that has not enrolled may never start. If only such voters were left, no new member could join. */
+function checkSuccessor(state: State, leaving: MemberRecord): void {
+  const others = [...state.members.values()].filter((record) => record !== leaving && record.role === 'voter');
+  if (others.some(({ key }) => key !== null || leaving.key === null)) return;
+  const which = others.length === 0 ? 'the last voter' : 'the last voter that has joined';
+  throw new ProtocolError('INVALID_ARGUMENT', `member ${leaving.id} is ${which} and cannot be removed or demoted`);
 }
 
 function checkRoleLimit(state: State, role: 'voter' | 'learner'): void {

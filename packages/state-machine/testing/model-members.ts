@@ -56,7 +56,8 @@ export function runMemberOperation(model: Model, operation: MemberOperation): Re
       const isGone = known === undefined ? member < model.nextMember : known.role === 'removed';
       if (role === 'removed' && isGone) return { type: 'memberRole', changed: false };
       const before = requireMember(model, member);
-      if (before.role === 'voter' && role !== 'voter' && countRole(model, 'voter') === 1) {
+      const voters = model.members.filter((row) => row.role === 'voter' && (before.key === null || row.key !== null));
+      if (before.role === 'voter' && role !== 'voter' && voters.length === 1) {
         throw new ProtocolError('INVALID_ARGUMENT', '');
       }
       if (before.role !== role && role !== 'removed' && countRole(model, role) >= maxByRole[role]) {

@@ -88,7 +88,7 @@ export async function addMember(client: Client, options: AddMemberOptions): Prom
   const { member } = await client.perform({ type: 'memberAdd', name, clientUrl, peerUrl, joinSecretHash, role }, write);
   // The first list is empty if the founding members were recorded between the two requests.
   const known = members.length > 0 ? members : (await listMembers(client, call)).members;
-  const others = known.filter((other) => other.role !== 'removed' && other.id !== member);
+  const others = known.filter((other) => other.role !== 'removed' && other.id !== member && hasValidUrls(other));
   return { id: member, token: encodeJoinToken({ clusterId, member, secret, clientUrl, peerUrl, members: others }) };
 }
 
@@ -112,6 +112,11 @@ export async function setMemberRole(
 /** Returns the ID of the member that the client is connected to, or `null` while it is disconnected. */
 export function connectedMember(client: Client): number | null {
   return getCore(client).link.member;
+}
+
+/** One invalid URL would make the whole join token invalid. */
+function hasValidUrls({ clientUrl, peerUrl }: MemberRecord): boolean {
+  return url.accepts(clientUrl) && url.accepts(peerUrl);
 }
 
 function toMemberRecord({ clientUrl, key, member, name, peerUrl, role }: MemberDescription): MemberRecord {

@@ -29,6 +29,7 @@ import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';
 import { ConclaveError } from '../error.ts';
 import { toBytes } from '../text.ts';
+import { toExpiry } from './expiry.ts';
 import { formatGrants, parseGrant } from './grants.ts';
 
 /** A named list of grants. */
@@ -143,7 +144,7 @@ export async function getAccessRules(client: Client, options: CallOptions = {}):
   const tokens = result.tokens.map(({ createdAtMs, expiresAtMs, ...token }) => ({
     ...token,
     createdAt: new Date(createdAtMs),
-    expiresAt: expiresAtMs === null ? null : new Date(expiresAtMs),
+    expiresAt: toExpiry(expiresAtMs),
   }));
   return { index, mode, roles, principals, blocked, tokens, issuers };
 }
@@ -235,7 +236,7 @@ export async function createToken(
     roles === undefined ? [] : [{ type: 'principalSet', principal: { name: principal, roles } }];
   changes.push({ type: 'tokenAdd', id, principal, hash: sha256(toBytes(token, 'token')), note, expiresAtMs });
   await change(client, 'createToken', changes, write);
-  return { id, token, expiresAt: expiresAtMs === null ? null : new Date(expiresAtMs) };
+  return { id, token, expiresAt: toExpiry(expiresAtMs) };
 }
 
 /**

@@ -4,6 +4,7 @@ import { type CallOptions, callRules } from '../call.ts';
 import type { Client } from '../client.ts';
 import { getInternals } from '../client-handle.ts';
 import { KeySpace, type Selector } from '../keys/key-space.ts';
+import { toExpiry } from './expiry.ts';
 import { formatGrants, parseGrant } from './grants.ts';
 
 /** The result of `whoami`. It does not follow later changes to the access rules. */
@@ -39,7 +40,7 @@ export async function whoami(client: Client, options: CallOptions = {}): Promise
   return {
     principal,
     tokenId,
-    expiresAt: expiresAtMs === null ? null : new Date(expiresAtMs),
+    expiresAt: toExpiry(expiresAtMs),
     roles,
     grants: formatGrants(grants),
     mode,

@@ -14,6 +14,10 @@ test('a range copies a Node.js Buffer instead of sharing its memory', () => {
   assert.deepEqual([key, end], [new TextEncoder().encode('config/'), new TextEncoder().encode('config0')]);
 });
 
+test('a range can start after a key of the maximum size', () => {
+  assert.equal(whole.range({ from: `${'x'.repeat(4_096)}\0` }).key.length, 4_097);
+});
+
 test('a selector with a missing value, an unknown property or conflicting properties is rejected', () => {
   const wrong: readonly unknown[] = [
     undefined,

@@ -45,9 +45,9 @@ export class KeySpace {
     return this.#addPrefix(lock, name, 1, limits.maxLockNameBytes);
   }
 
-  /** Unlike a key, the bound of a range may be empty. */
+  /** Unlike a key, the bound of a range may be empty, or one byte longer to continue after the longest key. */
   #bound(key: Key, name: string): Uint8Array {
-    return this.#addPrefix(key, name, 0, limits.maxKeyBytes);
+    return this.#addPrefix(key, name, 0, limits.maxKeyBytes + 1);
   }
 
   #addPrefix(key: Key, name: string, minBytes: number, maxBytes: number): Uint8Array {

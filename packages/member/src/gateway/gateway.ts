@@ -112,7 +112,9 @@ export class Gateway implements Component {
       incarnation: machine.incarnation,
       memberId: settings.id,
       leaderId: this.#leaderId,
-      members: this.#directory.members.map(({ clientUrl, id, name }) => ({ id, name, clientUrl })),
+      members: this.#directory.members.flatMap(({ clientUrl, id, name }) =>
+        clientUrl === '' ? [] : { id, name, clientUrl },
+      ),
       revision: machine.revision,
     };
   }

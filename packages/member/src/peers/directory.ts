@@ -1,5 +1,5 @@
 import { type Configuration, type MemberId, membersOf } from '@conclave/core';
-import { limits } from '@conclave/protocol';
+import { limits, memberUrlProblem } from '@conclave/protocol';
 import type { Membership } from '@conclave/state-machine';
 import type { PeerRoute } from '../environment.ts';
 import type { MemberAddress } from '../settings.ts';
@@ -66,7 +66,7 @@ export class Directory {
 
   /** `raftMembers` are all members that Raft still exchanges messages with. */
   update({ changedAt, members, nextMember }: Membership, raftMembers: readonly MemberId[]): void {
-    this.#table = new Map(members.map((row) => [row.member as MemberId, row]));
+    this.#table = new Map(members.map((row) => [row.member as MemberId, this.#withValidUrls(row)]));
     this.#nextMember = nextMember;
     this.#changedAt = changedAt;
     this.#raftMembers = new Set(raftMembers);
@@ -75,6 +75,14 @@ export class Directory {
       const isObsolete = this.#recordedKey(member) !== null || this.statusOf(member) === 'removed';
       if (isObsolete || this.#hasRemovedSponsor(endorsed)) this.#endorsed.delete(member);
     }
+  }
+
+  /** Replaces a URL that cannot be parsed with the command line's, or with '' for an unknown address. */
+  #withValidUrls(record: MemberRecord): MemberRecord {
+    const configured = this.#configured.get(record.member as MemberId);
+    const valid = (field: 'clientUrl' | 'peerUrl'): string =>
+      memberUrlProblem(record[field]) === null ? record[field] : (configured?.[field] ?? '');
+    return { ...record, clientUrl: valid('clientUrl'), peerUrl: valid('peerUrl') };
   }
 
   /** Without this check, a stolen key could introduce another one that outlasts its removal. */
@@ -177,9 +185,9 @@ export class Directory {
     return record !== undefined && record.key === null && record.joinSecretHash === null;
   }
 
-  /** Records the address from a peer's hello. */
+  /** Records the address from a peer's hello, if it is valid. */
   announce(peer: MemberId, peerUrl: string): void {
-    this.#announced.set(peer, peerUrl);
+    if (memberUrlProblem(peerUrl) === null) this.#announced.set(peer, peerUrl);
   }
 
   get routes(): PeerRoute[] {
@@ -187,7 +195,7 @@ export class Directory {
     ids.delete(this.#id);
     return [...ids].map((id) => {
       const urls = [this.#table.get(id)?.peerUrl, this.#announced.get(id), this.#configured.get(id)?.peerUrl];
-      return { id, urls: [...new Set(urls.filter((url) => url !== undefined))], key: this.keyOf(id) };
+      return { id, urls: [...new Set(urls.flatMap((url) => url || []))], key: this.keyOf(id) };
     });
   }
 

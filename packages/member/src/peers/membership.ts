@@ -75,7 +75,7 @@ export class Membership {
 
   /** Records the address from an admitted peer's hello. */
   announce(peer: MemberId, peerUrl: string): void {
-    if (peerUrl !== '') this.directory.announce(peer, peerUrl);
+    this.directory.announce(peer, peerUrl);
     this.#updateRoutes();
   }
 

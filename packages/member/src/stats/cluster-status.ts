@@ -1,8 +1,9 @@
-import type { MemberId, RaftStatus } from '@conclave/core';
-import type { ClusterStatus, MemberStatus, MembershipState } from '@conclave/protocol';
+import { type MemberId, type RaftStatus, votersOf } from '@conclave/core';
+import { type ClusterStatus, type MemberStatus, type MembershipState, wireLimits } from '@conclave/protocol';
 import type { MemberContext } from '../component.ts';
 import type { Membership } from '../peers/membership.ts';
 import type { MemberReports } from '../replication/member-reports.ts';
+import type { MemberAddress } from '../settings.ts';
 
 /** Describes the cluster from this member's Raft state and the latest report of each member. */
 export function describeCluster(context: MemberContext, membership: Membership, reports: MemberReports): ClusterStatus {
@@ -17,7 +18,7 @@ export function describeCluster(context: MemberContext, membership: Membership, 
     incarnation,
     level,
     leaseReads: raft.configuration.leaseReads,
-    members: membership.directory.participants.map(({ clientUrl, id, name, peerUrl }) => {
+    members: listedMembers(membership, raft).map(({ clientUrl, id, name, peerUrl }) => {
       const state = membership.stateOf(id);
       const member = { id, name, membership: state, clientUrl, peerUrl };
       const report = reports.get(id);
@@ -29,6 +30,15 @@ export function describeCluster(context: MemberContext, membership: Membership, 
       return { ...member, role, applied, commit, durable, pid: pid === 0 ? null : pid, diskLow };
     }),
   };
+}
+
+/** Removed learners linger for a moment, so a burst of changes can leave more of them than a status may list. */
+function listedMembers(membership: Membership, raft: RaftStatus): MemberAddress[] {
+  const { participants } = membership.directory;
+  const voters = votersOf(raft.configuration);
+  const lingering = participants.filter(({ id }) => membership.stateOf(id) === 'leaving' && !voters.includes(id));
+  const omitted = lingering.slice(0, Math.max(0, participants.length - wireLimits.maxMembers));
+  return participants.filter((member) => !omitted.includes(member));
 }
 
 function roleOf(id: MemberId, state: MembershipState, raft: RaftStatus): MemberStatus['role'] {

@@ -3,6 +3,7 @@
 
 import { memberId } from '../fields.ts';
 import { limits } from '../limits.ts';
+import { memberUrlProblem } from '../member-url.ts';
 import { list, nullable, refine, struct, variant } from '../schema/composites.ts';
 import { boolean, bytes, choice, integer, string } from '../schema/primitives.ts';
 import type { Infer } from '../schema/schema.ts';
@@ -10,6 +11,8 @@ import { SchemaViolation } from '../schema/violation.ts';
 
 const memberName = string(limits.maxMemberNameBytes);
 const memberKey = string(limits.maxMemberKeyBytes);
+/** Unchecked, so that one bad record cannot make the whole list undecodable. */
+const recordedUrl = string(limits.maxMemberUrlBytes);
 const recordedRole = choice({ learner: 0, voter: 1, removed: 2 });
 
 export type MemberUrl = Infer<typeof MemberUrl>;
@@ -49,7 +52,7 @@ export const MemberUpdate = variant('memberUpdate', 14, {
 export interface MemberUpdateResult extends Infer<typeof MemberUpdateResult> {}
 export const MemberUpdateResult = variant('memberUpdate', 14, { changed: boolean });
 
-/** Promotes, demotes or permanently removes a member. The last voter must remain a voter. */
+/** Promotes, demotes or permanently removes a member. The last enrolled voter must remain a voter. */
 export interface MemberRoleChange extends Infer<typeof MemberRoleChange> {}
 export const MemberRoleChange = variant('memberRole', 15, { member: memberId, role: recordedRole });
 
@@ -74,8 +77,8 @@ export interface MemberDescription extends Infer<typeof MemberDescription> {}
 export const MemberDescription = struct({
   member: memberId,
   name: memberName,
-  clientUrl: MemberUrl,
-  peerUrl: MemberUrl,
+  clientUrl: recordedUrl,
+  peerUrl: recordedUrl,
   role: recordedRole,
   /** The member's public key, a compressed P-256 point in base64url. `null` until the member has enrolled. */
   key: nullable(memberKey),
@@ -127,12 +130,3 @@ export const MemberEnroll = variant('memberEnroll', 60, {
 /** Internal. Raises the cluster level once all members support it. A lower level is ignored. */
 export interface ClusterLevel extends Infer<typeof ClusterLevel> {}
 export const ClusterLevel = variant('clusterLevel', 52, { level: integer(1, 0xffff) });
-
-const urlPattern = /^wss?:\/\/(?:\[[0-9a-f:.]+\]|[a-z0-9._-]+):(?<port>\d{1,5})\/?$/i;
-
-/** Returns why `url` is not a valid member address, or `null` if it is. An address has a port and no path. */
-export function memberUrlProblem(url: string): string | null {
-  const port = Number(urlPattern.exec(url)?.groups?.['port'] ?? 0);
-  if (port >= 1 && port <= 0xffff) return null;
-  return `${JSON.stringify(url)} is not a URL with a host and port, like ws://127.0.0.1:7401`;
-}

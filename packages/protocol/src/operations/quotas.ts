@@ -71,5 +71,5 @@ export const PrincipalUsage = struct({
 export interface QuotasResult extends Infer<typeof QuotasResult> {}
 export const QuotasResult = variant('quotas', 42, {
   prefixes: list<PrefixUsage>(PrefixUsage, 2 * limits.maxPrefixQuotas),
-  principals: list<PrincipalUsage>(PrincipalUsage, 4 * (limits.maxPrincipalQuotas + 1)),
+  principals: list<PrincipalUsage>(PrincipalUsage, 4 * (limits.maxPrincipalQuotas + limits.reservedRules + 1)),
 });

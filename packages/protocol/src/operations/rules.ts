@@ -158,9 +158,9 @@ export const RulesResult = variant('rules', 41, {
   mode: AccessMode,
   /** Excludes the built-in roles. */
   roles: list<Role>(Role, limits.maxRoles),
-  principals: list<Principal>(Principal, limits.maxPrincipals),
+  principals: list<Principal>(Principal, limits.maxPrincipals + limits.reservedRules),
   blocked: list(principal, limits.maxBlockedPrincipals),
   /** Expired tokens stay in the list until their space is needed. */
-  tokens: list<TokenDescription>(TokenDescription, limits.maxTokens),
+  tokens: list<TokenDescription>(TokenDescription, limits.maxTokens + limits.reservedRules),
   issuers: list<Issuer>(Issuer, limits.maxIssuers),
 });

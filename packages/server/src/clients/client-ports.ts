@@ -27,7 +27,7 @@ export class ClientPorts {
   ) {
     const addresses = () => [...member.members, ...identity.members];
     const ownUrl = (): string => addresses().find(({ id }) => id === identity.id)?.clientUrl ?? '';
-    const policy = new OriginPolicy(() => addresses().map(({ clientUrl }) => clientUrl), options);
+    const policy = new OriginPolicy(() => addresses().flatMap(({ clientUrl }) => clientUrl || []), options);
     const files = certificateOptions(options);
     this.certificate = files === null ? null : new CertificateFiles(files, ownUrl, log);
     this.#network = new ClientListener(member, policy, log, { ...network, tls: this.certificate?.acceptor ?? null });

@@ -6,7 +6,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Configuration, EnrollmentMethod, MemberAddress, MemberId } from '@conclave/member';
-import { decodeJoinToken, type JoinToken, ProtocolError } from '@conclave/protocol';
+import { decodeJoinToken, type JoinToken, limits, ProtocolError } from '@conclave/protocol';
 import { discardUnusedStorage, type Identity, readIdentity } from '@conclave/storage';
 import { clusterName, deriveClusterId, isRestored } from './cluster-id.ts';
 import { Founding } from './founding.ts';
@@ -95,6 +95,9 @@ export function foundingIdentity({ cluster, id, members }: FoundingOptions): Omi
     );
   }
   checkMemberId(id);
+  if (members.length > limits.maxVoters) {
+    throw new OptionError(`a cluster can have at most ${limits.maxVoters} founding members, got ${members.length}`);
+  }
   const addresses = parseAddresses(members);
   const ids = addresses.map((member) => member.id);
   const own = addresses.find((member) => member.id === id);

@@ -86,19 +86,10 @@ export interface Endpoint {
 }
 
 export function parseEndpoint(url: string): Endpoint {
-  let parsed: URL;
-  try {
-    parsed = new URL(url);
-  } catch (error) {
-    throw new OptionError(`expected a URL such as ws://127.0.0.1:7401, got ${JSON.stringify(url)}`, { cause: error });
-  }
-  if (!/^wss?:$/.test(parsed.protocol)) throw new OptionError(`URL ${url}: only ws:// and wss:// are supported`);
-  // `parsed.port` is empty for the scheme's default port.
-  const port = parsed.port || /:(\d+)\/?$/.exec(url)?.[1];
-  if (port === undefined) throw new OptionError(`URL ${url}: the port is missing`);
   const problem = memberUrlProblem(url);
-  if (problem !== null) throw new OptionError(`URL ${problem}`);
-  return { host: parsed.hostname.replaceAll(/^\[|\]$/g, ''), port: Number(port) };
+  if (problem !== null) throw new OptionError(problem);
+  // `URL` omits the scheme's default port.
+  return { host: new URL(url).hostname.replaceAll(/^\[|\]$/g, ''), port: Number(/(\d+)\/?$/.exec(url)?.[1]) };
 }
 
 export function parseListen(text: string): Endpoint {

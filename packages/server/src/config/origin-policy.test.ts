@@ -19,6 +19,11 @@ test('a page served by one member may connect to every member', () => {
   assert.equal(refusal('localhost:9000', 'http://localhost:9000'), null);
 });
 
+test('a member whose URL has a fully qualified name is known under that name', () => {
+  const qualified = new OriginPolicy(() => ['ws://db.example.:7400'], {});
+  assert.equal(qualified.checkRequest({ host: 'db.example.:7400' }), null);
+});
+
 test('foreign origins and DNS rebinding are rejected', () => {
   assert.match(refusal('127.0.0.1:7402', 'http://evil.example') ?? '', /Origin "http:\/\/evil\.example"/);
   assert.match(refusal('127.0.0.1:7402', 'http://localhost:9000') ?? '', /Origin/);

@@ -41,7 +41,7 @@ export class OriginPolicy {
 
   #allowsHost(name: string): boolean {
     if (isIP(name) !== 0 || name === 'localhost') return true;
-    if (this.#clientUrls().some((url) => new URL(url).hostname === name)) return true;
+    if (this.#clientUrls().some((url) => hostnameOf(new URL(url).host) === name)) return true;
     return this.#allowedHosts.some((allowed) => allowed === name || matchesDomain(name, allowed));
   }
 

@@ -10,8 +10,8 @@ test('a text log line stays on one line, whatever its values contain', () => {
     '03:04:05 member 3: warning: link lost, peer 1, channel bulk\n',
   );
   assert.equal(
-    formatLine(line({ reason: 'a\nb\u001b[2J', urls: ['x'] }), 3),
-    '03:04:05 member 3: warning: link lost, reason "a\\nb\\u001b[2J", urls ["x"]\n',
+    formatLine(line({ reason: 'a\nb\u001b[2J\u009b', urls: ['\u202e'] }), 3),
+    '03:04:05 member 3: warning: link lost, reason "a\\nb\\u001b[2J\\u009b", urls ["\\u202e"]\n',
   );
   assert.equal(formatLine('no JSON\n', 3), 'no JSON\n');
 });

@@ -42,8 +42,13 @@ export function formatLine(line: string, member: number): string {
   return `${clock} member ${member}: ${levels[Number(level)] ?? String(level)}: ${formatValue(msg)}${rest.join('')}\n`;
 }
 
-/** Escapes control characters, because values may come from clients or peers. */
+/** Escapes control and bidirectional characters, because values may come from clients or peers. */
 function formatValue(value: unknown): string {
   const formatted = typeof value === 'string' ? value : JSON.stringify(value);
-  return /\p{Cc}/u.test(formatted) ? JSON.stringify(formatted) : formatted;
+  // JSON.stringify escapes only the controls below U+0020.
+  const quoted = /\p{Cc}/u.test(formatted) ? JSON.stringify(formatted) : formatted;
+  return quoted.replace(
+    /[\p{Cc}\p{Bidi_Control}]/gu,
+    (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
 }

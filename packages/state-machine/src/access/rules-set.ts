@@ -17,8 +17,9 @@ import type { ApplyContext } from '../apply-context.ts';
 import { toLatin1 } from '../encoding/key-bytes.ts';
 import { limitExceeded } from '../errors.ts';
 import type { State } from '../state.ts';
+import { checkGrowth, isHostAdmin } from './host-admin.ts';
 import { AccessRules, byName } from './rules.ts';
-import { invalid, validateChange } from './validation.ts';
+import { checkSubject, invalid, validateChange } from './validation.ts';
 
 /** Only these changes are subject to `maxRulesBytes`, so that a full table cannot prevent a revocation. */
 const additions: ReadonlySet<RuleChange['type']> = new Set(['roleSet', 'principalSet', 'tokenAdd', 'issuerSet']);
@@ -36,7 +37,7 @@ export function rulesSet(state: State, context: ApplyContext, { changes, ifIndex
   const next = builder.build();
   const bytes = next.encodedListing.length;
   const isOverLimit = bytes > Math.max(limits.maxRulesBytes, current.encodedListing.length);
-  if (isOverLimit && changes.some(({ type }) => additions.has(type))) {
+  if (isOverLimit && changes.some(({ type }) => additions.has(type)) && !isHostAdmin(context.principal)) {
     throw limitExceeded(`the access rules would take ${bytes} bytes`, limits.maxRulesBytes);
   }
   state.rules.current = next;
@@ -48,6 +49,7 @@ export function rulesSet(state: State, context: ApplyContext, { changes, ifIndex
 /** A mutable copy of the rules. It is discarded if a change is rejected, which makes the command atomic. */
 class RulesBuilder {
   readonly #context: ApplyContext;
+  readonly #before: AccessRules;
   readonly #roles: Map<string, Role>;
   readonly #principals: Map<string, Principal>;
   readonly #issuers: Map<string, Issuer>;
@@ -59,6 +61,7 @@ class RulesBuilder {
 
   constructor(rules: AccessRules, context: ApplyContext) {
     this.#context = context;
+    this.#before = rules;
     this.#roles = byName(rules.listing.roles);
     this.#principals = new Map(rules.principals);
     this.#issuers = new Map(rules.issuers);
@@ -147,6 +150,7 @@ class RulesBuilder {
     const [name = '', subject] = principal.split('/');
     if (subject === undefined && !this.#principals.has(name)) throw notFound('principal', name);
     if (subject !== undefined && !this.#issuers.has(name)) throw notFound('issuer', name);
+    checkSubject(principal);
     if (isBlocked) this.#blocked.add(principal);
   }
 
@@ -163,12 +167,19 @@ class RulesBuilder {
   }
 
   build(): AccessRules {
-    const { index, wallTimeMs } = this.#context;
+    const { index, principal, wallTimeMs } = this.#context;
     // Drop expired tokens only when the table is full. Otherwise a leader with a wrong clock would destroy valid ones.
     if (this.#tokens.size > limits.maxTokens) {
       this.#dropTokens(({ expiresAtMs }) => expiresAtMs !== null && expiresAtMs <= wallTimeMs);
     }
-    const tokens = toList(this.#tokens.values(), 'tokens', limits.maxTokens);
+    const [tokens, principals] = [[...this.#tokens.values()], [...this.#principals.values()]];
+    const before = this.#before;
+    checkGrowth(principal, 'tokens', { before: before.tokens.size, after: tokens.length, limit: limits.maxTokens });
+    checkGrowth(principal, 'principals', {
+      before: before.principals.size,
+      after: principals.length,
+      limit: limits.maxPrincipals,
+    });
     const hashes = tokens.map(({ hash }) => hash);
     if (new Set(hashes).size < hashes.length) throw invalid('the token is already registered under another ID');
     const listing = encodeResult({
@@ -176,7 +187,7 @@ class RulesBuilder {
       index,
       mode: this.#mode,
       roles: toList(this.#roles.values(), 'roles', limits.maxRoles),
-      principals: toList(this.#principals.values(), 'principals', limits.maxPrincipals),
+      principals,
       blocked: toList(this.#blocked, 'blocked principals', limits.maxBlockedPrincipals),
       tokens: tokens.map(({ token }) => token),
       issuers: toList(this.#issuers.values(), 'issuers', limits.maxIssuers),

@@ -133,6 +133,16 @@ test("a session's cached response goes only to its owner", () => {
   }
 });
 
+test('values that clients could not display or name again are refused', () => {
+  const member = start();
+  assert.match(
+    change(member, token('late', limits.maxWallTimeMs + 1)),
+    /^INVALID_ARGUMENT expiresAtMs must be at most/,
+  );
+  const block = { type: 'blockSet', principal: 'ci/\0', blocked: true } as const;
+  assert.match(change(member, { type: 'issuerSet', issuer }, block), /must not contain control characters/);
+});
+
 test('a full token table drops its expired tokens, and otherwise refuses new ones', () => {
   const member = start();
   const tokens = Array.from({ length: limits.maxTokens - 1 }, (_, i) => token(`${i}`, i === 0 ? 1 : null));

@@ -7,6 +7,7 @@ import {
   type Grant,
   type Issuer,
   isReservedKey,
+  limits,
   ProtocolError,
   type RuleChange,
 } from '@conclave/protocol';
@@ -21,7 +22,7 @@ export function validateChange(change: RuleChange): void {
     change.role.grants.forEach(checkGrant);
   } else if (change.type === 'roleDelete') checkRoleName(change.name);
   else if (change.type === 'principalSet') checkName('a principal name', change.principal.name);
-  else if (change.type === 'tokenAdd') checkName('a token ID', change.id);
+  else if (change.type === 'tokenAdd') checkToken(change);
   else if (change.type === 'issuerSet') validateIssuer(change.issuer);
 }
 
@@ -32,6 +33,18 @@ export function invalid(message: string): ProtocolError {
 function checkName(label: string, name: string): void {
   if (namePattern.test(name)) return;
   throw invalid(`${label} must consist of ASCII letters, digits and _.@:+-, got ${JSON.stringify(name)}`);
+}
+
+/** Rejects a workload that no JWT can authenticate. A command line could not name it to undo the change. */
+export function checkSubject(principal: string): void {
+  if (!/\p{Cc}/u.test(principal)) return;
+  throw invalid(`a principal must not contain control characters, got ${JSON.stringify(principal)}`);
+}
+
+function checkToken({ expiresAtMs, id }: Extract<RuleChange, { type: 'tokenAdd' }>): void {
+  checkName('a token ID', id);
+  if (expiresAtMs === null || expiresAtMs <= limits.maxWallTimeMs) return;
+  throw invalid(`expiresAtMs must be at most ${limits.maxWallTimeMs}, got ${expiresAtMs}`);
 }
 
 function checkRoleName(name: string): void {

@@ -9,16 +9,18 @@ import {
   type QuotasQuery,
   type QuotasResult,
 } from '@conclave/protocol';
+import { checkGrowth } from '../access/host-admin.ts';
 import type { AccessRules } from '../access/rules.ts';
-import { invalid } from '../access/validation.ts';
+import { checkSubject, invalid } from '../access/validation.ts';
+import type { ApplyContext } from '../apply-context.ts';
 import { keysCountedPerQuotaSet } from '../bounds.ts';
 import { toLatin1 } from '../encoding/key-bytes.ts';
 import { limitExceeded } from '../errors.ts';
 import type { State } from '../state.ts';
 import { everyPrincipal, principalResources } from './principal-quotas.ts';
 
-export function quotaSet(state: State, operation: QuotaSet): QuotaSetResult {
-  validate(state, operation);
+export function quotaSet(state: State, context: ApplyContext, operation: QuotaSet): QuotaSetResult {
+  validate(state, context, operation);
   const { prefixQuotas, principalQuotas, tracker } = state;
   let changed = prefixQuotas.set(operation.prefixes);
   for (const change of operation.principals) {
@@ -31,24 +33,26 @@ export function quotaSet(state: State, operation: QuotaSet): QuotaSetResult {
 }
 
 /** Removing a limit is always allowed, even for a principal that no longer exists. */
-function validate({ prefixQuotas, principalQuotas, rules }: State, operation: QuotaSet): void {
+function validate({ prefixQuotas, principalQuotas, rules }: State, context: ApplyContext, operation: QuotaSet): void {
   const prefixes = operation.prefixes.filter(({ limit }) => limit !== null).map(({ prefix }) => prefix);
   const reserved = prefixes.find(isReservedKey);
   if (reserved !== undefined) throw invalid(`a prefix must not begin with 0x00, got "${printable(reserved)}"`);
-  checkCount('prefixes', [...prefixQuotas.prefixes, ...prefixes.map(toLatin1)], limits.maxPrefixQuotas);
+  const { size } = new Set([...prefixQuotas.prefixes, ...prefixes.map(toLatin1)]);
+  if (size > limits.maxPrefixQuotas) throw limitExceeded(`${size} prefixes would have quotas`, limits.maxPrefixQuotas);
 
   const principals = operation.principals.filter(({ limit }) => limit !== null).map(({ principal }) => principal);
   for (const principal of principals) requirePrincipal(rules.current, principal);
-  checkCount('principals', [...principalQuotas.names, ...principals], limits.maxPrincipalQuotas);
-}
-
-function checkCount(plural: string, names: readonly string[], limit: number): void {
-  const { size } = new Set(names);
-  if (size > limit) throw limitExceeded(`${size} ${plural} would have quotas`, limit);
+  const { names } = principalQuotas;
+  checkGrowth(context.principal, 'principals with quotas', {
+    before: names.length,
+    after: new Set([...names, ...principals]).size,
+    limit: limits.maxPrincipalQuotas,
+  });
 }
 
 /** Rejects unknown names, because a typo would silently leave the intended principal at its old limit. */
 function requirePrincipal({ issuers, principals }: AccessRules, principal: string): void {
+  checkSubject(principal);
   const [name = '', subject] = principal.split('/');
   const [kind, table] = subject === undefined ? ['principal', principals] : ['issuer', issuers];
   if (principal === everyPrincipal || table.has(name)) return;

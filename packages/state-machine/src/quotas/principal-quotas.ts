@@ -1,4 +1,5 @@
 import { type PrincipalLimit, type PrincipalResource, ProtocolError } from '@conclave/protocol';
+import { isHostAdmin } from '../access/host-admin.ts';
 import type { RecordReader, RecordWriter } from '../encoding/record-codec.ts';
 import type { StoredRecord } from '../encoding/tables.ts';
 import { LimitTable, type QuotaGauge } from './limit-table.ts';
@@ -33,7 +34,7 @@ export class PrincipalQuotas implements StoredRecord {
 
   /** Returns `null` for host administrators. They have no limits, so that they can correct one that is too low. */
   limitOf(principal: string, resource: PrincipalResource): number | null {
-    if (principal.startsWith('host/')) return null;
+    if (isHostAdmin(principal)) return null;
     const own = this.#limits.get(principal)?.get(resource);
     return own ?? this.#limits.get(everyPrincipal)?.get(resource) ?? builtIn[resource].limit;
   }

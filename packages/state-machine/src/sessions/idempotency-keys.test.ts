@@ -103,6 +103,13 @@ test('operator commands use a reserved quota when the client has used up its sha
   while (isAccepted(member.do({ type: 'compact', revision: 1 }, withKey(`compact ${more}`, { client })))) more += 1;
   assert.ok(more < limits.reservedIdempotencyKeys / 2, `${more} keys`);
   assert.equal(isAccepted(member.do(commands[0]!, withKey('other', { client: { ...client, port: 2 } }))), true);
+  // Many clients together can, but that does not stop a host administrator.
+  const revoke = (author: string): boolean =>
+    isAccepted(
+      member.do(commands[0]!, withKey('last', { author, rulesIndex: 0, client: { host: `@${author}`, port: 1 } })),
+    );
+  for (let i = 0; revoke(`intruder/${i}`); i++);
+  assert.equal(revoke('host/1'), true);
 });
 
 test('one entry removes a bounded number of expired keys, however many commands it has', () => {

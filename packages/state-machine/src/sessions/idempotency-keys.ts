@@ -1,7 +1,6 @@
 // Deduplicates commands that have no session. The response for each idempotency key is cached for
 // `limits.idempotencyTtlMs`.
 import {
-  type ClientAddress,
   type Command,
   ConnectionShare,
   decodeOperation,
@@ -11,6 +10,7 @@ import {
   ProtocolError,
 } from '@conclave/protocol';
 import { principalOf } from '../access/checks.ts';
+import { isHostAdmin } from '../access/host-admin.ts';
 import { checkShare, maxEvictionsPerEntry, unknownClient } from '../bounds.ts';
 import { type Hash64, hashInto } from '../encoding/hash.ts';
 import { toLatin1 } from '../encoding/key-bytes.ts';
@@ -53,8 +53,11 @@ export class IdempotencyKeys {
   }
 
   /** Returns whether a new key must use the reserved quota. Throws LIMIT_EXCEEDED if no quota has room. */
-  needsReserved(client: ClientAddress, operation: Uint8Array): boolean {
+  needsReserved(sender: Sender, operation: Uint8Array): boolean {
+    const client = sender.client ?? unknownClient;
     if (this.#shared.hasRoom(client)) return false;
+    // An intruder with the admin role can fill the reserved quota too.
+    if (isHostAdmin(principalOf(sender))) return true;
     const isAdministrative = administrative.has(decodeOperation(operation).type);
     checkShare(isAdministrative ? this.#reserved : this.#shared, client, 'idempotency keys');
     return true;
@@ -108,7 +111,7 @@ export function findDuplicateByKey(
   const record = state.idempotencyKeys.get(scopedKey(sender, key));
   if (record === undefined || record.expiresAtMs <= clusterTimeMs) {
     // Check the quota before executing. Evicting an unexpired key instead would break deduplication.
-    state.idempotencyKeys.needsReserved(sender.client ?? unknownClient, operation);
+    state.idempotencyKeys.needsReserved(sender, operation);
     return null;
   }
   const { high, low } = fingerprintOf(sender, operation);
@@ -135,14 +138,13 @@ export function cacheResponseByKey(
     idempotencyKeys.remove(expired);
     tracker.markDeleted(expired);
   }
-  const client = sender.client ?? unknownClient;
   const record = new IdempotencyRecord(
     key,
     order,
     counters.clusterTimeMs + limits.idempotencyTtlMs,
     fingerprintOf(sender, operation),
-    client,
-    idempotencyKeys.needsReserved(client, operation),
+    sender.client ?? unknownClient,
+    idempotencyKeys.needsReserved(sender, operation),
     prepareForKey(response, counters.revision),
   );
   idempotencyKeys.add(record);
