@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { useEffect, useRef } from 'preact/hooks';
+import { useEffect, useErrorBoundary, useRef } from 'preact/hooks';
 import { AccountButton, ExpiryBanner } from './auth/account.tsx';
 import { NoPermission } from './auth/no-permission.tsx';
 import { SignInPage } from './auth/sign-in.tsx';
@@ -7,7 +7,8 @@ import { isRefused, user } from './auth/user.ts';
 import { activeAlarms } from './cluster/stats.ts';
 import { status } from './cluster/status.ts';
 import { ConnectionStatus, OutageBanner } from './connection-status.tsx';
-import { Empty, Notices } from './design/feedback.tsx';
+import { Callout, Empty, Notices } from './design/feedback.tsx';
+import { formatError } from './design/format.ts';
 import { Icon } from './design/icon.tsx';
 import { switchTheme, theme } from './design/theme.ts';
 import { offeredPages, pagePermissions } from './page-permissions.ts';
@@ -59,7 +60,7 @@ function Dashboard(): JSX.Element {
       <main ref={main} tabIndex={-1} aria-label={pages[page][1]}>
         <OutageBanner />
         <ExpiryBanner />
-        <Page page={page} />
+        <Page key={page} page={page} />
       </main>
       <Notices />
       <ShortcutHelp />
@@ -69,6 +70,10 @@ function Dashboard(): JSX.Element {
 
 function Page({ page }: { readonly page: PageName }): JSX.Element {
   const View = views[page];
+  // Without a boundary, an error in one page would also stop the navigation from rendering.
+  const [error, retry] = useErrorBoundary(reportError) as [unknown, () => void];
+  useEffect(retry, [route.value]);
+  if (error !== undefined) return <Callout tone="bad">This page cannot be shown: {formatError(error)}</Callout>;
   if (user.value === null) return <Empty title="Connecting…">Waiting for a member to respond.</Empty>;
   // The key restarts the page's queries and watches when the permissions change, and discards what they had loaded.
   if (offeredPages.value.includes(page)) return <View key={user.value.grants.join('\n')} />;

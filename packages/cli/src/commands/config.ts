@@ -173,12 +173,22 @@ async function diff(parsed: Arguments): Promise<number> {
   };
   const result = await withClient(parsed, (client) => configDiff(client, name, options));
   if (parsed.flag('json')) {
-    printJson({ name, ...result });
+    printJson({ name, ...result, differences: result.differences.map(jsonDifference) });
     return exitCode.ok;
   }
   console.error(`config ${name}: from ${result.from ?? '(none)'} to ${result.to ?? '(none)'}`);
   for (const difference of result.differences) printLine(formatDifference(difference));
   return exitCode.ok;
+}
+
+/** Leaves out the parsed values if they are nested too deeply for `JSON.stringify`. The Text fields remain. */
+function jsonDifference(difference: Difference): object {
+  try {
+    JSON.stringify({ differences: [difference] });
+    return difference;
+  } catch {
+    return { ...difference, previous: undefined, value: undefined };
+  }
 }
 
 function formatDifference(difference: Difference): string {

@@ -124,7 +124,7 @@ function printOutcome(parsed: Arguments, name: string, outcome: OnceOutcome): vo
   const { attempt, by, endedAt, fence, ran, startedAt, state } = outcome;
   if (parsed.flag('json')) {
     const error = state === 'failed' ? { error: outcome.error } : {};
-    console.error(JSON.stringify({ name, ran, state, by, fence, attempt, startedAt, endedAt, ...error }));
+    printError(JSON.stringify({ name, ran, state, by, fence, attempt, startedAt, endedAt, ...error }));
   } else if (!ran) {
     const result = state === 'done' ? 'succeeded' : `failed: ${outcome.error}`;
     printError(`${name} already ran (${by}, ${endedAt.toISOString()}) and ${result}`);

@@ -1,15 +1,22 @@
 import { connectedMember, getQuotas, type Quotas, setPrefixQuota, setPrincipalQuota } from '@conclave/client/admin';
-import { clientOptions, parseReason, parseTimeout, reasonOption, withClient } from '../client.ts';
+import {
+  base64Option,
+  clientOptions,
+  parseKey,
+  parseReason,
+  parseTimeout,
+  reasonOption,
+  withClient,
+} from '../client.ts';
 import { type Arguments, type Command, expectNoArguments, parseInteger, parseSize, runSubcommand } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
 import { formatKey, jsonBytes, printJson, printLine, printTable } from '../output.ts';
 
 const resources = { prefix: ['keys', 'bytes'], principal: ['connections', 'watches', 'sessions', 'waiters'] } as const;
 
-interface Target {
-  readonly kind: keyof typeof resources;
-  readonly name: string;
-}
+type Target =
+  | { readonly kind: 'prefix'; readonly name: string | Uint8Array }
+  | { readonly kind: 'principal'; readonly name: string };
 
 export const quota: Command = {
   name: 'quota',
@@ -34,6 +41,7 @@ export const quota: Command = {
     sessions: { type: 'string', value: 'N', help: 'set: its sessions and leases in the cluster' },
     waiters: { type: 'string', value: 'N', help: 'set: its waiting lock requests in the cluster' },
     ...reasonOption,
+    ...base64Option,
     ...clientOptions,
   },
   run: async (parsed) => runSubcommand({ list, set, delete: reset }, parsed),
@@ -63,8 +71,9 @@ function parseTarget(parsed: Arguments): Target {
   if (parsed.has('prefix') === parsed.has('principal')) {
     throw new UsageError('expected either --prefix PREFIX or --principal NAME');
   }
-  const kind = parsed.has('prefix') ? 'prefix' : 'principal';
-  return { kind, name: parsed.text(kind) ?? '' };
+  if (parsed.has('prefix')) return { kind: 'prefix', name: parseKey(parsed, parsed.text('prefix') ?? '') };
+  if (parsed.has('base64')) throw new UsageError('--base64 applies only to --prefix');
+  return { kind: 'principal', name: parsed.text('principal') ?? '' };
 }
 
 function rejectLimitsExcept(parsed: Arguments, allowed: readonly string[]): void {
@@ -89,8 +98,9 @@ async function changeAndShow(
   const call = { timeoutMs: parseTimeout(parsed) };
   await withClient(parsed, async (client) => {
     if (target !== null && limits !== null) {
-      const setQuota = target.kind === 'prefix' ? setPrefixQuota : setPrincipalQuota;
-      await setQuota(client, target.name, limits, { ...call, ...parseReason(parsed) });
+      const write = { ...call, ...parseReason(parsed) };
+      if (target.kind === 'prefix') await setPrefixQuota(client, target.name, limits, write);
+      else await setPrincipalQuota(client, target.name, limits, write);
     }
     const all = await getQuotas(client, target?.kind === 'principal' ? { ...call, principal: target.name } : call);
     const [quotas, member] = [select(all, target), connectedMember(client)];

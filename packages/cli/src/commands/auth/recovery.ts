@@ -1,5 +1,11 @@
 import { ConclaveError } from '@conclave/client';
-import { type AccessRules, type CreateTokenOptions, getAccessRules } from '@conclave/client/admin';
+import {
+  type AccessRules,
+  type CreateTokenOptions,
+  getAccessRules,
+  getQuotas,
+  setPrincipalQuota,
+} from '@conclave/client/admin';
 import { UsageError } from '../../exit.ts';
 import { printError, printJson } from '../../output.ts';
 import { type Action, type Context, labeledRows } from './action.ts';
@@ -8,6 +14,8 @@ import { issueToken, openTokenFile, parseTokenOptions, tokenFlags } from './toke
 
 const maxRounds = 100;
 const maxDeletionsPerRound = 1_000;
+/** Enough for a few commands and a dashboard. */
+const minConnections = 16;
 
 export const recoveryActions: readonly Action[] = [
   {
@@ -32,6 +40,7 @@ async function recover(context: Context, principal: string, options: CreateToken
   const rules = parsed.flag('revoke-others') ? await revokeAdmins(context) : before;
   checkName(rules, principal);
   const issued = await issueToken(context, principal, { ...options, roles: ['admin'] }, file);
+  await allowConnections(context, principal);
   const others = describeAdminCredentials(rules);
   const revoked = describeAdminCredentials(before).filter((credential) => !others.includes(credential));
   if (parsed.flag('json')) return printJson({ ...issued, mode: rules.mode, revoked, others });
@@ -51,6 +60,16 @@ function checkName(rules: AccessRules, principal: string): void {
   if (rules.principals.some(({ name, roles }) => name === principal && !includesAdmin(rules, roles))) {
     throw new UsageError(`${principal} exists and is not an admin: use a new name`);
   }
+}
+
+/** The new token would be useless under a connection quota of 0, whether its principal's or the default. */
+async function allowConnections({ call, client }: Context, principal: string): Promise<void> {
+  const { principals } = await getQuotas(client, { ...call, principal });
+  if (!principals.some(({ limit, resource }) => resource === 'connections' && limit === 0)) return;
+  await setPrincipalQuota(client, principal, { connections: minConnections }, call);
+  printError(
+    `raised the connections quota of ${principal} from 0 to ${minConnections}: review \`conclave quota list\``,
+  );
 }
 
 /** Repeats until a read finds no admin, because an intruder may add credentials meanwhile. Returns those rules. */

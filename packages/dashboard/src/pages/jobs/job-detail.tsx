@@ -142,7 +142,7 @@ function Runs({ runs }: Pick<Job, 'runs'>): JSX.Element {
 function Run({ run }: { readonly run: JobOutcome }): JSX.Element {
   const { attempt, by, endedAt, startedAt, state } = run;
   const tookMs = Math.max(0, endedAt.getTime() - startedAt.getTime());
-  const result = run.state === 'done' && run.result !== null ? JSON.stringify(run.result) : '';
+  const result = run.state === 'done' && run.result !== null ? formatResult(run.result) : '';
   return (
     <li>
       <span class={state === 'done' ? 'good' : 'bad'}>
@@ -156,13 +156,20 @@ function Run({ run }: { readonly run: JobOutcome }): JSX.Element {
           {formatAttempt(attempt)}
         </span>
         {run.state === 'failed' ? <pre class="bad">{run.error}</pre> : null}
-        {result === '' ? null : (
-          <pre class="muted">{result.length > maxResultLength ? `${result.slice(0, maxResultLength)}…` : result}</pre>
-        )}
+        {result === '' ? null : <pre class="muted">{result}</pre>}
       </div>
       <span class="muted number">{tookMs < 1_000 ? `${tookMs} ms` : formatDuration(tookMs)}</span>
     </li>
   );
+}
+
+function formatResult(result: unknown): string {
+  try {
+    const text = JSON.stringify(result);
+    return text.length > maxResultLength ? `${text.slice(0, maxResultLength)}…` : text;
+  } catch {
+    return 'The result is nested too deeply to show.';
+  }
 }
 
 function formatAttempt(attempt: number): string {
