@@ -177,7 +177,7 @@ const wrongCalls: readonly (readonly [(client: Untyped, typed: Client) => unknow
   [(_, client) => inspectMember(client, { member: 'a' as never }), 'member must be an integer of at least 1, got "a"'],
   [
     (_, client) => addMember(client, {} as never),
-    'clientUrl must be a URL with a host and a port, like ws://127.0.0.1:7401, got undefined',
+    'clientUrl must be a URL with a valid host and a port, like ws://127.0.0.1:7401, got undefined',
   ],
   [
     (_, client) => once(client, undefined as never, () => {}),

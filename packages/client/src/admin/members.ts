@@ -44,7 +44,7 @@ export interface AddMemberOptions extends WriteOptions {
 }
 
 const url: Rule = {
-  expected: 'a URL with a host and a port, like ws://127.0.0.1:7401',
+  expected: 'a URL with a valid host and a port, like ws://127.0.0.1:7401',
   accepts: (value) => typeof value === 'string' && memberUrlProblem(value) === null,
 };
 const addRules: Rules<AddMemberOptions> = {

@@ -37,8 +37,8 @@ function listedMembers(membership: Membership, raft: RaftStatus): MemberAddress[
   const { participants } = membership.directory;
   const voters = votersOf(raft.configuration);
   const lingering = participants.filter(({ id }) => membership.stateOf(id) === 'leaving' && !voters.includes(id));
-  const omitted = lingering.slice(0, Math.max(0, participants.length - wireLimits.maxMembers));
-  return participants.filter((member) => !omitted.includes(member));
+  const omitted = new Set(lingering.slice(0, Math.max(0, participants.length - wireLimits.maxMembers)));
+  return participants.filter((member) => !omitted.has(member));
 }
 
 function roleOf(id: MemberId, state: MembershipState, raft: RaftStatus): MemberStatus['role'] {

@@ -105,7 +105,7 @@ test('Cluster: transfers leadership, adds a member and removes it', options, asy
   await page.getByLabel('Client URL').fill('ws://127.0.0.1:1');
   await page.getByLabel('Peer URL').fill('http://nonsense');
   await button('Create join token').click();
-  await expectText(page.getByRole('alert'), /must be a URL with a host and a port/);
+  await expectText(page.getByRole('alert'), /must be a URL with a valid host and a port/);
   await page.getByLabel('Peer URL').fill('ws://127.0.0.1:2');
   await button('Create join token').click();
   await expectText(page, /^conclave server --data DIR --join [\w-]{100}/);
