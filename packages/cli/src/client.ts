@@ -5,7 +5,8 @@ import { readCaFile } from '@conclave/client/internal';
 import type { Arguments, Option } from './command.ts';
 import { parseCredentials } from './credentials.ts';
 import { exitCode, UsageError } from './exit.ts';
-import { formatError, printError } from './output.ts';
+import { parseNamespace, warnIfNamespaceRepeated } from './namespace.ts';
+import { formatError, printError, warnOnce } from './output.ts';
 
 /** Flags for commands that connect to a cluster but have no timeout. */
 export const endpointOptions: Readonly<Record<string, Option>> = {
@@ -91,12 +92,16 @@ function parseEndpoints(parsed: Arguments): string[] {
   const list = parsed.text('endpoints') ?? process.env['CONCLAVE_ENDPOINTS'];
   if (list === undefined) return defaultEndpoints;
   const endpoints = list.split(',').map((url) => url.trim());
-  const invalid = endpoints.find((url) => !/^wss?:\/\/./.test(url));
-  if (invalid !== undefined) {
-    const source = parsed.has('endpoints') ? '--endpoints' : '$CONCLAVE_ENDPOINTS';
-    throw new UsageError(`${source} must be URLs such as ws://127.0.0.1:7401, got ${JSON.stringify(invalid)}`);
-  }
+  for (const url of endpoints) checkEndpoint(parsed.has('endpoints') ? '--endpoints' : '$CONCLAVE_ENDPOINTS', url);
   return endpoints;
+}
+
+function checkEndpoint(source: string, url: string): void {
+  // The URL is left out, because it may contain a secret.
+  if (/[@?#]/.test(url)) throw new UsageError(`${source} must not contain credentials or a query: use --token-file`);
+  if (!/^wss?:\/\/./.test(url) || !URL.canParse(url))
+    throw new UsageError(`${source} must be URLs such as ws://127.0.0.1:7401, got ${JSON.stringify(url)}`);
+  if (new URL(url).pathname !== '/') warnOnce(`only a proxy reads the path of ${url}. For a prefix, use --namespace`);
 }
 
 export function hasExplicitEndpoints(parsed: Arguments): boolean {
@@ -140,9 +145,11 @@ export async function withClient<T>(
   const directory = parsed.text('data');
   // Without a timeout, `connect` fails early if the cluster is down. With --data, the member may be starting.
   const waits = parsed.has('timeout-ms') || directory !== undefined;
-  const timeout = waits ? { timeoutMs: Math.min(parseTimeout(parsed), defaultTimeoutMs) } : {};
+  const timeout = waits ? { timeoutMs: parseTimeout(parsed) } : {};
+  const namespace = parseNamespace(parsed);
+  const target = await parseTarget(parsed);
   // A command may be aimed at one member, so it stays there.
-  const options = { ...(await parseTarget(parsed)), author, identity, preferLeader: false, onError, ...timeout };
+  const options = { ...target, author, identity, namespace, preferLeader: false, onError, ...timeout };
   await using client = await connect(options).catch((cause: ConclaveError) => {
     if (directory === undefined) throw cause;
     throw new ConclaveError(cause.code, `no member is running in ${directory}: ${cause.message}`, { cause });
@@ -192,7 +199,10 @@ export const base64Option: Readonly<Record<string, Option>> = {
 
 /** Decodes a key, name or prefix argument according to `--base64`. */
 export function parseKey(parsed: Arguments, text: string): string | Uint8Array {
-  if (!parsed.flag('base64')) return text;
+  if (!parsed.flag('base64')) {
+    warnIfNamespaceRepeated(parsed, text);
+    return text;
+  }
   const bytes = Buffer.from(text, 'base64');
   // Node.js ignores characters that are not base64.
   if (bytes.toString('base64') === text) return new Uint8Array(bytes);

@@ -10,6 +10,10 @@ export interface Option {
   readonly help: string;
   /** Default shown in the help. The command applies the actual default. */
   readonly default?: string;
+  /** Environment variable that supplies the value if the flag is absent. */
+  readonly variable?: string;
+  /** Flags that cannot be combined with this one. */
+  readonly conflicts?: readonly string[];
 }
 
 export interface Command {
@@ -19,6 +23,10 @@ export interface Command {
   /** Help text. The first line also appears in the command list, so keep it short. */
   readonly summary: string;
   readonly options: Readonly<Record<string, Option>>;
+  /** The flags that each subcommand reads. The others refuse them. A flag that is not listed applies to all. */
+  readonly subcommandFlags?: Readonly<Record<string, readonly string[]>>;
+  /** Returns the key in `subcommandFlags` for a command line. Default: the first positional argument. */
+  readonly subcommandOf?: (parsed: Arguments) => string | undefined;
   /** Treats everything after `--` as a child command instead of as positional arguments. */
   readonly takesCommand?: true;
   /** Index of the only positional argument that may be empty. Other empty arguments are usually unset variables. */
@@ -126,6 +134,7 @@ function toParserOptions(options: Command['options']): NonNullable<ParseArgsConf
   );
 }
 
+/** Throws `UsageError` for a command line of which the command would ignore a part. */
 export function parse(command: Command, argv: readonly string[]): Arguments {
   // Node.js replaces invalid UTF-8 with U+FFFD, which would silently select a different key or file.
   const invalidIndex = argv.findIndex((text) => text.includes('\u{FFFD}'));
@@ -138,12 +147,47 @@ export function parse(command: Command, argv: readonly string[]): Arguments {
   if (takesCommand && separatorIndex !== -1 && (trailing[0] ?? '') === '')
     throw new UsageError('missing command after --');
   const options = toParserOptions(command.options);
-  const { positionals, values } = withUsageErrors(command, () => {
-    return parseArgs({ args: [...leading], options, allowPositionals: true, strict: true });
+  const { positionals, tokens, values } = withUsageErrors(command, () => {
+    return parseArgs({ args: [...leading], options, allowPositionals: true, strict: true, tokens: true });
   });
   const allPositionals = takesCommand ? positionals : [...positionals, ...trailing];
   rejectEmpty(command, values, allPositionals);
-  return new Arguments(values, allPositionals, takesCommand ? trailing : []);
+  rejectRepeated(
+    command,
+    tokens.filter((token) => token.kind === 'option'),
+  );
+  for (const [name, { variable }] of Object.entries(command.options))
+    if (variable !== undefined) values[name] ??= readVariable(variable);
+  const parsed = new Arguments(values, allPositionals, takesCommand ? trailing : []);
+  rejectIneffective(command, parsed);
+  return parsed;
+}
+
+/** `parseArgs` would keep only the last value. */
+function rejectRepeated({ options }: Command, flags: readonly { name: string; value?: string | undefined }[]): void {
+  for (const [name, { multiple }] of Object.entries(options)) {
+    const { size } = new Set(flags.filter((flag) => flag.name === name).map(({ value }) => value));
+    if (size > 1 && multiple !== true) throw new UsageError(`--${name} takes one value, but was given ${size}`);
+  }
+}
+
+function readVariable(name: string): string | undefined {
+  const text = process.env[name];
+  if (text === '') throw new UsageError(`$${name} must not be empty: give it a value or unset it`);
+  return text;
+}
+
+function rejectIneffective({ name, options, subcommandFlags = {}, subcommandOf }: Command, parsed: Arguments): void {
+  const subcommand = subcommandOf?.(parsed) ?? parsed.positionals[0] ?? '';
+  for (const [flag, { conflicts = [] }] of Object.entries(options)) {
+    if (!parsed.has(flag)) continue;
+    const readers = Object.keys(subcommandFlags).filter((other) => subcommandFlags[other]?.includes(flag));
+    // The command itself reports an unknown subcommand.
+    if (Object.hasOwn(subcommandFlags, subcommand) && readers.length > 0 && !readers.includes(subcommand))
+      throw new UsageError(`--${flag} does not apply to ${name} ${subcommand}, only to ${name} ${readers.join(', ')}`);
+    const conflict = conflicts.find((other) => parsed.has(other));
+    if (conflict !== undefined) throw new UsageError(`--${flag} cannot be combined with --${conflict}`);
+  }
 }
 
 function rejectEmpty({ name, usage, allowEmptyAt }: Command, values: object, positionals: readonly string[]): void {
@@ -170,6 +214,7 @@ function describeParseError(error: unknown, { name, takesCommand }: Command): st
   if (!(error instanceof Error)) return String(error);
   const unknown = /^Unknown option '([^']*)'/.exec(error.message)?.[1];
   if (unknown === undefined) return error.message.replaceAll('\n', ' ');
+  if (unknown === '--namespace') return `--namespace does not apply to ${name}, which is not limited to a namespace`;
   const misplaced = takesCommand === true ? 'COMMAND and its flags' : 'arguments that start with a dash';
   return `unknown flag ${unknown} (see \`conclave ${name} --help\`); put ${misplaced} after --`;
 }
@@ -208,6 +253,10 @@ export async function runSubcommand(
   const subcommand = Object.hasOwn(subcommands, name) ? subcommands[name] : undefined;
   if (subcommand === undefined) throw new UsageError(`expected a subcommand: ${Object.keys(subcommands).join(', ')}`);
   return subcommand(parsed);
+}
+
+export function expectNoPositionals({ positionals: [first] }: Arguments): void {
+  if (first !== undefined) throw new UsageError(`unexpected argument ${JSON.stringify(first)}`);
 }
 
 export function expectNoArguments(command: string, { positionals, childCommand }: Arguments): void {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { clientOptions } from './client.ts';
 import { parse } from './command.ts';
 import { allCommands, loadCommand } from './commands.ts';
 import { UsageError } from './exit.ts';
@@ -85,4 +86,86 @@ test('auth rejects a bad command line before it connects', async () => {
   ] as const) {
     await assertUsageError(line.split(' '), message);
   }
+});
+
+test('a flag of another subcommand is a usage error', async () => {
+  for (const [line, flags] of Object.entries({
+    'auth token list': '--reason=why --now',
+    'bench get': '--verify',
+    'bench lock': '--keys=5 --value-bytes=5',
+    cluster: '--reason=why --base64 --history-ms=1',
+    'config get flags': '--reason=why --limit=1',
+    'data verify dir': '--committed-only',
+    'elect job a': '--foreground --kill-after-ms=1',
+    'lease grant --ttl-ms=1000': '--keys --once --reason=why',
+    'lease keepalive 1': '--ttl-ms=1000',
+    'lock a': '--foreground --kill-after-ms=1 --force --kind=lock',
+    'lock inspect a': '--try --now --reason=why',
+    'lock list': '--base64',
+    'member add ws://a:1,ws://a:2': '--peer-url=ws://b:2',
+    'member list': '--wait --reason=why',
+    'member promote 1': '--name=a',
+    'member replace 1 ws://a:1,ws://a:2': '--learner --client-url=ws://b:1',
+    'member update 1 --name=a': '--learner --wait',
+    'once a --forget': '--ttl-ms=1000 --wait-ms=1 --foreground',
+    'quota list': '--reason=why --keys=1',
+    'session list': '--reason=why',
+    'snapshot inspect file': '--endpoints=ws://a:1 --id=1',
+    'snapshot restore file': '--endpoints=ws://a:1 --keep=1',
+    'snapshot save file': '--keep=1 --every-ms=1000 --incarnation=2 --revoke-tokens',
+  })) {
+    for (const flag of flags.split(' '))
+      await assertUsageError([...line.split(' '), flag], new RegExp(`^${flag.split('=')[0]} does not apply to `));
+  }
+});
+
+test('a command with subcommands says which of them read each of its own flags', async () => {
+  const shared = [...Object.keys(clientOptions), 'namespace'];
+  // Their alternatives are arguments, not subcommands.
+  const exempt = new Set(['server', 'bench', 'delete', 'watch', 'compact']);
+  for (const { name, options, subcommandFlags = {}, usage } of await allCommands()) {
+    if (!usage.includes('|') || exempt.has(name)) continue;
+    const assigned = new Set([...shared, ...Object.values(subcommandFlags).flat()]);
+    const unassigned = Object.keys(options).filter((flag) => !assigned.has(flag));
+    assert.deepEqual(unassigned, [], name);
+  }
+});
+
+test('a flag that another one would override is a usage error', async () => {
+  for (const line of [
+    'cluster set --extended-prefix=a --no-extended-prefix',
+    'get a --if-modified-since=1 --revision=1',
+    'list --count --limit=1',
+    'list --count --keys-only',
+    'lock a --try --wait-ms=5000',
+    'lock a --shared --permits=2',
+    'lock release a --force --all --fence=1',
+    'snapshot schedule dir --once --every-ms=1000',
+    'watch a --snapshot --from=1',
+  ]) {
+    await assertUsageError(line.split(' '), /^--\S+ cannot be combined with --\S+$/);
+  }
+});
+
+test('a flag with two different values is a usage error', async () => {
+  await assertUsageError(['delete', '--prefix=a/', '--prefix=b/'], /^--prefix takes one value, but was given 2$/);
+  await assertUsageError(['status', '--endpoints=ws://a:1', '--endpoints=ws://b:1'], /one value/);
+});
+
+test('an argument too many is a usage error', async () => {
+  for (const name of ['check', 'dev', 'server', 'status'])
+    await assertUsageError([name, 'ws://db1:7400'], /unexpected argument "ws:\/\/db1:7400"/);
+});
+
+test('a value that would be read as something else is a usage error', async () => {
+  await assertUsageError(['status', '--endpoints=ws://a:1 ws://b:1'], /must be URLs/);
+  await assertUsageError(['status', '--endpoints=wss://ana:secret@a:1'], /must not contain credentials/);
+  await assertUsageError(['quota', 'set', '--prefix=a/*', '--keys=1'], /--prefix takes no wildcard/);
+  await assertUsageError(['cluster', 'set', '--extended-prefix=a/*'], /--extended-prefix takes no wildcard/);
+  await assertUsageError(['config', 'set', 'flags', '{"sale":true,"sale":false}'], /has the field "sale" twice/);
+});
+
+test('commands that affect the whole cluster refuse --namespace', async () => {
+  for (const line of ['snapshot save file', 'compact 1', 'quota list', 'auth role list', 'session list'])
+    await assertUsageError([...line.split(' '), '--namespace=a/'], /^--namespace does not apply/);
 });

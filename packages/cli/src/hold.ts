@@ -3,11 +3,13 @@ import type { Client, Held, LockOptions, Session } from '@conclave/client';
 import { ConclaveError, clientOptions, parseTimeout, toJsonNameFields, withClient } from './client.ts';
 import type { Arguments, Option } from './command.ts';
 import { exitCode, UsageError } from './exit.ts';
+import { namespaceEnvironment, namespaceOption } from './namespace.ts';
 import { escapeControls, formatError, printError, printJson } from './output.ts';
 import { onTerminationSignal } from './signals.ts';
 import { supervise } from './supervisor.ts';
 
 export const holdOptions: Readonly<Record<string, Option>> = {
+  ...namespaceOption,
   ...clientOptions,
   'timeout-ms': {
     type: 'string',
@@ -32,6 +34,10 @@ export const holdOptions: Readonly<Record<string, Option>> = {
     help: 'let COMMAND use the terminal; its child processes are then not killed',
   },
 };
+
+/** The flags of `holdOptions` that concern the wait and the session, and those that concern COMMAND. */
+export const holdFlags: readonly string[] = ['ttl-ms', 'wait-ms'];
+export const childFlags: readonly string[] = ['kill-after-ms', 'foreground'];
 
 export const priorityOption: Readonly<Record<string, Option>> = {
   priority: {
@@ -143,7 +149,7 @@ async function hold<H extends Held>(
     stopListening();
     const { code } = await supervise({
       command: parsed.childCommand,
-      environment: { ...target.environment, CONCLAVE_FENCE: `${held.fence}` },
+      environment: { ...target.environment, ...namespaceEnvironment(parsed), CONCLAVE_FENCE: `${held.fence}` },
       title: `conclave ${command}: ${name}`,
       signal: held.signal,
       remainingMs: () => held.remainingMs(),

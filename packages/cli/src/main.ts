@@ -2,8 +2,10 @@ import { readFileSync } from 'node:fs';
 import { ConclaveError, clientOptions, toExitCode } from './client.ts';
 import { type Command, formatFlags, formatHelp, parse, splitCommandLine } from './command.ts';
 import { allCommands, loadCommand } from './commands.ts';
+import { environmentWarnings } from './environment.ts';
 import { CommandNotStarted, exitCode, exitDescriptions, UsageError } from './exit.ts';
-import { printError } from './output.ts';
+import { namespaceOption } from './namespace.ts';
+import { printError, warnOnce } from './output.ts';
 import { flushAndExit, handleSignals } from './signals.ts';
 
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
@@ -17,7 +19,7 @@ handleSignals();
 await flushAndExit(await main(process.argv.slice(2)));
 
 async function main(words: readonly string[]): Promise<number> {
-  const { argv, name } = splitCommandLine(words, clientOptions);
+  const { argv, name } = splitCommandLine(words, { ...clientOptions, ...namespaceOption });
   if (name === undefined || name === 'help' || name === '--help' || name === '-h') {
     const topic = await loadCommand(argv[0] ?? '');
     console.log(topic === null ? await formatOverview() : formatHelp(topic));
@@ -40,6 +42,7 @@ async function main(words: readonly string[]): Promise<number> {
     console.log(formatHelp(command));
     return exitCode.ok;
   }
+  for (const warning of environmentWarnings(process.env)) warnOnce(warning);
   // Keeps data and backups private. A child command would inherit the mask, so it keeps the caller's.
   if (command.takesCommand !== true) process.umask(0o077);
   try {
@@ -67,6 +70,9 @@ async function formatOverview(): Promise<string> {
     '',
     'Global flags, for commands that connect to a cluster:',
     ...formatFlags(clientOptions),
+    '',
+    'Global flag, for commands that name keys, locks, elections, documents or jobs:',
+    ...formatFlags(namespaceOption),
     '',
     'Exit codes (lock, elect and once also pass on the exit code of their COMMAND):',
     ...codes,

@@ -91,6 +91,14 @@ export function printOrSkip(text: string): void {
   if (!process.stdout.writableNeedDrain) printLine(text);
 }
 
+const printedWarnings = new Set<string>();
+
+/** Prints a warning to stderr, unless this process has already printed it. */
+export function warnOnce(text: string): void {
+  if (!printedWarnings.has(text)) printError(`conclave: warning: ${text}`);
+  printedWarnings.add(text);
+}
+
 export function printJson(value: unknown): void {
   // JSON.stringify leaves C1 controls and bidirectional characters as they are. The escapes are valid JSON.
   printLine(JSON.stringify(value));

@@ -60,7 +60,7 @@ export interface ConnectOptions extends CallOptions {
    * file that `$CONCLAVE_CA` names, or else the authorities that Node.js trusts. Browsers ignore it.
    */
   readonly ca?: string | Uint8Array | undefined;
-  /** A prefix for all keys and names. See `Client.namespace`. Default: no prefix. */
+  /** A prefix for all keys and names. See `Client.namespace`. Default: no prefix, even with `$CONCLAVE_NAMESPACE`. */
   readonly namespace?: Key;
   /**
    * How the cluster recognizes a retried write. `session`, the default, opens a session on the first write.

@@ -56,6 +56,7 @@ export type * from './operations/rules.ts';
 export type * from './operations/txn.ts';
 export * from './pem.ts';
 export * from './protocol-version.ts';
+export { findRepeatedField } from './repeated-field.ts';
 export { utf8Length } from './schema/utf8.ts';
 export type * from './stats.ts';
 export { alarmDescriptions, statsLimits, statsSpans } from './stats.ts';

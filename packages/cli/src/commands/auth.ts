@@ -70,6 +70,10 @@ export const auth: Command = {
     ...reasonOption,
     ...clientOptions,
   },
+  subcommandFlags: Object.fromEntries(
+    actions.map(({ flags = [], isReadOnly, name }) => [name, isReadOnly === true ? flags : [...flags, 'reason']]),
+  ),
+  subcommandOf: (parsed) => findAction(parsed)?.name,
   run: async (parsed) => {
     const work = prepare(parsed);
     const call = { timeoutMs: parseTimeout(parsed), ...parseReason(parsed) };
@@ -82,20 +86,22 @@ function synopsis({ name, operands = [] }: Action): string {
   return [name, ...operands].join(' ');
 }
 
+function findAction({ positionals }: Arguments): Action | undefined {
+  return actions.find(({ name }) => name.split(' ').every((word, i) => word === positionals[i]));
+}
+
 function prepare(parsed: Arguments): Work {
   const { positionals } = parsed;
-  const action = actions.find(({ name }) => name.split(' ').every((word, i) => word === positionals[i]));
+  const action = findAction(parsed);
   if (action === undefined) {
     const related = actions.filter(({ name }) => name.startsWith(`${positionals[0]} `));
     throw new UsageError(`expected a subcommand: ${related.map(synopsis).join(' | ') || auth.usage}`);
   }
-  const { flags = [], name, operands = [] } = action;
+  const { name, operands = [] } = action;
   const values = positionals.slice(name.split(' ').length);
   const isVariadic = operands.at(-1)?.endsWith('…') === true;
   if (values.length < operands.length || (values.length > operands.length && !isVariadic)) {
     throw new UsageError(`usage: conclave auth ${synopsis(action)}`);
   }
-  const ignored = Object.keys(actionOptions).find((flag) => parsed.has(flag) && !flags.includes(flag));
-  if (ignored !== undefined) throw new UsageError(`--${ignored} does not apply to auth ${name}`);
   return action.prepare(parsed, ...values);
 }

@@ -3,8 +3,12 @@ import { type LoadReport, runLoad, type WorkloadName, workloadNames } from '@con
 import { endpointOptions, parseTarget } from '../client.ts';
 import type { Arguments, Command } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
+import { namespaceOption, parseNamespace } from '../namespace.ts';
 import { printJson, printTable } from '../output.ts';
 import { interruption } from '../signals.ts';
+
+const keyFlags = ['keys', 'value-bytes'];
+const writeFlags = [...keyFlags, 'verify'];
 
 export const bench: Command = {
   name: 'bench',
@@ -35,8 +39,19 @@ export const bench: Command = {
       type: 'boolean',
       help: 'check every acknowledged write afterward, and exit with 1 if any is missing',
     },
+    ...namespaceOption,
     ...endpointOptions,
   },
+  subcommandFlags: {
+    put: writeFlags,
+    get: keyFlags,
+    'get-local': keyFlags,
+    mixed: writeFlags,
+    txn: writeFlags,
+    lock: [],
+    range: keyFlags,
+    keepalive: [],
+  } satisfies Record<WorkloadName, readonly string[]>,
   run: async (parsed) => {
     const report = await runBenchmark(parsed, interruption());
     if (parsed.flag('json')) printJson(report);
@@ -47,10 +62,11 @@ export const bench: Command = {
 
 async function runBenchmark(parsed: Arguments, signal: AbortSignal): Promise<LoadReport> {
   const target = await parseTarget(parsed);
+  const namespace = parseNamespace(parsed);
   const options = {
     work: parseWorkload(parsed),
     endpoints: target.endpoints,
-    connect: async () => connect(target),
+    connect: async () => connect({ ...target, namespace }),
     verify: parsed.flag('verify'),
     signal,
     ...optional('connections', parseCount(parsed, 'connections')),

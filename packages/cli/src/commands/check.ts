@@ -22,7 +22,7 @@ import {
   type Survey,
   surveyCluster,
 } from '../cluster-survey.ts';
-import type { Command } from '../command.ts';
+import { type Command, expectNoPositionals } from '../command.ts';
 import { exitCode } from '../exit.ts';
 import { colorize, escapeControls, formatCount, printJson, printLine } from '../output.ts';
 
@@ -47,6 +47,7 @@ export const check: Command = {
     'Diagnose cluster problems and suggest fixes.\n\nExits with 1 if it finds a problem.\nJSON: {ok,findings:[{severity:"problem"|"note",message,remedy,runbook?}]}',
   options: { ...clientOptions },
   run: async (parsed) => {
+    expectNoPositionals(parsed);
     const timeoutMs = parseTimeout(parsed);
     const target = await parseTarget(parsed);
     const findings = await diagnose(target, timeoutMs, hasExplicitEndpoints(parsed));

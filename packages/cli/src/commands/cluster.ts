@@ -12,6 +12,7 @@ import {
 import { surveyCluster } from '../cluster-survey.ts';
 import { type Arguments, type Command, type Option, parseSize } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
+import { checkFullPrefix } from '../namespace.ts';
 import { formatKey, jsonBytes, printJson, printTable } from '../output.ts';
 
 const historyOptions: Readonly<Record<string, Option>> = {
@@ -35,11 +36,14 @@ const historyOptions: Readonly<Record<string, Option>> = {
     multiple: true,
     value: 'PREFIX',
     help: 'set: prefix with extended retention, replacing the current list',
+    conflicts: ['no-extended-prefix'],
   },
   'no-extended-prefix': { type: 'boolean', help: 'set: clear the prefixes with extended retention' },
   'extended-ms': { type: 'string', value: 'MS', help: 'set: maximum age of extended history' },
   'extended-changes': { type: 'string', value: 'N', help: 'set: maximum number of changes in extended history' },
 };
+
+const settings = ['lease-reads', ...Object.keys(historyOptions)];
 
 export const cluster: Command = {
   name: 'cluster',
@@ -64,14 +68,13 @@ export const cluster: Command = {
     ...base64Option,
     ...clientOptions,
   },
+  subcommandFlags: { show: [], set: [...settings, 'reason', 'base64'] },
+  subcommandOf: ({ positionals: [subcommand = 'show'] }) => subcommand,
   run: async (parsed) => {
     const [subcommand = 'show', ...extra] = parsed.positionals;
     if (extra.length > 0 || (subcommand !== 'show' && subcommand !== 'set'))
       throw new UsageError('expected a subcommand: show, set');
-    const settingFlags = ['lease-reads', ...Object.keys(historyOptions)].filter((name) => parsed.has(name));
-    if (subcommand === 'set') return set(parsed, settingFlags);
-    if (settingFlags.length > 0) throw new UsageError(`--${settingFlags[0]} applies only to cluster set`);
-    return show(parsed);
+    return subcommand === 'set' ? set(parsed) : show(parsed);
   },
 };
 
@@ -122,14 +125,15 @@ function formatRetention(ms: number, count: number, unit: string, bytes: number)
   return limits.length === 0 ? 'kept until compacted manually' : `kept for ${limits.join(', at most ')}`;
 }
 
-async function set(parsed: Arguments, settingFlags: readonly string[]): Promise<number> {
+async function set(parsed: Arguments): Promise<number> {
+  const settingFlags = settings.filter((name) => parsed.has(name));
   if (settingFlags.length === 0) throw new UsageError('set requires at least one setting, such as --lease-reads on');
   const leaseReads = parsed.has('lease-reads') ? parsed.choice('lease-reads', ['on', 'off']) === 'on' : null;
   const count = (name: string): number | null => parsed.number(name, 0, Number.MAX_SAFE_INTEGER) ?? null;
+  if (!parsed.flag('base64'))
+    for (const prefix of parsed.texts('extended-prefix')) checkFullPrefix('--extended-prefix', prefix);
   const prefixes = parsed.texts('extended-prefix').map((prefix) => toBytes(parseKey(parsed, prefix)));
   const clearPrefixes = parsed.flag('no-extended-prefix');
-  if (clearPrefixes && prefixes.length > 0)
-    throw new UsageError('--extended-prefix cannot be combined with --no-extended-prefix');
   const size = parsed.text('history-bytes');
   const retentionSet = {
     type: 'retentionSet',

@@ -1,4 +1,5 @@
 import { buffer } from 'node:stream/consumers';
+import type { Client } from '@conclave/client';
 import {
   type ConfigDiffOptions,
   configDiff,
@@ -7,9 +8,11 @@ import {
   type KeyRevision,
   rollbackConfig,
 } from '@conclave/client/history';
+import { findRepeatedField } from '@conclave/client/internal';
 import { clientOptions, parseReason, parseTimeout, reasonOption, withClient } from '../client.ts';
 import { type Arguments, type Command, expectArgument, runSubcommand } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
+import { namespaceOption } from '../namespace.ts';
 import {
   formatError,
   formatValue,
@@ -20,21 +23,13 @@ import {
   printTable,
   printValue,
 } from '../output.ts';
-import { putKey } from './keys.ts';
+import { checkStoredName } from '../stored-name.ts';
+import { parsePutOptions, reportPut } from './keys.ts';
 
 const maxRevision = Number.MAX_SAFE_INTEGER;
 const maxLimit = 1_000;
 const defaultLimit = 20;
 const maxValueWidth = 60;
-
-/** The subcommands to which each flag applies. */
-const flagScopes: Readonly<Record<string, readonly string[]>> = {
-  'if-revision': ['set'],
-  limit: ['history'],
-  before: ['history'],
-  from: ['diff'],
-  to: ['diff', 'rollback'],
-};
 
 export const config: Command = {
   name: 'config',
@@ -69,23 +64,42 @@ export const config: Command = {
     from: { type: 'string', value: 'N', help: 'diff: base revision' },
     to: { type: 'string', value: 'N', help: 'diff, rollback: target revision' },
     ...reasonOption,
+    ...namespaceOption,
     ...clientOptions,
   },
-  run: async (parsed) => {
-    for (const [flag, scope] of Object.entries(flagScopes)) {
-      if (parsed.has(flag) && !scope.includes(parsed.positionals[0] ?? ''))
-        throw new UsageError(`--${flag} applies only to config ${scope.join(' or ')}`);
-    }
-    return runSubcommand({ get, set, history, diff, rollback }, parsed);
+  subcommandFlags: {
+    get: [],
+    set: ['if-revision', 'reason'],
+    history: ['limit', 'before'],
+    diff: ['from', 'to'],
+    rollback: ['to', 'reason'],
   },
+  run: async (parsed) => runSubcommand({ get, set, history, diff, rollback }, parsed),
 };
+
+function documentKey(name: string): string {
+  return `config/${name}`;
+}
+
+/** Like `withClient`, but first warns if the name seems to include a namespace. */
+async function withDocument<T>(parsed: Arguments, name: string, work: (client: Client) => Promise<T>): Promise<T> {
+  return withClient(parsed, async (client) => {
+    await checkStoredName(parsed, client, name, documentKey);
+    return work(client);
+  });
+}
+
+/** Formats a command for the user to run next, in the same namespace. */
+function formatCommand(parsed: Arguments, words: string): string {
+  return `conclave ${words}${parsed.has('namespace') ? ` --namespace ${parsed.text('namespace')}` : ''}`;
+}
 
 async function get(parsed: Arguments): Promise<number> {
   const name = expectArgument('config', 'NAME', parsed);
   const options = { timeoutMs: parseTimeout(parsed) };
-  const entry = await withClient(parsed, (client) => client.get(`config/${name}`, options));
+  const entry = await withDocument(parsed, name, (client) => client.get(documentKey(name), options));
   if (entry === null) {
-    printError(`conclave config: document ${name} not found (see \`conclave list config/\`)`);
+    printError(`conclave config: document ${name} not found (see \`${formatCommand(parsed, 'list config/')}\`)`);
     return exitCode.negative;
   }
   const { modRevision: revision, value, version } = entry;
@@ -107,19 +121,24 @@ async function set(parsed: Arguments): Promise<number> {
     const hint = json === '-' ? '' : `. In a shell, put it in single quotes: '{"enabled":true}'`;
     throw new UsageError(`the document is not valid JSON: ${(error as Error).message}${hint}`);
   }
-  // Store the text as given, because JavaScript rounds long numbers.
-  return putKey(parsed, 'config', `config/${name}`, text, async (revision) => printChanges(parsed, name, revision));
+  const repeated = findRepeatedField(text);
+  if (repeated !== null) throw new UsageError(`the document has the field ${JSON.stringify(repeated)} twice`);
+  const options = parsePutOptions(parsed);
+  return withDocument(parsed, name, async (client) => {
+    // Store the text as given, because JavaScript rounds long numbers.
+    const result = await client.put(documentKey(name), text, options);
+    if (result.ok && !parsed.flag('json')) await printChanges(parsed, client, name, result.revision);
+    return reportPut(parsed, 'config', documentKey(name), result);
+  });
 }
 
-async function printChanges(parsed: Arguments, name: string, revision: number): Promise<void> {
-  if (parsed.flag('json')) return;
+async function printChanges(parsed: Arguments, client: Client, name: string, revision: number): Promise<void> {
   printLine(`wrote ${name} at revision ${revision}`);
   try {
-    const options = { to: revision, timeoutMs: parseTimeout(parsed) };
-    const { differences, from } = await withClient(parsed, (client) => configDiff(client, name, options));
+    const { differences, from } = await configDiff(client, name, { to: revision, timeoutMs: parseTimeout(parsed) });
     for (const difference of differences) printLine(formatDifference(difference));
     if (differences.length === 0) printLine('no changes');
-    else if (from !== null) printLine(`to undo: conclave config rollback ${name} --to ${from}`);
+    else if (from !== null) printLine(`to undo: ${formatCommand(parsed, `config rollback ${name} --to ${from}`)}`);
   } catch (error) {
     // The write succeeded, even if this principal may not read the document.
     printError(`conclave config: cannot show the changes: ${formatError(error)}`);
@@ -131,7 +150,9 @@ async function history(parsed: Arguments): Promise<number> {
   const limit = parsed.number('limit', 1, maxLimit, defaultLimit);
   const before = parsed.number('before', 1, maxRevision, maxRevision);
   const options = { limit, before, timeoutMs: parseTimeout(parsed) };
-  const { compacted, next, revisions } = await withClient(parsed, (client) => configHistory(client, name, options));
+  const { compacted, next, revisions } = await withDocument(parsed, name, (client) =>
+    configHistory(client, name, options),
+  );
   if (parsed.flag('json')) printJson({ name, revisions: revisions.map(jsonRevision), next, compacted });
   else {
     printTable([['REVISION', 'TIME', 'AUTHOR', 'REASON', 'VALUE'], ...revisions.map(formatRow)]);
@@ -171,7 +192,7 @@ async function diff(parsed: Arguments): Promise<number> {
     ...(from === undefined ? {} : { from }),
     ...(to === undefined ? {} : { to }),
   };
-  const result = await withClient(parsed, (client) => configDiff(client, name, options));
+  const result = await withDocument(parsed, name, (client) => configDiff(client, name, options));
   if (parsed.flag('json')) {
     printJson({ name, ...result, differences: result.differences.map(jsonDifference) });
     return exitCode.ok;
@@ -204,7 +225,7 @@ async function rollback(parsed: Arguments): Promise<number> {
   const to = parsed.number('to', 1, maxRevision);
   if (to === undefined) throw new UsageError('rollback requires --to N');
   const options = { to, timeoutMs: parseTimeout(parsed), ...parseReason(parsed) };
-  const result = await withClient(parsed, (client) => rollbackConfig(client, name, options));
+  const result = await withDocument(parsed, name, (client) => rollbackConfig(client, name, options));
   if (!result.ok) {
     console.error(
       `conclave config: ${name} was not rolled back: it was ${result.current === null ? 'deleted' : `modified at revision ${result.current.modRevision}`} by another client`,

@@ -22,6 +22,7 @@ export const data: Command = {
     'committed-only': { type: 'boolean', help: 'export: omit entries not known to be committed' },
     json: { type: 'boolean', help: 'print JSON' },
   },
+  subcommandFlags: { verify: [], export: ['committed-only'] },
   run: async (parsed) => {
     const [subcommand, directory, file, ...extra] = parsed.positionals;
     if (subcommand === 'verify' && directory !== undefined && file === undefined) return verify(parsed, directory);

@@ -4,7 +4,8 @@ import { existsSync, readdirSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { makeDirectory, resolveDestination, writeOutputFile } from '@conclave/output-file';
-import type { Arguments, Command } from '../command.ts';
+import { type Arguments, type Command, expectNoPositionals } from '../command.ts';
+import { serverVariables } from '../environment.ts';
 import { exitCode, UsageError } from '../exit.ts';
 import { onTerminationSignal } from '../signals.ts';
 import { DevSecurity } from './dev-security.ts';
@@ -53,8 +54,7 @@ interface MemberPlan {
 }
 
 async function run(parsed: Arguments): Promise<number> {
-  if (parsed.positionals.length > 0)
-    throw new UsageError(`unexpected argument ${JSON.stringify(parsed.positionals[0])}`);
+  expectNoPositionals(parsed);
   // A cluster remembers its URLs and its enforcement, so the two kinds cannot share their data.
   const data = join(parsed.text('data') ?? '.conclave', parsed.flag('secure') ? 'secure' : '');
   const security = parsed.flag('secure') ? new DevSecurity(data) : null;
@@ -166,6 +166,8 @@ class DevCluster {
     // A separate process group keeps Ctrl-C from reaching the members, so that this process controls the shutdown.
     const child = fork(process.argv[1] ?? '', plan.arguments, {
       execArgv: [...nodeOptions, ...process.execArgv],
+      // Settings that are meant for `conclave server` on this machine must not reach the members.
+      env: Object.fromEntries(Object.entries(process.env).filter(([name]) => !serverVariables.includes(name))),
       stdio: ['ignore', 2, 2, 'ipc'],
       detached: true,
     });

@@ -1,7 +1,7 @@
 import { base64Option, parseKey } from '../client.ts';
 import type { Command } from '../command.ts';
 import { UsageError } from '../exit.ts';
-import { acquireAndHold, holdOptions, priorityOption } from '../hold.ts';
+import { acquireAndHold, childFlags, holdOptions, priorityOption } from '../hold.ts';
 import { holdOption, rejectMissingSeparator } from '../missing-separator.ts';
 
 export const elect: Command = {
@@ -13,11 +13,13 @@ export const elect: Command = {
     'Candidates win in order of priority, then arrival. The winner publishes VALUE and leads until COMMAND exits or',
     'this process is interrupted. COMMAND gets SIGTERM, then SIGKILL, before another candidate can win.',
     '',
-    'Environment of COMMAND: CONCLAVE_ELECTION, CONCLAVE_FENCE',
+    'Environment of COMMAND: CONCLAVE_ELECTION, CONCLAVE_FENCE, CONCLAVE_NAMESPACE',
     'JSON: {name,fence}, on stderr if there is a COMMAND',
   ].join('\n'),
   options: { ...holdOption, ...priorityOption, ...base64Option, ...holdOptions },
   takesCommand: true,
+  subcommandFlags: { 'NAME VALUE': [], 'NAME VALUE -- COMMAND': childFlags },
+  subcommandOf: ({ childCommand }) => (childCommand.length > 0 ? 'NAME VALUE -- COMMAND' : 'NAME VALUE'),
   run: async (parsed) => {
     rejectMissingSeparator(parsed, 'elect', ['NAME', 'VALUE'], 'To lead without a command, add --hold.');
     const [name, value, ...extra] = parsed.positionals;

@@ -1,5 +1,14 @@
 import { readFileSync } from 'node:fs';
-import type { Client, DeleteDone, Entry, Selector, WriteOptions } from '@conclave/client';
+import type {
+  Client,
+  CompareFailed,
+  DeleteDone,
+  Entry,
+  PutDone,
+  PutOptions,
+  Selector,
+  WriteOptions,
+} from '@conclave/client';
 import {
   base64Option,
   ConclaveError,
@@ -14,6 +23,7 @@ import {
 } from '../client.ts';
 import type { Arguments, Command, Option } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
+import { namespaceOption } from '../namespace.ts';
 import {
   formatKey,
   formatValue,
@@ -45,27 +55,25 @@ export const put: Command = {
     },
     ...reasonOption,
     ...base64Option,
+    ...namespaceOption,
     ...clientOptions,
   },
   run: async (parsed) => {
     const [key, value] = expectArguments(parsed, 2, 'KEY VALUE');
-    return putKey(parsed, 'put', key, value === '-' ? new Uint8Array(readFileSync(0)) : value);
+    const content = value === '-' ? new Uint8Array(readFileSync(0)) : value;
+    const options = parsePutOptions(parsed);
+    const result = await withClient(parsed, (client) => client.put(parseKey(parsed, key), content, options));
+    return reportPut(parsed, 'put', key, result);
   },
 };
 
-/** Writes a key according to `--if-revision` and `--reason`, reports the result and returns the exit code. */
-export async function putKey(
-  parsed: Arguments,
-  command: string,
-  key: string,
-  value: string | Uint8Array,
-  onWritten?: (revision: number) => Promise<void>,
-): Promise<number> {
+export function parsePutOptions(parsed: Arguments): PutOptions {
   const ifRevision = parsed.number('if-revision', 0, maxRevision);
-  const options = { ...parseReason(parsed), timeoutMs: parseTimeout(parsed) };
-  const result = await withClient(parsed, (client) =>
-    client.put(parseKey(parsed, key), value, ifRevision === undefined ? options : { ...options, ifRevision }),
-  );
+  return { ...parseReason(parsed), timeoutMs: parseTimeout(parsed), ...(ifRevision !== undefined && { ifRevision }) };
+}
+
+/** Reports the result of a write and returns the exit code. */
+export function reportPut(parsed: Arguments, command: string, key: string, result: PutDone | CompareFailed): number {
   if (!result.ok) {
     const reason =
       result.current === null ? 'it does not exist' : `it was last modified at revision ${result.current.modRevision}`;
@@ -73,7 +81,6 @@ export async function putKey(
     return exitCode.negative;
   }
   if (parsed.flag('json')) printJson({ revision: result.revision });
-  await onWritten?.(result.revision);
   return exitCode.ok;
 }
 
@@ -93,9 +100,11 @@ export const get: Command = {
       type: 'string',
       value: 'N',
       help: 'exit with 1 unless modified after revision N (JSON: {"unchanged":true})',
+      conflicts: ['revision', 'consistency'],
     },
     ...consistencyOption,
     ...base64Option,
+    ...namespaceOption,
     ...clientOptions,
   },
   run: async (parsed) => {
@@ -112,9 +121,6 @@ export const get: Command = {
 };
 
 async function getIfModified(parsed: Arguments, key: string, ifModifiedSince: number): Promise<number> {
-  if (parsed.has('revision') || parsed.has('consistency')) {
-    throw new UsageError('--if-modified-since cannot be combined with --revision or --consistency');
-  }
   const options = { timeoutMs: parseTimeout(parsed), ifModifiedSince };
   const entry = await withClient(parsed, async (client) => client.get(parseKey(parsed, key), options));
   if (entry !== 'unchanged') return printEntry(parsed, key, entry);
@@ -142,9 +148,10 @@ export const list: Command = {
     limit: { type: 'string', value: 'N', help: 'maximum number of keys' },
     reverse: { type: 'boolean', help: 'list in descending order' },
     'keys-only': { type: 'boolean', help: 'omit values' },
-    count: { type: 'boolean', help: 'print only the number of keys' },
+    count: { type: 'boolean', help: 'print only the number of keys', conflicts: ['limit', 'reverse', 'keys-only'] },
     ...consistencyOption,
     ...base64Option,
+    ...namespaceOption,
     ...clientOptions,
   },
   run: async (parsed) => {
@@ -156,12 +163,8 @@ export const list: Command = {
     const limit = parsed.number('limit', 1, maxRevision);
     const json = parsed.flag('json');
     const keysOnly = parsed.flag('keys-only');
-    const common = {
-      consistency: parseConsistency(parsed),
-      timeoutMs: parseTimeout(parsed),
-      reverse: parsed.flag('reverse'),
-    };
-    const options = limit === undefined ? common : { ...common, limit };
+    const common = { consistency: parseConsistency(parsed), timeoutMs: parseTimeout(parsed) };
+    const options = { ...common, reverse: parsed.flag('reverse'), ...(limit !== undefined && { limit }) };
     return withClient(parsed, async (client) => {
       if (parsed.flag('count')) {
         const { count, revision } = await client.list(selector, { ...common, countOnly: true });
@@ -201,6 +204,7 @@ export const remove: Command = {
     'in-batches': { type: 'boolean', help: 'delete in key order, in as many revisions as needed' },
     ...reasonOption,
     ...base64Option,
+    ...namespaceOption,
     ...clientOptions,
   },
   run: async (parsed) => {

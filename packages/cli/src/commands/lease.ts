@@ -42,6 +42,7 @@ export const lease: Command = {
     ...reasonOption,
     ...clientOptions,
   },
+  subcommandFlags: { grant: ['ttl-ms'], keepalive: ['once'], revoke: ['reason'], list: [], show: ['keys'] },
   run: async (parsed) => runSubcommand({ grant, keepalive, revoke, list, show }, parsed),
 };
 
@@ -49,7 +50,7 @@ async function grant(parsed: Arguments): Promise<number> {
   expectNoArguments('lease', parsed);
   const ttlMs = parsed.number('ttl-ms', minTtlMs, maxTtlMs);
   if (ttlMs === undefined) throw new UsageError('grant requires --ttl-ms MS');
-  const options = { ttlMs, timeoutMs: parseTimeout(parsed), ...parseReason(parsed) };
+  const options = { ttlMs, timeoutMs: parseTimeout(parsed) };
   const id = await withClient(parsed, async (client) => grantLease(client, options));
   if (parsed.flag('json')) printJson({ id, ttlMs });
   else printLine(`${id}`);

@@ -13,6 +13,7 @@ import {
 import { parseKey, parseReason, parseTimeout, toJsonNameFields, withClient } from '../client.ts';
 import { type Arguments, expectArgument, expectNoArguments } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
+import { parseNamespace } from '../namespace.ts';
 import { formatKey, jsonBytes, printError, printJson, printLine, printTable } from '../output.ts';
 import { formatMetadata } from './session.ts';
 
@@ -29,12 +30,23 @@ function parseKind(parsed: Arguments): Kind {
   return parsed.choice('kind', kinds) ?? 'lock';
 }
 
+/** Returns the name with its namespace, because the SDK's administrative functions ignore the client's. */
+function parseFullName(parsed: Arguments, name: string): Uint8Array {
+  return Buffer.concat([Buffer.from(parseNamespace(parsed)), Buffer.from(parseKey(parsed, name))]);
+}
+
 export async function listAll(parsed: Arguments): Promise<number> {
   expectNoArguments('lock', parsed);
-  const options = { kind: parseKind(parsed), timeoutMs: parseTimeout(parsed) };
+  const namespace = Buffer.from(parseNamespace(parsed));
+  const start = namespace.length === 0 ? {} : { after: namespace };
+  const options = { ...start, kind: parseKind(parsed), timeoutMs: parseTimeout(parsed) };
   const locks = await withClient(parsed, async (client) => {
     const listings: LockListing[] = [];
-    for await (const listing of listLocks(client, options)) listings.push(listing);
+    for await (const listing of listLocks(client, options)) {
+      const { nameBytes } = listing;
+      if (!namespace.equals(nameBytes.subarray(0, namespace.length))) break;
+      listings.push({ ...listing, nameBytes: nameBytes.subarray(namespace.length) });
+    }
     return listings;
   });
   if (parsed.flag('json')) {
@@ -61,9 +73,9 @@ export async function inspect(parsed: Arguments): Promise<number> {
   const name = expectArgument('lock', 'NAME', parsed);
   const options = { kind: parseKind(parsed), timeoutMs: parseTimeout(parsed) };
   const { info, sessions } = await withClient(parsed, async (client) => {
-    const lock = await inspectLock(client, parseKey(parsed, name), options);
+    const lock = await inspectLock(client, parseFullName(parsed, name), options);
     return {
-      info: lock,
+      info: { ...lock, nameBytes: lock.nameBytes.subarray(Buffer.byteLength(parseNamespace(parsed))) },
       sessions: await fetchMetadata(client, [...lock.holders, ...lock.queue, ...lock.past], options.timeoutMs),
     };
   });
@@ -145,11 +157,10 @@ export async function forceRelease(parsed: Arguments): Promise<number> {
   }
   const explicitFence = parsed.number('fence', 1, Number.MAX_SAFE_INTEGER);
   const options = { kind: parseKind(parsed), timeoutMs: parseTimeout(parsed) };
-  if (parsed.flag('all') && explicitFence !== undefined) throw new UsageError('--all cannot be combined with --fence');
   return withClient(parsed, async (client) => {
     const fences =
       explicitFence === undefined
-        ? activeFences(await inspectLock(client, parseKey(parsed, name), options))
+        ? activeFences(await inspectLock(client, parseFullName(parsed, name), options))
         : [explicitFence];
     if (parsed.flag('all')) return revokeAll(parsed, client, name, fences, options);
     const [fence, ...otherFences] = fences;
@@ -175,7 +186,7 @@ async function revokeOne(
   fence: number,
   options: RevokeOptions,
 ): ReturnType<typeof revokeLock> {
-  return revokeLock(client, parseKey(parsed, name), {
+  return revokeLock(client, parseFullName(parsed, name), {
     ...options,
     fence,
     now: parsed.flag('now'),

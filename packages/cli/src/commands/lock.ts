@@ -2,7 +2,7 @@ import type { Client, LockMode } from '@conclave/client';
 import { base64Option, parseKey, reasonOption } from '../client.ts';
 import type { Arguments, Command } from '../command.ts';
 import { UsageError } from '../exit.ts';
-import { acquireAndHold, type HoldTarget, holdOptions, priorityOption } from '../hold.ts';
+import { acquireAndHold, childFlags, type HoldTarget, holdFlags, holdOptions, priorityOption } from '../hold.ts';
 import { holdOption, rejectMissingSeparator } from '../missing-separator.ts';
 import { forceRelease, inspect, listAll } from './lock-admin.ts';
 
@@ -15,18 +15,7 @@ const subcommands: Readonly<Record<string, (parsed: Arguments) => Promise<number
   release: forceRelease,
 };
 
-const acquireFlags = [
-  'hold',
-  'try',
-  'shared',
-  'permits',
-  'count',
-  'priority',
-  'ttl-ms',
-  'wait-ms',
-  'kill-after-ms',
-  'foreground',
-] as const;
+const acquireFlags = ['hold', 'try', 'shared', 'permits', 'count', 'priority', 'base64', ...holdFlags];
 
 type Acquire = HoldTarget<Awaited<ReturnType<Client['lockAll']>>>['acquire'];
 
@@ -45,7 +34,7 @@ export const lock: Command = {
     "  release  Revoke another client's lock, or exit with 1 if it is not held. The next grant waits for one TTL",
     '',
     'Several NAMEs require a COMMAND or --hold. To acquire a lock named list, inspect or release, specify a COMMAND.',
-    'Environment of COMMAND: CONCLAVE_LOCK (one name per line), CONCLAVE_FENCE',
+    'Environment of COMMAND: CONCLAVE_LOCK (one name per line), CONCLAVE_FENCE, CONCLAVE_NAMESPACE',
     '',
     'JSON:',
     '  NAME…    {name,fence,names?}, on stderr if there is a COMMAND',
@@ -59,8 +48,8 @@ export const lock: Command = {
   ].join('\n'),
   options: {
     ...holdOption,
-    try: { type: 'boolean', help: 'exit with 1 instead of waiting (same as --wait-ms 0)' },
-    shared: { type: 'boolean', help: 'acquire in shared mode' },
+    try: { type: 'boolean', help: 'exit with 1 instead of waiting (same as --wait-ms 0)', conflicts: ['wait-ms'] },
+    shared: { type: 'boolean', help: 'acquire in shared mode', conflicts: ['permits'] },
     permits: { type: 'string', value: 'N', help: 'treat NAME as a semaphore with N permits' },
     count: { type: 'string', value: 'K', help: 'number of permits to acquire', default: '1' },
     kind: {
@@ -72,28 +61,30 @@ export const lock: Command = {
     force: { type: 'boolean', help: 'release: confirm the revocation' },
     now: { type: 'boolean', help: 'release: skip the TTL delay, so only the fence protects the resource' },
     fence: { type: 'string', value: 'F', help: 'release: revoke only the holder with this fence' },
-    all: { type: 'boolean', help: 'release: revoke all holders' },
+    all: { type: 'boolean', help: 'release: revoke all holders', conflicts: ['fence'] },
     ...reasonOption,
     ...base64Option,
     ...priorityOption,
     ...holdOptions,
   },
   takesCommand: true,
-  run: async (parsed) => {
-    const [name = ''] = parsed.positionals;
-    const subcommand =
-      parsed.childCommand.length === 0 && Object.hasOwn(subcommands, name) ? subcommands[name] : undefined;
-    if (subcommand === undefined) return holdLocks(parsed);
-    for (const option of acquireFlags)
-      if (parsed.has(option)) throw new UsageError(`--${option} applies only to acquiring a lock`);
-    if (name !== 'release') rejectReleaseFlags(parsed, `lock ${name}`);
-    return subcommand(parsed);
+  subcommandFlags: {
+    NAME: acquireFlags,
+    'NAME -- COMMAND': [...acquireFlags, ...childFlags],
+    list: ['kind'],
+    inspect: ['kind', 'base64'],
+    release: ['kind', 'base64', 'force', 'now', 'fence', 'all', 'reason'],
   },
+  subcommandOf,
+  run: async (parsed) => (subcommands[subcommandOf(parsed)] ?? holdLocks)(parsed),
 };
 
+function subcommandOf({ childCommand, positionals: [name = ''] }: Arguments): string {
+  if (childCommand.length > 0) return 'NAME -- COMMAND';
+  return Object.hasOwn(subcommands, name) ? name : 'NAME';
+}
+
 async function holdLocks(parsed: Arguments): Promise<number> {
-  if (parsed.has('kind')) throw new UsageError('--kind applies only to lock list, inspect or release');
-  rejectReleaseFlags(parsed, 'acquiring a lock');
   rejectMissingSeparator(parsed, 'lock', ['NAME'], 'If every argument is a lock name, add --hold.');
   const names = parsed.positionals;
   const [name] = names;
@@ -107,12 +98,6 @@ async function holdLocks(parsed: Arguments): Promise<number> {
     acquire: names.length > 1 ? acquireMany(parsed, names) : acquireOne(parsed, name),
     release: async (held, options) => held.release(options),
   });
-}
-
-function rejectReleaseFlags(parsed: Arguments, usage: string): void {
-  for (const option of ['force', 'now', 'fence', 'all', 'reason']) {
-    if (parsed.has(option)) throw new UsageError(`--${option} applies only to lock release, not to ${usage}`);
-  }
 }
 
 function parseMode(parsed: Arguments): LockMode {
@@ -139,7 +124,6 @@ function acquireOne(parsed: Arguments, text: string): Acquire {
     return async (client, { isTry, ...options }) =>
       isTry ? client.tryLock(name, { ...options, mode }) : client.lock(name, { ...options, mode });
   }
-  if (parsed.flag('shared')) throw new UsageError('--shared cannot be combined with --permits');
   if (count !== undefined && count > permits)
     throw new UsageError(`--count must be at most --permits (${permits}), got ${count}`);
   const requested = count === undefined ? {} : { count };

@@ -50,6 +50,15 @@ export const member: Command = {
       default: '10000, or 600000 when waiting',
     },
   },
+  subcommandFlags: {
+    list: [],
+    add: ['name', 'learner', 'wait', 'reason'],
+    update: ['name', 'client-url', 'peer-url', 'reason'],
+    promote: ['wait', 'reason'],
+    demote: ['wait', 'reason'],
+    remove: ['wait', 'reason'],
+    replace: ['name', 'reason'],
+  },
   run: async (parsed) => runSubcommand(subcommands, parsed),
 };
 

@@ -10,10 +10,12 @@ import {
 import { ConclaveError, parseTimeout, withClient } from '../client.ts';
 import type { Arguments, Command } from '../command.ts';
 import { CommandNotStarted, exitCode, UsageError } from '../exit.ts';
-import { holdOptions, parseHoldSettings } from '../hold.ts';
+import { childFlags, holdFlags, holdOptions, parseHoldSettings } from '../hold.ts';
 import { rejectMissingSeparator } from '../missing-separator.ts';
+import { namespaceEnvironment } from '../namespace.ts';
 import { printError, printJson, printLine } from '../output.ts';
 import { onTerminationSignal } from '../signals.ts';
+import { checkStoredName } from '../stored-name.ts';
 import { supervise } from '../supervisor.ts';
 
 export const once: Command = {
@@ -28,7 +30,7 @@ export const once: Command = {
     'Execution is at least once: if this process dies or loses its session, COMMAND is killed and another caller',
     'starts over. Nothing is recorded if COMMAND cannot be started.',
     '',
-    'Environment of COMMAND: CONCLAVE_ONCE, CONCLAVE_FENCE, CONCLAVE_ATTEMPT',
+    'Environment of COMMAND: CONCLAVE_ONCE, CONCLAVE_FENCE, CONCLAVE_ATTEMPT, CONCLAVE_NAMESPACE',
     'JSON, on stderr: {name,ran,state:"done"|"failed",by,fence,attempt,startedAt,endedAt,error?}',
     'JSON with --forget: {name,forgotten}',
   ].join('\n'),
@@ -37,6 +39,8 @@ export const once: Command = {
     ...holdOptions,
   },
   takesCommand: true,
+  subcommandFlags: { 'NAME -- COMMAND': [...holdFlags, ...childFlags], 'NAME --forget': ['forget'] },
+  subcommandOf: (parsed) => (parsed.flag('forget') ? 'NAME --forget' : 'NAME -- COMMAND'),
   run: async (parsed) => {
     const [name, ...extra] = parsed.positionals;
     if (name !== undefined && extra.length === 0 && parsed.flag('forget')) return forget(parsed, name);
@@ -48,11 +52,18 @@ export const once: Command = {
   },
 };
 
+function outcomeKey(name: string): string {
+  return `jobs/once/${encodeURIComponent(name)}`;
+}
+
 /** Deletes the recorded outcome. A run in progress is not affected and still records its outcome. */
 async function forget(parsed: Arguments, name: string): Promise<number> {
   if (parsed.childCommand.length > 0) throw new UsageError('--forget cannot be combined with a command');
   const options = { timeoutMs: parseTimeout(parsed) };
-  const forgotten = await withClient(parsed, async (client) => forgetOnce(client, name, options));
+  const forgotten = await withClient(parsed, async (client) => {
+    await checkStoredName(parsed, client, name, outcomeKey);
+    return forgetOnce(client, name, options);
+  });
   if (parsed.flag('json')) printJson({ name, forgotten });
   else if (forgotten) printLine(`deleted the outcome of ${name}, so it can run again`);
   else printError(`conclave once: ${name}: no outcome recorded`);
@@ -62,6 +73,7 @@ async function forget(parsed: Arguments, name: string): Promise<number> {
 async function runJob(parsed: Arguments, client: Client, name: string): Promise<number> {
   const settings = parseHoldSettings(parsed, 1);
   const { timeoutMs, ttlMs, waitMs } = settings;
+  await checkStoredName(parsed, client, name, outcomeKey);
   const metadata = { pid: `${process.pid}`, program: 'conclave once' };
   const session = await client.session({ ttlMs, metadata, timeoutMs });
   const interrupted = new AbortController();
@@ -76,7 +88,7 @@ async function runJob(parsed: Arguments, client: Client, name: string): Promise<
   let code: number = exitCode.ok;
   const run = async (context: OnceContext): Promise<{ exitCode: number }> => {
     running = true;
-    const result = await runChild(parsed.childCommand, name, context, settings).catch((error: unknown) => {
+    const result = await runChild(parsed, name, context, settings).catch((error: unknown) => {
       throw error instanceof CommandNotStarted ? new JobNotStartedError(error.message, { cause: error }) : error;
     });
     running = false;
@@ -109,14 +121,19 @@ async function runJob(parsed: Arguments, client: Client, name: string): Promise<
 }
 
 async function runChild(
-  command: readonly string[],
+  parsed: Arguments,
   name: string,
   { attempt, fence, remainingMs, signal }: OnceContext,
   { foreground, killAfterMs }: ReturnType<typeof parseHoldSettings>,
 ): ReturnType<typeof supervise> {
-  const environment = { CONCLAVE_ONCE: name, CONCLAVE_FENCE: `${fence}`, CONCLAVE_ATTEMPT: `${attempt}` };
+  const environment = {
+    ...namespaceEnvironment(parsed),
+    CONCLAVE_ONCE: name,
+    CONCLAVE_FENCE: `${fence}`,
+    CONCLAVE_ATTEMPT: `${attempt}`,
+  };
   const title = `conclave once: ${name}`;
-  return supervise({ command, environment, title, signal, remainingMs, killAfterMs, foreground });
+  return supervise({ command: parsed.childCommand, environment, title, signal, remainingMs, killAfterMs, foreground });
 }
 
 /** Prints to stderr, because stdout belongs to the child. */

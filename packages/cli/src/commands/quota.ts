@@ -10,6 +10,7 @@ import {
 } from '../client.ts';
 import { type Arguments, type Command, expectNoArguments, parseInteger, parseSize, runSubcommand } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
+import { checkFullPrefix } from '../namespace.ts';
 import { formatKey, jsonBytes, printJson, printLine, printTable } from '../output.ts';
 
 const resources = { prefix: ['keys', 'bytes'], principal: ['connections', 'watches', 'sessions', 'waiters'] } as const;
@@ -20,7 +21,7 @@ type Target =
 
 export const quota: Command = {
   name: 'quota',
-  usage: 'list | set | delete [--prefix PREFIX | --principal NAME]',
+  usage: 'list | set | delete [--prefix PREFIX | --all | --principal NAME]',
   summary: [
     'Show and change quotas.',
     '',
@@ -32,10 +33,16 @@ export const quota: Command = {
     'JSON: {member,prefixes:[{prefix,resource,used,limit,counting}],principals:[{principal,resource,used,limit}]}',
   ].join('\n'),
   options: {
-    prefix: { type: 'string', value: 'PREFIX', help: 'a key prefix, or "" for all keys' },
+    prefix: { type: 'string', value: 'PREFIX', help: 'a key prefix, including any namespace', conflicts: ['all'] },
+    all: { type: 'boolean', help: 'the empty prefix, which covers all keys' },
     keys: { type: 'string', value: 'N', help: 'set: number of keys under the prefix' },
     bytes: { type: 'string', value: 'N', help: 'set: size of those keys and their values, such as 4096 or 64MiB' },
-    principal: { type: 'string', value: 'NAME', help: 'a principal, or "*" for the defaults' },
+    principal: {
+      type: 'string',
+      value: 'NAME',
+      help: 'a principal, or "*" for the defaults',
+      conflicts: ['prefix', 'all'],
+    },
     connections: { type: 'string', value: 'N', help: "set: the principal's connections to one member" },
     watches: { type: 'string', value: 'N', help: 'set: its watches on one member' },
     sessions: { type: 'string', value: 'N', help: 'set: its sessions and leases in the cluster' },
@@ -44,18 +51,25 @@ export const quota: Command = {
     ...base64Option,
     ...clientOptions,
   },
+  subcommandFlags: {
+    list: ['prefix', 'base64', 'all', 'principal'],
+    set: ['prefix', 'base64', 'all', 'principal', ...resources.prefix, ...resources.principal, 'reason'],
+    delete: ['prefix', 'base64', 'all', 'principal', 'reason'],
+  },
   run: async (parsed) => runSubcommand({ list, set, delete: reset }, parsed),
 };
 
 async function list(parsed: Arguments): Promise<number> {
-  rejectLimitsExcept(parsed, []);
-  return changeAndShow(parsed, parsed.has('prefix') || parsed.has('principal') ? parseTarget(parsed) : null, null);
+  return changeAndShow(parsed, findTarget(parsed), null);
 }
 
 async function set(parsed: Arguments): Promise<number> {
   const target = parseTarget(parsed);
   const allowed: readonly string[] = resources[target.kind];
-  rejectLimitsExcept(parsed, allowed);
+  const otherKind = target.kind === 'prefix' ? 'principal' : 'prefix';
+  const misplaced = resources[otherKind].find((resource) => parsed.has(resource));
+  if (misplaced !== undefined) throw new UsageError(`--${misplaced} requires set --${otherKind}`);
+  if (parsed.has('prefix') && typeof target.name === 'string') checkFullPrefix('--prefix', target.name);
   const given = allowed.filter((resource) => parsed.has(resource));
   if (given.length === 0) throw new UsageError(`set --${target.kind} requires one of --${allowed.join(', --')}`);
   return changeAndShow(parsed, target, Object.fromEntries(given.map((name) => [name, parseLimit(parsed, name)])));
@@ -63,24 +77,20 @@ async function set(parsed: Arguments): Promise<number> {
 
 async function reset(parsed: Arguments): Promise<number> {
   const target = parseTarget(parsed);
-  rejectLimitsExcept(parsed, []);
   return changeAndShow(parsed, target, Object.fromEntries(resources[target.kind].map((name) => [name, null])));
 }
 
-function parseTarget(parsed: Arguments): Target {
-  if (parsed.has('prefix') === parsed.has('principal')) {
-    throw new UsageError('expected either --prefix PREFIX or --principal NAME');
-  }
-  if (parsed.has('prefix')) return { kind: 'prefix', name: parseKey(parsed, parsed.text('prefix') ?? '') };
+function findTarget(parsed: Arguments): Target | null {
+  const [prefix, principal] = [parsed.flag('all') ? '' : parsed.text('prefix'), parsed.text('principal')];
+  if (prefix !== undefined) return { kind: 'prefix', name: parseKey(parsed, prefix) };
   if (parsed.has('base64')) throw new UsageError('--base64 applies only to --prefix');
-  return { kind: 'principal', name: parsed.text('principal') ?? '' };
+  return principal === undefined ? null : { kind: 'principal', name: principal };
 }
 
-function rejectLimitsExcept(parsed: Arguments, allowed: readonly string[]): void {
-  for (const [kind, names] of Object.entries(resources)) {
-    const misplaced = names.find((name) => parsed.has(name) && !allowed.includes(name));
-    if (misplaced !== undefined) throw new UsageError(`--${misplaced} requires set --${kind}`);
-  }
+function parseTarget(parsed: Arguments): Target {
+  const target = findTarget(parsed);
+  if (target === null) throw new UsageError('expected --prefix PREFIX, --all or --principal NAME');
+  return target;
 }
 
 function parseLimit(parsed: Arguments, resource: string): number | null {

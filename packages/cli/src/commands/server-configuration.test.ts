@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { parse } from '../command.ts';
 import { server } from './server.ts';
@@ -11,7 +11,7 @@ function writeConfig(context: TestContext, content: unknown): string {
   const directory = mkdtempSync(join(tmpdir(), 'conclave-config-'));
   context.after(() => rmSync(directory, { recursive: true }));
   const path = join(directory, 'conclave.json');
-  writeFileSync(path, typeof content === 'string' ? content : JSON.stringify(content));
+  writeFileSync(path, typeof content === 'string' || Buffer.isBuffer(content) ? content : JSON.stringify(content));
   return path;
 }
 
@@ -76,6 +76,26 @@ test('a configuration error names the setting and its source', (context) => {
     /electionMs must be at least 3 times heartbeatMs \(100\), got 200/,
   );
   assertInvalid(['--data', 'd', '--id', '1'], {}, /cluster is required/);
+});
+
+test('a file that could be read in two ways is refused', (context) => {
+  for (const [content, message] of [
+    ['{"enforceAccess":true,"enforceAccess":false}', /conclave\.json: "enforceAccess" is set twice/],
+    ['{"members":[{"id":1,"id":2}]}', /"id" is set twice/],
+    [Buffer.from('{"data":"/srv/données"}', 'latin1'), /conclave\.json: the file must be UTF-8/],
+    [Buffer.from('\uFEFF{}', 'utf16le'), /the file must be UTF-8/],
+  ] as const) {
+    assert.throws(() => loadConfiguration(parse(server, ['--config', writeConfig(context, content)]), {}), message);
+  }
+});
+
+test('relative paths in the file do not depend on the working directory', (context) => {
+  const path = writeConfig(context, { data: 'member', id: 1, cluster: 'c', tlsCert: 'tls/a.crt', tlsKey: '/a.key' });
+  const { data, tlsCert, tlsKey } = loadConfiguration(parse(server, ['--config', path]), {});
+  assert.deepEqual(
+    [data, tlsCert, tlsKey],
+    [join(dirname(path), 'member'), join(dirname(path), 'tls/a.crt'), '/a.key'],
+  );
 });
 
 test('docs/server-configuration.md lists every setting with its flag and variable', () => {

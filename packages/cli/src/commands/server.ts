@@ -4,8 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { standardError } from '@conclave/output-file';
 import { type RunningMember, startMember, toMemberOptions } from '@conclave/server';
-import type { Arguments, Command } from '../command.ts';
-import { exitCode, UsageError } from '../exit.ts';
+import { type Arguments, type Command, expectNoPositionals } from '../command.ts';
+import { exitCode } from '../exit.ts';
 import { formatError } from '../output.ts';
 import { exitPromptly, onReloadSignal, onTerminationSignal } from '../signals.ts';
 import { loadConfiguration, memberOptions } from './server-configuration.ts';
@@ -38,8 +38,7 @@ const heapGrowthFlag = '--heap-growing-percent=300';
 const earlyOptimizationFlag = '--interrupt-budget=20000';
 
 async function run(parsed: Arguments): Promise<number> {
-  if (parsed.positionals.length > 0)
-    throw new UsageError(`unexpected argument ${JSON.stringify(parsed.positionals[0])}`);
+  expectNoPositionals(parsed);
   const configuration = loadConfiguration(parsed, process.env);
   if (parsed.flag('print-config')) {
     // The join token is a secret, and this output is meant to be shared.

@@ -18,6 +18,7 @@ export const session: Command = {
     'client has time to stop. Exits with 1 if the session is not found.',
   ].join('\n'),
   options: { ...reasonOption, ...clientOptions },
+  subcommandFlags: { list: [], show: [], end: ['reason'] },
   run: async (parsed) => runSubcommand({ list, show, end }, parsed),
 };
 

@@ -21,6 +21,8 @@ const subcommands: Readonly<Record<string, (parsed: Arguments, file: string) => 
   schedule: async (parsed, directory) => schedule(parsed, directory, parseChunkTimeout(parsed)),
 };
 
+const connectionFlags = Object.keys(clientOptions).filter((flag) => flag !== 'json');
+
 export const snapshot: Command = {
   name: 'snapshot',
   usage: 'save FILE | inspect FILE | restore FILE FLAGS | schedule DIR',
@@ -64,7 +66,7 @@ export const snapshot: Command = {
     'revoke-tokens': { type: 'boolean', help: 'restore: revoke all access tokens; use it for every member or none' },
     'every-ms': { type: 'string', value: 'MS', help: 'schedule: interval between backups', default: '3600000' },
     keep: { type: 'string', value: 'N', help: 'schedule: number of backups to keep', default: '24' },
-    once: { type: 'boolean', help: 'schedule: save one backup and exit, for cron' },
+    once: { type: 'boolean', help: 'schedule: save one backup and exit, for cron', conflicts: ['every-ms'] },
     scratch: {
       type: 'string',
       value: 'DIR',
@@ -84,14 +86,18 @@ export const snapshot: Command = {
       default: `${chunkTimeoutMs}`,
     },
   },
+  subcommandFlags: {
+    save: connectionFlags,
+    inspect: [],
+    restore: ['config', 'data', 'id', 'cluster', 'member', 'incarnation', 'revoke-tokens'],
+    schedule: [...connectionFlags, 'every-ms', 'keep', 'once', 'scratch'],
+  },
   run: async (parsed) => {
     const [name = '', file, ...extra] = parsed.positionals;
     const subcommand = Object.hasOwn(subcommands, name) ? subcommands[name] : undefined;
     if (subcommand === undefined || file === undefined || extra.length > 0) {
       throw new UsageError('expected save FILE, inspect FILE, restore FILE or schedule DIR');
     }
-    if (name !== 'restore' && parsed.has('revoke-tokens'))
-      throw new UsageError('--revoke-tokens applies only to restore');
     if (name === 'save' || name === 'schedule') lowerCpuPriority();
     return subcommand(parsed, file);
   },

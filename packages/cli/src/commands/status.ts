@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { clusterHealth } from '@conclave/client/admin';
 import { clientOptions, parseTarget, parseTimeout } from '../client.ts';
 import { agree, describeCatchUp, describeDisagreement, type Survey, surveyCluster } from '../cluster-survey.ts';
-import type { Command } from '../command.ts';
+import { type Command, expectNoPositionals } from '../command.ts';
 import { exitCode } from '../exit.ts';
 import { colorize, escapeControls, printJson, printLine, printTable, waitForReader } from '../output.ts';
 
@@ -23,6 +23,7 @@ export const status: Command = {
     watch: { type: 'boolean', short: 'w', help: 'refresh every second' },
   },
   run: async (parsed) => {
+    expectNoPositionals(parsed);
     const [target, timeoutMs] = [await parseTarget(parsed), parseTimeout(parsed)];
     for (;;) {
       await using survey = await surveyCluster(target, timeoutMs);

@@ -2,6 +2,7 @@ import type { WatchBatch } from '@conclave/client';
 import { base64Option, ConclaveError, clientOptions, withClient } from '../client.ts';
 import type { Command } from '../command.ts';
 import { exitCode } from '../exit.ts';
+import { namespaceOption } from '../namespace.ts';
 import {
   formatKey,
   formatValue,
@@ -23,8 +24,9 @@ export const watch: Command = {
   options: {
     ...selectorOptions,
     from: { type: 'string', value: 'N', help: 'start at revision N instead of now' },
-    snapshot: { type: 'boolean', help: 'print the current values first' },
+    snapshot: { type: 'boolean', help: 'print the current values first', conflicts: ['from'] },
     ...base64Option,
+    ...namespaceOption,
     ...clientOptions,
     'timeout-ms': { type: 'string', value: 'MS', help: 'connection timeout', default: '10000' },
   },

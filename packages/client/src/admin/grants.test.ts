@@ -15,6 +15,7 @@ test('a scope is one name, a prefix, a range or everything, and formats as it wa
     '*': keys,
     'a\\x20b': ['a b'],
     'a\\x2a': ['a*'],
+    'a\\x2cb\\x2e.\\x22': [],
     'a\\x2f': ['a/'],
     '\\xc3\\xa9': ['é'],
   })) {
@@ -35,7 +36,9 @@ test('every permission has a text form', () => {
 });
 
 test('a grant that could mean more or less than intended is rejected', () => {
-  const scopes = ['', 'a/ b/', 'a/*/b', 'a\\', 'b .. a', 'a ..'].map((scope) => `keys read ${scope}`);
+  const scopes = ['', 'a/ b/', 'a/*/b', 'a\\', 'b .. a', 'a ..', 'a/,b/', 'a..m', '"a/"'].map(
+    (scope) => `keys read ${scope}`,
+  );
   for (const text of [...scopes, '', 'admin a/', 'key read a', 'keys hold a', 'keys read, write', 'sessions read a/']) {
     assert.throws(() => parseGrant(text), { code: 'INVALID_ARGUMENT', message: /^the grant ".*" must/ }, text);
   }

@@ -48,6 +48,8 @@ function parseScope(text: string, words: readonly string[]): KeyRange | null {
 
 function decode(text: string, word: string): Uint8Array {
   if (/\*|\\(?!x[\da-fA-F]{2})/.test(word)) throw invalid(text, 'use * only at its end, and \\ only in \\xNN');
+  // A list, a range without spaces or a quoted name would be taken for one name that nobody uses.
+  if (/[,'"]|\.\./.test(word)) throw invalid(text, 'have one unquoted scope, with a comma, quote or .. only as \\xNN');
   const bytes = word
     .split(/\\x(..)/)
     .flatMap((part, i) => (i % 2 === 0 ? [...toBytes(part, 'grant')] : Number.parseInt(part, 16)));
@@ -82,5 +84,8 @@ function formatScope(range: KeyRange | null): string {
 
 /** Escapes everything but visible ASCII, so that different scopes never look the same. */
 function encode(bytes: Uint8Array): string {
-  return toLatin1(bytes).replace(/[^!-~]|[*\\]/g, (byte) => `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`);
+  return toLatin1(bytes).replace(
+    /[^!-~]|[*\\,'"]|\.(?=\.)/g,
+    (byte) => `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`,
+  );
 }

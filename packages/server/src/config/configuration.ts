@@ -1,4 +1,7 @@
+import { isUtf8 } from 'node:buffer';
 import { readFileSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { findRepeatedField } from '@conclave/protocol';
 import { z } from 'zod';
 import { type MemberOptions, type MemberUrls, OptionError } from './options.ts';
 import { parseAllowed } from './origin-policy.ts';
@@ -86,20 +89,31 @@ const defaults = {
   insecure: false,
 } as const;
 
-/** Reads a JSON file. Throws an OptionError that names the file and everything that is wrong in it. */
+const pathSettings = ['data', 'foundingSecret', 'tlsCert', 'tlsKey', 'auditLog'] as const;
+
+/**
+ * Reads a JSON file. Relative paths in it start at its directory. Throws an OptionError that names the file and
+ * everything that is wrong in it.
+ */
 export function readConfigurationFile(path: string): ConfigurationLayer {
-  let text: string;
+  const layer = { ...validateLayer(readJson(path), path) };
+  for (const name of pathSettings) if (layer[name] !== undefined) layer[name] = resolve(dirname(path), layer[name]);
+  return layer;
+}
+
+function readJson(path: string): unknown {
   try {
-    // Not 'utf8': that would keep a byte order mark, which editors on Windows write and JSON.parse rejects.
-    text = new TextDecoder().decode(readFileSync(path));
+    const bytes = readFileSync(path);
+    if (!isUtf8(bytes)) throw new Error('the file must be UTF-8');
+    // Not toString(): that would keep a byte order mark, which editors on Windows write and JSON.parse rejects.
+    const text = new TextDecoder().decode(bytes);
+    const value: unknown = JSON.parse(text);
+    const repeated = findRepeatedField(text);
+    if (repeated !== null) throw new Error(`${JSON.stringify(repeated)} is set twice`);
+    return value;
   } catch (error) {
-    throw new OptionError(`${path}: ${(error as NodeJS.ErrnoException).code ?? String(error)}`, { cause: error });
-  }
-  try {
-    return validateLayer(JSON.parse(text), path);
-  } catch (error) {
-    if (error instanceof SyntaxError) throw new OptionError(`${path}: ${error.message}`, { cause: error });
-    throw error;
+    const { code, message } = error as NodeJS.ErrnoException;
+    throw new OptionError(`${path}: ${code ?? message}`, { cause: error });
   }
 }
 

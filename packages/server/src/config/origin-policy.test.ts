@@ -59,10 +59,11 @@ test('allowed hosts match exact names, subdomains of dotted names, and hosts of 
 });
 
 test('malformed hosts and malformed or opaque origins are rejected', () => {
-  for (const host of ['*', '*.svc', '.', '', 'http://a', 'a:80', 'a/b', 'a b']) {
+  for (const host of ['*', '*.svc', '.', '', 'http://a', 'a:80', 'a/b', 'a b', 'a#b']) {
     assert.throws(() => new OriginPolicy(() => [], { allowHosts: [host] }), /allowed host must be .*, got "/, host);
   }
-  for (const origin of ['*', 'null', 'app.example', 'chrome-extension://abc', 'file:///a']) {
+  const misread = ['https://a.example/admin', 'https://*.example', 'https://a.example,https://b.example'];
+  for (const origin of ['*', 'null', 'app.example', 'chrome-extension://abc', 'file:///a', ...misread]) {
     assert.throws(
       () => new OriginPolicy(() => [], { allowOrigins: [origin] }),
       /allowed origin must be .*, got "/,

@@ -81,7 +81,7 @@ export function parseAllowed({ allowHosts = [], allowOrigins = [] }: AllowOption
 }
 
 function parseHost(text: string): string {
-  const name = text.includes('/') ? '' : domainToASCII(text).replace(/\.$/, '');
+  const name = /[/\\?#]/.test(text) ? '' : domainToASCII(text).replace(/\.$/, '');
   if (hostNamePattern.test(name.replace(/^\./, ''))) return name;
   const form = 'a host name without a port, such as conclave.example, or .conclave.example to include subdomains';
   throw new OptionError(`allowed host must be ${form}, got ${JSON.stringify(text)}`);
@@ -94,8 +94,10 @@ function parseOrigin(text: string): string {
   const address = text.replace(anyPort, ':1');
   const url = URL.canParse(address) ? new URL(address) : null;
   // The origin of other schemes serializes as "null", which is also the Origin of every sandboxed page.
-  if (url?.protocol === 'http:' || url?.protocol === 'https:') {
+  // Browsers send no path, so one cannot narrow the rule.
+  if (url !== null && /^https?:\/\/[^*/@]+\/$/.test(url.href)) {
     return address === text ? url.origin : `${url.protocol}//${url.hostname}:*`;
   }
-  throw new OptionError(`allowed origin must be an origin such as https://app.example, got ${JSON.stringify(text)}`);
+  const form = 'an origin such as https://app.example, without a path or wildcard host';
+  throw new OptionError(`allowed origin must be ${form}, got ${JSON.stringify(text)}`);
 }

@@ -101,6 +101,7 @@ test('an invalid body is an error that names the problem', () => {
     ['{"value":"a b","encoding":"base64"}', /^value must be base64/],
     ['{"value":"\\ud800"}', /^value must not contain unpaired surrogates/],
     ['{"value":"a","ifRevision":"3"}', /^ifRevision must be a revision.*, got "3"/],
+    ['{"value":"a","ifRevision":1,"ifRevision":2}', /^the field "ifRevision" must be given once/],
     ['{"value":"a","ifRevision":-1}', /^ifRevision must be a revision/],
     ['{"value":"a","ifRevision":null}', /^ifRevision must be a revision.*, got null/],
     [Uint8Array.from([...Buffer.from('{"value":"'), 0xff, ...Buffer.from('"}')]), /^the body is not JSON/],

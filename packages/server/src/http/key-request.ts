@@ -1,7 +1,7 @@
 // Parses `/v1/keys` requests. Parsing is strict, because a lenient parser could turn a typo into a request for other
 // keys. All functions throw ProtocolError.
 import type { IncomingMessage } from 'node:http';
-import { type Identity, limits, ProtocolError } from '@conclave/protocol';
+import { findRepeatedField, type Identity, limits, ProtocolError } from '@conclave/protocol';
 
 export type Parameters = ReadonlyMap<string, string>;
 
@@ -59,6 +59,12 @@ export function parseIdempotencyKey({ headersDistinct }: IncomingMessage): Ident
   return { by: 'key', key: bytes };
 }
 
+/** Ignoring one of these headers would turn a conditional write into an unconditional one. */
+export function rejectConditionHeaders({ headers }: Pick<IncomingMessage, 'headers'>): void {
+  const name = ['if-match', 'if-none-match', 'if-unmodified-since'].find((header) => header in headers);
+  if (name !== undefined) throw invalid(`the ${name} header is not supported: use ifRevision in the body of a PUT`);
+}
+
 export interface PutBody {
   readonly value: Uint8Array;
   /** Write only if the key was last modified at this revision. 0 means that the key must not exist. */
@@ -112,11 +118,17 @@ function hasManyValues(json: Uint8Array): boolean {
 
 /** Parses UTF-8 JSON with an optional byte order mark. Rejects invalid bytes instead of replacing them. */
 function parseJson(bytes: Uint8Array): unknown {
+  let text: string;
+  let value: unknown;
   try {
-    return JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes));
+    text = new TextDecoder('utf-8', { fatal: true }).decode(bytes);
+    value = JSON.parse(text);
   } catch (error) {
     throw invalid(`the body is not JSON: ${error instanceof Error ? error.message : String(error)}`);
   }
+  const repeated = findRepeatedField(text);
+  if (repeated !== null) throw invalid(`the field ${formatValue(repeated)} must be given once`);
+  return value;
 }
 
 function decodeKey(name: string, text: string, parameters: Parameters): Uint8Array {

@@ -9,6 +9,7 @@ import {
   parseParameters,
   parsePrefix,
   parsePutBody,
+  rejectConditionHeaders,
 } from './key-request.ts';
 import type { LoopbackConnection, RequestOptions } from './loopback.ts';
 
@@ -34,6 +35,7 @@ export async function handleKeys(connection: LoopbackConnection, request: Incomi
     case 'DELETE': {
       if (key === '') throw new ProtocolError('INVALID_ARGUMENT', `the key is missing in the path ${keysPath}/KEY`);
       const bytes = parseKey(key, parseParameters(url, ['keyEncoding']));
+      rejectConditionHeaders(request);
       const write = { identity: parseIdempotencyKey(request) };
       return method === 'PUT' ? put(connection, bytes, request, write) : remove(connection, bytes, request, write);
     }

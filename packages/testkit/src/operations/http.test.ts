@@ -111,6 +111,8 @@ test('a request with a missing or ambiguous key is rejected', async () => {
     String((await request('/v1/keys/stays', 'DELETE', { ifRevision: 1 })).body['message']),
     /must not have a body/,
   );
+  const conditional = await request('/v1/keys/stays', 'DELETE', undefined, { 'if-match': '"1"' });
+  assert.match(String(conditional.body['message']), /the if-match header is not supported/);
   assert.equal((await request('/v1/keys/stays')).status, 200);
 });
 

@@ -28,6 +28,11 @@ const maxKeptLines = 2_000;
 const maxShownLines = 40;
 const killTimeoutMs = 5_000;
 
+/** These configure the test run. The `conclave` command would warn that it does not know them. */
+const withoutHarnessVariables = Object.fromEntries(
+  ['REQUIRE', 'KEEP', 'SHOW', 'PROPERTY_RUNS'].map((name) => [`CONCLAVE_${name}`, undefined]),
+);
+
 interface Waiter {
   readonly check: (line: ChildLine) => boolean;
   readonly settle: () => void;
@@ -48,7 +53,7 @@ export class Child implements AsyncDisposable {
     this.#process = spawn(options.program ?? process.execPath, args, {
       detached: true,
       stdio: ['ignore', 'pipe', 'pipe'],
-      env: { ...process.env, ...familyEnvironment(this.#family), ...options.env },
+      env: { ...process.env, ...withoutHarnessVariables, ...familyEnvironment(this.#family), ...options.env },
       ...(options.cwd !== undefined && { cwd: options.cwd }),
     });
     this.#collect('stdout');

@@ -10,7 +10,7 @@ const head = [
   '# The command line',
   'Generated from `--help` by `npm run reference`. See also the [notes on scripting](../../packages/cli/README.md#scripting).',
   'To pass an argument that starts with a dash, put it after `--`.',
-  'Connection flags such as `--endpoints`, and `--json`, can also come before the command.',
+  'Connection flags such as `--endpoints`, `--namespace` and `--json` can also come before the command.',
   '## Exit codes',
 ].join('\n\n');
 

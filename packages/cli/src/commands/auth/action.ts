@@ -17,6 +17,8 @@ export interface Action {
   /** Placeholders of the positional arguments. The last one can be repeated if it ends with `…`. */
   readonly operands?: readonly string[];
   readonly flags?: readonly string[];
+  /** Changes nothing, so there is no `--reason` to record. */
+  readonly isReadOnly?: true;
   readonly help: string;
   /** Validates the command line before the command connects. */
   readonly prepare: (parsed: Arguments, ...operands: string[]) => Work;

@@ -4,6 +4,7 @@ import { type Action, formatTime, report } from './action.ts';
 export const auditActions: readonly Action[] = [
   {
     name: 'audit',
+    isReadOnly: true,
     flags: ['subject', 'limit', 'before'],
     help: 'Show who changed rules, members or settings, or revoked locks or sessions',
     prepare: (parsed) => {

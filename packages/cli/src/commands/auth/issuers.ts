@@ -10,7 +10,7 @@ import { formatRule, parseRule } from './claim-rules.ts';
 import { reportRevocation } from './revocation.ts';
 
 export const issuerActions: readonly Action[] = [
-  { name: 'issuer list', help: 'List the trusted issuers of JWTs', prepare: () => list },
+  { name: 'issuer list', isReadOnly: true, help: 'List the trusted issuers of JWTs', prepare: () => list },
   {
     name: 'issuer set',
     operands: ['NAME'],

@@ -9,8 +9,8 @@ import { describeAdminCredentials, memberRows } from './admins.ts';
 import { reportRevocation } from './revocation.ts';
 
 export const modeActions: readonly Action[] = [
-  { name: 'whoami', help: 'Show your principal and what it may do', prepare: () => showIdentity },
-  { name: 'status', help: 'Show the mode and all admin credentials', prepare: () => showStatus },
+  { name: 'whoami', isReadOnly: true, help: 'Show your principal and what it may do', prepare: () => showIdentity },
+  { name: 'status', isReadOnly: true, help: 'Show the mode and all admin credentials', prepare: () => showStatus },
   relax('observe', 'Allow requests that the rules would refuse, but log and count them'),
   {
     name: 'enforce',

@@ -10,7 +10,12 @@ import { type Action, type Context, report } from './action.ts';
 import { reportRevocation } from './revocation.ts';
 
 export const principalActions: readonly Action[] = [
-  { name: 'principal list', help: 'List people, services and blocked workloads', prepare: () => list },
+  {
+    name: 'principal list',
+    isReadOnly: true,
+    help: 'List people, services and blocked workloads',
+    prepare: () => list,
+  },
   {
     name: 'principal set',
     operands: ['NAME'],

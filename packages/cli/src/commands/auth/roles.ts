@@ -1,10 +1,12 @@
 import { compileGrants, deleteRole, getAccessRules, setRole } from '@conclave/client/admin';
+import { warnIfOutsideNamespace } from '../../namespace.ts';
 import { type Action, labeledRows, report } from './action.ts';
 import { reportRevocation } from './revocation.ts';
 
 export const roleActions: readonly Action[] = [
   {
     name: 'role list',
+    isReadOnly: true,
     help: 'List roles and their grants',
     prepare:
       (parsed) =>
@@ -24,6 +26,11 @@ export const roleActions: readonly Action[] = [
     prepare: (_parsed, role, ...grants) => {
       // Throws if a grant is malformed.
       compileGrants(grants);
+      for (const grant of grants) {
+        const [, , scope] = grant.trim().split(/\s+/);
+        if (scope !== undefined)
+          warnIfOutsideNamespace(`the grant '${grant}'`, (namespace) => scope.startsWith(namespace));
+      }
       return async (context) => {
         await setRole(context.client, role, grants, context.call);
         await reportRevocation(context, { role, grants }, `role ${role} set`, {

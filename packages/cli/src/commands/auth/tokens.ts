@@ -14,7 +14,7 @@ const lifetimeFlags = ['days', 'hours', 'no-expiry'];
 export const tokenFlags: readonly string[] = [...lifetimeFlags, 'note', 'out'];
 
 export const tokenActions: readonly Action[] = [
-  { name: 'token list', help: 'List access tokens, without their secrets', prepare: () => list },
+  { name: 'token list', isReadOnly: true, help: 'List access tokens, without their secrets', prepare: () => list },
   {
     name: 'token create',
     operands: ['PRINCIPAL'],
