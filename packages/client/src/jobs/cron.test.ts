@@ -125,6 +125,14 @@ test('catchUp none skips missed firings, except within the grace period', async 
   assert.deepEqual(late.firings, [late.last.getTime()]);
 });
 
+test('graceMs also limits how far catchUp latest and all go back', async (context) => {
+  const { firings, last } = await runCatchUp(context, 'all', { graceMs: 2 * hourMs });
+  assert.deepEqual(firings, [last.getTime() - hourMs, last.getTime()]);
+  for (const catchUp of ['latest', 'all'] as const) {
+    assert.deepEqual((await runCatchUp(context, catchUp, { graceMs: 60_000 })).firings, []);
+  }
+});
+
 test('another instance retries a run whose instance was partitioned', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();

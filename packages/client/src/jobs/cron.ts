@@ -69,8 +69,8 @@ export interface CronOptions {
   /** IANA time zone of the schedule. Default: `UTC`, regardless of the machine's time zone. */
   readonly timezone?: string;
   /**
-   * With `catchUp: 'none'`, how many milliseconds late a run may still start, 0 to `Infinity`. Default: `ttlMs` plus
-   * 10,000, so that the takeover from a crashed instance skips no firing.
+   * How many milliseconds late a firing may still start, 0 to `Infinity`. Default with `catchUp: 'none'`: `ttlMs` plus
+   * 10,000, so that the takeover from a crashed instance skips no firing. Otherwise `Infinity`.
    */
   readonly graceMs?: number;
   /** Milliseconds until another instance takes over from a crashed one, 1,000 to 300,000. Default: 15,000. */
@@ -312,7 +312,8 @@ class CronInstance implements CronHandle {
   #findDue(state: CronState, currentTime: Date): { readonly firing: Date; readonly runs: boolean } | null {
     // The instance that started this run lost its lock before it recorded an outcome.
     if (state.running !== null) return { firing: state.running.firing, runs: true };
-    const { catchUp = 'none', ttlMs = bounds.defaultSessionTtlMs, graceMs = ttlMs + graceMarginMs } = this.#options;
+    const { catchUp = 'none', ttlMs = bounds.defaultSessionTtlMs } = this.#options;
+    const { graceMs = catchUp === 'none' ? ttlMs + graceMarginMs : Number.POSITIVE_INFINITY } = this.#options;
     const schedules = [this.#schedule];
     // Until a change of schedule is recorded, only the firings that both schedules name can have been missed.
     if (!this.#follows(state)) {
@@ -320,10 +321,13 @@ class CronInstance implements CronHandle {
       if (previous === null) return null;
       schedules.push(previous);
     }
-    const firing = findFiring(schedules, catchUp === 'all' ? 'first' : 'last', state.last, currentTime);
-    if (firing === null) return null;
-    const lateMs = currentTime.getTime() - firing.getTime();
-    return { firing, runs: catchUp !== 'none' || lateMs <= Math.max(minGraceMs, graceMs) };
+    const expiredUntil = new Date(
+      Math.max(state.last.getTime(), currentTime.getTime() - Math.max(minGraceMs, graceMs)),
+    );
+    const firing = findFiring(schedules, catchUp === 'all' ? 'first' : 'last', expiredUntil, currentTime);
+    if (firing !== null) return { firing, runs: true };
+    const expired = findFiring(schedules, 'last', state.last, expiredUntil);
+    return expired === null ? null : { firing: expired, runs: false };
   }
 
   async #execute(lock: Lock, state: CronState, firing: Date): Promise<void> {

@@ -41,6 +41,7 @@ test('a schedule fires on the days that a search of every day finds', () => {
     '1,30 * *': (date) => [1, 30].includes(day(date)),
     '1 * WED': (date) => day(date) === 1 || weekday(date) === 3,
     '13 * +FRI': (date) => day(date) === 13 && weekday(date) === 5,
+    '*/2 * +SAT': (date) => day(date) % 2 === 1 && weekday(date) === 6,
     '* * 7': (date) => weekday(date) === 0,
     '1 */3 *': (date) => day(date) === 1 && date.getUTCMonth() % 3 === 0,
     '29 2 *': (date) => day(date) === 29 && date.getUTCMonth() === 1,
@@ -105,6 +106,11 @@ test('when the clocks change, a fixed time fires once and an interval follows re
   }
 });
 
+test('a firing is the latest one from its first millisecond on, and no earlier', () => {
+  const firings = [0, 1_000, 2_000];
+  compare('* * * * * *', 'UTC', firings, [0, 1, 500, 999, 1_000, 1_001, 1_999]);
+});
+
 test('a schedule that never fires or could be misread is rejected', () => {
   for (const [expression, zone, message] of [
     ['0 0 31 2 *', 'UTC', /would never run/],
@@ -112,6 +118,8 @@ test('a schedule that never fires or could be misread is rejected', () => {
     ['*/30 2 8-14 3 +SUN', 'America/New_York', /would never run/],
     ['0 12 * * ? *', 'UTC', /Quartz and AWS/],
     ['0 0 12 ? * 2', 'UTC', /Quartz and AWS/],
+    ['0 0 1-7 * */7', 'UTC', /disagree/],
+    ['0 0 0 */2 * SAT', 'UTC', /disagree/],
     ['0 0 12 * * * 2030', 'UTC', /5 or 6 parts/],
     ['0 12 * * * 2030', 'UTC', /2030/],
     ['2030-01-01T00:00:00', 'UTC', /not a date/],

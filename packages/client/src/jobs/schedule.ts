@@ -28,8 +28,8 @@ export function parseSchedule(expression: string, timezone: string): Schedule {
       expression,
       timezone,
       next: (after) => cron.nextRun(after),
-      // `previousRuns` excludes the whole second that it starts from.
-      latest: (time) => cron.previousRuns(1, new Date(time.getTime() + 1_000))[0] ?? null,
+      // `previousRuns` excludes the millisecond that it starts from.
+      latest: (time) => cron.previousRuns(1, new Date(time.getTime() + 1))[0] ?? null,
     };
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
@@ -47,6 +47,14 @@ function rejectAmbiguous(expression: string, timezone: string): void {
     );
   }
   if (expression.includes(':')) throw new Error('expected [SECOND] MINUTE HOUR DAY MONTH WEEKDAY, not a date or time');
+  // Debian's cron requires both fields to match if one of them starts with "*". croner requires only one.
+  const [day = '*', , weekday = '*'] = expression.trim().split(/\s+/).slice(-3);
+  if (day !== '*' && weekday !== '*' && !weekday.startsWith('+') && (day.startsWith('*') || weekday.startsWith('*'))) {
+    throw new Error(
+      `cron programs disagree on whether day ${day} and weekday ${weekday} must both match. ` +
+        `Write +${weekday} to require both, or a range in place of "*" to accept either`,
+    );
+  }
   // For example, Intl reads BST as Bangladesh, and EST has no daylight saving time.
   if (/^(?!UTC|GMT)[A-Z]{3}$/i.test(timezone)) {
     throw new Error('time zone abbreviations are ambiguous. Use a name such as Europe/London');
