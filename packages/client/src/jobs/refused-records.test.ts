@@ -35,7 +35,7 @@ async function runThreeFirings(client: Client, refuse: () => Promise<unknown>): 
 test('a scheduled job continues without its history at a key quota', async (context) => {
   const { client } = await (await Harness.start(context, 1)).client();
   const errors = await runThreeFirings(client, () => setPrefixQuota(client, 'jobs/', { keys: 1 }));
-  assert.match(errors, /missing from the history: .* the quota is 1/);
+  assert.match(errors, /missing from the history: .* quota of 1 keys/);
 });
 
 test('a scheduled job starts and continues at a full byte quota', async (context) => {
