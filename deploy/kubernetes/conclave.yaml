@@ -8,7 +8,7 @@
 #   kubectl -n conclave exec conclave-0 -- conclave auth token create ana --role admin --data /data/member
 #   kubectl -n conclave delete secret conclave-founding
 # Without the founding secret, pods that lose their volumes cannot found an empty cluster in the place of this one.
-# docs/upgrading.md shows how to replace such a pod.
+# docs/upgrading.md shows how to replace such a pod, and docs/disaster.md how to restore a backup.
 # cert-manager can maintain conclave-tls instead. Members load a renewed certificate without a restart.
 # Adjust the image, storage class and sizes. If you rename the StatefulSet, Service or Namespace, update the member URLs.
 # Programs in the cluster connect to wss://conclave.conclave.svc:7400, with certs/ca.crt and a token.
@@ -66,7 +66,8 @@ spec:
   replicas: 3
   # Start all pods together, because a lone member has no quorum and never becomes ready. Updates still roll one by one.
   podManagementPolicy: Parallel
-  updateStrategy: { type: RollingUpdate }
+  # With the partition spelled out, a deleted pod always comes back with the current template.
+  updateStrategy: { type: RollingUpdate, rollingUpdate: { partition: 0 } }
   # Let a restarted member catch up before the next one stops.
   minReadySeconds: 10
   selector:

@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { type Client, ConclaveError, type ConclaveErrorCode, type ConnectOptions, connect } from '@conclave/client';
 import { readCaFile } from '@conclave/client/internal';
@@ -58,7 +58,11 @@ export interface Target extends Pick<ConnectOptions, 'ca' | 'credentials'> {
 export async function parseTarget(parsed: Arguments): Promise<Target> {
   if (parsed.has('data')) return { endpoints: [`unix:${await findAdminSocket(parsed)}`] };
   // Without --ca, the SDK reads $CONCLAVE_CA.
-  return { endpoints: parseEndpoints(parsed), ca: parseCaFile(parsed, 'ca'), credentials: parseCredentials(parsed) };
+  return {
+    endpoints: parseEndpoints(parsed),
+    ca: parseCaFile(parsed, 'ca'),
+    credentials: await parseCredentials(parsed),
+  };
 }
 
 async function findAdminSocket(parsed: Arguments): Promise<string> {
@@ -67,7 +71,8 @@ async function findAdminSocket(parsed: Arguments): Promise<string> {
   if (conflict !== undefined) throw new UsageError(`--data cannot be combined with --${conflict}`);
   const path = (await import('@conclave/server')).adminSocketPath(directory);
   try {
-    statSync(path);
+    // After `statSync` on a socket or pipe, Node.js stops resolving symbolic links, and the next import can fail.
+    await stat(path);
   } catch (error) {
     // A missing socket is left to `connect`, because the member may be starting.
     if ((error as NodeJS.ErrnoException).code === 'EACCES') {

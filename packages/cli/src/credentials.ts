@@ -1,5 +1,5 @@
-import { readFileSync, statSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { readFileSync } from 'node:fs';
+import { readFile, stat } from 'node:fs/promises';
 import type { Credentials } from '@conclave/client';
 import type { Arguments } from './command.ts';
 import { UsageError } from './exit.ts';
@@ -8,7 +8,7 @@ import { UsageError } from './exit.ts';
 const tokensByPipe = new Map<string, string>();
 
 /** Reads `--token-file`, `$CONCLAVE_TOKEN` or `$CONCLAVE_TOKEN_FILE`. A token in a flag would show in `ps`. */
-export function parseCredentials(parsed: Arguments): Credentials | undefined {
+export async function parseCredentials(parsed: Arguments): Promise<Credentials | undefined> {
   const path = parsed.text('token-file');
   if (path !== undefined) return fromFile('--token-file', path);
   const { CONCLAVE_TOKEN: token = '', CONCLAVE_TOKEN_FILE: file = '' } = process.env;
@@ -16,11 +16,11 @@ export function parseCredentials(parsed: Arguments): Credentials | undefined {
   return file === '' ? undefined : fromFile('$CONCLAVE_TOKEN_FILE', file);
 }
 
-function fromFile(source: string, path: string): Credentials {
+async function fromFile(source: string, path: string): Promise<Credentials> {
   try {
     const token = tokensByPipe.get(path) ?? readFileSync(path, 'utf8');
     // A long-running command picks up a rotated token.
-    if (statSync(path).isFile()) return async () => readFile(path, 'utf8');
+    if ((await stat(path)).isFile()) return async () => readFile(path, 'utf8');
     tokensByPipe.set(path, token);
     return token;
   } catch (error) {

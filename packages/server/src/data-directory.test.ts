@@ -6,8 +6,9 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MemberId } from '@conclave/member';
-import { encodeJoinToken, joinSecretBytes } from '@conclave/protocol';
-import { resolveIdentity } from './config/identity.ts';
+import { encodeJoinToken, joinSecretBytes, restoredClusterId } from '@conclave/protocol';
+import { initStorage } from '@conclave/storage';
+import { foundingIdentity, initialConfiguration, resolveIdentity } from './config/identity.ts';
 import type { FoundingOptions, MemberOptions } from './config/options.ts';
 import { openDataDirectory } from './data-directory.ts';
 import { startMember } from './start-member.ts';
@@ -81,6 +82,20 @@ test('without the file of its secret, a founder restarts but does not found the 
   assert.equal(existsSync(options.directory), false);
 });
 
+test('a restored member asks for a new founding secret, and ignores a token of the old cluster', async () => {
+  const options = founder('127.0.0.1', [1, 2, 3]);
+  const { clusterId: original, id: memberId, members } = foundingIdentity(options);
+  const clusterId = restoredClusterId(original, '0123abcd');
+  const configuration = initialConfiguration(members);
+  await initStorage({ directory: options.directory, clusterId, memberId, configuration, reserveBytes: 0 });
+  await assert.rejects(open({ ...options, foundingSecret: join(root, 'deleted') }), /need the same new file/);
+  const foundingSecret = secretFile(secret);
+  const restored = await open({ ...options, foundingSecret, join: tokenFor(original, 4, 1) }, { meetsPeer: true });
+  assert.deepEqual([restored.clusterId, restored.id], [clusterId, 1]);
+  rmSync(foundingSecret);
+  assert.equal((await open({ ...options, foundingSecret, insecure: true })).by, 'none');
+});
+
 test('the list of members can change once the cluster is founded, and its name cannot', async () => {
   const options = founder('127.0.0.1', [1, 2, 3]);
   const { members } = founder('127.0.0.1', [1, 2, 4]);
@@ -129,6 +144,13 @@ test('a join token that all servers receive replaces only the member at its addr
   assert.deepEqual(await open({ ...lost, join: tokenFor(clusterId, 5, 1) }), { ...joined, by: 'none' });
 });
 
+test('a member ignores the token of its predecessor', async () => {
+  const options = founder('127.0.0.1', [1, 2, 3]);
+  const { clusterId } = foundingIdentity(options);
+  await open({ ...options, join: tokenFor(clusterId, 5, 1) }, { meetsPeer: true });
+  assert.equal((await open({ ...options, join: tokenFor(clusterId, 4, 1) })).id, 5);
+});
+
 test('a join token never replaces a directory with data, or joins a cluster of another name', async () => {
   const options = founder('127.0.0.1', [1, 2, 3]);
   const first = await open(options, { meetsPeer: true });
@@ -140,6 +162,15 @@ test('a join token never replaces a directory with data, or joins a cluster of a
     open({ ...founder(), cluster: 'other', join: token }),
     /for the cluster orders, but --cluster is other/,
   );
+});
+
+test('a join token does not replace a sole member, which has data without having met a peer', async () => {
+  const options = { ...founder('127.0.0.1', [1]), listen: '127.0.0.1:0', listenPeer: '127.0.0.1:0' };
+  const running = await startMember({ ...options, electionMs: 60, heartbeatMs: 20, logLevel: 'silent' });
+  while (running.member.keys.size === 0) await sleep(5);
+  await running.stop();
+  const token = tokenFor(running.member.status.clusterId, 2, 1);
+  await assert.rejects(open({ ...options, join: token }), /holds the data of member 1/);
 });
 
 test('a member whose key file is missing, damaged or exchanged does not run', { timeout: 60_000 }, async () => {

@@ -37,9 +37,11 @@ export class Founding {
     const { directory, foundingSecret, members } = this.#options;
     // The value is left out, because it may be the secret itself.
     if (foundingSecret !== undefined && this.#secret === null) {
+      const remedy = isRestored(clusterId)
+        ? `All restored members need the same new file: ${howToCreate}`
+        : 'If this member lost its disk, replace it or restore a backup (see docs/disaster.md)';
       throw new OptionError(
-        `cannot found a cluster in ${directory}: --founding-secret is not the path of a readable file. ` +
-          'If this member lost its disk, replace it or restore a backup (see docs/disaster.md)',
+        `cannot found a cluster in ${directory}: --founding-secret is not the path of a readable file. ${remedy}`,
       );
     }
     if (members.length !== founders.length || members.some(({ id }) => !founders.includes(id))) {

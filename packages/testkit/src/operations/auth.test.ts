@@ -139,7 +139,7 @@ test('every command and program in docs/quotas.md and docs/security.md works', a
   const pages = ['quotas.md', 'security.md'].map((name) => readFileSync(join(root, 'docs', name), 'utf8'));
   const page = pages
     .join('')
-    .replaceAll('/var/lib/conclave', cluster.optionsOf(1).directory)
+    .replaceAll('/var/lib/conclave/member', cluster.optionsOf(1).directory)
     // The providers are unreachable here, so their keys are stored. identity-provider.test.ts covers fetching.
     .replaceAll(/--(?:keys-url|keys-ca|bearer-file) \S+/g, '')
     .replaceAll(/issuer set (?!web)\w+/g, '$& --keys provider.crt');

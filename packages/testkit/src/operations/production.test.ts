@@ -101,8 +101,8 @@ test('the guides lead from empty servers through a replacement, an upgrade and t
     await loseDisks('$S3');
     await setLimit(4);
     await loseDisks('$S2');
-    const sections = ['Recover from a lost majority', 'Restore a backup'];
-    await run(loadSession, ...sections.flatMap((name) => shellBlocks('disaster.md', name)));
+    const [_chooseBackup, ...restore] = shellBlocks('disaster.md', 'Restore a backup');
+    await run(loadSession, ...shellBlocks('disaster.md', 'Recover from a lost majority'), ...restore);
     await waitForApplication(4, 2);
   });
 });

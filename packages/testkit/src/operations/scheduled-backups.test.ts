@@ -23,25 +23,9 @@ test('scheduled backups are verified by a restore and rotated, and a failed back
   });
   const endpoint = `ws://127.0.0.1:${member.clientPort}`;
   const backups = join(directory.path, 'backups');
+  const paths = ['--scratch', directory.path, '--data', join(directory.path, 'member')];
   const runBackup = async (): Promise<{ code: number | null; stdout: string }> =>
-    runConclave(
-      [
-        'snapshot',
-        'schedule',
-        backups,
-        '--once',
-        '--keep',
-        '2',
-        '--json',
-        '--timeout-ms',
-        '5000',
-        '--scratch',
-        directory.path,
-      ],
-      {
-        env: { CONCLAVE_ENDPOINTS: endpoint },
-      },
-    );
+    runConclave(['snapshot', 'schedule', backups, '--once', '--keep', '2', '--json', '--timeout-ms', '5000', ...paths]);
   const listBackups = (): string[] => readdirSync(backups).filter((name) => name.endsWith('.snapshot'));
   {
     await using client = await connect({ endpoints: [endpoint], identity: 'idempotency-key' });
