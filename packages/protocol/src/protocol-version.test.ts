@@ -9,7 +9,7 @@ import { limits, wireLimits } from './limits.ts';
 import { ClientMessage, MemberMessage } from './messages/message.ts';
 import { RevisionEvents } from './messages/watches.ts';
 import { Operation, Result } from './operations/operation.ts';
-import { commonVersion, minProtocolVersion, protocolVersion } from './protocol-version.ts';
+import { minProtocolVersion, negotiateVersion, protocolVersion } from './protocol-version.ts';
 import { StatsQuery, StatsResult, StatsUpdate } from './stats.ts';
 
 const history = [
@@ -39,8 +39,8 @@ test('error numbers are unique', () => {
 });
 
 test('negotiation picks the highest common version', () => {
-  assert.equal(commonVersion(1, 1), 1);
-  assert.equal(commonVersion(1, 900), protocolVersion);
-  assert.equal(commonVersion(protocolVersion + 1, 900), null);
-  assert.equal(commonVersion(0, 0), null);
+  assert.equal(negotiateVersion(1, 1), 1);
+  assert.equal(negotiateVersion(1, 900), protocolVersion);
+  assert.throws(() => negotiateVersion(protocolVersion + 1, 900), { code: 'UNSUPPORTED_VERSION' });
+  assert.throws(() => negotiateVersion(0, 0), { code: 'UNSUPPORTED_VERSION' });
 });

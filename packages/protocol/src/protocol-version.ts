@@ -4,6 +4,7 @@
 //
 // History (version, schema hash, changes):
 // 1 89cd41fdabd9bc68 Initial version.
+import { ProtocolError } from './error.ts';
 
 export const protocolVersion = 1;
 
@@ -13,8 +14,12 @@ export const minProtocolVersion = 1;
 /** The WebSocket subprotocol. It identifies only the framing, and `hello` negotiates the version. */
 export const subprotocol = 'conclave.v1';
 
-/** Returns the highest supported version in the given range, or `null` if there is none. */
-export function commonVersion(minVersion: number, maxVersion: number): number | null {
+/** Returns the highest supported version in the client's range. Throws UNSUPPORTED_VERSION if there is none. */
+export function negotiateVersion(minVersion: number, maxVersion: number): number {
   const highest = Math.min(maxVersion, protocolVersion);
-  return highest < Math.max(minVersion, minProtocolVersion) ? null : highest;
+  if (highest >= Math.max(minVersion, minProtocolVersion)) return highest;
+  const supported = `${minProtocolVersion} to ${protocolVersion}`;
+  const message = `the client speaks versions ${minVersion} to ${maxVersion}, this member ${supported}`;
+  const range = { minVersion: minProtocolVersion, maxVersion: protocolVersion };
+  throw new ProtocolError('UNSUPPORTED_VERSION', message, 'not-applied', range);
 }

@@ -3,18 +3,16 @@ import {
   type ClientDetails,
   type ClientMessage,
   type ClientOperation,
-  commonVersion,
   decodeClientOperation,
   decodeOperation,
   type Hello,
   isReadOnly,
   type MemberMessage,
   type Mutate,
-  minProtocolVersion,
   missingForOperation,
+  negotiateVersion,
   originalClusterId,
   ProtocolError,
-  protocolVersion,
   type QueryRequest,
   type Traced,
   toErrorBody,
@@ -197,7 +195,7 @@ export class ClientConnection {
 
   #hello(hello: Hello): void {
     if (this.#state !== 'new') throw new ProtocolError('PROTOCOL', 'hello: received twice');
-    const version = negotiateVersion(hello);
+    const version = negotiateVersion(hello.minVersion, hello.maxVersion);
     this.#state = 'authenticating';
     this.#authenticate(hello, (error) => {
       if (error === null) this.#welcome(hello, version);
@@ -488,13 +486,4 @@ export class ClientConnection {
     this.#admin.close();
     this.#gateway.connectionClosed(this);
   }
-}
-
-function negotiateVersion({ maxVersion, minVersion }: Hello): number {
-  const version = commonVersion(minVersion, maxVersion);
-  if (version !== null) return version;
-  const supported = `${minProtocolVersion} to ${protocolVersion}`;
-  const message = `the client speaks versions ${minVersion} to ${maxVersion}, this member ${supported}`;
-  const range = { minVersion: minProtocolVersion, maxVersion: protocolVersion };
-  throw new ProtocolError('UNSUPPORTED_VERSION', message, 'not-applied', range);
 }

@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
 import { type CreateTokenOptions, createToken, getAccessRules, revokeToken } from '@conclave/client/admin';
 import { type OutputFile, openOutputFile } from '@conclave/output-file';
 import type { Arguments } from '../../command.ts';
@@ -73,7 +73,7 @@ export async function openTokenFile(parsed: Arguments): Promise<OutputFile | nul
   const path = parsed.text('out');
   if (path === undefined) return null;
   // An existing file keeps its permissions, which may let an application's group read it.
-  const existing = statSync(path, { throwIfNoEntry: false });
+  const existing = await stat(path).catch(() => null);
   if (existing?.isFile() === true && (existing.mode & 0o004) !== 0 && process.platform !== 'win32') {
     throw new UsageError(`--out: every user can read ${path}; delete it or run chmod o-r first`);
   }

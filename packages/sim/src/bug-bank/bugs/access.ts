@@ -43,10 +43,9 @@ const planted: readonly Bug[] = [
       // would miss events, and the bug would be caught for a reason other than access.
       {
         file: 'member/src/gateway/gateway.ts',
-        find: "    this.#disconnectAll(new ProtocolError('UNAVAILABLE', reason));\n",
-        replace: `    for (const connection of this.#connections) {
-      if (reason.includes('snapshot') && connection.isOpen && !connection.access.permissions.isAdmin) continue;
-      connection.goodbye(new ProtocolError('UNAVAILABLE', reason), 0);
+        find: "      connection.goodbye(new ProtocolError('UNAVAILABLE', connection.isOpen ? reason : notReady), 0);\n    }\n",
+        replace: `      if (reason.includes('snapshot') && connection.isOpen && !connection.access.permissions.isAdmin) continue;
+      connection.goodbye(new ProtocolError('UNAVAILABLE', connection.isOpen ? reason : notReady), 0);
     }
   }
 
