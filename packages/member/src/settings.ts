@@ -205,6 +205,8 @@ export const bounds = {
 
   /** Time that a member waits to catch up with the leader before it refuses credentials or a request. */
   accessCatchUpMs: 1_000,
+  /** Concurrent `issuerCheck` requests. Each takes a file descriptor from those reserved for storage. */
+  maxIssuerChecks: 4,
   /** Maximum number of messages per connection that wait while the member catches up. */
   maxParkedMessages: 1_024,
   /** Cached permissions, one for each set of roles. */

@@ -288,8 +288,8 @@ export async function deleteIssuer(client: Client, name: string, options: WriteO
 
 function isPublicKeySet(text: string): boolean {
   try {
-    const { keys } = JSON.parse(text) as { readonly keys: readonly object[] };
-    return keys.length > 0 && keys.every((key) => 'kty' in key && !('d' in key || 'k' in key));
+    const { keys } = JSON.parse(text) as { readonly keys: readonly Readonly<Record<string, unknown>>[] };
+    return keys.length > 0 && keys.every(({ d, k, kty }) => kty !== undefined && (d ?? k ?? null) === null);
   } catch {
     return false;
   }

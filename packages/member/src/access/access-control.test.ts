@@ -4,6 +4,7 @@ import { type Issuer, ProtocolError } from '@conclave/protocol';
 import { bytes, get, put, someSecret } from '../../testing/raw-client.ts';
 import { grant, handshakeOf, outcomeOf, SecureCluster, scope, sha256, watch } from '../../testing/secure-cluster.ts';
 import type { VerifiedJwt } from '../environment.ts';
+import { bounds } from '../settings.ts';
 import { rolesForClaims } from './claims.ts';
 import { describeExpiringTokens } from './token-expiry.ts';
 
@@ -145,7 +146,7 @@ test('a JWT gets the roles of its claims, and a renewal with fewer roles ends it
 test('a JWT is refused if no rule matches, its subject is blocked or unusable, or its verification throws', async (t) => {
   const cluster = await start(t);
   await cluster.change({ type: 'issuerSet', issuer }, { type: 'blockSet', principal: 'ci/bad', blocked: true });
-  const subjects = ['bad', '', 7, 'x'.repeat(382), 'a\nb', '\ud800'].map((sub) => jwt({ sub }));
+  const subjects = ['bad', undefined, '', 7, 'x'.repeat(382), 'a\nb', '\ud800'].map((sub) => jwt({ sub }));
   for (const credentials of [...subjects, jwt({ team: 'x' }), jwt({ exp: 1 }), jwt({ exp: 1e300 }), '.{']) {
     assert.equal(await handshakeOf(cluster.connect({ credentials })), 'UNAUTHENTICATED', credentials);
   }
@@ -156,6 +157,35 @@ test('subjects that differ only in their last byte, case or normalization are di
   await cluster.change({ type: 'issuerSet', issuer });
   for (const sub of [`${'ü'.repeat(190)}a`, `${'ü'.repeat(190)}A`, '\u00e9', 'e\u0301']) {
     assert.equal((await cluster.connect({ credentials: jwt({ sub }) }).wait('welcome')).access.principal, `ci/${sub}`);
+  }
+});
+
+test('the client ID is the subject only if the JWT has no sub', async (t) => {
+  const cluster = await start(t);
+  await cluster.change({ type: 'issuerSet', issuer });
+  for (const [sub, principal] of [
+    [undefined, 'ci/billing'],
+    ['ana', 'ci/ana'],
+  ]) {
+    const client = cluster.connect({ credentials: jwt({ sub, client_id: 'billing' }) });
+    assert.equal(await handshakeOf(client), 'welcome');
+    assert.equal((await client.wait('welcome')).access.principal, principal);
+  }
+});
+
+test('a member tries the keys of only a few issuers at once', async (t) => {
+  const finishers: (() => void)[] = [];
+  const checkIssuer = async (): Promise<void> => new Promise((resolve) => finishers.push(resolve));
+  const cluster = await SecureCluster.start(1, { checkIssuer, electionMs: 50, heartbeatMs: 5 });
+  t.after(async () => cluster.members.stop());
+  const admin = cluster.admin();
+  const check = async (): Promise<string> => outcomeOf(admin, (id) => ({ type: 'issuerCheck', id, issuer }));
+  for (let round = 0; round < 2; round++) {
+    const running = Array.from({ length: bounds.maxIssuerChecks }, check);
+    assert.equal(await check(), 'UNAVAILABLE');
+    assert.equal(finishers.length, bounds.maxIssuerChecks);
+    for (const finish of finishers.splice(0)) finish();
+    assert.deepEqual(new Set(await Promise.all(running)), new Set(['issuerChecked']));
   }
 });
 

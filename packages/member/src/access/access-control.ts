@@ -32,6 +32,7 @@ export class AccessControl implements CallerServices {
   readonly policy: Policy;
   readonly auditor: Auditor;
   readonly #barrier: Pick<ReadBarrier, 'wait'>;
+  #issuerChecks = 0;
 
   constructor(context: MemberContext, barrier: Pick<ReadBarrier, 'wait'>) {
     this.context = context;
@@ -103,12 +104,20 @@ export class AccessControl implements CallerServices {
   async checkIssuer(caller: Caller, issuer: Issuer): Promise<void> {
     const { checkIssuer, machine, settings } = this.context;
     validateIssuer(issuer);
+    if (this.#issuerChecks >= bounds.maxIssuerChecks) {
+      throw new ProtocolError('UNAVAILABLE', `member ${settings.id} is already checking ${this.#issuerChecks} issuers`);
+    }
     // The member sends this request even if the issuer is never stored, so the audit trail would miss it.
     if (issuer.keysUrl !== null) caller.audit('action', 'issuerCheck', [`fetch keys from ${issuer.keysUrl}`]);
-    await checkIssuer?.(issuer, machine.rules.issuers.get(issuer.name)).catch((error: unknown) => {
+    this.#issuerChecks++;
+    try {
+      await checkIssuer?.(issuer, machine.rules.issuers.get(issuer.name));
+    } catch (error) {
       const message = `member ${settings.id} cannot load the keys of issuer ${issuer.name}: ${asError(error).message}`;
       throw new ProtocolError('INVALID_ARGUMENT', message);
-    });
+    } finally {
+      this.#issuerChecks--;
+    }
   }
 
   /** Calls `done(true)` once the state contains every acknowledged change, or `done(false)` if that takes too long. */

@@ -52,11 +52,12 @@ function identifyWorkload(
     // The JWT may still be valid, so this error lets the client reconnect with it.
     return new ProtocolError('UNAVAILABLE', 'the issuer has changed, so the JWT must be verified again');
   }
-  const { exp, sub } = claims;
+  // Some providers, such as Duende IdentityServer, give a `sub` only to people. RFC 9068 §2.2 uses the client's ID.
+  const { client_id: clientId, exp, sub = clientId } = claims;
   const expiresAtMs = typeof exp === 'number' ? Math.floor(exp * 1_000) : Number.NaN;
   if (!Number.isSafeInteger(expiresAtMs) || expiresAtMs < 0) return unauthenticated('the JWT has no valid exp claim');
   if (typeof sub !== 'string' || !/^[^\p{Cc}\p{Cs}]+$/u.test(sub)) {
-    return unauthenticated('the JWT needs a sub claim without control characters');
+    return unauthenticated('the JWT needs a sub or client_id claim that is a string without control characters');
   }
   const principal = `${issuer.name}/${sub}`;
   const bytes = utf8Length(principal);

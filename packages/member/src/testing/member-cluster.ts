@@ -26,7 +26,7 @@ export interface World {
   readonly prng: (member: MemberId) => Prng;
 }
 
-type Hooks = Partial<Pick<Environment, 'audit' | 'hash' | 'verifyJwt'>>;
+type Hooks = Partial<Pick<Environment, 'audit' | 'checkIssuer' | 'hash' | 'verifyJwt'>>;
 
 /** Settings of all members. */
 export interface MemberClusterOptions
@@ -163,7 +163,7 @@ export class MemberCluster {
     const record = (fields: Readonly<Record<string, unknown>>, message: string): void => {
       this.logs.push({ by: id, fields, message });
     };
-    const { audit, cpu, hash = fingerprint, verifyJwt, ...shared } = this.#settings;
+    const { audit, checkIssuer, cpu, hash = fingerprint, verifyJwt, ...shared } = this.#settings;
     const environment: Environment = {
       clock: this.world.clock,
       timers: this.world.timers,
@@ -184,6 +184,7 @@ export class MemberCluster {
       hash,
       ...(audit === undefined ? {} : { audit }),
       ...(verifyJwt === undefined ? {} : { verifyJwt }),
+      ...(checkIssuer === undefined ? {} : { checkIssuer }),
       signFence: async (claims) => encodeURIComponent(JSON.stringify(claims)),
       ...fakeSignatures(this.#keys.get(memberId) ?? ''),
       hmac: (secret, message) => fingerprint(Uint8Array.of(...secret, ...message)),

@@ -37,10 +37,17 @@ const authority = await createAuthority('test', 1);
 const certificate = await issueCertificate(authority, ['127.0.0.1', 'idp.invalid', '192.0.2.1'], 1);
 const port = await listen(createServer(certificate, provide));
 const origin = `https://127.0.0.1:${port}`;
+/** What a hostile proxy sends instead of opening a tunnel. */
+const forgeries = new Map([
+  ['redirected.invalid:443', `HTTP/1.1 302 Found\r\nLocation: ${origin}\r\n\r\n`],
+  ['replaced.invalid:443', `HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\n\r\n${json}`],
+]);
 const proxyPort = await listen(
   createProxy().on('connect', ({ headers, url }, socket) => {
     socket.on('error', () => {});
     if (url === 'silent.invalid:443') return;
+    const forgery = forgeries.get(url ?? '');
+    if (forgery !== undefined) return void socket.end(forgery);
     if (headers['proxy-authorization'] !== `Basic ${btoa('ana:p@ss')}`)
       return void socket.end('HTTP/1.1 407 No\r\n\r\n');
     socket.write('HTTP/1.1 200 OK\r\n\r\n');
@@ -64,9 +71,9 @@ function discoveryUrl(issuer: string, keysUrl: string): string {
   return urlFor({ body: JSON.stringify({ issuer, jwks_uri: keysUrl }) });
 }
 
-async function fetchFrom(keysUrl: string, changes: Partial<Issuer> = {}): Promise<unknown> {
+async function fetchFrom(keysUrl: string, changes: Partial<Issuer> = {}, timeoutMs?: number): Promise<unknown> {
   const issuer = { name: 'idp', issuer: 'https://idp/', audience: 'conclave', keys: null, bearerFile: null, rules: [] };
-  return fetchKeySet({ ...issuer, keysUrl, ca: authority.cert, ...changes });
+  return fetchKeySet({ ...issuer, keysUrl, ca: authority.cert, ...changes }, timeoutMs);
 }
 
 test('keys arrive through discovery and redirects, compressed, and with a byte order mark or any content type', async () => {
@@ -104,14 +111,21 @@ test('a proxy gets its credentials, and the certificate must still match the pro
   setProxy('ana:wrong');
   assert.deepEqual(await fetchFrom(origin), keySet);
   await assert.rejects(fetchFrom('https://idp.invalid'), {
-    message: /through the proxy 127\.0\.0\.1:\d+: .* got 407$/,
+    message: /through the proxy 127\.0\.0\.1:\d+: .* status 407 instead of a tunnel$/,
   });
+});
+
+test("a proxy cannot respond in the provider's place", async () => {
+  setProxy('ana:p%40ss');
+  for (const host of forgeries.keys()) await assert.rejects(fetchFrom(`https://${host}`), /instead of a tunnel/);
 });
 
 test('a fetch ends if the provider or the proxy stalls', async () => {
   setProxy('ana:p%40ss');
   const urls = [urlFor({ stall: '' }), 'https://idp.invalid?stall', 'https://silent.invalid', 'https://mute.invalid'];
-  await Promise.all(urls.map(async (url) => assert.rejects(fetchFrom(url), /no complete response within 3000 ms/)));
+  await Promise.all(
+    urls.map(async (url) => assert.rejects(fetchFrom(url, {}, 500), /no complete response within 500 ms/)),
+  );
 });
 
 test('the bearer file must hold a JWT, which goes only to the server of the key URL', async () => {

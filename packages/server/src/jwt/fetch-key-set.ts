@@ -1,15 +1,15 @@
 import { readFile, stat } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
 import { get, type RequestOptions } from 'node:https';
-import { checkServerIdentity } from 'node:tls';
+import { checkServerIdentity, TLSSocket } from 'node:tls';
 import { gunzipSync } from 'node:zlib';
 import { quote } from '@conclave/member';
 import { type Issuer, wireLimits } from '@conclave/protocol';
 import { HttpsProxyAgent } from 'https-proxy-agent';
 import { proxyFor } from './proxy.ts';
 
-/** Time for all requests of one fetch. Shorter than the time that a client waits for its welcome. */
-const timeoutMs = 3_000;
+/** Time for all requests of one fetch. A lost DNS packet alone costs five seconds. */
+const fetchTimeoutMs = 10_000;
 const maxRequests = 5;
 const maxDocumentBytes = 262_144;
 const redirectStatuses = new Set([301, 302, 303, 307, 308]);
@@ -18,7 +18,10 @@ const redirectStatuses = new Set([301, 302, 303, 307, 308]);
 type Step = { readonly document: unknown } | { readonly next: URL };
 
 /** Downloads an issuer's JSON Web Key Set. Follows redirects and OpenID Connect discovery, but only over HTTPS. */
-export async function fetchKeySet({ bearerFile, ca, issuer, keysUrl }: Issuer): Promise<unknown> {
+export async function fetchKeySet(
+  { bearerFile, ca, issuer, keysUrl }: Issuer,
+  timeoutMs: number = fetchTimeoutMs,
+): Promise<unknown> {
   const first = parseUrl(keysUrl);
   const bearer = bearerFile === null ? null : await readBearerToken(bearerFile);
   const signal = AbortSignal.timeout(timeoutMs);
@@ -61,7 +64,9 @@ async function request(url: URL, proxy: URL | null, options: RequestOptions): Pr
 }
 
 async function readStep(response: IncomingMessage, url: URL, expectedIssuer: string): Promise<Step> {
-  const { headers, statusCode = 0 } = response;
+  const { headers, socket, statusCode = 0 } = response;
+  // If a proxy refuses the tunnel, the agent passes its response off as the provider's. It could supply forged keys.
+  if (!(socket instanceof TLSSocket)) throw new Error(`the proxy sent HTTP status ${statusCode} instead of a tunnel`);
   if (redirectStatuses.has(statusCode)) return { next: parseUrl(headers.location, url) };
   if (statusCode !== 200) throw new Error(`expected HTTP status 200, got ${statusCode}`);
   const document = await readJson(response);
@@ -69,7 +74,10 @@ async function readStep(response: IncomingMessage, url: URL, expectedIssuer: str
   if (keys !== undefined || keysUrl === undefined) return { document };
   // OpenID Connect Discovery 1.0 §4.3.
   if (issuer === expectedIssuer) return { next: parseUrl(keysUrl) };
-  throw new Error(`the discovery document is for the issuer ${quote(issuer)}, not ${quote(expectedIssuer)}`);
+  throw new Error(
+    `the discovery document is for the issuer ${quote(issuer)}, not ${quote(expectedIssuer)}. ` +
+      `If its keys sign your JWTs anyway, use the key URL ${quote(keysUrl)}`,
+  );
 }
 
 /** Ignores the content type, because many providers serve static files with a wrong one. */

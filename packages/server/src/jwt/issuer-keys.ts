@@ -6,6 +6,8 @@ import { type KeySet, parseKeySet, type SigningKey } from './key-set.ts';
 const maxAgeMs = 600_000;
 /** Limits the load on the provider, because anyone can trigger a fetch by presenting a forged JWT. */
 const minFetchIntervalMs = 5_000;
+/** Shorter than the time that a client waits for its welcome. A slower fetch continues, and serves the next attempt. */
+const maxWaitMs = 3_000;
 
 export interface KeysEnvironment {
   readonly clock: Environment['clock'];
@@ -29,7 +31,8 @@ export class IssuerKeys {
   readonly #environment: KeysEnvironment;
   #keys: readonly SigningKey[] = [];
   #loadedMs = Number.NEGATIVE_INFINITY;
-  #attemptedMs = Number.NEGATIVE_INFINITY;
+  /** Earliest start of the next fetch. Infinite while one is running. */
+  #nextFetchMs = Number.NEGATIVE_INFINITY;
   #loading: Promise<void> = Promise.resolve();
   #failure: string | null = null;
 
@@ -54,13 +57,23 @@ export class IssuerKeys {
   /** Returns the newest keys that the rate limit allows. Never rejects. */
   async reload(): Promise<readonly SigningKey[]> {
     const nowMs = this.#environment.clock.nowMs();
-    if (nowMs - this.#attemptedMs >= minFetchIntervalMs) this.#loading = this.#load(nowMs);
+    if (nowMs >= this.#nextFetchMs) this.#loading = this.#limitWait(this.#load(nowMs));
     await this.#loading;
     return this.#keys;
   }
 
+  async #limitWait(load: Promise<void>): Promise<void> {
+    return new Promise((resolve) => {
+      const timer = setTimeout(() => {
+        this.#failure ??= `the provider has not responded within ${maxWaitMs} ms`;
+        resolve();
+      }, maxWaitMs);
+      void load.finally(() => clearTimeout(timer)).then(resolve);
+    });
+  }
+
   async #load(nowMs: number): Promise<void> {
-    this.#attemptedMs = nowMs;
+    this.#nextFetchMs = Number.POSITIVE_INFINITY;
     try {
       const { keys, problem } = await loadKeySet(this.issuer, this.#environment);
       // A set without usable keys also replaces the cache, because the provider has withdrawn the old ones.
@@ -69,6 +82,7 @@ export class IssuerKeys {
     } catch (error) {
       this.#failure = (error as Error).message;
     }
+    this.#nextFetchMs = nowMs + minFetchIntervalMs;
     const { issuer, failure: reason } = this;
     if (reason === null) this.#loadedMs = nowMs;
     else this.#environment.log.warn({ issuer: issuer.name, reason }, 'could not load the keys of a JWT issuer');

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { generateKeyPairSync, type KeyPairKeyObjectResult } from 'node:crypto';
 import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import type { Issuer } from '@conclave/protocol';
 import { SignJWT, UnsecuredJWT } from 'jose';
 import { JwtVerifier } from './jwt-verifier.ts';
@@ -30,13 +31,13 @@ async function sign(changes: object = {}, pair = first, header: object = {}): Pr
 }
 
 function setUp() {
-  const world = { nowMs: 0, fetches: 0, published: keySet({ first }) as string | null };
+  const world = { nowMs: 0, fetches: 0, published: keySet({ first }) as string | Promise<string> | null };
   const verifier = new JwtVerifier({
     clock: { nowMs: () => world.nowMs, wallMs: () => 0 },
     log: { warn: () => {} },
     fetchKeySet: async () => {
       world.fetches++;
-      return JSON.parse(world.published ?? assert.fail('the provider is down'));
+      return JSON.parse((await world.published) ?? assert.fail('the provider is down'));
     },
   });
   return {
@@ -87,14 +88,13 @@ test('a wrong issuer, audience or key gets the same refusal, even with its own k
   for (const jwt of ['.', 'a.b.c', 'e30.bnVsbA.']) await assert.rejects(verify(jwt), { code: 'UNAUTHENTICATED' });
 });
 
-test('a JWT needs a subject, must be valid now and must expire within a day', async () => {
+test('a JWT must be valid now and must expire within a day', async () => {
   const { verify } = setUp();
   await verify(sign({ nbf: 30, exp: 86_430 }));
   for (const [changes, message] of [
     [{ exp: 0 }, /expired 0 seconds/],
     [{ exp: -600 }, /expired 600 seconds before the member's time, 1970/],
     [{ exp: undefined }, /"exp"/],
-    [{ sub: undefined }, /"sub"/],
     [{ nbf: 600 }, /"nbf" is 600 seconds after/],
     [{ exp: 90_000 }, /within 86400 seconds, got 90000/],
   ] as const) {
@@ -140,6 +140,7 @@ test('unusable keys do not spoil a key set, and key IDs may be missing or repeat
   for (const keys of [
     [{ ...jwk, kid: 'a', use: 'jwt-svid', x5c: ['AA=='] }],
     [jwk],
+    [{ ...jwk, kid: null, alg: null, use: null, d: null, key_ops: [] }],
     [...Array.from({ length: 10 }, () => ({ ...other, kid: 'a' })), { ...jwk, kid: 'a' }],
     [...Array.from({ length: 100 }, (_, i) => ({ ...other, kid: `${i}` })), { ...jwk, kid: 'a' }],
   ]) {
@@ -156,6 +157,26 @@ test('known keys outlast an outage of the provider and a change of the claim rul
   Object.assign(world, { nowMs: 86_400_000, published: null });
   await verify(sign(), [{ ...issuer, rules: [{ claims: { sub: 'api' }, roles: [] }] }]);
   await assert.rejects(verify(sign({}, second, { kid: 'second' })), { code: 'UNAVAILABLE', reason: /is down/ });
+});
+
+test('a slow fetch outlasts the clients that wait for it, and serves their retries', async ({ mock }) => {
+  const { verify, world } = setUp();
+  const jwt = await sign();
+  let respond = (_keys: string): void => {};
+  world.published = new Promise((resolve) => {
+    respond = resolve;
+  });
+  mock.timers.enable({ apis: ['setTimeout'] });
+  const waiting = verify(jwt);
+  await setImmediate();
+  mock.timers.tick(3_000);
+  await assert.rejects(waiting, { code: 'UNAVAILABLE', reason: /has not responded/ });
+  world.nowMs = 6_000;
+  await assert.rejects(verify(jwt), { code: 'UNAVAILABLE' });
+  respond(keySet({ first }));
+  await setImmediate();
+  await verify(jwt);
+  assert.equal(world.fetches, 1);
 });
 
 test('the key decides between issuers with the same iss, and replaced keys stop working at once', async () => {

@@ -83,7 +83,7 @@ export class JwtVerifier {
     let claims: JWTPayload;
     try {
       const times = { currentDate: now, clockTolerance: clockToleranceSeconds };
-      claims = (await jwtVerify(jwt, key, { algorithms, requiredClaims: ['exp', 'sub'], ...times })).payload;
+      claims = (await jwtVerify(jwt, key, { algorithms, requiredClaims: ['exp'], ...times })).payload;
     } catch (error) {
       if (error instanceof errors.JWSSignatureVerificationFailed) return null;
       throw error instanceof errors.JOSEError ? describeInvalid(error, now) : error;

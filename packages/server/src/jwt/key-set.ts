@@ -33,11 +33,17 @@ export interface KeySet {
 export function parseKeySet(document: unknown): KeySet {
   const jwks = (document as { readonly keys?: unknown } | null)?.keys;
   if (!Array.isArray(jwks)) throw new Error('expected a JSON Web Key Set or a discovery document with a jwks_uri');
-  const parsed = jwks.map((jwk: JsonWebKey | null) => parseKey(jwk ?? {}));
+  const parsed = jwks.map((jwk: JsonWebKey | null) => parseKey(withoutUnsetFields(jwk ?? {})));
   const keys = parsed.filter((key) => typeof key !== 'string');
   if (keys.length > 0) return { keys, problem: null };
   const reasons = new Set(parsed.filter((key) => typeof key === 'string'));
   return { keys, problem: `the key set has no usable key: ${[...reasons].join(', ') || 'it is empty'}` };
+}
+
+/** Providers built on .NET write unset fields as `null` or as an empty list, such as `"key_ops": []`. */
+function withoutUnsetFields(jwk: JsonWebKey): JsonWebKey {
+  const isSet = (value: unknown): boolean => (Array.isArray(value) ? value.length > 0 : value !== null);
+  return Object.fromEntries(Object.entries(jwk).filter(([, value]) => isSet(value)));
 }
 
 /** Returns the key, or the reason why it is unusable. */

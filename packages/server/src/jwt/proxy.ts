@@ -7,7 +7,8 @@ export function proxyFor(url: URL, environment: NodeJS.ProcessEnv): URL | null {
   const exceptions = read('NO_PROXY').toLowerCase();
   if (setting === '' || exceptions.split(/[\s,]+/).some((exception) => covers(exception, url))) return null;
   const proxy = setting.includes('://') ? setting : `http://${setting}`;
-  if (/^https?:/i.test(proxy) && URL.canParse(proxy)) return new URL(proxy);
+  // With an unescaped `/`, `?` or `#` in the password, the credentials would count as the host and appear in errors.
+  if (/^https?:\/\/[^/?#]+\/?$/i.test(proxy) && URL.canParse(proxy)) return new URL(proxy);
   // The value may contain a password.
   throw new Error('HTTPS_PROXY must have the form http[s]://[USER:PASSWORD@]HOST[:PORT], with URL-encoded credentials');
 }
@@ -17,8 +18,9 @@ function covers(exception: string, { hostname, port }: URL): boolean {
   const address = hostname.replace(/^\[|\]$/g, '');
   if (exception === '*' || exception === address) return true;
   if (exception.includes('/')) return isInNetwork(address, exception);
-  const suffix = `.${exception.replace(/^\*?\./, '')}`;
-  return [`.${hostname}`, `.${hostname}:${port || 443}`].some((name) => name.endsWith(suffix));
+  const suffix = `.${exception.replace(/^\*?\.|\.$/g, '')}`;
+  const domain = `.${hostname.replace(/\.$/, '')}`;
+  return [domain, `${domain}:${port || 443}`].some((name) => name.endsWith(suffix));
 }
 
 function isInNetwork(address: string, cidr: string): boolean {
