@@ -62,6 +62,8 @@ test('all common asymmetric algorithms are accepted, and no others', async () =>
   for (const [alg, pair] of Object.entries(pairs)) {
     assert.deepEqual(await verify(sign({}, pair, { alg })), { issuer: 'idp', claims });
   }
+  const keys = JSON.stringify({ keys: [{ ...rsa.publicKey.export({ format: 'jwk' }), alg: 'PS256' }] });
+  await assert.rejects(verify(sign({}, rsa, { alg: 'RS256' }), [{ ...issuer, keys, keysUrl: null }]), untrusted);
   const publicKey = Buffer.from(rsa.publicKey.export({ type: 'spki', format: 'pem' }));
   const hmac = await new SignJWT(claims).setProtectedHeader({ alg: 'HS256' }).sign(publicKey);
   for (const jwt of [hmac, new UnsecuredJWT(claims).encode()]) {
@@ -147,6 +149,9 @@ test('unusable keys do not spoil a key set, and key IDs may be missing or repeat
     publish(...rest, ...keys);
     await verify(sign({}, first, { kid: 'a', typ: 'at+jwt' }));
   }
+  // A forged JWT must not cost a signature check for every key of a large set.
+  publish(...Array.from({ length: 16 }, () => other), jwk);
+  await assert.rejects(verify(sign()), untrusted);
   publish(...rest, second.privateKey.export({ format: 'jwk' }));
   for (const pair of [first, second]) await assert.rejects(verify(sign({}, pair)), { reason: /has no usable key/ });
 });
