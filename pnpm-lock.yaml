@@ -271,6 +271,9 @@ importers:
       '@conclave/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@conclave/trust':
+        specifier: workspace:*
+        version: link:../trust
       '@noble/hashes':
         specifier: 'catalog:'
         version: 2.5.0
@@ -424,6 +427,9 @@ importers:
       '@conclave/storage':
         specifier: workspace:*
         version: link:../storage
+      '@conclave/trust':
+        specifier: workspace:*
+        version: link:../trust
       '@peculiar/x509':
         specifier: 'catalog:'
         version: 3.1.0(@peculiar/asn1-schema@3.1.1(asn1js@4.1.0))(asn1js@4.1.0)
@@ -632,6 +638,15 @@ importers:
       yaml:
         specifier: 'catalog:'
         version: 2.9.1
+
+  packages/trust:
+    devDependencies:
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
 
 packages:
 

@@ -1,9 +1,9 @@
 // The connection below a WebSocket in Node.js: TCP, TLS or a Unix socket.
-import { getFips, X509Certificate } from 'node:crypto';
+import { getFips } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { connect, isIP, type Socket } from 'node:net';
-import tls, { type PeerCertificate, type SecureContext } from 'node:tls';
-import { parsePemCertificates } from '@conclave/protocol';
+import tls, { type SecureContext } from 'node:tls';
+import { checkServerIdentity, trustOptions } from '@conclave/trust';
 import type { Trust } from './environment.ts';
 
 interface TlsSession {
@@ -46,19 +46,12 @@ export function openTransport(url: string, trust: Trust): Socket {
   return socket.setNoDelay();
 }
 
-/** In Node.js 22.23 and 24.17, no certificate matches an IPv6 address (nodejs/node#64144). */
-function checkServerIdentity(host: string, certificate: PeerCertificate): Error | undefined {
-  if (isIP(host) === 6 && new X509Certificate(certificate.raw).checkIP(host) !== undefined) return undefined;
-  return tls.checkServerIdentity(host, certificate);
-}
-
 let latestContext: { readonly ca: string | undefined; readonly context: SecureContext } | null = null;
 
 /** Reuses the latest context, because creating one parses the certificates again. */
 function secureContextFor(ca: string | undefined, source: string): SecureContext {
   if (latestContext === null || latestContext.ca !== ca) {
-    // Like curl and Go, trust a listed intermediate CA without its root.
-    const trusted = ca === undefined ? {} : { ca: parseAuthorities(source, ca), allowPartialTrustChain: true };
+    const trusted = ca === undefined ? {} : parseAuthorities(source, ca);
     latestContext = { ca, context: tls.createSecureContext({ ...trusted, ecdhCurve: keyExchangeGroups() }) };
   }
   return latestContext.context;
@@ -85,7 +78,7 @@ function readDefaultCa(): string | undefined {
 
 /** Returns the PEM certificates in a file, or throws an error that names `source`, the setting that gave the path. */
 export function readCaFile(source: string, path: string): string {
-  return parseAuthorities(`${source} ${path}`, readText(source, path)).join('');
+  return parseAuthorities(`${source} ${path}`, readText(source, path)).ca.join('');
 }
 
 function readText(source: string, path: string): string {
@@ -97,15 +90,9 @@ function readText(source: string, path: string): string {
   }
 }
 
-/** Leaves out expired intermediates, because OpenSSL would prefer one to the renewed copy that a member sends. */
-function parseAuthorities(source: string, text: string): string[] {
+function parseAuthorities(source: string, text: string): ReturnType<typeof trustOptions> {
   try {
-    const all = parsePemCertificates(text, (pem) => {
-      const { issuer, subject, validTo } = new X509Certificate(pem);
-      return { pem, isStale: issuer !== subject && Date.parse(validTo) < Date.now() };
-    });
-    const usable = all.filter(({ isStale }) => !isStale);
-    return (usable.length > 0 ? usable : all).map(({ pem }) => pem);
+    return trustOptions(text);
   } catch (error) {
     throw new CaError(`cannot use ${source}: ${(error as Error).message}`);
   }

@@ -54,7 +54,6 @@ export { isClientOperation, isLeaderOperation, isQuery, isReadOnly } from './ope
 export type * from './operations/quotas.ts';
 export type * from './operations/rules.ts';
 export type * from './operations/txn.ts';
-export * from './pem.ts';
 export * from './protocol-version.ts';
 export { findRepeatedField } from './repeated-field.ts';
 export { utf8Length } from './schema/utf8.ts';

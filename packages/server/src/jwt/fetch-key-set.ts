@@ -1,10 +1,11 @@
 import { readFile, stat } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
 import { get, type RequestOptions } from 'node:https';
-import { checkServerIdentity, TLSSocket } from 'node:tls';
+import { TLSSocket } from 'node:tls';
 import { gunzipSync } from 'node:zlib';
 import { quote } from '@conclave/member';
 import { type Issuer, wireLimits } from '@conclave/protocol';
+import { checkServerIdentity, trustOptions } from '@conclave/trust';
 import { HttpsProxyAgent } from 'https-proxy-agent';
 import { proxyFor } from './proxy.ts';
 
@@ -24,6 +25,7 @@ export async function fetchKeySet(
 ): Promise<unknown> {
   const first = parseUrl(keysUrl);
   const bearer = bearerFile === null ? null : await readBearerToken(bearerFile);
+  const trust = ca === null ? {} : parseCa(ca);
   const signal = AbortSignal.timeout(timeoutMs);
   let url = first;
   for (let requests = 0; requests < maxRequests; requests++) {
@@ -35,7 +37,7 @@ export async function fetchKeySet(
     };
     const proxy = proxyFor(url, process.env);
     try {
-      const response = await request(url, proxy, { headers, signal, ...(ca !== null && { ca }) });
+      const response = await request(url, proxy, { headers, signal, ...trust });
       const step = await readStep(response, url, issuer).finally(() => response.destroy());
       if ('document' in step) return step.document;
       url = step.next;
@@ -49,17 +51,15 @@ export async function fetchKeySet(
 }
 
 async function request(url: URL, proxy: URL | null, options: RequestOptions): Promise<IncomingMessage> {
-  const tunnel =
-    proxy !== null &&
-    ({
-      // Without the signal, a proxy that never responds would keep the request and its socket forever.
-      agent: new HttpsProxyAgent(proxy, { signal: options.signal }),
-      // The agent does not pass an IP address on to TLS, which would then expect the proxy's name in the certificate.
-      checkServerIdentity: (_name, certificate) =>
-        checkServerIdentity(url.hostname.replace(/^\[|\]$/g, ''), certificate),
-    } satisfies RequestOptions);
+  const host = url.hostname.replace(/^\[|\]$/g, '');
+  const connection: RequestOptions = {
+    // Without the signal, a proxy that never responds would keep the request and its socket forever.
+    agent: proxy !== null && new HttpsProxyAgent(proxy, { signal: options.signal }),
+    // The agent does not pass an IP address on to TLS, which would then expect the proxy's name in the certificate.
+    checkServerIdentity: (_name, certificate) => checkServerIdentity(host, certificate),
+  };
   return new Promise((resolve, reject) => {
-    get(url, { agent: false, ...options, ...tunnel }, resolve).on('error', reject);
+    get(url, { ...options, ...connection }, resolve).on('error', reject);
   });
 }
 
@@ -97,6 +97,14 @@ async function readJson(response: IncomingMessage): Promise<unknown> {
   } catch {
     // The SyntaxError quotes the body, which must stay out of the log.
     throw new Error(`expected JSON, got the content type ${quote(response.headers['content-type'])}`);
+  }
+}
+
+function parseCa(ca: string): RequestOptions {
+  try {
+    return trustOptions(ca);
+  } catch (error) {
+    throw new Error(`cannot use the CA file: ${(error as Error).message}`, { cause: error });
   }
 }
 

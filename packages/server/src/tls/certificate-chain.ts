@@ -1,7 +1,7 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { readFile, stat } from 'node:fs/promises';
 import { isIP } from 'node:net';
-import { parsePemCertificates } from '@conclave/protocol';
+import { parsePemCertificates } from '@conclave/trust';
 import { bounds } from '../bounds.ts';
 import { OptionError } from '../config/options.ts';
 import type { KeyedCertificate } from './certificates.ts';
@@ -62,6 +62,11 @@ export class CertificateChain {
     return this.#top.issuer;
   }
 
+  /** Wall-clock time at which the first certificate of the path expires. */
+  get expiresAtMs(): number {
+    return Math.min(...this.path.map(expiryMs));
+  }
+
   get #top(): X509Certificate {
     return this.path.at(-1) ?? this.leaf;
   }
@@ -88,16 +93,16 @@ export class CertificateChain {
 
   /**
    * Returns a problem if the path seems to stop short of the CA that clients trust, or `null`. The member does not know
-   * that CA, so it goes by the chain that clients use now, if there is one.
+   * that CA, so it goes by the anchor of an earlier chain, if there was one.
    */
-  async findMissingIssuer(working: CertificateChain | null): Promise<string | null> {
+  async findMissingIssuer(knownAnchor: string | null): Promise<string | null> {
     if (isRoot(this.#top)) return null;
     const isSuspect =
-      working === null
+      knownAnchor === null
         ? this.#others.some((other) => this.path.length === 1 || isRoot(other))
-        : this.path.every(({ issuer }) => issuer !== working.anchor);
+        : this.path.every(({ issuer }) => issuer !== knownAnchor);
     if (!isSuspect || (await this.#isPubliclyTrusted())) return null;
-    const remedy = 'Append the missing intermediate certificate, or the root certificate if the CA has changed';
+    const remedy = 'Append the missing intermediate. If the CA has changed, append its root or restart the member';
     return `depends on the CA ${shortName(this.anchor)}, which is not in the file. ${remedy}`;
   }
 

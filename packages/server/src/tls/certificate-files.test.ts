@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, type TestContext, test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { pino } from 'pino';
 import { bounds } from '../bounds.ts';
 import { CertificateFiles } from './certificate-files.ts';
@@ -45,8 +47,26 @@ test('unusable files never replace a working certificate, and the periodic reloa
   assert.equal(applied.mock.callCount(), 0);
   write(next);
   context.mock.timers.tick(bounds.certificateReloadMs);
-  while (files.alarm !== null) await new Promise((resolve) => setImmediate(resolve));
+  while (files.alarm !== null) await nextTurn();
   assert.equal(applied.mock.callCount(), 1);
+});
+
+test('a renewal from an unknown CA takes over as the old certificate expires, and keeps its alarm', async (context) => {
+  context.mock.timers.enable({ apis: ['setTimeout', 'Date'], now: Date.now() });
+  const leftMs = bounds.certificateReloadMs / 2;
+  const files = await load(context, leftMs / 86_400_000);
+  const applied = context.mock.method(files.acceptor, 'setCertificate');
+  const next = await issueCertificate(await createAuthority('next', 400), ['*.db.example'], 365);
+  write({ ...next, cert: new X509Certificate(next.cert).toString() });
+  await files.reload();
+  assert.match(files.alarm ?? '', /is ignored because it depends on the CA "next"/);
+  context.mock.timers.tick(leftMs + 1);
+  while (applied.mock.callCount() === 0) await nextTurn(null, { signal: context.signal });
+  await files.reload();
+  assert.match(files.alarm ?? '', /^the certificate depends on the CA "next", which is not in the file/);
+  write(next);
+  await files.reload();
+  assert.equal(files.alarm, null);
 });
 
 for (const [days, quietDay, alarmDay] of [

@@ -21,6 +21,8 @@ export class CertificateFiles {
   readonly #clientUrl: () => string;
   readonly #log: Pick<Logger, 'info' | 'warn'>;
   #current: { readonly chain: CertificateChain; readonly cert: string } | null = null;
+  /** The anchor of the latest chain that was loaded without objection. Clients are assumed to trust it. */
+  #anchor: string | null = null;
   #alarm: string | null = null;
   #reloading: Promise<void> = Promise.resolve();
   #timer: NodeJS.Timeout | undefined;
@@ -44,12 +46,18 @@ export class CertificateFiles {
     this.#reloading = this.#reloading.then(async () => this.#check());
     await this.#reloading;
     clearTimeout(this.#timer);
-    if (!this.#isClosed) this.#timer = setTimeout(() => void this.reload(), bounds.certificateReloadMs).unref();
+    if (!this.#isClosed) this.#timer = setTimeout(() => void this.reload(), this.#nextReloadMs()).unref();
   }
 
   close(): void {
     this.#isClosed = true;
     clearTimeout(this.#timer);
+  }
+
+  /** An ignored renewal must take over as soon as the current certificate expires. */
+  #nextReloadMs(): number {
+    const leftMs = (this.#current?.chain.expiresAtMs ?? 0) - Date.now();
+    return leftMs < 0 ? bounds.certificateReloadMs : Math.min(bounds.certificateReloadMs, leftMs + 1);
   }
 
   async #check(): Promise<void> {
@@ -63,12 +71,13 @@ export class CertificateFiles {
     const url = this.#clientUrl();
     const { host } = parseEndpoint(url);
     const problem = await chain.findProblem(host);
-    const objection = problem ?? (await chain.findMissingIssuer(this.#current?.chain ?? null));
-    if (objection !== null && (await this.#isWorking(host))) {
+    const objection = problem ?? (this.#anchor === null ? null : await chain.findMissingIssuer(this.#anchor));
+    if (objection !== null && chain.served.cert !== this.#current?.cert && (await this.#isWorking(host))) {
       return `the new certificate is ignored because it ${objection}`;
     }
     this.#serve(chain);
-    if (problem !== null) return `the certificate ${problem}`;
+    if (objection !== null) return `the certificate ${objection}`;
+    this.#anchor = chain.anchor;
     if (!this.#options.plaintext && url.startsWith('ws:')) return `the port requires TLS, but its client URL is ${url}`;
     const warning = (await chain.findMissingIssuer(null)) ?? chain.findExpiryWarning();
     return warning === null ? null : `the certificate ${warning}`;

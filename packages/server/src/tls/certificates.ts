@@ -1,7 +1,7 @@
 // Creates X.509 certificates. All new keys are P-256, whose handshakes are the cheapest that every browser supports.
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, webcrypto } from 'node:crypto';
 import { isIP } from 'node:net';
-import { parsePemCertificates } from '@conclave/protocol';
+import { parsePemCertificates } from '@conclave/trust';
 import type * as X509 from '@peculiar/x509';
 
 /** A certificate and its private key as PEM text, named like the options of `node:tls`. */

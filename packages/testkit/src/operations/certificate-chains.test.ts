@@ -1,15 +1,16 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { X509Certificate } from 'node:crypto';
+import { createPublicKey, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { after, describe, test } from 'node:test';
+import { after, describe, type TestContext, test } from 'node:test';
 import tls from 'node:tls';
 import { promisify } from 'node:util';
 import { connect } from '@conclave/client';
-import { getAccessRules } from '@conclave/client/admin';
+import { getAccessRules, setIssuer } from '@conclave/client/admin';
 import { type KeyedCertificate, startMember } from '@conclave/server';
 import { runConclave } from '../processes/conclave-program.ts';
 import { chain, OpensslPki } from '../processes/openssl-pki.ts';
@@ -164,13 +165,23 @@ describe('certificates from openssl', { skip: requires('linux', 'openssl', 'curl
     await reset();
     const next = pki.authority('next', otherRoot);
     const files = chain(pki.server(next), next);
-    assert.match(await renew(files), /"other-root", which is not in the file.*root certificate if the CA has changed/);
+    assert.match(await renew(files), /"other-root", which is not in the file.*If the CA has changed, append its root/);
     assert.equal(await renew(chain(files, otherRoot)), 'none');
     await assertServes(files, otherRoot.cert);
     assert.equal(await renew(chain(pki.server(next), next)), 'none');
     const selfSigned = pki.server(null);
     assert.equal(await renew(selfSigned), 'none');
     await assertServes(selfSigned, selfSigned.cert);
+  });
+
+  test('a restart changes the CA if the file cannot include the root', async () => {
+    await reset();
+    const files = pki.server(otherRoot);
+    assert.match(await renew(files), /is ignored.*restart the member/);
+    await cluster.member(1).stop();
+    await cluster.run(1);
+    await assertServes(files, otherRoot.cert);
+    assert.equal(await renew(pki.server(otherRoot)), 'none');
   });
 
   test('a first start refuses a broken chain, and a later one reports it and accepts the repair', async () => {
@@ -187,18 +198,42 @@ describe('certificates from openssl', { skip: requires('linux', 'openssl', 'curl
     await assertServes(working);
   });
 
-  test('the SDK finds its CA in any bundle, even if that is only an intermediate', async () => {
+  /** Starts an identity provider, and returns the URL of its keys. */
+  async function serveKeys(context: TestContext, files: KeyedCertificate, host = '127.0.0.1'): Promise<string> {
+    const keySet = JSON.stringify({ keys: [createPublicKey(rsaKey).export({ format: 'jwk' })] });
+    const server = createServer(files, ({ url }, response) =>
+      response.writeHead(url === '/keys' ? 200 : 403).end(keySet),
+    );
+    context.after(() => server.close());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    return `https://${host}:${(server.address() as AddressInfo).port}/keys`;
+  }
+
+  /** Rejects unless the member can fetch the keys. */
+  async function setProvider(keysUrl: string, ca: string): Promise<void> {
+    const rules = [{ claims: { sub: 'a' }, roles: ['viewer'] }];
+    await using admin = await connect({ endpoints, ca: root.cert, credentials: adminToken });
+    await setIssuer(admin, { name: 'idp', issuer: 'https://idp', audience: 'conclave', keysUrl, ca, rules });
+  }
+
+  test('the SDK and an issuer find their CA in any bundle, even if that is only an intermediate', async (context) => {
     await reset();
+    const keysUrl = await serveKeys(context, working);
     const bundles = [
       issuing.cert,
       expired.cert + root.cert,
-      `# Public CAs\n${tls.rootCertificates.join('\n')}${root.cert}`,
       `\ufeff${otherRoot.cert}# Ours\n\ufeff${root.cert}`.replaceAll('\n', '\r\n'),
       root.cert.replaceAll(/^/gm, '    '),
       pki.run('x509 -in pem -trustout -addtrust serverAuth', { pem: root.cert }).toString(),
     ];
-    for (const ca of bundles) await (await connect({ endpoints, ca, credentials: adminToken })).close();
+    for (const ca of [...bundles, `# Public CAs\n${tls.rootCertificates.join('\n')}${root.cert}`]) {
+      await (await connect({ endpoints, ca, credentials: adminToken })).close();
+    }
+    // No stored string may start with a byte order mark.
+    for (const ca of bundles) await setProvider(keysUrl, ca.replace(/^\ufeff/, ''));
     const sibling = pki.authority('sibling', policy);
+    await assert.rejects(setProvider(keysUrl, sibling.cert), /issuer certificate/);
+    await assert.rejects(setProvider(keysUrl, otherRoot.cert.slice(0, 300) + root.cert), /certificate 1 is incomplete/);
     await assert.rejects(connect({ endpoints, ca: sibling.cert }), /Trust the cluster's certificate authority/);
     await assert.rejects(connect({ endpoints, ca: otherRoot.cert.slice(0, 300) + root.cert }), {
       code: 'INVALID_ARGUMENT',
@@ -206,15 +241,12 @@ describe('certificates from openssl', { skip: requires('linux', 'openssl', 'curl
     });
   });
 
-  test('the SDK accepts a certificate for an IPv6 address', async (context) => {
-    const server = tls.createServer(
-      pki.server(root, { extensions: ['subjectAltName=IP:::ffff:127.0.0.1'] }),
-      (socket) => socket.resume().end('HTTP/1.1 403 Forbidden\r\n\r\n'),
-    );
-    context.after(() => server.close());
-    await once(server.listen(0, '127.0.0.1'), 'listening');
-    const url = `wss://[::ffff:127.0.0.1]:${(server.address() as AddressInfo).port}`;
-    await assert.rejects(connect({ endpoints: [url], ca: root.cert }), /HTTP 403/);
+  test('the SDK and an issuer accept a certificate for an IPv6 address', async (context) => {
+    await reset();
+    const files = pki.server(root, { extensions: ['subjectAltName=IP:::ffff:127.0.0.1'] });
+    const keysUrl = await serveKeys(context, files, '[::ffff:127.0.0.1]');
+    await setProvider(keysUrl, root.cert);
+    await assert.rejects(connect({ endpoints: [`wss://${new URL(keysUrl).host}`], ca: root.cert }), /HTTP 403/);
   });
 
   test('the SDK says what is wrong with a chain, and does not wait for its timeout', async (context) => {
@@ -236,24 +268,22 @@ describe('certificates from openssl', { skip: requires('linux', 'openssl', 'curl
     }
   });
 
-  test('--ca and --keys-ca read only the certificates of a file, and explain a file without any', async () => {
+  test('--ca and --keys-ca read only the certificates of a file, and explain a file without any', async (context) => {
     await reset();
+    const keysUrl = await serveKeys(context, working);
     const env = {
       ...cluster.environment,
       CONCLAVE_CA: write('commented', `${'# Comment\n'.repeat(4_000)}${root.cert}`),
     };
     const issuer = ['--issuer', 'https://idp.example', '--audience', 'conclave', '--rule', 'viewer sub=a'];
-    const setIssuer = async (file: string) =>
-      runConclave(
-        ['auth', 'issuer', 'set', 'idp', ...issuer, '--keys-url', 'https://idp.example/keys', '--keys-ca', file],
-        { env },
-      );
+    const setKeysCa = async (file: string) =>
+      runConclave(['auth', 'issuer', 'set', 'idp', ...issuer, '--keys-url', keysUrl, '--keys-ca', file], { env });
     const der = write('der', new X509Certificate(root.cert).raw);
     const [binary, binaryKeys, large, commented] = await Promise.all([
       runConclave(['status', '--ca', der], { env }),
-      setIssuer(der),
-      setIssuer(write('large', tls.rootCertificates.join('\n'))),
-      setIssuer(env.CONCLAVE_CA),
+      setKeysCa(der),
+      setKeysCa(write('large', tls.rootCertificates.join('\n'))),
+      setKeysCa(env.CONCLAVE_CA),
     ]);
     assert.match(binary.stderr, /--ca .*no PEM certificate.*DER.*openssl/);
     assert.match(binaryKeys.stderr, /--keys-ca .*no PEM certificate/);

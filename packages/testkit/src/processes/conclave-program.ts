@@ -7,6 +7,7 @@ import { Child, type ChildOptions } from './child.ts';
 const packages = join(import.meta.dirname, '../../..');
 const runtimePackages = [
   'output-file',
+  'trust',
   'protocol',
   'core',
   'state-machine',

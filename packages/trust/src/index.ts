@@ -1,0 +1,2 @@
+export { parsePemCertificates } from './pem.ts';
+export { checkServerIdentity, trustOptions } from './tls-client.ts';
