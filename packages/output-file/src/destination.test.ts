@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { chmod, lchown, link, mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -58,6 +58,16 @@ test("root follows a service user's link only to that user's directories", twoUs
   await writeOutputFile(at('service/inward'), 'new');
   assert.equal(await readFile(at('service/token'), 'utf8'), 'new');
   assert.equal((await stat(at('service/token'))).uid, other);
+});
+
+test("root's links are followed in a user namespace, where they seem to be nobody's", twoUsers, async (context) => {
+  const namespace = ['--reuid', `${other}`, 'unshare', '--map-current-user'];
+  if (spawnSync('setpriv', [...namespace, 'true']).status !== 0) return context.skip('needs user namespaces');
+  // The other user may not be able to read the repository.
+  const module = await readFile(join(import.meta.dirname, '../dist/destination.js'), 'utf8');
+  const input = `${module}\nconsole.log((await resolveDestination('/dev/stdout')).descriptor);`;
+  const node = [process.execPath, '--input-type=module'];
+  assert.equal(execFileSync('setpriv', [...namespace, ...node], { input, cwd: '/', encoding: 'utf8' }), '1\n');
 });
 
 test('.. after a link leads to the parent of its target, as it does for the kernel', async (context) => {

@@ -35,20 +35,19 @@ export async function resolveDestination(path: string): Promise<Destination> {
     stats = await lstatIfExists(current);
     if (stats === null || name === '..') continue;
     if (names.length === 0 && isDescriptorDirectory(parent)) {
-      assertLinksStayHome(links, directory);
+      await assertLinksStayHome(links, directory);
       return { path: current, stats, directory, descriptor: Number(name) };
     }
     assertNotPlanted(current, stats, directory);
     if (!stats.isSymbolicLink()) continue;
     if (++followed > maxLinks) throw systemError('ELOOP', `more than ${maxLinks} symbolic links in ${path}`);
-    // In a user namespace, this link of the kernel appears to belong to nobody.
-    if (current !== '/proc/self') links.set(current, stats);
+    links.set(current, stats);
     const target = await readlink(current);
     names.unshift(...splitPath(target));
     current = isAbsolute(target) ? parse(target).root : parent;
     stats = await lstat(current);
   }
-  assertLinksStayHome(links, stats?.isDirectory() === true ? stats : directory);
+  await assertLinksStayHome(links, stats?.isDirectory() === true ? stats : directory);
   return { path: current, stats, directory, descriptor: null };
 }
 
@@ -86,9 +85,11 @@ export function assertNotPlanted(path: string, stats: Stats, directory: Stats): 
 }
 
 /** Keeps a service user from leading root to /etc/passwd through a link in the service's own directory. */
-function assertLinksStayHome(links: ReadonlyMap<string, Stats>, directory: Stats): void {
+async function assertLinksStayHome(links: ReadonlyMap<string, Stats>, directory: Stats): Promise<void> {
   for (const [link, { uid }] of links) {
     if (isTrusted(uid) || uid === directory.uid) continue;
+    // In a user namespace, root has another ID. /proc shows which.
+    if (uid === (await lstatIfExists('/proc'))?.uid) continue;
     throw systemError('EACCES', `the link ${link} of user ${uid} leads out of that user's directories: use its target`);
   }
 }

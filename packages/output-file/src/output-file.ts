@@ -9,6 +9,8 @@ import { type TemporaryPath, temporaryPath } from './temporary-path.ts';
 
 /** Delay before retrying a write to a full non-blocking pipe. */
 const fullPipeRetryMs = 5;
+/** How long an append waits for a reader that takes nothing from a full pipe. */
+const appendStallMs = 1_000;
 
 export interface OutputFile extends AsyncDisposable {
   /** Whether the content can be read back. `false` for pipes, devices and descriptors. */
@@ -48,11 +50,14 @@ export async function writeOutputFile(path: string, text: string, options: { mod
   await file.commit();
 }
 
-/** Appends to a file, which is created with mode 0600. Rejects instead of waiting for the reader of a pipe. */
+/** Appends to a file, which is created with mode 0600. Rejects if a pipe has no reader, or a stalled one. */
 export async function appendToFile(path: string, text: string): Promise<void> {
-  const flags = constants.O_APPEND | constants.O_CREAT | constants.O_NONBLOCK;
-  await using file = await openInPlace(await resolveDestination(path), flags);
-  await file.writeFile(text);
+  const destination = await resolveDestination(path);
+  const { descriptor } = destination;
+  // Standard output cannot be reopened if it is a socket, as under systemd, or a pipe that another user created.
+  if (descriptor === 1 || descriptor === 2) return writeAll(descriptor, Buffer.from(text), appendStallMs);
+  await using file = await openInPlace(destination, constants.O_APPEND | constants.O_CREAT | constants.O_NONBLOCK);
+  await writeAll(file.fd, Buffer.from(text), appendStallMs);
 }
 
 /** Checks the file again once it is open, because another user may have planted it since it was resolved. */
@@ -159,16 +164,19 @@ class Stream implements OutputFile {
 
 const writeAsync = promisify(writeDescriptor);
 
-/** Writes to a file descriptor in the thread pool, and waits for as long as it is full. */
-export async function writeAll(descriptor: number, bytes: Uint8Array): Promise<void> {
+/** Writes to a file descriptor in the thread pool, and rejects with EAGAIN once it has been full for `maxStallMs`. */
+export async function writeAll(descriptor: number, bytes: Uint8Array, maxStallMs: number = Infinity): Promise<void> {
   let written = 0;
+  let stalledMs = 0;
   while (written < bytes.length) {
     try {
       written += (await writeAsync(descriptor, bytes, written)).bytesWritten;
+      stalledMs = 0;
     } catch (error) {
       // Node.js switches a pipe to non-blocking mode when it uses it as stdout.
-      if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') throw error;
+      if ((error as NodeJS.ErrnoException).code !== 'EAGAIN' || stalledMs >= maxStallMs) throw error;
       await delay(fullPipeRetryMs);
+      stalledMs += fullPipeRetryMs;
     }
   }
 }
