@@ -193,6 +193,17 @@ test('the founding secret does not let a wiped founder back in', async () => {
   assert.equal(fixture.member(3).applied, 0);
 });
 
+test('a wrong key is blamed on DNS, unless a process with that key has claimed to be the member', async () => {
+  const fixture = await Fixture.start(1, 2, 3);
+  await fixture.cluster.wipe(3);
+  const dial = (key: string) => () => fixture.member(1).hello(3 as MemberId, { key, binding: joinSecret });
+  const hello = decodeHello(fixture.member(3).hello(1 as MemberId, { key: 'key-1', binding: joinSecret }));
+  assert.throws(dial('new'), /check DNS/);
+  await assert.rejects(fixture.member(1).admit(hello, { key: 'new', binding: joinSecret }), /was its disk wiped/);
+  assert.throws(dial('new'), /was its disk wiped/);
+  assert.throws(dial('another'), /check DNS/);
+});
+
 test('founders that crash right after they met can form a majority more than a day later', async () => {
   const fixture = await Fixture.start(1, 2);
   const { cluster } = fixture;

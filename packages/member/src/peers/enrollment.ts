@@ -32,6 +32,8 @@ export class Enrollment {
   readonly #founders = new Map<MemberId, string>();
   /** Unrecorded keys that came with a valid join secret. */
   readonly #joiners = new Map<MemberId, string>();
+  /** The last wrong key with which a process claimed to be each enrolled member. It only selects an error message. */
+  readonly #wrongKeys = new Map<MemberId, string>();
   #leadership: Leadership | null = null;
   #timer: Cancel | null = null;
   #isStopped = false;
@@ -64,12 +66,13 @@ export class Enrollment {
   }
 
   /**
-   * Throws `PeerRefusedError` if the other end has the wrong key. It has not claimed to be member `to` yet, so the
-   * likely cause is an outdated address. A member with a wiped disk is recognized when it connects to this one.
+   * Throws `PeerRefusedError` if the other end has the wrong key. The likely cause is an outdated address, unless a
+   * process with that key has connected to this member and claimed to be member `to`.
    */
   #checkAddress(to: MemberId, { key }: PeerConnection): void {
     const expected = this.keyOf(to);
     if (expected === null || expected === key) return;
+    if (this.#wrongKeys.get(to) === key) throw wipedDiskError(to);
     const found = this.#directory.participants.find(({ id }) => this.keyOf(id) === key);
     const problem = found === undefined ? 'has a different key than before' : `is member ${found.id}`;
     throw new PeerRefusedError(`the process at the address of member ${to} ${problem}: check DNS and the peer URL`);
@@ -134,10 +137,9 @@ export class Enrollment {
   /** Returns false if no key is known for the member. Throws if the connection uses another than the known one. */
   #hasKnownKey(member: MemberId, { key }: PeerConnection): boolean {
     const known = this.keyOf(member);
-    if (known !== null && known !== key) {
-      throw new PeerRefusedError(`member ${member} has a different key than before: was its disk wiped? ${seeReplace}`);
-    }
-    return known !== null;
+    if (known === null || known === key) return known !== null;
+    this.#wrongKeys.set(member, key);
+    throw wipedDiskError(member);
   }
 
   #acceptsAsFounder(member: MemberId): boolean {
@@ -211,4 +213,8 @@ export class Enrollment {
     this.#isStopped = true;
     this.#timer?.();
   }
+}
+
+function wipedDiskError(member: MemberId): PeerRefusedError {
+  return new PeerRefusedError(`member ${member} has a different key than before: was its disk wiped? ${seeReplace}`);
 }
