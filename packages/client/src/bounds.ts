@@ -14,7 +14,7 @@ export const bounds = {
   /** Exponential backoff with full jitter: retry n waits a random time up to min(base * 2^n, cap). */
   backoffBaseMs: 25,
   backoffCapMs: 2_000,
-  /** A client reports to `onError` after this long without a connection, and again after each doubled interval. */
+  /** Time without a connection or a quorum until `onError` is told. Failed reconnects are reported repeatedly. */
   outageReportMs: 15_000,
   /** A client also reports after this many rejected watches in a row. One watch gets there in about 15 seconds. */
   reportedWatchRejections: 20,
@@ -31,12 +31,6 @@ export const bounds = {
   timerToleranceMs: 2,
   /** Concurrent connection attempts. */
   maxConnectionAttempts: 4,
-  /** Concurrent TLS handshakes with one URL, for all clients of a Node.js process together. */
-  maxHandshakesPerUrl: 64,
-  /** Pause in those handshakes after the URL has refused a connection while others were waiting. */
-  refusedPauseMs: 500,
-  /** A waiting handshake loses its priority if its session has less time left than this. */
-  minResumeMs: 500,
   /** Delay before the next address is tried in parallel (the Connection Attempt Delay of RFC 8305). */
   attemptDelayMs: 250,
   /** Delay before a second, parallel attempt at an address that has worked before. */
@@ -68,10 +62,6 @@ export const bounds = {
   sleepCheckMs: 100,
   /** Default `maxBufferedBytes` of a watch. */
   watchBufferBytes: 1_048_576,
-  /** Unread updates that `watchStats` buffers. One arrives every second. */
-  maxStatsUpdates: 120,
-  /** After this long without an update, `watchStats` checks its permission and subscribes again. */
-  statsSilenceMs: 3_000,
   /** Default `progressMs` of a watch. */
   watchProgressMs: 5_000,
   /** Default `maxBytes` of a mirror. */
@@ -96,4 +86,22 @@ export const bounds = {
   proofReuseMs: 60_000,
   /** Cached signed fences per hold. */
   maxCachedProofs: 64,
+} as const;
+
+// The browser bundle does not use the following objects, so bundlers can omit them.
+
+export const handshakeBounds = {
+  /** Concurrent TLS handshakes with one URL, for all clients of a Node.js process together. */
+  maxHandshakesPerUrl: 64,
+  /** Pause in those handshakes after the URL has refused a connection while others were waiting. */
+  refusedPauseMs: 500,
+  /** A waiting handshake loses its priority if its session has less time left than this. */
+  minResumeMs: 500,
+} as const;
+
+export const statsBounds = {
+  /** Unread updates that `watchStats` buffers. One arrives every second. */
+  maxStatsUpdates: 120,
+  /** After this long without an update, `watchStats` checks its permission and subscribes again. */
+  statsSilenceMs: 3_000,
 } as const;

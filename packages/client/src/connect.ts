@@ -80,7 +80,7 @@ export interface ConnectOptions extends CallOptions {
   readonly preferLeader?: boolean | undefined;
   /**
    * Receives errors that have no caller, such as exceptions from event listeners, or the reason why the client has had
-   * no connection for 15 seconds. Default: `console.error`.
+   * no connection or quorum for 15 seconds. Default: `console.error`.
    */
   readonly onError?: (error: unknown, where: string) => void;
   /** Receives warnings about probable mistakes, such as waiting for one's own lock. Default: `console.warn`. */

@@ -13,7 +13,7 @@ import {
   statsSpans,
 } from '@conclave/protocol';
 import { checkOptions, integer, needsValue, oneOf, type Rules } from '../argument.ts';
-import { bounds } from '../bounds.ts';
+import { statsBounds } from '../bounds.ts';
 import { type CallOptions, Condition, callRules, signalRules, toDeadline } from '../call.ts';
 import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';
@@ -122,7 +122,7 @@ export async function* watchStats(
     connected: subscribe,
     handleMessage: (message) => {
       if (message.type === 'statsUpdate') {
-        if (updates.push(message.update) > bounds.maxStatsUpdates) updates.shift();
+        if (updates.push(message.update) > statsBounds.maxStatsUpdates) updates.shift();
         changed.notify();
       }
       // Other subscribers need the same message.
@@ -136,7 +136,7 @@ export async function* watchStats(
     await subscribeOrThrow();
     for (;;) {
       try {
-        const deadline = toDeadline(environment, options, bounds.statsSilenceMs);
+        const deadline = toDeadline(environment, options, statsBounds.statsSilenceMs);
         await changed.until(() => updates.length > 0 || core.isClosed, deadline);
       } catch (error) {
         if (!ConclaveError.is(error, 'DEADLINE_EXCEEDED')) throw error;

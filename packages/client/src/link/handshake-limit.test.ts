@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { bounds } from '../bounds.ts';
+import { handshakeBounds } from '../bounds.ts';
 import type { SocketEvents } from '../environment.ts';
 import { limitHandshakes } from './handshake-limit.ts';
 
 test('a socket waits until an earlier one to its URL has opened, failed or been closed', (context) => {
   context.mock.timers.enable({ apis: ['setTimeout'] });
-  const limit = bounds.maxHandshakesPerUrl;
+  const limit = handshakeBounds.maxHandshakesPerUrl;
   const started: SocketEvents[] = [];
   const open = limitHandshakes((_url, events) => {
     started.push(events);
@@ -42,7 +42,7 @@ test('the session that expires first connects first, unless it is too late or it
     return { send: () => {}, close: () => {} };
   });
   const ignored: SocketEvents = { opened: () => {}, received: () => {}, closed: () => {} };
-  const running = Array.from({ length: bounds.maxHandshakesPerUrl }, () => open('wss://a', ignored));
+  const running = Array.from({ length: handshakeBounds.maxHandshakesPerUrl }, () => open('wss://a', ignored));
   const busy = { ca: 'busy' };
   open('wss://b', ignored, busy, 1_000);
   const waiting = open('wss://a', ignored, busy, 1_000);
@@ -73,7 +73,7 @@ test('a refusal fails the waiting sockets too, and pauses the next ones', (conte
   for (const events of started.splice(0)) events.closed(refusal, false);
   assert.deepEqual(reasons, Array(100).fill(refusal));
   dial();
-  context.mock.timers.tick(bounds.refusedPauseMs - 1);
+  context.mock.timers.tick(handshakeBounds.refusedPauseMs - 1);
   assert.equal(started.length, 0);
   context.mock.timers.tick(1);
   assert.equal(started.length, 1);
@@ -83,9 +83,9 @@ test('a refusal fails the waiting sockets too, and pauses the next ones', (conte
   for (let i = 0; i < 100; i++) dial();
   for (const events of started.splice(0)) events.closed(refusal, false);
   for (let i = 0; i < 100; i++) dial();
-  context.mock.timers.tick(bounds.refusedPauseMs);
+  context.mock.timers.tick(handshakeBounds.refusedPauseMs);
   assert.equal(started.length, 1, 'one socket probes the URL');
   started.pop()?.opened();
   context.mock.timers.tick(1);
-  assert.equal(started.length, bounds.maxHandshakesPerUrl);
+  assert.equal(started.length, handshakeBounds.maxHandshakesPerUrl);
 });

@@ -1,4 +1,4 @@
-import { bounds } from '../bounds.ts';
+import { bounds, handshakeBounds } from '../bounds.ts';
 import type { OpenSocket, Socket, SocketEvents, Trust } from '../environment.ts';
 
 interface Handshake {
@@ -68,7 +68,7 @@ class HandshakeQueue {
   readonly #running = new Set<Handshake>();
   readonly #onEmpty: () => void;
   /** After a refusal, one handshake finds out whether the member is back. */
-  #limit: number = bounds.maxHandshakesPerUrl;
+  #limit: number = handshakeBounds.maxHandshakesPerUrl;
   /** No handshake starts while this is set. */
   #pause: ReturnType<typeof setTimeout> | undefined;
 
@@ -89,7 +89,7 @@ class HandshakeQueue {
 
   remove(handshake: Handshake): void {
     if (this.#running.delete(handshake)) {
-      if (this.#pause === undefined) this.#limit = bounds.maxHandshakesPerUrl;
+      if (this.#pause === undefined) this.#limit = handshakeBounds.maxHandshakesPerUrl;
       if (this.#waiting.length === 0) this.#advance();
       // Attempts that time out together must not start each other.
       else if (this.#pause === undefined) this.#pauseFor(0);
@@ -102,7 +102,7 @@ class HandshakeQueue {
   /** Shares one refusal with all waiting sockets. Retries at a dead member would take the time that handshakes need. */
   refuseWaiting(reason: string): void {
     if (this.#waiting.length === 0) return;
-    this.#pauseFor(bounds.refusedPauseMs);
+    this.#pauseFor(handshakeBounds.refusedPauseMs);
     this.#limit = 1;
     // A listener may close other sockets, which must then receive no event.
     for (let left = this.#waiting.length; left > 0; left--) this.#waiting.pop()?.refuse(reason);
@@ -123,7 +123,7 @@ class HandshakeQueue {
   #takeNext(): Handshake | undefined {
     const nowMs = performance.now();
     const position = this.#waiting.findIndex(
-      ({ client, deadlineMs }) => deadlineMs >= nowMs + bounds.minResumeMs && client.busyUntilMs <= nowMs,
+      ({ client, deadlineMs }) => deadlineMs >= nowMs + handshakeBounds.minResumeMs && client.busyUntilMs <= nowMs,
     );
     return this.#waiting.splice(Math.max(0, position), 1)[0];
   }

@@ -152,3 +152,22 @@ test('a lasting outage is reported to onError with its reason, ever more rarely,
   assert.equal(network.errors.length, 2);
   assert.match(String(network.errors[0]), /ws:\/\/m1:1: \w+/);
 });
+
+test('a client that only watches reports each lasting loss of the quorum once (etcd#8980)', async (context) => {
+  const harness = await Harness.start(context);
+  const { client, network } = await harness.client();
+  await using _watch = client.watch('k');
+  const sleep = async (delayMs: number): Promise<void> =>
+    new Promise((resolve) => void network.environment.timers.after(delayMs, resolve));
+  const outage = async (durationMs: number): Promise<void> => {
+    for (const id of [1, 2]) await harness.cluster.kill(id);
+    await sleep(durationMs);
+    for (const id of [1, 2]) await harness.cluster.restart(id);
+    await sleep(bounds.outageReportMs);
+  };
+  await outage(bounds.outageReportMs / 2);
+  assert.equal(network.errors.length, 0);
+  await outage(4 * bounds.outageReportMs);
+  await outage(2 * bounds.outageReportMs);
+  assert.deepEqual(network.errors.map(String), Array(2).fill('ConclaveError: the member has no quorum'));
+});

@@ -31,7 +31,7 @@ function startProbe(silenceMs: () => number | null): {
     send: (message: ClientMessage) => void sent.push(message),
   };
   const clock = { nowMs: () => nowMs, wallMs: () => nowMs };
-  const probe = new LivenessProbe({ clock, timers }, link, { checkEveryMs: () => 250, silenceMs });
+  const probe = new LivenessProbe({ clock, report: () => {}, timers }, link, { checkEveryMs: () => 250, silenceMs });
   probe.connected();
   return { sent, disconnects, check: () => fire() };
 }

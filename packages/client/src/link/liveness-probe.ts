@@ -1,10 +1,12 @@
 import type { MemberMessage } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
 import type { Cancel, Environment } from '../environment.ts';
+import { ConclaveError } from '../error.ts';
 import type { Link, LinkListener } from './link.ts';
 
 /** Request ID of all probes. The exchange never uses it. */
 const probeId = 0xffff_ffff;
+const noQuorum = 'the member has no quorum';
 
 export interface ProbeTiming {
   /** Returns the time until the next check. */
@@ -20,16 +22,18 @@ export interface ProbeTiming {
  * clients cause no traffic.
  */
 export class LivenessProbe implements LinkListener {
-  readonly #environment: Pick<Environment, 'clock' | 'timers'>;
+  readonly #environment: Pick<Environment, 'clock' | 'report' | 'timers'>;
   readonly #link: Pick<Link, 'hasAlternatives' | 'isReady' | 'lastReceivedMs' | 'leave' | 'send'>;
   readonly #timing: ProbeTiming;
   #timer: Cancel | null = null;
   #probedMs: number | null = null;
   #respondedMs = 0;
   #withoutQuorumSinceMs: number | null = null;
+  /** When to report the loss of the quorum, or `null` if there is none. It outlasts connections. */
+  #reportAtMs: number | null = null;
 
   constructor(
-    environment: Pick<Environment, 'clock' | 'timers'>,
+    environment: Pick<Environment, 'clock' | 'report' | 'timers'>,
     link: Pick<Link, 'hasAlternatives' | 'isReady' | 'lastReceivedMs' | 'leave' | 'send'>,
     timing: ProbeTiming,
   ) {
@@ -63,9 +67,18 @@ export class LivenessProbe implements LinkListener {
     if (message.type !== 'pong' || message.id !== probeId) return false;
     this.#probedMs = null;
     this.#respondedMs = this.#environment.clock.nowMs();
-    if (message.hasQuorum) this.#withoutQuorumSinceMs = null;
-    else this.#withoutQuorumSinceMs ??= this.#respondedMs;
+    if (message.hasQuorum) this.#withoutQuorumSinceMs = this.#reportAtMs = null;
+    else this.#noteNoQuorum(this.#respondedMs);
     return true;
+  }
+
+  /** Members without a quorum still accept connections and watches, so nothing else would explain the silence. */
+  #noteNoQuorum(nowMs: number): void {
+    this.#withoutQuorumSinceMs ??= nowMs;
+    this.#reportAtMs ??= nowMs + bounds.outageReportMs;
+    if (nowMs < this.#reportAtMs) return;
+    this.#reportAtMs = Number.POSITIVE_INFINITY;
+    this.#environment.report(new ConclaveError('UNAVAILABLE', noQuorum), 'reconnecting');
   }
 
   #schedule(): void {
@@ -99,7 +112,7 @@ export class LivenessProbe implements LinkListener {
     if (probedMs !== null && nowMs - probedMs >= 4 * halfLimitMs) return 'the member does not respond to requests';
     const noQuorumSinceMs = this.#withoutQuorumSinceMs;
     if (noQuorumSinceMs !== null && nowMs - noQuorumSinceMs >= halfLimitMs && this.#link.hasAlternatives)
-      return 'the member has no quorum';
+      return noQuorum;
     if (probedMs === null && nowMs - this.#respondedMs >= halfLimitMs) {
       this.#probedMs = nowMs;
       this.#link.send({ type: 'ping', id: probeId });
