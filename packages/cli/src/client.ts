@@ -58,11 +58,11 @@ export interface Target extends Pick<ConnectOptions, 'ca' | 'credentials'> {
 export async function parseTarget(parsed: Arguments): Promise<Target> {
   if (parsed.has('data')) return { endpoints: [`unix:${await findAdminSocket(parsed)}`] };
   // Without --ca, the SDK reads $CONCLAVE_CA.
-  return {
-    endpoints: parseEndpoints(parsed),
-    ca: parseCaFile(parsed, 'ca'),
-    credentials: await parseCredentials(parsed),
-  };
+  const [endpoints, ca] = [parseEndpoints(parsed), parseCaFile(parsed, 'ca')];
+  // Not an error, because the cluster may advertise wss:// URLs during a migration to TLS.
+  const plain = endpoints.find((url) => url.startsWith('ws:'));
+  if (ca !== undefined && plain !== undefined) warnOnce(`${plain} is not encrypted: --ca applies only to wss://`);
+  return { endpoints, ca, credentials: await parseCredentials(parsed) };
 }
 
 async function findAdminSocket(parsed: Arguments): Promise<string> {

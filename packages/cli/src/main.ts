@@ -19,13 +19,19 @@ handleSignals();
 await flushAndExit(await main(process.argv.slice(2)));
 
 async function main(words: readonly string[]): Promise<number> {
-  const { argv, name } = splitCommandLine(words, { ...clientOptions, ...namespaceOption });
+  const globalOptions = { ...clientOptions, ...namespaceOption };
+  const { argv, name } = splitCommandLine(words, globalOptions);
   if (name === undefined || name === 'help' || name === '--help' || name === '-h') {
-    const topic = await loadCommand(argv[0] ?? '');
-    console.log(topic === null ? await formatOverview() : formatHelp(topic));
+    const topic = splitCommandLine(argv, globalOptions).name;
+    const described = await loadCommand(topic ?? '');
+    console.log(described === null ? await formatOverview() : formatHelp(described));
     return name === undefined ? exitCode.usage : exitCode.ok;
   }
   if (name === 'version' || name === '--version') {
+    if (argv.length > 0) {
+      printError(`conclave: ${name} takes no arguments, got ${JSON.stringify(argv[0])}`);
+      return exitCode.usage;
+    }
     console.log(version());
     return exitCode.ok;
   }

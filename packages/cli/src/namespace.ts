@@ -18,6 +18,9 @@ export function parseNamespace(parsed: Arguments): string {
   const namespace = parsed.text('namespace') ?? '';
   if (/[\p{L}\p{N}]$/u.test(namespace))
     warnOnce(`namespace ${namespace} has no separator, so the key a is ${namespace}a. Did you mean ${namespace}/?`);
+  // Docker's --env-file keeps quotes and trailing spaces, and grants use a wildcard.
+  if (/['" *]$/.test(namespace))
+    warnOnce(`namespace ${JSON.stringify(namespace)} is taken literally, including its last character`);
   return namespace;
 }
 
@@ -43,7 +46,5 @@ export function checkFullPrefix(flag: string, prefix: string): void {
 export function warnIfOutsideNamespace(setting: string, isInside: (namespace: string) => boolean): void {
   const namespace = process.env['CONCLAVE_NAMESPACE'] ?? '';
   if (namespace !== '' && !isInside(namespace))
-    warnOnce(
-      `$CONCLAVE_NAMESPACE does not apply to ${setting}: write ${namespace} in front of the name if you mean it`,
-    );
+    warnOnce(`$CONCLAVE_NAMESPACE does not apply to ${setting}: spell out the prefix ${namespace} if you mean it`);
 }

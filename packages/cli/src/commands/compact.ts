@@ -25,6 +25,9 @@ export const compact: Command = {
     if (extra.length > 0 || (keep === undefined) === (explicitRevision === undefined)) {
       throw new UsageError('expected either REVISION or --keep N');
     }
+    // A warning would come too late, because the history cannot be brought back.
+    if (process.env['CONCLAVE_NAMESPACE'])
+      throw new UsageError('this discards the history of all namespaces: unset $CONCLAVE_NAMESPACE if you mean it');
     const options = { timeoutMs: parseTimeout(parsed), ...parseReason(parsed) };
     const revision = await withClient(parsed, async (client) => {
       const before = explicitRevision ?? Math.max(1, (await client.status(options)).revision - (keep ?? 0));

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client, ClusterStatus } from '@conclave/client';
 import { addMember, listMembers, type MemberRecord, setMemberRole } from '@conclave/client/admin';
+import { memberUrlProblem } from '@conclave/client/internal';
 import type { Progress } from '@conclave/server';
 import { clientOptions, parseReason, parseTarget, parseTimeout, reasonOption, withClient } from '../client.ts';
 import { describeCatchUp, surveyCluster } from '../cluster-survey.ts';
@@ -187,6 +188,11 @@ async function replace(parsed: Arguments): Promise<number> {
     throw new UsageError('usage: conclave member replace ID [CLIENT_URL,PEER_URL]');
   const oldId = parseId(id);
   const newUrls = text === undefined ? null : parseUrls(text);
+  // The cluster checks the URLs too, but the old member may be removed by then.
+  for (const url of Object.values(newUrls ?? {})) {
+    const problem = memberUrlProblem(url);
+    if (problem !== null) throw new UsageError(problem);
+  }
   return withClient(parsed, async (client) => {
     const { members } = await listMembers(client, { timeoutMs: parseTimeout(parsed) });
     const oldRecord = members.find((record) => record.id === oldId && record.role !== 'removed');

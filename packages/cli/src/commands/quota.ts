@@ -10,7 +10,7 @@ import {
 } from '../client.ts';
 import { type Arguments, type Command, expectNoArguments, parseInteger, parseSize, runSubcommand } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
-import { checkFullPrefix } from '../namespace.ts';
+import { checkFullPrefix, warnIfOutsideNamespace } from '../namespace.ts';
 import { formatKey, jsonBytes, printJson, printLine, printTable } from '../output.ts';
 
 const resources = { prefix: ['keys', 'bytes'], principal: ['connections', 'watches', 'sessions', 'waiters'] } as const;
@@ -70,6 +70,7 @@ async function set(parsed: Arguments): Promise<number> {
   const misplaced = resources[otherKind].find((resource) => parsed.has(resource));
   if (misplaced !== undefined) throw new UsageError(`--${misplaced} requires set --${otherKind}`);
   if (parsed.has('prefix') && typeof target.name === 'string') checkFullPrefix('--prefix', target.name);
+  if (parsed.flag('all')) warnIfOutsideNamespace('--all', () => false);
   const given = allowed.filter((resource) => parsed.has(resource));
   if (given.length === 0) throw new UsageError(`set --${target.kind} requires one of --${allowed.join(', --')}`);
   return changeAndShow(parsed, target, Object.fromEntries(given.map((name) => [name, parseLimit(parsed, name)])));

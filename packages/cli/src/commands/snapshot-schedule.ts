@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { makeDirectory, openOutputFile, temporaryPath } from '@conclave/output-file';
 import { testRestore } from '@conclave/server';
 import { writeSnapshotFile } from '@conclave/storage';
-import { withClient } from '../client.ts';
+import { parseTarget, withClient } from '../client.ts';
 import type { Arguments } from '../command.ts';
 import { exitCode } from '../exit.ts';
 import { printError, printOrSkip } from '../output.ts';
@@ -33,6 +33,8 @@ interface BackupResult {
 export async function schedule(parsed: Arguments, directory: string, timeoutMs: number): Promise<number> {
   const everyMs = parsed.number('every-ms', minEveryMs, maxEveryMs, defaultEveryMs);
   const keep = parsed.number('keep', 1, maxKeep, defaultKeep);
+  // The loop survives every error, so it would keep running with flags that can never work.
+  if (!parsed.flag('once')) await parseTarget(parsed);
   await makeDirectory(directory);
   for (;;) {
     const startMs = performance.now();

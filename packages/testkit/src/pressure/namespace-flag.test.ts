@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { rootCertificates } from 'node:tls';
 import type { Client } from '@conclave/client';
 import { once } from '@conclave/client/jobs';
 import { type CommandResult, conclaveArguments, runConclave } from '../processes/conclave-program.ts';
@@ -80,6 +83,26 @@ test('a namespace that is repeated, lacks its slash or does not apply gets a war
   const ignored = /\$CONCLAVE_NAMESPACE does not apply/;
   assert.match((await run('quota set --prefix config/ --keys 9', 'shop/')).stderr, ignored);
   assert.match((await run('auth role set reader', 'shop/', 'keys read config/')).stderr, ignored);
+  assert.match((await run('quota set --all --keys 1000', 'shop/')).stderr, ignored);
+  assert.match((await run('get a', '"shop/"')).stderr, /is taken literally/);
+});
+
+test('compact refuses to discard the history of other namespaces', { timeout }, async () => {
+  const { revision } = await root.put('old', '1');
+  await root.put('old', '2');
+  assert.equal((await run('compact --keep 0', 'shop/')).code, 2);
+  assert.equal((await root.get('old', { revision }))?.text(), '1');
+});
+
+test('--ca gets a warning if the connection is not encrypted', { timeout }, async () => {
+  const ca = join(cluster.directory.path, 'ca.crt');
+  await writeFile(ca, rootCertificates[0] ?? '');
+  assert.match((await run('list --ca', undefined, ca)).stderr, /not encrypted/);
+});
+
+test('--version does not swallow a command, and help skips global flags', { timeout }, async () => {
+  assert.equal((await run('--version put a 1')).code, 2);
+  assert.match((await run('--json help put')).stdout, /^Usage: conclave put/);
 });
 
 test('a quota can cover all keys', { timeout }, async () => {
