@@ -82,14 +82,14 @@ export const limits = {
   maxPrincipalBytes: 384,
   maxClientHostBytes: 385,
   maxReasonBytes: 512,
-  /** Encoded size of all access rules together. */
+  /** Encoded size of all access rules together, except for blocks. */
   maxRulesBytes: 1_048_576,
   /** Changes in one `rulesSet`. */
   maxRuleChanges: 1_024,
   maxRoles: 1_024,
   maxGrantsPerRole: 256,
   maxPrincipals: 4_096,
-  /** Blocks may exceed `maxRulesBytes`, but the rules must still fit in `maxResponseBytes`. */
+  /** The blocks and `maxRulesBytes` together must fit in `maxResponseBytes`. */
   maxBlockedPrincipals: 2_048,
   maxRolesPerPrincipal: 32,
   maxTokens: 4_096,

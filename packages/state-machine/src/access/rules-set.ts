@@ -35,15 +35,20 @@ export function rulesSet(state: State, context: ApplyContext, { changes, ifIndex
     builder.apply(change);
   }
   const next = builder.build();
-  const bytes = next.encodedListing.length;
-  const isOverLimit = bytes > Math.max(limits.maxRulesBytes, current.encodedListing.length);
-  if (isOverLimit && changes.some(({ type }) => additions.has(type)) && !isHostAdmin(context.principal)) {
-    throw limitExceeded(`the access rules would take ${bytes} bytes`, limits.maxRulesBytes);
-  }
+  if (changes.some(({ type }) => additions.has(type)) && !isHostAdmin(context.principal)) checkSize(current, next);
   state.rules.current = next;
   state.tracker.markDirty(state.rules);
   // The audit record of this change creates the revision.
   return { type: 'rulesSet', revision: context.revision, succeeded: true, index: next.index };
+}
+
+/** Blocks do not count. Otherwise an admin could trade them for additions, block again, and so grow the rules. */
+function checkSize(current: AccessRules, next: AccessRules): void {
+  if (next.encodedListing.length <= limits.maxRulesBytes) return;
+  const sizeOf = ({ listing }: AccessRules): number => encodeResult({ ...listing, blocked: [] }).length;
+  const bytes = sizeOf(next);
+  if (bytes <= limits.maxRulesBytes || bytes <= sizeOf(current)) return;
+  throw limitExceeded(`the access rules would take ${bytes} bytes`, limits.maxRulesBytes);
 }
 
 /** A mutable copy of the rules. It is discarded if a change is rejected, which makes the command atomic. */

@@ -217,3 +217,21 @@ test('full rules still fit in a response after the most and longest blocks', () 
   const total = member.machine.rules.encodedListing.length + limits.maxRulesBytes;
   assert.ok(total <= limits.maxResponseBytes, `the rules can take ${total} bytes`);
 });
+
+test('lifting blocks makes no room for additions, so the rules never outgrow a response', () => {
+  const member = start();
+  const blocks = (blocked: boolean): RuleChange[] =>
+    Array.from({ length: 1_000 }, (_, i) => {
+      return { type: 'blockSet', principal: `ci/${i}`.padEnd(limits.maxPrincipalBytes, 'x'), blocked };
+    });
+  const large = (name: string, count: number): RuleChange => {
+    const range = { key: bytes('k'.repeat(limits.maxKeyBytes)), end: null };
+    return role(name, ...Array.from({ length: count }, (): Grant => ({ permission: 'keys read', range })));
+  };
+  assert.equal(change(member, large('first', 250)), 'ok');
+  assert.equal(change(member, ...blocks(true)), 'ok');
+  assert.match(change(member, ...blocks(false), large('second', 90)), /^LIMIT_EXCEEDED the access rules would take/);
+  const recovery = { type: 'rulesSet', changes: [large('second', 10)], ifIndex: null } as const;
+  assert.equal(outcome(member.do(recovery, by(member, 'host/1'))), 'ok');
+  assert.equal(change(member, large('second', 9)), 'ok');
+});

@@ -39,7 +39,6 @@ test('recover yields a working token although every table is full and no connect
   });
   const issuer = { name: 'i', issuer: 'i', audience: 'a', keys: null, ca: null, bearerFile: null, rules: [] };
   await store(1, () => ({ type: 'issuerSet', issuer: { ...issuer, keysUrl: 'https://127.0.0.1:1' } }));
-  // Blocks take the rules beyond their size limit.
   await store(limits.maxBlockedPrincipals, (i) => ({
     type: 'blockSet',
     principal: `i/${i}`.padEnd(128, 'x'),
