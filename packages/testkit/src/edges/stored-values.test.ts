@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { type Client, ConclaveError, connect } from '@conclave/client';
+import { ConclaveError } from '@conclave/client';
 import {
   auditTrail,
   compileGrants,
@@ -20,15 +20,13 @@ import { collectPageErrors, openBrowser } from '../processes/browser.ts';
 import { runConclave } from '../processes/conclave-program.ts';
 import { requires } from '../processes/requires.ts';
 import { SecureCluster } from '../processes/secure-cluster.ts';
+import { waitTimeoutMs } from '../processes/test-cluster.ts';
 import { extremeOperations, terminalEscapes, texts } from './extreme-operations.ts';
 
 const cluster = await SecureCluster.start({ member: { dashboard: await buildDashboard(), logFormat: 'text' } });
-const authors: Client[] = [];
-after(async () => {
-  await Promise.all(authors.map(async (author) => author.close()));
-  await cluster[Symbol.asyncDispose]();
-});
-const { admin, ca, endpoints } = cluster;
+after(async () => cluster[Symbol.asyncDispose]());
+const { admin } = cluster;
+const call = { timeoutMs: waitTimeoutMs };
 const { directory } = cluster.optionsOf(1);
 
 const deepJson = `${'['.repeat(100_000)}${']'.repeat(100_000)}`;
@@ -70,12 +68,11 @@ async function storeApplicationData(): Promise<void> {
   await admin.put('jobs/cron/odd', JSON.stringify(state));
   await admin.put(`jobs/runs/odd/${run.startedAt}`, record({ state: 'done' }));
   for (const text of texts) {
-    const author = await connect({ endpoints, ca, credentials: cluster.adminToken, metadata: { [text]: text } });
-    authors.push(author);
-    await author.announce(`services/${text}`, text, { ttlMs: 300_000 });
-    await author.put('config/app', JSON.stringify({ [text]: text }), { reason: text });
-    await author.put(`jobs/cron/${text}x`, text);
-    await isAccepted(author.lock(`${text}jobs/cron/x`, { ttlMs: 300_000 }));
+    const session = await admin.session({ ttlMs: 300_000, metadata: { [text]: text } });
+    await admin.announce(`services/${text}`, text, { ttlMs: 300_000 });
+    await admin.put('config/app', JSON.stringify({ [text]: text }), { reason: text });
+    await admin.put(`jobs/cron/${text}x`, text);
+    await isAccepted(admin.lock(`${text}jobs/cron/x`, { session }));
   }
   await admin.put('config/app', deepJson);
 }
@@ -90,8 +87,10 @@ test('the cluster accepts or refuses each extreme value', async (context) => {
   await admin.perform({ type: 'rulesSet', changes: [{ type: 'issuerSet', issuer }], ifIndex: null });
   for (const [kind, arbitrary] of extremeOperations()) {
     const operations = fc.sample(arbitrary, { seed, numRuns: 1 }).flat();
-    const results = await Promise.all(operations.map(async (operation) => isAccepted(admin.perform(operation))));
-    assert.ok(results.includes(true), `no ${kind} was accepted`);
+    // One at a time, because the member shares this thread, and a batch of large changes would look like an outage.
+    let accepted = 0;
+    for (const operation of operations) if (await isAccepted(admin.perform(operation, call))) accepted++;
+    assert.ok(accepted > 0, `no ${kind} was accepted`);
   }
 });
 
@@ -116,7 +115,8 @@ test('the SDK returns valid dates, URLs and grants', async () => {
   }
   const longest = roles.toSorted((a, b) => b.grants.join().length - a.grants.join().length).slice(0, 32);
   const { token } = await createToken(admin, 'everything', { roles: longest.map(({ name }) => name) });
-  await whoami(await cluster.connect(token));
+  await using reader = await cluster.connect(token);
+  await whoami(reader);
 });
 
 test('the CLI shows everything, with control characters escaped', async () => {
@@ -174,10 +174,12 @@ test('a backup can be restored, and the member restarts from its data', async ()
   await conclave('snapshot', 'save', file);
   await testRestore(file, cluster.directory.path);
   const { members } = await listMembers(admin);
+  await admin.close();
   await cluster.member(1).stop();
   await conclave('data', 'verify', directory);
   await cluster.run(1);
-  assert.deepEqual((await listMembers(await cluster.connect(cluster.adminToken))).members, members);
+  await using client = await cluster.connect(cluster.adminToken);
+  assert.deepEqual((await listMembers(client)).members, members);
 });
 
 test('an operator can recover admin access', async () => {
