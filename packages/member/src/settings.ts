@@ -25,8 +25,6 @@ export interface MemberSettings {
   readonly clusterId: string;
   /** The members from the command line, including this one. The replicated member table supersedes them. */
   readonly members: readonly MemberAddress[];
-  /** The address to announce to peers, or `null` to use the one in the member table. */
-  readonly peerUrl: string | null;
   /** This member's public key. */
   readonly key: string;
   readonly enrollment: EnrollmentMethod;

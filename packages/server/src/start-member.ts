@@ -93,14 +93,6 @@ async function checkClientPort(options: MemberOptions, clientUrl: string): Promi
   if (files !== null) await checkCertificateFiles(files, clientUrl);
 }
 
-/** A joined member listens at the URL in the member table, which may be more exposed than the one in its token. */
-function checkRecordedUrl(options: MemberOptions, clientUrl: string, access: ReturnType<typeof requiredAccess>): void {
-  if (requiredAccess(options, clientUrl) !== 'enforced' || access === 'enforced') return;
-  throw new OptionError(
-    `this member's client URL is now ${clientUrl}, which is beyond loopback: pass --enforce-access`,
-  );
-}
-
 function warnAboutExposure({ insecure }: MemberOptions, log: Logger): void {
   if (insecure === true) log.warn('running with --insecure: TLS and credentials are not required by default');
   const outdated = describeMissingTlsFixes(process.versions.node);
@@ -123,7 +115,7 @@ async function run(
   { dashboard, limits, log }: { dashboard: ReadonlyMap<string, WebFile> | null; limits: ConnectionLimits; log: Logger },
 ): Promise<RunningMember> {
   for (const note of storage.notes) log.warn(note);
-  const { clusterId, id, peerUrl } = identity;
+  const { clusterId, id } = identity;
   const links = new PeerLinks(() => member, log, dialerOptions(key.certificate, id));
   let fail: (error: Error) => void = () => {};
   const failed = new Promise<never>((_resolve, reject) => (fail = reject));
@@ -179,7 +171,6 @@ async function run(
     clusterId,
     id,
     members: identity.members,
-    peerUrl,
     key: key.publicKey,
     enrollment,
     electionMs: options.electionMs ?? 1_000,
@@ -199,7 +190,7 @@ async function run(
   );
   const clients = new ClientPorts(member, identity, options, log, { dashboard, maxConnections: limits.clients });
   host.alarms.set('certificate', () => clients.certificate?.alarm ?? null);
-  const addresses = listenAddresses(options, recordedAddress(identity, member));
+  const addresses = listenAddresses(options, ownAddress(identity));
   const close = async (): Promise<void> => {
     await member.stop();
     await fatalHandling;
@@ -211,7 +202,6 @@ async function run(
   };
   let [peerPort, clientPort] = [0, 0];
   try {
-    checkRecordedUrl(options, recordedAddress(identity, member).clientUrl, settings.access);
     peerPort = await peers.listen(addresses.peers);
     clientPort = await clients.listen(addresses.clients);
     // Peers can connect as soon as their port is open, so the member may already have failed.
@@ -276,13 +266,7 @@ function ownAddress({ id, members }: MemberIdentity): MemberAddress {
   return own;
 }
 
-/** Returns this member's address: from explicit options, else the member table, else the join token. */
-function recordedAddress(identity: MemberIdentity, member: Member): MemberAddress {
-  const configured = ownAddress(identity);
-  if (identity.peerUrl !== null) return configured;
-  return member.members.find(({ id }) => id === identity.id) ?? configured;
-}
-
+/** Ignores the member table. A member that failed to listen on a wrong address would never receive the correction. */
 function listenAddresses(
   { listen, listenPeer }: MemberOptions,
   own: MemberAddress,

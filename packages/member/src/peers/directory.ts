@@ -122,10 +122,6 @@ export class Directory {
     return [...byId.values()].toSorted((a, b) => a.id - b.id);
   }
 
-  get self(): MemberAddress {
-    return this.participants.find(({ id }) => id === this.#id) ?? this.#lastKnownAddress(this.#id);
-  }
-
   /** Members whose addresses on the command line differ from those in the table. */
   get addressMismatches(): { readonly configured: MemberAddress; readonly recorded: MemberAddress }[] {
     return this.members.flatMap((recorded) => {

@@ -83,7 +83,7 @@ export class Peers implements Component {
       bootId: this.#bootId,
       acknowledged: raft.state.acknowledged,
       maxLevel: commandsOf(settings).known,
-      peerUrl: settings.peerUrl ?? directory.self.peerUrl,
+      peerUrl: settings.members.find(({ id }) => id === settings.id)?.peerUrl ?? '',
       proof: this.enrollment.proofFor(to, connection),
       endorsements: directory.recordOf(settings.id)?.endorsements ?? [],
     });

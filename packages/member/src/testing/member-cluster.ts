@@ -202,7 +202,6 @@ export class MemberCluster {
         clientUrl: this.#urls.get(peer) ?? '',
         peerUrl: peerUrlOf(peer),
       })),
-      peerUrl: null,
       key: this.#keys.get(memberId) ?? '',
       enrollment: this.enrollments.get(id) ?? { by: 'network' },
       pid: null,

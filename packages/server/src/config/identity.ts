@@ -21,8 +21,6 @@ export interface MemberIdentity {
   readonly id: MemberId;
   /** Includes this member. */
   readonly members: readonly MemberAddress[];
-  /** This member's peer URL if it was given explicitly, or `null` if it only comes from the join token. */
-  readonly peerUrl: string | null;
   /** How the member first meets its peers. `none` for a member that joined and whose token is gone. */
   readonly origin: Founding | Extract<EnrollmentMethod, { by: 'token' | 'none' }>;
 }
@@ -102,7 +100,7 @@ export function foundingIdentity({ cluster, id, members }: FoundingOptions): Omi
   const ids = addresses.map((member) => member.id);
   const own = addresses.find((member) => member.id === id);
   if (own === undefined) throw new OptionError(`member ${id} is not among the configured members: ${ids.join(', ')}`);
-  return { clusterId: deriveClusterId(cluster, ids, null), id: own.id, members: addresses, peerUrl: own.peerUrl };
+  return { clusterId: deriveClusterId(cluster, ids, null), id: own.id, members: addresses };
 }
 
 /** Returns the initial Raft configuration. A joining member passes no founders, and waits for the leader to add it. */
@@ -120,7 +118,6 @@ function joiningIdentity(options: MemberOptions, token: JoinToken): MemberIdenti
     clusterId,
     id: member as MemberId,
     members: parseAddresses([...urlsById.values()]),
-    peerUrl: overrides.find(({ id }) => id === member)?.peerUrl ?? null,
     origin: { by: 'token', secret, keys },
   };
 }

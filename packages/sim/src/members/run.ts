@@ -235,7 +235,6 @@ class MemberRun {
       id,
       clusterId: 'sim',
       members,
-      peerUrl: null,
       key: `key-${id}`,
       enrollment,
       ...limits,
