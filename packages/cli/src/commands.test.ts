@@ -169,10 +169,6 @@ test('a backup schedule that can never connect does not start', async () => {
   await assertUsageError(['snapshot', 'schedule', '/dev/null/backups', '--endpoints=db1:7400'], /must be URLs/);
 });
 
-test('member replace checks the new URLs before it removes the old member', async () => {
-  await assertUsageError(['member', 'replace', '2', 'ws://db2:7400,ws://10.0.0.256:7500'], /10\.0\.0\.256/);
-});
-
 test('commands that affect the whole cluster refuse --namespace', async () => {
   for (const line of ['snapshot save file', 'compact 1', 'quota list', 'auth role list', 'session list'])
     await assertUsageError([...line.split(' '), '--namespace=a/'], /^--namespace does not apply/);

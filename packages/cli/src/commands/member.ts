@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client, ClusterStatus } from '@conclave/client';
 import { addMember, listMembers, type MemberRecord, setMemberRole } from '@conclave/client/admin';
-import { memberUrlProblem } from '@conclave/client/internal';
 import type { Progress } from '@conclave/server';
 import { clientOptions, parseReason, parseTarget, parseTimeout, reasonOption, withClient } from '../client.ts';
 import { describeCatchUp, surveyCluster } from '../cluster-survey.ts';
@@ -188,11 +187,6 @@ async function replace(parsed: Arguments): Promise<number> {
     throw new UsageError('usage: conclave member replace ID [CLIENT_URL,PEER_URL]');
   const oldId = parseId(id);
   const newUrls = text === undefined ? null : parseUrls(text);
-  // The cluster checks the URLs too, but the old member may be removed by then.
-  for (const url of Object.values(newUrls ?? {})) {
-    const problem = memberUrlProblem(url);
-    if (problem !== null) throw new UsageError(problem);
-  }
   return withClient(parsed, async (client) => {
     const { members } = await listMembers(client, { timeoutMs: parseTimeout(parsed) });
     const oldRecord = members.find((record) => record.id === oldId && record.role !== 'removed');
@@ -202,8 +196,8 @@ async function replace(parsed: Arguments): Promise<number> {
     }
     const role = oldRecord.role === 'learner' ? 'learner' : 'voter';
     const urls = newUrls ?? { clientUrl: oldRecord.clientUrl, peerUrl: oldRecord.peerUrl };
-    // Two members cannot share an address, so the old one must go first.
-    const isInPlace = urls.clientUrl === oldRecord.clientUrl || urls.peerUrl === oldRecord.peerUrl;
+    // Two members cannot share an address, so the old one must go first. Other URLs could be refused after that.
+    const isInPlace = urls.clientUrl === oldRecord.clientUrl && urls.peerUrl === oldRecord.peerUrl;
     if (isInPlace) await removeStopped(client, parsed, oldId);
     const newId = await register(client, parsed, urls, role);
     if (!(await waitForRole(client, parsed, newId, role))) {

@@ -212,6 +212,9 @@ test('a member that lost its disk is replaced at its address, with one command a
   await cluster.kill(3);
   const isDown = async (): Promise<boolean> => /^3 .* unreachable /m.test(await member(cluster, 'list'));
   await waitFor(isDown, waitTimeoutMs, () => cluster.output());
+  // A refused replacement must not remove the old member.
+  const mixedUp = `${cluster.urlsOf(3)[0]},${cluster.urlsOf(2)[1]}`;
+  assert.match((await runConclave([...replace, mixedUp])).stderr, /is the address of member 2/);
 
   await using replacing = conclave(replace);
   const token = await replacing.line(/^[\w-]{100,}$/, waitTimeoutMs);
