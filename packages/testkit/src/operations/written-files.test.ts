@@ -41,8 +41,8 @@ async function runInShell(
   script: string,
   ...args: readonly string[]
 ): Promise<{ code: number | null; stderr: string }> {
-  const command = [process.execPath, ...conclaveArguments([...args, ...endpoints])];
-  await using child = new Child(['-c', script, 'sh', ...command], { program: 'sh' });
+  const command = [process.execPath, ...conclaveArguments(args)];
+  await using child = new Child(['-c', script, 'sh', ...command], { program: 'sh', env: cluster.environment });
   const { code } = await child.waitForExit(waitTimeoutMs);
   return { code, stderr: readOutput(child, 'stderr') };
 }
