@@ -44,7 +44,8 @@ test('a member restored from an old copy of its directory is quarantined, even i
   await cluster.kill(rolledBack);
 
   // The quarantine is persistent: after a restart, the member exits before it contacts any peer.
-  const countRejections = (): number => cluster.member(leader).output().split('has lost acknowledged entries').length;
+  const countRejections = (): number =>
+    cluster.member(leader).output().split('has lost acknowledged entries: its disk').length;
   const rejections = countRejections();
   const again = cluster.run(rolledBack);
   assert.deepEqual(await again.waitForExit(waitTimeoutMs), { code: 3, signal: null }, again.output());
