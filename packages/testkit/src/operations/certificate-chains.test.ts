@@ -26,7 +26,7 @@ describe('certificates from openssl', { skip: requires('linux', 'openssl', 'curl
   const root = pki.authority('root', null, { key: rsaKey });
   const policy = pki.authority('policy', root);
   const issuing = pki.authority('issuing', policy);
-  const expired = pki.authority('issuing', policy, { key: issuing.key, days: -1 });
+  const expired = pki.authority('issuing', policy, { key: issuing.key, days: 0 });
   const otherRoot = pki.authority('other-root', null);
   const working = chain(pki.server(issuing), issuing, policy);
 
@@ -125,7 +125,7 @@ describe('certificates from openssl', { skip: requires('linux', 'openssl', 'curl
       'expired twin first': (leaf) => chain(leaf, expired, issuing, policy).cert,
       'twin that expires soon': (leaf) =>
         chain(leaf, pki.authority('issuing', policy, { key: issuing.key, days: 2 }), issuing, policy).cert,
-      'expired cross-signature': (leaf) => chain(leaf, issuing, policy, crossSigned(-1), root).cert,
+      'expired cross-signature': (leaf) => chain(leaf, issuing, policy, crossSigned(0), root).cert,
       'cross-signature': (leaf) => chain(leaf, issuing, policy, crossSigned(100)).cert,
       'unrelated intermediate': (leaf) => chain(leaf, pki.authority('retired', root), issuing, policy).cert,
       'no line breaks between': (leaf) => [leaf, issuing, policy].map(({ cert }) => cert.trim()).join(''),

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { KeyedCertificate } from '@conclave/server';
 
 interface Profile {
-  /** A negative number gives an expired certificate. */
+  /** With 0, the certificate expires at once. Newer versions of openssl refuse a negative number. */
   readonly days?: number;
   /** PEM text. Default: a new P-256 key. */
   readonly key?: string;
