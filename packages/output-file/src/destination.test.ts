@@ -60,7 +60,7 @@ test("root follows a service user's link only to that user's directories", twoUs
   assert.equal((await stat(at('service/token'))).uid, other);
 });
 
-test("root's links are followed in a user namespace, where they seem to be nobody's", twoUsers, async (context) => {
+test("root's links are followed in a user namespace, where root has no user ID", twoUsers, async (context) => {
   const namespace = ['--reuid', `${other}`, 'unshare', '--map-current-user'];
   if (spawnSync('setpriv', [...namespace, 'true']).status !== 0) return context.skip('needs user namespaces');
   // The other user may not be able to read the repository.

@@ -48,7 +48,7 @@ function parseScope(text: string, words: readonly string[]): KeyRange | null {
 
 function decode(text: string, word: string): Uint8Array {
   if (/\*|\\(?!x[\da-fA-F]{2})/.test(word)) throw invalid(text, 'use * only at its end, and \\ only in \\xNN');
-  // A list, a range without spaces or a quoted name would be taken for one name that nobody uses.
+  // A list, a range without spaces or a quoted name would be read as one literal name and match no key.
   if (/[,'"]|\.\./.test(word)) throw invalid(text, 'have one unquoted scope, with a comma, quote or .. only as \\xNN');
   const bytes = word
     .split(/\\x(..)/)

@@ -37,7 +37,7 @@ const authority = await createAuthority('test', 1);
 const certificate = await issueCertificate(authority, ['127.0.0.1', 'idp.invalid', '192.0.2.1'], 1);
 const port = await listen(createServer(certificate, provide));
 const origin = `https://127.0.0.1:${port}`;
-/** What a hostile proxy sends instead of opening a tunnel. */
+/** Responses that a hostile proxy sends instead of opening a tunnel. */
 const forgeries = new Map([
   ['redirected.invalid:443', `HTTP/1.1 302 Found\r\nLocation: ${origin}\r\n\r\n`],
   ['replaced.invalid:443', `HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\n\r\n${json}`],

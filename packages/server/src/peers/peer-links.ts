@@ -20,7 +20,7 @@ import { type LinkFailure, LinkFailures } from './link-failures.ts';
 import { enrollingCode, leftClusterCode, peerLiveness, peerSubprotocol, verdictCodes } from './peer-listener.ts';
 import { type DialerOptions, describeConnection } from './peer-tls.ts';
 
-/** What the links to one peer share. */
+/** State that the links to one peer share. */
 interface LinkContext {
   readonly peer: MemberId;
   readonly member: () => Member;

@@ -8,7 +8,7 @@ export const directoryMode = 0o700;
 export const fileMode = 0o600;
 
 /**
- * Rejects unless an existing data directory belongs to this user, and nobody else can have planted it or its contents.
+ * Rejects if an existing data directory belongs to another user, or if another user could have planted its contents.
  * Root could use any directory, but the files that it creates would lock the owner out.
  */
 export async function assertOwnDirectory(directory: string): Promise<void> {
