@@ -28,13 +28,6 @@ export interface Host {
   readonly runtime: string;
   /** Called about once a second. */
   usage(): ProcessUsage;
-  /** Averages since the previous call of the same method. If omitted, the member never counts as saturated. */
-  readonly cpu?: {
-    /** Returns the fraction of time in which the event loop was not waiting for work. */
-    loopUtilization(): number;
-    /** Returns how many of the machine's cores were idle. */
-    idleCores(): number;
-  };
   /** Checks for problems of the process, called once a second. Each returns the alarm's detail, or `null`. */
   readonly alarms?: ReadonlyMap<AlarmKind, () => string | null>;
 }

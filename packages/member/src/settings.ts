@@ -182,22 +182,6 @@ export const bounds = {
   /** Initial and maximum delay of the exponential backoff between suggestions to one connection. */
   moveRetryMs: 2_000,
   maxMoveRetryMs: 300_000,
-  /** Interval for sampling event loop utilization, and the value below which the leader does not report it. */
-  loadSampleMs: 1_000,
-  minReportedUtilization: 0.1,
-  /** The leader is saturated after this many samples in a row at this utilization. */
-  saturatedSamples: 3,
-  saturatedUtilization: 0.9,
-  /** Readers return after this many samples in a row in which all members together stay below this utilization. */
-  calmSamples: 30,
-  calmUtilization: 0.7,
-  /** A follower takes readers only if this much of its machine is idle. */
-  minIdleCores: 0.6,
-  /** Share of its requests that a saturated leader sheds per sample and follower. */
-  shedShare: 0.1,
-  /** Shares of writes that make a client a reader, which can be shed, or a writer, which always prefers the leader. */
-  maxReaderWriteShare: 0.15,
-  minWriterWriteShare: 0.5,
 
   // Access control
 

@@ -203,33 +203,3 @@ test('after a leadership transfer, clients arrive one by one', async (context) =
   await work;
   assert.equal(arrived(), all.length);
 });
-
-test('a saturated leader sheds readers to machines with an idle core, until all load fits again', async (context) => {
-  const load = { leader: 1, follower: 0.3, idleCores: 0 };
-  let leader = 0;
-  const harness = await Harness.start(context, 3, undefined, {
-    heartbeatMs: 200,
-    electionMs: 2_000,
-    cpu: (member) => ({
-      loopUtilization: () => (member === leader ? load.leader : load.follower),
-      idleCores: () => load.idleCores,
-    }),
-  });
-  leader = harness.cluster.leader ?? 0;
-  const endpoints = [harness.cluster.endpoints[leader - 1] as string];
-  const [reader, writer] = [await harness.client({ endpoints }), await harness.client({ endpoints })];
-  const run = async (durationMs: number): Promise<number[]> => {
-    await repeat(harness, durationMs, async () => Promise.all([reader.client.get('k'), writer.client.put('k', 'v')]));
-    return [reader, writer].map(({ network }) => network.connections.length - 1);
-  };
-  assert.deepEqual(await run(5_000), [0, 0]);
-  load.idleCores = 2;
-  assert.deepEqual(await run(2_000), [1, 0]);
-  load.leader = 0.4;
-  await sleep(harness, 35_000);
-  assert.deepEqual(await run(1_000), [1, 0]);
-  load.follower = 0.1;
-  await sleep(harness, 35_000);
-  assert.deepEqual(await run(1_000), [2, 0]);
-  assert.equal(connectedMember(reader.client), leader);
-});

@@ -341,7 +341,7 @@ export class ClientConnection {
       stepsOf(decoded),
     );
     throttle.requested(this.address.host);
-    this.activity.countWrite();
+    this.activity.count();
     mutation.trace = this.#startTrace(id, decoded.type);
     const responseBytes = machine.estimateResponseBytes(decoded);
     if (responseBytes <= bounds.smallResponseBytes) return writes.submit(mutation);
@@ -367,7 +367,7 @@ export class ClientConnection {
     const startedMs = context.clock.nowMs();
     const { type } = query;
     throttle.requested(this.address.host);
-    this.activity.countRead(consistency);
+    if (consistency !== 'local') this.activity.count();
     this.charge(costMs.read);
     const trace = this.#startTrace(id, type);
     const read: PendingRead = {

@@ -32,8 +32,6 @@ const tags = {
   transferRequest: 12,
   transferResponse: 13,
   usage: 14,
-  leaderLoad: 17,
-  spareCapacity: 18,
   stats: 20,
   inspect: 21,
   inspected: 22,
@@ -108,10 +106,6 @@ function writeMessage(message: PeerMessage): void {
       writer.number(message.changedAt);
       writer.count(message.keys.length);
       return message.keys.forEach(writeMemberKey);
-    case 'leaderLoad':
-      return writer.number(message.percent);
-    case 'spareCapacity':
-      return;
     case 'usage':
       writeOptionalString(message.top);
       writer.number(message.topUs);
@@ -241,10 +235,6 @@ function readMessage(reader: FrameReader, from: MemberId, to: MemberId): PeerMes
       const keys = Array.from({ length: reader.count(numberBytes) }, () => readMemberKey(reader));
       return { type: 'memberKeys', changedAt, keys };
     }
-    case tags.leaderLoad:
-      return { type: 'leaderLoad', percent: reader.number() };
-    case tags.spareCapacity:
-      return { type: 'spareCapacity' };
     case tags.usage: {
       const [top, topUs, totalUs] = [readOptionalString(reader) ?? '', reader.number(), reader.number()];
       const requesters = Array.from({ length: reader.count(1) }, () => readOptionalString(reader) ?? '');

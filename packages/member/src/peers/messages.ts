@@ -83,17 +83,6 @@ export interface MemberKeys {
   readonly keys: readonly (readonly [MemberId, string])[];
 }
 
-/** The leader's event loop utilization. Sent once a second under load. */
-interface LeaderLoadReport {
-  readonly type: 'leaderLoad';
-  readonly percent: number;
-}
-
-/** A follower's offer to take readers from a saturated leader. */
-interface SpareCapacity {
-  readonly type: 'spareCapacity';
-}
-
 /** The work that clients have caused on one member in about the last second. Sent ten times a second under load. */
 export interface UsageReport {
   readonly type: 'usage';
@@ -202,8 +191,6 @@ export type PeerMessage =
   | Enroll
   | MemberKeys
   | UsageReport
-  | LeaderLoadReport
-  | SpareCapacity
   | TransferRequest
   | TransferResponse
   | StatsReport

@@ -1,7 +1,7 @@
 import { type Configuration, configurationOf, emptyConfiguration, type MemberId, type Prng } from '@conclave/core';
 import { initMemoryStorage, MemoryDisk, openMemoryStorage, type PendingWrite } from '@conclave/storage/memory';
 import type { Commands } from '../command-level.ts';
-import type { Clock, Environment, Host, PeerRoute, Timers } from '../environment.ts';
+import type { Clock, Environment, PeerRoute, Timers } from '../environment.ts';
 import { Member } from '../member.ts';
 import { decodeHello } from '../peers/handshake.ts';
 import { EnrollmentPendingError, PeerRefusedError } from '../peers/refusal.ts';
@@ -34,7 +34,6 @@ export interface MemberClusterOptions
     Hooks {
   /** One client URL per member. */
   readonly urls: readonly string[];
-  readonly cpu?: (member: number) => NonNullable<Host['cpu']>;
 }
 
 /** Delay before redialing a member that is down or rejected the handshake. */
@@ -163,7 +162,7 @@ export class MemberCluster {
     const record = (fields: Readonly<Record<string, unknown>>, message: string): void => {
       this.logs.push({ by: id, fields, message });
     };
-    const { audit, checkIssuer, cpu, hash = fingerprint, verifyJwt, ...shared } = this.#settings;
+    const { audit, checkIssuer, hash = fingerprint, verifyJwt, ...shared } = this.#settings;
     const environment: Environment = {
       clock: this.world.clock,
       timers: this.world.timers,
@@ -179,7 +178,6 @@ export class MemberCluster {
         version: 'test',
         runtime: 'memory',
         usage: () => ({ loopLagMs: 0, memoryBytes: 1, logBytes: null, stateBytes: null }),
-        ...(cpu && { cpu: cpu(id) }),
       },
       hash,
       ...(audit === undefined ? {} : { audit }),

@@ -6,7 +6,6 @@ import type { Host, ProcessUsage } from '@conclave/member';
 import type { AlarmKind } from '@conclave/protocol';
 import { isStateName } from '@conclave/storage';
 import { bounds } from '../bounds.ts';
-import { createCpuMeter } from './cpu-meter.ts';
 
 const nanosecondsPerMs = 1e6;
 
@@ -18,7 +17,6 @@ export const version: string = String(
 export class HostProcess implements Host {
   readonly version: string = version;
   readonly runtime: string = `Node.js ${process.versions.node}`;
-  readonly cpu: NonNullable<Host['cpu']> = createCpuMeter();
   readonly #directory: string;
   readonly #delay: IntervalHistogram = monitorEventLoopDelay({ resolution: bounds.loopSampleMs });
   #sizes: Pick<ProcessUsage, 'logBytes' | 'stateBytes'> = { logBytes: null, stateBytes: null };
