@@ -114,7 +114,7 @@ export class WatchConnection {
       close: () => {},
     };
     Object.defineProperty(socket, 'bufferedBytes', { get: () => this.bufferedBytes });
-    const address = { host: 'test', port: nextPort++ };
+    const address = { client: 'test', connection: nextPort++ };
     const outbox = new Outbox(world, { socket, client: address, onOverflow: () => {} });
     const quota = new MemberQuotas({ machine: world.state.machine, meters: new Meters() }).account('watches', {
       principal: null,

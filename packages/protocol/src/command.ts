@@ -25,13 +25,13 @@ export function levelOf(type: Mutation['type']): number {
   return introducedIn[type] ?? 1;
 }
 
-/** Internal. The connection that a command came from. Quotas are counted per host and, within a host, per port. */
-export interface ClientAddress extends Infer<typeof ClientAddress> {}
-export const ClientAddress = struct({
+/** Internal. Names who pays for a request: a client, and one of its connections. */
+export interface Flow extends Infer<typeof Flow> {}
+export const Flow = struct({
   /** `@` and the principal. Without credentials, an IPv4 address or the /64 network of an IPv6 address. */
-  host: string(limits.maxClientHostBytes),
-  /** 0 for HTTP requests, which share one quota per host. */
-  port: integer(0, 0xffff),
+  client: string(limits.maxClientNameBytes),
+  /** Tells the client's connections apart. All its HTTP requests count as connection 0. */
+  connection: integer(0, 0xffff),
 });
 
 /** Internal. A mutation and its sender. */
@@ -41,7 +41,7 @@ export const Command = struct({
   author,
   reason,
   /** The client whose quota is charged. `null` for the leader's commands and for sessions, which store their client. */
-  client: nullable(ClientAddress),
+  flow: nullable(Flow),
   /** The access rules under which `author` was authorized. `null` if the client was not authenticated. */
   rulesIndex: nullable(integer(0)),
   /** The operation, exactly as the client encoded it. */

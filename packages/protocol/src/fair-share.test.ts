@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ClientAddress } from './command.ts';
-import { ConnectionShare, FairShare } from './fair-share.ts';
+import type { Flow } from './command.ts';
+import { FairShare, FlowShare } from './fair-share.ts';
 
 function takeAll(share: FairShare, client: string): number {
   while (share.hasRoom(client)) share.take(client);
@@ -52,36 +52,36 @@ test('a client can reuse released slots, but cannot release a slot twice', () =>
 
 const flood = '10.0.0.1';
 
-function fillConnection(share: ConnectionShare, client: ClientAddress): number {
+function fillConnection(share: FlowShare, flow: Flow): number {
   let taken = 0;
-  for (; share.hasRoom(client); taken++) share.take(client);
+  for (; share.hasRoom(flow); taken++) share.take(flow);
   return taken;
 }
 
-test('one greedy connection leaves slots for others of its host, and half of the table for other hosts', () => {
-  const share = new ConnectionShare(10_000);
-  assert.equal(fillConnection(share, { host: flood, port: 1 }), 3_820);
-  assert.equal(fillConnection(share, { host: flood, port: 2 }), 709);
-  for (let port = 3; port < 100; port++) fillConnection(share, { host: flood, port });
+test('one greedy connection leaves slots for others of its client, and half of the table for other clients', () => {
+  const share = new FlowShare(10_000);
+  assert.equal(fillConnection(share, { client: flood, connection: 1 }), 3_820);
+  assert.equal(fillConnection(share, { client: flood, connection: 2 }), 709);
+  for (let connection = 3; connection < 100; connection++) fillConnection(share, { client: flood, connection });
   assert.ok(share.limit - share.taken >= 4_900, `${share.taken} taken`);
-  assert.equal(share.hasRoom({ host: flood, port: 100 }), true, 'a new connection of the same host');
-  assert.ok(fillConnection(share, { host: '10.0.0.2', port: 1 }) > 1_000, 'another host');
+  assert.equal(share.hasRoom({ client: flood, connection: 100 }), true, 'a new connection of the same client');
+  assert.ok(fillConnection(share, { client: '10.0.0.2', connection: 1 }) > 1_000, 'another client');
 });
 
-test('a host with very many connections leaves a quarter of the table', () => {
-  const share = new ConnectionShare(1_000);
-  let port = 1;
-  while (fillConnection(share, { host: flood, port }) > 0) port += 1;
+test('a client with very many connections leaves a quarter of the table', () => {
+  const share = new FlowShare(1_000);
+  let connection = 1;
+  while (fillConnection(share, { client: flood, connection }) > 0) connection += 1;
   assert.equal(share.taken, 750);
-  assert.ok(fillConnection(share, { host: '10.0.0.2', port: 1 }) > 40);
+  assert.ok(fillConnection(share, { client: '10.0.0.2', connection: 1 }) > 40);
 });
 
 test('a connection can reuse released slots, but cannot release a slot twice', () => {
-  const share = new ConnectionShare(100);
-  const client = { host: flood, port: 7 };
-  const taken = fillConnection(share, client);
-  for (let left = taken; left > 0; left--) share.release(client);
+  const share = new FlowShare(100);
+  const flow = { client: flood, connection: 7 };
+  const taken = fillConnection(share, flow);
+  for (let left = taken; left > 0; left--) share.release(flow);
   assert.equal(share.taken, 0);
-  assert.throws(() => share.release(client), /10\.0\.0\.1:7 released a slot that it did not hold/);
-  assert.equal(fillConnection(share, client), taken);
+  assert.throws(() => share.release(flow), /10\.0\.0\.1:7 released a slot that it did not hold/);
+  assert.equal(fillConnection(share, flow), taken);
 });

@@ -1,4 +1,4 @@
-import type { ClientAddress } from './command.ts';
+import type { Flow } from './command.ts';
 
 /**
  * Divides the slots of a shared table, such as connections or lock waiters, fairly among clients.
@@ -64,63 +64,65 @@ function fairShare(limit: number, taken: number): number {
   return (2 * free * free) / limit;
 }
 
-/** Fraction of the table that must stay free when a connection's first slot exceeds its host's share. */
+/** Fraction of the table that must stay free when a connection's first slot exceeds its client's share. */
 const reservedFraction = 1 / 4;
 
 /**
- * Divides a shared table fairly among hosts and, within a host, among connections.
+ * Divides a shared table fairly among clients and, within a client, among connections.
  *
- * Clients behind one proxy have the same address, so the `FairShare` rule is applied again within each host. A
- * connection gets its first slot even if its host's share is used up, as long as a quarter of the table is free.
+ * Programs behind one proxy are one client, so the `FairShare` rule is applied again within each client. A
+ * connection gets its first slot even if its client's share is used up, as long as a quarter of the table is free.
  */
-export class ConnectionShare {
-  readonly #hosts: FairShare;
-  /** Slots held, by host and port. */
+export class FlowShare {
+  readonly #clients: FairShare;
+  /** Slots held, by client and connection. */
   readonly #connections = new Map<string, Map<number, number>>();
 
   constructor(limit: number) {
-    this.#hosts = new FairShare(limit);
+    this.#clients = new FairShare(limit);
   }
 
   /** Number of slots in the table. */
   get limit(): number {
-    return this.#hosts.limit;
+    return this.#clients.limit;
   }
 
   /** Number of slots that are taken, by all clients together. */
   get taken(): number {
-    return this.#hosts.taken;
+    return this.#clients.taken;
   }
 
-  /** Returns how many slots all connections of `host` hold together. */
-  heldBy(host: string): number {
-    return this.#hosts.heldBy(host);
+  /** Returns how many slots all connections of `client` hold together. */
+  heldBy(client: string): number {
+    return this.#clients.heldBy(client);
   }
 
   /** Returns whether the connection may take `slots` more. */
-  hasRoom({ host, port }: ClientAddress, slots = 1): boolean {
-    const hosts = this.#hosts;
-    const held = this.#connections.get(host)?.get(port) ?? 0;
+  hasRoom({ client, connection }: Flow, slots = 1): boolean {
+    const clients = this.#clients;
+    const held = this.#connections.get(client)?.get(connection) ?? 0;
     if (held === 0)
-      return hosts.hasRoom(host, slots) || hosts.limit - hosts.taken - slots >= hosts.limit * reservedFraction;
-    return hosts.hasRoom(host, slots) && held + slots <= fairShare(hosts.share, hosts.heldBy(host));
+      return (
+        clients.hasRoom(client, slots) || clients.limit - clients.taken - slots >= clients.limit * reservedFraction
+      );
+    return clients.hasRoom(client, slots) && held + slots <= fairShare(clients.share, clients.heldBy(client));
   }
 
   /** Takes slots without checking the share: call `hasRoom` first. */
-  take({ host, port }: ClientAddress, slots = 1): void {
-    this.#hosts.take(host, slots);
-    const ports = this.#connections.get(host) ?? new Map<number, number>();
-    this.#connections.set(host, ports.set(port, (ports.get(port) ?? 0) + slots));
+  take({ client, connection }: Flow, slots = 1): void {
+    this.#clients.take(client, slots);
+    const connections = this.#connections.get(client) ?? new Map<number, number>();
+    this.#connections.set(client, connections.set(connection, (connections.get(connection) ?? 0) + slots));
   }
 
-  release({ host, port }: ClientAddress, slots = 1): void {
-    const ports = this.#connections.get(host);
-    const held = ports?.get(port);
-    if (ports === undefined || held === undefined || held < slots)
-      throw new Error(`${host}:${port} released a slot that it did not hold`);
-    this.#hosts.release(host, slots);
-    if (held > slots) ports.set(port, held - slots);
-    else ports.delete(port);
-    if (ports.size === 0) this.#connections.delete(host);
+  release({ client, connection }: Flow, slots = 1): void {
+    const connections = this.#connections.get(client);
+    const held = connections?.get(connection);
+    if (connections === undefined || held === undefined || held < slots)
+      throw new Error(`${client}:${connection} released a slot that it did not hold`);
+    this.#clients.release(client, slots);
+    if (held > slots) connections.set(connection, held - slots);
+    else connections.delete(connection);
+    if (connections.size === 0) this.#connections.delete(client);
   }
 }

@@ -80,7 +80,7 @@ export const limits = {
   maxAuthorBytes: 128,
   /** `ISSUER/SUBJECT`. OpenID Connect allows subjects of 255 ASCII characters. */
   maxPrincipalBytes: 384,
-  maxClientHostBytes: 385,
+  maxClientNameBytes: 385,
   maxReasonBytes: 512,
   /** Encoded size of all access rules together, except for blocks. */
   maxRulesBytes: 1_048_576,

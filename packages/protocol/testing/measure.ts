@@ -67,7 +67,7 @@ const command = {
   identity: { by: 'session', session: 31, sequence: 1_000, acknowledgedBelow: 990, epoch: 1 },
   author: 'host-a',
   reason: null,
-  client: null,
+  flow: null,
   rulesIndex: null,
   operation,
 } as const;

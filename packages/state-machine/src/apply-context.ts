@@ -1,7 +1,7 @@
 import {
   type AuditRecord,
-  type ClientAddress,
   type Fence,
+  type Flow,
   type LeaseId,
   ProtocolError,
   type Revision,
@@ -79,7 +79,7 @@ export class ApplyContext {
   readonly session: SessionLease | null;
   readonly sequence: number;
   /** The client whose quotas the command is charged to. */
-  readonly client: ClientAddress;
+  readonly flow: Flow;
   /** `null` if the client was not authenticated. */
   principal: string | null = null;
 
@@ -102,7 +102,7 @@ export class ApplyContext {
     revision: Revision,
     session: SessionLease | null,
     sequence: number,
-    client: ClientAddress,
+    flow: Flow,
   ) {
     this.index = index;
     this.term = term;
@@ -112,7 +112,7 @@ export class ApplyContext {
     this.revision = revision;
     this.session = session;
     this.sequence = sequence;
-    this.client = client;
+    this.flow = flow;
   }
 
   /** Whether the command advances the revision. */

@@ -15,7 +15,7 @@ import { auditedAction, recordAction } from './access/audit.ts';
 import { checkOwner, checkRevocation, principalOf } from './access/checks.ts';
 import { rulesSet } from './access/rules-set.ts';
 import { ApplyContext, type DeadlineChange, type Notification } from './apply-context.ts';
-import { keysCountedPerCommand, unknownClient } from './bounds.ts';
+import { keysCountedPerCommand, unknownFlow } from './bounds.ts';
 import { DamagedStateError, invariant, type Response, toErrorResponse, UnknownCommandError } from './errors.ts';
 import { compact } from './keys/compaction.ts';
 import { LazyEvents } from './keys/events.ts';
@@ -127,13 +127,13 @@ export function decodeEntry(index: number, term: number, data: Uint8Array): Comm
 function createContext(
   state: State,
   { index, payload, term }: CommandEntry,
-  { author, client, reason }: Command,
+  { author, flow, reason }: Command,
   session: SessionLease | null,
   sequence: number,
 ): ApplyContext {
   const revision = state.counters.revision + 1;
-  const chargedClient = session?.client ?? client ?? unknownClient;
-  return new ApplyContext(index, term, payload.wallTimeMs, author, reason, revision, session, sequence, chargedClient);
+  const chargedFlow = session?.flow ?? flow ?? unknownFlow;
+  return new ApplyContext(index, term, payload.wallTimeMs, author, reason, revision, session, sequence, chargedFlow);
 }
 
 function withoutEffects(state: State, response: Response | null, repeated: boolean): Applied {

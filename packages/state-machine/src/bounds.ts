@@ -1,6 +1,6 @@
 // Limits and per-client quotas of the replicated state, in addition to the protocol's `limits`. They affect the result
 // of applying an entry, so changing one requires a new command version.
-import { type ClientAddress, ConnectionShare, FairShare, limits, ProtocolError } from '@conclave/protocol';
+import { FairShare, type Flow, FlowShare, limits, ProtocolError } from '@conclave/protocol';
 
 /** Upper bound on the encoded size of an entry, event or result, excluding keys and values. */
 export const overheadBytes = 64;
@@ -32,7 +32,7 @@ export const smallResponseBytes = 256;
 /** Response cache budget per session. Beyond it, only a command's revision is cached. */
 export const maxCachedBytesPerSession = 1_048_576;
 
-/** Response cache budget for all sessions, shared fairly among hosts. */
+/** Response cache budget for all sessions, shared fairly among clients. */
 export const maxCachedBytes = 268_435_456;
 
 /** Cached responses of all sessions, whatever their size. Members check this before they propose a command. */
@@ -83,25 +83,25 @@ export const revisionsPerIncarnation: number = 2 ** 40;
 
 /** Per-client usage of the shared tables. It is derived from the records, so it is the same on every member. */
 export class Shares {
-  readonly leases: ConnectionShare = new ConnectionShare(limits.maxSessions);
+  readonly leases: FlowShare = new FlowShare(limits.maxSessions);
   /** Requests that wait for locks. */
-  readonly waiting: ConnectionShare = new ConnectionShare(limits.maxWaitingRequests);
+  readonly waiting: FlowShare = new FlowShare(limits.maxWaitingRequests);
   /** Revoked holds with a running lock delay, charged to the client that revoked them. */
-  readonly delayed: ConnectionShare = new ConnectionShare(limits.maxDelayedHolds);
-  /** Bytes of cached responses, by host. */
+  readonly delayed: FlowShare = new FlowShare(limits.maxDelayedHolds);
+  /** Bytes of cached responses, by client. */
   readonly responses: FairShare = new FairShare(maxCachedBytes);
   readonly responseRecords: FairShare = new FairShare(maxCachedResponses);
-  /** Memory of lock requests, by host. A revoked hold is charged to the client that revoked it. */
+  /** Memory of lock requests, by client. A revoked hold is charged to the client that revoked it. */
   readonly lockBytes: FairShare = new FairShare(maxLockBytes);
 }
 
 /** Placeholder for commands without a client. Members always set the client on commands that use a quota. */
-export const unknownClient: ClientAddress = { host: '', port: 0 };
+export const unknownFlow: Flow = { client: '', connection: 0 };
 
 /** Throws LIMIT_EXCEEDED if the client has used up its share. `resource` is a plural noun for the error message. */
-export function checkShare(share: ConnectionShare, client: ClientAddress, resource: string): void {
-  if (share.hasRoom(client)) return;
+export function checkShare(share: FlowShare, flow: Flow, resource: string): void {
+  if (share.hasRoom(flow)) return;
   const { limit } = share;
-  const message = `client ${client.host} has used up its share of the ${limit} ${resource}`;
+  const message = `client ${flow.client} has used up its share of the ${limit} ${resource}`;
   throw new ProtocolError('LIMIT_EXCEEDED', message, 'not-applied', { limit });
 }

@@ -1,7 +1,7 @@
 import { restoredRules } from './access/rules.ts';
 import { commitRevision } from './apply.ts';
 import { ApplyContext } from './apply-context.ts';
-import { revisionsPerIncarnation, unknownClient } from './bounds.ts';
+import { revisionsPerIncarnation, unknownFlow } from './bounds.ts';
 import { invariant } from './errors.ts';
 import { RetentionRecord } from './keys/retention.ts';
 import { cancelWaiting, endDelay, grantWaiting, locksOf } from './locks/grant.ts';
@@ -62,5 +62,5 @@ function clearMembers({ cluster, tracker, members }: State): void {
 }
 
 function createContext(state: State, wallTimeMs: number): ApplyContext {
-  return new ApplyContext(0, 0, wallTimeMs, null, 'restore', state.counters.revision + 1, null, 0, unknownClient);
+  return new ApplyContext(0, 0, wallTimeMs, null, 'restore', state.counters.revision + 1, null, 0, unknownFlow);
 }

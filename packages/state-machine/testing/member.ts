@@ -66,7 +66,7 @@ export function commandOf(operation: Operation | Uint8Array, sender: Sender = {}
     identity: { by: 'none' },
     author: null,
     reason: null,
-    client: null,
+    flow: null,
     rulesIndex: null,
     ...sender,
     operation: operation instanceof Uint8Array ? operation : encodeOperation(operation),

@@ -91,7 +91,7 @@ export class IntentWriter {
       wallTimeMs: 5_000 + this.#clock * 2,
       author: intent.author,
       reason: intent.author === null ? null : 'because',
-      client: intent.identity === 'session' ? null : { host: `10.0.0.${intent.slot % 3}`, port: intent.slot },
+      flow: intent.identity === 'session' ? null : { client: `10.0.0.${intent.slot % 3}`, connection: intent.slot },
     };
     const { leases } = this.#model;
     const sessions = leases.filter(({ session }) => session !== null);

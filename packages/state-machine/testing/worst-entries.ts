@@ -28,16 +28,16 @@ class Sessions {
   readonly member = new Member();
   #opened = 0;
   readonly #next = new Map<number, number>();
-  #host = 0;
+  #client = 0;
 
   open(count = 1): number {
     for (let left = count; left > 0; left--) {
       this.#opened += 1;
       const secretHash = new Uint8Array(32);
       new DataView(secretHash.buffer).setUint32(0, this.#opened);
-      // One host per session keeps quotas out of the measurement.
-      this.#host += 1;
-      this.member.do({ ...sessionOpen(), secretHash }, { client: { host: `h${this.#host}`, port: 1 } });
+      // One client per session keeps quotas out of the measurement.
+      this.#client += 1;
+      this.member.do({ ...sessionOpen(), secretHash }, { flow: { client: `h${this.#client}`, connection: 1 } });
     }
     return this.#opened - count + 1;
   }
@@ -73,7 +73,7 @@ function measure(name: string, prepare: () => () => ReturnType<Member['do']> | u
   console.log(`${took.toFixed(1).padStart(8)} ms  ${name} (${granted} granted${code})`);
 }
 
-/** Few enough requests that no host uses up its share. */
+/** Few enough requests that no client uses up its share. */
 const perSession = 20;
 const longest = 9_500;
 
@@ -206,7 +206,7 @@ measure('the first entry after 100,000 idempotency keys have expired', () => {
   for (let i = 0; i < 100_000; i++)
     member.do(put('a', ''), {
       identity: { by: 'key', key: bytes(`${i}`) },
-      client: { host: `${i % 500}`, port: 1 },
+      flow: { client: `${i % 500}`, connection: 1 },
     });
   return () => member.do(put('a', ''), { clusterTimeMs: limits.idempotencyTtlMs * 2 });
 });

@@ -1,4 +1,4 @@
-import type { ClientAddress } from '@conclave/protocol';
+import type { Flow } from '@conclave/protocol';
 import { bounds } from '../settings.ts';
 import type { Stage, Throttle } from './throttle.ts';
 
@@ -9,7 +9,7 @@ import type { Stage, Throttle } from './throttle.ts';
  * requests therefore get through even if they share an address with a flood, for example behind a proxy.
  */
 export class Budget {
-  readonly #address: ClientAddress;
+  readonly #address: Flow;
   readonly #throttle: Throttle;
   readonly #stage: Stage;
   /** False for HTTP (port 0). Each HTTP request gets a new connection, which would always count as quiet. */
@@ -18,16 +18,16 @@ export class Budget {
   #usedMs = 0;
   #decayedAtMs = 0;
 
-  constructor(throttle: Throttle, address: ClientAddress, stage: Stage) {
+  constructor(throttle: Throttle, address: Flow, stage: Stage) {
     this.#address = address;
     this.#throttle = throttle;
     this.#stage = stage;
-    this.#canBeQuiet = address.port !== 0;
+    this.#canBeQuiet = address.connection !== 0;
   }
 
   /** Changes once, when the connection is authenticated. */
   get client(): string {
-    return this.#address.host;
+    return this.#address.client;
   }
 
   /** Returns whether a frame or a response of about `bytes` may be processed now. */

@@ -1,10 +1,10 @@
 /** Identifies a source of items, such as a connection. */
-export type Flow = object | string | number;
+export type Source = object | string | number;
 
 /** A queue that is FIFO within each flow and round-robin across flows, which get equal shares by count and weight. */
 export class FairQueue<Item> {
   /** The first flow in the map is served next. */
-  readonly #flows = new Map<Flow, Item[]>();
+  readonly #flows = new Map<Source, Item[]>();
   readonly #weightOf: (item: Item) => number;
   #length = 0;
   #weight = 0;
@@ -22,7 +22,7 @@ export class FairQueue<Item> {
     return this.#weight;
   }
 
-  add(flow: Flow, item: Item): void {
+  add(flow: Source, item: Item): void {
     const queue = this.#flows.get(flow);
     if (queue === undefined) this.#flows.set(flow, [item]);
     else queue.push(item);
@@ -57,11 +57,11 @@ export class FairQueue<Item> {
     for (const queue of this.#flows.values()) yield* queue;
   }
 
-  hasFlow(flow: Flow): boolean {
+  hasFlow(flow: Source): boolean {
     return this.#flows.has(flow);
   }
 
-  removeFlow(flow: Flow): Item[] {
+  removeFlow(flow: Source): Item[] {
     const items = this.#flows.get(flow) ?? [];
     this.#flows.delete(flow);
     this.#subtract(items);

@@ -6,7 +6,7 @@ import { RequestTables, RequestWindow } from './request-window.ts';
 let nextPort = 1;
 
 function createWindow(tables = new RequestTables(), host = 'a'): RequestWindow {
-  return new RequestWindow(tables, { host, port: nextPort++ });
+  return new RequestWindow(tables, { client: host, connection: nextPort++ });
 }
 
 /** Starts requests until the window is full. Returns the functions that complete them. */

@@ -1,11 +1,11 @@
-import { type ClientAddress, ConnectionShare } from '@conclave/protocol';
+import { type Flow, FlowShare } from '@conclave/protocol';
 import { bounds } from '../settings.ts';
 import { SharedBlocks } from './shared-blocks.ts';
 
 /** The pending requests of all clients, by count and by bytes. */
 export class RequestTables {
-  readonly requests: ConnectionShare = new ConnectionShare(bounds.maxRequests / bounds.requestBlock);
-  readonly bytes: ConnectionShare = new ConnectionShare(bounds.maxRequestBytes / bounds.requestBlockBytes);
+  readonly requests: FlowShare = new FlowShare(bounds.maxRequests / bounds.requestBlock);
+  readonly bytes: FlowShare = new FlowShare(bounds.maxRequestBytes / bounds.requestBlockBytes);
 }
 
 /** Counts the pending requests of one connection. The window shrinks when other connections need the room. */
@@ -16,7 +16,7 @@ export class RequestWindow {
   #bytes = 0;
   #isClosed = false;
 
-  constructor(tables: RequestTables, client: ClientAddress) {
+  constructor(tables: RequestTables, client: Flow) {
     this.#shareOfRequests = new SharedBlocks(tables.requests, client, bounds.requestBlock);
     this.#shareOfBytes = new SharedBlocks(tables.bytes, client, bounds.requestBlockBytes);
   }

@@ -1,4 +1,4 @@
-import type { ClientAddress, ConnectionShare } from '@conclave/protocol';
+import type { Flow, FlowShare } from '@conclave/protocol';
 
 /**
  * One connection's share of a resource that all clients use, such as memory for unsent bytes.
@@ -6,14 +6,14 @@ import type { ClientAddress, ConnectionShare } from '@conclave/protocol';
  * Usage is counted in blocks, so most requests do not touch the shared table. Usage of up to one block is free.
  */
 export class SharedBlocks {
-  readonly #table: ConnectionShare;
-  readonly #client: ClientAddress;
+  readonly #table: FlowShare;
+  readonly #client: Flow;
   readonly #blockSize: number;
   #heldBlocks = 0;
   /** Whether the connection exceeded its share at the last change. */
   #isOverShare = false;
 
-  constructor(table: ConnectionShare, client: ClientAddress, blockSize: number) {
+  constructor(table: FlowShare, client: Flow, blockSize: number) {
     this.#table = table;
     this.#client = client;
     this.#blockSize = blockSize;
@@ -26,7 +26,7 @@ export class SharedBlocks {
 
   /** The counted usage of all connections of this client. */
   get clientTotal(): number {
-    return this.#table.heldBy(this.#client.host) * this.#blockSize;
+    return this.#table.heldBy(this.#client.client) * this.#blockSize;
   }
 
   /** Returns whether the connection may use a total of `amount`. */

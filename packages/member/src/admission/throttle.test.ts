@@ -55,7 +55,7 @@ class Cluster {
 
   connect(member: number, host: string, rate = 0, stage: Stage = 'requests'): Demand {
     const throttle = this.#throttles[member - 1] as Throttle;
-    return { throttle, budget: new Budget(throttle, { host, port: 1 }, stage), rate };
+    return { throttle, budget: new Budget(throttle, { client: host, connection: 1 }, stage), rate };
   }
 
   /** Returns the part of each demand that was admitted. */

@@ -14,7 +14,7 @@ function write(writer: Writer, bytes: number, steps = 0): Mutation {
     identity: { by: 'none' },
     author: null,
     reason: null,
-    client: null,
+    flow: null,
     rulesIndex: null,
     operation,
   } as const;

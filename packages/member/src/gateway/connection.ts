@@ -55,7 +55,7 @@ export class ClientConnection {
   /** Sequence number of this connection on this member. Newer connections have larger numbers. */
   readonly order: number;
   /** The name under which shared resources are counted. The principal replaces the host before any are taken. */
-  readonly address: { host: string; readonly port: number };
+  readonly address: { client: string; readonly connection: number };
   readonly access: Caller;
   readonly outbox: Outbox;
   readonly responder: Responder;
@@ -86,14 +86,14 @@ export class ClientConnection {
     this.#gateway = gateway;
     this.#socket = socket;
     this.order = order;
-    this.address = { host: clientIdentity(socket.address), port: socket.port ?? 1 + (order % 65_535) };
+    this.address = { client: clientIdentity(socket.address), connection: socket.port ?? 1 + (order % 65_535) };
     this.outbox = new Outbox(gateway, {
       socket,
       client: this.address,
       onOverflow: (reason) => this.#disconnectSlowClient(reason),
     });
     this.responder = new Responder(gateway, this.outbox, socket.address);
-    this.writer = new Writer(this.address.host);
+    this.writer = new Writer(this.address.client);
     this.window = new RequestWindow(gateway.requestTables, this.address);
     this.#budget = new Budget(gateway.throttle, this.address, 'requests');
     this.#frames = new FrameQueue({
@@ -227,8 +227,8 @@ export class ClientConnection {
     this.#quota.use(1);
     const { principal } = this.access;
     if (principal !== null) {
-      this.address.host = this.access.shareName;
-      this.writer = new Writer(this.address.host);
+      this.address.client = this.access.shareName;
+      this.writer = new Writer(this.address.client);
     }
     this.charge(hello.sessions.length * costMs.step);
     this.#state = 'handshake';
@@ -333,14 +333,14 @@ export class ClientConnection {
       this.responder.respond(id, result, null, intent.identity);
     };
     // A session's commands count against the client that opened it.
-    const client = identity.by === 'session' ? null : this.address;
+    const flow = identity.by === 'session' ? null : this.address;
     const mutation = new Mutation(
-      { identity, author: this.responder.author, reason, client, rulesIndex: this.access.rulesIndex, operation },
+      { identity, author: this.responder.author, reason, flow, rulesIndex: this.access.rulesIndex, operation },
       { from: 'client', writer: this.writer, caller: this.access, respond },
       this.deadlineAfter(deadlineMs),
       stepsOf(decoded),
     );
-    throttle.requested(this.address.host);
+    throttle.requested(this.address.client);
     this.activity.count();
     mutation.trace = this.#startTrace(id, decoded.type);
     const responseBytes = machine.estimateResponseBytes(decoded);
@@ -366,7 +366,7 @@ export class ClientConnection {
     const leaveWindow = this.window.enter(bytes);
     const startedMs = context.clock.nowMs();
     const { type } = query;
-    throttle.requested(this.address.host);
+    throttle.requested(this.address.client);
     if (consistency !== 'local') this.activity.count();
     this.charge(costMs.read);
     const trace = this.#startTrace(id, type);

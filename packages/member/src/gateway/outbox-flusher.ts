@@ -1,4 +1,4 @@
-import { ConnectionShare } from '@conclave/protocol';
+import { FlowShare } from '@conclave/protocol';
 import type { Clock, Timers } from '../environment.ts';
 import type { Corkable } from '../replication/replication.ts';
 import { bounds } from '../settings.ts';
@@ -15,7 +15,7 @@ export class OutboxFlusher implements Corkable {
   readonly #clock: Clock;
   readonly #timers: Timers;
   /** Budget for the unsent data of all clients, in blocks of `bounds.unsentBlockBytes`. */
-  readonly unsent: ConnectionShare = new ConnectionShare(bounds.maxUnsentBytes / bounds.unsentBlockBytes);
+  readonly unsent: FlowShare = new FlowShare(bounds.maxUnsentBytes / bounds.unsentBlockBytes);
   /** Outboxes with more than one block of unsent bytes. */
   readonly #backlogged = new Set<Outbox>();
   #waiting: Outbox[] = [];

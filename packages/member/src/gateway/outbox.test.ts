@@ -33,7 +33,7 @@ function setUp(): Fixture {
   const services = { flusher: new OutboxFlusher(clock, timers), throttle: disabledThrottle() };
   const outbox = new Outbox(services, {
     socket,
-    client: { host: 'test', port: 1 },
+    client: { client: 'test', connection: 1 },
     onOverflow: () => result.overflows++,
   });
   const turn = (): void => {
@@ -110,7 +110,7 @@ test('when all clients together have too much unsent, the heaviest client loses 
       const socket = { send: ignore, bufferedBytes: mib * 2 ** 20, pause: ignore, resume: ignore, close: ignore };
       const onOverflow = (): number => closed.push(`${host} ${mib}`);
       const services = { flusher, throttle: disabledThrottle() };
-      new Outbox(services, { socket, client: { host, port: port + 1 }, onOverflow }).add(progress(1));
+      new Outbox(services, { socket, client: { client: host, connection: port + 1 }, onOverflow }).add(progress(1));
       assert.deepEqual(closed, []);
       turn();
     }

@@ -1,4 +1,4 @@
-import { type ClientAddress, encodeMemberMessage, joinFrame, type MemberMessage, wireLimits } from '@conclave/protocol';
+import { encodeMemberMessage, type Flow, joinFrame, type MemberMessage, wireLimits } from '@conclave/protocol';
 import { Budget } from '../admission/budget.ts';
 import { costMs } from '../admission/cost.ts';
 import { SharedBlocks } from '../admission/shared-blocks.ts';
@@ -13,7 +13,7 @@ const frameHeaderBytes = 3;
 
 interface OutboxOptions {
   readonly socket: ClientSocket;
-  readonly client: ClientAddress;
+  readonly client: Flow;
   /** Called when the client reads so slowly that it must be disconnected. */
   readonly onOverflow: (reason: string) => void;
 }

@@ -34,7 +34,7 @@ export class ProofRequests {
     const connection = this.#connection;
     const request = copyViews(message);
     const leaveWindow = connection.window.enter(bytes);
-    throttle.requested(connection.address.host);
+    throttle.requested(connection.address.client);
     connection.charge(costMs.jwt);
     // This read brings the state up to date. The hold is checked when it is this request's turn to be signed.
     reads.submit({

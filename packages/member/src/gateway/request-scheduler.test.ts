@@ -50,7 +50,7 @@ class World {
     };
     return new Outbox(
       { flusher: this.#flusher, throttle: this.#throttle },
-      { socket, client: { host, port: ++this.#connections }, onOverflow: () => {} },
+      { socket, client: { client: host, connection: ++this.#connections }, onOverflow: () => {} },
     );
   }
 

@@ -124,7 +124,7 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
     identity,
     author: text,
     reason: text,
-    client: fc.option(fc.record({ host: fc.string(), port: fc.nat({ max: 65_535 }) })),
+    flow: fc.option(fc.record({ client: fc.string(), connection: fc.nat({ max: 65_535 }) })),
     rulesIndex: fc.option(fc.nat()),
     operation: bytes,
   }),

@@ -6,7 +6,7 @@ import {
   type MemberId,
   type Term,
 } from '@conclave/core';
-import { type ClientAddress, type ErrorCode, errorCodes, type Identity, maxEntryCommands } from '@conclave/protocol';
+import { type ErrorCode, errorCodes, type Flow, type Identity, maxEntryCommands } from '@conclave/protocol';
 import { asError } from '../component.ts';
 import { readEndorsements, writeEndorsements } from './endorsements.ts';
 import { type PeerMessage, type TransferFailure, transferFailures } from './messages.ts';
@@ -67,7 +67,7 @@ function writeMessage(message: PeerMessage): void {
       writeIdentity(message.identity);
       writeOptionalString(message.author);
       writeOptionalString(message.reason);
-      writeClient(message.client);
+      writeFlow(message.flow);
       writer.byte(message.rulesIndex === null ? 0 : 1);
       if (message.rulesIndex !== null) writer.number(message.rulesIndex);
       return writer.bytes(message.operation);
@@ -166,9 +166,9 @@ function writeMemberKey([member, key]: readonly [MemberId, string]): void {
   writer.bytes(encodeUtf8(key));
 }
 
-function writeClient(client: ClientAddress | null): void {
-  writeOptionalString(client?.host ?? null);
-  if (client !== null) writer.number(client.port);
+function writeFlow(flow: Flow | null): void {
+  writeOptionalString(flow?.client ?? null);
+  if (flow !== null) writer.number(flow.connection);
 }
 
 function writeOptionalString(text: string | null): void {
@@ -196,7 +196,7 @@ function readMessage(reader: FrameReader, from: MemberId, to: MemberId): PeerMes
         identity: readIdentity(reader),
         author: readOptionalString(reader),
         reason: readOptionalString(reader),
-        client: readClient(reader),
+        flow: readFlow(reader),
         rulesIndex: reader.byte() === 0 ? null : reader.number(),
         operation: reader.bytes(),
       };
@@ -304,9 +304,9 @@ function readMemberKey(reader: FrameReader): [MemberId, string] {
   return [reader.number() as MemberId, decodeUtf8(reader.bytes())];
 }
 
-function readClient(reader: FrameReader): ClientAddress | null {
-  const host = readOptionalString(reader);
-  return host === null ? null : { host, port: reader.number() };
+function readFlow(reader: FrameReader): Flow | null {
+  const client = readOptionalString(reader);
+  return client === null ? null : { client, connection: reader.number() };
 }
 
 function readOptionalString(reader: FrameReader): string | null {

@@ -1,5 +1,5 @@
 import type { MemberId, Message as RaftMessage, SnapshotMeta, Term } from '@conclave/core';
-import type { ClientAddress, Endorsement, ErrorCode, Identity, LeaseId } from '@conclave/protocol';
+import type { Endorsement, ErrorCode, Flow, Identity, LeaseId } from '@conclave/protocol';
 
 /** Matches a response to its request. Unique across restarts of the sender. */
 export type PeerRequestId = number;
@@ -11,7 +11,7 @@ export interface Forward {
   readonly identity: Identity;
   readonly author: string | null;
   readonly reason: string | null;
-  readonly client: ClientAddress | null;
+  readonly flow: Flow | null;
   /** See `Command`. The leader trusts it and the author, because the sender is a member. */
   readonly rulesIndex: number | null;
   /** The operation as the client encoded it. */

@@ -1,6 +1,6 @@
 import {
-  type ClientAddress,
   type ClientDetails,
+  type Flow,
   type MemberMessage,
   missingForWatch,
   type ProgressRequest,
@@ -40,7 +40,7 @@ export class WatchClient {
   /** Whether the last revision exceeded `maxUnthrottledFanOut` on this connection, which throttles live events. */
   #hasLargeFanout = false;
 
-  constructor(hub: WatchHub, outbox: WatchOutbox, client: ClientAddress, quota: QuotaAccount) {
+  constructor(hub: WatchHub, outbox: WatchOutbox, client: Flow, quota: QuotaAccount) {
     this.#quota = quota;
     this.#hub = hub;
     this.outbox = outbox;

@@ -302,7 +302,7 @@ for (const at of ['now', 'snapshot'] as const) {
   test(`a watch from ${at} waits for room for its large events, even if its connection has nothing unsent`, () => {
     const world = new WatchWorld();
     const { unsent } = world.flusher;
-    const [otherConnection, blocks] = [{ host: 'test', port: 0 }, unsent.limit * 0.75];
+    const [otherConnection, blocks] = [{ client: 'test', connection: 0 }, unsent.limit * 0.75];
     unsent.take(otherConnection, blocks);
     const client = world.client();
     const write = (): unknown => world.do(put('a', 'x'.repeat(1_000_000)));
@@ -320,7 +320,7 @@ for (const at of ['now', 'snapshot'] as const) {
 test('a small snapshot is sent even if its client has no room for large messages', () => {
   const world = new WatchWorld();
   const { unsent } = world.flusher;
-  unsent.take({ host: 'test', port: 0 }, unsent.limit * 0.75);
+  unsent.take({ client: 'test', connection: 0 }, unsent.limit * 0.75);
   world.do(put('a', 'x'));
   const client = world.client();
   client.watch(1, { from: { at: 'snapshot' } });

@@ -1,6 +1,6 @@
 import type { Entry } from '@conclave/core';
 import {
-  ConnectionShare,
+  FlowShare,
   type ProtocolError,
   type Revision,
   type RevisionEvents,
@@ -34,7 +34,7 @@ const maxSharedNameLength = 16_383;
  */
 export class WatchHub implements Component {
   /** Memory used by the watches of all clients, in blocks. */
-  readonly memory: ConnectionShare = new ConnectionShare(bounds.maxWatchBytes / bounds.watchBlockBytes);
+  readonly memory: FlowShare = new FlowShare(bounds.maxWatchBytes / bounds.watchBlockBytes);
   readonly #machine: StateMachine;
   readonly #meters: Pick<Meters, 'events'>;
   readonly #clock: Clock;

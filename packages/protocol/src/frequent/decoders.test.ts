@@ -55,7 +55,7 @@ const command: Command = {
   identity,
   author: 'operator-y',
   reason: null,
-  client: null,
+  flow: null,
   rulesIndex: null,
   operation: key,
 };

@@ -127,7 +127,7 @@ function readCommand(input: Cursor): Command {
     identity: readIdentity(input),
     author: input.nullableText(limits.maxPrincipalBytes),
     reason: input.nullableText(limits.maxReasonBytes),
-    client: input.nil(),
+    flow: input.nil(),
     rulesIndex: input.nullableInteger(0),
     operation: input.bytes(0, limits.maxOperationBytes),
   };

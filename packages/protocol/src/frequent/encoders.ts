@@ -189,7 +189,7 @@ function writeCommand(value: Command, writer: Writer): void {
   fields.identity.write(value.identity, writer);
   fields.author.write(value.author, writer);
   fields.reason.write(value.reason, writer);
-  fields.client.write(value.client, writer);
+  fields.flow.write(value.flow, writer);
   fields.rulesIndex.write(value.rulesIndex, writer);
   fields.operation.write(value.operation, writer);
   Command.writeEnd(value, writer);

@@ -148,7 +148,7 @@ export class ClientListener {
       connection.charge(tookMs - handledMs);
       handledMs = 0;
     });
-    const flow = this.#largeMessages.watch(client, transport, input, (): string => connection.address.host);
+    const flow = this.#largeMessages.watch(client, transport, input, (): string => connection.address.client);
     const liftLimit = limitInput(transport, bounds.maxBytesBeforeWelcome, () =>
       failWebSocket(client, `the client sent too much before its welcome: over ${bounds.maxBytesBeforeWelcome} bytes`),
     );

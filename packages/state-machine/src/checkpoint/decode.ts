@@ -1,5 +1,5 @@
 // Decodes the live records that `encode.ts` writes. See docs/state-format.md.
-import type { ClientAddress, LeaseId, PastHold } from '@conclave/protocol';
+import type { Flow, LeaseId, PastHold } from '@conclave/protocol';
 import { toLatin1 } from '../encoding/key-bytes.ts';
 import { openRecord, type RecordReader } from '../encoding/record-codec.ts';
 import { decodeHoldEnd, decodeMode, decodeRole, read32, read64, upgradingNumber } from '../encoding/tables.ts';
@@ -31,21 +31,21 @@ export function loadLease(state: State, key: Uint8Array, value: Uint8Array): Lea
   const ttlMs = reader.u32();
   const generation = reader.u64();
   const remainingMs = reader.u32();
-  const client = readClient(reader);
+  const flow = readFlow(reader);
   const owner = reader.nullableText();
   const session = reader.u8() === 0 ? null : readSession(reader);
-  const lease = new Lease(read64(key, 1), ttlMs, generation, remainingMs === 0 ? null : remainingMs, client, session);
+  const lease = new Lease(read64(key, 1), ttlMs, generation, remainingMs === 0 ? null : remainingMs, flow, session);
   lease.owner = owner;
   finishRecord(reader, lease);
   state.leases.set(lease.id, lease);
-  state.shares.leases.take(client);
+  state.shares.leases.take(flow);
   state.owned.sessions.add(owner, 1);
   if (isSession(lease)) state.secrets.set(toLatin1(lease.session.secretHash), lease);
   return lease;
 }
 
-function readClient(reader: RecordReader): ClientAddress {
-  return { host: reader.text(), port: reader.u16() };
+function readFlow(reader: RecordReader): Flow {
+  return { client: reader.text(), connection: reader.u16() };
 }
 
 function readSession(reader: RecordReader): Session {
@@ -79,8 +79,8 @@ export function loadRequest(state: State, key: Uint8Array, value: Uint8Array): L
   const electionValue = reader.nullableBlob()?.slice() ?? null;
   const heldLocks: number[] = [];
   for (let left = reader.u16(); left > 0; left--) heldLocks.push(reader.u64());
-  const endedBy = delayMs === 0 || reader.u8() === 0 ? null : readClient(reader);
-  const delayedHost = delayMs === 0 ? null : (endedBy?.host ?? reader.text());
+  const endedBy = delayMs === 0 || reader.u8() === 0 ? null : readFlow(reader);
+  const delayedClient = delayMs === 0 ? null : (endedBy?.client ?? reader.text());
   const priority = reader.u8();
   const session = delayMs > 0 ? null : requireLoadedSession(state, owner, 'lock request');
   const sequence = read64(key, 9);
@@ -100,7 +100,7 @@ export function loadRequest(state: State, key: Uint8Array, value: Uint8Array): L
   request.delayMs = delayMs;
   request.isUpgrading = isUpgrading;
   request.endedBy = endedBy;
-  if (delayedHost !== null) request.chargedHost = delayedHost;
+  if (delayedClient !== null) request.chargedClient = delayedClient;
   if (endedBy !== null) state.shares.delayed.take(endedBy);
   const mayUpgrade = fence > 0 && delayMs === 0 && claims.length === 1;
   reader.expect(!isUpgrading || mayUpgrade, 'upgrading request does not hold exactly one lock');
@@ -120,7 +120,7 @@ function readClaim(state: State, reader: RecordReader, mode: Claim['mode'] | und
 export function loadPast(key: Uint8Array, value: Uint8Array): PastHolds {
   const reader: RecordReader = openRecord(key, value);
   const past = new PastHolds(toLatin1(key.subarray(1)));
-  past.host = reader.text();
+  past.client = reader.text();
   past.index = reader.u64();
   past.sub = reader.u32();
   const holds: PastHold[] = [];
@@ -145,8 +145,8 @@ export function loadResponse(state: State, key: Uint8Array, value: Uint8Array): 
   if (!session.session.responses.isInWindow(record.sequence)) reader.fail('response is outside the session window');
   session.session.responses.set(record.sequence, record);
   session.session.cachedBytes += bytes;
-  state.shares.responseRecords.take(session.client.host);
-  if (bytes > 0) state.shares.responses.take(session.client.host, bytes);
+  state.shares.responseRecords.take(session.flow.client);
+  if (bytes > 0) state.shares.responses.take(session.flow.client, bytes);
   return record;
 }
 
@@ -156,7 +156,7 @@ export function loadIdempotencyRecord(key: Uint8Array, value: Uint8Array): Idemp
   const order = reader.u64();
   const expiresAtMs = reader.u64();
   const fingerprint = { high: reader.u32() | 0, low: reader.u32() | 0 };
-  const client = readClient(reader);
+  const flow = readFlow(reader);
   const isReserved = reader.u8() === 1;
   const cached = readResponse(reader);
   const record = new IdempotencyRecord(
@@ -164,7 +164,7 @@ export function loadIdempotencyRecord(key: Uint8Array, value: Uint8Array): Idemp
     order,
     expiresAtMs,
     fingerprint,
-    client,
+    flow,
     isReserved,
     cached,
   );

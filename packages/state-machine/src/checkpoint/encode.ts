@@ -1,5 +1,5 @@
 // Encodes the changed parts of the state as records. See docs/state-format.md.
-import type { ClientAddress } from '@conclave/protocol';
+import type { Flow } from '@conclave/protocol';
 import type { RecordWriter } from '../encoding/record-codec.ts';
 import {
   type Change,
@@ -58,7 +58,7 @@ export function encodeRecord(writer: RecordWriter, key: Uint8Array, record: Live
       break;
     case 'idempotency':
       writer.u64(record.order).u64(record.expiresAtMs).u32(record.fingerprint.high).u32(record.fingerprint.low);
-      writeClient(writer, record.client).u8(record.isReserved ? 1 : 0);
+      writeFlow(writer, record.flow).u8(record.isReserved ? 1 : 0);
       writeResponse(writer, record.cached);
       break;
     case 'cluster':
@@ -90,7 +90,7 @@ function writeLease(writer: RecordWriter, lease: Lease): void {
     .u32(lease.ttlMs)
     .u64(lease.generation)
     .u32(lease.remainingMs ?? 0);
-  writeClient(writer, lease.client).nullableText(lease.owner);
+  writeFlow(writer, lease.flow).nullableText(lease.owner);
   const { session } = lease;
   if (session === null) {
     writer.u8(0);
@@ -116,14 +116,14 @@ function writeRequest(writer: RecordWriter, request: LockRequest): void {
   writer.u32(request.lockDelayMs).u32(request.delayMs).nullableBlob(request.value).u16(request.heldLocks.length);
   for (const sequence of request.heldLocks) writer.u64(sequence);
   if (request.isDelayed) {
-    if (request.endedBy === null) writer.u8(0).text(request.chargedHost);
-    else writeClient(writer.u8(1), request.endedBy);
+    if (request.endedBy === null) writer.u8(0).text(request.chargedClient);
+    else writeFlow(writer.u8(1), request.endedBy);
   }
   writer.u8(request.priority);
 }
 
-function writeClient(writer: RecordWriter, { host, port }: ClientAddress): RecordWriter {
-  return writer.text(host).u16(port);
+function writeFlow(writer: RecordWriter, { client, connection }: Flow): RecordWriter {
+  return writer.text(client).u16(connection);
 }
 
 function writeCluster(writer: RecordWriter, { changedAt, leaseReads, level, nextMember }: ClusterRecord): void {
@@ -156,8 +156,8 @@ function writeMember(writer: RecordWriter, member: MemberRecord): void {
   for (const { key, member: signer, signature } of member.endorsements) writer.u32(signer).text(key).blob(signature);
 }
 
-function writePast(writer: RecordWriter, { holds, host, index, sub }: PastHolds): void {
-  writer.text(host).u64(index).u32(sub).u16(holds.length);
+function writePast(writer: RecordWriter, { holds, client, index, sub }: PastHolds): void {
+  writer.text(client).u64(index).u32(sub).u16(holds.length);
   for (const { end, endedWallMs, fence, sequence, session, sinceWallMs } of holds) {
     writer.u64(session).u64(sequence).u64(fence).u64(sinceWallMs).u64(endedWallMs).u8(endNumbers[end]);
   }

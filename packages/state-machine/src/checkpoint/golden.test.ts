@@ -33,7 +33,7 @@ const golden: Readonly<Record<string, string>> = {
 };
 
 const [clientUrl, peerUrl] = ['ws://a:1', 'ws://a:2'];
-const client = { host: '10.0.0.7', port: 40_312 };
+const flow = { client: '10.0.0.7', connection: 40_312 };
 const second = { name: 'b', clientUrl: 'ws://b:1', peerUrl: 'ws://b:2' };
 
 test('records are encoded as specified in docs/state-format.md', () => {
@@ -53,13 +53,13 @@ test('records of format 1 load', () => {
 function populatedMember(): Member {
   const member = new Member();
   const at = { clusterTimeMs: 7, wallTimeMs: 1_790_000_000_000 };
-  member.do(sessionOpen(5), { ...at, client });
+  member.do(sessionOpen(5), { ...at, flow });
   member.do(put('k', 'v'), { ...at, ...session(1, 1), author: 'ann', reason: 'why' });
   member.do(acquire(election('e'), { lockDelayMs: 50 }), { ...at, ...session(1, 2) });
   member.do(acquire(lock('l')), { ...at, ...session(1, 3) });
   member.do(
     { type: 'lockRevoke', name: lock('l'), fence: 3, holder: null, now: false },
-    { ...at, identity: { by: 'key', key: bytes('once') }, client },
+    { ...at, identity: { by: 'key', key: bytes('once') }, flow },
   );
   member.do(remove(one('k')), at);
   member.do(Uint8Array.of(0xc1), { ...at, ...session(1, 4) });

@@ -1,6 +1,6 @@
 // Commands that acquire, upgrade or downgrade a lock.
 import {
-  type ClientAddress,
+  type Flow,
   type LockAcquire,
   type LockAcquireResult,
   type LockClaim,
@@ -29,7 +29,7 @@ export function lockAcquire(state: State, context: ApplyContext, operation: Lock
   if (!isImmediate && !operation.wait) return acquireResult(context, { state: 'refused' });
   if (!isImmediate) checkWaiterQuota(state, session);
   checkLeaseCapacity(session, requestWeight(request.claims), requestEventBytes(request.claims));
-  checkLockMemory(state, session.client, request);
+  checkLockMemory(state, session.flow, request);
   if (!isImmediate) enqueue(state, session, request);
   registerRequest(state, session, request);
   if (!isImmediate) {
@@ -53,7 +53,7 @@ function createRequest(
   operation: LockAcquire,
 ): LockRequest {
   const { heldLocks, lockDelayMs, priority, value } = operation;
-  const claims = operation.claims.map((claim) => createClaim(state, session.client, claim));
+  const claims = operation.claims.map((claim) => createClaim(state, session.flow, claim));
   const valueCopy = value === null ? null : value.slice();
   const { sequence, index, wallTimeMs } = context;
   // Ignore requests that are not granted yet, so that a later grant does not add wait-for edges.
@@ -72,7 +72,7 @@ function createRequest(
   );
 }
 
-function createClaim(state: State, client: ClientAddress, claim: LockClaim): Claim {
+function createClaim(state: State, flow: Flow, claim: LockClaim): Claim {
   const { mode, name } = claim;
   const key = lockKey(name);
   const [count, limit] = claim.mode === 'permits' ? [claim.count, claim.limit] : [1, 1];
@@ -81,7 +81,7 @@ function createClaim(state: State, client: ClientAddress, claim: LockClaim): Cla
     const message = `the semaphore is in use with ${lock.limit} permits, but the request specifies ${limit}`;
     throw new ProtocolError('INVALID_ARGUMENT', message, 'not-applied', { limit: lock.limit });
   }
-  checkLockQuota(lock, client);
+  checkLockQuota(lock, flow);
   return { lock, mode, count };
 }
 
@@ -100,14 +100,14 @@ function enqueue({ counters }: State, { session }: SessionLease, request: LockRe
   throw deadlockError(cycle);
 }
 
-function registerRequest(state: State, { client, session }: SessionLease, request: LockRequest): void {
+function registerRequest(state: State, { flow, session }: SessionLease, request: LockRequest): void {
   takeLockMemory(state, request);
   session.requests.set(request.sequence, request);
   session.requestWeight += requestWeight(request.claims);
   session.requestEventBytes += requestEventBytes(request.claims);
   for (const { lock } of request.claims) {
     state.locks.set(lock.key, lock);
-    lock.requestCounts?.take(client);
+    lock.requestCounts?.take(flow);
   }
   state.tracker.markDirty(request);
 }

@@ -123,7 +123,7 @@ export function endHold(state: State, context: ApplyContext, request: LockReques
   invariant(lock.holders.has(request) && !request.isDelayed, 'request is not an active hold');
   const { isUpgrading } = request;
   if (isUpgrading) stopUpgrading(state, request);
-  recordPastHold(state, context, request, sessionOf(request).client.host, options.end);
+  recordPastHold(state, context, request, sessionOf(request).flow.client, options.end);
   cacheReleased(state, request);
   detachFromSession(state, request);
   if (options.delayMs > 0) {
@@ -201,9 +201,9 @@ function unlinkHeldLocks(request: LockRequest): void {
 function beginDelay(state: State, context: ApplyContext, request: LockRequest, { delayMs, end }: EndHoldOptions): void {
   request.delayMs = delayMs;
   if (end !== 'expired') {
-    request.endedBy = context.client;
-    request.chargedHost = context.client.host;
-    state.shares.delayed.take(context.client);
+    request.endedBy = context.flow;
+    request.chargedClient = context.flow.client;
+    state.shares.delayed.take(context.flow);
   }
   takeLockMemory(state, request);
   request.sinceWallMs = context.wallTimeMs;
@@ -214,8 +214,8 @@ function beginDelay(state: State, context: ApplyContext, request: LockRequest, {
 
 function detachFromSession(state: State, request: LockRequest): void {
   releaseLockMemory(state, request);
-  const { client, session } = sessionOf(request);
-  for (const { lock } of request.claims) lock.requestCounts?.release(client);
+  const { flow, session } = sessionOf(request);
+  for (const { lock } of request.claims) lock.requestCounts?.release(flow);
   session.requests.delete(request.sequence);
   session.requestWeight -= requestWeight(request.claims);
   session.requestEventBytes -= requestEventBytes(request.claims);

@@ -1,8 +1,8 @@
 import {
-  type ClientAddress,
-  type ConnectionShare,
   electionKey,
   type Fence,
+  type Flow,
+  type FlowShare,
   type LeaseId,
   type LockClaim,
   type LockKind,
@@ -31,7 +31,7 @@ export class Lock {
   /** The shared holder that is waiting to upgrade. It takes precedence over the queue. */
   upgrading: LockRequest | null = null;
   /** Request counts per client. `null` until the lock is busy enough to need them. */
-  requestCounts: ConnectionShare | null = null;
+  requestCounts: FlowShare | null = null;
 
   constructor(key: string, name: LockName, limit: number) {
     this.key = key;
@@ -84,9 +84,9 @@ export class LockRequest implements StoredRecord {
   /** Length of the running lock delay, or 0. */
   delayMs = 0;
   /** The client that revoked the hold and is charged for the delay. `null` without a delay or after expiry. */
-  endedBy: ClientAddress | null = null;
-  /** The host whose share of lock memory this request uses: the session's, even after expiry, or the revoker's. */
-  chargedHost: string;
+  endedBy: Flow | null = null;
+  /** The client whose share of lock memory this request uses: the session's, even after expiry, or the revoker's. */
+  chargedClient: string;
 
   high = 0;
   low = 0;
@@ -107,7 +107,7 @@ export class LockRequest implements StoredRecord {
     this.claims = claims;
     this.owner = owner;
     this.session = session;
-    this.chargedHost = session?.client.host ?? '';
+    this.chargedClient = session?.flow.client ?? '';
     this.sequence = sequence;
     this.priority = priority;
     this.order = order;

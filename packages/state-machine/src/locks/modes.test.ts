@@ -231,9 +231,9 @@ test('past holds survive a restart', () => {
   );
 });
 
-test('a host that uses many locks evicts only its own past holds', () => {
+test('a client that uses many locks evicts only its own past holds', () => {
   const member = withSessions(1);
-  member.do(sessionOpen(9), { client: { host: '10.0.0.2', port: 1 } });
+  member.do(sessionOpen(9), { flow: { client: '10.0.0.2', connection: 1 } });
   for (const id of [1, 2]) {
     const { revision } = member.do(acquire(lock(`of ${id}`)), session(id, 1));
     member.do(release(1, revision), session(id, 2));

@@ -10,7 +10,7 @@ export class PastHolds implements StoredRecord {
   /** Kind and name of the lock: see `lockKey`. */
   readonly key: string;
   /** Host of the most recent holder. */
-  host = '';
+  client = '';
   /** Log index at which the most recent hold ended, and its position within that entry. */
   index = 0;
   sub = 0;
@@ -26,11 +26,11 @@ export class PastHolds implements StoredRecord {
   }
 }
 
-/** LRU table of past holds. Each host has a share, so a host that uses many locks evicts only its own records. */
+/** LRU table of past holds. Each client has a share, so a client that uses many locks evicts only its own records. */
 export class PastLocks {
   readonly #byLock = new Map<string, PastHolds>();
   /** Each set is ordered from least to most recently used. */
-  readonly #byHost = new Map<string, Set<PastHolds>>();
+  readonly #byClient = new Map<string, Set<PastHolds>>();
   readonly #shares = new FairShare(limits.maxPastLocks);
 
   get(key: string): PastHolds | undefined {
@@ -43,37 +43,37 @@ export class PastLocks {
 
   /** Adds the record as the most recently used. */
   add(past: PastHolds): void {
-    const records = this.#byHost.get(past.host);
-    if (records === undefined) this.#byHost.set(past.host, new Set([past]));
+    const records = this.#byClient.get(past.client);
+    if (records === undefined) this.#byClient.set(past.client, new Set([past]));
     else records.add(past);
     this.#byLock.set(past.key, past);
-    this.#shares.take(past.host);
+    this.#shares.take(past.client);
   }
 
   remove(past: PastHolds): void {
-    const records = this.#byHost.get(past.host);
+    const records = this.#byClient.get(past.client);
     records?.delete(past);
-    if (records?.size === 0) this.#byHost.delete(past.host);
+    if (records?.size === 0) this.#byClient.delete(past.client);
     this.#byLock.delete(past.key);
-    this.#shares.release(past.host);
+    this.#shares.release(past.client);
   }
 
-  /** Returns the record to evict before `host` can add one, or `null` if there is room. */
-  chooseEviction(host: string): PastHolds | null {
-    if (this.#shares.hasRoom(host)) return null;
-    const [oldestOfHost] = this.#byHost.get(host) ?? [];
-    if (oldestOfHost !== undefined) return oldestOfHost;
-    const oldestPerHost = [...this.#byHost.values()].flatMap(([first]) => first ?? []);
-    return oldestPerHost.toSorted((a, b) => a.index - b.index || a.sub - b.sub)[0] ?? null;
+  /** Returns the record to evict before `client` can add one, or `null` if there is room. */
+  chooseEviction(client: string): PastHolds | null {
+    if (this.#shares.hasRoom(client)) return null;
+    const [oldestOfClient] = this.#byClient.get(client) ?? [];
+    if (oldestOfClient !== undefined) return oldestOfClient;
+    const oldestPerClient = [...this.#byClient.values()].flatMap(([first]) => first ?? []);
+    return oldestPerClient.toSorted((a, b) => a.index - b.index || a.sub - b.sub)[0] ?? null;
   }
 }
 
-/** Adds an ended hold to the history of each of its locks, charged to the holder's `host`. */
+/** Adds an ended hold to the history of each of its locks, charged to the holder's `client`. */
 export function recordPastHold(
   state: State,
   context: ApplyContext,
   { claims, fence, owner, sequence, sinceWallMs }: LockRequest,
-  host: string,
+  client: string,
   end: HoldEnd,
 ): void {
   const hold: PastHold = { session: owner, sequence, fence, sinceWallMs, endedWallMs: context.wallTimeMs, end };
@@ -82,11 +82,11 @@ export function recordPastHold(
     if (existing !== undefined) state.past.remove(existing);
     const past = existing ?? new PastHolds(lock.key);
     past.holds = [hold, ...past.holds.slice(0, limits.maxPastHolds - 1)];
-    past.host = host;
+    past.client = client;
     past.index = context.index;
     past.sub = context.endedHolds;
     context.endedHolds += 1;
-    const evicted = state.past.chooseEviction(host);
+    const evicted = state.past.chooseEviction(client);
     if (evicted !== null) {
       state.past.remove(evicted);
       state.tracker.markDeleted(evicted);

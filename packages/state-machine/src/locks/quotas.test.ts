@@ -1,16 +1,16 @@
 // Limits on waiting lock requests: per session, per client, per lock and per cluster.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type ClientAddress, limits, type Operation } from '@conclave/protocol';
+import { type Flow, limits, type Operation } from '@conclave/protocol';
 import { codeOf } from '../../testing/lock-scenarios.ts';
 import { Member } from '../../testing/member.ts';
 import { acquire, expire, lock, session, sessionOpen, share } from '../../testing/operations.ts';
 import type { Applied } from '../apply.ts';
 
 const perSession = limits.maxWaitingRequestsPerSession;
-const flood: ClientAddress = { host: '10.0.0.1', port: 1 };
-const neighbor: ClientAddress = { host: '10.0.0.1', port: 2 };
-const other: ClientAddress = { host: '10.0.0.2', port: 1 };
+const flood: Flow = { client: '10.0.0.1', connection: 1 };
+const neighbor: Flow = { client: '10.0.0.1', connection: 2 };
+const other: Flow = { client: '10.0.0.2', connection: 1 };
 
 /** Session 1 holds locks 0 to 19, and others wait for them. */
 class Waiters {
@@ -19,15 +19,15 @@ class Waiters {
   #sessions = 0;
 
   constructor() {
-    const holder = this.open({ host: '10.0.0.9', port: 1 });
+    const holder = this.open({ client: '10.0.0.9', connection: 1 });
     for (let i = 0; i < 20; i++) this.send(holder, acquire(lock(`${i}`)));
   }
 
-  open(client: ClientAddress): number {
+  open(flow: Flow): number {
     this.#sessions += 1;
     const secretHash = new Uint8Array(32);
     new DataView(secretHash.buffer).setUint32(0, this.#sessions);
-    this.member.do({ ...sessionOpen(), secretHash }, { client });
+    this.member.do({ ...sessionOpen(), secretHash }, { flow });
     return this.#sessions;
   }
 
@@ -46,9 +46,9 @@ class Waiters {
   }
 
   /** Queues requests from new sessions until the client's quota is used up. Returns their number. */
-  floodFrom(client: ClientAddress): number {
+  floodFrom(flow: Flow): number {
     let waiting = 0;
-    for (let more = -1; more !== 0; waiting += more) more = this.wait(this.open(client), perSession);
+    for (let more = -1; more !== 0; waiting += more) more = this.wait(this.open(flow), perSession);
     return waiting;
   }
 }
@@ -70,12 +70,12 @@ test('one session cannot use up the share of its client, and the error names the
   assert.equal(waiters.wait(id, 2), 1);
 });
 
-test('a client with many sessions leaves quota for other connections and hosts', () => {
+test('a client with many sessions leaves quota for other connections and clients', () => {
   const waiters = new Waiters();
   const waiting = waiters.floodFrom(flood);
   assert.ok(waiting > limits.maxWaitingRequests / 3 && waiting < limits.maxWaitingRequests / 2, `${waiting} wait`);
   const first = 2;
-  const hasRoom = (client: ClientAddress): boolean => waiters.wait(waiters.open(client), 1) === 1;
+  const hasRoom = (flow: Flow): boolean => waiters.wait(waiters.open(flow), 1) === 1;
   assert.deepEqual([hasRoom(flood), hasRoom(neighbor), hasRoom(other)], [false, true, true]);
   waiters.member.checkpoint();
   waiters.member.restart();
@@ -101,7 +101,7 @@ test('one client cannot fill the queue of a lock', () => {
     response?.type === 'error' && /10\.0\.0\.1 has used up its share .* requests for this lock/.test(response.message),
   );
   assert.equal(waiters.wait(waiters.open(flood), 1, '0'), 1, 'another lock');
-  const others = (): number[] => [neighbor, other].map((client) => waiters.wait(waiters.open(client), 1, 'popular'));
+  const others = (): number[] => [neighbor, other].map((flow) => waiters.wait(waiters.open(flow), 1, 'popular'));
   assert.deepEqual(others(), [1, 1]);
   waiters.member.checkpoint();
   waiters.member.restart();
@@ -113,8 +113,8 @@ test('one client cannot fill the queue of a lock', () => {
 test('a lock has at most maxLockQueue requests across all clients', () => {
   const waiters = new Waiters();
   let count = 0;
-  for (let host = 0; count <= limits.maxLockQueue; host++) {
-    const more = waiters.wait(waiters.open({ host: `h${host}`, port: 1 }), 100, 'popular');
+  for (let client = 0; count <= limits.maxLockQueue; client++) {
+    const more = waiters.wait(waiters.open({ client: `h${client}`, connection: 1 }), 100, 'popular');
     if (more === 0) break;
     count += more;
   }

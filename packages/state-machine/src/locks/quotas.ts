@@ -1,5 +1,5 @@
 // Quotas that keep one session or client from filling the lock queues.
-import { type ClientAddress, ConnectionShare, limits } from '@conclave/protocol';
+import { type Flow, FlowShare, limits } from '@conclave/protocol';
 import type { ApplyContext } from '../apply-context.ts';
 import { checkShare } from '../bounds.ts';
 import { limitExceeded } from '../errors.ts';
@@ -9,29 +9,29 @@ import type { State } from '../state.ts';
 import type { Lock, LockRequest } from './lock.ts';
 
 /** Throws LIMIT_EXCEEDED if the session, its owner or its client has too many waiting requests. */
-export function checkWaiterQuota(state: State, { client, owner, session }: SessionLease): void {
+export function checkWaiterQuota(state: State, { flow, owner, session }: SessionLease): void {
   if (session.waiting >= limits.maxWaitingRequestsPerSession) {
     throw limitExceeded('the session has too many waiting lock requests', limits.maxWaitingRequestsPerSession);
   }
   checkOwnerQuota(state, owner, 'waiters');
-  checkShare(state.shares.waiting, client, 'waiting lock requests');
+  checkShare(state.shares.waiting, flow, 'waiting lock requests');
 }
 
-export function addWaiter({ owned, shares }: State, { client, owner, session }: SessionLease): void {
-  shares.waiting.take(client);
+export function addWaiter({ owned, shares }: State, { flow, owner, session }: SessionLease): void {
+  shares.waiting.take(flow);
   owned.waiters.add(owner, 1);
   session.waiting += 1;
 }
 
-export function removeWaiter({ owned, shares }: State, { client, owner, session }: SessionLease): void {
-  shares.waiting.release(client);
+export function removeWaiter({ owned, shares }: State, { flow, owner, session }: SessionLease): void {
+  shares.waiting.release(flow);
   owned.waiters.add(owner, -1);
   session.waiting -= 1;
 }
 
 /** Throws LIMIT_EXCEEDED if the client's revocations have caused too many running lock delays. */
-export function checkDelayQuota({ shares }: State, { client }: ApplyContext): void {
-  checkShare(shares.delayed, client, 'revoked holds that are waiting for their lock delay');
+export function checkDelayQuota({ shares }: State, { flow }: ApplyContext): void {
+  checkShare(shares.delayed, flow, 'revoked holds that are waiting for their lock delay');
 }
 
 /** Estimated memory of a lock and one claim on it. Its name is stored both as bytes and as a string. */
@@ -44,37 +44,37 @@ function memoryOf({ claims, value }: LockRequest): number {
 }
 
 /** Throws LIMIT_EXCEEDED if the client's lock requests would take more than their share of memory. */
-export function checkLockMemory({ shares: { lockBytes } }: State, { host }: ClientAddress, request: LockRequest): void {
-  if (lockBytes.hasRoom(host, memoryOf(request))) return;
-  throw limitExceeded(`client ${host} has used up its share of the bytes for locks`, lockBytes.limit);
+export function checkLockMemory({ shares: { lockBytes } }: State, { client }: Flow, request: LockRequest): void {
+  if (lockBytes.hasRoom(client, memoryOf(request))) return;
+  throw limitExceeded(`client ${client} has used up its share of the bytes for locks`, lockBytes.limit);
 }
 
 export function takeLockMemory({ shares }: State, request: LockRequest): void {
-  shares.lockBytes.take(request.chargedHost, memoryOf(request));
+  shares.lockBytes.take(request.chargedClient, memoryOf(request));
 }
 
 export function releaseLockMemory({ shares }: State, request: LockRequest): void {
-  shares.lockBytes.release(request.chargedHost, memoryOf(request));
+  shares.lockBytes.release(request.chargedClient, memoryOf(request));
 }
 
 /** Below this many requests, no client can exceed its share of a lock, so per-client counting is skipped. */
 const countingThreshold = limits.maxLockQueue / 4;
 
 /** Throws LIMIT_EXCEEDED if the lock has too many holders and waiters, in total or from this client. */
-export function checkLockQuota(lock: Lock, client: ClientAddress): void {
+export function checkLockQuota(lock: Lock, flow: Flow): void {
   const requestCount = lock.holders.size + lock.queue.size;
   if (requestCount < countingThreshold) return;
   // The per-client counts omit delayed holds, so the total needs its own check.
   if (requestCount >= limits.maxLockQueue)
     throw limitExceeded('the lock has too many holders and waiters', limits.maxLockQueue);
   lock.requestCounts ??= countRequests(lock);
-  checkShare(lock.requestCounts, client, 'requests for this lock');
+  checkShare(lock.requestCounts, flow, 'requests for this lock');
 }
 
-function countRequests({ holders, queue }: Lock): ConnectionShare {
-  const requestCounts = new ConnectionShare(limits.maxLockQueue);
+function countRequests({ holders, queue }: Lock): FlowShare {
+  const requestCounts = new FlowShare(limits.maxLockQueue);
   for (const requests of [holders, queue]) {
-    for (const { session } of requests) if (session !== null) requestCounts.take(session.client);
+    for (const { session } of requests) if (session !== null) requestCounts.take(session.flow);
   }
   return requestCounts;
 }

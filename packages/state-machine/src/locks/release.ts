@@ -124,7 +124,7 @@ function findSuccessor(state: State, hold: LockRequest, id: LockRequestId): Lock
 function cacheCancellation(state: State, lease: SessionLease, sequence: number): void {
   const record = new ResponseRecord(lease.id, sequence, { form: 'cancelled' }, 0);
   lease.session.responses.set(sequence, record);
-  state.shares.responseRecords.take(lease.client.host);
+  state.shares.responseRecords.take(lease.flow.client);
   state.tracker.markDirty(record);
 }
 

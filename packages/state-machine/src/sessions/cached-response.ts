@@ -1,11 +1,11 @@
 // The form in which responses are cached for duplicate commands.
 import {
-  type ClientAddress,
   decodeResult,
   type ErrorCode,
   encodeResult,
   errorDescriptions,
   type Fence,
+  type Flow,
   type LeaseId,
   limits,
   type Outcome,
@@ -65,7 +65,7 @@ export class IdempotencyRecord implements StoredRecord {
   /** Hash of the operation and its author. */
   readonly fingerprint: Hash64;
   /** The client whose quota the record counts against. */
-  readonly client: ClientAddress;
+  readonly flow: Flow;
   /** Whether the record uses the quota reserved for operator commands. */
   readonly isReserved: boolean;
   readonly cached: CachedResponse;
@@ -79,7 +79,7 @@ export class IdempotencyRecord implements StoredRecord {
     order: number,
     expiresAtMs: number,
     fingerprint: Hash64,
-    client: ClientAddress,
+    flow: Flow,
     isReserved: boolean,
     cached: CachedResponse,
   ) {
@@ -87,7 +87,7 @@ export class IdempotencyRecord implements StoredRecord {
     this.order = order;
     this.expiresAtMs = expiresAtMs;
     this.fingerprint = fingerprint;
-    this.client = client;
+    this.flow = flow;
     this.isReserved = isReserved;
     this.cached = cached;
   }

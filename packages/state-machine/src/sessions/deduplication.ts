@@ -69,26 +69,26 @@ export function hasRoomForResponse(state: State, identity: SessionIdentity, oper
   const sequence = Math.max(identity.sequence, operation.type === 'lockCancel' ? operation.sequence : 0);
   if (sequence - identity.acknowledgedBelow < guaranteedWindow) return true;
   const lease = state.leases.get(identity.session);
-  return lease === undefined || state.shares.responseRecords.hasRoom(lease.client.host);
+  return lease === undefined || state.shares.responseRecords.hasRoom(lease.flow.client);
 }
 
 /** Caches the response, unless the command ended its own session. */
 export function cacheResponse(state: State, lease: SessionLease, sequence: number, response: Response): void {
   if (state.leases.get(lease.id) !== lease) return;
-  const { client, session } = lease;
+  const { flow, session } = lease;
   if (response.type === 'put' && response.previous === null) {
     session.responses.set(sequence, response.revision);
     state.tracker.markDirty(lease);
     return;
   }
   const { responses } = state.shares;
-  const budgetBytes = Math.min(maxCachedBytesPerSession - session.cachedBytes, responses.roomFor(client.host));
+  const budgetBytes = Math.min(maxCachedBytesPerSession - session.cachedBytes, responses.roomFor(flow.client));
   const { cached, bytes } = prepareForSession(response, state.counters.revision, budgetBytes);
   const record = new ResponseRecord(lease.id, sequence, cached, bytes);
   session.responses.set(sequence, record);
   session.cachedBytes += bytes;
-  state.shares.responseRecords.take(client.host);
-  if (bytes > 0) responses.take(client.host, bytes);
+  state.shares.responseRecords.take(flow.client);
+  if (bytes > 0) responses.take(flow.client, bytes);
   state.tracker.markDirty(record);
 }
 
@@ -106,9 +106,9 @@ export function releaseResponses(state: State, lease: SessionLease): void {
   }
 }
 
-function releaseResponse(state: State, { client, session }: SessionLease, record: ResponseRecord): void {
+function releaseResponse(state: State, { flow, session }: SessionLease, record: ResponseRecord): void {
   session.cachedBytes -= record.bytes;
-  state.shares.responseRecords.release(client.host);
-  if (record.bytes > 0) state.shares.responses.release(client.host, record.bytes);
+  state.shares.responseRecords.release(flow.client);
+  if (record.bytes > 0) state.shares.responses.release(flow.client, record.bytes);
   state.tracker.markDeleted(record);
 }

@@ -8,7 +8,7 @@ import type { Applied } from '../apply.ts';
 import { maxEvictionsPerEntry } from '../bounds.ts';
 
 const write = put('a', '1');
-const flood = { host: '10.0.0.1', port: 1 };
+const flood = { client: '10.0.0.1', connection: 1 };
 
 test('an idempotency key can be reused after its TTL', () => {
   const member = new Member();
@@ -56,37 +56,40 @@ test('reusing a key for another command is rejected without revealing the cached
   assertRejected();
   assert.equal(member.do(readAndRemove, first).repeated, true, 'the original caller still gets the cached response');
   // A client that reconnects retries from another address.
-  assert.equal(member.do(readAndRemove, { ...first, client: { host: '10.9.9.9', port: 9 } }).repeated, true);
+  assert.equal(member.do(readAndRemove, { ...first, flow: { client: '10.9.9.9', connection: 9 } }).repeated, true);
 });
 
-test('a flood of keys leaves room for other connections and hosts and evicts no key', () => {
+test('a flood of keys leaves room for other connections and clients and evicts no key', () => {
   const member = new Member();
   let taken = 0;
-  while (isAccepted(member.do(write, withKey(`${taken}`, { client: flood })))) taken += 1;
+  while (isAccepted(member.do(write, withKey(`${taken}`, { flow: flood })))) taken += 1;
   assert.ok(taken > limits.maxIdempotencyKeys / 3 && taken < limits.maxIdempotencyKeys / 2, `${taken} keys`);
   const others = (name: string): void => {
-    assert.equal(isAccepted(member.do(write, withKey(`${name} 1`, { client: flood }))), false, 'the flood');
+    assert.equal(isAccepted(member.do(write, withKey(`${name} 1`, { flow: flood }))), false, 'the flood');
     assert.equal(
-      isAccepted(member.do(write, withKey(`${name} 2`, { client: { ...flood, port: 2 } }))),
+      isAccepted(member.do(write, withKey(`${name} 2`, { flow: { ...flood, connection: 2 } }))),
       true,
       'its host',
     );
-    assert.equal(isAccepted(member.do(write, withKey(`${name} 3`, { client: { host: '10.0.0.2', port: 1 } }))), true);
+    assert.equal(
+      isAccepted(member.do(write, withKey(`${name} 3`, { flow: { client: '10.0.0.2', connection: 1 } }))),
+      true,
+    );
   };
   others('before');
-  assert.equal(member.do(write, withKey('0', { client: flood })).repeated, true);
+  assert.equal(member.do(write, withKey('0', { flow: flood })).repeated, true);
   member.checkpoint();
   member.restart();
   others('after a restart');
   // The flooding client recovers as soon as its keys start to expire.
   member.do(write, { clusterTimeMs: limits.idempotencyTtlMs });
-  assert.equal(isAccepted(member.do(write, withKey('more', { client: flood }))), true);
+  assert.equal(isAccepted(member.do(write, withKey('more', { flow: flood }))), true);
 });
 
 test('operator commands use a reserved quota when the client has used up its share', () => {
   const member = new Member();
-  const client = flood;
-  for (let i = 0; isAccepted(member.do(write, withKey(`${i}`, { client }))); i++);
+  const flow = flood;
+  for (let i = 0; isAccepted(member.do(write, withKey(`${i}`, { flow }))); i++);
   const commands: readonly Operation[] = [
     { type: 'leaseRevoke', lease: 1 },
     { type: 'sessionClose', session: 1 },
@@ -95,18 +98,21 @@ test('operator commands use a reserved quota when the client has used up its sha
     { type: 'memberRole', member: 1, role: 'removed' },
   ];
   for (const command of commands) {
-    assert.equal(isAccepted(member.do(command, withKey(command.type, { client }))), true, command.type);
-    assert.equal(member.do(command, withKey(command.type, { client })).repeated, true, command.type);
+    assert.equal(isAccepted(member.do(command, withKey(command.type, { flow }))), true, command.type);
+    assert.equal(member.do(command, withKey(command.type, { flow })).repeated, true, command.type);
   }
   // One client cannot use up the reserved quota either.
   let more = 0;
-  while (isAccepted(member.do({ type: 'compact', revision: 1 }, withKey(`compact ${more}`, { client })))) more += 1;
+  while (isAccepted(member.do({ type: 'compact', revision: 1 }, withKey(`compact ${more}`, { flow })))) more += 1;
   assert.ok(more < limits.reservedIdempotencyKeys / 2, `${more} keys`);
-  assert.equal(isAccepted(member.do(commands[0]!, withKey('other', { client: { ...client, port: 2 } }))), true);
+  assert.equal(isAccepted(member.do(commands[0]!, withKey('other', { flow: { ...flow, connection: 2 } }))), true);
   // Many clients together can, but that does not stop a host administrator.
   const revoke = (author: string): boolean =>
     isAccepted(
-      member.do(commands[0]!, withKey('last', { author, rulesIndex: 0, client: { host: `@${author}`, port: 1 } })),
+      member.do(
+        commands[0]!,
+        withKey('last', { author, rulesIndex: 0, flow: { client: `@${author}`, connection: 1 } }),
+      ),
     );
   for (let i = 0; revoke(`intruder/${i}`); i++);
   assert.equal(revoke('host/1'), true);

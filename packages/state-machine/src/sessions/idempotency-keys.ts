@@ -2,8 +2,8 @@
 // `limits.idempotencyTtlMs`.
 import {
   type Command,
-  ConnectionShare,
   decodeOperation,
+  FlowShare,
   type Identity,
   limits,
   type Operation,
@@ -11,7 +11,7 @@ import {
 } from '@conclave/protocol';
 import { principalOf } from '../access/checks.ts';
 import { isHostAdmin } from '../access/host-admin.ts';
-import { checkShare, maxEvictionsPerEntry, unknownClient } from '../bounds.ts';
+import { checkShare, maxEvictionsPerEntry, unknownFlow } from '../bounds.ts';
 import { type Hash64, hashInto } from '../encoding/hash.ts';
 import { toLatin1 } from '../encoding/key-bytes.ts';
 import type { Response } from '../errors.ts';
@@ -19,7 +19,7 @@ import type { State } from '../state.ts';
 import { IdempotencyRecord, prepareForKey, replayResponse } from './cached-response.ts';
 
 type KeyIdentity = Extract<Identity, { by: 'key' }>;
-type Sender = Pick<Command, 'author' | 'client' | 'rulesIndex'>;
+type Sender = Pick<Command, 'author' | 'flow' | 'rulesIndex'>;
 
 /** Operator commands have a reserved quota, so that they still work when clients have filled the table. */
 const administrative: ReadonlySet<Operation['type']> = new Set<Operation['type']>([
@@ -45,8 +45,8 @@ export class IdempotencyKeys {
    */
   #queue: IdempotencyRecord[] = [];
   #start = 0;
-  readonly #shared = new ConnectionShare(limits.maxIdempotencyKeys);
-  readonly #reserved = new ConnectionShare(limits.reservedIdempotencyKeys);
+  readonly #shared = new FlowShare(limits.maxIdempotencyKeys);
+  readonly #reserved = new FlowShare(limits.reservedIdempotencyKeys);
 
   get(key: string): IdempotencyRecord | undefined {
     return this.#byKey.get(key);
@@ -54,12 +54,12 @@ export class IdempotencyKeys {
 
   /** Returns whether a new key must use the reserved quota. Throws LIMIT_EXCEEDED if no quota has room. */
   needsReserved(sender: Sender, operation: Uint8Array): boolean {
-    const client = sender.client ?? unknownClient;
-    if (this.#shared.hasRoom(client)) return false;
+    const flow = sender.flow ?? unknownFlow;
+    if (this.#shared.hasRoom(flow)) return false;
     // An intruder with the admin role can fill the reserved quota too.
     if (isHostAdmin(principalOf(sender))) return true;
     const isAdministrative = administrative.has(decodeOperation(operation).type);
-    checkShare(isAdministrative ? this.#reserved : this.#shared, client, 'idempotency keys');
+    checkShare(isAdministrative ? this.#reserved : this.#shared, flow, 'idempotency keys');
     return true;
   }
 
@@ -67,12 +67,12 @@ export class IdempotencyKeys {
   add(record: IdempotencyRecord): void {
     this.#byKey.set(record.key, record);
     this.#queue.push(record);
-    this.#sharesOf(record).take(record.client);
+    this.#sharesOf(record).take(record.flow);
   }
 
   remove(record: IdempotencyRecord): void {
     this.#byKey.delete(record.key);
-    this.#sharesOf(record).release(record.client);
+    this.#sharesOf(record).release(record.flow);
   }
 
   /** Removes and returns the oldest expired record, or returns `null`. */
@@ -92,7 +92,7 @@ export class IdempotencyKeys {
     }
   }
 
-  #sharesOf({ isReserved }: IdempotencyRecord): ConnectionShare {
+  #sharesOf({ isReserved }: IdempotencyRecord): FlowShare {
     return isReserved ? this.#reserved : this.#shared;
   }
 }
@@ -143,7 +143,7 @@ export function cacheResponseByKey(
     order,
     counters.clusterTimeMs + limits.idempotencyTtlMs,
     fingerprintOf(sender, operation),
-    sender.client ?? unknownClient,
+    sender.flow ?? unknownFlow,
     idempotencyKeys.needsReserved(sender, operation),
     prepareForKey(response, counters.revision),
   );

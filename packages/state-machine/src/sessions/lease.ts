@@ -1,4 +1,4 @@
-import type { ClientAddress, LeaseId } from '@conclave/protocol';
+import type { Flow, LeaseId } from '@conclave/protocol';
 import type { StoredRecord } from '../encoding/tables.ts';
 import type { LockRequest } from '../locks/lock.ts';
 import type { Version } from '../mvcc/version.ts';
@@ -18,7 +18,7 @@ export class Lease implements StoredRecord {
    */
   remainingMs: number | null;
   /** The client that created the lease. The lease and its lock requests count against this client's quotas. */
-  readonly client: ClientAddress;
+  readonly flow: Flow;
   /** The principal that created the lease, or `null` if the client had no credentials. Once set, it never changes. */
   owner: string | null = null;
   /** `null` for a plain lease. */
@@ -38,14 +38,14 @@ export class Lease implements StoredRecord {
     ttlMs: number,
     generation: number,
     remainingMs: number | null,
-    client: ClientAddress,
+    flow: Flow,
     session: Session | null,
   ) {
     this.id = id;
     this.ttlMs = ttlMs;
     this.generation = generation;
     this.remainingMs = remainingMs;
-    this.client = client;
+    this.flow = flow;
     this.session = session;
   }
 }

@@ -105,10 +105,10 @@ function createLease(state: State, context: ApplyContext, ttlMs: number, session
   const { counters } = state;
   // Plain leases share the session quota, because the leader runs a timer for each.
   checkOwnerQuota(state, context.principal, 'sessions');
-  checkShare(state.shares.leases, context.client, 'sessions and leases');
-  const lease = new Lease(counters.nextLease, ttlMs, firstGeneration, null, context.client, session);
+  checkShare(state.shares.leases, context.flow, 'sessions and leases');
+  const lease = new Lease(counters.nextLease, ttlMs, firstGeneration, null, context.flow, session);
   lease.owner = context.principal;
-  state.shares.leases.take(lease.client);
+  state.shares.leases.take(lease.flow);
   state.owned.sessions.add(lease.owner, 1);
   counters.nextLease += 1;
   state.leases.set(lease.id, lease);

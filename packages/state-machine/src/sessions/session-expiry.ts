@@ -54,7 +54,7 @@ export function endLease(state: State, context: ApplyContext, lease: Lease, end:
   const versions = [...lease.keys].toSorted((a, b) => (state.keys.key(a) < state.keys.key(b) ? -1 : 1));
   for (const version of versions) deleteKey(state, context, version, 'lease');
   state.leases.delete(lease.id);
-  state.shares.leases.release(lease.client);
+  state.shares.leases.release(lease.flow);
   state.owned.sessions.add(lease.owner, -1);
   state.tracker.markDeleted(lease);
   context.changeDeadline({ type: 'leaseEnded', lease: lease.id });

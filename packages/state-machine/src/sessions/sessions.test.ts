@@ -193,9 +193,9 @@ test('the response cache of one session is bounded', () => {
   assert.equal(codeOf(member.do(read, session(1, count + 3)).response), 'txn');
 });
 
-test('one host cannot use more than its share of the response cache', () => {
+test('one client cannot use more than its share of the response cache', () => {
   const member = new Member();
-  const flood = { client: { host: '10.0.0.1', port: 1 } };
+  const flood = { flow: { client: '10.0.0.1', connection: 1 } };
   member.do(put('a', 'x'.repeat(60_000)));
   const read = txn([range(everything)]);
   const perSession = Math.floor(maxCachedBytesPerSession / 60_000);
@@ -207,7 +207,7 @@ test('one host cannot use more than its share of the response cache', () => {
     cachedBytes += perSession * 60_000;
   }
   assert.ok(cachedBytes > maxCachedBytes * 0.4 && cachedBytes <= maxCachedBytes / 2, `${cachedBytes} bytes`);
-  member.do(sessionOpen(250), { client: { host: '10.0.0.2', port: 1 } });
+  member.do(sessionOpen(250), { flow: { client: '10.0.0.2', connection: 1 } });
   const other = member.machine.counts.sessions;
   member.do(read, session(other, 1));
   assert.equal(codeOf(member.do(read, session(other, 1)).response), 'txn');

@@ -175,7 +175,10 @@ test("abandoned-locks: expired holds stay in their own client's share, also afte
   let session = 0;
   const takeLocks = (host: string): string | undefined => {
     const secretHash = new Uint8Array(32).fill(++session);
-    member.do({ type: 'sessionOpen', ttlMs: 1_000, secretHash, metadata: {} }, { client: { host, port: session } });
+    member.do(
+      { type: 'sessionOpen', ttlMs: 1_000, secretHash, metadata: {} },
+      { flow: { client: host, connection: session } },
+    );
     const identity = { by: 'session', session, sequence: 1, acknowledgedBelow: 1, epoch: 0 } as const;
     const locks = acquire('lock', ...times(64, (i) => `${session}/${i}`));
     const { response } = member.do({ ...locks, lockDelayMs: 60_000 }, { identity });

@@ -71,12 +71,12 @@ export class ConnectionSessions implements SessionOwner {
       isIdempotent: true,
       author: responder.author,
       reason: null,
-      client: address,
+      flow: address,
       rulesIndex: caller.rulesIndex,
       operation: encodeOperation({ type: 'sessionOpen', ttlMs, secretHash: context.hash(secret), metadata }),
     };
     const deadlineMs = this.#connection.deadlineAfter(null);
-    throttle.requested(address.host);
+    throttle.requested(address.client);
     writes.submit(new Mutation(intent, { from: 'client', writer, caller, respond }, deadlineMs, bookkeepingSteps));
   }
 
@@ -134,7 +134,7 @@ export class ConnectionSessions implements SessionOwner {
       identity: { by: 'none' },
       author: responder.author,
       reason: null,
-      client: null,
+      flow: null,
       rulesIndex: caller.rulesIndex,
       operation,
     };

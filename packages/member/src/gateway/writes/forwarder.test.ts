@@ -91,7 +91,7 @@ class World {
       identity,
       author: null,
       reason: null,
-      client: null,
+      flow: null,
       rulesIndex: null,
       operation: zeros.subarray(0, bytes),
     };

@@ -37,7 +37,7 @@ function submit(
     identity: { by: 'none' },
     author: null,
     reason: null,
-    client: null,
+    flow: null,
     rulesIndex: null,
     operation,
   } as const;
@@ -54,7 +54,7 @@ test('a leader limits the bytes that it proposes per turn, and schedules more tu
     identity: { by: 'none' },
     author: null,
     reason: null,
-    client: null,
+    flow: null,
     rulesIndex: null,
     operation,
   } as const;

@@ -7,7 +7,7 @@ import {
   IdMap,
   type Operation,
 } from '@conclave/protocol';
-import { FairQueue, type Flow } from '../../admission/fair-queue.ts';
+import { FairQueue, type Source } from '../../admission/fair-queue.ts';
 import type { Throttle } from '../../admission/throttle.ts';
 import { type Writer, WriteWindow } from '../../admission/write-window.ts';
 import type { Leadership, LocalLeader, MemberContext } from '../../component.ts';
@@ -44,7 +44,7 @@ const internalIntent: Intent = {
   identity: { by: 'none' },
   author: null,
   reason: null,
-  client: null,
+  flow: null,
   rulesIndex: null,
   operation: new Uint8Array(0),
 };
@@ -123,8 +123,8 @@ export class WritePipeline implements ProposalSource, CommitListener {
     this.submit(new Mutation(internalIntent, { from: 'leader', build }, Number.POSITIVE_INFINITY));
   }
 
-  handleForward(peer: MemberId, { author, client, identity, operation, reason, request, rulesIndex }: Forward): void {
-    const intent = { identity, author, reason, client, rulesIndex, operation };
+  handleForward(peer: MemberId, { author, flow, identity, operation, reason, request, rulesIndex }: Forward): void {
+    const intent = { identity, author, reason, flow, rulesIndex, operation };
     const deadlineMs = this.#context.clock.nowMs() + bounds.defaultDeadlineMs;
     this.submit(new Mutation(intent, { from: 'peer', peer, request }, deadlineMs));
   }
@@ -378,7 +378,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
 }
 
 /** Each connection is a flow of the fair queue. So is each peer, which has already interleaved its own clients. */
-function flowOf({ origin }: Mutation): Flow {
+function flowOf({ origin }: Mutation): Source {
   if (origin.from === 'client') return origin.writer;
   return origin.from === 'peer' ? origin.peer : 'leader';
 }
