@@ -7,7 +7,7 @@ RUN node packages/testkit/bin/prepare.mjs build \
   && npx --yes pnpm@10.34.8 --filter @conclave/cli deploy --legacy --prod /app
 
 FROM node:22-bookworm-slim
-# A larger young generation reduces garbage collection under load (docs/operations.md).
+# A larger young generation reduces garbage collection under load (docs/operations/running.md).
 ENV NODE_ENV=production NODE_OPTIONS=--max-semi-space-size=32
 COPY --from=build /app /opt/conclave
 RUN ln -s /opt/conclave/bin/conclave.js /usr/local/bin/conclave \

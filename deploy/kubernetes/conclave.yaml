@@ -8,9 +8,9 @@
 #   kubectl -n conclave exec conclave-0 -- conclave auth token create ana --role admin --data /data/member
 #   kubectl -n conclave delete secret conclave-founding
 # Without the founding secret, pods that lose their volumes cannot found an empty cluster in the place of this one.
-# docs/upgrading.md shows how to replace such a pod, and docs/disaster.md how to restore a backup.
+# docs/operations/upgrading.md shows how to replace such a pod, and docs/operations/disaster.md how to restore a backup.
 # cert-manager can maintain conclave-tls instead. Members load a renewed certificate without a restart.
-# Before you change its CA, read docs/runbooks/certificate.md.
+# Before you change its CA, read docs/operations/runbooks/certificate.md.
 # Adjust the image, storage class and sizes. If you rename the StatefulSet, Service or Namespace, update the member URLs.
 # Programs in the cluster connect to wss://conclave.conclave.svc:7400, with certs/ca.crt and a token.
 apiVersion: v1

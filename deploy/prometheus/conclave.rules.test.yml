@@ -18,7 +18,7 @@ tests:
           - exp_labels: { severity: critical, cluster: orders }
             exp_annotations:
               summary: Cluster orders has no leader and cannot accept writes
-              runbook: docs/runbooks/no-leader.md
+              runbook: docs/operations/runbooks/no-leader.md
 
   - name: NoLeader does not fire while any member has a leader
     interval: 15s
@@ -42,7 +42,7 @@ tests:
         alertname: ConclaveMemberDown
         exp_alerts:
           - exp_labels: { severity: warning, job: conclave, instance: c }
-            exp_annotations: { summary: Member c is unreachable, runbook: docs/runbooks/member-down.md }
+            exp_annotations: { summary: Member c is unreachable, runbook: docs/operations/runbooks/member-down.md }
       - { eval_time: 2m, alertname: ConclaveQuorumAtRisk, exp_alerts: [] }
       - eval_time: 10m
         alertname: ConclaveQuorumAtRisk
@@ -50,7 +50,7 @@ tests:
           - exp_labels: { severity: critical, job: conclave }
             exp_annotations:
               summary: The cluster cannot tolerate another member failure
-              runbook: docs/runbooks/member-down.md
+              runbook: docs/operations/runbooks/member-down.md
   - interval: 1m
     input_series:
       - { series: 'up{job="conclave",instance="a"}', values: '1x20' }
@@ -81,7 +81,7 @@ tests:
           - exp_labels: { severity: warning, job: conclave }
             exp_annotations:
               summary: Leadership changed 6 times within 15 minutes
-              runbook: docs/runbooks/leader-changes.md
+              runbook: docs/operations/runbooks/leader-changes.md
 
   - name: AuditLog fires at the first lost line
     interval: 1m
@@ -92,7 +92,9 @@ tests:
         alertname: ConclaveAuditLog
         exp_alerts:
           - exp_labels: { severity: warning, kind: auditLog, about: '2' }
-            exp_annotations: { summary: Member 2 is losing audit log lines, runbook: docs/runbooks/audit-log.md }
+            exp_annotations:
+              summary: Member 2 is losing audit log lines
+              runbook: docs/operations/runbooks/audit-log.md
 
   - name: Certificate ignores the minute in which only one of the two files is new
     interval: 1m
@@ -106,7 +108,7 @@ tests:
           - exp_labels: { severity: warning, kind: certificate, about: '2' }
             exp_annotations:
               summary: TLS certificate of member 2 is unusable or expires soon
-              runbook: docs/runbooks/certificate.md
+              runbook: docs/operations/runbooks/certificate.md
 
   - name: member alarms fire alerts
     interval: 1m
@@ -123,39 +125,43 @@ tests:
         alertname: ConclaveDiskLow
         exp_alerts:
           - exp_labels: { severity: warning, job: conclave, instance: a, kind: diskLow, about: '1' }
-            exp_annotations: { summary: Disk on a is nearly full, runbook: docs/runbooks/disk-low.md }
+            exp_annotations: { summary: Disk on a is nearly full, runbook: docs/operations/runbooks/disk-low.md }
       - eval_time: 0m
         alertname: ConclaveWritesRefused
         exp_alerts:
           - exp_labels: { severity: critical, job: conclave, instance: a, kind: writesRefused, about: '1' }
             exp_annotations:
               summary: The cluster is rejecting writes because disk space is low
-              runbook: docs/runbooks/writes-refused.md
+              runbook: docs/operations/runbooks/writes-refused.md
       - eval_time: 0m
         alertname: ConclaveDataLost
         exp_alerts:
           - exp_labels: { severity: critical, job: conclave, instance: a, kind: dataLost, about: '3' }
             exp_annotations:
               summary: Member 3 has lost acknowledged data
-              runbook: docs/runbooks/data-lost.md
+              runbook: docs/operations/runbooks/data-lost.md
       - eval_time: 0m
         alertname: ConclaveMassExpiry
         exp_alerts:
           - exp_labels: { severity: warning, job: conclave, instance: a, kind: massExpiry }
             exp_annotations:
               summary: Many sessions or leases expired at once
-              runbook: docs/runbooks/mass-expiry.md
+              runbook: docs/operations/runbooks/mass-expiry.md
       - eval_time: 0m
         alertname: ConclaveTokenExpiry
         exp_alerts:
           - exp_labels: { severity: warning, job: conclave, instance: a, kind: tokenExpiry }
-            exp_annotations: { summary: An access token expires soon, runbook: docs/runbooks/token-expiry.md }
+            exp_annotations:
+              summary: An access token expires soon
+              runbook: docs/operations/runbooks/token-expiry.md
       - { eval_time: 4m, alertname: ConclaveClockSkew, exp_alerts: [] }
       - eval_time: 6m
         alertname: ConclaveClockSkew
         exp_alerts:
           - exp_labels: { severity: warning, job: conclave, instance: a, kind: clockSkew, about: '2' }
-            exp_annotations: { summary: Clock on member 2 is out of sync, runbook: docs/runbooks/clock-skew.md }
+            exp_annotations:
+              summary: Clock on member 2 is out of sync
+              runbook: docs/operations/runbooks/clock-skew.md
 
   - name: DiskFullSoon fires only for a disk that fills within four hours
     interval: 1m
@@ -170,7 +176,7 @@ tests:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations:
               summary: Disk on a is predicted to fill within four hours
-              runbook: docs/runbooks/disk-low.md
+              runbook: docs/operations/runbooks/disk-low.md
 
   - name: DiskSlow fires on p99 sync latency
     interval: 1m
@@ -189,7 +195,7 @@ tests:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations:
               summary: p99 log sync latency on a is 220ms
-              runbook: docs/runbooks/disk-slow.md
+              runbook: docs/operations/runbooks/disk-slow.md
 
   - name: WritesSlow fires on p99 write latency
     interval: 1m
@@ -208,7 +214,7 @@ tests:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations:
               summary: p99 write latency on a is 450ms
-              runbook: docs/runbooks/slow-requests.md
+              runbook: docs/operations/runbooks/slow-requests.md
 
   - name: EventLoopLag ignores other jobs
     interval: 1m
@@ -224,7 +230,7 @@ tests:
           - exp_labels: { severity: warning, job: conclave, instance: a }
             exp_annotations:
               summary: p99 event loop lag on a is 200ms
-              runbook: docs/runbooks/slow-requests.md
+              runbook: docs/operations/runbooks/slow-requests.md
 
   - name: RequestsRefused fires above 1% of requests
     interval: 1m
@@ -241,7 +247,9 @@ tests:
         alertname: ConclaveRequestsRefused
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
-            exp_annotations: { summary: a is rejecting 5% of requests, runbook: docs/runbooks/slow-requests.md }
+            exp_annotations:
+              summary: a is rejecting 5% of requests
+              runbook: docs/operations/runbooks/slow-requests.md
 
   - name: failed and day-old backups fire alerts
     interval: 1m
@@ -258,14 +266,14 @@ tests:
           - exp_labels: { severity: critical, instance: a }
             exp_annotations:
               summary: The last verified backup is 1d 0h 3m 20s old
-              runbook: docs/runbooks/backup-old.md
+              runbook: docs/operations/runbooks/backup-old.md
       - eval_time: 20m
         alertname: ConclaveBackupFailed
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations:
               summary: The last backup on a failed
-              runbook: docs/runbooks/backup-old.md
+              runbook: docs/operations/runbooks/backup-old.md
 
   - name: nearly full and exceeded quotas fire alerts
     interval: 1m
@@ -280,9 +288,9 @@ tests:
         alertname: ConclaveQuotaNearLimit
         exp_alerts:
           - exp_labels: { severity: warning, resource: keys, name: app/ }
-            exp_annotations: { summary: app/ uses 95% of its keys quota, runbook: docs/runbooks/quota.md }
+            exp_annotations: { summary: app/ uses 95% of its keys quota, runbook: docs/operations/runbooks/quota.md }
       - eval_time: 20m
         alertname: ConclaveQuotaExceeded
         exp_alerts:
           - exp_labels: { severity: warning, resource: keys }
-            exp_annotations: { summary: A keys quota is rejecting requests, runbook: docs/runbooks/quota.md }
+            exp_annotations: { summary: A keys quota is rejecting requests, runbook: docs/operations/runbooks/quota.md }

@@ -3,7 +3,7 @@ rule_files: [conclave.rules.yml]
 scrape_configs:
   - job_name: conclave
     scrape_interval: 15s
-    # docs/production.md creates both files. For `conclave dev`, remove these three settings.
+    # docs/operations/production.md creates both files. For `conclave dev`, remove these three settings.
     scheme: https
     tls_config: { ca_file: ca.crt }
     authorization: { credentials_file: prometheus.token }

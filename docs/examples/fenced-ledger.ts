@@ -1,6 +1,7 @@
 // An external store that checks fences: it rejects a write whose fence is lower than one it has already seen.
 //
-// POST {job, fence, worker} returns 201 or 409, and GET returns all lines. For real databases, see docs/fencing.md.
+// POST {job, fence, worker} returns 201 or 409, and GET returns all lines. For real databases, see
+// docs/guides/fencing.md.
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { z } from 'zod';

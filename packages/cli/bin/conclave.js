@@ -3,7 +3,7 @@
 // oxlint-disable-next-line import/no-unassigned-import -- the check must run before other modules do
 require('./check-node.js');
 
-// These handlers come first, because loading the program takes time. See docs/signals.md.
+// These handlers come first, because loading the program takes time. See docs/reference/signals.md.
 // By default, SIGUSR1 opens a debugger port to all local users, and the other two end the process.
 const ignoredSignals = process.argv[2] === 'server' ? ['SIGUSR1', 'SIGUSR2', 'SIGHUP'] : ['SIGUSR1', 'SIGUSR2'];
 for (const name of ignoredSignals) process.on(name, () => {});

@@ -1,4 +1,4 @@
-// How every command reacts to signals, and how it exits. docs/signals.md is the specification.
+// How every command reacts to signals, and how it exits. docs/reference/signals.md is the specification.
 import { closeSync } from 'node:fs';
 import { constants } from 'node:os';
 import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';

@@ -46,7 +46,7 @@ export interface ConnectOptions extends CallOptions {
   /**
    * An access token or JWT, or a function that returns one. The client calls the function at the start, after a refusal
    * and halfway to expiry, and renews without reconnecting. Every result must be for the same principal. Endpoints
-   * beyond loopback must be `wss://`. See docs/security.md.
+   * beyond loopback must be `wss://`. See docs/operations/security.md.
    * Default: `$CONCLAVE_TOKEN` or the file that `$CONCLAVE_TOKEN_FILE` names, but none if `endpoints` is set.
    */
   readonly credentials?: Credentials | undefined;

@@ -1,6 +1,6 @@
 import { type ErrorBody, type ErrorCode, errorCodes, type Outcome, ProtocolError } from '@conclave/protocol';
 
-/** The cluster's error codes, plus three that only the client produces. See docs/errors.md. */
+/** The cluster's error codes, plus three that only the client produces. See docs/reference/errors.md. */
 export type ConclaveErrorCode = ErrorCode | 'LOCK_LOST' | 'CANCELLED' | 'CLIENT_CLOSED';
 
 export interface ConclaveErrorOptions {
@@ -15,7 +15,7 @@ const brand: symbol = Symbol.for('conclave.error');
 /** The error that SDK calls throw or reject with. Branch on `code`, not on the message. */
 export class ConclaveError extends Error {
   override readonly name = 'ConclaveError';
-  /** The kind of failure. See docs/errors.md. */
+  /** The kind of failure. See docs/reference/errors.md. */
   readonly code: ConclaveErrorCode;
   /** Whether repeating the same call is safe and may succeed later. */
   readonly retryable: boolean;

@@ -16,8 +16,8 @@ test('the README examples print the documented output and exit', async (context)
 });
 
 for (const name of ['sessions', 'locks', 'elections', 'jobs', 'configuration', 'watches', 'recipes', 'migrating']) {
-  test(`the examples in docs/${name}.md print the documented output`, async (context) => {
-    const found = parseExamples(readFileSync(join(folder, '../../docs', `${name}.md`), 'utf8'));
+  test(`the examples in docs/guides/${name}.md print the documented output`, async (context) => {
+    const found = parseExamples(readFileSync(join(folder, '../../docs/guides', `${name}.md`), 'utf8'));
     assert.ok(found.length > 0);
     await runExamples(context, name, found);
   });

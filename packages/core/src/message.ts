@@ -124,6 +124,6 @@ export type Message =
  * A message that may be sent only once the term, vote and log it reports are durable.
  *
  * This includes vote requests, as in raft-rs. Otherwise a candidate that lost its term or log tail in a crash could win
- * with responses to its earlier requests. See docs/consensus.md.
+ * with responses to its earlier requests. See docs/internals/consensus.md.
  */
 export type DurableMessage = PreVoteResponse | Vote | VoteResponse | AppendAccepted | AppendRejected;

@@ -168,7 +168,7 @@ export interface AuditEvent {
   readonly details: readonly string[];
 }
 
-/** The payload of a signed fence. docs/fencing.md describes the claims. */
+/** The payload of a signed fence. docs/guides/fencing.md describes the claims. */
 export interface FenceClaims {
   readonly iss: string;
   readonly aud: string;

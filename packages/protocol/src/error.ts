@@ -29,7 +29,7 @@ export const errorCodes = {
   PERMISSION_DENIED: { number: 22, retryable: false },
 } as const;
 
-/** An error code that members can send. See docs/errors.md. */
+/** An error code that members can send. See docs/reference/errors.md. */
 export type ErrorCode = keyof typeof errorCodes;
 
 const v8Error = Error as { stackTraceLimit?: number | undefined };
@@ -39,7 +39,7 @@ export class ProtocolError extends Error {
   override readonly name = 'ProtocolError';
   readonly code: ErrorCode;
   readonly outcome: Outcome;
-  /** Machine-readable context. docs/errors.md lists the details of each code. */
+  /** Machine-readable context. docs/reference/errors.md lists the details of each code. */
   readonly details: Readonly<Record<string, number | string>>;
 
   constructor(
@@ -59,7 +59,7 @@ export class ProtocolError extends Error {
   }
 }
 
-/** Descriptions of the error codes. The table in docs/errors.md is generated from them. */
+/** Descriptions of the error codes. The table in docs/reference/errors.md is generated from them. */
 export const errorDescriptions: Readonly<Record<ErrorCode, string>> = {
   INVALID_ARGUMENT: 'The request is malformed or a value is out of range. The message names the field.',
   TOO_LARGE: 'The request or its effect exceeds a size limit.',

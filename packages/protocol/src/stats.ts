@@ -197,7 +197,7 @@ export interface AlarmDescription {
   readonly summary: string;
   /** The first thing to do about it. */
   readonly remedy: string;
-  /** Name of the page in docs/runbooks. */
+  /** Name of the page in docs/operations/runbooks. */
   readonly runbook: string;
 }
 

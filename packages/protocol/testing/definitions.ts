@@ -1,5 +1,5 @@
-// Pairs each exported schema with its doc comments, for docs/protocol.md and the SDK reference. TypeScript 7 has no
-// compiler API, so the comments are found with regular expressions in the formatted source.
+// Pairs each exported schema with its doc comments, for docs/reference/protocol.md and the SDK reference. TypeScript 7
+// has no compiler API, so the comments are found with regular expressions in the formatted source.
 import { readdirSync, readFileSync } from 'node:fs';
 import type { Schema } from '../src/schema/schema.ts';
 

@@ -1,13 +1,14 @@
-// Generates the reference sections of docs/protocol.md and docs/errors.md from the schemas and their doc comments.
+// Generates the reference sections of docs/reference/protocol.md and docs/reference/errors.md from the schemas and
+// their doc comments.
 import { join } from 'node:path';
 import { type ErrorCode, errorCodes, errorDescriptions } from '../src/error.ts';
 import { limits, wireLimits } from '../src/limits.ts';
 import type { Schema, StructShape } from '../src/schema/schema.ts';
 import { type Definition, definitions, findComment, findName, readSource } from './definitions.ts';
 
-const docs = join(import.meta.dirname, '../../../docs');
-export const protocolDocument = join(docs, 'protocol.md');
-export const errorsDocument = join(docs, 'errors.md');
+const folder = join(import.meta.dirname, '../../../docs/reference');
+export const protocolDocument = join(folder, 'protocol.md');
+export const errorsDocument = join(folder, 'errors.md');
 
 /** Replaces the text between each `<!-- generated: FILE -->` and `<!-- end -->`. */
 export function regenerate(document: string): string {

@@ -1,4 +1,4 @@
-// Signs fences with the member's key, and publishes the keys that verify them (docs/fencing.md).
+// Signs fences with the member's key, and publishes the keys that verify them (docs/guides/fencing.md).
 import type { Environment, FenceClaims, Member } from '@conclave/member';
 import { wireLimits } from '@conclave/protocol';
 import type { JWK } from 'jose';

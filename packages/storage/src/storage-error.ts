@@ -19,7 +19,9 @@ export type StorageErrorCode =
   | 'closed'
   | 'misuse';
 
-/** Advice for the operator, appended to each message. The codes are public and listed in docs/durability.md. */
+/**
+ * Advice for the operator, appended to each message. The codes are public and listed in docs/internals/durability.md.
+ */
 const adviceByCode: Readonly<Record<StorageErrorCode, string>> = {
   'not-initialized': 'Check the path, or initialize the directory. Nothing was changed.',
   'already-initialized': 'Start the member on it, or move the directory away to start over.',

@@ -1,5 +1,5 @@
-// Measures snapshot throughput and its effect on log latency, for docs/durability.md. Each command takes about 30 s.
-// Use an idle machine.
+// Measures snapshot throughput and its effect on log latency, for docs/internals/durability.md. Each command takes
+// about 30 s. Use an idle machine.
 //
 //     node --import tsx --conditions=conclave-source testing/measure.ts fill DIRECTORY [KEYS]
 //     node --import tsx --conditions=conclave-source testing/measure.ts run DIRECTORY

@@ -56,7 +56,7 @@ export interface RollingReport {
   readonly met: { readonly errors: boolean; readonly gap: boolean; readonly writes: boolean };
 }
 
-/** Performs the rolling restart from docs/upgrading.md under load. */
+/** Performs the rolling restart from docs/operations/upgrading.md under load. */
 export async function measureRolling({ directory, rate, progress }: RollingOptions): Promise<RollingReport> {
   using runDirectory = new RunDirectory(directory);
   await using cluster = await ServerCluster.plan('rolling', runDirectory.path);

@@ -38,7 +38,7 @@ export interface SnapshotReport extends Omit<PutImpact, 'workSeconds'> {
   readonly met: { readonly rate: boolean; readonly contents: boolean; readonly revision: boolean };
 }
 
-/** Backs up a large state under load and restores it into a new cluster, following docs/disaster.md. */
+/** Backs up a large state under load and restores it into a new cluster, following docs/operations/disaster.md. */
 export async function measureSnapshot({
   directory,
   keys,

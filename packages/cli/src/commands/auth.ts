@@ -63,7 +63,7 @@ export const auth: Command = {
     '  cluster read,operate',
     'SCOPE is a name, a prefix that ends with / or *, a range FROM .. TO, or * for all.',
     '',
-    'Every subcommand except whoami requires the admin role. See docs/security.md.',
+    'Every subcommand except whoami requires the admin role. See docs/operations/security.md.',
   ].join('\n'),
   options: {
     ...actionOptions,

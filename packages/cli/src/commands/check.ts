@@ -31,7 +31,7 @@ interface Finding {
   readonly severity: 'problem' | 'note';
   readonly message: string;
   readonly remedy: string;
-  /** File name in docs/runbooks, without the extension. */
+  /** File name in docs/operations/runbooks, without the extension. */
   readonly runbook?: string;
 }
 
@@ -73,7 +73,7 @@ function print(findings: readonly Finding[]): void {
   if (findings.length === 0) console.log(colorize('green', 'No problems found.'));
   for (const { runbook, severity, remedy, message } of findings) {
     console.log(`${colorize(severity === 'problem' ? 'red' : 'yellow', severity)}  ${escapeControls(message)}`);
-    printLine(`         ${remedy}${runbook === undefined ? '' : ` (docs/runbooks/${runbook}.md)`}`);
+    printLine(`         ${remedy}${runbook === undefined ? '' : ` (docs/operations/runbooks/${runbook}.md)`}`);
   }
 }
 
@@ -232,5 +232,7 @@ function checkVersions(details: readonly (MemberDetails | null)[]): Finding[] {
   const versions = new Set(details.flatMap((member) => member?.version ?? []));
   if (versions.size < 2) return [];
   const message = `Members run different versions: ${[...versions].toSorted().join(', ')}.`;
-  return [{ severity: 'note', message, remedy: 'This is expected during an upgrade. See docs/upgrading.md.' }];
+  return [
+    { severity: 'note', message, remedy: 'This is expected during an upgrade. See docs/operations/upgrading.md.' },
+  ];
 }

@@ -55,7 +55,7 @@ export const cluster: Command = {
     '  set   Change lease reads or history retention',
     '',
     'The incarnation increases with each restore. The level is the newest command version all members support.',
-    'Lease reads save a round trip but assume bounded clock drift. See docs/consensus.md.',
+    'Lease reads save a round trip but assume bounded clock drift. See docs/internals/consensus.md.',
   ].join('\n'),
   options: {
     'lease-reads': {

@@ -16,7 +16,7 @@ export const data: Command = {
     '  verify  Check every record and log entry, and exit with 1 if data is corrupt or missing',
     '  export  Write a file for `conclave snapshot restore`, to recover from a lost quorum',
     '',
-    'The directory is never modified. See docs/disaster.md.',
+    'The directory is never modified. See docs/operations/disaster.md.',
   ].join('\n'),
   options: {
     'committed-only': { type: 'boolean', help: 'export: omit entries not known to be committed' },

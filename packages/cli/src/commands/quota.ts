@@ -29,7 +29,7 @@ export const quota: Command = {
     '  set      Change the given limits of a prefix or principal. The value "default" resets one',
     '  delete   Reset all limits of a prefix or principal',
     '',
-    'By default, a prefix has no limits and a principal has those of "*". See docs/quotas.md.',
+    'By default, a prefix has no limits and a principal has those of "*". See docs/operations/quotas.md.',
     'JSON: {member,prefixes:[{prefix,resource,used,limit,counting}],principals:[{principal,resource,used,limit}]}',
   ].join('\n'),
   options: {

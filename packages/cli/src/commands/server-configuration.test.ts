@@ -98,8 +98,11 @@ test('relative paths in the file do not depend on the working directory', (conte
   );
 });
 
-test('docs/server-configuration.md lists every setting with its flag and variable', () => {
-  const document = readFileSync(join(import.meta.dirname, '../../../../docs/server-configuration.md'), 'utf8');
+test('docs/reference/server-configuration.md lists every setting with its flag and variable', () => {
+  const document = readFileSync(
+    join(import.meta.dirname, '../../../../docs/reference/server-configuration.md'),
+    'utf8',
+  );
   const rows = [...document.matchAll(/^\| `(\w+)` \| `--([\w-]+)` \| `(\w+)` \|/gm)].map(([, ...cells]) => cells);
   assert.deepEqual(
     rows,

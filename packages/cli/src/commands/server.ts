@@ -16,7 +16,11 @@ export const server: Command = {
   summary: 'Run a cluster member.\n\nThe first start creates the data directory. Use the same command to restart.',
   options: {
     ...memberOptions,
-    config: { type: 'string', value: 'FILE', help: 'JSON configuration file (see docs/server-configuration.md)' },
+    config: {
+      type: 'string',
+      value: 'FILE',
+      help: 'JSON configuration file (see docs/reference/server-configuration.md)',
+    },
     'print-config': { type: 'boolean', help: 'print the effective configuration and exit' },
   },
   run,

@@ -35,7 +35,7 @@ export const snapshot: Command = {
     '  schedule  Save backups periodically, verify each with a test restore, and delete the oldest',
     '',
     'Restore the same file for every member, with the --config file or the --data, --id, --cluster and --member flags',
-    'that `conclave server` will use. See docs/disaster.md.',
+    'that `conclave server` will use. See docs/operations/disaster.md.',
     'JSON for schedule: {file,keys,revision,removed} per backup',
   ].join('\n'),
   options: {

@@ -9,7 +9,7 @@ import type { Client } from '../client.ts';
 import { configHistory } from '../history.ts';
 import { cron, once } from '../jobs.ts';
 
-/** Keyed by the first name in each row of the table in docs/security.md. */
+/** Keyed by the first name in each row of the table in docs/operations/security.md. */
 const features: Readonly<Record<string, (client: Client) => Promise<unknown>>> = {
   get: async (client) => Promise.all([client.get('KEY'), client.mirror('KEY')]),
   put: async (client) => {
@@ -40,7 +40,7 @@ const features: Readonly<Record<string, (client: Client) => Promise<unknown>>> =
 test('the documented grants of each feature are sufficient, and each one is necessary', async (context) => {
   const { admin, harness, issue } = await startSecured(context, ['wss://m1:1']);
   const { token } = await issue();
-  const page = readFileSync(new URL('../../../../docs/security.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../../../docs/operations/security.md', import.meta.url), 'utf8');
   const rows = /\| Feature \| Grants \|\n.*\n((?:\|.*\n)+)/.exec(page)?.[1]?.trim().split('\n') ?? [];
   assert.equal(rows.length, Object.keys(features).length);
   for (const row of rows) {

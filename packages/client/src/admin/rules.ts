@@ -157,7 +157,7 @@ export async function setAccessMode(client: Client, mode: AccessMode, options: W
 
 /**
  * Creates or replaces a role. A grant is an area, actions and a scope, such as `keys read,write payments/`. A scope
- * that ends with `/` or `*` is a prefix. See docs/security.md.
+ * that ends with `/` or `*` is a prefix. See docs/operations/security.md.
  */
 export async function setRole(
   client: Client,

@@ -41,7 +41,8 @@ export interface Held extends AsyncDisposable {
    */
   guard(): Guard;
   /**
-   * Returns the fence as a signed JWT, which a resource can verify without contacting the cluster (docs/fencing.md).
+   * Returns the fence as a signed JWT, which a resource can verify without contacting the cluster.
+   * See docs/guides/fencing.md.
    * `audience` names that resource in 1 to 128 bytes. A proof is valid for ten minutes. Call this before every write:
    * it reuses a proof for one minute and then requests a new one.
    * @throws `LOCK_LOST` if the lock was released or lost.

@@ -1,4 +1,4 @@
-// Runs the example in docs/testing-your-code.md against its buggy and its fixed implementation.
+// Runs the example in docs/guides/testing-your-code.md against its buggy and its fixed implementation.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 
 const folder = join(import.meta.dirname, '../..');
-const guide = readFileSync(join(folder, '../../docs/testing-your-code.md'), 'utf8');
+const guide = readFileSync(join(folder, '../../docs/guides/testing-your-code.md'), 'utf8');
 
 const files = [...guide.matchAll(/```ts\n\/\/ (?<name>\S+)\n(?<code>[^]*?)```/g)].map(({ groups }) => ({
   name: groups?.['name'] ?? '',

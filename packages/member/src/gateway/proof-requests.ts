@@ -15,7 +15,7 @@ import type { Gateway } from './gateway.ts';
 import type { ReadResult } from './reads/scheduled-read.ts';
 import type { ConnectionSessions } from './sessions/connection-sessions.ts';
 
-/** Serves one connection's requests for signed fences (docs/fencing.md). */
+/** Serves one connection's requests for signed fences (docs/guides/fencing.md). */
 export class ProofRequests {
   readonly #gateway: Gateway;
   readonly #connection: ClientConnection;

@@ -42,7 +42,7 @@ function changeOften(cluster: LeaseCluster, everyMs: number, forMs: number): voi
   }
 }
 
-/** A model of how the SDK tracks its session's deadline (docs/sessions.md). */
+/** A model of how the SDK tracks its session's deadline (docs/guides/sessions.md). */
 class Client {
   readonly #cluster: LeaseCluster;
   readonly session: LeaseId;

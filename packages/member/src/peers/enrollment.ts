@@ -118,7 +118,7 @@ export class Enrollment {
 
   #unrecognized(problem: string): PeerRefusedError {
     const { id } = this.#context.settings;
-    return new PeerRefusedError(`${problem}, or member ${id} is behind: see docs/operations.md#member-keys`);
+    return new PeerRefusedError(`${problem}, or member ${id} is behind: see docs/operations/running.md#member-keys`);
   }
 
   /** Pins the key of a peer that passed the whole handshake. */

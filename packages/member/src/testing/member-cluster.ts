@@ -11,7 +11,7 @@ import { fakeSignatures } from './fake-signatures.ts';
 import { fingerprint } from './fingerprint.ts';
 
 const clusterId = 'test';
-/** Key of the record that counts the stored versions (docs/state-format.md). */
+/** Key of the record that counts the stored versions (docs/internals/state-format.md). */
 const historyDigestKey = Uint8Array.of(3);
 
 /** The time and network of a test cluster, real or virtual. */

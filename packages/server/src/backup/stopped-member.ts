@@ -84,7 +84,7 @@ export interface ExportOptions {
  * Writes a snapshot file from the last checkpoint plus the log, for recovery when the cluster is lost.
  *
  * Entries after the stored commit index are included by default, because they may have been acknowledged to clients
- * (docs/disaster.md). A quarantined directory is exported with a note.
+ * (docs/operations/disaster.md). A quarantined directory is exported with a note.
  */
 export async function exportData(
   directory: string,

@@ -29,7 +29,8 @@ export function requiredAccess(options: ClientPortOptions, clientUrl: string): '
   if (acceptsPlaintext && !isLoopback(host)) {
     const remedy = options.plaintext === true ? 'remove --plaintext' : 'set --tls-cert and --tls-key';
     throw new OptionError(
-      `refusing to serve clients on ${host} without encryption: ${remedy} (see docs/production.md), or pass --insecure`,
+      `refusing to serve clients on ${host} without encryption: ${remedy} ` +
+        '(see docs/operations/production.md), or pass --insecure',
     );
   }
   return enforceAccess || isExposed(options, clientUrl) ? 'enforced' : 'open';

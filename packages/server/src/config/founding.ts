@@ -39,7 +39,7 @@ export class Founding {
     if (foundingSecret !== undefined && this.#secret === null) {
       const remedy = isRestored(clusterId)
         ? `All restored members need the same new file: ${howToCreate}`
-        : 'If this member lost its disk, replace it or restore a backup (see docs/disaster.md)';
+        : 'If this member lost its disk, replace it or restore a backup (see docs/operations/disaster.md)';
       throw new OptionError(
         `cannot found a cluster in ${directory}: --founding-secret is not the path of a readable file. ${remedy}`,
       );

@@ -24,8 +24,8 @@ const flag = (value: boolean): number => (value ? 1 : 0);
 /**
  * The metrics served at `/metrics`, in addition to the standard Node.js ones.
  *
- * To add a metric, add an entry here and a row to docs/metrics.md (a test compares the two). Counters and histograms
- * are recorded in packages/member/src/meters.ts.
+ * To add a metric, add an entry here and a row to docs/reference/metrics.md (a test compares the two). Counters and
+ * histograms are recorded in packages/member/src/meters.ts.
  */
 const metrics: Readonly<Record<string, Definition>> = {
   conclave_info: {

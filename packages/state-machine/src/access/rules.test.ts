@@ -199,7 +199,7 @@ test('a restore keeps the rules and their enforcement, resets both indexes, and 
   }
 });
 
-test('the rules record is encoded as specified in docs/state-format.md', () => {
+test('the rules record is encoded as specified in docs/internals/state-format.md', () => {
   const member = new Member();
   change(member, principal('ana'), token('t'), { type: 'modeSet', mode: 'enforce' });
   const record = member.checkpoint().changes.find(({ key }) => hex(key) === '0b')?.value ?? assert.fail('no record');

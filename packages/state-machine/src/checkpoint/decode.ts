@@ -1,4 +1,4 @@
-// Decodes the live records that `encode.ts` writes. See docs/state-format.md.
+// Decodes the live records that `encode.ts` writes. See docs/internals/state-format.md.
 import type { Flow, LeaseId, PastHold } from '@conclave/protocol';
 import { toLatin1 } from '../encoding/key-bytes.ts';
 import { openRecord, type RecordReader } from '../encoding/record-codec.ts';

@@ -1,4 +1,4 @@
-// Encodes the changed parts of the state as records. See docs/state-format.md.
+// Encodes the changed parts of the state as records. See docs/internals/state-format.md.
 import type { Flow } from '@conclave/protocol';
 import type { RecordWriter } from '../encoding/record-codec.ts';
 import {

@@ -36,7 +36,7 @@ const [clientUrl, peerUrl] = ['ws://a:1', 'ws://a:2'];
 const flow = { client: '10.0.0.7', connection: 40_312 };
 const second = { name: 'b', clientUrl: 'ws://b:1', peerUrl: 'ws://b:2' };
 
-test('records are encoded as specified in docs/state-format.md', () => {
+test('records are encoded as specified in docs/internals/state-format.md', () => {
   const member = populatedMember();
   const found = Object.fromEntries([...member.store.records].map(([key, { value }]) => [key, hex(value)]));
   assert.deepEqual(found, golden);

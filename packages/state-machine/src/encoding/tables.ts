@@ -1,5 +1,6 @@
-// Record keys and stored enum values (docs/state-format.md). A key is a table byte followed by big-endian numbers, so
-// byte order equals numeric order. Tables load in this order, and leases must precede the records that refer to them.
+// Record keys and stored enum values (docs/internals/state-format.md). A key is a table byte followed by big-endian
+// numbers, so byte order equals numeric order. Tables load in this order, and leases must precede the records that
+// refer to them.
 import type { HoldEnd, LockClaim, MemberDescription } from '@conclave/protocol';
 import { fromLatin1 } from './key-bytes.ts';
 

@@ -1,4 +1,4 @@
-// A history block is one record that holds consecutive versions (docs/state-format.md):
+// A history block is one record that holds consecutive versions (docs/internals/state-format.md):
 //
 //     block     format u8 | origin | version | version | origin | version | ... | record checksum
 //     origin    0xff u8 | length u24 | revision | wall time | author | reason

@@ -56,7 +56,7 @@ test('a record can be cut before any entry but the first', () => {
   for (const from of [5, 9]) assert.throws(() => cutRecord(value, record, index(from)), RangeError);
 });
 
-test('the encoding matches the example in docs/durability.md', () => {
+test('the encoding matches the example in docs/internals/durability.md', () => {
   const { records } = packEntries([{ index: index(258), term: 3 as never, kind: 1, data: Buffer.from('ab') }], 0);
   assert.equal(
     records[0]!.value.toString('hex'),

@@ -22,7 +22,7 @@ test('the outcome table covers every file in a data directory', async () => {
   assert.deepEqual(await unknownFiles(victim), []);
 });
 
-test('damage to each file has the outcome listed in docs/durability.md', async () => {
+test('damage to each file has the outcome listed in docs/internals/durability.md', async () => {
   const table = await outcomeTable(victim);
   // Set by `npm run regenerate` and `npm run torture`, respectively.
   if (process.env['CONCLAVE_WRITE'] === 'outcomes') writeFileSync(document, withTable(readDocument(), table));
@@ -30,7 +30,7 @@ test('damage to each file has the outcome listed in docs/durability.md', async (
   assert.equal(tableIn(readDocument()), table);
 });
 
-test('every fault listed in docs/durability.md names an existing test', () => {
+test('every fault listed in docs/internals/durability.md names an existing test', () => {
   const elsewhere = ['old-copy', 'copied-directory'].map((name) => `../../../testkit/src/pressure/${name}.test.ts`);
   const tests = [...readdirSync(import.meta.dirname).filter((name) => name.endsWith('.test.ts')), ...elsewhere]
     .map((name) => readFileSync(join(import.meta.dirname, name), 'utf8'))

@@ -1,4 +1,5 @@
-// Damages one file of a data directory at a time and opens it. This generates the table in docs/durability.md.
+// Damages one file of a data directory at a time and opens it. This generates the table in
+// docs/internals/durability.md.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { cp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
@@ -244,7 +245,7 @@ export async function unknownFiles(victim: Victim): Promise<string[]> {
   return uncovered;
 }
 
-export const document: string = new URL('../../../../docs/durability.md', import.meta.url).pathname;
+export const document: string = new URL('../../../../docs/internals/durability.md', import.meta.url).pathname;
 
 const begin = '<!-- outcomes: npm run regenerate, in packages/storage -->\n';
 const end = '<!-- end of outcomes -->';

@@ -1,4 +1,4 @@
-// Runs the recipes for signed fences in docs/fencing.md against real members, and attacks them.
+// Runs the recipes for signed fences in docs/guides/fencing.md against real members, and attacks them.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
@@ -123,7 +123,7 @@ test('foreign-fence: PostgreSQL accepts only proofs for the lock of a table', {
   await database.connect();
   await using _connection = { [Symbol.asyncDispose]: async () => database.end() };
   await database.query('CREATE TABLE orders (item text); CREATE ROLE app; GRANT ALL ON orders TO app');
-  const guide = readFileSync(join(root, 'docs/fencing.md'), 'utf8');
+  const guide = readFileSync(join(root, 'docs/guides/fencing.md'), 'utf8');
   const script = [...guide.matchAll(/```sh\n([^`]*)```/g)].map(([, commands]) => commands).join('');
   const env = { ...process.env, DATABASE: server.url, CLUSTER_ID: issuer, KEYS_URL: keysUrl };
   await promisify(execFile)('sh', ['-ec', script], { cwd: join(root, 'docs/examples/fencing'), env });

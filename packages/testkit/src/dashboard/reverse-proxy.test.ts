@@ -17,8 +17,8 @@ const publicName = 'conclave.example.com';
 
 /** Returns the snippet from the docs with local addresses and paths, and a copy of its location under a path. */
 function documentedSite(cluster: SecureCluster, directory: string, port: number): string {
-  const [, site] = /```nginx\n(.*?)```/s.exec(readFileSync(join(root, 'docs/dashboard.md'), 'utf8')) ?? [];
-  assert.ok(site, 'docs/dashboard.md has an nginx snippet');
+  const [, site] = /```nginx\n(.*?)```/s.exec(readFileSync(join(root, 'docs/operations/dashboard.md'), 'utf8')) ?? [];
+  assert.ok(site, 'docs/operations/dashboard.md has an nginx snippet');
   return site
     .replaceAll(/10\.0\.0\.(\d):7400/g, (_, id) => `127.0.0.1:${cluster.member(Number(id)).clientPort}`)
     .replace('listen 443', `listen 127.0.0.1:${port}`)

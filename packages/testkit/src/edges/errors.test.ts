@@ -1,4 +1,4 @@
-// Every API call fails with a ConclaveError that has the code and details listed in docs/errors.md.
+// Every API call fails with a ConclaveError that has the code and details listed in docs/reference/errors.md.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Client, StandardSchema } from '@conclave/client';

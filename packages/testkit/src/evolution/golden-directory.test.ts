@@ -1,4 +1,4 @@
-// Every release must open the data directories and backups of earlier releases. See docs/durability.md.
+// Every release must open the data directories and backups of earlier releases. See docs/internals/durability.md.
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -40,21 +40,23 @@ test('every alarm and every alert has a runbook that names it, and every runbook
   const rules = read('deploy/prometheus/conclave.rules.yml').split('- alert: ').slice(1);
   const alerts = rules.map((rule) => [/^\w+/.exec(rule)?.[0] ?? '', /runbook: (\S+)/.exec(rule)?.[1] ?? ''] as const);
   const alarms = Object.entries(alarmDescriptions).map(
-    ([kind, { runbook }]) => [kind, `docs/runbooks/${runbook}.md`] as const,
+    ([kind, { runbook }]) => [kind, `docs/operations/runbooks/${runbook}.md`] as const,
   );
   assert.equal(alerts.length > 10, true);
   for (const [name, page] of [...alerts, ...alarms]) {
     assert.equal(existsSync(join(root, page)), true, `${name}: there is no ${page}`);
     assert.match(read(page), new RegExp(`^Alarms and alerts: .*\\b${name}\\b`, 'm'), page);
   }
-  const index = read('docs/runbooks/README.md');
-  for (const page of readdirSync(join(root, 'docs/runbooks'))) {
+  const index = read('docs/operations/runbooks/README.md');
+  for (const page of readdirSync(join(root, 'docs/operations/runbooks'))) {
     if (page !== 'README.md') assert.match(index, new RegExp(`\\(${page}\\)`), `${page} is not listed`);
   }
 });
 
 test('the alert rules and the Grafana dashboard use only documented metrics', () => {
-  const known = new Set([...read('docs/metrics.md').matchAll(/^\| .*`(conclave_\w+)` \|/gm)].map(([, name]) => name));
+  const known = new Set(
+    [...read('docs/reference/metrics.md').matchAll(/^\| .*`(conclave_\w+)` \|/gm)].map(([, name]) => name),
+  );
   const used = ['deploy/prometheus/conclave.rules.yml', 'deploy/grafana/conclave.json'].flatMap((path) =>
     [...read(path).matchAll(/\bconclave_\w+/g)].map(([name]) => name.replace(/_(?:bucket|count|sum)$/, '')),
   );

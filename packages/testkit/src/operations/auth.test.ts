@@ -133,10 +133,10 @@ test('quota shows usage and limits, and rejects flags that do not apply', async 
   assert.match(await run('quota set --prefix small/ --watches 1', 2), /--watches requires set --principal/);
 });
 
-test('every command and program in docs/quotas.md and docs/security.md works', async () => {
+test('every command and program in docs/operations/quotas.md and docs/operations/security.md works', async () => {
   writeFileSync(join(cwd, 'provider.crt'), cluster.ca);
   symlinkSync(join(root, 'node_modules'), join(cwd, 'node_modules'));
-  const pages = ['quotas.md', 'security.md'].map((name) => readFileSync(join(root, 'docs', name), 'utf8'));
+  const pages = ['quotas.md', 'security.md'].map((name) => readFileSync(join(root, 'docs/operations', name), 'utf8'));
   const page = pages
     .join('')
     .replaceAll('/var/lib/conclave/member', cluster.optionsOf(1).directory)

@@ -208,10 +208,10 @@ test('the metrics pass promtool', { skip: requires('promtool') }, async () => {
   assert.deepEqual([checked.status, `${checked.stdout}${checked.stderr}`], [0, '']);
 });
 
-test('docs/metrics.md lists every metric with its type and help text', async () => {
+test('docs/reference/metrics.md lists every metric with its type and help text', async () => {
   const metrics = [...(await fetchMetrics()).matchAll(/^# HELP (conclave_\w+) (.+)\n# TYPE \S+ (\w+)$/gm)];
   const rows = metrics.map(([, name, help, type]) => `| \`${name}\` | ${type} | ${help} |`);
-  const document = readFileSync(join(root, 'docs/metrics.md'), 'utf8');
+  const document = readFileSync(join(root, 'docs/reference/metrics.md'), 'utf8');
   assert.deepEqual(
     document.split('\n').filter((line) => line.startsWith('| `conclave_')),
     rows,

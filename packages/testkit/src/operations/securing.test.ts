@@ -38,7 +38,7 @@ async function startLoad(client: Client, name: string): Promise<AsyncDisposable>
   };
 }
 
-test('docs/securing-a-running-cluster.md fails no request and loses no lock', {
+test('docs/operations/securing-a-running-cluster.md fails no request and loses no lock', {
   skip: requires('linux'),
   timeout: 240_000,
 }, async () => {

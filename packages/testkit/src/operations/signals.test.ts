@@ -1,4 +1,4 @@
-// The claims of docs/signals.md, for real processes.
+// The claims of docs/reference/signals.md, for real processes.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import {

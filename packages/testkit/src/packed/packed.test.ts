@@ -80,7 +80,9 @@ test('every entry point of every package can be imported and required', () => {
 
 /** Writes the code samples of the docs into the project. A first line such as `// name.ts` sets the file name. */
 function writeSamples(): string[] {
-  const pages = readdirSync(join(root, 'docs')).filter((name) => name.endsWith('.md'));
+  const pages = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' }).filter(
+    (name) => name.endsWith('.md') && !name.startsWith('reference/sdk/'),
+  );
   return ['README.md', 'packages/client/README.md', ...pages.map((name) => `docs/${name}`)].flatMap((page, i) => {
     const blocks = [
       ...readFileSync(join(root, page), 'utf8').matchAll(/```ts\n(?:\/\/ (?<file>\S+\.ts)\n)?(?<code>[^]*?)```/g),
@@ -327,7 +329,7 @@ test('a command that was started in the background outlives npm, and keeps its u
 test('the application in getting-started.md does what the page says', {
   skip: requires('chromium'),
 }, async (context) => {
-  const files = readNamedSamples('docs/getting-started.md');
+  const files = readNamedSamples('docs/guides/getting-started.md');
   const status = files['web/status.ts']?.replace('connect()', `connect(${JSON.stringify({ endpoints })})`) ?? '';
   const shop = createApp('shop', 'module', { ...files, 'web/status.ts': status, 'admin.token': 'secret' });
   const tsx = ['--import', import.meta.resolve('tsx')];

@@ -2,9 +2,9 @@ import { join } from 'node:path';
 import { type Command, describeFlag, formatFlag } from '../../../cli/src/command.ts';
 import { allCommands } from '../../../cli/src/commands.ts';
 import { exitCode, exitDescriptions } from '../../../cli/src/exit.ts';
-import { folder } from './reference.ts';
+import { root } from '../workspace/packages.ts';
 
-export const commandLineFile: string = join(folder, 'cli.md');
+export const commandLineFile: string = join(root, 'docs/reference/cli.md');
 
 const head = [
   '# The command line',

@@ -1,4 +1,4 @@
-// `npm run reference`: writes docs/reference. The declarations must be built.
+// `npm run reference`: writes docs/reference/sdk and docs/reference/cli.md. The declarations must be built.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { commandLineFile, commandLinePage } from './command-line.ts';
 import { type EntryName, entries, fileOf, folder, pageOf } from './reference.ts';

@@ -11,7 +11,7 @@ import { declarationsOf, type EntryName, entries, fileOf, folder, pageOf } from 
 before(() => execFileSync(join(root, 'node_modules/.bin/tsc'), ['-b', 'packages/client'], { cwd: root }));
 
 for (const entry of Object.keys(entries) as EntryName[]) {
-  test(`docs/reference matches the exports of the client entry point ${entry}`, () => {
+  test(`docs/reference/sdk matches the exports of the client entry point ${entry}`, () => {
     const page = readFileSync(fileOf(entry), 'utf8');
     assert.equal(page, pageOf(entry), 'the API has changed. If that is intended, run npm run reference');
   });
@@ -31,7 +31,7 @@ test('every public entry of the client has its page, and no page is left over', 
     offered.map((path) => (path === '.' ? 'index' : path.slice(2))).toSorted(),
     Object.keys(entries).toSorted(),
   );
-  assert.equal(readdirSync(folder).length, offered.length + 1, 'the command line has a page, too');
+  assert.equal(readdirSync(folder).length, offered.length);
 });
 
 test('docs/reference/cli.md matches the help of every command', async () => {

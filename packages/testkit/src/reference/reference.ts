@@ -8,14 +8,14 @@ export type EntryName = 'admin' | 'file-cache' | 'history' | 'index' | 'jobs' | 
 /** Introduction of each reference page, by entry point of `@conclave/client`. */
 export const entries: Readonly<Record<EntryName, string>> = {
   index: 'The main entry point of the SDK.',
-  jobs: 'One-time and scheduled [jobs](../jobs.md).',
-  history: 'History, diffs and rollback of keys and [configuration documents](../configuration.md).',
-  testing: 'An in-memory cluster for [testing your code](../testing-your-code.md).',
-  'file-cache': 'A file cache for [configuration documents](../configuration.md). Node.js only.',
+  jobs: 'One-time and scheduled [jobs](../../guides/jobs.md).',
+  history: 'History, diffs and rollback of keys and [configuration documents](../../guides/configuration.md).',
+  testing: 'An in-memory cluster for [testing your code](../../guides/testing-your-code.md).',
+  'file-cache': 'A file cache for [configuration documents](../../guides/configuration.md). Node.js only.',
   admin: 'Cluster administration and monitoring.',
 };
 
-export const folder: string = join(root, 'docs/reference');
+export const folder: string = join(root, 'docs/reference/sdk');
 
 export function fileOf(entry: EntryName): string {
   return join(folder, `${entry === 'index' ? 'client' : entry}.md`);

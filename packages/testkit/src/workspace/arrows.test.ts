@@ -1,5 +1,5 @@
-// Enforces the package dependencies of docs/architecture.md, including rules that the compiler cannot express:
-// type-only dependencies, and no Node.js modules in portable code.
+// Enforces the package dependencies of docs/internals/architecture.md, including rules that the compiler cannot
+// express: type-only dependencies, and no Node.js modules in portable code.
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -48,7 +48,10 @@ const packages = workspacePackages();
 for (const pkg of packages) {
   test(`${pkg.name} imports only the workspace packages that the architecture allows`, () => {
     const rule = mayImport[pkg.name];
-    assert.ok(rule, `packages/${pkg.name} is not in the table of packages: add it there and to docs/architecture.md`);
+    assert.ok(
+      rule,
+      `packages/${pkg.name} is not in the table of packages: add it there and to docs/internals/architecture.md`,
+    );
     const wrong = pkg.files
       .filter((file) => !file.isTest)
       .flatMap((file) =>

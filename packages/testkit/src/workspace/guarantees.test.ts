@@ -1,11 +1,11 @@
-// Verifies that every test cited in docs/guarantees.md exists.
+// Verifies that every test cited in docs/reference/guarantees.md exists.
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { root } from './packages.ts';
 
-const document = readFileSync(join(root, 'docs/guarantees.md'), 'utf8');
+const document = readFileSync(join(root, 'docs/reference/guarantees.md'), 'utf8');
 
 /** Returns the sections that make a promise. */
 function promises(): { readonly title: string; readonly text: string }[] {

@@ -3,9 +3,10 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { root, workspacePackages } from './packages.ts';
+import { root } from './packages.ts';
 
-const pages = findPages('.').map((path) => ({ path, text: readProse(path) }));
+const files = findFiles('.');
+const pages = files.filter((path) => path.endsWith('.md')).map((path) => ({ path, text: readProse(path) }));
 
 test('every link in the docs leads to an existing file and heading', () => {
   const broken = pages.flatMap(({ path, text }) =>
@@ -25,14 +26,12 @@ test('every package path that the docs mention exists', () => {
   assert.deepEqual(broken, []);
 });
 
-test('every page that the code mentions exists', () => {
-  const broken = workspacePackages()
-    .flatMap(({ files }) => files)
-    .flatMap(({ path, text }) =>
-      findAll(text, /\b(docs\/[a-z/-]+\.md(?:#[\w-]+)?)/g)
-        .filter((mention) => !exists(mention))
-        .map((mention) => `${path}: ${mention}`),
-    );
+test('every page that a source, deployment or Markdown file mentions exists', () => {
+  const broken = files.flatMap((path) =>
+    findAll(readFileSync(join(root, path), 'utf8'), /\b(docs\/[a-z/-]+\.md(?:#[\w-]+)?)/g)
+      .filter((mention) => !exists(mention))
+      .map((mention) => `${path}: ${mention}`),
+  );
   assert.deepEqual(broken, []);
 });
 
@@ -56,11 +55,10 @@ function toAnchor(heading: string): string {
     .replaceAll(' ', '-');
 }
 
-function findPages(folder: string): string[] {
+function findFiles(folder: string): string[] {
   return readdirSync(join(root, folder), { withFileTypes: true })
-    .filter(({ name }) => !name.startsWith('.') && name !== 'node_modules' && name !== 'dist')
-    .flatMap((entry) => (entry.isDirectory() ? findPages(join(folder, entry.name)) : [join(folder, entry.name)]))
-    .filter((path) => path.endsWith('.md'));
+    .filter(({ name }) => (!name.startsWith('.') || name === '.github') && name !== 'node_modules' && name !== 'dist')
+    .flatMap((entry) => (entry.isDirectory() ? findFiles(join(folder, entry.name)) : [join(folder, entry.name)]));
 }
 
 /** Returns a Markdown file without its code blocks. */

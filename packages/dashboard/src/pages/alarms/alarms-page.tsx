@@ -6,7 +6,9 @@ import { Icon } from '../../design/icon.tsx';
 import { Since } from '../../design/time.tsx';
 import { MemberLabel } from '../../member-label.tsx';
 
-const runbooks = import.meta.glob<{ readonly html: string }>('../../../../../docs/runbooks/*.md', { eager: true });
+const runbooks = import.meta.glob<{ readonly html: string }>('../../../../../docs/operations/runbooks/*.md', {
+  eager: true,
+});
 
 /** Alarms that mean an outage or lost redundancy. */
 const severe: ReadonlySet<AlarmKind> = new Set(['noLeader', 'writesRefused', 'memberDown', 'dataLost']);

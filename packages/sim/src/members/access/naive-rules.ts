@@ -1,5 +1,5 @@
-// A second, naive implementation of the permissions in docs/security.md. It imports only types from the product, so a
-// mistake in the product's permission tables or interval search cannot hide itself.
+// A second, naive implementation of the permissions in docs/operations/security.md. It imports only types from the
+// product, so a mistake in the product's permission tables or interval search cannot hide itself.
 import type { AccessMode, Grant, KeyRange, LockName, Operation, Permission, RuleChange } from '@conclave/protocol';
 import { textOf } from '../oracle.ts';
 
