@@ -218,6 +218,9 @@ importers:
       '@conclave/storage':
         specifier: workspace:*
         version: link:../storage
+      '@conclave/testkit':
+        specifier: workspace:*
+        version: link:../testkit
       classic-level:
         specifier: 'catalog:'
         version: 3.0.0
@@ -347,6 +350,93 @@ importers:
       vite:
         specifier: 'catalog:'
         version: 8.4.3(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1)
+
+  packages/e2e:
+    devDependencies:
+      '@arethetypeswrong/core':
+        specifier: 'catalog:'
+        version: 0.18.5
+      '@conclave/client':
+        specifier: workspace:*
+        version: link:../client
+      '@conclave/member':
+        specifier: workspace:*
+        version: link:../member
+      '@conclave/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@conclave/server':
+        specifier: workspace:*
+        version: link:../server
+      '@conclave/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+      '@conclave/tooling':
+        specifier: workspace:*
+        version: link:../tooling
+      '@opentelemetry/api':
+        specifier: 'catalog:'
+        version: 1.10.0
+      '@opentelemetry/sdk-trace-base':
+        specifier: 'catalog:'
+        version: 2.12.1(@opentelemetry/api@1.10.0)
+      '@redis/client':
+        specifier: 'catalog:'
+        version: 6.3.1(@opentelemetry/api@1.10.0)
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      '@types/oidc-provider':
+        specifier: 'catalog:'
+        version: 8.8.1
+      '@types/pg':
+        specifier: 'catalog:'
+        version: 8.23.1
+      '@types/ws':
+        specifier: 'catalog:'
+        version: 8.18.2
+      axe-core:
+        specifier: 'catalog:'
+        version: 4.14.1
+      dockerfile-utils:
+        specifier: 'catalog:'
+        version: 0.16.3
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.28.2
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      kubernetes-models:
+        specifier: 'catalog:'
+        version: 5.1.0
+      node-sqlite3-wasm:
+        specifier: 'catalog:'
+        version: 0.8.60
+      oidc-provider:
+        specifier: 'catalog:'
+        version: 8.8.1
+      pg:
+        specifier: 'catalog:'
+        version: 8.23.1
+      playwright-core:
+        specifier: 'catalog:'
+        version: 1.65.1
+      publint:
+        specifier: 'catalog:'
+        version: 0.3.25
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+      vite:
+        specifier: 'catalog:'
+        version: 8.4.3(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1)
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.0
+      yaml:
+        specifier: 'catalog:'
+        version: 2.9.1
 
   packages/load:
     dependencies:
@@ -551,18 +641,12 @@ importers:
 
   packages/testkit:
     devDependencies:
-      '@arethetypeswrong/core':
-        specifier: 'catalog:'
-        version: 0.18.5
       '@conclave/client':
         specifier: workspace:*
         version: link:../client
       '@conclave/core':
         specifier: workspace:*
         version: link:../core
-      '@conclave/member':
-        specifier: workspace:*
-        version: link:../member
       '@conclave/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -575,69 +659,30 @@ importers:
       '@conclave/storage':
         specifier: workspace:*
         version: link:../storage
-      '@opentelemetry/api':
-        specifier: 'catalog:'
-        version: 1.10.0
-      '@opentelemetry/sdk-trace-base':
-        specifier: 'catalog:'
-        version: 2.12.1(@opentelemetry/api@1.10.0)
-      '@redis/client':
-        specifier: 'catalog:'
-        version: 6.3.1(@opentelemetry/api@1.10.0)
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
-      '@types/oidc-provider':
-        specifier: 'catalog:'
-        version: 8.8.1
-      '@types/pg':
-        specifier: 'catalog:'
-        version: 8.23.1
-      '@types/ws':
-        specifier: 'catalog:'
-        version: 8.18.2
-      axe-core:
-        specifier: 'catalog:'
-        version: 4.14.1
-      dockerfile-utils:
-        specifier: 'catalog:'
-        version: 0.16.3
-      esbuild:
-        specifier: 'catalog:'
-        version: 0.28.2
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
-      kubernetes-models:
-        specifier: 'catalog:'
-        version: 5.1.0
-      node-sqlite3-wasm:
-        specifier: 'catalog:'
-        version: 0.8.60
-      oidc-provider:
-        specifier: 'catalog:'
-        version: 8.8.1
-      pg:
-        specifier: 'catalog:'
-        version: 8.23.1
       playwright-core:
         specifier: 'catalog:'
         version: 1.65.1
-      publint:
-        specifier: 'catalog:'
-        version: 0.3.25
       typescript:
         specifier: 'catalog:'
         version: 7.1.2
-      vite:
+
+  packages/tooling:
+    devDependencies:
+      '@conclave/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+      '@types/node':
         specifier: 'catalog:'
-        version: 8.4.3(@types/node@20.19.43)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.15)(yaml@2.9.1)
-      ws:
+        version: 20.19.43
+      typescript:
         specifier: 'catalog:'
-        version: 8.23.0
-      yaml:
-        specifier: 'catalog:'
-        version: 2.9.1
+        version: 7.1.2
 
   packages/trust:
     devDependencies:

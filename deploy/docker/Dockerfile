@@ -3,7 +3,7 @@ FROM node:22-bookworm-slim AS build
 WORKDIR /source
 COPY . .
 # Build the workspace, then extract the CLI with its production dependencies.
-RUN node packages/testkit/bin/prepare.mjs build \
+RUN node packages/tooling/bin/prepare.mjs build \
   && npx --yes pnpm@10.34.8 --filter @conclave/cli deploy --legacy --prod /app
 
 FROM node:22-bookworm-slim

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { initStorage, openStorage } from '@conclave/storage';
-import { bytes, entries, founders, index, job, member, position } from './conformance/fixtures.ts';
-import { temporaryDirectory } from './torture/directories.ts';
+import { bytes, entries, founders, index, job, member, position } from '../testing/conformance/fixtures.ts';
+import { temporaryDirectory } from '../testing/torture/directories.ts';
 
 test('the README example works', async (context) => {
   const directory = await temporaryDirectory(context);

@@ -1,8 +1,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { founders, member } from './conformance/fixtures.ts';
-import { conformance } from './conformance/suite.ts';
+import { founders, member } from '../testing/conformance/fixtures.ts';
+import { conformance } from '../testing/conformance/suite.ts';
 import { initStorage } from './init.ts';
 import { openStorage } from './open.ts';
 

@@ -6,10 +6,10 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { argv, stdout } from 'node:process';
-import { bytes, entry, founders, job, member, position } from '../src/conformance/fixtures.ts';
 import { initStorage } from '../src/init.ts';
 import { openStorage } from '../src/open.ts';
 import type { SnapshotExport, Storage } from '../src/storage.ts';
+import { bytes, entry, founders, job, member, position } from './conformance/fixtures.ts';
 
 const valueBytes = 256;
 const recordsPerCheckpoint = 20_000;

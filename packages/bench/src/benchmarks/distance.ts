@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { connect } from '@conclave/client';
 import { defaultConnections, runLoad } from '@conclave/load';
-import { TestCluster } from '../../../testkit/src/processes/test-cluster.ts';
+import { TestCluster } from '@conclave/testkit/processes/test-cluster';
 import { formatMarkdownTable, formatNumber, formatVerdict } from '../harness/format.ts';
 import { RunDirectory } from '../harness/machine.ts';
 

@@ -1,11 +1,11 @@
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
-import type { Attack } from '../../../testkit/src/hostile/attack.ts';
-import { Attacker, type Counts } from '../../../testkit/src/hostile/attacker.ts';
-import { attacks } from '../../../testkit/src/hostile/attacks.ts';
-import { OrdinaryClient } from '../../../testkit/src/hostile/ordinary-client.ts';
-import { attackDuring, fillStore, hostileAddress } from '../../../testkit/src/hostile/trial.ts';
-import { TestCluster } from '../../../testkit/src/processes/test-cluster.ts';
+import type { Attack } from '@conclave/testkit/attacks/attack';
+import { Attacker, type Counts } from '@conclave/testkit/attacks/attacker';
+import { attacks } from '@conclave/testkit/attacks/catalog';
+import { OrdinaryClient } from '@conclave/testkit/attacks/ordinary-client';
+import { attackDuring, fillStore, hostileAddress } from '@conclave/testkit/attacks/trial';
+import { TestCluster } from '@conclave/testkit/processes/test-cluster';
 import { formatNumber, formatTable, formatVerdict } from '../harness/format.ts';
 import { CannotRunError, RunDirectory } from '../harness/machine.ts';
 import { percentile } from '../harness/statistics.ts';

@@ -3,9 +3,9 @@ import { createHash } from 'node:crypto';
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { bytes, entries, founders, hasCode, index, job, plain, position } from '../conformance/fixtures.ts';
-import { flipByte, identity, newDirectory, newestFile, reopen } from '../torture/directories.ts';
-import { exited, linesOf, start } from '../torture/processes.ts';
+import { bytes, entries, founders, hasCode, index, job, plain, position } from '../../testing/conformance/fixtures.ts';
+import { flipByte, identity, newDirectory, newestFile, reopen } from '../../testing/torture/directories.ts';
+import { exited, linesOf, start } from '../../testing/torture/processes.ts';
 import { createReadOnlyCopy } from './read-only-copy.ts';
 
 /** Returns the content hash and modification time of every file. */

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { bytes, entries, founders, job, member, position } from '../conformance/fixtures.ts';
-import { newDirectory, reopen } from '../torture/directories.ts';
+import { bytes, entries, founders, job, member, position } from '../../testing/conformance/fixtures.ts';
+import { newDirectory, reopen } from '../../testing/torture/directories.ts';
 import { staggerWriteBuffer } from './open-level.ts';
 
 test('consecutive member IDs get clearly different write buffers, within the size limit', () => {

@@ -3,10 +3,10 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { entry, founders, index, job, plain, position } from '../../testing/conformance/fixtures.ts';
+import { newDirectory, reopen, temporaryDirectory } from '../../testing/torture/directories.ts';
 import { logGarbageBytes, stateGarbageBytes, sweptRecordsPerBatch } from '../bounds.ts';
-import { entry, founders, index, job, plain, position } from '../conformance/fixtures.ts';
 import type { StateChange, Storage } from '../storage.ts';
-import { newDirectory, reopen, temporaryDirectory } from '../torture/directories.ts';
 import { createLevel } from './open-level.ts';
 import { SpaceReclaimer } from './space-reclaimer.ts';
 

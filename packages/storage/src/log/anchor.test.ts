@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { crc32 } from 'node:zlib';
+import { index, member } from '../../testing/conformance/fixtures.ts';
 import { anchorSyncPeriodMs } from '../bounds.ts';
-import { index, member } from '../conformance/fixtures.ts';
 import { AnchorFile, createAnchor, decodeSlot, encodeSlot } from './anchor.ts';
 import type { VotingState } from './voting-state.ts';
 

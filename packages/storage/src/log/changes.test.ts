@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { TermRun } from '@conclave/core';
-import { entries, index, position } from '../conformance/fixtures.ts';
+import { entries, index, position } from '../../testing/conformance/fixtures.ts';
 import { runsBefore, runsWith, termAt } from './changes.ts';
 
 const run = (term: number, first: number): TermRun => ({ term, first }) as TermRun;

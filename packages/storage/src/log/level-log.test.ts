@@ -4,7 +4,17 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { entries, entry, founders, hasCode, index, job, member, plain, position } from '../conformance/fixtures.ts';
+import {
+  entries,
+  entry,
+  founders,
+  hasCode,
+  index,
+  job,
+  member,
+  plain,
+  position,
+} from '../../testing/conformance/fixtures.ts';
 import { createLevel } from '../leveldb/open-level.ts';
 import { AnchorFile, createAnchor } from './anchor.ts';
 import { LevelLog } from './level-log.ts';

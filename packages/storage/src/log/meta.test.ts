@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { founders, hasCode, index, member, position } from '../conformance/fixtures.ts';
+import { founders, hasCode, index, member, position } from '../../testing/conformance/fixtures.ts';
 import { decodeMeta, encodeMeta, type LogMeta } from './meta.ts';
 
 const meta: LogMeta = {

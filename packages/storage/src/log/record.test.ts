@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { entries, entry, index, plain } from '../../testing/conformance/fixtures.ts';
 import { maxRecordBytes } from '../bounds.ts';
-import { entries, entry, index, plain } from '../conformance/fixtures.ts';
 import { cutRecord, packEntries, unpackRecord } from './record.ts';
 
 const seed = 0x1234_5678;

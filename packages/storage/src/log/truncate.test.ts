@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { index } from '../conformance/fixtures.ts';
+import { index } from '../../testing/conformance/fixtures.ts';
 import { RecordIndex } from './truncate.ts';
 
 type Step = { readonly kind: 'append' | 'takeFrom' | 'takeBefore' | 'atOrBefore'; readonly by: number };

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { member } from '../conformance/fixtures.ts';
+import { member } from '../../testing/conformance/fixtures.ts';
 import { findRegression, type VotingState } from './voting-state.ts';
 
 const votingState = (term: number, vote: number | null, ackTerm: number, ackIndex: number): VotingState =>

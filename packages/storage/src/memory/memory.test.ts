@@ -1,7 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { bytes, entries, founders, hasCode, index, job, member, plain, position } from '../conformance/fixtures.ts';
-import { conformance } from '../conformance/suite.ts';
+import {
+  bytes,
+  entries,
+  founders,
+  hasCode,
+  index,
+  job,
+  member,
+  plain,
+  position,
+} from '../../testing/conformance/fixtures.ts';
+import { conformance } from '../../testing/conformance/suite.ts';
 import type { Storage } from '../storage.ts';
 import { initMemoryStorage, MemoryDisk, openMemoryStorage, type PendingWrite } from './memory.ts';
 

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { crc32 } from 'node:zlib';
+import { bytes, founders, hasCode, position } from '../../testing/conformance/fixtures.ts';
 import { maxValueBytes } from '../bounds.ts';
-import { bytes, founders, hasCode, position } from '../conformance/fixtures.ts';
 import { ChunkKind, chunkHeaderBytes, encodeHead, encodeTrailer, sealChunk } from './chunk.ts';
 import { ChunkDecoder } from './chunk-decoder.ts';
 

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { readdir, readFile, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { bytes, entries, founders, hasCode, job, position } from '../conformance/fixtures.ts';
-import { flipByte, newDirectory, reopen, temporaryDirectory } from '../torture/directories.ts';
+import { bytes, entries, founders, hasCode, job, position } from '../../testing/conformance/fixtures.ts';
+import { flipByte, newDirectory, reopen, temporaryDirectory } from '../../testing/torture/directories.ts';
 import { openSnapshotFile, type SnapshotSummary, writeSnapshotFile } from './snapshot-file.ts';
 
 /** Fills several chunks and includes a split value. */

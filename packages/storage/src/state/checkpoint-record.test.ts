@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { crc32 } from 'node:zlib';
-import { bytes, founders, hasCode, position } from '../conformance/fixtures.ts';
+import { bytes, founders, hasCode, position } from '../../testing/conformance/fixtures.ts';
 import { decodeCheckpoint, encodeCheckpoint } from './checkpoint-record.ts';
 
 const record = {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { bytes } from '../conformance/fixtures.ts';
+import { bytes } from '../../testing/conformance/fixtures.ts';
 import { frameSeed, frameValue, unframeValue } from './frame.ts';
 
 const key = bytes('orders/42');

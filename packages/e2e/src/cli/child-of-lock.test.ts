@@ -1,0 +1,195 @@
+// How `conclave lock NAME -- COMMAND` starts, signals and kills its command.
+import assert from 'node:assert/strict';
+import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import type { Client } from '@conclave/client';
+import { inspectLock } from '@conclave/client/admin';
+import { Child } from '@conclave/testkit/processes/child';
+import { conclave, conclaveArguments, readOutput, runConclave } from '@conclave/testkit/processes/conclave-program';
+import { isRunning } from '@conclave/testkit/processes/family';
+import { requires } from '@conclave/testkit/processes/requires';
+import { type TemporaryDirectory, temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
+import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
+import { waitFor } from '@conclave/testkit/processes/wait-for';
+
+const timeout = 60_000;
+/** Longer than the test timeout, so no test can pass by waiting for the session to expire. */
+const longTtlMs = 120_000;
+
+let directory: TemporaryDirectory;
+let cluster: TestCluster;
+let client: Client;
+let endpoints: readonly string[] = [];
+
+before(async () => {
+  directory = temporaryDirectory();
+  // One test runs its command as another user.
+  chmodSync(directory.path, 0o755);
+  cluster = await TestCluster.start();
+  client = await cluster.connect();
+  endpoints = ['--endpoints', cluster.endpoints.join(',')];
+});
+
+after(async () => {
+  await client?.close();
+  await cluster?.[Symbol.asyncDispose]();
+  directory?.[Symbol.dispose]();
+});
+
+function lock(name: string, options: readonly string[], script: string): Child {
+  return conclave(['lock', name, ...options, ...endpoints, '--', 'sh', '-c', script]);
+}
+
+async function release(name: string, ...options: string[]): Promise<void> {
+  const { code, stderr } = await runConclave(['lock', 'release', name, '--force', ...options, ...endpoints]);
+  assert.equal(code, 0, stderr);
+}
+
+const exitsOnTerm = 'trap "echo TERM; sleep 0.2; echo cleaned; exit 0" TERM; echo pid $$; while :; do sleep 0.05; done';
+const ignoresTerm = 'trap "" TERM; echo pid $$; while :; do echo beat; sleep 0.05; done';
+
+async function readPid(child: Child): Promise<number> {
+  return Number((await child.line(/^pid \d+$/, waitTimeoutMs)).slice('pid '.length));
+}
+
+/** Waits for state `T`. A shell that is stopped during vfork shows `D` instead, as it waits for its stopped child. */
+async function waitUntilStopped(pid: number): Promise<void> {
+  const state = (): string => readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.[0] ?? '';
+  await waitFor(() => state() === 'T' || state() === 'D', waitTimeoutMs, state);
+}
+
+test('lock exits with 127 if the command is missing and 126 if it is not executable', {
+  timeout,
+}, async () => {
+  const missing = await runConclave(['lock', 'typo', ...endpoints, '--', 'no-such-command']);
+  assert.equal(missing.code, 127, missing.stderr);
+  assert.match(missing.stderr, /^conclave lock: no-such-command: command not found$/m);
+  assert.equal((await runConclave(['lock', 'typo', ...endpoints, '--', '/'])).code, 126);
+});
+
+test("a forced release gives the command its grace period and prints the operator's reason", { timeout }, async () => {
+  await using holder = lock('taken', ['--ttl-ms', `${longTtlMs}`, '--kill-after-ms', '10000'], exitsOnTerm);
+  await readPid(holder);
+  await release('taken', '--reason', 'ticket 4711');
+  assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 6, holder.output());
+  assert.match(readOutput(holder, 'stdout'), /^TERM\ncleaned$/m);
+  assert.match(
+    readOutput(holder, 'stderr'),
+    /taken: lost: .*ticket 4711; .*SIGTERM, then SIGKILL in (9\d{3}|10000) ms/,
+  );
+});
+
+test('a revoked session gives the command its grace period, followed by SIGKILL', { timeout }, async () => {
+  await using holder = lock('session', ['--ttl-ms', `${longTtlMs}`, '--kill-after-ms', '300'], ignoresTerm);
+  await readPid(holder);
+  const [hold] = (await inspectLock(client, 'session')).holders;
+  const { code } = await runConclave(['session', 'end', `${hold?.session}`, ...endpoints]);
+  assert.equal(code, 0);
+  assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 6, holder.output());
+  assert.match(readOutput(holder, 'stderr'), /has ended: revoked; sending SIGTERM, then SIGKILL in (2\d\d|300) ms/);
+});
+
+test('release --now kills the command without a grace period', { timeout }, async () => {
+  await using holder = lock('now', ['--ttl-ms', `${longTtlMs}`, '--kill-after-ms', '10000'], exitsOnTerm);
+  await readPid(holder);
+  await release('now', '--now');
+  assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 6, holder.output());
+  assert.doesNotMatch(readOutput(holder, 'stdout'), /TERM/);
+  assert.match(readOutput(holder, 'stderr'), /another client may already hold it; sending SIGKILL$/m);
+});
+
+test('--kill-after-ms above half the TTL is rejected, because it could stop a healthy holder', {
+  timeout,
+}, async () => {
+  const args = ['lock', 'x', '--ttl-ms', '2000', '--kill-after-ms', '1001', ...endpoints, '--', 'true'];
+  const { code, stderr } = await runConclave(args);
+  assert.equal(code, 2);
+  assert.match(stderr, /--kill-after-ms must be at most 1000 \(half the TTL\), got 1001/);
+});
+
+test('if the command cannot be signaled, lock warns and keeps the lock while the command runs', {
+  timeout,
+  skip: requires('root', 'setpriv'),
+}, async () => {
+  const gate = join(directory.path, 'gate');
+  const withoutCapKill = ['--bounding-set', '-kill', '--inh-caps', '-kill', process.execPath];
+  const args = ['lock', 'foreign', '--ttl-ms', `${longTtlMs}`, '--kill-after-ms', '100', ...endpoints, '--'];
+  const script = `echo pid $$; until test -e ${gate}; do sleep 0.05; done; echo over`;
+  const asOtherUser = ['setpriv', '--reuid', '65534', '--clear-groups', 'sh', '-c', script];
+  await using holder = new Child([...withoutCapKill, ...conclaveArguments([...args, ...asOtherUser])], {
+    program: 'setpriv',
+  });
+  await readPid(holder);
+  holder.signal('SIGTERM');
+  await holder.line(/cannot send SIGTERM to a command owned by another user \(EPERM\)$/, waitTimeoutMs);
+  assert.equal(await client.tryLock('foreign'), null, 'it is held');
+  await release('foreign');
+  await holder.line(/cannot send SIGKILL .* only the fence protects against late writes$/, waitTimeoutMs);
+  writeFileSync(gate, '');
+  assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 6, holder.output());
+  assert.match(readOutput(holder, 'stdout'), /^over$/m);
+});
+
+test('killing the lock process also kills the command and its children', { timeout }, async () => {
+  const script = 'sh -c "echo pid \\$\\$; trap : TERM; while :; do sleep 0.05; done" & wait';
+  await using holder = lock('killed', ['--ttl-ms', `${longTtlMs}`], script);
+  const pid = await readPid(holder);
+  await holder.kill();
+  await waitFor(
+    () => !isRunning(pid),
+    waitTimeoutMs,
+    () => `${pid} is still running`,
+  );
+});
+
+test('SIGQUIT and SIGHUP are forwarded to the command', { timeout }, async () => {
+  for (const [index, name] of (['QUIT', 'HUP'] as const).entries()) {
+    const script = `trap "exit ${50 + index}" ${name}; echo pid $$; while :; do sleep 0.05; done`;
+    await using holder = lock(name, [], script);
+    await readPid(holder);
+    holder.signal(`SIG${name}`);
+    assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 50 + index, holder.output());
+  }
+});
+
+test('Ctrl-Z suspends the command too, and it resumes only if the lock is still held', {
+  timeout,
+  skip: requires('linux'),
+}, async () => {
+  await using holder = lock('stopped', ['--ttl-ms', '3000'], ignoresTerm);
+  const pid = await readPid(holder);
+  const beats = (): number => holder.lines.filter(({ text }) => text === 'beat').length;
+  holder.signal('SIGTSTP');
+  await Promise.all([waitUntilStopped(pid), waitUntilStopped(holder.pid)]);
+  const earlier = beats();
+  holder.resume();
+  await waitFor(
+    () => beats() > earlier + 1,
+    waitTimeoutMs,
+    () => holder.output(),
+  );
+  holder.signal('SIGTSTP');
+  await Promise.all([waitUntilStopped(pid), waitUntilStopped(holder.pid)]);
+  await using next = await client.lock('stopped');
+  const late = beats();
+  holder.resume();
+  assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 6, holder.output());
+  assert.equal(beats(), late, 'the command ran after the lock was lost');
+  next.assertHeld();
+});
+
+test('the command can use the terminal only with --foreground', {
+  timeout,
+  skip: requires('script'),
+}, async () => {
+  const inTerminal = async (...options: string[]): Promise<string> => {
+    const args = ['lock', 'terminal', ...options, ...endpoints, '--', 'sh', '-c', 'echo reached >/dev/tty'];
+    const line = [process.execPath, ...conclaveArguments(args)].map((word) => `'${word}'`).join(' ');
+    await using terminal = new Child(['-qec', line, '/dev/null'], { program: 'script' });
+    await terminal.waitForExit(waitTimeoutMs);
+    return terminal.output();
+  };
+  assert.match(await inTerminal('--foreground'), /reached/);
+  assert.doesNotMatch(await inTerminal(), /reached/);
+});

@@ -1,0 +1,212 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { pathToFileURL } from 'node:url';
+import { connect } from '@conclave/client';
+import { Child } from '@conclave/testkit/processes/child';
+import { conclave, conclaveArguments, readOutput } from '@conclave/testkit/processes/conclave-program';
+import { requires } from '@conclave/testkit/processes/requires';
+import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
+import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { root } from '@conclave/tooling/workspace';
+
+const waitTimeoutMs = 30_000;
+const timeout = 120_000;
+
+/** A running `conclave dev --json`. Each of its members has its own process group. */
+class Dev implements AsyncDisposable {
+  readonly child: Child;
+  readonly endpoints: readonly string[];
+
+  private constructor(child: Child, endpoints: readonly string[]) {
+    this.child = child;
+    this.endpoints = endpoints;
+  }
+
+  static async start(data: string, launch: (flags: readonly string[]) => Child = launchDev): Promise<Dev> {
+    const child = launch(['--json', '--port', '0', '--data', data, '--heartbeat-ms', '50', '--election-ms', '500']);
+    try {
+      const { endpoints, event } = JSON.parse(await child.line(/"event"/, waitTimeoutMs)) as {
+        readonly event: string;
+        readonly endpoints: string[];
+      };
+      assert.equal(event, 'ready');
+      assert.equal(endpoints.length, 3);
+      return new Dev(child, endpoints);
+    } catch (error) {
+      await child[Symbol.asyncDispose]();
+      throw error;
+    }
+  }
+
+  /** Returns the pids by member ID, once all members have reported them. */
+  async pids(): Promise<ReadonlyMap<number, number>> {
+    await using client = await connect({ endpoints: this.endpoints });
+    const pids = await waitFor(
+      async () => {
+        const { members } = await client.status();
+        const known = members.flatMap(({ id, pid }) => (pid === null ? [] : [[id, pid] as const]));
+        return known.length === 3 ? known : null;
+      },
+      waitTimeoutMs,
+      () => 'not every member has reported its pid',
+    );
+    return new Map(pids);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.child[Symbol.asyncDispose]();
+  }
+}
+
+async function waitForAllToExit(child: Child): Promise<void> {
+  await waitFor(
+    () => child.runningPids.length === 0,
+    waitTimeoutMs,
+    () => `still running: ${child.runningPids.join(', ')}\n${child.output()}`,
+  );
+}
+
+function launchDev(flags: readonly string[]): Child {
+  return conclave(['dev', ...flags]);
+}
+
+/** Returns a launcher for the root `start` script without its build step, run by npm in a separate folder. */
+function launchNpm(folder: string): (flags: readonly string[]) => Child {
+  const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
+    readonly scripts: { readonly start: string };
+  };
+  const program = 'node packages/cli/bin/conclave.js';
+  const [, exec = ''] = scripts.start.split(' && ');
+  assert.equal(exec, `exec ${program} dev`);
+  const quoted = conclaveArguments([]).map((part) => `'${part}'`);
+  mkdirSync(folder);
+  const start = exec.replace(program, ['node', ...quoted].join(' '));
+  writeFileSync(join(folder, 'package.json'), JSON.stringify({ private: true, scripts: { start } }));
+  const quiet = { npm_config_update_notifier: 'false', npm_config_logs_max: '0' };
+  return (flags) => new Child(['start', '--', ...flags], { program: 'npm', cwd: folder, env: quiet });
+}
+
+test('conclave dev prints one ready line, keeps its data, and leaves no process after TERM, INT or KILL', {
+  timeout,
+}, async () => {
+  using parent = temporaryDirectory();
+  const data = join(parent.path, 'with a space');
+  {
+    await using dev = await Dev.start(data);
+    await write(dev);
+    await assertAllowsOnlyLocalPages(dev);
+    assert.ok(dev.child.runningPids.length > 3, 'the members must be among the tracked processes');
+    dev.child.signal('SIGTERM');
+    assert.deepEqual(await dev.child.waitForExit(waitTimeoutMs), { code: 0, signal: null });
+    await waitForAllToExit(dev.child);
+    assert.equal(readOutput(dev.child, 'stdout').split('\n').length, 1);
+  }
+  {
+    await using dev = await Dev.start(data);
+    await assertDataKept(dev);
+    dev.child.signal('SIGINT');
+    assert.deepEqual(await dev.child.waitForExit(waitTimeoutMs), { code: 0, signal: null });
+    await waitForAllToExit(dev.child);
+  }
+  await using dev = await Dev.start(data);
+  await assertDataKept(dev);
+  assert.deepEqual(readdirSync(data).toSorted(), ['founding.secret', 'member-1', 'member-2', 'member-3']);
+  process.kill(dev.child.pid, 'SIGKILL');
+  await waitForAllToExit(dev.child);
+});
+
+test('npm start keeps its data, and leaves no process after Ctrl-C or after TERM or KILL of npm', {
+  timeout,
+  skip: requires('npm'),
+}, async () => {
+  using parent = temporaryDirectory();
+  const launch = launchNpm(join(parent.path, 'workspace'));
+  const data = join(parent.path, 'data');
+  const shutdowns: readonly ((dev: Dev) => void)[] = [
+    (dev) => process.kill(dev.child.pid, 'SIGTERM'),
+    // Ctrl-C signals the whole process group.
+    (dev) => dev.child.signal('SIGINT'),
+    (dev) => process.kill(dev.child.pid, 'SIGKILL'),
+  ];
+  for (const [index, shutDown] of shutdowns.entries()) {
+    await using dev = await Dev.start(data, launch);
+    await (index === 0 ? write(dev) : assertDataKept(dev));
+    shutDown(dev);
+    await waitForAllToExit(dev.child);
+  }
+});
+
+async function write(dev: Dev): Promise<void> {
+  await using client = await connect({ endpoints: dev.endpoints });
+  await client.put('greeting', 'hello');
+}
+
+async function assertDataKept(dev: Dev): Promise<void> {
+  await using client = await connect({ endpoints: dev.endpoints });
+  assert.equal((await client.get('greeting'))?.text(), 'hello');
+}
+
+/** Returns an environment in which member 1 waits for the promise `expression` before it starts. */
+function delayMember1(folder: string, expression: string): Record<string, string> {
+  const preload = join(folder, 'delay-member-1.mjs');
+  writeFileSync(preload, `if (process.argv.join().includes('--id,1')) await ${expression};`);
+  return { NODE_OPTIONS: `--import=${pathToFileURL(preload).href}` };
+}
+
+test('a member stops cleanly if conclave dev is killed while the member starts', { timeout }, async () => {
+  using data = temporaryDirectory();
+  const untilOrphaned = "new Promise((go) => { process.once('disconnect', go); console.error('waiting'); })";
+  const env = delayMember1(data.path, untilOrphaned);
+  await using dev = conclave(['dev', '--port', '0', '--data', data.path], { env });
+  await dev.line(/^waiting$/, waitTimeoutMs);
+  process.kill(dev.pid, 'SIGKILL');
+  await waitForAllToExit(dev);
+  assert.doesNotMatch(dev.output(), /Unhandled 'error' event/);
+});
+
+test('conclave dev is not ready until its slowest member listens', { timeout }, async () => {
+  using data = temporaryDirectory();
+  const env = delayMember1(data.path, 'new Promise((go) => setTimeout(go, 4000))');
+  await using dev = await Dev.start(data.path, (flags) => conclave(['dev', ...flags], { env }));
+  const response = await fetch(`${dev.endpoints[0]?.replace(/^ws/, 'http')}/metrics`);
+  assert.equal(response.status, 200, await response.text());
+});
+
+test('conclave dev prints a command that restarts a dead member', { timeout }, async () => {
+  using parent = temporaryDirectory();
+  await using dev = await Dev.start(join(parent.path, 'with a space'));
+  const pids = await dev.pids();
+  await using client = await connect({ endpoints: dev.endpoints });
+  const { leader } = await client.status();
+  assert.ok(leader !== null);
+  process.kill(pids.get(leader) ?? 0, 'SIGKILL');
+  const command = await dev.child.line(/^ {2}npx conclave server /, waitTimeoutMs);
+  const args = command.match(/"[^"]*"|\S+/g)?.map((word) => word.replaceAll('"', '')) ?? [];
+  await using restarted = conclave(args.slice(2));
+  await client.put('while', 'it comes back');
+  const { commit } = await waitFor(
+    async () => {
+      const { members } = await client.status();
+      return members.find(({ id, pid }) => id === leader && pid === restarted.pid);
+    },
+    waitTimeoutMs,
+    () => `member ${leader} did not come back\n${restarted.output()}`,
+  );
+  assert.notEqual(commit, null);
+  await using pinned = await connect({ endpoints: [dev.endpoints[leader - 1] ?? ''] });
+  assert.equal((await pinned.get('while'))?.text(), 'it comes back');
+});
+
+async function assertAllowsOnlyLocalPages({ endpoints: [endpoint = ''] }: Dev): Promise<void> {
+  const statusFor = async (origin: string): Promise<number> => {
+    const response = await fetch(`${endpoint.replace(/^ws/, 'http')}/v1/fence-keys`, { headers: { origin } });
+    await response.text();
+    return response.status;
+  };
+  for (const origin of ['http://localhost:5173', 'https://localhost', 'http://127.0.0.1:3000', 'http://[::1]:8080'])
+    assert.equal(await statusFor(origin), 200, origin);
+  for (const origin of ['https://example.com', 'http://localhost.example.com:5173', 'null'])
+    assert.equal(await statusFor(origin), 403, origin);
+}

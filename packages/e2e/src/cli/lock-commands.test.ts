@@ -1,0 +1,357 @@
+// The `session`, `lease` and `lock` commands against a real cluster.
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import type { Client, ConclaveError } from '@conclave/client';
+import { Child } from '@conclave/testkit/processes/child';
+import {
+  type CommandResult,
+  conclave,
+  conclaveArguments,
+  readOutput,
+  runConclave,
+} from '@conclave/testkit/processes/conclave-program';
+import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
+import { waitFor } from '@conclave/testkit/processes/wait-for';
+
+const timeout = 60_000;
+
+let cluster: TestCluster;
+let client: Client;
+let endpoints: readonly string[] = [];
+
+before(async () => {
+  cluster = await TestCluster.start();
+  client = await cluster.connect();
+  endpoints = ['--endpoints', cluster.endpoints.join(',')];
+});
+
+after(async () => {
+  await client?.close();
+  await cluster?.[Symbol.asyncDispose]();
+});
+
+async function run(...args: string[]): Promise<CommandResult> {
+  return runConclave([...args, ...endpoints]);
+}
+
+/** Runs a command that must succeed and returns its `--json` output. */
+async function json(...args: string[]): Promise<Record<string, unknown>> {
+  const { code, stderr, stdout } = await run(...args, '--json');
+  assert.equal(code, 0, `${args.join(' ')}: ${stderr}`);
+  return JSON.parse(stdout) as Record<string, unknown>;
+}
+
+async function runForExitCodes(...commands: readonly (readonly string[])[]): Promise<(number | null)[]> {
+  return Promise.all(commands.map(async (args) => (await run(...args)).code));
+}
+
+async function waitForGrant(holder: Child): Promise<Record<string, unknown>> {
+  return JSON.parse(await holder.line(/fence/, waitTimeoutMs)) as Record<string, unknown>;
+}
+
+test('session list and show print the metadata, and session end notifies the client', {
+  timeout,
+}, async () => {
+  const session = await client.session({ ttlMs: 60_000, metadata: { app: 'billing' } });
+  const lock = await client.lock('in/session', { session });
+  await client.put('of/session', '', { lease: session.id });
+  const shown = { id: session.id, ttlMs: 60_000, keys: 1, holds: 1, metadata: { app: 'billing' } };
+  assert.deepEqual(await json('session', 'show', `${session.id}`), shown);
+  const { sessions } = await json('session', 'list');
+  assert.deepEqual(
+    (sessions as (typeof shown)[]).find(({ id }) => id === session.id),
+    shown,
+  );
+  assert.match((await run('session', 'list')).stdout, new RegExp(`^${session.id} +60000 +1 +1 +app=billing$`, 'm'));
+  const ended = await json('session', 'end', `${session.id}`, '--reason', 'stuck');
+  assert.deepEqual(ended, { id: session.id, ended: true });
+  await waitFor(
+    async () => lock.signal.aborted,
+    waitTimeoutMs,
+    () => 'the client was not notified',
+  );
+  assert.equal((lock.signal.reason as ConclaveError).code, 'LOCK_LOST');
+  assert.equal(session.state, 'expired');
+  const lease = await client.perform({ type: 'leaseGrant', ttlMs: 60_000 });
+  const [id, other] = [`${session.id}`, `${lease.lease}`];
+  const codes = await runForExitCodes(
+    ['session', 'end', id],
+    ['session', 'show', id],
+    ['session', 'show', other],
+    ['session', 'end', other],
+    ['session', 'show', 'x'],
+    ['session'],
+  );
+  assert.deepEqual(codes, [1, 1, 1, 1, 2, 2]);
+});
+
+test('lease commands grant, show, renew and revoke a lease with its keys', { timeout }, async () => {
+  const { id, ttlMs } = (await json('lease', 'grant', '--ttl-ms', '60000')) as { id: number; ttlMs: number };
+  assert.equal(ttlMs, 60_000);
+  await client.put('of/lease', '', { lease: id });
+  const shown = await json('lease', 'show', `${id}`, '--keys');
+  const remainingMs = shown['remainingMs'] as number;
+  assert.ok(remainingMs > 0 && remainingMs <= ttlMs, `${remainingMs} ms are left`);
+  assert.deepEqual(shown, { id, ttlMs, remainingMs, keys: 1, attached: [{ key: 'of/lease' }] });
+  const { leases } = await json('lease', 'list');
+  const listed = (leases as { id: number; remainingMs: number }[]).find((lease) => lease.id === id);
+  assert.deepEqual(listed, { id, ttlMs, remainingMs: listed?.remainingMs, keys: 1 });
+  assert.ok((listed?.remainingMs ?? 0) > 0, 'the listed lease must have time remaining');
+  assert.deepEqual(await json('lease', 'keepalive', `${id}`, '--once'), { id, ttlMs });
+  assert.deepEqual(await json('lease', 'revoke', `${id}`), { id, revoked: true });
+  assert.equal(await client.get('of/lease'), null);
+  const session = await client.session({ ttlMs: 60_000 });
+  const revoked = `${id}`;
+  const codes = await runForExitCodes(
+    ['lease', 'revoke', revoked],
+    ['lease', 'show', revoked],
+    ['lease', 'keepalive', revoked],
+    ['lease', 'keepalive', `${session.id}`],
+    ['lease', 'revoke', `${session.id}`],
+    ['lease', 'grant'],
+    ['lease', 'grant', '--ttl-ms', '10'],
+  );
+  assert.deepEqual(codes, [1, 1, 1, 1, 1, 2, 2]);
+  assert.equal(session.state, 'active', 'lease commands must not affect a session');
+});
+
+test('lease keepalive renews the lease until it is interrupted', { timeout }, async () => {
+  // A command may take seconds to start on a busy machine.
+  const ttlMs = 6_000;
+  const { lease } = await client.perform({ type: 'leaseGrant', ttlMs });
+  await client.put('kept', '', { lease });
+  await using keeper = conclave(['lease', 'keepalive', `${lease}`, '--json', ...endpoints]);
+  await keeper.line(/"id"/, waitTimeoutMs);
+  // This lease starts after the first renewal. The other one can only outlive it by being renewed again.
+  const { lease: unattended } = await client.perform({ type: 'leaseGrant', ttlMs });
+  await client.put('unattended', '', { lease: unattended });
+  const waitForDeletion = async (key: string): Promise<unknown> =>
+    waitFor(
+      async () => (await client.get(key)) === null,
+      waitTimeoutMs,
+      () => `${key} still exists`,
+    );
+  await waitForDeletion('unattended');
+  assert.notEqual(await client.get('kept'), null);
+  keeper.signal('SIGINT');
+  assert.deepEqual(await keeper.waitForExit(waitTimeoutMs), { code: 0, signal: null }, keeper.output());
+  await waitForDeletion('kept');
+});
+
+test('lock list and inspect show holders and waiters, and release --force revokes a lock', {
+  timeout,
+}, async () => {
+  await using holder = conclave(['lock', 'stuck', '--json', ...endpoints]);
+  const { fence } = (await waitForGrant(holder)) as { fence: number };
+  await using next = conclave(['lock', 'stuck', '--json', ...endpoints]);
+  let info: Record<string, unknown> = {};
+  await waitFor(
+    async () => (info = await json('lock', 'inspect', 'stuck'))['waiting'] === 1,
+    waitTimeoutMs,
+    () => 'the lock has no waiter',
+  );
+  assert.deepEqual(Object.keys(info), ['kind', 'name', 'permits', 'holding', 'holders', 'waiting', 'queue', 'past']);
+  const [first] = info['holders'] as { fence: number; mode: string; metadata: Record<string, string> }[];
+  assert.deepEqual([first?.fence, first?.mode, first?.metadata['program']], [fence, 'exclusive', 'conclave lock']);
+  assert.match(
+    (await run('lock', 'inspect', 'stuck')).stdout,
+    /^lock stuck\n.*\nholds .*program=conclave lock\nwaits /,
+  );
+  const { locks } = await json('lock', 'list');
+  const listed = (locks as { name: string; holder: { fence: number } | null }[]).find(({ name }) => name === 'stuck');
+  assert.deepEqual(
+    [listed?.holder?.fence, Object.keys(listed ?? {})],
+    [fence, ['name', 'holder', 'holding', 'waiting', 'delayed']],
+  );
+  const refused = await runForExitCodes(
+    ['lock', 'release', 'stuck'],
+    ['lock', 'release', 'stuck', '--force', '--fence', `${fence - 1}`],
+    ['lock', 'release', 'unheld', '--force'],
+  );
+  assert.deepEqual(refused, [2, 1, 1]);
+  const released = await json('lock', 'release', 'stuck', '--force', '--now', '--reason', 'it hangs');
+  assert.deepEqual(released, { name: 'stuck', fence, revoked: true, delayMs: 0 });
+  assert.ok(((await waitForGrant(next))['fence'] as number) > fence);
+  assert.deepEqual(await holder.waitForExit(waitTimeoutMs), { code: 6, signal: null }, holder.output());
+  const shown = await json('lock', 'inspect', 'stuck');
+  assert.equal((shown['past'] as { end: string }[])[0]?.end, 'revoked');
+  next.signal('SIGINT');
+  assert.equal((await next.waitForExit(waitTimeoutMs)).code, 0);
+});
+
+test('shared locks, multiple locks and semaphores admit exactly the allowed holders', { timeout }, async () => {
+  const hold = (...args: string[]): Child => conclave(['lock', ...args, '--json', ...endpoints]);
+  await using reader = hold('--shared', 'table');
+  await using other = hold('--shared', 'table');
+  await Promise.all([waitForGrant(reader), waitForGrant(other)]);
+  assert.deepEqual(
+    await runForExitCodes(['lock', '--try', 'table'], ['lock', 'table', 'free', '--hold', '--wait-ms', '50']),
+    [1, 1],
+  );
+  await using both = hold('a', 'b', '--hold');
+  const { names } = await waitForGrant(both);
+  assert.deepEqual(names, ['a', 'b']);
+  assert.deepEqual(await runForExitCodes(['lock', '--try', 'a'], ['lock', '--try', 'b']), [1, 1]);
+  await using two = hold('--permits', '3', '--count', '2', 'pool');
+  await waitForGrant(two);
+  const program = [process.execPath, '--eval', 'process.stdout.write(process.env.CONCLAVE_LOCK)'];
+  const one = await runConclave(['lock', '--try', '--permits', '3', 'pool', ...endpoints, '--', ...program]);
+  assert.deepEqual([one.code, one.stdout], [0, 'pool']);
+  const codes = await runForExitCodes(
+    ['lock', '--try', '--permits', '3', '--count', '2', 'pool'],
+    ['lock', '--permits', '3', '--count', '4', 'pool'],
+    ['lock', '--permits', '3', '--shared', 'pool'],
+    ['lock', '--count', '1', 'pool'],
+    ['lock', '--force', 'c'],
+    ['lock', '--try', 'a', 'c', '--hold'],
+    ['lock', '--wait-ms', '0', 'c', 'b', '--hold'],
+    ['elect', '--wait-ms', '0', 'e', 'v'],
+  );
+  assert.deepEqual(codes, [1, 2, 2, 2, 2, 1, 1, 2]);
+  for (const free of [
+    ['--try', 'c', 'd'],
+    ['--wait-ms', '0', 'c', 'd'],
+    ['--wait-ms', '0', 'c'],
+  ]) {
+    assert.equal((await runConclave(['lock', ...free, ...endpoints, '--', 'true'])).code, 0, free.join(' '));
+  }
+  const several = await runConclave(['lock', 'c', 'd', ...endpoints, '--', ...program]);
+  assert.deepEqual([several.code, several.stdout], [0, 'c\nd']);
+});
+
+test('release --force --all revokes all shared holders, and inspect still shows their metadata', {
+  timeout,
+}, async () => {
+  const session = await client.session({ ttlMs: 60_000, metadata: { app: 'reports' } });
+  const holds = await Promise.all([1, 2].map(async () => client.lock('readers', { session, mode: 'shared' })));
+  assert.deepEqual(
+    await runForExitCodes(
+      ['lock', 'release', 'readers', '--force'],
+      ['lock', 'release', 'readers', '--force', '--all', '--fence', '1'],
+    ),
+    [2, 2],
+  );
+  const { released } = await json('lock', 'release', 'readers', '--force', '--all', '--now');
+  const fences = holds.map(({ fence }) => fence).toSorted((a, b) => a - b);
+  assert.deepEqual(
+    released,
+    fences.map((fence) => ({ fence, delayMs: 0 })),
+  );
+  const { past } = (await json('lock', 'inspect', 'readers')) as { past: { metadata: Record<string, string> }[] };
+  assert.deepEqual(
+    past.map(({ metadata }) => metadata),
+    [{ app: 'reports' }, { app: 'reports' }],
+  );
+  assert.deepEqual(await runForExitCodes(['lock', 'release', 'readers', '--force', '--all']), [1]);
+  await session.close();
+});
+
+test('an empty or duplicate name exits with 2, and an overlong name with 5', { timeout }, async () => {
+  const long = 'x'.repeat(1_025);
+  const codes = await runForExitCodes(
+    ['lock', ''],
+    ['lock', 'a', 'a', '--hold'],
+    ['elect', '', 'v'],
+    ['lock', long],
+    ['elect', long, 'v'],
+  );
+  assert.deepEqual(codes, [2, 2, 2, 5, 5]);
+});
+
+test('control characters in names and metadata are escaped in the output', { timeout }, async () => {
+  const session = await client.session({ metadata: { app: 'x\n9 forged \u001b[2J\u202e\u2028forged\u2029forged' } });
+  const lock = await client.lock('evil\u001b[31m\nforged', { session });
+  await client.put('evil\u001b[31m', 'a\nb', { lease: session.id });
+  const shown = await Promise.all([
+    run('lock', 'list'),
+    run('lock', 'inspect', lock.name),
+    run('session', 'list'),
+    run('session', 'show', `${session.id}`),
+    run('list', '--prefix', 'evil'),
+    run('lock', 'release', lock.name, '--force', '--fence', '1000000'),
+    run('lock', lock.name, '--try'),
+  ]);
+  await using holder = conclave(['lock', `another ${lock.name}`, ...endpoints]);
+  const line = await holder.line(/^acquired /, waitTimeoutMs);
+  for (const text of [line, ...shown.map(({ stderr, stdout }) => `${stdout}\n${stderr}`)]) {
+    assert.ok(
+      ['\u001b', '\u202e'].every((character) => !text.includes(character)),
+      JSON.stringify(text),
+    );
+    // In a multiline regex, ^ also matches after U+2028 and U+2029.
+    assert.doesNotMatch(text, /^9? ?forged/m);
+  }
+  assert.match(shown[5]?.stderr ?? '', /evil\\u001b\[31m\\nforged is not held with fence 1000000$/);
+  assert.match(shown[0]?.stdout ?? '', /^evil\\u001b\[31m\\nforged +\d/m);
+  assert.equal(shown[4]?.stdout, 'evil\\u001b[31m\ta\\nb');
+  await session.close();
+});
+
+test('a missing command after -- is a usage error, and SIGHUP releases the lock', { timeout }, async () => {
+  assert.equal((await runConclave(['lock', 'hup', ...endpoints, '--'])).code, 2);
+  await using holder = conclave(['lock', 'hup', '--json', ...endpoints]);
+  await waitForGrant(holder);
+  holder.signal('SIGHUP');
+  assert.deepEqual(await holder.waitForExit(waitTimeoutMs), { code: 0, signal: null }, holder.output());
+  await using lock = await client.tryLock('hup');
+  lock?.assertHeld();
+  assert.ok(lock !== null);
+});
+
+test('a command exits silently with 141 when its stdout is closed', { timeout }, async () => {
+  // The TTL allows for a slow start on a busy machine. The command prints a line every third of the TTL.
+  const { lease } = await client.perform({ type: 'leaseGrant', ttlMs: 9_000 });
+  const args = conclaveArguments(['lease', 'keepalive', `${lease}`, '--json', ...endpoints]);
+  const line = [process.execPath, ...args].map((word) => `'${word}'`).join(' ');
+  await using piped = new Child(['-c', `{ ${line}; echo "code $?" >&2; } | head -n 1`], { program: 'sh' });
+  assert.equal((await piped.waitForExit(waitTimeoutMs)).code, 0);
+  assert.deepEqual(
+    piped.lines.filter(({ stream }) => stream === 'stderr').map(({ text }) => text),
+    ['code 141'],
+  );
+});
+
+test('a closed stderr does not change the exit code', {
+  timeout,
+}, async () => {
+  const line = [process.execPath, ...conclaveArguments(['lock', 'a', 'a', '--hold', ...endpoints])];
+  const quoted = line.map((word) => `'${word}'`).join(' ');
+  await using unread = new Child(['-c', `{ { ${quoted}; echo "code $?" >&3; } 2>&1 | true; } 3>&1`], { program: 'sh' });
+  assert.equal((await unread.waitForExit(waitTimeoutMs)).code, 0);
+  assert.equal(readOutput(unread, 'stdout'), 'code 2');
+});
+
+test('--try reports unavailability, not contention, if the cluster stops responding', {
+  timeout,
+}, async () => {
+  await using proxied = await TestCluster.start({ proxied: 'everything' });
+  await using watcher = await proxied.connect();
+  // Delayed responses leave time to pause the followers between opening the session and requesting the lock.
+  for (const proxy of proxied.clientProxies.values()) proxy.set({ delayMs: 1_000 }, 'backward');
+  const urls = proxied.advertisedEndpoints.join(',');
+  await using trying = conclave(['lock', 'x', '--try', '--timeout-ms', '12000', '--endpoints', urls]);
+  await waitFor(
+    async () => {
+      const { leases } = await watcher.perform({ type: 'leases', after: 0, limit: 0 });
+      return leases.some(({ metadata }) => metadata['program'] === 'conclave lock');
+    },
+    waitTimeoutMs,
+    () => trying.output(),
+  );
+  using _paused = proxied.pause(...(await proxied.followers()));
+  const { code } = await trying.waitForExit(waitTimeoutMs);
+  assert.deepEqual([code, readOutput(trying, 'stdout')], [3, ''], trying.output());
+  assert.doesNotMatch(trying.output(), /not acquired/);
+});
+
+test('without a quorum, lock, lock --try and elect exit with 3 after --timeout-ms', { timeout }, async () => {
+  using _paused = cluster.pause(...(await cluster.followers()));
+  assert.deepEqual(
+    await runForExitCodes(
+      ['lock', 'x', '--try', '--timeout-ms', '1000'],
+      ['lock', 'x', '--timeout-ms', '1000'],
+      ['elect', 'x', 'v', '--timeout-ms', '1000'],
+    ),
+    [3, 3, 3],
+  );
+});

@@ -1,0 +1,264 @@
+// The dashboard of a cluster that enforces access rules. Each test opens a tab of its own.
+import assert from 'node:assert/strict';
+import { generateKeyPairSync, sign } from 'node:crypto';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { blockPrincipal, createToken, revokeToken, setIssuer, setRole, whoami } from '@conclave/client/admin';
+import { keyHistory } from '@conclave/client/history';
+import { once } from '@conclave/client/jobs';
+import { collectPageErrors, openBrowser } from '@conclave/testkit/processes/browser';
+import { requires } from '@conclave/testkit/processes/requires';
+import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
+import type { BrowserContext, Locator, Page } from 'playwright-core';
+import { buildDashboard, checkAppearance, desktop, expectText, submitToken } from './harness.ts';
+
+const skip = requires('chromium');
+const options = { skip, timeout: 180_000 };
+const noAccess = 'You don’t have access to this';
+
+let cluster: SecureCluster;
+let browser: BrowserContext;
+let url: string;
+
+before(async () => {
+  if (skip !== false) return;
+  cluster = await SecureCluster.start({ members: 3, member: { dashboard: await buildDashboard() } });
+  browser = await openBrowser(join(cluster.directory.path, 'profile'), ['--ignore-certificate-errors']);
+  url = `https://127.0.0.1:${cluster.member(1).clientPort}/`;
+  const { admin } = cluster;
+  for (const key of ['config/shop', 'config/secret', 'shop/banner', 'vault/password']) await admin.put(key, '"hello"');
+  await admin.lock('shop/checkout');
+  await admin.announce('services/api/web-1', 'http://10.0.0.7:3000');
+  await once(admin.namespace('shop/'), 'import', () => {});
+});
+
+after(async () => {
+  await browser?.close();
+  await cluster?.[Symbol.asyncDispose]();
+});
+
+interface Tab extends AsyncDisposable {
+  readonly page: Page;
+  /** Uncaught errors, and responses that name a missing permission. */
+  readonly problems: readonly string[];
+}
+
+async function openTab(token: string | null): Promise<Tab> {
+  const page = await browser.newPage();
+  await page.setViewportSize(desktop);
+  const problems = await collectPageErrors(page);
+  page.on('websocket', (socket) =>
+    socket.on('framereceived', ({ payload }) => {
+      if (payload.includes('permission')) problems.push(payload.toString());
+    }),
+  );
+  await page.goto(url);
+  if (token !== null) {
+    await submitToken(page, token);
+    await navigation(page).first().waitFor();
+  }
+  return { page, problems, [Symbol.asyncDispose]: async () => page.close() };
+}
+
+function navigation(page: Page): Locator {
+  return page.getByRole('navigation', { name: 'Pages' }).getByRole('link');
+}
+
+async function offeredPages(page: Page): Promise<string> {
+  // The digits are the number of active alarms.
+  return (await navigation(page).allTextContents()).join(' ').replaceAll(/\d/g, '');
+}
+
+function button(page: Page, name: string | RegExp): Locator {
+  return page.getByRole('button', { name, exact: typeof name === 'string' });
+}
+
+async function visit(page: Page, hash: string, expected: string | RegExp): Promise<void> {
+  await page.goto(`${url}#/${hash}`);
+  await expectText(page.getByRole('main'), expected);
+}
+
+async function submitDialog(page: Page, action: string): Promise<void> {
+  await button(page, action).click();
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+}
+
+test('signing in keeps the link, stores the token only in the tab, and signing out removes it', options, async () => {
+  await using tab = await openTab(null);
+  const { page } = tab;
+  await visit(page, 'keys?key=config/secret', 'Sign in to Conclave');
+  await submitToken(page, 'wrong');
+  await expectText(page.getByRole('alert'), 'This token was refused');
+  await checkAppearance(page, 'sign-in');
+  await submitToken(page, ` ${cluster.adminToken} `);
+  await expectText(page, /revision \d+ by root/);
+  assert.equal(page.url(), `${url}#/keys?key=config/secret`);
+  assert.deepEqual([await browser.cookies(), await page.evaluate('localStorage.length')], [[], 0]);
+  await using other = await openTab(null);
+  await expectText(other.page, 'Sign in to Conclave');
+
+  await button(page, 'Account: root').click();
+  await button(page, 'Sign out').click();
+  await expectText(page, 'Sign in to Conclave');
+  assert.equal(await page.evaluate('sessionStorage.length'), 0);
+  assert.deepEqual(tab.problems, []);
+});
+
+test('an open page signs out when its token is revoked or expires, and warns before expiry', options, async () => {
+  const { id, token } = await createToken(cluster.admin, 'guest', { roles: ['viewer'], ttlMs: 240_000 });
+  await using tab = await openTab(token);
+  const { page } = tab;
+  await expectText(page, /Your token expires in/);
+  await revokeToken(cluster.admin, id);
+  await expectText(page, 'You were signed out');
+  assert.deepEqual([await navigation(page).count(), await page.evaluate('sessionStorage.length')], [0, 0]);
+
+  // The token is stored directly, because on a slow machine it could expire before the form is submitted.
+  const brief = await createToken(cluster.admin, 'guest', { ttlMs: 2_000 });
+  await page.evaluate(`sessionStorage.setItem('conclave.token', '${brief.token}')`);
+  await page.reload();
+  await expectText(page, 'You were signed out');
+});
+
+for (const role of ['viewer', 'operator']) {
+  test(`the ${role} role is offered only what it allows, and sends no request that is refused`, options, async () => {
+    await using tab = await openTab((await createToken(cluster.admin, `a-${role}`, { roles: [role] })).token);
+    const { page } = tab;
+    const expectOffer = async (name: string | RegExp): Promise<void> => {
+      if (role === 'operator') await button(page, name).first().waitFor();
+      else assert.equal(await button(page, name).count(), 0, String(name));
+    };
+    assert.equal(await offeredPages(page), 'Cluster Load Locks Services Clients Alarms');
+    await visit(page, 'cluster', 'Follower');
+    await expectOffer(/^Make leader/);
+    assert.equal(await button(page, /^(Add member|Remove)/).count(), 0);
+    await visit(page, 'load', 'Write latency');
+    await visit(page, 'locks?lock=shop/checkout', 'No waiters');
+    await expectOffer('Force release');
+    await visit(page, 'locks?show=waits', 'No sessions are waiting');
+    await visit(page, 'services', 'no access');
+    await page.getByRole('region', { name: 'services/api/' }).getByRole('link', { name: /root/ }).click();
+    await expectText(page, 'services/api/web-1');
+    await expectOffer('End session');
+    await visit(page, 'clients', `a-${role}`);
+    await visit(page, 'keys?key=config/secret', noAccess);
+    await visit(page, 'jobs', 'keys read jobs/');
+    await visit(page, 'access', /^admin$/);
+    assert.deepEqual(tab.problems, []);
+  });
+}
+
+test('a role with a prefix sees and edits only its own keys, and the page follows a revocation', options, async () => {
+  const grants = ['keys read,write shop/', 'keys read config/shop', 'locks hold shop/'];
+  await using tab = await openTab(await cluster.tokenFor('shop', ...grants));
+  const { page } = tab;
+  assert.equal(await offeredPages(page), 'Keys Locks Jobs Events');
+  await expectText(page, '3 keys · showing only the keys that you may read');
+  await page.getByLabel('Search keys').fill('config');
+  await expectText(page, '1 found in 3 keys');
+  await visit(page, 'keys?prefix=config/&key=config/shop', 'Read-only');
+  assert.equal(await button(page, /^(Edit|Delete|New key)$/).count(), 0);
+  await visit(page, 'keys?key=config/secret', noAccess);
+  await checkAppearance(page, 'no-access');
+  await visit(page, 'jobs?show=once', 'Succeeded');
+  await visit(page, 'events', 'shop/banner');
+  await expectText(page, 'config/shop');
+  await visit(page, 'locks', 'Find by name');
+  await page.getByLabel('Name of the lock').fill('shop/checkout');
+  await button(page, 'Show').click();
+  await expectText(page, 'No waiters');
+  await button(page, 'Account: shop').click();
+  await checkAppearance(page, 'account');
+  await button(page, 'Cancel').click();
+
+  await visit(page, 'keys?key=shop/banner', 'hello');
+  await button(page, 'Edit').click();
+  await page.getByLabel('New value').fill('sale');
+  await button(page, 'Save').click();
+  await expectText(page, /revision \d+ by shop/);
+  assert.equal((await keyHistory(cluster.admin, 'shop/banner')).revisions[0]?.author, 'shop');
+  assert.equal(tab.problems.join(), '');
+
+  await setRole(cluster.admin, 'shop', ['cluster read']);
+  await expectText(page, noAccess);
+  assert.match(tab.problems.join(), /keys read/, 'the member ended the watch on the open key');
+  await visit(page, 'cluster', 'Leadership history');
+});
+
+test('an admin manages roles and tokens, and the audit trail records it', options, async () => {
+  await using tab = await openTab(cluster.adminToken);
+  const { page } = tab;
+  await visit(page, 'access?show=roles', 'Built in');
+  await button(page, 'New role').click();
+  await page.getByLabel('Name').fill('payments');
+  await page.getByLabel('Grants').fill('keys eat payments/');
+  await button(page, 'Save').click();
+  await expectText(page.getByRole('alert'), /eat/);
+  await page.getByLabel('Grants').fill('keys read,write payments/\n\nlocks hold payments/\n');
+  await submitDialog(page, 'Save');
+  await expectText(page, 'locks hold payments/');
+  await checkAppearance(page, 'roles');
+
+  await button(page, 'Principals').click();
+  await button(page, 'New token').click();
+  await page.getByRole('dialog').getByLabel('Principal').fill('billing');
+  await page.getByRole('checkbox', { name: 'payments' }).check();
+  await checkAppearance(page, 'new-token');
+  await button(page, 'Create token').click();
+  const token = await page.getByRole('dialog').locator('pre').innerText();
+  await submitDialog(page, 'Done');
+  await button(page, 'Edit roles: billing').click();
+  await page.getByRole('checkbox', { name: 'viewer' }).check();
+  await submitDialog(page, 'Save');
+  await using billing = await cluster.connect(token);
+  await billing.put('payments/7', 'paid');
+  const { roles, tokenId } = await whoami(billing);
+  assert.deepEqual(roles, ['payments', 'viewer']);
+  await billing.close();
+
+  await button(page, 'Block: billing').click();
+  await submitDialog(page, 'Block');
+  await expectText(page, /^Blocked$/);
+  await checkAppearance(page, 'principals');
+  await button(page, 'Unblock: billing').click();
+  await submitDialog(page, 'Unblock');
+  await button(page, `Revoke: ${tokenId}`).click();
+  await page.getByLabel('Reason').fill('pasted into a chat');
+  await submitDialog(page, 'Revoke');
+  await button(page, 'Delete: billing').click();
+  await submitDialog(page, 'Delete');
+
+  const issuer = 'https://ci.example';
+  const keys = JSON.stringify({ keys: [generateKeyPairSync('ed25519').publicKey.export({ format: 'jwk' })] });
+  const rules = [{ claims: { repository_id: '42' }, roles: ['payments'] }];
+  await setIssuer(cluster.admin, { name: 'ci', issuer, audience: 'conclave', keys, rules });
+  await visit(page, 'access?show=issuers', 'repository_id = 42');
+  await checkAppearance(page, 'issuers');
+  await visit(page, 'access?show=audit', 'delete principal billing');
+  const record = page.getByRole('listitem').filter({ hasText: `revoke token ${tokenId}` });
+  assert.match(await record.innerText(), /root.*Reason: pasted into a chat/s);
+  await checkAppearance(page, 'audit');
+  assert.deepEqual(tab.problems, []);
+});
+
+test('a large JWT signs in, and the longest principal widens no page', options, async () => {
+  const { privateKey, publicKey } = generateKeyPairSync('ed25519');
+  const keys = JSON.stringify({ keys: [publicKey.export({ format: 'jwk' })] });
+  const rules = [{ claims: { sub: 'x*' }, roles: ['admin'] }];
+  await setIssuer(cluster.admin, { name: 'sso', issuer: 'sso', audience: 'conclave', keys, rules });
+  const sub = 'x'.repeat(380);
+  const claims = { iss: 'sso', aud: 'conclave', sub, exp: Date.now() / 1_000 + 600, groups: 'g'.repeat(20_000) };
+  const parts = [{ alg: 'EdDSA' }, claims].map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'));
+  const jwt = [...parts, sign(null, Buffer.from(parts.join('.')), privateKey).toString('base64url')].join('.');
+  const client = await cluster.connect(jwt);
+  await client.put('config/long', '1');
+  await client.lock('long');
+  await blockPrincipal(client, `sso/${'y'.repeat(380)}`);
+  await using tab = await openTab(jwt);
+  const paths = ['access', 'access?show=audit', 'clients', 'events', 'locks?lock=long', 'keys?key=config/long'];
+  for (const path of paths) {
+    await visit(tab.page, path, /x{380}|y{380}/);
+    const widths = await tab.page.evaluate('[...document.querySelectorAll("html, table")].map((e) => e.scrollWidth)');
+    assert.equal(Math.max(...(widths as number[])), desktop.width, path);
+  }
+});

@@ -1,0 +1,93 @@
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { root } from '@conclave/tooling/workspace';
+import axe from 'axe-core';
+import type { Locator, Page } from 'playwright-core';
+
+const folder = join(root, 'packages/dashboard');
+const waitTimeoutMs = 120_000;
+
+/** Returns the directory of the built dashboard, after rebuilding it if its sources have changed. */
+export async function buildDashboard(): Promise<string> {
+  await waitFor(
+    async () => isBuilt() || (await build()),
+    waitTimeoutMs,
+    () => 'timed out waiting for a concurrent dashboard build',
+  );
+  return join(folder, 'dist');
+}
+
+function isBuilt(): boolean {
+  const built = join(folder, 'dist/index.html');
+  if (!existsSync(built)) return false;
+  const sources = ['dashboard', 'client', 'protocol'].map((name) => join(root, 'packages', name, 'src'));
+  if (sources.some((source) => latestMtime(source) > statSync(built).mtimeMs)) return false;
+  // A concurrent build may not have written all assets yet.
+  const parts = readFileSync(built, 'utf8').matchAll(/"\.\/(assets\/[^"]+)"/g);
+  return [...parts].every(([, part = '']) => existsSync(join(folder, 'dist', part)));
+}
+
+/** Returns false if another build is already running. */
+async function build(): Promise<boolean> {
+  try {
+    await promisify(execFile)(join(folder, 'node_modules/.bin/vite'), ['build'], { cwd: folder });
+    return true;
+  } catch (error) {
+    if (String(error).includes('another Vite build process')) return false;
+    throw error;
+  }
+}
+
+function latestMtime(source: string): number {
+  const files = readdirSync(source, { recursive: true, encoding: 'utf8' }).filter((path) => !path.includes('.test.'));
+  return Math.max(...files.map((path) => statSync(join(source, path)).mtimeMs));
+}
+
+/** Saves a screenshot for manual review in a directory that git ignores. */
+export async function saveScreenshot(page: Page, name: string): Promise<void> {
+  await page.screenshot({ path: join(folder, 'screenshots', `${name}.png`) });
+}
+
+export async function expectText(where: Page | Locator, text: string | RegExp): Promise<void> {
+  await where.getByText(text).first().waitFor();
+}
+
+/** Submits the sign-in form. */
+export async function submitToken(page: Page, token: string): Promise<void> {
+  await page.getByLabel('Access token').fill(token);
+  await page.getByRole('button', { name: 'Sign in', exact: true }).click();
+}
+
+export const desktop = { width: 1_280, height: 800 } as const;
+export const phone = { width: 390, height: 844 } as const;
+
+/** Checks that the page is accessible and fits, on a desktop in light mode and on a phone in dark mode. */
+export async function checkAppearance(page: Page, name: string): Promise<void> {
+  await page.emulateMedia({ reducedMotion: 'reduce' });
+  await page.getByText('Loading…').first().waitFor({ state: 'detached' });
+  if (await page.evaluate('typeof axe === "undefined"')) await page.evaluate(axe.source);
+  await saveScreenshot(page, name);
+  assert.deepEqual(await violations(page, {}), [], name);
+  try {
+    await page.setViewportSize(phone);
+    await page.emulateMedia({ colorScheme: 'dark' });
+    await saveScreenshot(page, `${name}-phone`);
+    assert.deepEqual(await violations(page, { runOnly: ['color-contrast'] }), [], `${name}, dark, on a phone`);
+    const overflow = await page.evaluate('document.documentElement.scrollWidth - innerWidth');
+    assert.equal(overflow, 0, `${name} is wider than a phone`);
+  } finally {
+    await page.setViewportSize(desktop);
+    await page.emulateMedia({ colorScheme: 'light' });
+  }
+}
+
+async function violations(page: Page, rules: axe.RunOptions): Promise<string[]> {
+  return page.evaluate(async (given) => {
+    const { violations: found } = await (globalThis as unknown as { axe: typeof axe }).axe.run(given);
+    return found.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html.slice(0, 120)).join(', ')}`);
+  }, rules);
+}

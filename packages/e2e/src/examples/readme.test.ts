@@ -1,0 +1,48 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { TestCluster } from '@conclave/testkit/processes/test-cluster';
+import { root } from '@conclave/tooling/workspace';
+import { program } from './program.ts';
+
+const examples = join(root, 'docs/examples');
+const runTimeoutMs = 30_000;
+
+let cluster: TestCluster;
+before(async () => {
+  cluster = await TestCluster.start();
+});
+after(async () => cluster[Symbol.asyncDispose]());
+
+/** Runs an example against the test cluster and returns its output lines. */
+async function run(name: string): Promise<string[]> {
+  await using child = program(name, [], { CONCLAVE_ENDPOINTS: cluster.endpoints.join() });
+  const { code } = await child.waitForExit(runTimeoutMs);
+  assert.equal(code, 0, child.output());
+  return child.lines.map(({ text: line }) => line);
+}
+
+test('the README sample matches ten-lines.ts and runs', async () => {
+  const readme = readFileSync(join(root, 'README.md'), 'utf8');
+  const block = /```ts\n(?<code>[^]*?)```/.exec(readme)?.groups?.['code'];
+  const file = readFileSync(join(examples, 'ten-lines.ts'), 'utf8');
+  assert.equal(block, file);
+  assert.ok(file.trimEnd().split('\n').length <= 10);
+  const lines = await run('ten-lines.ts');
+  assert.match(lines[0] ?? '', /^release written: true, fence \d+$/);
+  await using client = await cluster.connect();
+  assert.equal((await client.get('release'))?.text(), '1.0.7');
+});
+
+test('thirty lines use a document, a lock, an election and a watch', async () => {
+  const file = readFileSync(join(examples, 'thirty-lines.ts'), 'utf8');
+  assert.ok(file.trimEnd().split('\n').length <= 30);
+  const lines = await run('thirty-lines.ts');
+  assert.match(lines[0] ?? '', /^host-a:8080 leads, fence \d+$/);
+  assert.match(lines[1] ?? '', /^orders\/42: paid, fence \d+$/);
+  assert.equal(lines[2], 'lock no longer held');
+  await using client = await cluster.connect();
+  assert.equal((await client.get('config/payments/limits'))?.text(), '{"perSecond":11}');
+  assert.equal(await client.election('scheduler').leader(), null, 'it resigned when it ended');
+});

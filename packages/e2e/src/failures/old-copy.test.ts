@@ -1,0 +1,76 @@
+// An old copy of a data directory is internally consistent, so only the member's peers can detect the rollback.
+import assert from 'node:assert/strict';
+import { cpSync, renameSync } from 'node:fs';
+import { test } from 'node:test';
+import { runConclave } from '@conclave/testkit/processes/conclave-program';
+import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
+
+const timeout = 120_000;
+
+test('a member restored from an old copy of its directory is quarantined, even if its vote is needed', {
+  timeout,
+}, async () => {
+  await using cluster = await TestCluster.start();
+  await using client = await cluster.connect();
+  await client.put('old', '1');
+  const [rolledBack = 0, other = 0] = await cluster.followers();
+  await cluster.ready(rolledBack);
+  await cluster.kill(rolledBack);
+  const directory = cluster.directoryOf(rolledBack);
+  cpSync(directory, `${directory}-copy`, { recursive: true, filter: (path) => !path.endsWith('.sock') });
+  cluster.run(rolledBack);
+  await cluster.ready(rolledBack);
+
+  // These writes reach only the leader and the member that will be rolled back.
+  await cluster.kill(other);
+  for (let index = 0; index < 20; index++) await client.put(`new/${index}`, `${index}`);
+  const leader = await cluster.leader();
+  await cluster.kill(rolledBack);
+  renameSync(directory, `${directory}-newer`);
+  renameSync(`${directory}-copy`, directory);
+  // The copy passes verification.
+  assert.equal((await runConclave(['data', 'verify', directory])).code, 0);
+
+  // The leader detects the rollback. The member must exit, or it could vote for a peer that lacks the writes.
+  const started = cluster.run(rolledBack);
+  await cluster
+    .member(leader)
+    .line(/has lost acknowledged entries: its disk has \d+ in term \d+, expected \d+/, waitTimeoutMs);
+  assert.deepEqual(await started.waitForExit(waitTimeoutMs), { code: 3, signal: null }, started.output());
+  assert.match(
+    started.output(),
+    /this disk has lost acknowledged entries, according to member \d, so this member must not vote/,
+  );
+  await cluster.kill(rolledBack);
+
+  // The quarantine is persistent: after a restart, the member exits before it contacts any peer.
+  const countRejections = (): number =>
+    cluster.member(leader).output().split('has lost acknowledged entries: its disk').length;
+  const rejections = countRejections();
+  const again = cluster.run(rolledBack);
+  assert.deepEqual(await again.waitForExit(waitTimeoutMs), { code: 3, signal: null }, again.output());
+  assert.match(again.output(), /has lost acknowledged entries, as member \d reported at \S+, and is quarantined/);
+  assert.match(again.output(), /`conclave member replace`/);
+  assert.equal(countRejections(), rejections, cluster.output());
+  await cluster.kill(rolledBack);
+  const verified = await runConclave(['data', 'verify', directory]);
+  assert.deepEqual([verified.code, verified.stdout], [1, '']);
+  assert.match(verified.stderr, /is quarantined/);
+  // The data can still be exported as a last resort.
+  const exported = await runConclave(['data', 'export', directory, `${directory}.snapshot`, '--json']);
+  assert.equal(exported.code, 0, exported.stderr);
+  assert.match(
+    exported.stderr,
+    /^conclave data: warning: this disk has lost acknowledged entries, as member \d reported/,
+  );
+  assert.equal((await runConclave(['snapshot', 'inspect', `${directory}.snapshot`])).code, 0);
+
+  // Two of three members are down, so writes must fail.
+  await assert.rejects(client.put('unconfirmed', '1', { timeoutMs: 2_000 }));
+
+  // The third member restores the quorum and catches up from the leader.
+  cluster.run(other);
+  assert.equal(await cluster.leader(), leader);
+  for (let index = 0; index < 20; index++)
+    assert.ok((await client.get(`new/${index}`)) !== null, `new/${index} is lost`);
+});

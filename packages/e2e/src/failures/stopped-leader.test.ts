@@ -1,0 +1,101 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { connect, type Lock } from '@conclave/client';
+import { assertHistory } from '@conclave/testkit/history/checkers';
+import { HistoryRecorder } from '@conclave/testkit/history/recorder';
+import { outlastTtl } from '@conclave/testkit/processes/outlast-ttl';
+import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
+import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { isNotApplied } from '@conclave/testkit/workers/key-client';
+
+const timeout = 60_000;
+/** Well above the duration of an election, so the session survives a leader change. */
+const ttlMs = 4_000;
+const reads = 64;
+
+test('a deposed leader that resumes serves no stale read and expires no live lease, even if reelected (etcd#15247)', {
+  timeout,
+}, async () => {
+  await using cluster = await TestCluster.start({ heartbeatMs: 40, electionMs: 400 });
+  const old = await cluster.leader();
+  const [follower = 0] = await cluster.followers();
+  const recorder = new HistoryRecorder();
+  // An idle client does not fail over, so its later reads queue up in the paused leader's socket.
+  await using reader = await connect({
+    endpoints: [cluster.endpoint(old)],
+    preferLeader: false,
+    identity: 'idempotency-key',
+  });
+  let hasFailedOver = false;
+  reader.on('state', (state) => {
+    hasFailedOver ||= state === 'reconnecting';
+  });
+  await using writer = await connect({ endpoints: [cluster.endpoint(follower)], preferLeader: false });
+  await using keeper = await connect({ endpoints: [cluster.endpoint(follower)], preferLeader: false });
+  await using session = await keeper.session({ ttlMs });
+  await using lock = await keeper.lock('kept', { session });
+  await keeper.put('ephemeral', 'alive', { session });
+  const recorded = recorder.client('writer');
+  const write = async (value: string): Promise<void> => {
+    const put = async (): Promise<{ rev: number }> => ({ rev: (await writer.put('k', value)).revision });
+    await recorded.record('put', 'k', { value }, put, isNotApplied);
+  };
+  const read = async (index: number): Promise<void> => {
+    const get = async (): Promise<{ value: string | null; rev: number }> => {
+      const { entry, revision } = await reader.read('k');
+      return { value: entry?.text() ?? null, rev: revision };
+    };
+    await recorder.client(`reader ${index}`).record('get', 'k', {}, get, isNotApplied);
+  };
+  await write('before');
+  await read(0);
+  // After one TTL, the session depends on renewals that only this leader has seen.
+  await outlastTtl(writer, ttlMs);
+
+  {
+    using _paused = cluster.pause(old);
+    await cluster.leader(old);
+    await write('after');
+    // The paused leader misses the renewals, so its own deadline for the session passes.
+    await outlastTtl(writer, ttlMs);
+    const results = Array.from({ length: reads }, async (_, index) => read(index + 1));
+    cluster.member(old).resume();
+    await Promise.all(results);
+  }
+  assert.equal(hasFailedOver, false, 'the reader failed over, so the old leader was not tested');
+  await cluster.ready(old);
+  await write('while another leads');
+  // The old leader must not reuse the deadlines of its earlier term when it is reelected.
+  await outlastTtl(writer, ttlMs);
+  await forceReelection(cluster, old, lock);
+  await write('at the end');
+  await read(reads + 1);
+  recorder.close();
+  assertHistory(recorder.records);
+
+  assert.equal(session.signal.aborted, false, String(session.signal.reason));
+  assert.equal((await reader.get('ephemeral'))?.text(), 'alive');
+  const guarded = await keeper.txn({ if: [lock.guard()], then: [{ put: 'guarded', value: 'yes' }] });
+  assert.equal(guarded.ok, true);
+});
+
+/**
+ * Pauses each leader in turn until member `id` wins an election. Back-to-back elections would starve the keepalives, so
+ * this waits for the lock to be confirmed in between. Waiting for the session would not be enough, because a reconnect
+ * renews the session before it confirms the lock.
+ */
+async function forceReelection(cluster: TestCluster, id: number, lock: Lock): Promise<void> {
+  for (let leader = await cluster.leader(); leader !== id; leader = await cluster.leader()) {
+    {
+      using _paused = cluster.pause(leader);
+      await cluster.leader(leader);
+    }
+    let left = lock.remainingMs();
+    const isConfirmed = (): boolean => {
+      const before = left;
+      left = lock.remainingMs();
+      return left > before;
+    };
+    await waitFor(isConfirmed, waitTimeoutMs, () => `the lock was not confirmed and has ${left} ms left`);
+  }
+}

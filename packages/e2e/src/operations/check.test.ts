@@ -1,0 +1,136 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { test } from 'node:test';
+import { ConclaveError } from '@conclave/client';
+import { runConclave } from '@conclave/testkit/processes/conclave-program';
+import { TestCluster } from '@conclave/testkit/processes/test-cluster';
+import { waitFor } from '@conclave/testkit/processes/wait-for';
+
+interface Report {
+  readonly ok: boolean;
+  readonly findings: readonly { readonly severity: string; readonly message: string; readonly runbook?: string }[];
+}
+
+test('check passes on a healthy cluster, and names the member and the runbook when one is down', {
+  timeout: 60_000,
+}, async () => {
+  await using cluster = await TestCluster.start();
+  const check = async (): Promise<Report & { readonly code: number | null }> => {
+    const { code, stdout } = await runConclave(['check', '--json'], { env: cluster.environment });
+    return { ...(JSON.parse(stdout) as Report), code };
+  };
+  // Members need about a second to exchange their status.
+  const healthy = await waitFor(
+    async () => {
+      const report = await check();
+      return report.ok ? report : null;
+    },
+    20_000,
+    () => cluster.output(),
+  );
+  assert.deepEqual(healthy, { code: 0, ok: true, findings: [] });
+  const [killed = 0] = await cluster.followers();
+  await cluster.kill(killed);
+  const degraded = await waitFor(
+    async () => {
+      const report = await check();
+      return report.ok ? null : report;
+    },
+    20_000,
+    () => cluster.output(),
+  );
+  assert.equal(degraded.code, 1);
+  assert.deepEqual([degraded.findings.length, degraded.findings[0]?.runbook], [1, 'member-down']);
+  assert.match(degraded.findings[0]?.message ?? '', new RegExp(`[Mm]ember ${killed}\\b`));
+});
+
+test('status and check report the real leader even if their only endpoint is partitioned', {
+  timeout: 90_000,
+}, async () => {
+  await using cluster = await TestCluster.start({ proxied: 'peers' });
+  const [isolated = 0, other = 0] = await cluster.followers();
+  const leader = await cluster.leader();
+  const cut = { forward: { cut: true }, backward: { cut: true } };
+  cluster.peerProxies.get(isolated)?.cut();
+  for (const id of [leader, other]) cluster.peerProxies.get(id)?.setFor(`${isolated}`, cut);
+  await using client = await cluster.connect();
+  const endpoints = ['--endpoints', cluster.endpoint(isolated)];
+  const reported = await waitFor(
+    async () => {
+      const { stdout } = await runConclave(['status', '--json', ...endpoints]);
+      const status = JSON.parse(stdout) as Status;
+      return status.views.find(({ member }) => member === isolated)?.leader === null ? status : null;
+    },
+    20_000,
+    () => cluster.output(),
+  );
+  assert.equal(reported.leader, leader);
+  assert.deepEqual(
+    reported.views.map((view) => [view.member, view.leader]),
+    cluster.ids.map((id) => [id, id === isolated ? null : leader]),
+  );
+  const plain = await runConclave(['status', ...endpoints]);
+  assert.match(plain.stdout, new RegExp(`leader ${leader}$`, 'm'));
+  assert.match(plain.stdout, new RegExp(`^member ${isolated} .* has no leader: it is partitioned`, 'm'));
+  const { code, stdout } = await runConclave(['check', '--json', ...endpoints]);
+  const { findings } = JSON.parse(stdout) as Report;
+  assert.equal(code, 1);
+  assert.deepEqual(
+    findings.filter(({ runbook }) => runbook === 'no-leader'),
+    [],
+  );
+  assert.match(findings.map(({ message }) => message).join('\n'), new RegExp(`Member ${isolated} .* has no leader`));
+  assert.equal((await client.put('k', 'v')).ok, true);
+});
+
+interface Status {
+  readonly leader: number | null;
+  readonly views: readonly { readonly member: number; readonly leader: number | null }[];
+}
+
+test('check does not report requested leadership transfers, so it cannot block a rolling restart', {
+  timeout: 60_000,
+}, async () => {
+  await using cluster = await TestCluster.start();
+  await using client = await cluster.connect();
+  // A rolling restart of five members takes up to five transfers.
+  for (let transfer = 0; transfer < 5; transfer++) {
+    await waitFor(
+      async () =>
+        client.transferLeader().then(
+          () => true,
+          // A new leader only transfers to a follower that has responded in its term.
+          (error: unknown) => (ConclaveError.is(error, 'UNAVAILABLE') ? null : Promise.reject(error)),
+        ),
+      20_000,
+      () => cluster.output(),
+    );
+  }
+  const settledFindings = await waitFor(
+    async () => {
+      const { stdout } = await runConclave(['check', '--json'], { env: cluster.environment });
+      const { findings } = JSON.parse(stdout) as Report;
+      // Members need about a second to exchange their status.
+      return findings.some(({ runbook }) => runbook === 'member-down') ? null : findings;
+    },
+    20_000,
+    () => cluster.output(),
+  );
+  assert.deepEqual(
+    settledFindings.filter(({ runbook }) => runbook === 'leader-changes'),
+    [],
+  );
+});
+
+test('bash completes commands, subcommands and options, but nothing after --', async () => {
+  const { stdout: completion } = await runConclave(['completion', 'bash']);
+  const complete = (...words: string[]): string[] => {
+    const script = `${completion}\nCOMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _conclave; echo "\${COMPREPLY[@]}"`;
+    const { stdout } = spawnSync('bash', ['-c', script, 'bash', 'conclave', ...words], { encoding: 'utf8' });
+    return stdout.trim().split(' ');
+  };
+  assert.deepEqual(complete('sna'), ['snapshot']);
+  assert.deepEqual(complete('snapshot', 'in'), ['inspect']);
+  assert.deepEqual(complete('lock', 'x', '--kill'), ['--kill-after-ms']);
+  assert.deepEqual(complete('lock', 'x', '--', '--kill'), ['']);
+});

@@ -1,0 +1,30 @@
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { addMember } from '@conclave/client/admin';
+import { type RunningMember, startMember } from '@conclave/server';
+import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
+import { stablePorts } from '@conclave/testkit/processes/stable-ports';
+import { waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
+import { waitFor } from '@conclave/testkit/processes/wait-for';
+
+// A member that could not start would never receive the correction.
+test('a joined member restarts although the member table has addresses that it cannot listen on', async () => {
+  await using cluster = await SecureCluster.start();
+  const [clientUrl = '', peerUrl = ''] = (await stablePorts(2)).map((port) => `ws://127.0.0.1:${port}`);
+  const { id, token } = await addMember(cluster.admin, { clientUrl, peerUrl, role: 'learner' });
+  const options = { directory: join(cluster.directory.path, 'joined'), join: token, logLevel: 'silent' } as const;
+  const record = async ({ member }: RunningMember, urls: { clientUrl: string; peerUrl: string }): Promise<void> => {
+    await cluster.admin.perform({ type: 'memberUpdate', member: id, name: null, ...urls });
+    await waitFor(
+      () => member.keys.size === 2 && member.members.some((recorded) => recorded.clientUrl === urls.clientUrl),
+      waitTimeoutMs,
+      () => `member ${id} did not receive ${urls.clientUrl}`,
+    );
+  };
+  {
+    await using joined = await startMember(options);
+    await record(joined, { clientUrl: 'ws://192.0.2.1:1', peerUrl: 'ws://127.0.0.1:1' });
+  }
+  await using restarted = await startMember(options);
+  await record(restarted, { clientUrl, peerUrl });
+});

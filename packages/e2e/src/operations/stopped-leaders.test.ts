@@ -1,0 +1,52 @@
+// A leader transfers leadership before it shuts down, so the cluster does not wait for an election timeout.
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { connect } from '@conclave/client';
+import { clusterHealth } from '@conclave/client/admin';
+import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
+
+let cluster: TestCluster;
+
+before(async () => {
+  cluster = await TestCluster.start();
+});
+after(async () => cluster?.[Symbol.asyncDispose]());
+
+for (const signal of ['SIGTERM', 'SIGINT'] as const) {
+  test(`a leader transfers leadership on ${signal} without failing a write or losing a lock`, async () => {
+    const stopped = await cluster.leader();
+    await using client = await cluster.connect();
+    await using lock = await client.lock('kept');
+    const process = cluster.member(stopped);
+    const running = new AbortController();
+    const end = process.waitForExit(waitTimeoutMs).finally(() => running.abort());
+    process.signal(signal);
+    while (!running.signal.aborted) await client.txn({ if: [lock.guard()], then: [{ put: 'k', value: signal }] });
+    await end;
+    const next = await cluster.leader(stopped);
+    // Only the new leader itself knows why it was elected.
+    await using witness = await connect({ endpoints: [cluster.endpoint(next)], preferLeader: false });
+    const { terms } = await clusterHealth(witness);
+    assert.equal(terms.findLast(({ leader }) => leader === next)?.cause, 'transferred', JSON.stringify(terms));
+    assert.equal(lock.signal.aborted, false);
+    cluster.run(stopped);
+    await cluster.ready(stopped);
+  });
+}
+
+test('no write fails during a rolling restart', async () => {
+  await using client = await cluster.connect();
+  const restarting = new AbortController();
+  const writes = (async () => {
+    while (!restarting.signal.aborted) await client.put('k', 'v');
+  })();
+  for (const id of cluster.ids) {
+    const process = cluster.member(id);
+    process.signal('SIGTERM');
+    await process.waitForExit(waitTimeoutMs);
+    cluster.run(id);
+    await cluster.ready(id);
+  }
+  restarting.abort();
+  await writes;
+});

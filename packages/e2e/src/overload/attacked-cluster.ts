@@ -1,0 +1,57 @@
+// Promise P6 against real members: whatever one client does, the requests of others succeed within their default
+// deadlines, the leader stays leader, and the memory of members stays bounded. `npm run bench -- hostile` reports
+// the latencies.
+import assert from 'node:assert/strict';
+import { Attacker } from '@conclave/testkit/attacks/attacker';
+import { OrdinaryClient } from '@conclave/testkit/attacks/ordinary-client';
+import { residentMemory } from '@conclave/testkit/attacks/resident-memory';
+import { attackDuring, fillStore, type TrialOptions } from '@conclave/testkit/attacks/trial';
+import { TestCluster } from '@conclave/testkit/processes/test-cluster';
+
+/** Resident memory that no member may exceed. At rest it takes about 130 MB. */
+const maxMemberBytes = 600_000_000;
+/** The 2,500 connections of `parked-frames` each hold about 160 KB of input, which no shared limit covers. */
+const maxParkedBytes = 750_000_000;
+const maxRestingBytes = 230_000_000;
+/** How long the ordinary client runs during each attack. */
+const seconds = 1.5;
+
+/** Starts a cluster with data for the attacks to read. */
+export async function startTarget(): Promise<TestCluster> {
+  // The election timeout is far above the delays of a busy machine, and far below those of a successful attack.
+  const cluster = await TestCluster.start({ heartbeatMs: 100, electionMs: 3_000 });
+  await fillStore(cluster);
+  return cluster;
+}
+
+/** A cluster and an attacker that the tests of one file share. Both start with the first attack. */
+export class AttackedCluster implements AsyncDisposable {
+  #cluster: TestCluster | null = null;
+  #attacker: Attacker | null = null;
+
+  /** Asserts that an ordinary client can connect and work during an attack, and that the members are unharmed. */
+  async assertServesOthers(options: TrialOptions): Promise<void> {
+    const cluster = await this.#restedCluster();
+    this.#attacker ??= await Attacker.start();
+    const visit = async () => OrdinaryClient.visit(cluster.endpoints, seconds);
+    const { counts, elections, ended, peakBytes, result } = await attackDuring(cluster, this.#attacker, options, visit);
+    assert.deepEqual({ failures: result.failures, elections, ended }, { failures: [], elections: 0, ended: [] });
+    const maxBytes = options.attack === 'parked-frames' ? maxParkedBytes : maxMemberBytes;
+    assert.ok(peakBytes < maxBytes, `a member took ${peakBytes} bytes, the limit is ${maxBytes}`);
+    assert.ok((counts['connections'] ?? 0) > 0, `the attack did nothing: ${JSON.stringify(counts)}`);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#attacker?.[Symbol.dispose]();
+    await this.#cluster?.[Symbol.asyncDispose]();
+  }
+
+  /** Processes keep freed memory for a while, and one attack must not count against the next. */
+  async #restedCluster(): Promise<TestCluster> {
+    const used = this.#cluster;
+    if (used?.ids.every((id) => residentMemory(used.member(id).pid).bytes < maxRestingBytes)) return used;
+    await used?.[Symbol.asyncDispose]();
+    this.#cluster = await startTarget();
+    return this.#cluster;
+  }
+}

@@ -1,0 +1,46 @@
+// Packs the public packages as `npm run pack` does, and runs the printed command in a project outside the workspace.
+import { execFileSync } from 'node:child_process';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { root, workspacePackages } from '@conclave/tooling/workspace';
+
+interface Manifest {
+  readonly private?: boolean;
+  readonly packageManager?: string;
+}
+
+export const publicPackages: readonly string[] = workspacePackages()
+  .map(({ name }) => name)
+  .filter((name) => manifestOf(join(root, 'packages', name)).private !== true);
+
+/** Creates the project in `folder`. Third-party dependencies come from the registry, as they do for users. */
+export function installPacked(folder: string): void {
+  const tarballs = join(folder, 'tarballs');
+  run(join(root, 'node_modules/.bin/tsc'), ['-b'], root);
+  const installCommand = run(process.execPath, ['packages/tooling/bin/pack.mjs', tarballs], root).trim();
+  writeFileSync(join(folder, 'package.json'), JSON.stringify({ name: 'blank', private: true, type: 'module' }));
+  run('sh', ['-c', `${installCommand} --prefer-offline --ignore-scripts --no-audit --no-fund`], folder);
+}
+
+/** Installs Jest, vitest and TypeScript 5 in `folder`. Downloads them unless pnpm has cached them. */
+export function installConsumerTools(folder: string): void {
+  cpSync(join(root, 'packages/e2e/consumer-tools'), folder, { recursive: true });
+  const { packageManager = '' } = manifestOf(root);
+  run('npx', ['--yes', packageManager, 'install', '--frozen-lockfile', '--ignore-scripts'], folder);
+}
+
+function manifestOf(folder: string): Manifest {
+  return JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Manifest;
+}
+
+/** Runs a command and returns its stdout. On failure, throws an error that contains all its output. */
+export function run(command: string, args: readonly string[], cwd: string): string {
+  // Do not inherit the settings of the npm process that runs the tests.
+  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_/i.test(name)));
+  try {
+    return execFileSync(command, args, { cwd, env, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] });
+  } catch (error) {
+    const { stderr = '', stdout = '' } = error as { readonly stderr?: string; readonly stdout?: string };
+    throw new Error(`${command} ${args.join(' ')}\n${stdout}\n${stderr}`, { cause: error });
+  }
+}

@@ -1,0 +1,373 @@
+// Tests the public packages as users get them: packed, installed by npm, and used from a separate project.
+import assert from 'node:assert/strict';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { gzipSync } from 'node:zlib';
+import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/core';
+import { connect } from '@conclave/client';
+import { inspectLock } from '@conclave/client/admin';
+import { openBrowser } from '@conclave/testkit/processes/browser';
+import { Child } from '@conclave/testkit/processes/child';
+import { killIfRunning } from '@conclave/testkit/processes/family';
+import { requires } from '@conclave/testkit/processes/requires';
+import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
+import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { root } from '@conclave/tooling/workspace';
+import { build as esbuild, stop as stopEsbuild } from 'esbuild';
+import { publint } from 'publint';
+import { formatMessage } from 'publint/utils';
+import { build, createServer, type Rollup } from 'vite';
+import { installConsumerTools, installPacked, publicPackages, run } from './install.ts';
+import { readNamedSamples } from './samples.ts';
+
+const readyTimeoutMs = 60_000;
+const maxBundleBytes = 55_000;
+
+const directory = temporaryDirectory();
+/** A subfolder, so that it finds the tools that are installed in `directory`. */
+const project = join(directory.path, 'project');
+let cluster: Child | undefined;
+let endpoints: readonly string[];
+
+before(async () => {
+  installConsumerTools(directory.path);
+  installPacked(project);
+  cluster = npx('dev', '--json', '--port', '0', '--members', '1');
+  ({ endpoints } = JSON.parse(await cluster.line(/"event":"ready"/, readyTimeoutMs)) as { endpoints: string[] });
+  process.env['CONCLAVE_ENDPOINTS'] = endpoints.join();
+});
+
+after(async () => {
+  await stopEsbuild();
+  await cluster?.[Symbol.asyncDispose]();
+  directory[Symbol.dispose]();
+});
+
+function npx(...args: string[]): Child {
+  return new Child(['conclave', ...args], { program: 'npx', cwd: project });
+}
+
+const installed = (name: string): string => join(project, 'node_modules/@conclave', name);
+const entriesOf = (name: string): string[] => {
+  const { exports } = JSON.parse(readFileSync(join(installed(name), 'package.json'), 'utf8')) as {
+    readonly exports: object;
+  };
+  const paths = Object.keys(exports).filter((path) => path !== './package.json');
+  return paths.map((path) => `@conclave/${name}${path.slice(1)}`);
+};
+
+test('npx conclave dev starts a cluster, and plain JavaScript uses it', () => {
+  const program = `
+    import { connect } from '@conclave/client';
+    const client = await connect();
+    const lock = await client.lock('deploy');
+    const { ok } = await client.txn({ if: [lock.guard()], then: [{ put: 'release', value: '1.0.7' }] });
+    console.log(ok, (await client.get('release')).text());
+    await client.close();`;
+  writeFileSync(join(project, 'plain.js'), program);
+  assert.equal(run(process.execPath, ['plain.js'], project), 'true 1.0.7\n');
+});
+
+test('every entry point of every package can be imported and required', () => {
+  const entries = publicPackages.flatMap(entriesOf);
+  assert.ok(entries.includes('@conclave/client/testing'), entries.join());
+  const program = `for (const entry of ${JSON.stringify(entries)}) if (Object.keys(await import(entry)).length === 0) throw new Error(entry);`;
+  writeFileSync(join(project, 'entries.js'), program);
+  run(process.execPath, ['entries.js'], project);
+  run(process.execPath, ['--eval', `for (const entry of ${JSON.stringify(entries)}) require(entry);`], project);
+});
+
+/** Writes the code samples of the docs into the project. A first line such as `// name.ts` sets the file name. */
+function writeSamples(): string[] {
+  const pages = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' }).filter(
+    (name) => name.endsWith('.md') && !name.startsWith('reference/sdk/'),
+  );
+  return ['README.md', 'packages/client/README.md', ...pages.map((name) => `docs/${name}`)].flatMap((page, i) => {
+    const blocks = [
+      ...readFileSync(join(root, page), 'utf8').matchAll(/```ts\n(?:\/\/ (?<file>\S+\.ts)\n)?(?<code>[^]*?)```/g),
+    ];
+    return blocks.flatMap(({ groups }, block) => {
+      const { code = '', file = `example-${i}-${block}.ts` } = groups ?? {};
+      if (!code.includes("from '@conclave/client")) return [];
+      mkdirSync(dirname(join(project, file)), { recursive: true });
+      writeFileSync(join(project, file), code);
+      return [file];
+    });
+  });
+}
+
+test('the packages type-check with node16 and bundler resolution, and so do the samples in the docs', () => {
+  const entries = publicPackages.flatMap(entriesOf);
+  const uses = `
+    import { connect, type StandardSchema } from '@conclave/client';
+    export async function perSecond(schema: StandardSchema<{ perSecond: number }>): Promise<number> {
+      await using client = await connect({ endpoints: ['ws://127.0.0.1:7401'] });
+      const { results } = await client.txn({ then: [{ get: 'k' }, { put: 'k', value: 'v' }] });
+      const found: string | undefined = results[0]?.text();
+      const limits = await client.config('limits', schema);
+      return limits.value.perSecond + (found?.length ?? 0);
+    }`;
+  const imports = entries.map((entry, i) => `import * as entry${i} from '${entry}';`);
+  const all = `${imports.join('\n')}\nexport const entries = [${entries.map((_, i) => `entry${i}`).join()}];`;
+  writeFileSync(join(project, 'uses.ts'), uses);
+  writeFileSync(join(project, 'all.ts'), all);
+  const common = {
+    strict: true,
+    noEmit: true,
+    skipLibCheck: false,
+    allowImportingTsExtensions: true,
+    target: 'es2022',
+    lib: ['es2023', 'esnext.disposable', 'dom'],
+  };
+  const projects = {
+    // The server packages need the Node.js types.
+    node16: {
+      module: 'node16',
+      types: ['node'],
+      typeRoots: [join(root, 'node_modules/@types')],
+      files: ['uses.ts', 'all.ts', ...new Set(writeSamples())],
+    },
+    bundler: { module: 'esnext', moduleResolution: 'bundler', types: [], files: ['uses.ts'] },
+  };
+  for (const [name, { files, ...options }] of Object.entries(projects)) {
+    const config = `tsconfig.${name}.json`;
+    writeFileSync(join(project, config), JSON.stringify({ compilerOptions: { ...common, ...options }, files }));
+    run(join(root, 'node_modules/.bin/tsc'), ['--project', config], project);
+  }
+});
+
+test('Vite bundles the whole client into less than 55,000 gzipped bytes', async (context) => {
+  writeFileSync(join(project, 'page.js'), `export * from '@conclave/client';`);
+  const built = (await build({
+    root: project,
+    logLevel: 'error',
+    build: { write: false, rollupOptions: { input: 'page.js', preserveEntrySignatures: 'strict' } },
+  })) as Rollup.RollupOutput;
+  assert.equal(built.output.length, 1);
+  const bytes = gzipSync(built.output[0].code, { level: 9 }).length;
+  context.diagnostic(`${bytes} bytes gzipped`);
+  assert.ok(bytes > 10_000 && bytes < maxBundleBytes, `${bytes} bytes`);
+});
+
+test('publint finds nothing in any package, and attw nothing in the client', async () => {
+  for (const name of publicPackages) {
+    const manifest = JSON.parse(readFileSync(join(installed(name), 'package.json'), 'utf8')) as Record<string, unknown>;
+    const { messages } = await publint({ pkgDir: installed(name), pack: false });
+    const found = messages.map((message) => `${name}: ${formatMessage(message, manifest, { color: false })}`);
+    assert.deepEqual(found, []);
+  }
+  const tarballs = join(project, 'tarballs');
+  const tarball = readdirSync(tarballs).find((file) => file.startsWith('conclave-client-')) ?? '';
+  const checked = await checkPackage(createPackageFromTarballData(readFileSync(join(tarballs, tarball))));
+  assert.ok(checked.types !== false, 'it has types');
+  // attw assumes Node.js 16, which cannot require an ES module. The tests below compile and run CommonJS projects.
+  const problems = checked.problems.filter(({ kind }) => kind !== 'CJSResolvesToESM');
+  assert.deepEqual(problems, []);
+});
+
+/** Creates a folder of the project with its own module type, and returns its path. */
+function createApp(name: string, type: 'module' | 'commonjs', files: Readonly<Record<string, string>>): string {
+  const folder = join(project, name);
+  mkdirSync(folder);
+  writeFileSync(join(folder, 'package.json'), JSON.stringify({ type }));
+  for (const [file, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, file)), { recursive: true });
+    writeFileSync(join(folder, file), text);
+  }
+  return folder;
+}
+
+const tool = (name: string): string => join(directory.path, 'node_modules/.bin', name);
+
+/** Uses every public entry point of the SDK, against the real cluster and an in-memory one. */
+const application = `
+  import { type Client, ConclaveError, connect } from '@conclave/client';
+  import { grantLease } from '@conclave/client/admin';
+  import { fileCache } from '@conclave/client/file-cache';
+  import { configHistory } from '@conclave/client/history';
+  import { once } from '@conclave/client/jobs';
+  import { createTestCluster } from '@conclave/client/testing';
+
+  async function use(client: Client): Promise<string | undefined> {
+    await client.withLock('tools', async () => client.put('config/tools', '1'));
+    await once(client, 'tools', () => 1);
+    await configHistory(client, 'tools');
+    const error = await grantLease(client, { ttlMs: -1 }).catch((cause: unknown) => cause);
+    if (!(error instanceof ConclaveError)) throw new Error('the SDK was loaded twice');
+    return (await client.get('config/tools'))?.text();
+  }
+
+  export async function main(): Promise<string> {
+    await using client = await connect();
+    const cluster = await createTestCluster({ members: 1 });
+    const inMemory = await use(await cluster.process().connect());
+    await cluster.close();
+    return \`\${await use(client)} \${inMemory} \${await fileCache('missing').load()}\`;
+  }`;
+const expected = '1 1 null';
+const programFiles = { 'main.ts': `${application}\nvoid main().then(console.log);` };
+const testFiles = (runner: string): Record<string, string> => ({
+  'main.ts': application,
+  'main.test.ts': `
+    import { expect, test } from '${runner}';
+    import { main } from './main';
+    test('main', async () => expect(await main()).toBe('${expected}'), ${readyTimeoutMs});`,
+});
+
+for (const [type, module, resolution] of [
+  ['module', 'nodenext', 'nodenext'],
+  ['commonjs', 'nodenext', 'nodenext'],
+  ['commonjs', 'commonjs', 'node10'],
+] as const) {
+  test(`TypeScript 5 compiles a ${type} project with ${resolution} resolution, and it runs`, () => {
+    const app = createApp(`tsc-${type}-${resolution}`, type, programFiles);
+    const options = ['--strict', '--target', 'es2022', '--lib', 'es2022', '--types', 'node'];
+    // An earlier test has checked the declaration files with modern resolution.
+    if (resolution !== 'node10') options.push('--skipLibCheck');
+    run(tool('tsc'), [...options, '--module', module, '--moduleResolution', resolution, 'main.ts'], app);
+    assert.equal(run(process.execPath, ['main.js'], app).trim(), expected);
+  });
+}
+
+for (const [format, file] of [
+  ['cjs', 'bundle.cjs'],
+  ['esm', 'bundle.mjs'],
+] as const) {
+  test(`an esbuild bundle for Node.js in ${format} format runs without node_modules`, async () => {
+    const app = createApp(`esbuild-${format}`, 'module', programFiles);
+    using empty = temporaryDirectory();
+    const { warnings } = await esbuild({
+      entryPoints: [join(app, 'main.ts')],
+      outfile: join(empty.path, file),
+      bundle: true,
+      platform: 'node',
+      target: 'node20',
+      format,
+    });
+    assert.deepEqual(warnings, []);
+    assert.equal(run(process.execPath, [file], empty.path).trim(), expected);
+  });
+}
+
+test('vitest needs no configuration', () => {
+  run(tool('vitest'), ['run'], createApp('vitest', 'module', testFiles('vitest')));
+});
+
+test('Jest works with the documented configuration, and without it the error names the settings', () => {
+  const cache = `--cacheDirectory=${join(directory.path, 'jest-cache')}`;
+  const bare = createApp('jest-bare', 'commonjs', { 'bare.test.js': `require('@conclave/client');` });
+  assert.throws(() => run(tool('jest'), [cache], bare), /Jest must transform it: set transform and transformIgnore/);
+  const files = { ...testFiles('@jest/globals'), ...readNamedSamples('packages/client/README.md') };
+  run(tool('jest'), [cache], createApp('jest', 'commonjs', files));
+});
+
+test('the CLI, the npm scripts and the SDK name the Node.js versions that they need', () => {
+  const runAs = (version: string, ...args: string[]): string => {
+    const preload = `data:text/javascript,Object.defineProperty(process.versions,'node',{value:'${version}'})`;
+    return run(process.execPath, ['--import', preload, ...args], project);
+  };
+  const message = /needs Node\.js 20\.19\+ or 22\.12\+/;
+  const cli = [join(installed('cli'), 'bin/conclave.js'), 'version'];
+  for (const version of ['18.20.5', '20.18.3', '21.7.3', '22.11.0'])
+    assert.throws(() => runAs(version, ...cli), message);
+  for (const version of ['20.19.0', '22.12.0', '24.0.0']) runAs(version, ...cli);
+  assert.throws(() => runAs('22.11.0', join(root, 'packages/tooling/bin/prepare.mjs')), message);
+  assert.throws(() => runAs('18.20.5', '--input-type=module', '--eval', 'import "@conclave/client"'), message);
+  const withoutRequire = ['--no-experimental-require-module', '--eval', 'require("@conclave/client")'];
+  assert.throws(() => run(process.execPath, withoutRequire, project), message);
+});
+
+async function waitUntilGone(child: Child): Promise<void> {
+  await waitFor(
+    () => child.runningPids.length === 0,
+    readyTimeoutMs,
+    () => child.output(),
+  );
+}
+
+for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
+  test(`${signal} to npx removes a waiter, stops a command that ignores SIGTERM, and releases the lock`, async () => {
+    await using client = await connect();
+    const script = 'trap "echo terminated" TERM; echo started; while :; do sleep 1; done';
+    await using holder = npx('lock', signal, '--ttl-ms', '300000', '--kill-after-ms', '1000', '--', 'sh', '-c', script);
+    await holder.line(/^started$/, readyTimeoutMs);
+    await using waiter = npx('lock', signal, '--ttl-ms', '300000', '--', 'true');
+    await waitFor(
+      async () => (await inspectLock(client, signal))?.waiting === 1,
+      readyTimeoutMs,
+      () => waiter.output(),
+    );
+    for (const child of [waiter, holder]) {
+      process.kill(child.pid, signal);
+      // Where sh is bash, SIGTERM reaches the command, and npx waits for it.
+      if (child === holder) await holder.line(/^terminated$/, readyTimeoutMs).then(() => killIfRunning(holder.pid));
+      await waitUntilGone(child);
+    }
+    assert.notEqual(await client.tryLock(signal), null);
+  });
+}
+
+test('a command that was started in the background outlives npm, and keeps its umask', async () => {
+  const script = (name: string, launcher: string): string =>
+    `umask 022; nohup ${launcher} lock ${name} -- sh job.sh ${name} & until [ -e ${name} ]; do sleep 0.1; done`;
+  const scripts = { direct: script('direct', 'conclave'), nested: 'sh nested.sh', npx: script('npx', 'npx conclave') };
+  const app = createApp('background', 'module', {
+    'package.json': JSON.stringify({ scripts }),
+    'nested.sh': script('nested', 'conclave'),
+    // The last pause spans several checks of the launcher.
+    'job.sh': 'touch "$1"; until [ -e "$1.exited" ]; do sleep 0.1; done; sleep 1; echo "survived $(umask)"',
+  });
+  await Promise.all(
+    Object.keys(scripts).map(async (name) => {
+      await using shell = new Child(['-c', `npm run ${name}; touch ${name}.exited`], { program: 'sh', cwd: app });
+      await shell.line(/^survived 0022$/, readyTimeoutMs);
+    }),
+  );
+});
+
+test('the application in getting-started.md does what the page says', {
+  skip: requires('chromium'),
+}, async (context) => {
+  const files = readNamedSamples('docs/guides/getting-started.md');
+  const status = files['web/status.ts']?.replace('connect()', `connect(${JSON.stringify({ endpoints })})`) ?? '';
+  const shop = createApp('shop', 'module', { ...files, 'web/status.ts': status, 'admin.token': 'secret' });
+  const tsx = ['--import', import.meta.resolve('tsx')];
+  const start = (file: string): Child => new Child([...tsx, file], { cwd: shop });
+  const conclave = (...args: string[]): string => run(join(project, 'node_modules/.bin/conclave'), args, shop);
+  assert.equal(run(process.execPath, [...tsx, 'hello.ts'], shop), 'hello\n');
+
+  await using leader = start('billing.ts');
+  await leader.line(/^created invoice 1$/, readyTimeoutMs);
+  await using successor = start('billing.ts');
+  await successor.line(/^waiting/, readyTimeoutMs);
+  await leader.kill();
+
+  await using api = start('api.ts');
+  await api.line(/^listening/, readyTimeoutMs);
+  conclave('config', 'set', 'flags', '{"sale":"yes"}');
+  await api.line(/^ignored invalid flags: /, readyTimeoutMs);
+  conclave('config', 'set', 'flags', '{"sale":true}');
+  await api.line(/^sale is now true$/, readyTimeoutMs);
+  const [url, ...response] = run(process.execPath, [...tsx, 'call.ts'], shop).split(' ');
+  assert.equal(response.join(' '), 'price: 80\n');
+  assert.match(conclave('list', 'services/'), new RegExp(`^services/api/\\d+\\s+${url}\n$`));
+
+  await using deploy = npx('lock', 'deploy', '--', 'sh', 'shop/deploy.sh');
+  await deploy.line(/^deploying with fence \d+$/, readyTimeoutMs);
+
+  const vite = await createServer({ root: join(shop, 'web'), logLevel: 'error', server: { port: 0 } });
+  context.after(async () => vite.close());
+  await vite.listen();
+  assert.equal((await fetch(`${vite.resolvedUrls?.local[0]}@fs${shop}/admin.token`)).status, 403);
+  await using browser = await openBrowser(join(directory.path, 'profile'));
+  const page = await browser.newPage();
+  await page.goto(vite.resolvedUrls?.local[0] ?? '');
+  await page.getByText('sale: true, instances: 1').waitFor();
+  api.signal('SIGINT');
+  conclave('config', 'set', 'flags', '{"sale":false}');
+  await page.getByText('sale: false, instances: 0').waitFor();
+
+  const invoice = await successor.line(/^created invoice/, readyTimeoutMs);
+  assert.ok(!leader.lines.some(({ text }) => text === invoice), `both instances ${invoice}`);
+});

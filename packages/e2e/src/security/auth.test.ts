@@ -1,0 +1,160 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { connect } from '@conclave/client';
+import { createToken, getAccessRules, inspectLock, revokeToken } from '@conclave/client/admin';
+import { adminSocketPath, restoreMember, startMember } from '@conclave/server';
+import { Child } from '@conclave/testkit/processes/child';
+import { conclave, conclaveArguments, readOutput, runConclave } from '@conclave/testkit/processes/conclave-program';
+import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
+import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
+import { waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
+import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { root } from '@conclave/tooling/workspace';
+
+const cwd = temporaryDirectory().path;
+const logs = temporaryDirectory().path;
+// The first test turns enforcement on, and the last one revokes the admin token.
+const cluster = await SecureCluster.start({
+  member: { enforceAccess: false, insecure: true, auditLog: join(logs, 'audit.log') },
+});
+after(async () => cluster[Symbol.asyncDispose]());
+const { admin, environment: env } = cluster;
+
+/** Runs a command line as the admin or with `token`, checks its exit code and returns its output. */
+async function run(line: string, expectedCode = 0, token?: string): Promise<string> {
+  const words = [...line.matchAll(/'([^']*)'|\S+/g)].map(([word, quoted]) => quoted ?? word);
+  const { code, stderr, stdout } = await runConclave(words, { cwd, env: { ...env, CONCLAVE_TOKEN: token } });
+  assert.equal(code, expectedCode, `${line}: ${stderr}`);
+  return `${stdout}\n${stderr}`;
+}
+
+test('enforce lists the members and admins, and changes nothing without confirmation', async () => {
+  await run('auth observe');
+  assert.match(await run('auth enforce', 2), /members +1: voter.*\nadmins +token \w+ of root[^]*--yes/);
+  assert.equal((await getAccessRules(admin)).mode, 'observe');
+  await run('auth enforce --yes');
+  assert.equal((await getAccessRules(admin)).mode, 'enforce');
+});
+
+test('commands present the token, and exit with 7 if it is refused or lacks a permission', async () => {
+  const token = await cluster.tokenFor('nobody');
+  for (const line of ['put a 1', 'check', 'lock a -- true', 'snapshot save denied', 'bench put --seconds 1']) {
+    assert.match(await run(line, 7, token), /nobody lacks the permission/);
+  }
+  assert.match(await run('status', 7, 'wrong'), /UNAUTHENTICATED[^]*--token-file/);
+  assert.match(await run(`get a --token-file ${token}`, 2), /must be a path, got a token$/);
+  assert.match(await run('auth token create nobody --role admin', 2), /all tokens of nobody have the roles \[nobody]/);
+});
+
+test('a watch ends when its token is revoked, and an admin can revoke their own token', async () => {
+  const { id, token } = await createToken(admin, 'watcher', { roles: ['admin'] });
+  writeFileSync(join(cwd, 'watcher.token'), token);
+  await using watch = conclave(['watch', 'a', '--token-file', 'watcher.token'], { cwd, env });
+  await waitFor(
+    () => cluster.member(1).member.stats.counts.watches > 0,
+    waitTimeoutMs,
+    () => readOutput(watch, 'stderr'),
+  );
+  assert.match(await run(`auth token revoke ${id}`, 0, token), /revoked/);
+  assert.equal((await watch.waitForExit(waitTimeoutMs)).code, 7);
+});
+
+test('a revocation lists the affected holds and waits, and --now ends only those', async () => {
+  await using app = await cluster.connect(await cluster.tokenFor('app', 'locks hold *'));
+  const ttl = { ttlMs: 300_000 };
+  const [kept] = await Promise.all([app.lock('kept', ttl), app.lock('lost', ttl), admin.lock('taken')]);
+  const waiting = assert.rejects(app.lock('taken', { session: await app.session() }));
+  await waitFor(
+    async () => (await inspectLock(admin, 'taken')).waiting > 0,
+    waitTimeoutMs,
+    () => 'no waiter',
+  );
+
+  assert.match(
+    await run("auth role set app 'locks hold kept'"),
+    /STATE\nlock +lost +app .* held.*\nlock +taken +app .* waiting\n$/,
+  );
+  assert.equal(await admin.tryLock('lost'), null);
+  await run("auth role set app 'locks hold kept' --now");
+  await waiting;
+  assert.notEqual(await admin.tryLock('lost'), null);
+  assert.equal(kept.signal.aborted, false);
+  await run('auth principal block app --now');
+  assert.notEqual(await admin.tryLock('kept'), null);
+});
+
+test('a restore with --revoke-tokens keeps the roles, and does not mix with a restore without it', async () => {
+  await run('snapshot save backup');
+  const url = 'ws://127.0.0.1:1';
+  const founding = { id: 1, cluster: 'restored', members: [{ id: 1, clientUrl: url, peerUrl: url }] };
+  const directory = join(cwd, 'without');
+  const output = await run(
+    `snapshot restore backup --revoke-tokens --json --data ${directory} --id 1 --cluster restored --member 1=${url},${url}`,
+  );
+  const plain = await restoreMember({ ...founding, file: join(cwd, 'backup'), directory: join(cwd, 'with') });
+  assert.match(output, /its clients must be restarted/);
+  assert.notEqual(JSON.parse(output.split('\n')[0] ?? '').clusterId, plain.clusterId);
+  await using _member = await startMember({
+    ...founding,
+    directory,
+    listen: '127.0.0.1:0',
+    listenPeer: '127.0.0.1:0',
+    logLevel: 'silent',
+  });
+  await using local = await connect({ endpoints: [`unix:${adminSocketPath(directory)}`] });
+  assert.deepEqual(await getAccessRules(local), { ...(await getAccessRules(admin)), index: 0, tokens: [] });
+});
+
+test('--data makes an admin of every administrative command', async () => {
+  const commands = ['status', 'check', 'cluster', 'member list', 'member update 1 --name one', 'snapshot save local'];
+  for (const command of commands) await run(`${command} --data ${cluster.optionsOf(1).directory}`, 0, 'invalid');
+  assert.match(await run(`status --data ${cwd} --endpoints ws://h:1`, 2), /--data cannot be combined with --endpoints/);
+});
+
+test('a member whose audit log fails raises an alarm and keeps serving', async () => {
+  rmSync(logs, { recursive: true });
+  await revokeToken(admin, (await createToken(admin, 'root')).id);
+  const { alarmMonitor } = cluster.member(1).member.stats;
+  await waitFor(
+    () => alarmMonitor.alarms.some(({ kind }) => kind === 'auditLog'),
+    waitTimeoutMs,
+    () => 'no alarm',
+  );
+  await admin.put('a', '1');
+  mkdirSync(logs);
+});
+
+test('quota shows usage and limits, and rejects flags that do not apply', async () => {
+  await admin.put('small/a', 'xyz');
+  assert.match(await run('quota set --prefix small/ --bytes 1KiB'), /small\/ +keys +1 +none\n.* bytes +10 +1024/);
+  assert.match(await run('quota list --principal root'), /root +connections +[1-9]\d* on member 1 +2000/);
+  assert.match(await run('quota set --prefix small/ --watches 1', 2), /--watches requires set --principal/);
+});
+
+test('every command and program in docs/operations/quotas.md and docs/operations/security.md works', async () => {
+  writeFileSync(join(cwd, 'provider.crt'), cluster.ca);
+  symlinkSync(join(root, 'node_modules'), join(cwd, 'node_modules'));
+  const pages = ['quotas.md', 'security.md'].map((name) => readFileSync(join(root, 'docs/operations', name), 'utf8'));
+  const page = pages
+    .join('')
+    .replaceAll('/var/lib/conclave/member', cluster.optionsOf(1).directory)
+    // The providers are unreachable here, so their keys are stored. identity-provider.test.ts covers fetching.
+    .replaceAll(/--(?:keys-url|keys-ca|bearer-file) \S+/g, '')
+    .replaceAll(/issuer set (?!web)\w+/g, '$& --keys provider.crt');
+  const program = [process.execPath, ...conclaveArguments([])].map((word) => `'${word}'`).join(' ');
+  const defaults = "```ts\nawait (await (await import('@conclave/client')).connect()).close();```";
+  for (const [, language, code = ''] of (defaults + page).matchAll(/```(sh|ts)\n([^]*?)```/g)) {
+    if (language === 'ts') writeFileSync(join(cwd, 'example.mts'), code);
+    await using child =
+      language === 'ts'
+        ? new Child(['--import', import.meta.resolve('tsx'), '--conditions=conclave-source', 'example.mts'], {
+            cwd,
+            env,
+          })
+        : new Child(['-ec', `conclave() { ${program} "$@"; }\n${code}`], { cwd, env, program: 'sh' });
+    assert.equal((await child.waitForExit(waitTimeoutMs)).code, 0, `${code}\n${readOutput(child, 'stderr')}`);
+  }
+  assert.equal(statSync(join(cwd, 'billing.token')).mode & 0o777, 0o600);
+});

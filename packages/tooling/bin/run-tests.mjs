@@ -1,0 +1,151 @@
+#!/usr/bin/env node
+// Usage: npm run test:only -- [--slow] [--file-seconds N] [PART | FILE]...
+//
+// Runs the fast tests, or with --slow the others (see slow-tests.mjs). With arguments, runs every test file whose path
+// contains a PART, and each FILE given by absolute path. A failed file is retried once, alone. If it then passes, it is
+// listed as FLAKY and does not fail the run. The last line is `N passed, N failed, N skipped`.
+//
+// The run fails if a test fails, a file has no tests, or a test leaves a process running. With CONCLAVE_REQUIRE=all,
+// which CI sets, a skipped test also fails the run.
+//
+// Test processes inherit the Node.js flags of this process, which is how they load TypeScript sources.
+import { mkdtempSync, readdirSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { isAbsolute, join, relative } from 'node:path';
+import { parseArgs } from 'node:util';
+import { guard, guardDirectory } from '@conclave/testkit/processes/guardian';
+import { inSharedProcesses } from './shared-processes.mjs';
+import { isSlow } from './slow-tests.mjs';
+import { printFailure, root, runTestProcesses } from './test-processes.mjs';
+
+const requireAll = process.env.CONCLAVE_REQUIRE === 'all';
+
+/** Time limit for one test process, so that a hanging test fails the run. */
+const defaultFileSeconds = 5 * 60;
+const concurrency = 2;
+/** If more files fail, the build is considered broken and nothing is retried. Equals two full shared processes. */
+const maxRetriedFiles = 24;
+/** Time budget for retries. A retry that has already started runs until its own timeout. */
+const maxRetryMs = 10 * 60_000;
+const slowFilesShown = 10;
+
+const { positionals, values } = parseArgs({
+  allowPositionals: true,
+  options: { slow: { type: 'boolean', default: false }, 'file-seconds': { type: 'string' } },
+});
+const timeoutMs = Number(values['file-seconds'] ?? defaultFileSeconds) * 1_000;
+const parts = positionals.filter((argument) => !isAbsolute(argument));
+const explicitFiles = positionals.filter((argument) => isAbsolute(argument));
+const matchedFiles = readdirSync(join(root, 'packages'))
+  .flatMap((name) => ['src', 'testing'].flatMap((folder) => findTestFiles(join(root, 'packages', name, folder))))
+  .filter((file) => isSelected(relative(root, file)));
+
+/** The test processes and all their descendants. They are killed when this process ends, even by kill -9. */
+const { family } = guard();
+const directory = mkdtempSync(join(tmpdir(), 'conclave-tests-'));
+guardDirectory(directory);
+
+const started = performance.now();
+const runs = [...inSharedProcesses(matchedFiles, root, directory), ...explicitFiles.map(createSoloRun)];
+const firstOutcomes = await runTestProcesses(runs, { family, timeoutMs, concurrency });
+report(await retryFailed(firstOutcomes));
+
+function isSelected(path) {
+  return positionals.length === 0 ? isSlow(path) === values.slow : parts.some((part) => path.includes(part));
+}
+
+function createSoloRun(file) {
+  return { file, testFiles: [file] };
+}
+
+/**
+ * Retries each failed file once, alone. The new outcomes replace the first ones, so no test is counted twice.
+ *
+ * @param {Outcome[]} outcomes
+ * @returns {Promise<{ outcomes: Outcome[], flaky: Outcome[] }>} `flaky` has the failures that did not occur again.
+ */
+async function retryFailed(outcomes) {
+  const failures = outcomes.filter(isFailure);
+  const failed = [...new Set(failures.flatMap(({ files }) => files))];
+  const retried = await retryEach(failed);
+  const wasRetried = ({ files }) => files.every((file) => retried.has(file));
+  const latest = [...outcomes.filter((outcome) => !wasRetried(outcome)), ...[...retried.values()].flat()];
+  const flaky = [];
+  for (const failure of failures.filter(wasRetried)) {
+    const retryOutcomes = failure.files.flatMap((file) => retried.get(file));
+    if (retryOutcomes.some(isFailure)) continue;
+    if (
+      failure.test === null ||
+      retryOutcomes.some(({ result, test }) => result === 'passed' && test === failure.test)
+    ) {
+      flaky.push(failure);
+    } else {
+      printFailure(failure, 'failed, and was skipped or missing when its file was repeated');
+      latest.push(failure);
+    }
+  }
+  return { outcomes: latest, flaky };
+}
+
+/** Returns the new outcomes by file. Omits files that were not retried because a limit was reached. */
+async function retryEach(files) {
+  const retried = new Map();
+  if (files.length > maxRetriedFiles) {
+    console.log(`${files.length} files failed. None is repeated, because that is more than ${maxRetriedFiles}.`);
+    return retried;
+  }
+  const deadline = performance.now() + maxRetryMs;
+  for (const file of files) {
+    if (performance.now() > deadline) {
+      const remaining = files.length - retried.size;
+      console.log(
+        `${remaining} failed files are not repeated, because the others took ${maxRetryMs / 60_000} minutes.`,
+      );
+      break;
+    }
+    console.log(`Repeating ${relative(root, file)} alone.`);
+    retried.set(file, await runTestProcesses([createSoloRun(file)], { family, timeoutMs, concurrency: 1 }));
+  }
+  return retried;
+}
+
+function isFailure({ result }) {
+  return result === 'failed';
+}
+
+function report({ flaky, outcomes }) {
+  const count = (result) => outcomes.filter((outcome) => outcome.result === result).length;
+  const [passed, failed, skipped] = ['passed', 'failed', 'skipped'].map(count);
+  for (const { files, reason, result, test } of outcomes)
+    if (result === 'skipped') console.log(`SKIP ${relative(root, files[0])}: ${test}: ${reason}`);
+  if (runs.length > slowFilesShown) printSlowest(outcomes);
+  console.log(
+    `${matchedFiles.length + explicitFiles.length} files in ${((performance.now() - started) / 1000).toFixed(1)} s`,
+  );
+  for (const { files, test } of flaky) {
+    const others = files.length > 1 ? ` (or ${files.length - 1} others in its process)` : '';
+    console.log(`FLAKY: ${relative(root, files[0])}${others}, ${test ?? 'test process'}`);
+  }
+  if (passed === 0) console.error('no test passed, which is a failure');
+  console.log(`${passed} passed, ${failed} failed, ${skipped} skipped`);
+  process.exitCode = passed === 0 || failed > 0 || (requireAll && skipped > 0) ? 1 : 0;
+}
+
+function printSlowest(outcomes) {
+  const spentMs = new Map();
+  for (const { files, ms } of outcomes) spentMs.set(files[0], (spentMs.get(files[0]) ?? 0) + ms);
+  const slowest = [...spentMs].toSorted(([, a], [, b]) => b - a).slice(0, slowFilesShown);
+  for (const [file, ms] of slowest) console.log(`${(ms / 1000).toFixed(1).padStart(7)} s  ${relative(root, file)}`);
+}
+
+function findTestFiles(folder) {
+  try {
+    return readdirSync(folder, { recursive: true })
+      .filter((name) => name.endsWith('.test.ts'))
+      .map((name) => join(folder, name))
+      .toSorted();
+  } catch (error) {
+    if (error.code === 'ENOENT') return [];
+    throw error;
+  }
+}

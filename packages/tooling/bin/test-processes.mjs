@@ -1,0 +1,163 @@
+// Runs test files in child processes, prints each failure as it happens, and returns the outcome of each test.
+import { dirname, join, relative } from 'node:path';
+import { run } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { inspect } from 'node:util';
+import {
+  describeProcess,
+  familyOfTestFile,
+  findProcesses,
+  killFamily,
+  killIfRunning,
+} from '@conclave/testkit/processes/family';
+
+/**
+ * @typedef {object} TestRun One test process.
+ * @property {string} file The file that the process runs.
+ * @property {string[]} testFiles The test files in it: several if they share the process (shared-processes.mjs).
+ *
+ * @typedef {object} Outcome
+ * @property {string[]} files The test file. Several if a shared process failed, the most likely cause first.
+ * @property {string | null} test The name of the test, or null if the process failed outside of its tests.
+ * @property {'passed' | 'failed' | 'skipped' | null} result `null` for a suite or the parent of a failed subtest.
+ * @property {string} [reason] Why the test was skipped.
+ * @property {number} ms Duration of a top-level test. Zero for a subtest, because its parent includes it.
+ */
+
+export const root = join(dirname(fileURLToPath(import.meta.url)), '../../..');
+
+/** Time that processes started by a test have to exit after the last test process. */
+const lingerMs = 5_000;
+const maxNamesPrinted = 5;
+
+process.execArgv.push('--import', new URL('end-of-file.mjs', import.meta.url).href);
+
+/**
+ * Runs at most `concurrency` test processes at a time. They and their descendants belong to `family`. A process that a
+ * test leaves running is killed and counts as a failure.
+ *
+ * @param {readonly TestRun[]} runs
+ * @param {{ family: string, concurrency: number, timeoutMs: number }} options
+ * @returns {Promise<Outcome[]>}
+ */
+export async function runTestProcesses(runs, { family, concurrency, timeoutMs }) {
+  const waiting = [...runs];
+  const outcomes = [];
+  const work = async () => {
+    for (let next = waiting.shift(); next !== undefined; next = waiting.shift())
+      outcomes.push(...(await runTestProcess(next, family, timeoutMs)));
+  };
+  await Promise.all(Array.from({ length: concurrency }, work));
+  return [...outcomes, ...(await killLeakedProcesses(runs, family))];
+}
+
+async function runTestProcess({ file, testFiles }, family, timeoutMs) {
+  const outcomes = [];
+  /** Top-level tests that have no outcome yet. */
+  const unfinished = [];
+  /** Errors that occurred outside any test. */
+  const errors = [];
+  const filesOf = (test) => (testFiles.includes(test.file) ? [test.file] : testFiles);
+
+  for await (const { type, data } of run({ files: [file], timeout: timeoutMs })) {
+    if (type === 'test:stdout') process.stdout.write(data.message);
+    else if (type === 'test:stderr') process.stderr.write(data.message);
+    else if (type === 'test:diagnostic' && data.message.includes('asynchronous activity')) errors.push(data.message);
+    else if (data.name === file) {
+      // This event describes the process. Use `test:complete`, because `test:fail` is omitted if a test also failed.
+      const error = type === 'test:complete' ? data.details.error : undefined;
+      if (error === undefined || isExitOfFailedTest(error)) continue;
+      errors.push(describeExit(error));
+      if (error.failureType === 'testTimeoutFailure') killTestProcess(file, family);
+    } else if (type === 'test:enqueue' && data.nesting === 0) unfinished.push(data);
+    else if (type === 'test:pass' || type === 'test:fail') {
+      const index = unfinished.findIndex((test) => isSame(test, data));
+      if (index >= 0) unfinished.splice(index, 1);
+      const ms = data.nesting === 0 ? data.details.duration_ms : 0;
+      outcomes.push({ files: filesOf(data), test: data.name, ms, ...resultOf(type, data) });
+      if (outcomes.at(-1).result === 'failed') printFailure(outcomes.at(-1), formatError(data.details.error));
+    }
+  }
+
+  const untested = testFiles.filter(
+    (testFile) => !outcomes.some(({ files, result }) => result !== null && files.includes(testFile)),
+  );
+  if (unfinished.length > 0) errors.push(`no outcome of: ${formatNames(unfinished)}`);
+  if (errors.length === 0) return [...outcomes, ...untested.map((testFile) => fail([testFile], 'holds no test'))];
+  // Any file in the process can be the cause. List the unfinished ones first, as the most likely.
+  const suspects = new Set([...unfinished.flatMap(filesOf), ...untested, ...testFiles]);
+  return [...outcomes, fail([...suspects], errors.join('\n'))];
+}
+
+function isSame(test, other) {
+  return ['name', 'file', 'line', 'column'].every((key) => test[key] === other[key]);
+}
+
+function formatNames(tests) {
+  const names = tests.slice(0, maxNamesPrinted).map(({ name }) => name);
+  return `${names.join('; ')}${tests.length > names.length ? `; and ${tests.length - names.length} more` : ''}`;
+}
+
+function resultOf(type, { details, skip }) {
+  if (type === 'test:fail') return { result: details.error?.failureType === 'subtestsFailed' ? null : 'failed' };
+  if (details.type === 'suite') return { result: null };
+  if (skip === undefined) return { result: 'passed' };
+  return { result: 'skipped', reason: typeof skip === 'string' ? skip : 'no reason given' };
+}
+
+/** Prints and returns a failure of the process as a whole. */
+function fail(files, detail) {
+  const outcome = { files, test: null, result: 'failed', ms: 0 };
+  printFailure(outcome, detail);
+  return outcome;
+}
+
+export function printFailure({ files, test }, detail) {
+  const title = files.map((file) => relative(root, file)).join(', ');
+  console.log(`FAIL ${title}${test === null ? '' : `: ${test}`}\n${detail.replaceAll(/^/gm, '     ')}`);
+}
+
+/** Returns whether the exit code only reflects a failed test, which is already reported separately. */
+function isExitOfFailedTest({ exitCode, failureType }) {
+  return failureType === 'subtestsFailed' && exitCode === 1;
+}
+
+function describeExit(error) {
+  const { exitCode, signal } = error;
+  if (signal) return `the test process was killed by ${signal}`;
+  return exitCode ? `the test process exited with code ${exitCode}` : formatError(error);
+}
+
+function formatError(error) {
+  return inspect(error?.cause ?? error, { depth: 6 });
+}
+
+/** Kills a timed-out test process, which may be too busy to handle SIGTERM. Its descendants are killed with it. */
+function killTestProcess(file, family) {
+  for (const pid of findProcesses(family)) if (describeProcess(pid).split(' ').includes(file)) killIfRunning(pid);
+}
+
+/** Kills leaked processes and returns a failure for each test process that leaked one. */
+async function killLeakedProcesses(runs, family) {
+  const deadline = performance.now() + lingerMs;
+  while (findProcesses(family).length > 0 && performance.now() < deadline) await delay(20);
+  const leaked = findProcesses(family);
+  if (leaked.length === 0) return [];
+  const leaksByRun = runs.map(({ file, testFiles }) => ({
+    files: testFiles,
+    pids: findProcesses(family, familyOfTestFile(file)),
+  }));
+  const attributed = new Set(leaksByRun.flatMap(({ pids }) => pids));
+  leaksByRun.push({
+    files: runs.flatMap(({ testFiles }) => testFiles),
+    pids: leaked.filter((pid) => !attributed.has(pid)),
+  });
+  const outcomes = leaksByRun
+    .filter(({ pids }) => pids.length > 0)
+    .map(({ files, pids }) =>
+      fail(files, `left running by a test, and killed now:\n${pids.map(describeProcess).join('\n')}`),
+    );
+  await killFamily(family);
+  return outcomes;
+}
