@@ -1,4 +1,4 @@
-// `@conclave/client/admin`: access rules, quotas, leases, lock inspection, membership and monitoring.
+// `@conclave/client/admin`: access rules, quotas, leases, lock inspection, membership, backups and monitoring.
 
 /** The policy for how long history is kept. Change it with the `retentionSet` operation. */
 export type {
@@ -13,6 +13,7 @@ export type {
   Retention,
 } from '@conclave/protocol';
 export { type AuditEntry, type AuditTrailOptions, auditTrail } from './admin/audit-trail.ts';
+export { backup } from './admin/backup.ts';
 export {
   type GrantLeaseOptions,
   grantLease,
@@ -46,10 +47,13 @@ export {
   addMember,
   type ClusterRecord,
   connectedMember,
+  type LeaderTransfer,
   listMembers,
   type MemberRecord,
   setMemberRole,
+  transferLeader,
 } from './admin/members.ts';
+export { perform } from './admin/perform.ts';
 export {
   type GetQuotasOptions,
   getQuotas,

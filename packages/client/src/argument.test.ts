@@ -3,7 +3,18 @@ import { test } from 'node:test';
 import { runInNewContext } from 'node:vm';
 import { limitsSchema as anySchema } from '../testing/documents.ts';
 import { Harness } from '../testing/harness.ts';
-import { addMember, grantLease, inspectMember, listLeases, listLocks, revokeLease, revokeLock } from './admin.ts';
+import {
+  addMember,
+  backup,
+  grantLease,
+  inspectMember,
+  listLeases,
+  listLocks,
+  perform,
+  revokeLease,
+  revokeLock,
+  transferLeader,
+} from './admin.ts';
 import { checkOptions, integer, needsValue } from './argument.ts';
 import type { Client } from './client.ts';
 import { fileCache } from './file-cache.ts';
@@ -159,10 +170,13 @@ const wrongCalls: readonly (readonly [(client: Untyped, typed: Client) => unknow
   [(_, client) => keyHistory(client, 'n', { limit: '5' as never }), 'limit must be an integer from 1 to 1000, got "5"'],
   [(client) => client.on('stat', () => {}), 'event must be one of "state", "unauthenticated", got "stat"'],
   [(client) => client.on('state'), 'listener must be a function, got undefined'],
-  [(client) => client.transferLeader('2'), 'to must be an integer of at least 1, or null, got "2"'],
-  [(client) => client.perform(), 'operation must be an object, got undefined'],
+  [(_, client) => transferLeader(client, '2' as never), 'to must be an integer of at least 1, or null, got "2"'],
+  [(_, client) => perform(client, undefined as never), 'operation must be an object, got undefined'],
   [(client) => client.status({ timeoutMs: -1 }), 'timeoutMs must be a number of at least 0, got -1'],
-  [(client) => client.backup({ timeoutMs: Number.NaN }).next(), 'timeoutMs must be a number of at least 0, got NaN'],
+  [
+    (_, client) => backup(client, { timeoutMs: Number.NaN }).next(),
+    'timeoutMs must be a number of at least 0, got NaN',
+  ],
   [(_, client) => grantLease(client, { ttl: 5_000 } as never), 'unknown option ttl: did you mean ttlMs?'],
   [(_, client) => revokeLease(client, '5' as never), 'lease must be an integer of at least 1, got "5"'],
   [
@@ -265,7 +279,7 @@ test('violations of protocol limits are reported as ConclaveError', async (conte
   await assert.rejects(client.mirror(long), tooLarge);
   await assert.rejects(client.get(long), { ...tooLarge, message: 'key must have 1 to 4096 bytes, got 5000' });
   await assert.rejects(client.put('k', new Uint8Array(2 ** 20 + 1)), { ...tooLarge, details: { limit: 2 ** 20 } });
-  await assert.rejects(client.perform({ type: 'txn', compares: 5 } as never), { code: 'INVALID_ARGUMENT' });
+  await assert.rejects(perform(client, { type: 'txn', compares: 5 } as never), { code: 'INVALID_ARGUMENT' });
   // None of these errors dropped the connection.
   assert.equal(client.state, 'ready');
 });

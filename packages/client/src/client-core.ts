@@ -59,13 +59,11 @@ export class ClientCore {
   readonly waitForReady: boolean;
   /** Number of running `watchStats` iterations. */
   statsSubscribers = 0;
-  /** Number of running backups. */
-  backups = 0;
   readonly #usesImplicitSession: boolean;
   readonly #livenessProbe: LivenessProbe;
-  /** Resolves with `null` at the first welcome, or with the error once every endpoint has rejected the client. */
   readonly #hasCredentials: boolean;
   readonly #usesTls: boolean;
+  /** Resolves with `null` at the first welcome, or with the error once every endpoint has rejected the client. */
   readonly #firstConnection = createDeferred<ConclaveError | null>();
   #onRefused: (() => void) | null = null;
   #cancelOutageReport: Cancel | null = null;
@@ -128,8 +126,6 @@ export class ClientCore {
     this.watches = new Watches(environment, this.link, this.exchange);
     for (const listener of [this.#livenessProbe, this.sessions, this.exchange, this.watches])
       this.link.addListener(listener);
-    // A move would fail a backup and repeat statistics.
-    this.link.addListener({ canMove: () => this.backups + this.statsSubscribers === 0 });
   }
 
   get isClosed(): boolean {

@@ -1,6 +1,6 @@
-import { type ClientMutation, type ClusterStatus, isQuery, type Query, type Result } from '@conclave/protocol';
-import { callback, check, checkOptions, integer, object, orNull, type Rule, type Rules } from './argument.ts';
-import { type CallOptions, callRules, type WriteOptions, writeRules } from './call.ts';
+import type { ClusterStatus } from '@conclave/protocol';
+import { callback, check, checkOptions, type Rule } from './argument.ts';
+import { type CallOptions, callRules, type WriteOptions } from './call.ts';
 import type { Client } from './client.ts';
 import type { ClientCore, ClientEvents } from './client-core.ts';
 import {
@@ -14,12 +14,11 @@ import {
 import type { StandardSchema } from './config/standard-schema.ts';
 import { type Election, ElectionHandle } from './election/election.ts';
 import type { Unsubscribe } from './emitter.ts';
-import type { ResultOf } from './exchange/exchange.ts';
 import { type Announcement, type AnnounceOptions, announce } from './keys/announcement.ts';
 import type { Entry } from './keys/entry.ts';
 import type { Key, KeySpace, Selector } from './keys/key-space.ts';
 import { type Listing, type ListOptions, list } from './keys/list.ts';
-import { get, type ReadOptions, type ReadResult, type ReadSinceOptions, read, readRules } from './keys/read.ts';
+import { get, type ReadOptions, type ReadResult, type ReadSinceOptions, read } from './keys/read.ts';
 import { type TxnDone, type TxnRequest, type TxnStep, txn } from './keys/txn.ts';
 import {
   type CompareFailed,
@@ -61,7 +60,6 @@ const clientRule: Rule = {
   expected: 'a client created by connect()',
   accepts: (value) => internals.has(value as Client),
 };
-const performRules: Rules<WriteOptions & ReadOptions> = { ...readRules, ...writeRules };
 
 export function checkClient(client: Client): void {
   check('client', client, clientRule);
@@ -209,43 +207,6 @@ export class ClientHandle implements Client {
     checkOptions(options, callRules);
     const { status } = await this.#core.control('status', 'statusRequest', {}, options);
     return status;
-  }
-
-  async transferLeader(to: number | null = null, options: CallOptions = {}): Promise<{ readonly leader: number }> {
-    check('to', to, orNull(integer(1)));
-    checkOptions(options, callRules);
-    // A retry could move leadership a second time.
-    const { leaderId } = await this.#core.control('transferLeader', 'transferLeader', { to }, options, {
-      retry: false,
-    });
-    return { leader: leaderId };
-  }
-
-  async *backup(options: CallOptions = {}): AsyncGenerator<Uint8Array, void, void> {
-    checkOptions(options, callRules);
-    this.#core.backups++;
-    try {
-      for (let chunk = 0; ; chunk++) {
-        // A backup cannot continue on another connection.
-        const { bytes } = await this.#core.control('backup', 'backupRead', { chunk }, options, { retry: chunk === 0 });
-        if (bytes === null) return;
-        yield bytes;
-      }
-    } finally {
-      this.#core.backups--;
-    }
-  }
-
-  async perform<O extends ClientMutation | Query>(
-    operation: O,
-    options: WriteOptions & ReadOptions = {},
-  ): Promise<ResultOf<O['type']>> {
-    check('operation', operation, object);
-    checkOptions(options, performRules);
-    const result: Result = isQuery(operation)
-      ? (await this.#core.query<Query>(operation.type, operation, options)).result
-      : await this.#core.mutate<ClientMutation>(operation.type, operation, options);
-    return result as ResultOf<O['type']>;
   }
 
   async close(): Promise<void> {

@@ -1,11 +1,10 @@
-import type { ClientMutation, ClusterStatus, Query } from '@conclave/protocol';
+import type { ClusterStatus } from '@conclave/protocol';
 import type { CallOptions, WriteOptions } from './call.ts';
 import type { ClientEvents } from './client-core.ts';
 import type { Config, ConfigDocuments, ConfigOptions, ConfigSetOptions } from './config/config.ts';
 import type { StandardSchema } from './config/standard-schema.ts';
 import type { Election } from './election/election.ts';
 import type { Unsubscribe } from './emitter.ts';
-import type { ResultOf } from './exchange/exchange.ts';
 import type { Announcement, AnnounceOptions } from './keys/announcement.ts';
 import type { Entry, KeyEntry } from './keys/entry.ts';
 import type { Key, Selector } from './keys/key-space.ts';
@@ -150,24 +149,6 @@ export interface Client extends AsyncDisposable {
 
   /** Returns the connected member's view of the cluster. Works without a quorum. */
   status(options?: CallOptions): Promise<ClusterStatus>;
-  /**
-   * Transfers Raft leadership to member `to`, or by default to the most up-to-date voter. Writes are delayed during the
-   * transfer. Returns the ID of the new leader.
-   * @throws `INVALID_ARGUMENT` if there is no such voter.
-   * @throws `UNAVAILABLE` if the transfer did not complete. If `outcome` is `unknown`, leadership may still move.
-   */
-  transferLeader(to?: number | null, options?: CallOptions): Promise<{ readonly leader: number }>;
-  /**
-   * Streams a backup that contains every write acknowledged so far. Concatenate the chunks to get a file for `conclave
-   * snapshot`. `timeoutMs` applies to each chunk.
-   * @throws `UNAVAILABLE` if the connection is lost. Start the backup again.
-   */
-  backup(options?: CallOptions): AsyncGenerator<Uint8Array, void, void>;
-  /** Sends a raw protocol operation, such as a compaction. Ignores the namespace. */
-  perform<O extends ClientMutation | Query>(
-    operation: O,
-    options?: WriteOptions & ReadOptions,
-  ): Promise<ResultOf<O['type']>>;
 
   /**
    * Closes all sessions, waiting up to two seconds for the cluster, and disconnects. Calls that are still pending fail.

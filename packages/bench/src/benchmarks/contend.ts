@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, connect, type Session } from '@conclave/client';
+import { perform } from '@conclave/client/admin';
 import { DevCluster } from '../harness/dev-cluster.ts';
 import { formatNumber, formatTable, formatVerdict } from '../harness/format.ts';
 import { measureFor, type RunResult, warmUp } from '../harness/load.ts';
@@ -95,7 +96,7 @@ class Contention {
 
   async #sampleQueue(): Promise<void> {
     const name = { kind: 'lock', name: new TextEncoder().encode(lockName) } as const;
-    const { lock } = await this.#observer.perform({ type: 'lock', name });
+    const { lock } = await perform(this.#observer, { type: 'lock', name });
     this.fifo.queue(lock.queue.map(({ session }) => session));
   }
 }

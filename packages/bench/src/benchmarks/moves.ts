@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, connect } from '@conclave/client';
-import { inspectMember } from '@conclave/client/admin';
+import { inspectMember, transferLeader } from '@conclave/client/admin';
 import { formatNumber, formatTable, formatVerdict } from '../harness/format.ts';
 import { RunDirectory } from '../harness/machine.ts';
 import { conclave, ServerCluster } from '../harness/server-cluster.ts';
@@ -57,7 +57,7 @@ export async function measureMoves({ connections, directory, progress }: MovesOp
   const before = await readers.measure('before', sleep(steadyMs));
 
   progress('transferring the leadership');
-  const moving = operator.transferLeader().then(async ({ leader }) => waitForClients(operator, leader, connections));
+  const moving = transferLeader(operator).then(async ({ leader }) => waitForClients(operator, leader, connections));
   const phases = [before, await readers.measure('moving', moving), await readers.measure('after', sleep(steadyMs))];
   const [moved, failedReads] = [await moving, readers.failures];
   return { clients: connections, moved, failedReads, phases, met: moved === connections && failedReads === 0 };

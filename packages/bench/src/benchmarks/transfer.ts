@@ -1,6 +1,7 @@
 import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, connect } from '@conclave/client';
+import { transferLeader } from '@conclave/client/admin';
 import { formatNumber, formatTable, formatVerdict } from '../harness/format.ts';
 import { RunDirectory } from '../harness/machine.ts';
 import { ServerCluster, waitForCatchUp } from '../harness/server-cluster.ts';
@@ -78,7 +79,7 @@ export async function measureTransfers({ directory, rounds, progress }: Transfer
 async function trigger(event: Event, cluster: ServerCluster, operator: Client): Promise<number | null> {
   if (event === 'nothing') return null;
   if (event === 'leader transfer') {
-    await operator.transferLeader();
+    await transferLeader(operator);
     return null;
   }
   const { leader } = await operator.status();

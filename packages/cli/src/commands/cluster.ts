@@ -1,4 +1,5 @@
 import type { Retention } from '@conclave/client/admin';
+import { perform } from '@conclave/client/admin';
 import {
   base64Option,
   clientOptions,
@@ -83,7 +84,7 @@ async function show(parsed: Arguments): Promise<number> {
   await using survey = await surveyCluster(await parseTarget(parsed), timeoutMs);
   const { client, status } = survey;
   const history = { type: 'history', key: null, before: null, limit: 0 } as const;
-  const { oldest, retention } = await client.perform(history, { timeoutMs, consistency: 'local' });
+  const { oldest, retention } = await perform(client, history, { timeoutMs, consistency: 'local' });
   const { clusterId, incarnation, leaseReads, level } = status;
   if (parsed.flag('json')) {
     const retained = { oldest, ...jsonRetention(retention) };
@@ -147,9 +148,9 @@ async function set(parsed: Arguments): Promise<number> {
   const options = { timeoutMs: parseTimeout(parsed), ...parseReason(parsed) };
   return withClient(parsed, async (client) => {
     let changed = false;
-    if (leaseReads !== null) ({ changed } = await client.perform({ type: 'clusterSet', leaseReads }, options));
+    if (leaseReads !== null) ({ changed } = await perform(client, { type: 'clusterSet', leaseReads }, options));
     if (settingFlags.some((name) => name !== 'lease-reads'))
-      changed = (await client.perform(retentionSet, options)).changed || changed;
+      changed = (await perform(client, retentionSet, options)).changed || changed;
     if (parsed.flag('json')) printJson({ ...(leaseReads === null ? {} : { leaseReads }), changed });
     else if (leaseReads !== null && settingFlags.length === 1)
       console.log(`lease reads ${changed ? 'set to' : 'already'} ${onOrOff(leaseReads)}`);

@@ -1,3 +1,4 @@
+import { perform } from '@conclave/client/admin';
 import { clientOptions, parseReason, parseTimeout, reasonOption, withClient } from '../client.ts';
 import { type Command, parseInteger } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
@@ -31,7 +32,7 @@ export const compact: Command = {
     const options = { timeoutMs: parseTimeout(parsed), ...parseReason(parsed) };
     const revision = await withClient(parsed, async (client) => {
       const before = explicitRevision ?? Math.max(1, (await client.status(options)).revision - (keep ?? 0));
-      await client.perform({ type: 'compact', revision: before }, options);
+      await perform(client, { type: 'compact', revision: before }, options);
       return before;
     });
     if (parsed.flag('json')) printJson({ compacted: revision });

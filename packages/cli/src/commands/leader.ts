@@ -1,4 +1,5 @@
 import type { Client } from '@conclave/client';
+import { transferLeader } from '@conclave/client/admin';
 import { ConclaveError, clientOptions, parseTimeout, withClient } from '../client.ts';
 import { type Command, parseInteger } from '../command.ts';
 import { exitCode, UsageError } from '../exit.ts';
@@ -29,7 +30,7 @@ interface TransferResult {
 
 async function transfer(client: Client, to: number | null, timeoutMs: number): Promise<TransferResult> {
   try {
-    return { ...(await client.transferLeader(to, { timeoutMs })), wasLeader: false };
+    return { ...(await transferLeader(client, to, { timeoutMs })), wasLeader: false };
   } catch (error) {
     if (to === null || !ConclaveError.is(error, 'INVALID_ARGUMENT')) throw error;
     const { leader: leaderId, members } = await client.status({ timeoutMs });

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client, ClusterStatus } from '@conclave/client';
-import { addMember, listMembers, type MemberRecord, setMemberRole } from '@conclave/client/admin';
+import { addMember, listMembers, type MemberRecord, perform, setMemberRole } from '@conclave/client/admin';
 import type { Progress } from '@conclave/server';
 import { clientOptions, parseReason, parseTarget, parseTimeout, reasonOption, withClient } from '../client.ts';
 import { describeCatchUp, surveyCluster } from '../cluster-survey.ts';
@@ -156,7 +156,7 @@ async function update(parsed: Arguments): Promise<number> {
   }
   const operation = { type: 'memberUpdate', member: memberId, name, clientUrl, peerUrl } as const;
   const options = { timeoutMs: parseTimeout(parsed), ...parseReason(parsed) };
-  const { changed } = await withClient(parsed, async (client) => client.perform(operation, options));
+  const { changed } = await withClient(parsed, async (client) => perform(client, operation, options));
   if (parsed.flag('json')) printJson({ id: memberId, changed });
   else console.log(changed ? `member ${memberId} updated` : `member ${memberId} unchanged`);
   return exitCode.ok;

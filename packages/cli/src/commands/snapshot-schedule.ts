@@ -2,6 +2,7 @@ import { readdir, readFile, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { backup } from '@conclave/client/admin';
 import { makeDirectory, openOutputFile, temporaryPath } from '@conclave/output-file';
 import { testRestore } from '@conclave/server';
 import { writeSnapshotFile } from '@conclave/storage';
@@ -62,7 +63,7 @@ async function tryBackup(
   const name = `backup-${new Date().toISOString().replaceAll(/[-:.]/g, '')}.snapshot`;
   try {
     await using unverified = temporaryPath(join(directory, `.${name}.unverified`));
-    await withClient(parsed, async (client) => writeSnapshotFile(unverified.path, client.backup({ timeoutMs })));
+    await withClient(parsed, async (client) => writeSnapshotFile(unverified.path, backup(client, { timeoutMs })));
     const { saved } = await testRestore(unverified.path, parsed.text('scratch') ?? tmpdir());
     const file = join(directory, name);
     await rename(unverified.path, file);

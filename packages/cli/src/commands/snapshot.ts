@@ -1,4 +1,5 @@
 import { constants, setPriority } from 'node:os';
+import { backup } from '@conclave/client/admin';
 import { type InspectedSnapshot, inspectSnapshot, restoreMember } from '@conclave/server';
 import { type SnapshotSummary, StorageError, writeSnapshotFile } from '@conclave/storage';
 import { clientOptions, withClient } from '../client.ts';
@@ -111,7 +112,7 @@ async function save(parsed: Arguments, file: string): Promise<number> {
   const timeoutMs = parseChunkTimeout(parsed);
   const saved = await withProgress(parsed, async (onProgress) => {
     const written = await withClient(parsed, async (client) =>
-      writeSnapshotFile(file, client.backup({ timeoutMs }), (done, total) =>
+      writeSnapshotFile(file, backup(client, { timeoutMs }), (done, total) =>
         onProgress?.({ phase: 'saving', done, total, unit: 'bytes' }),
       ),
     );

@@ -2,9 +2,10 @@ import { type LeaseDescription, type LeaseKeysQuery, type LeaseKeysResult, wireL
 import { array, check, checkOptions, integer, type Rules } from '../argument.ts';
 import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
 import type { Client } from '../client.ts';
-import { checkClient, getCore } from '../client-handle.ts';
+import { getCore } from '../client-handle.ts';
 import { ConclaveError } from '../error.ts';
 import { ttlRule } from '../session/session.ts';
+import { perform } from './perform.ts';
 
 /** A lease or a session. */
 export interface LeaseInfo {
@@ -42,11 +43,10 @@ const listRules: Rules<ListLeasesOptions> = { ...callRules, after: integer(0) };
  * revoked or is not renewed for `ttlMs` (1,000 to 300,000).
  */
 export async function grantLease(client: Client, options: GrantLeaseOptions): Promise<number> {
-  checkClient(client);
   checkOptions(options, grantRules);
   const { ttlMs, ...call } = options;
   check('ttlMs', ttlMs, ttlRule);
-  const { lease } = await client.perform({ type: 'leaseGrant', ttlMs }, call);
+  const { lease } = await perform(client, { type: 'leaseGrant', ttlMs }, call);
   return lease;
 }
 
@@ -68,9 +68,8 @@ export async function renewLease(client: Client, lease: number, options: CallOpt
  * lease does not exist.
  */
 export async function revokeLease(client: Client, lease: number, options: WriteOptions = {}): Promise<boolean> {
-  checkClient(client);
   check('lease', lease, leaseId);
-  const { existed } = await client.perform({ type: 'leaseRevoke', lease }, options);
+  const { existed } = await perform(client, { type: 'leaseRevoke', lease }, options);
   return existed;
 }
 
@@ -80,9 +79,8 @@ export async function inspectLease(
   lease: number,
   options: CallOptions = {},
 ): Promise<LeaseInfo | null> {
-  checkClient(client);
   check('lease', lease, leaseId);
-  const result = await client.perform({ type: 'lease', lease }, options);
+  const result = await perform(client, { type: 'lease', lease }, options);
   return result.lease === null ? null : toLeaseInfo(result.lease);
 }
 
@@ -91,13 +89,13 @@ export async function* listLeases(
   client: Client,
   options: ListLeasesOptions = {},
 ): AsyncGenerator<LeaseInfo, void, void> {
-  checkClient(client);
   checkOptions(options, listRules);
   const { after: start = 0, ...call } = options;
   let after = start;
   for (;;) {
     const operation = { type: 'leases', after, limit: 0 } as const;
-    const page: { readonly leases: readonly LeaseDescription[]; readonly more: boolean } = await client.perform(
+    const page: { readonly leases: readonly LeaseDescription[]; readonly more: boolean } = await perform(
+      client,
       operation,
       call,
     );
@@ -136,12 +134,11 @@ export async function* listLeaseKeys(
   lease: number,
   options: CallOptions = {},
 ): AsyncGenerator<Uint8Array, void, void> {
-  checkClient(client);
   check('lease', lease, leaseId);
   let after: Uint8Array | null = null;
   for (;;) {
     const operation: LeaseKeysQuery = { type: 'leaseKeys', lease, after, limit: 0 };
-    const page: LeaseKeysResult = await client.perform<LeaseKeysQuery>(operation, options);
+    const page: LeaseKeysResult = await perform<LeaseKeysQuery>(client, operation, options);
     for (const key of page.keys) yield key.slice();
     const last = page.keys.at(-1);
     if (!page.more || last === undefined) return;

@@ -21,9 +21,9 @@ import {
 } from '../argument.ts';
 import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
 import type { Client } from '../client.ts';
-import { checkClient } from '../client-handle.ts';
 import type { Key } from '../keys/key-space.ts';
 import { toBytes, toText } from '../text.ts';
+import { perform } from './perform.ts';
 
 export interface LockRequestInfo extends LockRequestId {
   /** The principal of the session, or `null` if its client had no credentials. */
@@ -134,11 +134,10 @@ export interface RevokeLockResult {
 
 /** Returns the holders, waiters and recent holds of a lock. Takes the full name and ignores the client's namespace. */
 export async function inspectLock(client: Client, name: Key, options: KindOptions = {}): Promise<LockInfo> {
-  checkClient(client);
   checkOptions(options, kindRules);
   const { kind = 'lock', ...call } = options;
   const lockName = { kind, name: toBytes(name, 'name') };
-  const { lock } = await client.perform({ type: 'lock', name: lockName }, call);
+  const { lock } = await perform(client, { type: 'lock', name: lockName }, call);
   return toLockInfo(lock);
 }
 
@@ -147,13 +146,13 @@ export async function* listLocks(
   client: Client,
   options: ListLocksOptions = {},
 ): AsyncGenerator<LockListing, void, void> {
-  checkClient(client);
   checkOptions(options, listRules);
   const { after: start, kind = 'lock', ...call } = options;
   let after: Uint8Array | null = start === undefined ? null : toBytes(start, 'after');
   for (;;) {
     const operation = { type: 'locks', kind, after, limit: 0 } as const;
-    const page: { readonly locks: readonly LockSummary[]; readonly more: boolean } = await client.perform(
+    const page: { readonly locks: readonly LockSummary[]; readonly more: boolean } = await perform(
+      client,
       operation,
       call,
     );
@@ -165,12 +164,11 @@ export async function* listLocks(
 
 /** Revokes a hold. The holder's signal aborts with an error that includes `reason`. */
 export async function revokeLock(client: Client, name: Key, options: RevokeLockOptions): Promise<RevokeLockResult> {
-  checkClient(client);
   checkOptions(options, revokeRules);
   const { fence, holder = null, kind = 'lock', now = false, ...call } = options;
   check('fence', fence, revokeRules.fence);
   const lock = { kind, name: toBytes(name, 'name') };
-  const { revoked, delayMs } = await client.perform({ type: 'lockRevoke', name: lock, fence, holder, now }, call);
+  const { revoked, delayMs } = await perform(client, { type: 'lockRevoke', name: lock, fence, holder, now }, call);
   return { revoked, delayMs };
 }
 

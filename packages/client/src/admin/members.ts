@@ -7,10 +7,11 @@ import {
   memberUrlProblem,
 } from '@conclave/protocol';
 import { sha256 } from '@noble/hashes/sha2.js';
-import { check, checkOptions, integer, oneOf, type Rule, type Rules, shortText } from '../argument.ts';
-import { type CallOptions, type WriteOptions, writeRules } from '../call.ts';
+import { check, checkOptions, integer, oneOf, orNull, type Rule, type Rules, shortText } from '../argument.ts';
+import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
 import type { Client } from '../client.ts';
-import { checkClient, getCore } from '../client-handle.ts';
+import { getCore } from '../client-handle.ts';
+import { perform } from './perform.ts';
 
 /** A member's desired configuration. `client.status()` shows its current state. */
 export interface MemberRecord {
@@ -65,16 +66,21 @@ export interface AddedMember {
   readonly token: string;
 }
 
+/** The result of `transferLeader`. */
+export interface LeaderTransfer {
+  /** ID of the new leader. */
+  readonly leader: number;
+}
+
 /** Returns the desired membership of the cluster. */
 export async function listMembers(client: Client, options: CallOptions = {}): Promise<ClusterRecord> {
-  checkClient(client);
-  const { leaseReads, members } = await client.perform({ type: 'members' }, options);
+  const { leaseReads, members } = await perform(client, { type: 'members' }, options);
   return { leaseReads, members: members.map(toMemberRecord) };
 }
 
 /** Registers a new member. It joins when a server is started with the returned token. */
 export async function addMember(client: Client, options: AddMemberOptions): Promise<AddedMember> {
-  checkClient(client);
+  const { random } = getCore(client).environment;
   checkOptions(options, addRules);
   check('clientUrl', options.clientUrl, url);
   check('peerUrl', options.peerUrl, url);
@@ -82,10 +88,14 @@ export async function addMember(client: Client, options: AddMemberOptions): Prom
   const { reason: _reason, ...call } = write;
   const { clusterId } = await client.status(call);
   const { members } = await listMembers(client, call);
-  const secret = getCore(client).environment.random.bytes(joinSecretBytes);
+  const secret = random.bytes(joinSecretBytes);
   // Web Crypto is not an option, because browsers provide its digests only in secure contexts.
   const joinSecretHash = sha256(secret);
-  const { member } = await client.perform({ type: 'memberAdd', name, clientUrl, peerUrl, joinSecretHash, role }, write);
+  const { member } = await perform(
+    client,
+    { type: 'memberAdd', name, clientUrl, peerUrl, joinSecretHash, role },
+    write,
+  );
   // The first list is empty if the founding members were recorded between the two requests.
   const known = members.length > 0 ? members : (await listMembers(client, call)).members;
   const others = known.filter((other) => other.role !== 'removed' && other.id !== member && hasValidUrls(other));
@@ -102,11 +112,29 @@ export async function setMemberRole(
   role: DesiredRole | 'removed',
   options: WriteOptions = {},
 ): Promise<boolean> {
-  checkClient(client);
   check('member', member, integer(1));
   check('role', role, oneOf('voter', 'learner', 'removed'));
-  const { changed } = await client.perform({ type: 'memberRole', member, role }, options);
+  const { changed } = await perform(client, { type: 'memberRole', member, role }, options);
   return changed;
+}
+
+/**
+ * Transfers Raft leadership to member `to`, or by default to the most up-to-date voter. Writes are delayed during the
+ * transfer.
+ * @throws `INVALID_ARGUMENT` if there is no such voter.
+ * @throws `UNAVAILABLE` if the transfer did not complete. If `outcome` is `unknown`, leadership may still move.
+ */
+export async function transferLeader(
+  client: Client,
+  to: number | null = null,
+  options: CallOptions = {},
+): Promise<LeaderTransfer> {
+  const core = getCore(client);
+  check('to', to, orNull(integer(1)));
+  checkOptions(options, callRules);
+  // A retry could move leadership a second time.
+  const { leaderId } = await core.control('transferLeader', 'transferLeader', { to }, options, { retry: false });
+  return { leader: leaderId };
 }
 
 /** Returns the ID of the member that the client is connected to, or `null` while it is disconnected. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { until } from '../../testing/harness.ts';
 import { startSecured } from '../../testing/secured.ts';
-import { auditTrail, getQuotas, setPrefixQuota, setPrincipalQuota } from '../admin.ts';
+import { auditTrail, getQuotas, perform, setPrefixQuota, setPrincipalQuota } from '../admin.ts';
 import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';
 
@@ -18,7 +18,7 @@ test('setPrefixQuota waits until all keys are counted, and is audited once', asy
   const put = { type: 'put', value: new Uint8Array(0), lease: null, returnPrevious: false } as const;
   for (let batch = 0; batch < 11; batch++) {
     const then = Array.from({ length: 1_000 }, (_, i) => ({ ...put, key: Buffer.from(`a/${batch}/${i}`) }));
-    await admin.perform({ type: 'txn', compares: [], then, else: [] });
+    await perform(admin, { type: 'txn', compares: [], then, else: [] });
   }
   await setPrefixQuota(admin, 'a/', { keys: 11_000 });
   await assert.rejects(admin.put('a/more', ''), {

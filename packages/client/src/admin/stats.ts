@@ -120,6 +120,8 @@ export async function* watchStats(
   };
   const listener: LinkListener = {
     connected: subscribe,
+    // A move would repeat samples.
+    canMove: () => false,
     handleMessage: (message) => {
       if (message.type === 'statsUpdate') {
         if (updates.push(message.update) > statsBounds.maxStatsUpdates) updates.shift();

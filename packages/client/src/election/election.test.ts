@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
+import { perform } from '../admin.ts';
 import type { LeaderInfo } from './election.ts';
 
 test('observe yields the current leader, then every new leader and value in order', async (context) => {
@@ -39,7 +40,7 @@ test('a former leader cannot proclaim', async (context) => {
   const { client: operator } = await harness.client({ identity: 'idempotency-key' });
   const leadership = await a.election('e').campaign('a');
   const name = { kind: 'election', name: new TextEncoder().encode('e') } as const;
-  await operator.perform({ type: 'lockRevoke', name, fence: leadership.fence, holder: null, now: true });
+  await perform(operator, { type: 'lockRevoke', name, fence: leadership.fence, holder: null, now: true });
   await assert.rejects(leadership.proclaim('still me'), { code: 'LOCK_LOST' });
   assert.equal(leadership.signal.aborted, true);
   const leader: LeaderInfo | null = await operator.election('e').leader();

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decodeOperation, limits } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
+import { perform } from '../admin.ts';
 import { ConclaveError } from '../error.ts';
 
 test('a put in flight when its member dies is applied exactly once', async (context) => {
@@ -141,7 +142,7 @@ test('a mutation in flight when its session ends has an unknown outcome, and the
   };
   const inFlight = client.put('k', '2').catch((error: unknown) => error);
   await until(() => swallowed);
-  await operator.perform({ type: 'leaseRevoke', lease: session });
+  await perform(operator, { type: 'leaseRevoke', lease: session });
   const error = await inFlight;
   assert.ok(ConclaveError.is(error, 'OUTCOME_UNKNOWN'));
   assert.equal(error.outcome, 'unknown');

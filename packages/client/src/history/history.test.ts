@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { limitsSchema } from '../../testing/documents.ts';
 import { Harness } from '../../testing/harness.ts';
+import { perform } from '../admin.ts';
 import { configDiff, configHistory, rollbackConfig } from './config-history.ts';
 import { type Difference, differences, type Json } from './difference.ts';
 import { keyHistory } from './key-history.ts';
@@ -44,7 +45,7 @@ test('keyHistory returns every change that was not compacted, across pages', asy
           else if (changes[0] !== undefined) {
             const revision = changes[0].revision + (i % 2);
             await client.put(`${key}/other`, '');
-            await client.perform({ type: 'compact', revision });
+            await perform(client, { type: 'compact', revision });
             // The compaction point never moves backward.
             compacted = Math.max(compacted, revision);
           }
@@ -153,7 +154,7 @@ test('configDiff compares versions, and rollbackConfig writes a new revision wit
     code: 'INVALID_ARGUMENT',
   });
   await assert.rejects(rollbackConfig(later, 'limits', { to: first - 1 }), { code: 'NOT_FOUND' });
-  await client.perform({ type: 'compact', revision: broken });
+  await perform(client, { type: 'compact', revision: broken });
   await assert.rejects(rollbackConfig(later, 'limits', { to: second }), { code: 'COMPACTED' });
 });
 

@@ -3,7 +3,7 @@ import { type TestContext, test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
 import type { TestNetwork } from '../../testing/network.ts';
 import { startSecured } from '../../testing/secured.ts';
-import { connectedMember } from '../admin.ts';
+import { backup, connectedMember, perform, transferLeader } from '../admin.ts';
 import type { Client } from '../client.ts';
 import { type ConnectOptions, createClient } from '../connect.ts';
 
@@ -71,7 +71,7 @@ test('a quiet watch survives a move after its last position was compacted', asyn
   const { client, harness } = await startOnFollower(context);
   const next = client.watch('quiet', { progressMs: null })[Symbol.asyncIterator]().next();
   for (let i = 0; i < 3; i++) await client.put('k', 'v');
-  await client.perform({ type: 'compact', revision: (await client.put('k', 'v')).revision });
+  await perform(client, { type: 'compact', revision: (await client.put('k', 'v')).revision });
   await keepBusy(harness, client);
   assert.equal(connectedMember(client), harness.cluster.leader);
   const { revision } = await client.put('quiet', 'v');
@@ -181,10 +181,10 @@ test('a move gives up on a slow response, and the requests that it held back are
 
 test('a client moves only after its backup has finished', async (context) => {
   const { client, harness } = await startOnFollower(context);
-  const backup = client.backup();
-  await backup.next();
+  const chunks = backup(client);
+  await chunks.next();
   await keepBusy(harness, client);
-  for await (const _ of backup) assert.notEqual(connectedMember(client), harness.cluster.leader);
+  for await (const _ of chunks) assert.notEqual(connectedMember(client), harness.cluster.leader);
   await keepBusy(harness, client, 2_500);
   assert.equal(connectedMember(client), harness.cluster.leader);
 });
@@ -194,7 +194,7 @@ test('after a leadership transfer, clients arrive one by one', async (context) =
   const { cluster } = harness;
   const endpoints = [cluster.endpoints[(cluster.leader ?? 0) - 1] as string];
   const all = await Promise.all(Array.from({ length: 40 }, async () => harness.client({ endpoints })));
-  const { leader } = (await all[0]?.client.transferLeader()) ?? {};
+  const { leader } = await transferLeader((await harness.client({ endpoints })).client);
   const arrived = (): number => all.filter(({ client }) => connectedMember(client) === leader).length;
   const work = Promise.all(all.map(async ({ client }) => keepBusy(harness, client, 1_200)));
   await until(() => arrived() > 0);

@@ -2,13 +2,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { LockDescription } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
+import { perform } from '../admin.ts';
 import type { Client } from '../client.ts';
 import { ConclaveError } from '../error.ts';
 
 const name = { kind: 'lock', name: new TextEncoder().encode('l') } as const;
 
 async function describeLock(client: Client): Promise<LockDescription> {
-  return (await client.perform({ type: 'lock', name })).lock;
+  return (await perform(client, { type: 'lock', name })).lock;
 }
 
 /** Returns the modes of all holders, such as `shared shared`. */
@@ -146,7 +147,7 @@ test('a hold stays alive during conversions, and a revocation ends a waiting upg
   // Wait longer than the TTL, to show that keepalives confirm the hold during the upgrade.
   await until(() => harness.cluster.world.clock.nowMs() - sinceMs > 1_600);
   lock.assertHeld();
-  await other.perform({ type: 'lockRevoke', name, fence: lock.fence, holder: lock.guard().holder, now: true });
+  await perform(other, { type: 'lockRevoke', name, fence: lock.fence, holder: lock.guard().holder, now: true });
   assert.ok(ConclaveError.is(await upgrading, 'LOCK_LOST'));
   assert.equal((await describeLock(other)).waiting, 0);
   await again.release();

@@ -2,13 +2,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
+import { perform } from '../admin.ts';
 import type { Client } from '../client.ts';
 import { ConclaveError } from '../error.ts';
 
 const lockName = { kind: 'lock', name: new TextEncoder().encode('l') } as const;
 
 async function holderOf(client: Client): Promise<{ readonly session: number | null; readonly waiting: number }> {
-  const { lock } = await client.perform({ type: 'lock', name: lockName });
+  const { lock } = await perform(client, { type: 'lock', name: lockName });
   return { session: lock.holders.find(({ delayMs }) => delayMs === null)?.session ?? null, waiting: lock.queue.length };
 }
 
@@ -31,7 +32,7 @@ test('a lock is not granted to a waiter whose session has ended (etcd#11456)', a
     const next = third.lock('l', { session: successor });
     await until(async () => (await holderOf(operator)).waiting === 2);
     // Release the lock right after the session ends or, in odd rounds, concurrently.
-    const ended = operator.perform({ type: 'leaseRevoke', lease: dying.id });
+    const ended = perform(operator, { type: 'leaseRevoke', lease: dying.id });
     if (round % 2 === 0) await ended;
     const released = held.release();
     await ended;
@@ -55,7 +56,7 @@ test('a late release does not free a newer hold of the same session (etcd#22082)
   const old = await client.lock('l', { session });
   // Drop the notification, so that the client releases a hold that is already revoked.
   network.filters.toClient = ({ type }) => type !== 'revoked';
-  await operator.perform({ type: 'lockRevoke', name: lockName, fence: old.fence, holder: null, now: true });
+  await perform(operator, { type: 'lockRevoke', name: lockName, fence: old.fence, holder: null, now: true });
   const newer = await client.lock('l', { session });
   assert.ok(newer.fence > old.fence);
   const waiting = operator.tryLock('l');

@@ -2,12 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type ClientMessage, decodeOperation, limits } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
+import { perform } from '../admin.ts';
 import type { Client } from '../client.ts';
 import { ConclaveError, type ConclaveErrorCode } from '../error.ts';
 
 async function holderOf(client: Client, name: string): Promise<{ fence: number | null; waiting: number }> {
   const operation = { type: 'lock', name: { kind: 'lock', name: new TextEncoder().encode(name) } } as const;
-  const { lock } = await client.perform(operation);
+  const { lock } = await perform(client, operation);
   return { fence: lock.holders.find(({ delayMs }) => delayMs === null)?.fence ?? null, waiting: lock.waiting };
 }
 
@@ -89,7 +90,7 @@ test('the signal of a partitioned holder aborts before a revoked lock is granted
   for (const id of harness.cluster.ids) network.down.add(id);
   network.current?.silence();
   const name = { kind: 'lock', name: new TextEncoder().encode('l') } as const;
-  const { revoked } = await next.perform({ type: 'lockRevoke', name, fence: lock.fence, holder: null, now: false });
+  const { revoked } = await perform(next, { type: 'lockRevoke', name, fence: lock.fence, holder: null, now: false });
   assert.equal(revoked, true);
   await granted;
   order.push('granted');
@@ -109,7 +110,7 @@ test('a revocation is pushed to the holder with author and reason, and affects o
   network.framesSent.length = 0;
   const name = { kind: 'lock', name: new TextEncoder().encode('l') } as const;
   const operation = { type: 'lockRevoke', name, fence: lock.fence, holder: null, now: false } as const;
-  const { delayMs } = await operator.perform(operation, { reason: 'node 7 hangs' });
+  const { delayMs } = await perform(operator, operation, { reason: 'node 7 hangs' });
   assert.equal(delayMs, 60_000);
   await until(() => lock.signal.aborted);
   // The client sent nothing, so it learned of the revocation from the push.
@@ -135,7 +136,7 @@ test('an immediate revocation grants the lock at once and still notifies the hol
   await until(async () => (await holderOf(operator, 'l')).waiting === 1);
   network.framesSent.length = 0;
   const name = { kind: 'lock', name: new TextEncoder().encode('l') } as const;
-  await operator.perform({ type: 'lockRevoke', name, fence: lock.fence, holder: null, now: true });
+  await perform(operator, { type: 'lockRevoke', name, fence: lock.fence, holder: null, now: true });
   const next = await granted;
   assert.ok(next.fence > lock.fence);
   await until(() => lock.signal.aborted);
@@ -158,7 +159,7 @@ test('a grant that arrives together with its revocation is not returned to the c
   await until(async () => (await holderOf(operator, 'l')).fence !== null);
   const fence = (await holderOf(operator, 'l')).fence ?? 0;
   const name = { kind: 'lock', name: new TextEncoder().encode('l') } as const;
-  await operator.perform({ type: 'lockRevoke', name, fence, holder: null, now: true });
+  await perform(operator, { type: 'lockRevoke', name, fence, holder: null, now: true });
   await until(() => isRevoked);
   deliver();
   const lock = await acquiring;
@@ -175,7 +176,7 @@ test('a holder that was disconnected detects a revocation when it reconnects', a
   network.current?.cut();
   await until(() => client.state === 'reconnecting');
   const name = { kind: 'lock', name: new TextEncoder().encode('l') } as const;
-  await operator.perform({ type: 'lockRevoke', name, fence: lock.fence, holder: null, now: false });
+  await perform(operator, { type: 'lockRevoke', name, fence: lock.fence, holder: null, now: false });
   network.down.clear();
   await until(() => lock.signal.aborted);
   assert.ok(ConclaveError.is(lock.signal.reason, 'LOCK_LOST'));

@@ -2,11 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
 import { inspectLock } from '../admin/locks.ts';
+import { perform } from '../admin.ts';
 import type { Client } from '../client.ts';
 
 async function waiting(client: Client, name: string, kind: 'lock' | 'semaphore' = 'lock'): Promise<number> {
   const operation = { type: 'lock', name: { kind, name: new TextEncoder().encode(name) } } as const;
-  return (await client.perform(operation)).lock.waiting;
+  return (await perform(client, operation)).lock.waiting;
 }
 
 test('readers share a lock, and a writer gets it after the last one releases', async (context) => {

@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
+import { perform } from '../admin.ts';
 import { bounds } from '../bounds.ts';
 import type { Client } from '../client.ts';
 import { ConclaveError } from '../error.ts';
 
 async function describeLock(client: Client): Promise<string> {
   const name = { kind: 'lock', name: new TextEncoder().encode('l') } as const;
-  const { lock } = await client.perform({ type: 'lock', name });
+  const { lock } = await perform(client, { type: 'lock', name });
   return `${lock.holding} hold, ${lock.waiting} wait`;
 }
 

@@ -5,13 +5,14 @@ import { fillQueue } from '../../testing/full-queue.ts';
 import { Harness, until } from '../../testing/harness.ts';
 import type { TestNetwork } from '../../testing/network.ts';
 import { inspectLock } from '../admin/locks.ts';
+import { perform } from '../admin.ts';
 import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';
 import { getIdentity } from '../session/session.ts';
 
 async function countWaiters(client: Client, name: string): Promise<number> {
   const operation = { type: 'lock', name: { kind: 'lock', name: new TextEncoder().encode(name) } } as const;
-  return (await client.perform(operation)).lock.waiting;
+  return (await perform(client, operation)).lock.waiting;
 }
 
 test('release, cancel and session close are accepted while the queue is full', async (context) => {

@@ -5,6 +5,7 @@ import * as fc from 'fast-check';
 import { type Limits, limitsSchema, slowLimitsSchema } from '../../testing/documents.ts';
 import { Harness } from '../../testing/harness.ts';
 import type { TestNetwork } from '../../testing/network.ts';
+import { perform } from '../admin.ts';
 import type { Client } from '../client.ts';
 import type { MirrorChange } from './change.ts';
 
@@ -33,7 +34,7 @@ class FaultInjector {
     else if (kind === 'compact') {
       if (revision === 0) return;
       this.mayHaveGaps = true;
-      await this.#writer.perform({ type: 'compact', revision });
+      await perform(this.#writer, { type: 'compact', revision });
     } else {
       this.mayHaveGaps = true;
       const [present = 1] = this.#network.incarnations.values();

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import type { ClientMessage, MemberMessage } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
 import type { TestNetwork } from '../../testing/network.ts';
+import { perform } from '../admin.ts';
 import { ConclaveError } from '../error.ts';
 import type { Lock } from '../lock/handle.ts';
 import { createTestCluster } from '../testing/index.ts';
@@ -25,7 +26,7 @@ async function revokeSilently(
   const kept = await client.lock('kept', { session });
   network.framesSent.length = 0;
   const name = { kind: 'lock', name: new TextEncoder().encode('lost') } as const;
-  await operator.perform({ type: 'lockRevoke', name, fence: lost.fence, holder: null, now: false });
+  await perform(operator, { type: 'lockRevoke', name, fence: lost.fence, holder: null, now: false });
   await until(() => lost.signal.aborted);
   assert.ok(ConclaveError.is(lost.signal.reason, 'LOCK_LOST'));
   assert.match(lost.signal.reason.message, /revoked/);

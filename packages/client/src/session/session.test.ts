@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ErrorBody } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
+import { perform } from '../admin.ts';
 import { ConclaveError } from '../error.ts';
 import { SequenceLedger } from './identity.ts';
 import { driftMarginMs, LocalLease } from './liveness.ts';
@@ -65,7 +66,7 @@ test('a session survives reconnects, and closing it deletes its keys', async (co
     assert.equal(session.remainingMs() > 0, true);
   }
   assert.equal((await client.get('mine'))?.lease, session.id);
-  const described = await client.perform({ type: 'lease', lease: session.id });
+  const described = await perform(client, { type: 'lease', lease: session.id });
   assert.deepEqual(described.lease?.metadata, { app: 'test' });
   await session.close();
   assert.equal(session.state, 'closed');
@@ -78,7 +79,7 @@ test('a call under a revoked session reports the cause', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const session = await client.session();
-  await client.perform({ type: 'leaseRevoke', lease: session.id });
+  await perform(client, { type: 'leaseRevoke', lease: session.id });
   await until(() => session.signal.aborted);
   const ended = { code: 'SESSION_EXPIRED', details: { cause: 'revoked' } };
   await assert.rejects(client.put('k', '', { session }), ended);
@@ -244,7 +245,7 @@ test('a revoked session aborts its holds', async (context) => {
   const { client: operator } = await harness.client({ identity: 'idempotency-key' });
   const session = await client.session({ ttlMs: 60_000 });
   const lock = await client.lock('l', { session });
-  await operator.perform({ type: 'leaseRevoke', lease: session.id });
+  await perform(operator, { type: 'leaseRevoke', lease: session.id });
   await until(() => lock.signal.aborted);
   assert.equal(session.state, 'expired');
 });

@@ -3,6 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
+import { perform } from '@conclave/client/admin';
 import { Child } from '@conclave/testkit/processes/child';
 import { conclave, conclaveArguments, readOutput, runConclave } from '@conclave/testkit/processes/conclave-program';
 import { isRunning } from '@conclave/testkit/processes/family';
@@ -47,7 +48,7 @@ function gate(name: string): { readonly passed: string; open(): void } {
 }
 
 async function countWaiters(name: string): Promise<number> {
-  const { lock } = await client.perform({
+  const { lock } = await perform(client, {
     type: 'lock',
     name: { kind: 'lock', name: new TextEncoder().encode(name) },
   });

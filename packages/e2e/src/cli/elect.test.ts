@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { perform } from '@conclave/client/admin';
 import type { Child } from '@conclave/testkit/processes/child';
 import { conclave as start } from '@conclave/testkit/processes/conclave-program';
 import { TestCluster } from '@conclave/testkit/processes/test-cluster';
@@ -44,7 +45,7 @@ test('elect without a command leads until it is interrupted; the next candidate 
 
   await using second = conclave('elect', 'scheduler', 'host-b');
   await waitFor(
-    async () => (await client.perform({ type: 'lock', name: electionName('scheduler') })).lock.queue.length === 1,
+    async () => (await perform(client, { type: 'lock', name: electionName('scheduler') })).lock.queue.length === 1,
     timeoutMs,
     () => second.output(),
   );

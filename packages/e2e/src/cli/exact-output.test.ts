@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
+import { perform } from '@conclave/client/admin';
 import { Child } from '@conclave/testkit/processes/child';
 import { conclave, conclaveArguments, runConclave } from '@conclave/testkit/processes/conclave-program';
 import { requires } from '@conclave/testkit/processes/requires';
@@ -70,7 +71,7 @@ test('non-UTF-8 keys and lock names are printed as base64, which every command a
   const keys = [Uint8Array.of(0x62, 0xff), Uint8Array.of(0x62, 0xfe)];
   const encoded = keys.map((key) => Buffer.from(key).toString('base64'));
   const [first = '', second = ''] = encoded;
-  const { lease } = await client.perform({ type: 'leaseGrant', ttlMs: 300_000 });
+  const { lease } = await perform(client, { type: 'leaseGrant', ttlMs: 300_000 });
   await client.put(keys[0] ?? '', 'one', { lease });
   assert.equal((await runConclave(['put', second, 'two', '--base64', ...endpoints])).code, 0);
   assert.equal((await runConclave(['get', second, '--base64', ...endpoints])).stdout, 'two');

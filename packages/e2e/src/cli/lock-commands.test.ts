@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Client, ConclaveError } from '@conclave/client';
+import { perform } from '@conclave/client/admin';
 import { Child } from '@conclave/testkit/processes/child';
 import {
   type CommandResult,
@@ -72,7 +73,7 @@ test('session list and show print the metadata, and session end notifies the cli
   );
   assert.equal((lock.signal.reason as ConclaveError).code, 'LOCK_LOST');
   assert.equal(session.state, 'expired');
-  const lease = await client.perform({ type: 'leaseGrant', ttlMs: 60_000 });
+  const lease = await perform(client, { type: 'leaseGrant', ttlMs: 60_000 });
   const [id, other] = [`${session.id}`, `${lease.lease}`];
   const codes = await runForExitCodes(
     ['session', 'end', id],
@@ -118,12 +119,12 @@ test('lease commands grant, show, renew and revoke a lease with its keys', { tim
 test('lease keepalive renews the lease until it is interrupted', { timeout }, async () => {
   // A command may take seconds to start on a busy machine.
   const ttlMs = 6_000;
-  const { lease } = await client.perform({ type: 'leaseGrant', ttlMs });
+  const { lease } = await perform(client, { type: 'leaseGrant', ttlMs });
   await client.put('kept', '', { lease });
   await using keeper = conclave(['lease', 'keepalive', `${lease}`, '--json', ...endpoints]);
   await keeper.line(/"id"/, waitTimeoutMs);
   // This lease starts after the first renewal. The other one can only outlive it by being renewed again.
-  const { lease: unattended } = await client.perform({ type: 'leaseGrant', ttlMs });
+  const { lease: unattended } = await perform(client, { type: 'leaseGrant', ttlMs });
   await client.put('unattended', '', { lease: unattended });
   const waitForDeletion = async (key: string): Promise<unknown> =>
     waitFor(
@@ -300,7 +301,7 @@ test('a missing command after -- is a usage error, and SIGHUP releases the lock'
 
 test('a command exits silently with 141 when its stdout is closed', { timeout }, async () => {
   // The TTL allows for a slow start on a busy machine. The command prints a line every third of the TTL.
-  const { lease } = await client.perform({ type: 'leaseGrant', ttlMs: 9_000 });
+  const { lease } = await perform(client, { type: 'leaseGrant', ttlMs: 9_000 });
   const args = conclaveArguments(['lease', 'keepalive', `${lease}`, '--json', ...endpoints]);
   const line = [process.execPath, ...args].map((word) => `'${word}'`).join(' ');
   await using piped = new Child(['-c', `{ ${line}; echo "code $?" >&2; } | head -n 1`], { program: 'sh' });
@@ -332,7 +333,7 @@ test('--try reports unavailability, not contention, if the cluster stops respond
   await using trying = conclave(['lock', 'x', '--try', '--timeout-ms', '12000', '--endpoints', urls]);
   await waitFor(
     async () => {
-      const { leases } = await watcher.perform({ type: 'leases', after: 0, limit: 0 });
+      const { leases } = await perform(watcher, { type: 'leases', after: 0, limit: 0 });
       return leases.some(({ metadata }) => metadata['program'] === 'conclave lock');
     },
     waitTimeoutMs,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { setPrefixQuota } from '@conclave/client/admin';
+import { perform, setPrefixQuota } from '@conclave/client/admin';
 import { type CommandResult, conclave, runConclave } from '@conclave/testkit/processes/conclave-program';
 import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
 import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
@@ -41,7 +41,7 @@ test('only one of several concurrent invocations runs the command, and all repor
   await using client = await cluster.connect();
   await waitFor(
     async () => {
-      const { locks } = await client.perform({ type: 'locks', kind: 'lock', after: null, limit: 0 });
+      const { locks } = await perform(client, { type: 'locks', kind: 'lock', after: null, limit: 0 });
       return locks.some(({ holding, waiting }) => holding === 1 && waiting === 2);
     },
     waitTimeoutMs,

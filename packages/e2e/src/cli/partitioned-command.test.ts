@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { type Client, connect } from '@conclave/client';
+import { perform } from '@conclave/client/admin';
 import { callerTag } from '@conclave/testkit/processes/callers';
 import { conclave, readOutput } from '@conclave/testkit/processes/conclave-program';
 import { isRunning } from '@conclave/testkit/processes/family';
@@ -83,7 +84,7 @@ for (const command of ['lock', 'elect'] as const) {
         name: new TextEncoder().encode(name),
       } as const;
       await waitFor(
-        async () => (await client.perform({ type: 'lock', name: lockName })).lock.queue.length === 1,
+        async () => (await perform(client, { type: 'lock', name: lockName })).lock.queue.length === 1,
         waitTimeoutMs,
         () => holder.output(),
       );

@@ -12,6 +12,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { backup } from '@conclave/client/admin';
 import { fileCache } from '@conclave/client/file-cache';
 import { Child } from '@conclave/testkit/processes/child';
 import { conclaveArguments, readOutput, runConclave } from '@conclave/testkit/processes/conclave-program';
@@ -96,7 +97,7 @@ test('a backup rejected by the cluster is not reported as a permission error', {
   timeout,
 }, async () => {
   await using client = await cluster.connect();
-  const other = client.backup();
+  const other = backup(client);
   await other.next();
   const { code, stderr } = await runConclave(['snapshot', 'save', file('second'), '--timeout-ms', '500', ...endpoints]);
   await other.return();

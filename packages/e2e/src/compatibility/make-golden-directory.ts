@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from '@conclave/client';
+import { perform } from '@conclave/client/admin';
 import { exportData, inspectSnapshot, verifyData } from '@conclave/server';
 import { runConclave } from '@conclave/testkit/processes/conclave-program';
 import { TestCluster } from '@conclave/testkit/processes/test-cluster';
@@ -59,10 +60,10 @@ async function populate(name: string): Promise<void> {
       { put: `${name}/t2`, value: '2' },
     ],
   });
-  const { lease } = await client.perform({ type: 'leaseGrant', ttlMs: 300_000 });
+  const { lease } = await perform(client, { type: 'leaseGrant', ttlMs: 300_000 });
   await client.put(`${name}/leased`, '1', { lease });
   if (name === 'second') return;
-  await client.perform({ type: 'compact', revision: revision - 2 });
+  await perform(client, { type: 'compact', revision: revision - 2 });
 }
 
 async function writeAfterBackup(): Promise<void> {
@@ -71,7 +72,7 @@ async function writeAfterBackup(): Promise<void> {
   const session = await client.session({ ttlMs: 300_000, metadata: { host: 'golden' } });
   await client.lock('held', { session });
   await client.election('led').campaign('a', { session });
-  await client.perform({
+  await perform(client, {
     type: 'memberAdd',
     name: 'later',
     clientUrl: 'ws://127.0.0.1:1',

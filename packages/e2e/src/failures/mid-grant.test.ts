@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { connect } from '@conclave/client';
+import { perform } from '@conclave/client/admin';
 import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
 import { waitFor } from '@conclave/testkit/processes/wait-for';
 import { LockContender } from '@conclave/testkit/workers/lock-contender';
@@ -48,7 +49,7 @@ test('killing the leader during grants keeps locks exclusive and leaks no grant'
   for (const contender of contenders) await contender.close();
   for (let index = 0; index < locks; index++) {
     const name = { kind: 'lock', name: new TextEncoder().encode(`mid/${index}`) } as const;
-    const { lock } = await operator.perform({ type: 'lock', name });
+    const { lock } = await perform(operator, { type: 'lock', name });
     assert.deepEqual([lock.holders, lock.queue], [[], []]);
   }
   await load.verify();

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import { ConclaveError } from '@conclave/client';
+import { transferLeader } from '@conclave/client/admin';
 import { runConclave } from '@conclave/testkit/processes/conclave-program';
 import { TestCluster } from '@conclave/testkit/processes/test-cluster';
 import { waitFor } from '@conclave/testkit/processes/wait-for';
@@ -97,7 +98,7 @@ test('check does not report requested leadership transfers, so it cannot block a
   for (let transfer = 0; transfer < 5; transfer++) {
     await waitFor(
       async () =>
-        client.transferLeader().then(
+        transferLeader(client).then(
           () => true,
           // A new leader only transfers to a follower that has responded in its term.
           (error: unknown) => (ConclaveError.is(error, 'UNAVAILABLE') ? null : Promise.reject(error)),

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { addMember } from '@conclave/client/admin';
+import { addMember, perform } from '@conclave/client/admin';
 import { type RunningMember, startMember } from '@conclave/server';
 import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
 import { stablePorts } from '@conclave/testkit/processes/stable-ports';
@@ -14,7 +14,7 @@ test('a joined member restarts although the member table has addresses that it c
   const { id, token } = await addMember(cluster.admin, { clientUrl, peerUrl, role: 'learner' });
   const options = { directory: join(cluster.directory.path, 'joined'), join: token, logLevel: 'silent' } as const;
   const record = async ({ member }: RunningMember, urls: { clientUrl: string; peerUrl: string }): Promise<void> => {
-    await cluster.admin.perform({ type: 'memberUpdate', member: id, name: null, ...urls });
+    await perform(cluster.admin, { type: 'memberUpdate', member: id, name: null, ...urls });
     await waitFor(
       () => member.keys.size === 2 && member.members.some((recorded) => recorded.clientUrl === urls.clientUrl),
       waitTimeoutMs,

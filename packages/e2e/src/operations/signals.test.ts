@@ -16,7 +16,7 @@ import {
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { type Client, connect } from '@conclave/client';
-import { inspectLock } from '@conclave/client/admin';
+import { backup, inspectLock } from '@conclave/client/admin';
 import { Child } from '@conclave/testkit/processes/child';
 import { conclave, conclaveArguments, runConclave } from '@conclave/testkit/processes/conclave-program';
 import { isRunning } from '@conclave/testkit/processes/family';
@@ -196,7 +196,7 @@ test('an interrupted backup, test restore or export leaves no files behind', lin
   };
   await interrupt(['snapshot', 'schedule', backups, ...endpoints], scratch, 'SIGTERM');
   // A member serves one backup at a time, so the command waits with its file open.
-  const other = client.backup();
+  const other = backup(client);
   await other.next();
   await interrupt(['snapshot', 'save', join(backups, 'file'), ...endpoints], backups, 'SIGINT');
   await other.return();

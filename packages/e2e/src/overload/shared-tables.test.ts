@@ -2,6 +2,7 @@
 // entries until it is rejected. The operator and other clients must still be served.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { perform } from '@conclave/client/admin';
 import { Attacker } from '@conclave/testkit/attacks/attacker';
 import { findAttack } from '@conclave/testkit/attacks/catalog';
 import { OrdinaryClient } from '@conclave/testkit/attacks/ordinary-client';
@@ -58,7 +59,7 @@ async function passLock(cluster: TestCluster): Promise<string[]> {
   const next = waiter.lock('contended', { timeoutMs: waitTimeoutMs });
   const name = { kind: 'lock', name: Buffer.from('contended') } as const;
   const isQueued = waitFor(
-    async () => (await holder.perform({ type: 'lock', name })).lock.waiting > 0,
+    async () => (await perform(holder, { type: 'lock', name })).lock.waiting > 0,
     waitTimeoutMs,
     () => 'the request is not queued',
   );

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { type Client, ConclaveError, connect, type Lock } from '@conclave/client';
+import { perform } from '@conclave/client/admin';
 import { assertHistory } from '@conclave/testkit/history/checkers';
 import { HistoryRecorder } from '@conclave/testkit/history/recorder';
 import { Proxy } from '@conclave/testkit/processes/proxy';
@@ -33,7 +34,10 @@ async function readLockState(
   client: Client,
   name: string,
 ): Promise<{ readonly fence: number | null; readonly waiting: number }> {
-  const { lock } = await client.perform({ type: 'lock', name: { kind: 'lock', name: new TextEncoder().encode(name) } });
+  const { lock } = await perform(client, {
+    type: 'lock',
+    name: { kind: 'lock', name: new TextEncoder().encode(name) },
+  });
   return { fence: lock.holders[0]?.fence ?? null, waiting: lock.queue.length };
 }
 

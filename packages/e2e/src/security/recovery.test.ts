@@ -2,7 +2,14 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { connect } from '@conclave/client';
-import { getAccessRules, getQuotas, revokeToken, setPrefixQuota, setPrincipalQuota } from '@conclave/client/admin';
+import {
+  getAccessRules,
+  getQuotas,
+  perform,
+  revokeToken,
+  setPrefixQuota,
+  setPrincipalQuota,
+} from '@conclave/client/admin';
 import { limits, type RuleChange } from '@conclave/protocol';
 import { runConclave } from '@conclave/testkit/processes/conclave-program';
 import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
@@ -20,7 +27,7 @@ function* batches<T>(count: number, size: number, create: (index: number) => T):
 
 async function store(count: number, create: (index: number) => RuleChange): Promise<void> {
   for (const changes of batches(count, limits.maxRuleChanges, create)) {
-    await intruder.perform({ type: 'rulesSet', changes, ifIndex: null });
+    await perform(intruder, { type: 'rulesSet', changes, ifIndex: null });
   }
 }
 
@@ -46,7 +53,7 @@ test('recover yields a working token although every table is full and no connect
   }));
   const quota = (i: number) => ({ principal: `p${i}`, resource: 'watches', limit: 0 }) as const;
   for (const principals of batches(limits.maxPrincipalQuotas - 1, limits.maxQuotaChanges, quota)) {
-    await intruder.perform({ type: 'quotaSet', prefixes: [], principals });
+    await perform(intruder, { type: 'quotaSet', prefixes: [], principals });
   }
   await setPrefixQuota(intruder, '', { keys: 0, bytes: 0 });
   await setPrincipalQuota(intruder, '*', { connections: 0, sessions: 0 });

@@ -10,6 +10,7 @@ import {
   createToken,
   getAccessRules,
   listMembers,
+  perform,
   setPrincipal,
   whoami,
 } from '@conclave/client/admin';
@@ -84,12 +85,12 @@ test('the cluster accepts or refuses each extreme value', async (context) => {
   await setPrincipal(admin, 'app', []);
   const keySource = { keys: null, keysUrl: 'https://127.0.0.1:1', ca: null, bearerFile: null };
   const issuer = { name: 'idp', issuer: 'idp', audience: 'a', ...keySource, rules: [] };
-  await admin.perform({ type: 'rulesSet', changes: [{ type: 'issuerSet', issuer }], ifIndex: null });
+  await perform(admin, { type: 'rulesSet', changes: [{ type: 'issuerSet', issuer }], ifIndex: null });
   for (const [kind, arbitrary] of extremeOperations()) {
     const operations = fc.sample(arbitrary, { seed, numRuns: 1 }).flat();
     // One at a time, because the member shares this thread, and a batch of large changes would look like an outage.
     let accepted = 0;
-    for (const operation of operations) if (await isAccepted(admin.perform(operation, call))) accepted++;
+    for (const operation of operations) if (await isAccepted(perform(admin, operation, call))) accepted++;
     assert.ok(accepted > 0, `no ${kind} was accepted`);
   }
 });

@@ -1,6 +1,7 @@
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, connect, type WatchOptions } from '@conclave/client';
+import { perform } from '@conclave/client/admin';
 import { ConclaveError } from '@conclave/client/internal';
 import { assertHistory } from '@conclave/testkit/history/checkers';
 import type { HistoryRecord, WatchRecord } from '@conclave/testkit/history/record';
@@ -76,7 +77,7 @@ test('slow watches miss only revisions reported as compacted, while members are 
   await using cluster = await TestCluster.start();
   await using writer = await connect({ endpoints: cluster.endpoints });
   const unchanged = { bytes: null, extendedPrefixes: null, extendedAgeMs: null, extendedChanges: null };
-  await writer.perform({ type: 'retentionSet', ageMs: 0, revisions: keptRevisions, ...unchanged });
+  await perform(writer, { type: 'retentionSet', ageMs: 0, revisions: keptRevisions, ...unchanged });
   let isOver = false;
   let written = 0;
   // Keeps the readers further behind than the retained history.

@@ -1,4 +1,5 @@
 import type { Candidate, ConclaveErrorCode, Held, HoldOptions, Leadership, Lock, SingleLock } from '@conclave/client';
+import { perform } from '@conclave/client/admin';
 import type { Random } from '@conclave/member/testing';
 import type { LockRequestId } from '@conclave/protocol';
 import { type Calls, expectedError } from './calls.ts';
@@ -257,7 +258,7 @@ export class Holders {
         releases || current.signal.aborted
           ? ({ type: 'lockRelease', sequence, fence: held.fence, successor: null } as const)
           : ({ type: 'lockCancel', sequence } as const);
-      await sdk.perform(operation, options);
+      await perform(sdk, operation, options);
       return { revision: null, wrote: false, items: null };
     });
   }

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Client } from '@conclave/client';
+import { perform, transferLeader } from '@conclave/client/admin';
 import { ConclaveError } from '@conclave/client/internal';
 import { type Configuration, isJoint, type MemberId, membersOf } from '@conclave/core';
 import type { Random, Scheduler } from '@conclave/member/testing';
@@ -122,7 +123,7 @@ export class MemberOperator implements MemberObserver {
   }
 
   async #perform(sdk: Client, operation: ClientMutation): Promise<void> {
-    await sdk.perform(operation, { timeoutMs });
+    await perform(sdk, operation, { timeoutMs });
   }
 
   async #change(sdk: Client): Promise<void> {
@@ -217,7 +218,7 @@ export class MemberOperator implements MemberObserver {
     const { hosts, random } = this.#world;
     const to = random.chance(0.3) ? null : random.pick(hosts).id;
     this.counts.transfers++;
-    await sdk.transferLeader(to, { timeoutMs });
+    await transferLeader(sdk, to, { timeoutMs });
     this.counts.transferred++;
   }
 }

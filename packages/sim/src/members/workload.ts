@@ -1,4 +1,5 @@
 import type { Client, Entry } from '@conclave/client';
+import { perform } from '@conclave/client/admin';
 import { EntryKind } from '@conclave/core';
 import type { Random, Scheduler } from '@conclave/member/testing';
 import { type Calls, expectedError } from './calls.ts';
@@ -223,7 +224,7 @@ export class Workload implements MemberObserver {
     if (revision <= oracle.compacted) return;
     this.counts.compactions++;
     await calls.make(client, { action: { type: 'compact' }, value: null }, async (sdk, options) => {
-      await sdk.perform({ type: 'compact', revision }, options);
+      await perform(sdk, { type: 'compact', revision }, options);
       return { revision: null, wrote: false, items: null };
     });
   }

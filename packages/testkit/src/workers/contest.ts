@@ -2,6 +2,7 @@
 // and to a key with its guard. Each worker is a separate process so that a test can pause or kill it.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
+import { perform } from '@conclave/client/admin';
 import { assertHistory, type CheckOptions } from '../history/checkers.ts';
 import type { HistoryRecord, OperationRecord } from '../history/record.ts';
 import { HistoryRecorder } from '../history/recorder.ts';
@@ -100,7 +101,7 @@ export class Contest implements AsyncDisposable {
     const { kind, subject } = this.#options;
     const name = { kind, name: new TextEncoder().encode(subject) };
     await waitFor(
-      async () => (await client.perform({ type: 'lock', name })).lock.waiting === length,
+      async () => (await perform(client, { type: 'lock', name })).lock.waiting === length,
       waitTimeoutMs,
       () => `the queue does not have ${length} waiters\n${this.output()}`,
     );

@@ -1,7 +1,7 @@
 // Subcommands that show or change how the access rules are applied.
 
 import { createInterface } from 'node:readline';
-import { getAccessRules, setAccessMode, whoami } from '@conclave/client/admin';
+import { getAccessRules, perform, setAccessMode, whoami } from '@conclave/client/admin';
 import { UsageError } from '../../exit.ts';
 import { printTable } from '../../output.ts';
 import { type Action, type Context, formatTime, labeledRows, report } from './action.ts';
@@ -72,7 +72,7 @@ async function enforce(context: Context): Promise<void> {
     throw new UsageError('not confirmed, so nothing changed: answer yes or pass --yes');
   }
   const changes = [{ type: 'modeSet', mode: 'enforce' }] as const;
-  const { succeeded } = await client.perform({ type: 'rulesSet', changes, ifIndex: rules.index }, call);
+  const { succeeded } = await perform(client, { type: 'rulesSet', changes, ifIndex: rules.index }, call);
   if (!succeeded) throw new Error('the access rules changed after they were listed: run the command again');
   await reportRevocation(context, { mode: 'enforce' }, 'the access rules are now enforced', {
     lost: 'permissions',

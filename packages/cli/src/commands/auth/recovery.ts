@@ -4,6 +4,7 @@ import {
   type CreateTokenOptions,
   getAccessRules,
   getQuotas,
+  perform,
   setPrincipalQuota,
 } from '@conclave/client/admin';
 import { UsageError } from '../../exit.ts';
@@ -81,13 +82,13 @@ async function revokeAdmins({ call, client }: Context): Promise<AccessRules> {
       .slice(0, maxDeletionsPerRound)
       .map((name) => ({ type: 'principalDelete', name }) as const);
     try {
-      if (changes.length > 0) await client.perform({ type: 'rulesSet', changes, ifIndex: null }, call);
+      if (changes.length > 0) await perform(client, { type: 'rulesSet', changes, ifIndex: null }, call);
       for (const issuer of rules.issuers) {
         const kept = issuer.rules.filter(({ roles }) => !includesAdmin(rules, roles));
         if (kept.length === issuer.rules.length) continue;
         // Not `setIssuer`: an intruder could store an issuer that its stricter checks reject.
         const change = { type: 'issuerSet', issuer: { ...issuer, rules: kept } } as const;
-        await client.perform({ type: 'rulesSet', changes: [change], ifIndex: null }, call);
+        await perform(client, { type: 'rulesSet', changes: [change], ifIndex: null }, call);
       }
     } catch (error) {
       if (!ConclaveError.is(error, 'NOT_FOUND')) throw error;

@@ -10,6 +10,7 @@ import {
   type LockListing,
   listLeases,
   listLocks,
+  perform,
   revokeLease,
   revokeLock,
   whoami,
@@ -132,7 +133,7 @@ async function end(
     const options = { ...call, kind, holder: { session, sequence }, now: true };
     if ((await revokeLock(client, nameBytes, { ...options, fence })).revoked) continue;
     // A downgrade changes the fence and needs no permission. It cannot be repeated, because an upgrade needs one.
-    const { request } = await client.perform({ type: 'lockRequest', session, sequence }, call);
+    const { request } = await perform(client, { type: 'lockRequest', session, sequence }, call);
     if (request?.state === 'held') await revokeLock(client, nameBytes, { ...options, fence: request.fence });
   }
 }

@@ -1,4 +1,4 @@
-import { type AddedMember, addMember, setMemberRole } from '@conclave/client/admin';
+import { type AddedMember, addMember, setMemberRole, transferLeader } from '@conclave/client/admin';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { client } from '../../cluster/connection.ts';
@@ -23,7 +23,7 @@ export function MemberDialog({ action, member, onClose }: MemberDialogProps): JS
   const options = reason.trim() === '' ? {} : { reason: reason.trim() };
   if (action === 'lead') {
     const transfer = async (): Promise<void> => {
-      const { leader } = await client.transferLeader(id);
+      const { leader } = await transferLeader(client, id);
       notify(`Member ${leader} is now the leader.`);
       refreshNow();
     };

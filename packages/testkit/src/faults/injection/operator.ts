@@ -1,6 +1,7 @@
 // Changes leadership and membership as an operator would. Other faults are active at the same time, so any command
 // may fail. The methods then return null.
 import { type Client, ConclaveError } from '@conclave/client';
+import { perform, transferLeader } from '@conclave/client/admin';
 import { conclave, runConclave } from '../../processes/conclave-program.ts';
 import { type MemberAddress, type TestCluster, waitTimeoutMs } from '../../processes/test-cluster.ts';
 import type { Injection } from './members.ts';
@@ -34,7 +35,7 @@ export class Operator {
 
   async transferLeadership(id: number): Promise<Injection | null> {
     try {
-      await this.#client.transferLeader(id, { timeoutMs: transferTimeoutMs });
+      await transferLeader(this.#client, id, { timeoutMs: transferTimeoutMs });
       return { detail: `to member ${id}` };
     } catch (error) {
       if (!ConclaveError.is(error)) throw error;
@@ -121,7 +122,7 @@ export class Operator {
   /** Includes members whose removal is still in progress. Returns null if the cluster is unavailable. */
   async #listMembers(): Promise<readonly ListedMember[] | null> {
     try {
-      const table = await this.#client.perform({ type: 'members' }, { timeoutMs: listTimeoutMs });
+      const table = await perform(this.#client, { type: 'members' }, { timeoutMs: listTimeoutMs });
       const status = await this.#client.status({ timeoutMs: listTimeoutMs });
       return table.members.flatMap(({ member: id, role: desiredRole }) => {
         const current = status.members.find((member) => member.id === id);

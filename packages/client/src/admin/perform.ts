@@ -1,0 +1,24 @@
+import { type ClientMutation, isQuery, type Query, type Result } from '@conclave/protocol';
+import { check, checkOptions, object, type Rules } from '../argument.ts';
+import { type WriteOptions, writeRules } from '../call.ts';
+import type { Client } from '../client.ts';
+import { getCore } from '../client-handle.ts';
+import type { ResultOf } from '../exchange/exchange.ts';
+import { type ReadOptions, readRules } from '../keys/read.ts';
+
+const performRules: Rules<WriteOptions & ReadOptions> = { ...readRules, ...writeRules };
+
+/** Sends a raw protocol operation, such as a compaction. Ignores the client's namespace. */
+export async function perform<O extends ClientMutation | Query>(
+  client: Client,
+  operation: O,
+  options: WriteOptions & ReadOptions = {},
+): Promise<ResultOf<O['type']>> {
+  const core = getCore(client);
+  check('operation', operation, object);
+  checkOptions(options, performRules);
+  const result: Result = isQuery(operation)
+    ? (await core.query<Query>(operation.type, operation, options)).result
+    : await core.mutate<ClientMutation>(operation.type, operation, options);
+  return result as ResultOf<O['type']>;
+}
