@@ -228,6 +228,12 @@ importers:
       '@conclave/core':
         specifier: workspace:*
         version: link:../core
+      '@conclave/member':
+        specifier: workspace:*
+        version: link:../member
+      '@conclave/state-machine':
+        specifier: workspace:*
+        version: link:../state-machine
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -368,6 +374,9 @@ importers:
       '@conclave/server':
         specifier: workspace:*
         version: link:../server
+      '@conclave/state-machine':
+        specifier: workspace:*
+        version: link:../state-machine
       '@conclave/testkit':
         specifier: workspace:*
         version: link:../testkit
@@ -674,6 +683,12 @@ importers:
 
   packages/tooling:
     devDependencies:
+      '@conclave/cli':
+        specifier: workspace:*
+        version: link:../cli
+      '@conclave/protocol':
+        specifier: workspace:*
+        version: link:../protocol
       '@conclave/testkit':
         specifier: workspace:*
         version: link:../testkit

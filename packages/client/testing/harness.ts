@@ -1,5 +1,5 @@
 import type { TestContext } from 'node:test';
-import { TestCluster } from '../../member/testing/cluster.ts';
+import { TestCluster } from '@conclave/member/testing/cluster.ts';
 import type { Client } from '../src/client.ts';
 import { type ConnectOptions, createClient } from '../src/connect.ts';
 import { Timeline } from '../src/testing/timeline.ts';

@@ -1,3 +1,4 @@
+import type { TestCluster } from '@conclave/member/testing/cluster.ts';
 import {
   type ClientMessage,
   decodeMemberFrame,
@@ -6,8 +7,7 @@ import {
   encodeMemberFrame,
   type MemberMessage,
 } from '@conclave/protocol';
-import type { TestCluster } from '../../member/testing/cluster.ts';
-import { decodeClientFrame } from '../../protocol/testing/frames.ts';
+import { decodeClientFrame } from '@conclave/protocol/testing/frames.ts';
 import type { Environment, Socket, SocketEvents } from '../src/environment.ts';
 
 /** One client's connection, as the test sees it. */

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
+import { TestCluster } from '@conclave/member/testing/cluster.ts';
 import { subprotocol } from '@conclave/protocol';
 import { type WebSocket, WebSocketServer } from 'ws';
-import { TestCluster } from '../../member/testing/cluster.ts';
 
 /** Starts three in-memory members behind minimal WebSocket servers on localhost. */
 export async function serveCluster(): Promise<{ readonly cluster: TestCluster; stop(): Promise<void> }> {

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
+import { termRunsOf } from '../testing/disk-image.ts';
+import { append, electionMs, entriesOf, Member, messageTo } from '../testing/fixtures.ts';
 import { Durability } from './durability.ts';
 import { RaftLog } from './log.ts';
 import type { AppendAccepted, DurableMessage, VoteResponse } from './message.ts';
-import { termRunsOf } from './testing/disk-image.ts';
-import { append, electionMs, entriesOf, Member, messageTo } from './testing/fixtures.ts';
 import type { Acknowledged, HardState, Index, MemberId, PersistJob, Term } from './types.ts';
 
 const i = (index: number): Index => index as Index;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { append, Cluster, electionMs, Member } from './testing/fixtures.ts';
+import { append, Cluster, electionMs, Member } from '../testing/fixtures.ts';
 import type { Index, MemberId, Term } from './types.ts';
 
 const t = (term: number): Term => term as Term;

@@ -4,9 +4,9 @@ import { setImmediate } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import * as fc from 'fast-check';
+import { termRunsOf } from '../testing/disk-image.ts';
+import { entriesOf } from '../testing/fixtures.ts';
 import { RaftLog, sizeOf } from './log.ts';
-import { termRunsOf } from './testing/disk-image.ts';
-import { entriesOf } from './testing/fixtures.ts';
 import { type Entry, EntryKind, type Index, type MemberId, type Term } from './types.ts';
 
 const i = (index: number): Index => index as Index;

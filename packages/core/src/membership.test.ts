@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Cluster, electionMs, heartbeatMs, Member } from '../testing/fixtures.ts';
 import { decodeConfiguration, isJoint } from './configuration.ts';
-import { Cluster, electionMs, heartbeatMs, Member } from './testing/fixtures.ts';
 import { EntryKind, type Index, type MemberId, type Term } from './types.ts';
 
 const i = (index: number): Index => index as Index;

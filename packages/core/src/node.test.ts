@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { append, Cluster, electionMs, Member, messageTo } from '../testing/fixtures.ts';
 import type { Message } from './message.ts';
 import { RaftNode } from './node.ts';
 import { defaultOptions } from './options.ts';
-import { append, Cluster, electionMs, Member, messageTo } from './testing/fixtures.ts';
 import type { BootState, Index, MemberId, Term } from './types.ts';
 
 const from = 2 as MemberId;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { append, Cluster, entriesOf, heartbeatMs, Member, type Setup, termsOf } from '../testing/fixtures.ts';
 import { sizeOf } from './log.ts';
-import { append, Cluster, entriesOf, heartbeatMs, Member, type Setup, termsOf } from './testing/fixtures.ts';
 import type { Index, LoadToken, MemberId, Term } from './types.ts';
 
 const i = (index: number): Index => index as Index;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { append, electionMs, entriesOf, heartbeatMs, Member, type Setup } from '../testing/fixtures.ts';
 import { configurationOf } from './configuration.ts';
-import { append, electionMs, entriesOf, heartbeatMs, Member, type Setup } from './testing/fixtures.ts';
 import type { Index, MemberId, SnapshotMeta, Term } from './types.ts';
 
 const i = (index: number): Index => index as Index;

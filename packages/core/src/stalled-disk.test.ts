@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { electionMs, heartbeatMs, Member } from './testing/fixtures.ts';
+import { electionMs, heartbeatMs, Member } from '../testing/fixtures.ts';
 import type { Index, MemberId, Term } from './types.ts';
 
 const i = (index: number): Index => index as Index;

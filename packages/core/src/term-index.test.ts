@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
+import { termRunsOf } from '../testing/disk-image.ts';
+import { entriesOf } from '../testing/fixtures.ts';
 import { TermIndex } from './term-index.ts';
-import { termRunsOf } from './testing/disk-image.ts';
-import { entriesOf } from './testing/fixtures.ts';
 import type { Index, LogPosition, Term, TermRun } from './types.ts';
 
 const start: LogPosition = { index: 0 as Index, term: 0 as Term };

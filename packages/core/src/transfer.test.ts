@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { append, Cluster, electionMs, heartbeatMs, Member } from '../testing/fixtures.ts';
 import type { Message } from './message.ts';
-import { append, Cluster, electionMs, heartbeatMs, Member } from './testing/fixtures.ts';
 import type { Index, MemberId, Term } from './types.ts';
 
 const i = (index: number): Index => index as Index;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Client } from '@conclave/client';
-import { Harness, until } from '../../client/testing/harness.ts';
-import type { TestNetwork } from '../../client/testing/network.ts';
+import { Harness, until } from '@conclave/client/testing/harness.ts';
+import type { TestNetwork } from '@conclave/client/testing/network.ts';
 import { type LoadOptions, workloadNames } from './options.ts';
 import type { LoadReport } from './report.ts';
 import { runLoad } from './run-load.ts';

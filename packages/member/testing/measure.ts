@@ -2,7 +2,7 @@
 //   node --import tsx --conditions=conclave-source --expose-gc packages/member/testing/measure.ts [leases]
 import { encodeOperation, type Operation } from '@conclave/protocol';
 import { StateMachine } from '@conclave/state-machine';
-import { command } from '../../state-machine/testing/member.ts';
+import { command } from '@conclave/state-machine/testing/member.ts';
 import { ExpiryAlarm } from '../src/leader/expiry-alarm.ts';
 import { Lessor } from '../src/leader/lessor.ts';
 import { TestCluster } from './cluster.ts';

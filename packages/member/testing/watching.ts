@@ -9,7 +9,7 @@ import {
   type Operation,
   type WatchCreate,
 } from '@conclave/protocol';
-import { Member as StoredMachine } from '../../state-machine/testing/member.ts';
+import { Member as StoredMachine } from '@conclave/state-machine/testing/member.ts';
 import { MemberQuotas } from '../src/admission/member-quotas.ts';
 import type { Throttle } from '../src/admission/throttle.ts';
 import type { ClientSocket, Timers } from '../src/environment.ts';

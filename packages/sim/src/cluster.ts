@@ -8,7 +8,7 @@ import {
   type Message,
   membersOf,
 } from '@conclave/core';
-import { createDiskImage } from '@conclave/core/testing';
+import { createDiskImage } from '@conclave/core/testing/disk-image.ts';
 import type { Random, Scheduler } from '@conclave/member/testing';
 import { Clock } from './clock.ts';
 import { Host } from './host.ts';

@@ -1,5 +1,6 @@
 import type { Input } from '@conclave/core';
-import type { Checkpoint, Driver } from '@conclave/core/testing';
+import type { Checkpoint } from '@conclave/core/testing/disk-image.ts';
+import type { Driver } from '@conclave/core/testing/driver.ts';
 import type { Random, Scheduler } from '@conclave/member/testing';
 import type { DiskSettings } from './swarm.ts';
 

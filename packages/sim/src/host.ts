@@ -11,7 +11,8 @@ import type {
   SnapshotMeta,
   SnapshotSend,
 } from '@conclave/core';
-import { type DiskImage, Driver } from '@conclave/core/testing';
+import type { DiskImage } from '@conclave/core/testing/disk-image.ts';
+import { Driver } from '@conclave/core/testing/driver.ts';
 import type { Random, Scheduler } from '@conclave/member/testing';
 import type { Clock } from './clock.ts';
 import { DiskScheduler } from './disk.ts';

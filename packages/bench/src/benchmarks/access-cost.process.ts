@@ -1,5 +1,9 @@
 // Measures what access control adds to a put on the main thread, and prints `AccessCost[]` as JSON. It uses a member's
 // internals, so it runs from source in a process of its own.
+
+import { AccessControl } from '@conclave/member/src/access/access-control.ts';
+import { Caller } from '@conclave/member/src/access/caller.ts';
+import type { MemberContext } from '@conclave/member/src/component.ts';
 import {
   commandVersion,
   encodeEntryPayload,
@@ -10,10 +14,7 @@ import {
   type Put,
   type RuleChange,
 } from '@conclave/protocol';
-import { AccessControl } from '../../../member/src/access/access-control.ts';
-import { Caller } from '../../../member/src/access/caller.ts';
-import type { MemberContext } from '../../../member/src/component.ts';
-import { StateMachine } from '../../../state-machine/src/index.ts';
+import { StateMachine } from '@conclave/state-machine';
 import { median } from '../harness/statistics.ts';
 import type { AccessCost } from './security.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type ClientMessage, joinFrame, type Welcome } from '@conclave/protocol';
-import { decodeClientFrame } from '../../../protocol/testing/frames.ts';
+import { decodeClientFrame } from '@conclave/protocol/testing/frames.ts';
 import { fillQueue } from '../../testing/full-queue.ts';
 import { Harness } from '../../testing/harness.ts';
 import { noDeadline } from '../call.ts';

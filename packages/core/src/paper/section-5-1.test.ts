@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { append, Cluster, heartbeatMs, Member, messageTo } from '../../testing/fixtures.ts';
 import type { Message } from '../message.ts';
-import { append, Cluster, heartbeatMs, Member, messageTo } from '../testing/fixtures.ts';
 import type { Index, MemberId, Term } from '../types.ts';
 
 const t = (term: number): Term => term as Term;

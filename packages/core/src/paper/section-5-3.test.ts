@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Cluster, electionMs, heartbeatMs, Member, termsOf } from '../testing/fixtures.ts';
+import { Cluster, electionMs, heartbeatMs, Member, termsOf } from '../../testing/fixtures.ts';
 import type { Index, MemberId, Term } from '../types.ts';
 
 const t = (term: number): Term => term as Term;

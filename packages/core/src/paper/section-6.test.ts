@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Cluster, electionMs, heartbeatMs, type Member } from '../../testing/fixtures.ts';
 import { isJoint } from '../configuration.ts';
-import { Cluster, electionMs, heartbeatMs, type Member } from '../testing/fixtures.ts';
 import type { MemberId } from '../types.ts';
 
 const ids = (...members: number[]): MemberId[] => members as MemberId[];

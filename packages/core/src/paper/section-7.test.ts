@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { append, Cluster, Member } from '../../testing/fixtures.ts';
 import { configurationOf } from '../configuration.ts';
-import { append, Cluster, Member } from '../testing/fixtures.ts';
 import type { Index, MemberId, SnapshotMeta, Term } from '../types.ts';
 
 const t = (term: number): Term => term as Term;

@@ -53,7 +53,7 @@ const entriesOf = (name: string): string[] => {
   const { exports } = JSON.parse(readFileSync(join(installed(name), 'package.json'), 'utf8')) as {
     readonly exports: object;
   };
-  const paths = Object.keys(exports).filter((path) => path !== './package.json');
+  const paths = Object.keys(exports).filter((path) => path !== './package.json' && path !== './*.ts');
   return paths.map((path) => `@conclave/${name}${path.slice(1)}`);
 };
 

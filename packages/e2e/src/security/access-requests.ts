@@ -1,8 +1,8 @@
 // Operations for the tests of access control.
 import assert from 'node:assert/strict';
+import { bytes, type RawClient } from '@conclave/member/testing/raw-client.ts';
+import { scope } from '@conclave/member/testing/secure-cluster.ts';
 import type { KeyRange, LockAcquire, LockKind, LockName, Put, Range, Txn } from '@conclave/protocol';
-import { bytes, type RawClient } from '../../../member/testing/raw-client.ts';
-import { scope } from '../../../member/testing/secure-cluster.ts';
 
 export function write(key: string, options: Partial<Put> = {}): Put {
   return { type: 'put', key: bytes(key), value: bytes('value'), lease: null, returnPrevious: false, ...options };

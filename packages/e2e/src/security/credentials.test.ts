@@ -19,13 +19,13 @@ import {
   unblockPrincipal,
   whoami,
 } from '@conclave/client/admin';
+import { Member } from '@conclave/member';
 import { testRestore } from '@conclave/server';
 import { runConclave } from '@conclave/testkit/processes/conclave-program';
 import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
 import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
 import { waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
 import { waitFor } from '@conclave/testkit/processes/wait-for';
-import { Member } from '../../../member/src/member.ts';
 
 const scratch = temporaryDirectory();
 const auditLog = join(scratch.path, 'audit.log');

@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { after, type TestContext, test } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { WatchFilter } from '@conclave/member/src/watch/watch-filter.ts';
+import { bytes, someSecret } from '@conclave/member/testing/raw-client.ts';
+import { grant, outcomeOf, SecureCluster, scope } from '@conclave/member/testing/secure-cluster.ts';
+import { WatchWorld } from '@conclave/member/testing/watching.ts';
 import { type ClientMessage, type Compare, encodeOperation, FairShare, limits } from '@conclave/protocol';
-import { WatchFilter } from '../../../member/src/watch/watch-filter.ts';
-import { bytes, someSecret } from '../../../member/testing/raw-client.ts';
-import { grant, outcomeOf, SecureCluster, scope } from '../../../member/testing/secure-cluster.ts';
-import { WatchWorld } from '../../../member/testing/watching.ts';
-import { Member } from '../../../state-machine/testing/member.ts';
+import { Member } from '@conclave/state-machine/testing/member.ts';
 import { acquire, between, named, txn, write } from './access-requests.ts';
 
 setFlagsFromString('--expose-gc');

@@ -1,9 +1,9 @@
 // Generates operations with extreme values in their fields. The values derive from the schemas and ignore every other
 // rule, so that the cluster's own validation decides what gets stored.
 import type { ClientMutation, RuleChange } from '@conclave/protocol';
+import { Operation } from '@conclave/protocol/src/operations/operation.ts';
+import type { Schema } from '@conclave/protocol/src/schema/schema.ts';
 import * as fc from 'fast-check';
-import { Operation } from '../../../protocol/src/operations/operation.ts';
-import type { Schema } from '../../../protocol/src/schema/schema.ts';
 
 /** Clears the screen with a C0 and a C1 control sequence, and reverses the text that follows. */
 export const terminalEscapes = '\u001b[2J\u009b2J\u202e';

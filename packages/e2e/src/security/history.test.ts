@@ -1,9 +1,9 @@
 // Attacks that fill memory and disks with old versions, while the current keys stay within any quota.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { scope } from '@conclave/member/testing/secure-cluster.ts';
 import type { Operation } from '@conclave/protocol';
-import { scope } from '../../../member/testing/secure-cluster.ts';
-import { Member } from '../../../state-machine/testing/member.ts';
+import { Member } from '@conclave/state-machine/testing/member.ts';
 import { txn, write } from './access-requests.ts';
 
 const unchanged = { ageMs: null, revisions: null, extendedPrefixes: null, extendedAgeMs: null, extendedChanges: null };

@@ -1,9 +1,9 @@
 // Two clusters differ only in what the attacker may not read, so they must give the attacker the same answers.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
+import { bytes } from '@conclave/member/testing/raw-client.ts';
+import { grant, grantLease, SecureCluster, scope } from '@conclave/member/testing/secure-cluster.ts';
 import { type ClientOperation, type Delete, type KeyRange, limits, type Put } from '@conclave/protocol';
-import { bytes } from '../../../member/testing/raw-client.ts';
-import { grant, grantLease, SecureCluster, scope } from '../../../member/testing/secure-cluster.ts';
 import { acquire, named, read, txn, write } from './access-requests.ts';
 
 const largest = new Uint8Array(limits.maxValueBytes);

@@ -2,6 +2,16 @@
 // follow the documentation, and deliberately use nothing from the table of required permissions.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
+import { bytes, someSecret } from '@conclave/member/testing/raw-client.ts';
+import {
+  grant,
+  grantLease,
+  outcomeOf,
+  SecureCluster,
+  scope,
+  type User,
+  watch,
+} from '@conclave/member/testing/secure-cluster.ts';
 import {
   type ClientMessage,
   type ClientOperation,
@@ -12,16 +22,6 @@ import {
   type LockKind,
   type Permission,
 } from '@conclave/protocol';
-import { bytes, someSecret } from '../../../member/testing/raw-client.ts';
-import {
-  grant,
-  grantLease,
-  outcomeOf,
-  SecureCluster,
-  scope,
-  type User,
-  watch,
-} from '../../../member/testing/secure-cluster.ts';
 import { acquire, between, named, read, txn, write } from './access-requests.ts';
 
 type RoleName = Permission | 'operator' | 'viewer' | 'keys read,write' | 'no grants';

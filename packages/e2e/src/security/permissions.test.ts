@@ -1,16 +1,7 @@
 // Attacks by a principal that has valid credentials and wants more than its roles grant.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import {
-  auditKey,
-  decodeResult,
-  decodeStatsResult,
-  encodeOperation,
-  encodeResult,
-  encodeStatsQuery,
-  type Result,
-} from '@conclave/protocol';
-import { bytes, type RawClient, someSecret } from '../../../member/testing/raw-client.ts';
+import { bytes, type RawClient, someSecret } from '@conclave/member/testing/raw-client.ts';
 import {
   grant,
   grantLease,
@@ -20,7 +11,16 @@ import {
   scope,
   sha256,
   watch,
-} from '../../../member/testing/secure-cluster.ts';
+} from '@conclave/member/testing/secure-cluster.ts';
+import {
+  auditKey,
+  decodeResult,
+  decodeStatsResult,
+  encodeOperation,
+  encodeResult,
+  encodeStatsQuery,
+  type Result,
+} from '@conclave/protocol';
 import { acquire, assertDenied, between, count, named, read, txn, write } from './access-requests.ts';
 
 const cluster = await SecureCluster.start(1);

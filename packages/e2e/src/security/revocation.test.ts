@@ -1,8 +1,7 @@
 // Attacks by a principal whose permissions or credentials have just been taken away.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { encodeOperation, type RuleChange } from '@conclave/protocol';
-import { until } from '../../../member/testing/cluster.ts';
+import { until } from '@conclave/member/testing/cluster.ts';
 import {
   grant,
   grantLease,
@@ -11,7 +10,8 @@ import {
   SecureCluster,
   scope,
   watch,
-} from '../../../member/testing/secure-cluster.ts';
+} from '@conclave/member/testing/secure-cluster.ts';
+import { encodeOperation, type RuleChange } from '@conclave/protocol';
 import { acquire, assertDenied, count, named, read, write } from './access-requests.ts';
 
 // The members are open, so that only the replicated state makes them enforce the rules.

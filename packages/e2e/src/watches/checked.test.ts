@@ -1,12 +1,12 @@
 // Runs the watch checker on one member's watches under random writes, flow control, compaction and timing.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { key } from '@conclave/member/testing/watching.ts';
 import type { Operation, WatchCreate } from '@conclave/protocol';
+import { compact, one, put, remove, txn } from '@conclave/state-machine/testing/operations.ts';
 import type { WatchRecord } from '@conclave/testkit/history/record';
 import { checkWatches } from '@conclave/testkit/history/watches';
 import * as fc from 'fast-check';
-import { key } from '../../../member/testing/watching.ts';
-import { compact, one, put, remove, txn } from '../../../state-machine/testing/operations.ts';
 import { RecordedStream, RecordedWorld } from './recorded-world.ts';
 
 const keys = ['a/1', 'a/2', 'b/1', 'b/2'];

@@ -1,13 +1,13 @@
 // Regression tests for watch and revision bugs that were found in etcd.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { TestCluster } from '@conclave/member/testing/cluster.ts';
+import { RawClient } from '@conclave/member/testing/raw-client.ts';
+import { key, WatchWorld } from '@conclave/member/testing/watching.ts';
 import { decodeEvents, type WatchStart } from '@conclave/protocol';
-import { TestCluster } from '../../../member/testing/cluster.ts';
-import { RawClient } from '../../../member/testing/raw-client.ts';
-import { key, WatchWorld } from '../../../member/testing/watching.ts';
-import { command, Member } from '../../../state-machine/testing/member.ts';
-import { compact, one, put, remove, txn } from '../../../state-machine/testing/operations.ts';
-import { plainEvents } from '../../../state-machine/testing/plain.ts';
+import { command, Member } from '@conclave/state-machine/testing/member.ts';
+import { compact, one, put, remove, txn } from '@conclave/state-machine/testing/operations.ts';
+import { plainEvents } from '@conclave/state-machine/testing/plain.ts';
 
 const from = (revision: number): { readonly from: WatchStart } => ({ from: { at: 'revision', revision } });
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Configuration, Index } from '@conclave/core';
-import { Member } from '../../../state-machine/testing/member.ts';
-import { compact, put } from '../../../state-machine/testing/operations.ts';
+import { Member } from '@conclave/state-machine/testing/member.ts';
+import { compact, put } from '@conclave/state-machine/testing/operations.ts';
 import { idleDriver, stub, stubContext } from '../../testing/stubs.ts';
 import { Checkpointer } from './checkpointer.ts';
 import type { DiskMonitor } from './disk-monitor.ts';

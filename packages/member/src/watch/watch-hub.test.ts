@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { compact, put, remove, txn } from '../../../state-machine/testing/operations.ts';
+import { compact, put, remove, txn } from '@conclave/state-machine/testing/operations.ts';
 import { key, type WatchConnection, WatchWorld } from '../../testing/watching.ts';
 import { bounds } from '../settings.ts';
 import { WatchIndex } from './watch-index.ts';

@@ -30,6 +30,8 @@ export class PlantedCopy implements Disposable {
     mkdirSync(to, { recursive: true });
     cpSync(join(from, 'package.json'), join(to, 'package.json'));
     cpSync(join(from, 'src'), join(to, 'src'), { recursive: true, filter: (path) => !path.endsWith('.test.ts') });
+    // The simulator runs Raft through core's test driver.
+    if (name === 'core') cpSync(join(from, 'testing'), join(to, 'testing'), { recursive: true });
     cpSync(join(from, 'node_modules'), join(to, 'node_modules'), {
       recursive: true,
       verbatimSymlinks: true,

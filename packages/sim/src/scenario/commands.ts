@@ -9,7 +9,7 @@ import {
   type RaftOptions,
   type Term,
 } from '@conclave/core';
-import { createDiskImage } from '@conclave/core/testing';
+import { createDiskImage } from '@conclave/core/testing/disk-image.ts';
 import type { CommandLine } from './command-line.ts';
 import { describeConfiguration, describeEntries, describeImage, describeProgress, describeStatus } from './describe.ts';
 import { ScenarioMember } from './member.ts';

@@ -12,7 +12,7 @@ import {
   type PersistJob,
   type RaftStatus,
 } from '@conclave/core';
-import type { DiskImage } from '@conclave/core/testing';
+import type { DiskImage } from '@conclave/core/testing/disk-image.ts';
 
 /** Formats a position as `term/index`, like etcd. */
 export function describePosition({ index, term }: LogPosition): string {

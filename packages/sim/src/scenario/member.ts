@@ -9,7 +9,8 @@ import {
   type RaftOptions,
   type SnapshotSend,
 } from '@conclave/core';
-import { type DiskImage, Driver } from '@conclave/core/testing';
+import type { DiskImage } from '@conclave/core/testing/disk-image.ts';
+import { Driver } from '@conclave/core/testing/driver.ts';
 import { describeEntries, describeFailure, describeJob, describeLeadership, describePosition } from './describe.ts';
 
 /** The category of an output line, used by the `brief` and `quiet` filters. */

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { type Command, describeFlag, formatFlag } from '../../../cli/src/command.ts';
-import { allCommands } from '../../../cli/src/commands.ts';
-import { exitCode, exitDescriptions } from '../../../cli/src/exit.ts';
+import { type Command, describeFlag, formatFlag } from '@conclave/cli/src/command.ts';
+import { allCommands } from '@conclave/cli/src/commands.ts';
+import { exitCode, exitDescriptions } from '@conclave/cli/src/exit.ts';
 import { root } from '../workspace/packages.ts';
 
 export const commandLineFile: string = join(root, 'docs/reference/cli.md');

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { expandInferredType } from '../../../protocol/testing/definitions.ts';
+import { expandInferredType } from '@conclave/protocol/testing/definitions.ts';
 import { root } from '../workspace/packages.ts';
 import { type Declaration, exportsOf } from './declarations.ts';
 

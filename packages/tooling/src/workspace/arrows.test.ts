@@ -2,7 +2,7 @@
 // express: type-only dependencies, and no Node.js modules in portable code.
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { importStatements, root, type SourceFile, type WorkspacePackage, workspacePackages } from './packages.ts';
 
@@ -111,6 +111,29 @@ test('no published package imports a package that exists for tests', () => {
     .flatMap((pkg) => pkg.files)
     .flatMap((file) => workspaceImports(file).map(({ name }) => [file.path, name] as const))
     .filter(([, name]) => privateToTests.has(name));
+  assert.deepEqual(wrong, []);
+});
+
+test('packages import each other by name, never through a relative path', () => {
+  const wrong = packages.flatMap(({ files, name }) =>
+    files.flatMap(({ imports, path }) =>
+      imports
+        .filter(({ specifier }) => specifier.startsWith('.'))
+        .map(({ specifier }) => join(dirname(path), specifier))
+        .filter((target) => target.startsWith('packages/') && !target.startsWith(`packages/${name}/`))
+        .map((target) => `${path}: import ${target.replace('packages/', '@conclave/')}`),
+    ),
+  );
+  assert.deepEqual(wrong, []);
+});
+
+// The export `./*.ts` resolves only with the `conclave-source` condition, which users do not set.
+test('published code imports only the entry points of other packages', () => {
+  const wrong = packages
+    .filter((pkg) => !privateToTests.has(pkg.name))
+    .flatMap((pkg) => pkg.files)
+    .filter((file) => !file.isTest && file.imports.some(({ specifier }) => /^@conclave\/.*\.ts$/.test(specifier)))
+    .map((file) => file.path);
   assert.deepEqual(wrong, []);
 });
 

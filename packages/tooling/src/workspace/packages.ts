@@ -13,6 +13,7 @@ export interface ImportStatement {
 export interface SourceFile {
   /** Relative to the workspace's root, with forward slashes. */
   readonly path: string;
+  /** Whether the file is a test, or a helper in the package's `testing` folder. Neither is published. */
   readonly isTest: boolean;
   readonly text: string;
   readonly imports: readonly ImportStatement[];
@@ -36,7 +37,7 @@ export function workspacePackages(): WorkspacePackage[] {
     .map((name) => ({
       name,
       manifest: JSON.parse(readFileSync(join(root, 'packages', name, 'package.json'), 'utf8')) as never,
-      files: sourceFiles(`packages/${name}/src`),
+      files: ['src', 'testing'].flatMap((folder) => sourceFiles(`packages/${name}/${folder}`)),
     }));
 }
 
@@ -46,7 +47,8 @@ function sourceFiles(folder: string): SourceFile[] {
     .filter((name) => /\.tsx?$/.test(name))
     .map((name) => {
       const text = readFileSync(join(root, folder, name), 'utf8');
-      return { path: `${folder}/${name}`, isTest: /\.test\.tsx?$/.test(name), text, imports: importStatements(text) };
+      const isTest = folder.endsWith('/testing') || /\.test\.tsx?$/.test(name);
+      return { path: `${folder}/${name}`, isTest, text, imports: importStatements(text) };
     });
 }
 

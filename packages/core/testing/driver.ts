@@ -1,9 +1,9 @@
-import type { Input } from '../input.ts';
-import { RaftNode } from '../node.ts';
-import type { RaftOptions } from '../options.ts';
-import type { LoadRequest, Output } from '../output.ts';
-import type { Prng } from '../prng.ts';
-import type { Entry, Index, MemberId, Millis, PersistJob, SnapshotMeta, Term } from '../types.ts';
+import type { Input } from '../src/input.ts';
+import { RaftNode } from '../src/node.ts';
+import type { RaftOptions } from '../src/options.ts';
+import type { LoadRequest, Output } from '../src/output.ts';
+import type { Prng } from '../src/prng.ts';
+import type { Entry, Index, MemberId, Millis, PersistJob, SnapshotMeta, Term } from '../src/types.ts';
 import { type Checkpoint, type DiskImage, readBootState, readEntries, writeJob } from './disk-image.ts';
 
 /**

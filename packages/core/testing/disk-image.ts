@@ -1,4 +1,4 @@
-import type { LoadRequest } from '../output.ts';
+import type { LoadRequest } from '../src/output.ts';
 import type {
   Acknowledged,
   BootState,
@@ -11,7 +11,7 @@ import type {
   PersistJob,
   Term,
   TermRun,
-} from '../types.ts';
+} from '../src/types.ts';
 
 /** A member's durable state: everything that survives a crash. */
 export interface DiskImage {

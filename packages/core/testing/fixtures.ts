@@ -1,11 +1,11 @@
 // Fixtures for core's unit tests. The test controls every message, write and millisecond.
 
-import { configurationOf } from '../configuration.ts';
-import type { Append, Message } from '../message.ts';
-import type { RaftNode } from '../node.ts';
-import { defaultOptions, type RaftOptions } from '../options.ts';
-import type { LoadRequest, Output, SnapshotSend } from '../output.ts';
-import type { Prng } from '../prng.ts';
+import { configurationOf } from '../src/configuration.ts';
+import type { Append, Message } from '../src/message.ts';
+import type { RaftNode } from '../src/node.ts';
+import { defaultOptions, type RaftOptions } from '../src/options.ts';
+import type { LoadRequest, Output, SnapshotSend } from '../src/output.ts';
+import type { Prng } from '../src/prng.ts';
 import {
   type Configuration,
   type ConfigurationChange,
@@ -17,7 +17,7 @@ import {
   type Role,
   type SnapshotMeta,
   type Term,
-} from '../types.ts';
+} from '../src/types.ts';
 import { createDiskImage } from './disk-image.ts';
 import { Driver } from './driver.ts';
 

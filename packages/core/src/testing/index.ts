@@ -1,2 +1,0 @@
-export { type Checkpoint, createDiskImage, type DiskImage } from './disk-image.ts';
-export { Driver } from './driver.ts';
