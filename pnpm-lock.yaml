@@ -609,6 +609,9 @@ importers:
       lru-cache:
         specifier: 'catalog:'
         version: 11.5.3
+      msgpackr:
+        specifier: 'catalog:'
+        version: 2.1.3
       sorted-btree:
         specifier: 'catalog:'
         version: 2.1.0

@@ -37,6 +37,16 @@ export class DamagedStateError extends Error {
   override readonly name = 'DamagedStateError';
 }
 
+export function damagedRecord(key: Uint8Array, problem: string, options?: ErrorOptions): DamagedStateError {
+  const hex = Array.from(key, (byte) => byte.toString(16).padStart(2, '0')).join('');
+  return new DamagedStateError(`record ${hex}: ${problem}`, options);
+}
+
+/** Throws `DamagedStateError` if loaded records contradict each other. */
+export function checkIntact(condition: boolean, problem: string): asserts condition {
+  if (!condition) throw new DamagedStateError(problem);
+}
+
 /** Throws on a bug in this package or its caller. Stays enabled in production. */
 export function invariant(condition: boolean, message: string): asserts condition {
   if (!condition) fail(message);

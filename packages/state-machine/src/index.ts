@@ -4,7 +4,7 @@ export type { Applied } from './apply.ts';
 export type { DeadlineChange, Notification, SessionEnd } from './apply-context.ts';
 export { type LoadOptions, StateLoader, type StateRecord } from './checkpoint/load.ts';
 export type { Digest } from './encoding/digest.ts';
-export type { Change } from './encoding/tables.ts';
+export type { Change } from './encoding/record.ts';
 export {
   DamagedStateError,
   type ErrorResponse,
@@ -17,7 +17,7 @@ export type { HistoryPage } from './keys/history.ts';
 export type { Sweep } from './keys/sweeper.ts';
 export type { Membership } from './members.ts';
 export type { CheckpointToken, ValueSource } from './mvcc/block-store.ts';
-export type { QuotaGauge } from './quotas/limit-table.ts';
+export type { QuotaGauge } from './quotas/gauge.ts';
 export { PrincipalCounter } from './quotas/principal-quotas.ts';
 export {
   type AppliedPosition,

@@ -1,5 +1,6 @@
 // The replicated member table and cluster settings. The table holds the desired membership, and the leader changes the
 // Raft configuration to match it.
+
 import {
   type ClusterLevel,
   type ClusterSet,
@@ -19,51 +20,32 @@ import {
   ProtocolError,
 } from '@conclave/protocol';
 import type { ApplyContext } from './apply-context.ts';
-import type { StoredRecord } from './encoding/tables.ts';
-import { limitExceeded } from './errors.ts';
-import type { State } from './state.ts';
+import type { ChangeTracker } from './checkpoint/change-tracker.ts';
+import { defineTable, type StoredRecord, type Table } from './checkpoint/table.ts';
+import { boolean, bytes, list, nullable, oneOf, struct, text, uint } from './encoding/fields.ts';
+import type { Hash64 } from './encoding/hash.ts';
+import { checkIntact, limitExceeded } from './errors.ts';
 
 export type Role = MemberDescription['role'];
 
-type MemberRow = MemberDescription & Readonly<Pick<MemberRecord, 'endorsements' | 'joinSecretHash' | 'enrollByMs'>>;
-
-/** A member's desired role, its addresses and its key. */
-export class MemberRecord implements StoredRecord {
-  readonly table = 'member';
-  readonly id: number;
-  role: Role;
-  name: string;
-  clientUrl: string;
-  peerUrl: string;
-  /** The member's public key, or `null` until it has enrolled. It never changes afterward. */
-  key: string | null;
+interface MemberRow extends MemberDescription {
   /** Proves the key to peers that missed the enrollment. Empty if the key was in the first member table. */
-  endorsements: readonly Endorsement[];
+  readonly endorsements: readonly Endorsement[];
   /** Hash of the secret in the join token. `null` for a founding member, and once the key is recorded. */
-  joinSecretHash: Uint8Array | null;
+  readonly joinSecretHash: Uint8Array | null;
   /** Unix time in milliseconds after which peers no longer enroll this member. */
   readonly enrollByMs: number;
+}
 
-  high = 0;
-  low = 0;
-  stored = false;
-
-  constructor({ clientUrl, endorsements, enrollByMs, joinSecretHash, key, member, name, peerUrl, role }: MemberRow) {
-    this.id = member;
-    this.role = role;
-    this.name = name;
-    this.clientUrl = clientUrl;
-    this.peerUrl = peerUrl;
-    this.key = key;
-    this.endorsements = endorsements;
-    this.joinSecretHash = joinSecretHash;
-    this.enrollByMs = enrollByMs;
-  }
+/** A member's desired role, its addresses and its key. Once it has a key, the key never changes. */
+export interface MemberRecord extends MemberRow, StoredRecord {
+  readonly table: 'members';
 }
 
 /** Cluster-wide settings. The record is first stored with the founding members. */
 export class ClusterRecord implements StoredRecord {
   readonly table = 'cluster';
+  checksum: Hash64 | null = null;
   /** Next member ID to assign, or 0 until the founding members are recorded. */
   nextMember = 0;
   leaseReads = false;
@@ -72,31 +54,62 @@ export class ClusterRecord implements StoredRecord {
   /** Log index of the last change. Peers compare it to decide which member table is newer. */
   changedAt = 0;
 
-  high = 0;
-  low = 0;
-  stored = false;
-
   get isSeeded(): boolean {
     return this.nextMember > 0;
   }
 }
 
+/** The parts of the state that membership commands use. */
+interface MemberState {
+  readonly cluster: ClusterRecord;
+  readonly members: Map<number, MemberRecord>;
+  readonly tracker: ChangeTracker;
+}
+
+export const clusterTable: Table<MemberState> = defineTable({
+  name: 'cluster',
+  prefix: 0x08,
+  fields: struct({ nextMember: uint, changedAt: uint, leaseReads: boolean, level: uint }),
+  load: ({ cluster }, row) => Object.assign(cluster, row),
+});
+
+export const membersTable: Table<MemberState> = defineTable({
+  name: 'members',
+  prefix: 0x09,
+  fields: struct<MemberRow>({
+    member: uint,
+    role: oneOf('learner', 'voter', 'removed'),
+    name: text,
+    clientUrl: text,
+    peerUrl: text,
+    key: nullable(text),
+    endorsements: list(struct({ member: uint, key: text, signature: bytes })),
+    joinSecretHash: nullable(bytes),
+    enrollByMs: uint,
+  }),
+  key: ({ member }) => [member],
+  load: (state, row) => {
+    checkIntact(row.member < state.cluster.nextMember, 'member ID was never assigned');
+    return addRecord(state, row);
+  },
+});
+
 /** Member IDs are unsigned 32-bit integers and are never reused. */
 const maxMemberId = 0xffff_ffff;
 
 /** Records the founding members. Successive leaders may each propose a seed, and only the first one counts. */
-export function memberSeed(state: State, context: ApplyContext, { members }: MemberSeed): void {
+export function memberSeed(state: MemberState, context: ApplyContext, { members }: MemberSeed): void {
   const ids = new Set(members.map(({ member }) => member));
   const isValid = ids.size === members.length && members.some(({ role }) => role === 'voter');
   if (state.cluster.isSeeded || !isValid) return;
   for (const founder of members.toSorted((a, b) => a.member - b.member)) {
-    addRecord(state, context, { ...founder, joinSecretHash: null });
+    addMember(state, context, { ...founder, joinSecretHash: null });
     state.cluster.nextMember = founder.member + 1;
   }
   markChanged(state, context);
 }
 
-export function memberAdd(state: State, context: ApplyContext, operation: MemberAdd): MemberAddResult {
+export function memberAdd(state: MemberState, context: ApplyContext, operation: MemberAdd): MemberAddResult {
   const { clientUrl, joinSecretHash, name, peerUrl, role } = operation;
   checkSeeded(state);
   checkRoleLimit(state, role);
@@ -104,38 +117,43 @@ export function memberAdd(state: State, context: ApplyContext, operation: Member
   const id = state.cluster.nextMember;
   if (id > maxMemberId) throw limitExceeded('all member IDs have been used', maxMemberId);
   const description = { member: id, role, name: name ?? `member-${id}`, clientUrl, peerUrl, key: null };
-  addRecord(state, context, { ...description, joinSecretHash: joinSecretHash.slice() });
+  addMember(state, context, { ...description, joinSecretHash: joinSecretHash.slice() });
   state.cluster.nextMember = id + 1;
   markChanged(state, context);
   return { type: 'memberAdd', member: id };
 }
 
 /** Records a member's key. If several processes present the same join token, the first entry decides. */
-export function memberEnroll(state: State, context: ApplyContext, { endorsements, key, member }: MemberEnroll): void {
+export function memberEnroll(
+  state: MemberState,
+  context: ApplyContext,
+  { endorsements, key, member }: MemberEnroll,
+): void {
   const record = state.members.get(member);
   if (record === undefined || record.key !== null) return;
-  record.key = key;
-  record.endorsements = endorsements.map((link) => ({ ...link, signature: Uint8Array.from(link.signature) }));
-  record.joinSecretHash = null;
-  state.tracker.markDirty(record);
-  markChanged(state, context);
+  const copies = endorsements.map((link) => ({ ...link, signature: Uint8Array.from(link.signature) }));
+  changeMember(state, context, record, { key, endorsements: copies, joinSecretHash: null });
 }
 
-export function memberUpdate(state: State, context: ApplyContext, operation: MemberUpdate): MemberUpdateResult {
+export function memberUpdate(state: MemberState, context: ApplyContext, operation: MemberUpdate): MemberUpdateResult {
   checkSeeded(state);
   const record = requireMember(state, operation.member);
-  const { clientUrl = record.clientUrl, name = record.name, peerUrl = record.peerUrl } = withoutNulls(operation);
+  const name = operation.name ?? record.name;
+  const clientUrl = operation.clientUrl ?? record.clientUrl;
+  const peerUrl = operation.peerUrl ?? record.peerUrl;
   checkAddresses(state, record, clientUrl, peerUrl);
   if (clientUrl === record.clientUrl && name === record.name && peerUrl === record.peerUrl) {
     return { type: 'memberUpdate', changed: false };
   }
-  Object.assign(record, { clientUrl, name, peerUrl });
-  state.tracker.markDirty(record);
-  markChanged(state, context);
+  changeMember(state, context, record, { clientUrl, name, peerUrl });
   return { type: 'memberUpdate', changed: true };
 }
 
-export function memberRole(state: State, context: ApplyContext, { member, role }: MemberRoleChange): MemberRoleResult {
+export function memberRole(
+  state: MemberState,
+  context: ApplyContext,
+  { member, role }: MemberRoleChange,
+): MemberRoleResult {
   checkSeeded(state);
   const existing = state.members.get(member);
   // Removal is idempotent.
@@ -146,14 +164,12 @@ export function memberRole(state: State, context: ApplyContext, { member, role }
   if (record.role === role) return { type: 'memberRole', changed: false };
   if (record.role === 'voter') checkSuccessor(state, record);
   if (role !== 'removed') checkRoleLimit(state, role);
-  record.role = role;
-  state.tracker.markDirty(record);
+  changeMember(state, context, record, { role });
   evictRemovedMembers(state);
-  markChanged(state, context);
   return { type: 'memberRole', changed: true };
 }
 
-export function clusterSet(state: State, context: ApplyContext, { leaseReads }: ClusterSet): ClusterSetResult {
+export function clusterSet(state: MemberState, context: ApplyContext, { leaseReads }: ClusterSet): ClusterSetResult {
   checkSeeded(state);
   if (leaseReads === null || leaseReads === state.cluster.leaseReads) return { type: 'clusterSet', changed: false };
   state.cluster.leaseReads = leaseReads;
@@ -162,97 +178,104 @@ export function clusterSet(state: State, context: ApplyContext, { leaseReads }: 
 }
 
 /** Raises the cluster's command version. The leader proposes this once all members support it. */
-export function clusterLevel(state: State, context: ApplyContext, { level }: ClusterLevel): void {
+export function clusterLevel(state: MemberState, context: ApplyContext, { level }: ClusterLevel): void {
   if (!state.cluster.isSeeded || level <= state.cluster.level) return;
   state.cluster.level = level;
   markChanged(state, context);
 }
 
-function addRecord(
-  state: State,
+function addMember(
+  state: MemberState,
   { wallTimeMs }: ApplyContext,
   row: Omit<MemberRow, 'endorsements' | 'enrollByMs'>,
 ): void {
-  const record = new MemberRecord({ ...row, endorsements: [], enrollByMs: wallTimeMs + limits.enrollmentMs });
-  state.members.set(record.id, record);
-  state.tracker.markDirty(record);
+  state.tracker.markDirty(addRecord(state, { ...row, endorsements: [], enrollByMs: wallTimeMs + limits.enrollmentMs }));
 }
 
-function markChanged(state: State, context: ApplyContext): void {
+function addRecord({ members }: MemberState, row: MemberRow): MemberRecord {
+  const record: MemberRecord = { ...row, table: 'members', checksum: null };
+  members.set(record.member, record);
+  return record;
+}
+
+function changeMember(
+  state: MemberState,
+  context: ApplyContext,
+  record: MemberRecord,
+  change: Partial<MemberRow>,
+): void {
+  state.tracker.markDirty(Object.assign(record, change));
+  markChanged(state, context);
+}
+
+function markChanged(state: MemberState, context: ApplyContext): void {
   state.cluster.changedAt = context.index;
   state.tracker.markDirty(state.cluster);
   context.membersChanged = true;
 }
 
 /** Evicts surplus records of removed members, lowest ID first. */
-function evictRemovedMembers(state: State): void {
+function evictRemovedMembers(state: MemberState): void {
   let surplus = countRole(state, 'removed') - limits.maxRemovedMembers;
   for (const record of state.members.values()) {
     if (surplus <= 0) return;
     if (record.role !== 'removed') continue;
     surplus -= 1;
-    state.members.delete(record.id);
+    state.members.delete(record.member);
     state.tracker.markDeleted(record);
   }
 }
 
-function wasEvicted(state: State, member: number, existing: MemberRecord | undefined): boolean {
+function wasEvicted(state: MemberState, member: number, existing: MemberRecord | undefined): boolean {
   return existing === undefined && member < state.cluster.nextMember;
 }
 
-function requireMember(state: State, member: number): MemberRecord {
+function requireMember(state: MemberState, member: number): MemberRecord {
   const record = state.members.get(member);
   if (record !== undefined && record.role !== 'removed') return record;
   const wasRemoved = record !== undefined || wasEvicted(state, member, record);
   throw new ProtocolError('NOT_FOUND', wasRemoved ? `member ${member} was removed` : `there is no member ${member}`);
 }
 
-function checkSeeded(state: State): void {
+function checkSeeded(state: MemberState): void {
   if (state.cluster.isSeeded) return;
   // Not UNAVAILABLE: the client would retry under the same identity and keep getting this cached response.
   throw new ProtocolError('NOT_FOUND', 'the founding members are not recorded yet; try again shortly');
 }
 
 /** A voter that has not enrolled may never start. If only such voters were left, no new member could join. */
-function checkSuccessor(state: State, leaving: MemberRecord): void {
+function checkSuccessor(state: MemberState, leaving: MemberRecord): void {
   const others = [...state.members.values()].filter((record) => record !== leaving && record.role === 'voter');
   if (others.some(({ key }) => key !== null || leaving.key === null)) return;
   const which = others.length === 0 ? 'the last voter' : 'the last voter that has joined';
-  throw new ProtocolError('INVALID_ARGUMENT', `member ${leaving.id} is ${which} and cannot be removed or demoted`);
+  throw new ProtocolError('INVALID_ARGUMENT', `member ${leaving.member} is ${which} and cannot be removed or demoted`);
 }
 
-function checkRoleLimit(state: State, role: 'voter' | 'learner'): void {
+function checkRoleLimit(state: MemberState, role: 'voter' | 'learner'): void {
   const max = role === 'voter' ? limits.maxVoters : limits.maxLearners;
   if (countRole(state, role) >= max) throw limitExceeded(`the cluster already has the maximum number of ${role}s`, max);
 }
 
-function checkAddresses(state: State, ignoredMember: MemberRecord | null, clientUrl: string, peerUrl: string): void {
-  for (const { clientUrl: client, id, peerUrl: peer, role } of state.members.values()) {
-    if (role === 'removed' || id === ignoredMember?.id) continue;
+function checkAddresses(
+  state: MemberState,
+  ignoredMember: MemberRecord | null,
+  clientUrl: string,
+  peerUrl: string,
+): void {
+  for (const { clientUrl: client, member, peerUrl: peer, role } of state.members.values()) {
+    if (role === 'removed' || member === ignoredMember?.member) continue;
     const duplicateUrl = [clientUrl, peerUrl].find((url) => url === client || url === peer);
     if (duplicateUrl !== undefined)
-      throw new ProtocolError('INVALID_ARGUMENT', `${duplicateUrl} is the address of member ${id}`);
+      throw new ProtocolError('INVALID_ARGUMENT', `${duplicateUrl} is the address of member ${member}`);
   }
   if (clientUrl !== peerUrl) return;
   throw new ProtocolError('INVALID_ARGUMENT', `the client URL and peer URL must differ, got ${clientUrl} for both`);
 }
 
-function countRole(state: State, targetRole: Role): number {
+function countRole(state: MemberState, targetRole: Role): number {
   let count = 0;
   for (const { role } of state.members.values()) if (role === targetRole) count += 1;
   return count;
-}
-
-function withoutNulls({ clientUrl, name, peerUrl }: MemberUpdate): {
-  readonly clientUrl?: string;
-  readonly name?: string;
-  readonly peerUrl?: string;
-} {
-  return {
-    ...(clientUrl === null ? {} : { clientUrl }),
-    ...(name === null ? {} : { name }),
-    ...(peerUrl === null ? {} : { peerUrl }),
-  };
 }
 
 /** A copy of the member table and the cluster settings. */
@@ -269,7 +292,7 @@ export interface Membership {
 }
 
 /** Members are sorted by ID, because they are inserted in that order. */
-export function listMembers(state: State): MemberListResult {
+export function listMembers(state: MemberState): MemberListResult {
   return {
     type: 'members',
     leaseReads: state.cluster.leaseReads,
@@ -277,17 +300,12 @@ export function listMembers(state: State): MemberListResult {
   };
 }
 
-export function describeMembership(state: State): Membership {
+export function describeMembership(state: MemberState): Membership {
   const { changedAt, leaseReads, level, nextMember } = state.cluster;
-  const members = [...state.members.values()].map((record) => ({
-    ...describeMember(record),
-    endorsements: record.endorsements,
-    joinSecretHash: record.joinSecretHash,
-    enrollByMs: record.enrollByMs,
-  }));
+  const members = [...state.members.values()].map(({ checksum: _checksum, table: _table, ...row }) => row);
   return { nextMember, changedAt, leaseReads, level, members };
 }
 
-function describeMember({ clientUrl, id, key, name, peerUrl, role }: MemberRecord): MemberDescription {
-  return { member: id, name, clientUrl, peerUrl, role, key };
+function describeMember({ clientUrl, key, member, name, peerUrl, role }: MemberRecord): MemberDescription {
+  return { member, name, clientUrl, peerUrl, role, key };
 }

@@ -5,6 +5,7 @@ import { revisionsPerIncarnation, unknownFlow } from './bounds.ts';
 import { invariant } from './errors.ts';
 import { RetentionRecord } from './keys/retention.ts';
 import { cancelWaiting, endDelay, grantWaiting, locksOf } from './locks/grant.ts';
+import { ClusterRecord } from './members.ts';
 import { endLease } from './sessions/session-expiry.ts';
 import type { State } from './state.ts';
 
@@ -58,7 +59,7 @@ function clearMembers({ cluster, tracker, members }: State): void {
   for (const record of members.values()) tracker.markDeleted(record);
   members.clear();
   tracker.markDeleted(cluster);
-  Object.assign(cluster, { nextMember: 0, leaseReads: false, level: 1, changedAt: 0 });
+  Object.assign(cluster, new ClusterRecord());
 }
 
 function createContext(state: State, wallTimeMs: number): ApplyContext {

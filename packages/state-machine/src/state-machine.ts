@@ -13,11 +13,10 @@ import {
 } from '@conclave/protocol';
 import type { AccessRules } from './access/rules.ts';
 import { type Applied, applyCommand, applyEmptyEntry, decodeEntry } from './apply.ts';
-import { flush } from './checkpoint/encode.ts';
+import { flush } from './checkpoint/flush.ts';
 import type { Digest } from './encoding/digest.ts';
 import { allUserKeys } from './encoding/key-bytes.ts';
-import { RecordWriter } from './encoding/record-codec.ts';
-import type { Change } from './encoding/tables.ts';
+import type { Change } from './encoding/record.ts';
 import { type ErrorResponse, fail, invariant, toErrorResponse } from './errors.ts';
 import { type HistoryPage, historyPage, historyPageInSteps } from './keys/history.ts';
 import { isRetentionDue } from './keys/retention.ts';
@@ -26,7 +25,7 @@ import { describeHold, findRequest, type HoldDescription } from './locks/queries
 import { describeMembership, type Membership } from './members.ts';
 import type { CheckpointToken, ValueSource } from './mvcc/block-store.ts';
 import { createCompactionCheck, oldestRead, runQuery, runQueryInSteps } from './query.ts';
-import type { QuotaGauge } from './quotas/limit-table.ts';
+import type { QuotaGauge } from './quotas/gauge.ts';
 import type { PrincipalQuotas } from './quotas/principal-quotas.ts';
 import { estimateResponseBytes } from './response-size.ts';
 import { reincarnate } from './restore.ts';
@@ -86,7 +85,6 @@ export interface LoadedState {
  */
 export class StateMachine {
   #state: State;
-  readonly #writer: RecordWriter = new RecordWriter();
   #applied: AppliedPosition;
   /** Changes that `digest` has already encoded and that the next checkpoint must include. */
   #encoded: Change[] = [];
@@ -382,7 +380,9 @@ export class StateMachine {
 
   #flush(): void {
     this.#assertBetweenEntries();
-    const changes = flush(this.#state, this.#writer);
+    const { counters, tracker } = this.#state;
+    tracker.markDirty(counters);
+    const changes = flush(tracker);
     if (this.#encoded.length === 0) this.#encoded = changes;
     else for (const change of changes) this.#encoded.push(change);
   }

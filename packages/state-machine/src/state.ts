@@ -1,9 +1,9 @@
-import type { LeaseId, Revision } from '@conclave/protocol';
+import type { LeaseId } from '@conclave/protocol';
 import { RulesRecord } from './access/rules.ts';
 import { Shares } from './bounds.ts';
 import { ChangeTracker } from './checkpoint/change-tracker.ts';
+import { Counters } from './counters.ts';
 import { RunningDigest } from './encoding/digest.ts';
-import type { StoredRecord } from './encoding/tables.ts';
 import { RetentionRecord } from './keys/retention.ts';
 import { Sweeper } from './keys/sweeper.ts';
 import type { Lock, LockRequest } from './locks/lock.ts';
@@ -73,24 +73,4 @@ export function emptyState(source: ValueSource): State {
     owned: { sessions: new PrincipalCounter('sessions'), waiters: new PrincipalCounter('waiters') },
     tracker,
   };
-}
-
-export class Counters implements StoredRecord {
-  readonly table = 'counters';
-  revision: Revision = 0;
-  /** Oldest readable revision, or 0 if nothing has been compacted. */
-  compacted: Revision = 0;
-  clusterTimeMs = 0;
-  nextLease: LeaseId = 1;
-  /** Increases with each restore from a backup. History does not continue across incarnations. */
-  incarnation = 1;
-  /** Running total of the bytes that have become history. Compaction does not reduce it. */
-  historyBytes = 0;
-  /** Cluster time at which the budget for long deadlock searches is full again. */
-  deadlockBudgetFullAtMs = 0;
-
-  /** `high` and `low` are the two halves of the record's checksum. */
-  high = 0;
-  low = 0;
-  stored = false;
 }

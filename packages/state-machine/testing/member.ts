@@ -7,10 +7,12 @@ import {
   encodeOperation,
   type Operation,
 } from '@conclave/protocol';
+import { unpack } from 'msgpackr/unpack';
 import type { Applied } from '../src/apply.ts';
 import { StateLoader, type StateRecord } from '../src/checkpoint/load.ts';
-import { type Change, historyDigestKey, read64, tables } from '../src/encoding/tables.ts';
+import { type Change, recordKey } from '../src/encoding/record.ts';
 import type { ValueSource } from '../src/mvcc/block-store.ts';
+import { historyTables } from '../src/mvcc/history-tables.ts';
 import { type Checkpoint, StateMachine } from '../src/state-machine.ts';
 import { hex } from './plain.ts';
 
@@ -36,13 +38,13 @@ export class Store implements ValueSource {
 
   /** Number of retained key versions. */
   get versionCount(): number {
-    const record = this.records.get(hex(historyDigestKey));
-    return record === undefined ? 0 : read64(record.value, 1);
+    const record = this.records.get(hex(recordKey(historyTables.digest)));
+    return record === undefined ? 0 : (unpack(record.value.subarray(1, -8)) as [number])[0];
   }
 
   /** Omits the records that depend on when a member checkpoints. The history digest stands in for their contents. */
   comparable(): StateRecord[] {
-    return this.sorted().filter(({ key }) => key[0] !== tables.historyBlocks && key[0] !== tables.removedSlots);
+    return this.sorted().filter(({ key }) => key[0] !== historyTables.blocks && key[0] !== historyTables.removedSlots);
   }
 
   copy(): Store {

@@ -2,7 +2,6 @@
 // members running different releases cannot disagree about an entry (etcd#11651).
 import { type Command, decodeOperation, isLeaderOperation, ProtocolError } from '@conclave/protocol';
 import type { Lease } from '../sessions/lease.ts';
-import type { State } from '../state.ts';
 import type { AccessRules } from './rules.ts';
 
 /** Returns the authenticated principal, or `null` if the author is only a name that the client supplied. */
@@ -29,14 +28,4 @@ export function isForeign({ owner }: Lease, principal: string | null): boolean {
 export function checkOwner(session: Lease, principal: string | null): void {
   if (!isForeign(session, principal)) return;
   throw new ProtocolError('PERMISSION_DENIED', 'the session belongs to another principal');
-}
-
-/** Gives a session that was opened without credentials to the first principal that presents its secret. */
-export function adopt({ owned, tracker }: State, session: Lease, principal: string | null): void {
-  if (session.owner !== null || principal === null) return;
-  session.owner = principal;
-  tracker.markDirty(session);
-  // This may exceed a quota, but a rejection would make the client lose its locks.
-  owned.sessions.add(principal, 1);
-  owned.waiters.add(principal, session.session?.waiting ?? 0);
 }

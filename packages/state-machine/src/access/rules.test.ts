@@ -203,9 +203,9 @@ test('the rules record is encoded as specified in docs/internals/state-format.md
   const member = new Member();
   change(member, principal('ana'), token('t'), { type: 'modeSet', mode: 'enforce' });
   const record = member.checkpoint().changes.find(({ key }) => hex(key) === '0b')?.value ?? assert.fail('no record');
-  const hashes = `0000000100000020${hex(token('t').hash)}`;
-  const rules = '0000001b98290102909192a3616e6190909195a174a3616e61a0cd03e8c090';
-  assert.equal(hex(record.subarray(0, -8)), `010000000000000001${hashes}${rules}`);
+  const hashes = `91c420${hex(token('t').hash)}`;
+  const rules = 'c41b98290102909192a3616e6190909195a174a3616e61a0cd03e8c090';
+  assert.equal(hex(record.subarray(0, -8)), `019193${rules}${hashes}01`);
 });
 
 test('full rules still fit in a response after the most and longest blocks', () => {

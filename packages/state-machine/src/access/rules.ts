@@ -9,9 +9,10 @@ import {
   type RulesResult,
   type TokenDescription,
 } from '@conclave/protocol';
+import { defineTable, type StoredRecord, type Table } from '../checkpoint/table.ts';
+import { bytes, converted, latin1, list, struct, uint } from '../encoding/fields.ts';
+import type { Hash64 } from '../encoding/hash.ts';
 import { toLatin1 } from '../encoding/key-bytes.ts';
-import type { RecordReader, RecordWriter } from '../encoding/record-codec.ts';
-import type { StoredRecord } from '../encoding/tables.ts';
 import { invariant } from '../errors.ts';
 
 /** One version of the access rules. A change creates a new object, so comparing references detects it. */
@@ -77,25 +78,26 @@ const noRules = new AccessRules(
 /** Holds the current access rules. They are small and rarely change, so they are one record, stored on first use. */
 export class RulesRecord implements StoredRecord {
   readonly table = 'rules';
+  checksum: Hash64 | null = null;
   current: AccessRules = noRules;
-
-  high = 0;
-  low = 0;
-  stored = false;
-
-  write(writer: RecordWriter): void {
-    const { encodedListing, revokedAt, tokens } = this.current;
-    writer.u64(revokedAt).u32(tokens.size);
-    for (const hash of tokens.keys()) writer.latin1(hash);
-    writer.blob(encodedListing);
-  }
-
-  read(reader: RecordReader): void {
-    const revokedAt = reader.u64();
-    const hashes = Array.from({ length: reader.u32() }, () => reader.latin1());
-    this.current = new AccessRules(reader.blob(), hashes, revokedAt);
-  }
 }
+
+export const rulesTable: Table<{ readonly rules: RulesRecord }> = defineTable({
+  name: 'rules',
+  prefix: 0x0b,
+  fields: struct({
+    current: converted(
+      struct({ encodedListing: bytes, hashes: list(latin1), revokedAt: uint }),
+      ({ encodedListing, revokedAt, tokens }: AccessRules) => ({
+        encodedListing,
+        hashes: [...tokens.keys()],
+        revokedAt,
+      }),
+      ({ encodedListing, hashes, revokedAt }) => new AccessRules(encodedListing, hashes, revokedAt),
+    ),
+  }),
+  load: ({ rules }, row) => Object.assign(rules, row),
+});
 
 /** Returns the rules for a restored cluster. It has a new log, so both indexes start at 0. */
 export function restoredRules(rules: AccessRules, revokeTokens: boolean): AccessRules {

@@ -18,7 +18,9 @@ import {
   sessionOpen,
 } from '../../testing/operations.ts';
 import { bytes, hex } from '../../testing/plain.ts';
+import { decodeRecord, encodeRecord, recordKey } from '../encoding/record.ts';
 import { DamagedStateError, UnknownCommandError } from '../errors.ts';
+import { leasesTable } from '../sessions/tables.ts';
 import { StateMachine } from '../state-machine.ts';
 import { StateLoader } from './load.ts';
 
@@ -93,6 +95,35 @@ test('loading rejects records that are out of order', () => {
   const { applied, digest } = member.saved!;
   const loader = new StateLoader({ values: member.store, applied, digest });
   assert.throws(() => loader.add(member.store.sorted().toReversed()), DamagedStateError);
+});
+
+test('loading names a record that has a valid checksum but does not fit', () => {
+  const member = populatedMember();
+  const { applied, digest } = member.saved!;
+  const load = (key: Uint8Array, value: Uint8Array): void =>
+    new StateLoader({ values: member.store, applied, digest }).add([{ key, value }]);
+  const [lease, response] = [0x02, 0x06].map((prefix) => member.store.sorted().find(({ key }) => key[0] === prefix)!);
+  const { row } = decodeRecord(lease!.key, leasesTable.fields, lease!.value);
+  const otherKey = recordKey(0x02, 9);
+  const { value } = encodeRecord(otherKey, leasesTable.fields, row);
+  const name = 'DamagedStateError';
+  assert.throws(() => load(otherKey, value), { name, message: /^record 020+9: the fields belong to another key/ });
+  assert.throws(() => load(response!.key, response!.value), {
+    name,
+    message: /^record 06\w+: the session .* is missing/,
+  });
+  assert.throws(() => load(recordKey(0x7f), value), { name, message: 'record 7f: unknown table' });
+});
+
+test('session metadata keeps any name across a restart (msgpackr#159)', () => {
+  const member = new Member();
+  const metadata = JSON.parse('{"b":"1","__proto__":"2","7":"3"}') as Record<string, string>;
+  member.do({ ...sessionOpen(), metadata });
+  const before = JSON.stringify(member.machine.query({ type: 'lease', lease: 1 }));
+  member.checkpoint();
+  member.restart();
+  assert.match(before, /"__proto__":"2"/);
+  assert.equal(JSON.stringify(member.machine.query({ type: 'lease', lease: 1 })), before);
 });
 
 test('an entry of a later version stops the member', () => {

@@ -2,38 +2,14 @@
 // each record's checksum, the digest of the history, and finally the digest of the state.
 import { compareBytes } from '@conclave/protocol';
 import { type Digest, isSameDigest } from '../encoding/digest.ts';
-import { tables } from '../encoding/tables.ts';
-import { DamagedStateError } from '../errors.ts';
-import { attachToLease } from '../keys/write.ts';
-import {
-  byGrantOrder,
-  fits,
-  type Lock,
-  type LockRequest,
-  occupy,
-  requestEventBytes,
-  requestName,
-  requestWeight,
-} from '../locks/lock.ts';
-import type { PastHolds } from '../locks/past-holds.ts';
-import { addWaiter, takeLockMemory } from '../locks/quotas.ts';
+import { decodeRecord, readingRecord } from '../encoding/record.ts';
+import { checkIntact, DamagedStateError, damagedRecord } from '../errors.ts';
 import type { ValueSource } from '../mvcc/block-store.ts';
-import type { IdempotencyRecord } from '../sessions/cached-response.ts';
 import { emptyState, type State } from '../state.ts';
 import { type AppliedPosition, StateMachine } from '../state-machine.ts';
 import { runToCompletion, type Steps } from '../steps.ts';
-import {
-  loadCluster,
-  loadCounters,
-  loadIdempotencyRecord,
-  loadLease,
-  loadMember,
-  loadPast,
-  loadRequest,
-  loadResponse,
-  loadRetention,
-  loadSingleton,
-} from './decode.ts';
+import { keyOf, type StoredRecord } from './table.ts';
+import { tables } from './tables.ts';
 
 export interface StateRecord {
   readonly key: Uint8Array;
@@ -51,9 +27,8 @@ export interface LoadOptions {
 export class StateLoader {
   readonly #state: State;
   readonly #options: LoadOptions;
-  readonly #requests: LockRequest[] = [];
-  readonly #idempotencyRecords: IdempotencyRecord[] = [];
-  readonly #past: PastHolds[] = [];
+  /** Each table with the records that it has loaded, by prefix. */
+  readonly #loaded = new Map(tables.map((table) => [table.prefix, { table, records: [] as StoredRecord[] }]));
   #lastKey: Uint8Array = new Uint8Array(0);
 
   constructor(options: LoadOptions) {
@@ -64,7 +39,7 @@ export class StateLoader {
   /** Adds the next batch. Records must arrive in key order. */
   add(records: Iterable<StateRecord>): void {
     for (const { key, value } of records) {
-      if (compareBytes(key, this.#lastKey) <= 0) throw new DamagedStateError('records are not in order');
+      checkIntact(compareBytes(key, this.#lastKey) > 0, 'records are not in order');
       this.#lastKey = key;
       this.#addRecord(key, value);
     }
@@ -77,15 +52,9 @@ export class StateLoader {
   /** Incremental `finish`. The longest steps make one pass over all keys. */
   *finishInSteps(): Steps<StateMachine> {
     const state = this.#state;
-    if (!state.counters.stored) throw new DamagedStateError('the counters record is missing');
+    checkIntact(state.counters.checksum !== null, 'the counters record is missing');
     yield* state.keys.finishLoading();
-    attachKeysToLeases(state);
-    for (const request of this.#requests.toSorted(holdersFirst)) restoreRequest(state, request);
-    for (const request of this.#requests) linkHeldLocks(request);
-    const byExpiry = this.#idempotencyRecords.toSorted((a, b) => a.order - b.order);
-    for (const record of byExpiry) state.idempotencyKeys.add(record);
-    for (const past of this.#past.toSorted((a, b) => a.index - b.index || a.sub - b.sub)) state.past.add(past);
-    for (const lock of state.locks.values()) checkLock(lock);
+    for (const { records, table } of this.#loaded.values()) table.restore?.(state, records);
     const { digest, applied } = this.#options;
     const actual = state.tracker.digest;
     if (!isSameDigest(actual, digest)) {
@@ -98,113 +67,13 @@ export class StateLoader {
 
   #addRecord(key: Uint8Array, value: Uint8Array): void {
     const state = this.#state;
-    if (key[0] !== tables.counters && !state.counters.stored) {
-      throw new DamagedStateError('the counters record is missing');
-    }
-    const table = key[0] ?? 0;
-    switch (table) {
-      case tables.counters:
-        loadCounters(state.counters, key, value);
-        state.tracker.add(state.counters);
-        return;
-      case tables.leases:
-        state.tracker.add(loadLease(state, key, value));
-        return;
-      case tables.historyDigest:
-      case tables.removedSlots:
-      case tables.historyBlocks:
-        state.keys.load(key, value);
-        return;
-      case tables.requests: {
-        const request = loadRequest(state, key, value);
-        this.#requests.push(request);
-        state.tracker.add(request);
-        return;
-      }
-      case tables.past: {
-        const past = loadPast(key, value);
-        this.#past.push(past);
-        state.tracker.add(past);
-        return;
-      }
-      case tables.responses:
-        state.tracker.add(loadResponse(state, key, value));
-        return;
-      case tables.idempotency: {
-        const record = loadIdempotencyRecord(key, value);
-        this.#idempotencyRecords.push(record);
-        state.tracker.add(record);
-        return;
-      }
-      case tables.cluster:
-        loadCluster(state.cluster, key, value);
-        state.tracker.add(state.cluster);
-        return;
-      case tables.members:
-        state.tracker.add(loadMember(state, key, value));
-        return;
-      case tables.rules:
-        state.tracker.add(loadSingleton(state.rules, key, value));
-        return;
-      case tables.prefixQuotas:
-        return state.tracker.add(loadSingleton(state.prefixQuotas, key, value));
-      case tables.principalQuotas:
-        return state.tracker.add(loadSingleton(state.principalQuotas, key, value));
-      case tables.retention:
-        loadRetention(state.retention, key, value);
-        state.tracker.add(state.retention);
-        return;
-      default:
-        throw new DamagedStateError(`unknown table ${table}`);
-    }
+    const loaded = this.#loaded.get(key[0]!);
+    if (loaded === undefined) return state.keys.load(key, value);
+    const { records, table } = loaded;
+    const { checksum, row } = decodeRecord(key, table.fields, value);
+    if (compareBytes(key, keyOf(table, row)) !== 0) throw damagedRecord(key, 'the fields belong to another key');
+    const record = readingRecord(key, () => table.load(state, row));
+    state.tracker.markStored(record, checksum);
+    records.push(record);
   }
-}
-
-function attachKeysToLeases(state: State): void {
-  const { timeline } = state.keys;
-  for (let position = timeline.start; position < timeline.end; position++) {
-    const version = timeline.at(position);
-    if (state.keys.isLatest(version)) attachToLease(state, version);
-  }
-}
-
-/** Sorts holders in grant order, followed by waiters in log order. */
-function holdersFirst(a: LockRequest, b: LockRequest): number {
-  return a.isWaiting === b.isWaiting ? byGrantOrder(a, b) : Number(a.isWaiting) - Number(b.isWaiting);
-}
-
-function restoreRequest(state: State, request: LockRequest): void {
-  const { claims, owner, sequence, session } = request;
-  if (request.isWaiting) {
-    for (const { lock } of claims) lock.queue.add(request);
-  } else {
-    if (!claims.every(fits)) throw new DamagedStateError('a lock has conflicting holders');
-    occupy(request);
-  }
-  if (request.isUpgrading) {
-    if (request.lock.upgrading !== null) throw new DamagedStateError('a lock has two pending upgrades');
-    request.lock.upgrading = request;
-  }
-  takeLockMemory(state, request);
-  if (session === null) {
-    state.delayed.set(requestName(owner, sequence), request);
-    return;
-  }
-  if (request.isWaiting || request.isUpgrading) addWaiter(state, session);
-  session.session.requests.set(sequence, request);
-  session.session.requestWeight += requestWeight(claims);
-  session.session.requestEventBytes += requestEventBytes(claims);
-}
-
-function linkHeldLocks(request: LockRequest): void {
-  if (!(request.isWaiting || request.isUpgrading) || request.session === null) return;
-  const { requests } = request.session.session;
-  for (const sequence of request.heldLocks) requests.get(sequence)?.keptBy.add(request);
-}
-
-/** A lock can be without holders only if its first waiter also needs other locks. */
-function checkLock({ holders, queue }: Lock): void {
-  const [first] = queue;
-  if (holders.size > 0) return;
-  if (first === undefined || first.claims.length === 1) throw new DamagedStateError('a free lock was not granted');
 }

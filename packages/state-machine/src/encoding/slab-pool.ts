@@ -3,7 +3,7 @@ const slabBytes = 262_144;
 const maxFreeSlabs = 32;
 
 /**
- * Reuses the buffers of one `RecordWriter`. They live until a checkpoint is durable, which is long enough to reach V8's
+ * Reuses the buffers of one `BinaryWriter`. They live until a checkpoint is durable, which is long enough to reach V8's
  * old generation, and every 64 MB of such buffers cause a full garbage collection.
  */
 export class SlabPool {

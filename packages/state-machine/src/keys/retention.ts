@@ -1,11 +1,16 @@
 // Automatic compaction. A log entry applies the rules using only replicated state, so all members compact the same
 // history and a new leader continues where the old one stopped. Keys under configured prefixes have extended retention,
 // with separate limits.
+
 import type { Retention, RetentionApplyResult, RetentionSet, RetentionSetResult, Revision } from '@conclave/protocol';
+import type { ChangeTracker } from '../checkpoint/change-tracker.ts';
+import { defineTable, type StoredRecord, type Table } from '../checkpoint/table.ts';
+import type { Counters } from '../counters.ts';
+import { latin1, list, struct, uint } from '../encoding/fields.ts';
+import type { Hash64 } from '../encoding/hash.ts';
 import { fromLatin1, prefixEnd, type Span, toLatin1 } from '../encoding/key-bytes.ts';
-import type { StoredRecord } from '../encoding/tables.ts';
 import type { Version } from '../mvcc/version.ts';
-import type { State } from '../state.ts';
+import type { VersionStore } from '../mvcc/version-store.ts';
 
 /** A key prefix with extended retention. */
 export interface ExtendedPrefix {
@@ -29,6 +34,7 @@ const byteTotalModulus = 2 ** 52;
 /** Retention rules and their progress. Inactive and not stored until the first retention command. */
 export class RetentionRecord implements StoredRecord {
   readonly table = 'retention';
+  checksum: Hash64 | null = null;
   isActive = false;
   /** For all limits, 0 means unlimited. */
   ageMs: number = dayMs;
@@ -45,11 +51,36 @@ export class RetentionRecord implements StoredRecord {
   countedBytes = 0;
   /** The compacted revision for extended-retention keys. */
   extendedFrom: Revision = 0;
-
-  high = 0;
-  low = 0;
-  stored = false;
 }
+
+/** The parts of the state that retention uses. */
+interface RetentionState {
+  readonly retention: RetentionRecord;
+  readonly counters: Counters;
+  readonly keys: VersionStore;
+  readonly tracker: ChangeTracker;
+}
+
+const sampleList = list(struct({ atMs: uint, revision: uint, changes: uint, bytes: uint }));
+
+export const retentionTable: Table<RetentionState> = defineTable({
+  name: 'retention',
+  prefix: 0x0a,
+  fields: struct({
+    ageMs: uint,
+    revisions: uint,
+    bytes: uint,
+    extendedAgeMs: uint,
+    extendedChanges: uint,
+    prefixes: list(struct({ text: latin1, from: uint })),
+    samples: sampleList,
+    extendedSamples: sampleList,
+    counted: uint,
+    countedBytes: uint,
+    extendedFrom: uint,
+  }),
+  load: ({ retention }, row) => Object.assign(retention, row, { isActive: true }),
+});
 
 /** By default, the documents of `client.config` have extended retention. */
 export const defaultExtendedPrefix = 'config/';
@@ -60,7 +91,7 @@ const auditPrefix = '\u0000a';
  * Gives audit records extended retention from now on, whatever prefixes are configured. Otherwise ordinary writes would
  * push them out of the history within minutes.
  */
-export function retainAuditRecords(state: State): void {
+export function retainAuditRecords(state: RetentionState): void {
   const { counters, retention } = state;
   if (retention.prefixes.some(({ text }) => text === auditPrefix)) return;
   activate(state);
@@ -69,7 +100,7 @@ export function retainAuditRecords(state: State): void {
 
 /** Counts a new version toward the retention limits. `replaced` is the put that it turns into history, if any. */
 export function countChange(
-  { counters, keys, retention, tracker }: State,
+  { counters, keys, retention, tracker }: RetentionState,
   version: Version,
   replaced: Version | null,
 ): void {
@@ -90,7 +121,7 @@ function wrap(byteTotal: number): number {
   return byteTotal < byteTotalModulus ? byteTotal : byteTotal - byteTotalModulus;
 }
 
-export function describeRetention({ retention }: State): Retention {
+export function describeRetention({ retention }: RetentionState): Retention {
   const { ageMs, bytes, extendedAgeMs, extendedChanges, prefixes, revisions } = retention;
   const prefixTexts = retention.isActive
     ? prefixes.map(({ text }) => text).filter((text) => text !== auditPrefix)
@@ -98,7 +129,7 @@ export function describeRetention({ retention }: State): Retention {
   return { ageMs, revisions, bytes, extendedPrefixes: prefixTexts.map(fromLatin1), extendedAgeMs, extendedChanges };
 }
 
-export function retentionSet(state: State, operation: RetentionSet): RetentionSetResult {
+export function retentionSet(state: RetentionState, operation: RetentionSet): RetentionSetResult {
   activate(state);
   const { retention } = state;
   const before = JSON.stringify(describeRetention(state));
@@ -114,7 +145,7 @@ export function retentionSet(state: State, operation: RetentionSet): RetentionSe
   return { type: 'retentionSet', changed: JSON.stringify(describeRetention(state)) !== before };
 }
 
-export function retentionApply(state: State): RetentionApplyResult {
+export function retentionApply(state: RetentionState): RetentionApplyResult {
   activate(state);
   const { counters, retention } = state;
   const { all, extended } = planRetention(state, counters.clusterTimeMs);
@@ -130,13 +161,13 @@ export function retentionApply(state: State): RetentionApplyResult {
 }
 
 /** Returns whether `retentionApply` would change anything at this cluster time. */
-export function isRetentionDue(state: State, clusterTimeMs: number): boolean {
+export function isRetentionDue(state: RetentionState, clusterTimeMs: number): boolean {
   const { all, extended } = planRetention(state, Math.max(clusterTimeMs, state.counters.clusterTimeMs));
   return all !== null || extended !== null;
 }
 
 function planRetention(
-  { counters: { compacted, historyBytes, revision }, retention }: State,
+  { counters: { compacted, historyBytes, revision }, retention }: RetentionState,
   atMs: number,
 ): Record<'all' | 'extended', WindowProgress | null> {
   const { ageMs, bytes, extendedAgeMs, extendedChanges, extendedFrom, extendedSamples, samples, revisions } = retention;
@@ -153,7 +184,7 @@ function planRetention(
   };
 }
 
-function activate({ counters, tracker, retention }: State): void {
+function activate({ counters, tracker, retention }: RetentionState): void {
   tracker.markDirty(retention);
   if (retention.isActive) return;
   retention.isActive = true;
@@ -161,7 +192,7 @@ function activate({ counters, tracker, retention }: State): void {
   retention.prefixes = [{ text: defaultExtendedPrefix, from: counters.compacted }];
 }
 
-function setPrefixes({ counters, retention }: State, names: ReadonlySet<string>): void {
+function setPrefixes({ counters, retention }: RetentionState, names: ReadonlySet<string>): void {
   const existing = new Map(retention.prefixes.map((prefix) => [prefix.text, prefix]));
   retention.prefixes = [...names].toSorted().map((text) => existing.get(text) ?? { text, from: counters.compacted });
 }
@@ -171,7 +202,7 @@ export function hasExtendedRetention({ prefixes }: Pick<RetentionRecord, 'prefix
 }
 
 /** Returns the oldest revision at which all keys in the span can be read. */
-export function oldestReadable({ counters: { compacted }, retention }: State, { high, low }: Span): Revision {
+export function oldestReadable({ counters: { compacted }, retention }: RetentionState, { high, low }: Span): Revision {
   let oldest = compacted;
   for (const { from, text } of retention.prefixes) {
     if (low.startsWith(text) && high <= prefixEnd(text))

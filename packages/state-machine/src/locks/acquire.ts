@@ -54,22 +54,21 @@ function createRequest(
 ): LockRequest {
   const { heldLocks, lockDelayMs, priority, value } = operation;
   const claims = operation.claims.map((claim) => createClaim(state, session.flow, claim));
-  const valueCopy = value === null ? null : value.slice();
-  const { sequence, index, wallTimeMs } = context;
   // Ignore requests that are not granted yet, so that a later grant does not add wait-for edges.
   const held = heldLocks.filter((heldSequence) => session.session.requests.get(heldSequence)?.isWaiting === false);
-  return new LockRequest(
+  return new LockRequest({
     claims,
-    session.id,
+    owner: session.id,
     session,
-    sequence,
+    chargedClient: session.flow.client,
+    sequence: context.sequence,
     priority,
-    index,
+    order: context.index,
     lockDelayMs,
-    valueCopy,
-    held,
-    wallTimeMs,
-  );
+    value: value?.slice() ?? null,
+    heldLocks: held,
+    sinceWallMs: context.wallTimeMs,
+  });
 }
 
 function createClaim(state: State, flow: Flow, claim: LockClaim): Claim {
@@ -102,9 +101,7 @@ function enqueue({ counters }: State, { session }: SessionLease, request: LockRe
 
 function registerRequest(state: State, { flow, session }: SessionLease, request: LockRequest): void {
   takeLockMemory(state, request);
-  session.requests.set(request.sequence, request);
-  session.requestWeight += requestWeight(request.claims);
-  session.requestEventBytes += requestEventBytes(request.claims);
+  session.addRequest(request);
   for (const { lock } of request.claims) {
     state.locks.set(lock.key, lock);
     lock.requestCounts?.take(flow);

@@ -9,8 +9,8 @@
 // semaphore claims have no edges.
 import { ProtocolError, printable } from '@conclave/protocol';
 import { deadlockBudgetMs, deadlockStepsPerMs, maxDeadlockSteps, minDeadlockSteps } from '../bounds.ts';
+import type { Counters } from '../counters.ts';
 import { invariant } from '../errors.ts';
-import type { Counters } from '../state.ts';
 import { type Claim, inGrantOrder, type Lock, type LockRequest, requestName } from './lock.ts';
 
 /** One link of a cycle: `request` waits at `lock` for the request in the next link. */

@@ -1,10 +1,11 @@
 // State transitions of a lock request: waiting, held, delayed, removed. The entry that frees a lock also grants it to
 // the next waiter. A session leaves all queues when it ends, so an expired session never gets a lock (etcd#11456).
+
 import type { DeleteCause, HoldEnd } from '@conclave/protocol';
 import type { ApplyContext } from '../apply-context.ts';
 import { invariant } from '../errors.ts';
 import { deleteKey } from '../keys/write.ts';
-import type { SessionLease } from '../sessions/lease.ts';
+import { replaceResponse } from '../sessions/deduplication.ts';
 import type { State } from '../state.ts';
 import { publish, publishedVersion } from './election.ts';
 import {
@@ -15,9 +16,8 @@ import {
   type LockMode,
   type LockRequest,
   occupy,
-  requestEventBytes,
+  type Requester,
   requestName,
-  requestWeight,
   vacate,
 } from './lock.ts';
 import { recordPastHold } from './past-holds.ts';
@@ -124,7 +124,8 @@ export function endHold(state: State, context: ApplyContext, request: LockReques
   const { isUpgrading } = request;
   if (isUpgrading) stopUpgrading(state, request);
   recordPastHold(state, context, request, sessionOf(request).flow.client, options.end);
-  cacheReleased(state, request);
+  // A retried acquire must report that the hold has ended.
+  replaceResponse(state, request, { form: 'released', fence: request.fence });
   detachFromSession(state, request);
   if (options.delayMs > 0) {
     beginDelay(state, context, request, options);
@@ -160,7 +161,7 @@ export function endDelay(state: State, context: ApplyContext, request: LockReque
   grantWaiting(state, context, locksOf(request));
 }
 
-export function sessionOf({ session }: LockRequest): SessionLease {
+export function sessionOf({ session }: LockRequest): Requester {
   invariant(session !== null, 'request is detached from its session');
   return session;
 }
@@ -216,9 +217,7 @@ function detachFromSession(state: State, request: LockRequest): void {
   releaseLockMemory(state, request);
   const { flow, session } = sessionOf(request);
   for (const { lock } of request.claims) lock.requestCounts?.release(flow);
-  session.requests.delete(request.sequence);
-  session.requestWeight -= requestWeight(request.claims);
-  session.requestEventBytes -= requestEventBytes(request.claims);
+  session.removeRequest(request);
   request.keptBy.clear();
   request.session = null;
 }
@@ -227,12 +226,4 @@ function notifyGranted(context: ApplyContext, request: LockRequest): void {
   const { fence, owner: session, sequence } = request;
   const contended = request.claims.some(({ lock }) => lock.queue.size > 0);
   context.notify({ type: 'granted', session, sequence, fence, contended });
-}
-
-/** Updates the cached response, so that a retried acquire reports that the hold has ended. */
-function cacheReleased(state: State, request: LockRequest): void {
-  const record = sessionOf(request).session.responses.get(request.sequence);
-  if (typeof record !== 'object') return;
-  record.cached = { form: 'released', fence: request.fence };
-  state.tracker.markDirty(record);
 }

@@ -9,9 +9,10 @@ import {
   type LockName,
 } from '@conclave/protocol';
 import { electionWeight, lockWeight, maxElectionValueBytes, overheadBytes } from '../bounds.ts';
+import type { StoredRecord } from '../checkpoint/table.ts';
+import type { Hash64 } from '../encoding/hash.ts';
 import { fromLatin1, toLatin1 } from '../encoding/key-bytes.ts';
-import type { StoredRecord } from '../encoding/tables.ts';
-import type { SessionLease } from '../sessions/lease.ts';
+import { type SortedMap, sortedMap } from '../sorted-map.ts';
 import { WaitQueue } from './queue.ts';
 
 /** A lock, election or semaphore. It exists only while it has requests, and only the requests are stored. */
@@ -23,7 +24,7 @@ export class Lock {
   readonly limit: number;
   /** Includes delayed holds. Iteration order differs between members, so use `inGrantOrder` where order matters. */
   readonly holders: Set<LockRequest> = new Set();
-  readonly queue: WaitQueue = new WaitQueue();
+  readonly queue: WaitQueue<LockRequest> = new WaitQueue();
   /** Whether the lock is held exclusively. */
   isExclusive = false;
   /** Permits in use. */
@@ -56,13 +57,14 @@ export interface Claim {
  * still occupies its locks during a lock delay is called delayed.
  */
 export class LockRequest implements StoredRecord {
-  readonly table = 'request';
+  readonly table = 'requests';
+  checksum: Hash64 | null = null;
   /** Never empty. All claims are granted and released together. */
   readonly claims: readonly Claim[];
   readonly owner: LeaseId;
   readonly sequence: number;
   /** `null` once the request has ended. A delayed hold can outlive its session. */
-  session: SessionLease | null;
+  session: Requester | null;
   /** Higher priorities are granted first. */
   readonly priority: number;
   /** Log index of the acquire. Orders requests of equal priority. */
@@ -88,33 +90,18 @@ export class LockRequest implements StoredRecord {
   /** The client whose share of lock memory this request uses: the session's, even after expiry, or the revoker's. */
   chargedClient: string;
 
-  high = 0;
-  low = 0;
-  stored = false;
-
-  constructor(
-    claims: readonly Claim[],
-    owner: LeaseId,
-    session: SessionLease | null,
-    sequence: number,
-    priority: number,
-    order: number,
-    lockDelayMs: number,
-    value: Uint8Array | null,
-    heldLocks: readonly number[],
-    sinceWallMs: number,
-  ) {
-    this.claims = claims;
-    this.owner = owner;
-    this.session = session;
-    this.chargedClient = session?.flow.client ?? '';
-    this.sequence = sequence;
-    this.priority = priority;
-    this.order = order;
-    this.lockDelayMs = lockDelayMs;
-    this.value = value;
-    this.heldLocks = heldLocks;
-    this.sinceWallMs = sinceWallMs;
+  constructor(request: Omit<LockRequest, keyof StoredRecord | Progress | 'keptBy' | 'lock'>) {
+    this.claims = request.claims;
+    this.owner = request.owner;
+    this.session = request.session;
+    this.chargedClient = request.chargedClient;
+    this.sequence = request.sequence;
+    this.priority = request.priority;
+    this.order = request.order;
+    this.lockDelayMs = request.lockDelayMs;
+    this.value = request.value;
+    this.heldLocks = request.heldLocks;
+    this.sinceWallMs = request.sinceWallMs;
   }
 
   get isWaiting(): boolean {
@@ -128,6 +115,41 @@ export class LockRequest implements StoredRecord {
   /** The first claim's lock. Elections and upgrading holds have exactly one claim. */
   get lock(): Lock {
     return this.claims[0]!.lock;
+  }
+}
+
+/** The properties that say how far a request has come. A new request is waiting. */
+type Progress = 'fence' | 'isWaiting' | 'isUpgrading' | 'delayMs' | 'isDelayed' | 'endedBy';
+
+/** The part of a session's lease that its lock requests use. */
+export interface Requester {
+  readonly id: LeaseId;
+  readonly ttlMs: number;
+  readonly flow: Flow;
+  readonly owner: string | null;
+  readonly session: SessionRequests;
+}
+
+/** The waiting and granted lock requests of one session. */
+export class SessionRequests {
+  /** By sequence number. The client chooses those numbers, and could make all of them collide in a hash table. */
+  readonly requests: SortedMap<number, LockRequest> = sortedMap();
+  /** Upper bounds on the changes and event bytes needed to end all `requests`. */
+  requestWeight = 0;
+  requestEventBytes = 0;
+  /** Number of queued or upgrading requests. */
+  waiting = 0;
+
+  addRequest(request: LockRequest): void {
+    this.requests.set(request.sequence, request);
+    this.requestWeight += requestWeight(request.claims);
+    this.requestEventBytes += requestEventBytes(request.claims);
+  }
+
+  removeRequest(request: LockRequest): void {
+    this.requests.delete(request.sequence);
+    this.requestWeight -= requestWeight(request.claims);
+    this.requestEventBytes -= requestEventBytes(request.claims);
   }
 }
 
@@ -199,12 +221,12 @@ export function publishedKey(name: LockName): string {
 }
 
 /** Returns the worst-case cost of ending the request. See `checkLeaseCapacity`. */
-export function requestWeight(claims: readonly { readonly lock: { readonly name: LockName } }[]): number {
+export function requestWeight(claims: readonly Claim[]): number {
   return claims.reduce((sum, { lock }) => sum + (lock.name.kind === 'election' ? electionWeight : lockWeight), 0);
 }
 
 /** Returns the worst-case event size of ending the request. An election event has the old and the new value. */
-export function requestEventBytes(claims: readonly { readonly lock: { readonly name: LockName } }[]): number {
+export function requestEventBytes(claims: readonly Claim[]): number {
   const { name } = claims[0]!.lock;
   return name.kind === 'election' ? overheadBytes + 2 + name.name.length + 2 * maxElectionValueBytes : 0;
 }

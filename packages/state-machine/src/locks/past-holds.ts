@@ -1,12 +1,16 @@
 // Recent holders of each lock, for investigating incidents. The least recently used locks are evicted first.
+
 import { FairShare, type HoldEnd, limits, type PastHold } from '@conclave/protocol';
 import type { ApplyContext } from '../apply-context.ts';
-import type { StoredRecord } from '../encoding/tables.ts';
-import type { State } from '../state.ts';
+import type { ChangeTracker } from '../checkpoint/change-tracker.ts';
+import { defineTable, type StoredRecord, type Table } from '../checkpoint/table.ts';
+import { latin1, list, oneOf, struct, text, uint } from '../encoding/fields.ts';
+import type { Hash64 } from '../encoding/hash.ts';
 import type { LockRequest } from './lock.ts';
 
 export class PastHolds implements StoredRecord {
-  readonly table = 'past';
+  readonly table = 'pastHolds';
+  checksum: Hash64 | null = null;
   /** Kind and name of the lock: see `lockKey`. */
   readonly key: string;
   /** Host of the most recent holder. */
@@ -16,10 +20,6 @@ export class PastHolds implements StoredRecord {
   sub = 0;
   /** Newest first, at most `limits.maxPastHolds`. */
   holds: readonly PastHold[] = [];
-
-  high = 0;
-  low = 0;
-  stored = false;
 
   constructor(key: string) {
     this.key = key;
@@ -64,13 +64,37 @@ export class PastLocks {
     const [oldestOfClient] = this.#byClient.get(client) ?? [];
     if (oldestOfClient !== undefined) return oldestOfClient;
     const oldestPerClient = [...this.#byClient.values()].flatMap(([first]) => first ?? []);
-    return oldestPerClient.toSorted((a, b) => a.index - b.index || a.sub - b.sub)[0] ?? null;
+    return oldestPerClient.toSorted(byLastUse)[0] ?? null;
   }
 }
 
+function byLastUse(a: PastHolds, b: PastHolds): number {
+  return a.index - b.index || a.sub - b.sub;
+}
+
+const holdFields = struct<PastHold>({
+  session: uint,
+  sequence: uint,
+  fence: uint,
+  sinceWallMs: uint,
+  endedWallMs: uint,
+  end: oneOf('released', 'revoked', 'expired', 'closed', 'sessionRevoked'),
+});
+
+export const pastHoldsTable: Table<{ readonly past: PastLocks }> = defineTable({
+  name: 'pastHolds',
+  prefix: 0x05,
+  fields: struct({ key: latin1, client: text, index: uint, sub: uint, holds: list(holdFields) }),
+  key: ({ key }) => [key],
+  load: (_state, row) => Object.assign(new PastHolds(row.key), row),
+  restore: ({ past }, records) => {
+    for (const record of records.toSorted(byLastUse)) past.add(record);
+  },
+});
+
 /** Adds an ended hold to the history of each of its locks, charged to the holder's `client`. */
 export function recordPastHold(
-  state: State,
+  state: { readonly past: PastLocks; readonly tracker: ChangeTracker },
   context: ApplyContext,
   { claims, fence, owner, sequence, sinceWallMs }: LockRequest,
   client: string,

@@ -1,9 +1,11 @@
-import type { LockRequest } from './lock.ts';
+interface Prioritized {
+  readonly priority: number;
+}
 
 /** The waiters of one lock, ordered by descending priority and then by log index. */
-export class WaitQueue {
+export class WaitQueue<Request extends Prioritized> {
   /** Highest priority first. No level is empty. */
-  readonly #levels: PriorityLevel[] = [];
+  readonly #levels: PriorityLevel<Request>[] = [];
 
   get size(): number {
     let size = 0;
@@ -11,7 +13,7 @@ export class WaitQueue {
     return size;
   }
 
-  get first(): LockRequest | null {
+  get first(): Request | null {
     return this.#levels[0]?.first ?? null;
   }
 
@@ -28,7 +30,7 @@ export class WaitQueue {
   }
 
   /** Adds the request behind those with the same priority. */
-  add(request: LockRequest): void {
+  add(request: Request): void {
     const { priority } = request;
     const index = this.#levels.findIndex((level) => level.priority <= priority);
     const level = this.#levels[index];
@@ -36,12 +38,12 @@ export class WaitQueue {
     else this.#levels.splice(index < 0 ? this.#levels.length : index, 0, new PriorityLevel(request));
   }
 
-  has(request: LockRequest): boolean {
+  has(request: Request): boolean {
     return this.#findLevel(request)?.requests.has(request) ?? false;
   }
 
   /** Returns whether the request was in the queue. */
-  delete(request: LockRequest): boolean {
+  delete(request: Request): boolean {
     const level = this.#findLevel(request);
     if (level === undefined || !level.delete(request)) return false;
     if (level.requests.size === 0) this.#levels.splice(this.#levels.indexOf(level), 1);
@@ -49,7 +51,7 @@ export class WaitQueue {
   }
 
   /** Returns how many requests are ahead of `request`, which must be in the queue. */
-  countBefore(request: LockRequest): number {
+  countBefore(request: Request): number {
     let count = 0;
     for (const { newest, priority, requests } of this.#levels) {
       if (priority > request.priority) {
@@ -66,28 +68,28 @@ export class WaitQueue {
     return count;
   }
 
-  *[Symbol.iterator](): Generator<LockRequest, undefined, void> {
+  *[Symbol.iterator](): Generator<Request, undefined, void> {
     for (const { requests } of this.#levels) yield* requests;
     return undefined;
   }
 
-  #findLevel({ priority }: LockRequest): PriorityLevel | undefined {
+  #findLevel({ priority }: Request): PriorityLevel<Request> | undefined {
     return this.#levels.find((level) => level.priority === priority);
   }
 }
 
 /** FIFO queue of the requests with one priority. */
-class PriorityLevel {
+class PriorityLevel<Request extends Prioritized> {
   readonly priority: number;
   /** A set, because canceled requests leave from the middle. */
-  readonly requests: Set<LockRequest>;
-  first: LockRequest;
+  readonly requests: Set<Request>;
+  first: Request;
   /** The most recently added request, which may have been removed since. */
-  newest: LockRequest;
+  newest: Request;
   /** Positioned after `first`. A fresh iterator would have to skip the deleted slots at the front every time. */
-  readonly #cursor: Iterator<LockRequest, undefined>;
+  readonly #cursor: Iterator<Request, undefined>;
 
-  constructor(request: LockRequest) {
+  constructor(request: Request) {
     this.priority = request.priority;
     this.requests = new Set([request]);
     this.first = request;
@@ -96,13 +98,13 @@ class PriorityLevel {
     this.#cursor.next();
   }
 
-  add(request: LockRequest): void {
+  add(request: Request): void {
     this.requests.add(request);
     this.newest = request;
   }
 
   /** Returns whether the request was present. A level that becomes empty must be discarded. */
-  delete(request: LockRequest): boolean {
+  delete(request: Request): boolean {
     if (!this.requests.delete(request)) return false;
     if (request === this.first) this.first = this.#cursor.next().value ?? request;
     return true;

@@ -4,12 +4,11 @@ import type { ApplyContext } from '../apply-context.ts';
 import { checkShare } from '../bounds.ts';
 import { limitExceeded } from '../errors.ts';
 import { checkOwnerQuota } from '../quotas/operations.ts';
-import type { SessionLease } from '../sessions/lease.ts';
 import type { State } from '../state.ts';
-import type { Lock, LockRequest } from './lock.ts';
+import type { Lock, LockRequest, Requester } from './lock.ts';
 
 /** Throws LIMIT_EXCEEDED if the session, its owner or its client has too many waiting requests. */
-export function checkWaiterQuota(state: State, { flow, owner, session }: SessionLease): void {
+export function checkWaiterQuota(state: State, { flow, owner, session }: Requester): void {
   if (session.waiting >= limits.maxWaitingRequestsPerSession) {
     throw limitExceeded('the session has too many waiting lock requests', limits.maxWaitingRequestsPerSession);
   }
@@ -17,13 +16,13 @@ export function checkWaiterQuota(state: State, { flow, owner, session }: Session
   checkShare(state.shares.waiting, flow, 'waiting lock requests');
 }
 
-export function addWaiter({ owned, shares }: State, { flow, owner, session }: SessionLease): void {
+export function addWaiter({ owned, shares }: State, { flow, owner, session }: Requester): void {
   shares.waiting.take(flow);
   owned.waiters.add(owner, 1);
   session.waiting += 1;
 }
 
-export function removeWaiter({ owned, shares }: State, { flow, owner, session }: SessionLease): void {
+export function removeWaiter({ owned, shares }: State, { flow, owner, session }: Requester): void {
   shares.waiting.release(flow);
   owned.waiters.add(owner, -1);
   session.waiting -= 1;

@@ -1,4 +1,5 @@
 // Commands that release, revoke or cancel a lock request. For expired sessions, see `sessions/session-expiry.ts`.
+
 import {
   type Fence,
   type LockCancel,
@@ -15,8 +16,7 @@ import {
 } from '@conclave/protocol';
 import { type ApplyContext, requireSession } from '../apply-context.ts';
 import { limitExceeded } from '../errors.ts';
-import { ResponseRecord } from '../sessions/cached-response.ts';
-import type { SessionLease } from '../sessions/lease.ts';
+import { addResponse, replaceResponse } from '../sessions/deduplication.ts';
 import type { State } from '../state.ts';
 import { cancelWaiting, endDelay, endHold, grantWaiting, locksOf, sessionOf } from './grant.ts';
 import { inGrantOrder, type LockRequest, lockKey, requestName } from './lock.ts';
@@ -73,7 +73,7 @@ export function lockCancel(state: State, context: ApplyContext, operation: LockC
       if (sequence >= session.acknowledgedBelow + limits.maxSessionWindow) {
         throw limitExceeded(`sequence ${sequence} is beyond the session window`, limits.maxSessionWindow);
       }
-      cacheCancellation(state, lease, sequence);
+      state.tracker.markDirty(addResponse(state, lease, sequence, { cached: { form: 'cancelled' }, bytes: 0 }));
     }
     return { type: 'lockCancel', revision: context.currentRevision, was: 'ended' };
   }
@@ -83,11 +83,7 @@ export function lockCancel(state: State, context: ApplyContext, operation: LockC
     return { type: 'lockCancel', revision: context.currentRevision, was: 'held' };
   }
   cancelWaiting(state, request);
-  const record = session.responses.get(sequence);
-  if (typeof record === 'object') {
-    record.cached = { form: 'cancelled' };
-    state.tracker.markDirty(record);
-  }
+  replaceResponse(state, request, { form: 'cancelled' });
   context.notify({ type: 'cancelled', session: lease.id, sequence });
   // The canceled request may have been blocking others.
   grantWaiting(state, context, locksOf(request));
@@ -119,13 +115,6 @@ function findSuccessor(state: State, hold: LockRequest, id: LockRequestId): Lock
   const successor = findRequest(state, id);
   const isEligible = successor !== undefined && successor.claims.length === 1 && claim.lock.queue.has(successor);
   return isEligible ? successor : null;
-}
-
-function cacheCancellation(state: State, lease: SessionLease, sequence: number): void {
-  const record = new ResponseRecord(lease.id, sequence, { form: 'cancelled' }, 0);
-  lease.session.responses.set(sequence, record);
-  state.shares.responseRecords.take(lease.flow.client);
-  state.tracker.markDirty(record);
 }
 
 function releaseResult(context: ApplyContext, outcome: LockReleaseResult['outcome']): LockReleaseResult {

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { bytes } from '../../testing/plain.ts';
 import { SlabPool } from '../encoding/slab-pool.ts';
-import { blockKey } from '../encoding/tables.ts';
 import { DamagedStateError } from '../errors.ts';
 import { BlockWriter, verifyBlock } from './block-format.ts';
+import { blockKey } from './history-tables.ts';
 
 test('any changed byte, truncation or wrong key of a block is detected', () => {
   const key = blockKey(7);

@@ -7,11 +7,12 @@
 // An origin applies to the versions that follow it. A version keeps its slot when the block is rewritten. Its checksum
 // covers its origin and its fields, but not its slot, so it is the same on members that cut their blocks differently.
 // The record checksum combines the record key with each version's slot and checksum, so no value is hashed twice.
+
 import type { Revision } from '@conclave/protocol';
+import { BinaryReader, BinaryWriter, read32, withoutChecksum } from '../encoding/binary.ts';
 import { combineInto, type Hash64, hashInto } from '../encoding/hash.ts';
-import { FieldReader, RecordWriter, withoutChecksum } from '../encoding/record-codec.ts';
+import { recordFormat, verifyRecord } from '../encoding/record.ts';
 import type { SlabPool } from '../encoding/slab-pool.ts';
-import { read32, recordFormat } from '../encoding/tables.ts';
 import { type Origin, type VersionFields, versionKinds } from './version.ts';
 
 /** A set of slots fits in a 32-bit mask. */
@@ -24,14 +25,14 @@ const lengthMask = (1 << lengthBits) - 1;
 
 /** Encodes one block at a time. */
 export class BlockWriter {
-  readonly #writer: RecordWriter;
+  readonly #writer: BinaryWriter;
   #checksum: Hash64 = { high: 0, low: 0 };
   /** Revision and checksum of the block's last origin. */
   #revision: Revision = 0;
   readonly #originChecksum: Hash64 = { high: 0, low: 0 };
 
   constructor(pool: SlabPool) {
-    this.#writer = new RecordWriter(pool);
+    this.#writer = new BinaryWriter(pool);
   }
 
   get length(): number {
@@ -63,7 +64,7 @@ export class BlockWriter {
 
   finish(recordKey: Uint8Array): Uint8Array {
     hashInto(this.#checksum, recordKey, 0, recordKey.length);
-    return this.#writer.u32(this.#checksum.high).u32(this.#checksum.low).written;
+    return this.#writer.finish(this.#checksum);
   }
 
   #addOrigin({ author, reason, revision, wallTimeMs }: Origin): void {
@@ -97,10 +98,7 @@ export function verifyBlock(recordKey: Uint8Array, record: Uint8Array): readonly
     combineInto(actual, versions.slot, checksum);
   }
   hashInto(actual, recordKey, 0, recordKey.length);
-  const reader: FieldReader = new FieldReader(recordKey, record);
-  reader.expect(reader.u8() === recordFormat, 'unknown format');
-  reader.seek(bytes.length);
-  reader.expect(reader.u32() === actual.high >>> 0 && reader.u32() === actual.low >>> 0, 'checksum mismatch');
+  verifyRecord(recordKey, record, actual);
   return checksums;
 }
 
@@ -108,7 +106,7 @@ export function verifyBlock(recordKey: Uint8Array, record: Uint8Array): readonly
 export class BlockReader {
   /** Slot of the current version. */
   slot = -1;
-  readonly #reader: FieldReader;
+  readonly #reader: BinaryReader;
   readonly #bytes: Uint8Array;
   /** Extent of the current version's fields, and of its origin's. The first item follows the format byte. */
   #start = 1;
@@ -120,7 +118,7 @@ export class BlockReader {
 
   /** `bytes` excludes the record checksum. */
   constructor(recordKey: Uint8Array, bytes: Uint8Array) {
-    this.#reader = new FieldReader(recordKey, bytes);
+    this.#reader = new BinaryReader(recordKey, bytes);
     this.#bytes = bytes;
   }
 

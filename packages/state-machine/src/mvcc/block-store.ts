@@ -3,15 +3,18 @@
 //     open ──full, or checkpoint──▶ closed ──checkpoint durable──▶ on disk only ──last version removed──▶ deleted
 //                                                                    │      ▲
 //                                                                    └──────┘ rewritten, if it is mostly garbage
+
 import type { Revision } from '@conclave/protocol';
+import { read64, withoutChecksum } from '../encoding/binary.ts';
 import { type Digest, isSameDigest, RunningDigest } from '../encoding/digest.ts';
+import { struct, uint } from '../encoding/fields.ts';
 import type { Hash64 } from '../encoding/hash.ts';
-import { openRecord, RecordWriter, withoutChecksum } from '../encoding/record-codec.ts';
+import { type Change, decodeRecord, encodeRecord, recordKey } from '../encoding/record.ts';
 import { SlabPool } from '../encoding/slab-pool.ts';
-import { blockKey, type Change, historyDigestKey, read64, recordFormat, tables } from '../encoding/tables.ts';
-import { DamagedStateError } from '../errors.ts';
+import { DamagedStateError, damagedRecord } from '../errors.ts';
 import { Block } from './block.ts';
 import { BlockReader, BlockWriter, slotsPerBlock, verifyBlock } from './block-format.ts';
+import { blockKey, historyTables } from './history-tables.ts';
 import { RemovedSlots } from './removed-slots.ts';
 import type { Origin, VersionFields } from './version.ts';
 
@@ -20,6 +23,8 @@ const maxBlockBytes = 12_288;
 
 /** Typical size of a stored version without its key and value. */
 const versionOverheadBytes = 32;
+
+const digestFields = struct<Digest>({ count: uint, high: uint, low: uint });
 
 /** Synchronous access to checkpointed records. The member's state store implements it. */
 export interface ValueSource {
@@ -45,7 +50,6 @@ export class BlockStore {
   readonly #source: ValueSource;
   readonly #slabs = new SlabPool();
   readonly #blockWriter = new BlockWriter(this.#slabs);
-  readonly #recordWriter = new RecordWriter();
   #open: Block | null = null;
   #nextSlot = 0;
   #nextNumber = 0;
@@ -122,15 +126,12 @@ export class BlockStore {
   /** Returns the records for a checkpoint. Once they are durable, pass `token` to `unpin`. */
   takeChanges(): { readonly changes: readonly Change[]; readonly token: CheckpointToken } {
     this.#close();
-    const changes = this.#changes.concat(this.#removedSlots.takeChanges(this.#recordWriter));
+    const changes = this.#changes.concat(this.#removedSlots.takeChanges());
     this.#changes = [];
     const digest = this.#digest.value;
     if (!isSameDigest(digest, this.#storedDigest)) {
-      this.#recordWriter.begin().u8(recordFormat).u64(digest.count).u32(digest.high).u32(digest.low);
-      changes.push({
-        key: historyDigestKey,
-        value: digest.count === 0 ? null : this.#recordWriter.finish(historyDigestKey),
-      });
+      const key = recordKey(historyTables.digest);
+      changes.push({ key, value: digest.count === 0 ? null : encodeRecord(key, digestFields, digest).value });
       this.#storedDigest = digest;
     }
     return { changes, token: { nextBlock: this.#nextNumber, nextSlab: this.#slabs.current } };
@@ -143,11 +144,10 @@ export class BlockStore {
 
   /** Loads a record of one of the three history tables, in key order, and reports its retained versions. */
   load(key: Uint8Array, record: Uint8Array, onVersion: VersionLoader): void {
-    if (key[0] === tables.historyBlocks) return this.#loadBlock(key, record, onVersion);
-    if (key[0] === tables.removedSlots) return this.#removedSlots.load(key, record);
-    const reader = openRecord(key, record);
-    this.#storedDigest = { count: reader.u64(), high: reader.u32(), low: reader.u32() };
-    reader.end();
+    if (key[0] === historyTables.blocks) return this.#loadBlock(key, record, onVersion);
+    if (key[0] === historyTables.removedSlots) return this.#removedSlots.load(key, record);
+    if (key[0] !== historyTables.digest) throw damagedRecord(key, 'unknown table');
+    this.#storedDigest = decodeRecord(key, digestFields, record).row;
   }
 
   finishLoading(): void {

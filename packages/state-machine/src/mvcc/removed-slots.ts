@@ -1,9 +1,13 @@
-import { openRecord, type RecordWriter } from '../encoding/record-codec.ts';
-import { type Change, read64, recordFormat, removedSlotsKey } from '../encoding/tables.ts';
+import { read64 } from '../encoding/binary.ts';
+import { int32, list, struct, uint } from '../encoding/fields.ts';
+import { type Change, decodeRecord, encodeRecord, recordKey } from '../encoding/record.ts';
 import { Block } from './block.ts';
+import { historyTables } from './history-tables.ts';
 
 /** The removed slots of this many consecutive blocks share one record. */
 const blocksPerGroup = 128;
+
+const groupFields = list(struct({ number: uint, removedSlots: int32 }));
 
 /**
  * Stores which slots of each block are removed. Blocks are cleaned up in any order, so without this, a restart could
@@ -42,30 +46,20 @@ export class RemovedSlots {
   }
 
   /** Encodes the groups that changed since the last call. */
-  takeChanges(writer: RecordWriter): Change[] {
+  takeChanges(): Change[] {
     const groups = [...this.#dirtyGroups];
     this.#dirtyGroups = new Set();
     return groups.map((group) => {
-      const key = removedSlotsKey(group);
+      const key = recordKey(historyTables.removedSlots, group);
       const blocks = this.#groups.get(group);
-      if (blocks === undefined) return { key, value: null };
-      writer.begin().u8(recordFormat).u8(blocks.length);
-      for (const { number, removedSlots } of blocks) writer.u8(number % blocksPerGroup).u32(removedSlots);
-      return { key, value: writer.finish(key) };
+      return { key, value: blocks === undefined ? null : encodeRecord(key, groupFields, blocks).value };
     });
   }
 
   load(key: Uint8Array, value: Uint8Array): void {
-    const reader = openRecord(key, value);
-    const group = read64(key, 1);
-    const blocks: Block[] = [];
-    for (let left = reader.u8(); left > 0; left--) {
-      const block = new Block(group * blocksPerGroup + reader.u8());
-      block.removedSlots = reader.u32() | 0;
-      blocks.push(block);
-    }
-    reader.end();
-    this.#groups.set(group, blocks);
+    const { row } = decodeRecord(key, groupFields, value);
+    const blocks = row.map(({ number, removedSlots }) => Object.assign(new Block(number), { removedSlots }));
+    this.#groups.set(read64(key, 1), blocks);
   }
 }
 

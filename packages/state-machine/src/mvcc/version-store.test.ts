@@ -7,13 +7,13 @@ import { command, type LogEntry, Member } from '../../testing/member.ts';
 import { between, compact, everything, one, put, range, remove, txn } from '../../testing/operations.ts';
 import { bytes, plain, plainEvents, text } from '../../testing/plain.ts';
 import { RunningDigest } from '../encoding/digest.ts';
-import { tables } from '../encoding/tables.ts';
 import { DamagedStateError } from '../errors.ts';
 import { RetentionRecord } from '../keys/retention.ts';
 import { Sweeper } from '../keys/sweeper.ts';
 import type { StateMachine } from '../state-machine.ts';
 import { runToCompletion, type Steps } from '../steps.ts';
 import { BlockStore } from './block-store.ts';
+import { historyTables } from './history-tables.ts';
 import type { Version, VersionKind } from './version.ts';
 import { VersionStore } from './version-store.ts';
 
@@ -175,7 +175,7 @@ test('a deleted key stays deleted when its put is still on disk and its deletion
 test('loading detects that the record of removed slots is missing', () => {
   const member = withRemovedPut();
   member.store.write(
-    member.store.sorted().flatMap(({ key }) => (key[0] === tables.removedSlots ? { key, value: null } : [])),
+    member.store.sorted().flatMap(({ key }) => (key[0] === historyTables.removedSlots ? { key, value: null } : [])),
   );
   assert.throws(() => member.restart(), DamagedStateError);
 });
@@ -226,7 +226,7 @@ test('a checkpoint reports the size of each block that it rewrites or deletes', 
     const before = member.store.copy();
     member.do(compact(member.do(remove(one(key))).revision));
     while (!member.machine.sweep(100).done);
-    const replaced = member.checkpoint().changes.filter((change) => change.key[0] === tables.historyBlocks);
+    const replaced = member.checkpoint().changes.filter((change) => change.key[0] === historyTables.blocks);
     const known = replaced.filter((change) => before.read(change.key) !== undefined);
     assert.notEqual(known.length, 0);
     for (const change of known) assert.equal(change.freedBytes, before.read(change.key)?.length);

@@ -1,15 +1,16 @@
 // Quotas on key prefixes. Counting a million existing keys at once would stall the log, so a new quota counts
 // them over several entries. Its cursor is replicated, so all members reject the same writes in the meantime.
+
 import { type PrefixLimit, type PrefixResource, type PrefixUsage, ProtocolError, printable } from '@conclave/protocol';
 import type { ChangeTracker } from '../checkpoint/change-tracker.ts';
+import { defineTable, type StoredRecord, type Table } from '../checkpoint/table.ts';
+import { latin1, list, nullable, struct, uint } from '../encoding/fields.ts';
+import type { Hash64 } from '../encoding/hash.ts';
 import { allUserKeys, fromLatin1, prefixEnd, type Span, toLatin1 } from '../encoding/key-bytes.ts';
-import type { RecordReader, RecordWriter } from '../encoding/record-codec.ts';
-import type { StoredRecord } from '../encoding/tables.ts';
 import type { Version } from '../mvcc/version.ts';
 import type { VersionStore } from '../mvcc/version-store.ts';
-import { LimitTable, type QuotaGauge } from './limit-table.ts';
+import type { QuotaGauge } from './gauge.ts';
 
-/** Stored in this order. Never reorder. */
 const resources: readonly PrefixResource[] = ['keys', 'bytes'];
 
 /** The effect of one write on the usage. Both amounts can be negative. */
@@ -32,7 +33,7 @@ export function keyGrowth(
 class PrefixQuota {
   readonly prefix: string;
   readonly span: Span;
-  readonly limits: LimitTable<PrefixResource> = new LimitTable(resources);
+  readonly limits: Record<PrefixResource, number | null> = { keys: null, bytes: null };
   /** Covers exactly the keys before `cursor`. */
   readonly used: Record<PrefixResource, number> = { keys: 0, bytes: 0 };
   /** Where counting continues, or `null` once all keys are counted. */
@@ -50,7 +51,7 @@ class PrefixQuota {
 
   /** The error omits the usage, which would reveal the sizes of values that the writer may not read. */
   check(resource: PrefixResource, added: number): void {
-    const [used, limit] = [this.used[resource], this.limits.get(resource)];
+    const [used, limit] = [this.used[resource], this.limits[resource]];
     if (limit === null || used + added <= limit) return;
     const name = printable(fromLatin1(this.prefix));
     const message = `the prefix "${name}" would exceed its quota of ${limit} ${resource}`;
@@ -61,14 +62,11 @@ class PrefixQuota {
 /** The limits and usage of all prefixes. They are one record, stored on first use. */
 export class PrefixQuotas implements StoredRecord {
   readonly table = 'prefixQuotas';
+  checksum: Hash64 | null = null;
   readonly #store: VersionStore;
   readonly #tracker: ChangeTracker;
   /** Sorted by prefix. */
-  #quotas: PrefixQuota[] = [];
-
-  high = 0;
-  low = 0;
-  stored = false;
+  quotas: readonly PrefixQuota[] = [];
 
   constructor(store: VersionStore, tracker: ChangeTracker) {
     this.#store = store;
@@ -76,28 +74,29 @@ export class PrefixQuotas implements StoredRecord {
   }
 
   get isEmpty(): boolean {
-    return this.#quotas.length === 0;
+    return this.quotas.length === 0;
   }
 
   get isCounting(): boolean {
-    return this.#quotas.some(({ cursor }) => cursor !== null);
+    return this.quotas.some(({ cursor }) => cursor !== null);
   }
 
   get prefixes(): string[] {
-    return this.#quotas.map(({ prefix }) => prefix);
+    return this.quotas.map(({ prefix }) => prefix);
   }
 
   /** Returns whether a limit changed. A prefix that still has a limit afterward does not need to be recounted. */
   set(changes: readonly PrefixLimit[]): boolean {
-    const quotas = new Map(this.#quotas.map((quota) => [quota.prefix, quota]));
+    const quotas = new Map(this.quotas.map((quota) => [quota.prefix, quota]));
     let changed = false;
     for (const { limit, prefix, resource } of changes) {
       const quota = quotas.get(toLatin1(prefix)) ?? new PrefixQuota(toLatin1(prefix));
       quotas.set(quota.prefix, quota);
-      if (quota.limits.set(resource, limit)) changed = true;
+      changed ||= quota.limits[resource] !== limit;
+      quota.limits[resource] = limit;
     }
-    const kept = [...quotas.values()].filter(({ limits }) => !limits.isEmpty);
-    this.#quotas = kept.toSorted((a, b) => (a.prefix < b.prefix ? -1 : 1));
+    const kept = [...quotas.values()].filter(({ limits }) => limits.keys !== null || limits.bytes !== null);
+    this.quotas = kept.toSorted((a, b) => (a.prefix < b.prefix ? -1 : 1));
     if (changed) this.#tracker.markDirty(this);
     return changed;
   }
@@ -106,7 +105,7 @@ export class PrefixQuotas implements StoredRecord {
   count(maxKeys: number): void {
     const store = this.#store;
     let left = maxKeys;
-    for (const quota of this.#quotas) {
+    for (const quota of this.quotas) {
       if (quota.cursor === null || left === 0) continue;
       const isComplete = store.scan({ low: quota.cursor, high: quota.span.high }, (version) => {
         const key = store.key(version);
@@ -124,7 +123,7 @@ export class PrefixQuotas implements StoredRecord {
 
   /** Throws LIMIT_EXCEEDED if the net effect of the writes increases a prefix's usage to more than its limit. */
   check(writes: readonly KeyGrowth[]): void {
-    for (const quota of this.#quotas) {
+    for (const quota of this.quotas) {
       let keys = 0;
       let bytes = 0;
       for (const write of writes) {
@@ -140,7 +139,7 @@ export class PrefixQuotas implements StoredRecord {
   /** Adds a completed write to the usage. */
   record({ bytes, key, keys }: KeyGrowth): void {
     if (keys === 0 && bytes === 0) return;
-    for (const quota of this.#quotas) {
+    for (const quota of this.quotas) {
       if (!quota.covers(key) || (quota.cursor !== null && key >= quota.cursor)) continue;
       quota.used.keys += keys;
       quota.used.bytes += bytes;
@@ -149,12 +148,12 @@ export class PrefixQuotas implements StoredRecord {
   }
 
   describe(): PrefixUsage[] {
-    return this.#quotas.flatMap(({ cursor, limits, prefix, used }) =>
+    return this.quotas.flatMap(({ cursor, limits, prefix, used }) =>
       resources.map((resource) => ({
         prefix: fromLatin1(prefix),
         resource,
         used: used[resource],
-        limit: limits.get(resource),
+        limit: limits[resource],
         counting: cursor !== null,
       })),
     );
@@ -167,24 +166,21 @@ export class PrefixQuotas implements StoredRecord {
       return limit === null ? [] : [{ resource, name, used, limit }];
     });
   }
-
-  write(writer: RecordWriter): void {
-    writer.u16(this.#quotas.length);
-    for (const { cursor, limits, prefix, used } of this.#quotas) {
-      writer.latin1(prefix).latin1(cursor ?? '');
-      limits.write(writer.u64(used.keys).u64(used.bytes));
-    }
-  }
-
-  read(reader: RecordReader): void {
-    for (let left = reader.u16(); left > 0; left--) {
-      const quota = new PrefixQuota(reader.latin1());
-      const cursor = reader.latin1();
-      quota.cursor = cursor === '' ? null : cursor;
-      quota.used.keys = reader.u64();
-      quota.used.bytes = reader.u64();
-      quota.limits.read(reader);
-      this.#quotas.push(quota);
-    }
-  }
 }
+
+const quotaFields = struct({
+  prefix: latin1,
+  cursor: nullable(latin1),
+  used: struct({ keys: uint, bytes: uint }),
+  limits: struct({ keys: nullable(uint), bytes: nullable(uint) }),
+});
+
+export const prefixQuotasTable: Table<{ readonly prefixQuotas: PrefixQuotas }> = defineTable({
+  name: 'prefixQuotas',
+  prefix: 0x0c,
+  fields: struct({ quotas: list(quotaFields) }),
+  load: ({ prefixQuotas }, { quotas }) => {
+    prefixQuotas.quotas = quotas.map((row) => Object.assign(new PrefixQuota(row.prefix), row));
+    return prefixQuotas;
+  },
+});

@@ -1,10 +1,10 @@
 import { type PrincipalLimit, type PrincipalResource, ProtocolError } from '@conclave/protocol';
 import { isHostAdmin } from '../access/host-admin.ts';
-import type { RecordReader, RecordWriter } from '../encoding/record-codec.ts';
-import type { StoredRecord } from '../encoding/tables.ts';
-import { LimitTable, type QuotaGauge } from './limit-table.ts';
+import { defineTable, type StoredRecord, type Table } from '../checkpoint/table.ts';
+import { list, nullable, oneOf, struct, text, uint } from '../encoding/fields.ts';
+import type { Hash64 } from '../encoding/hash.ts';
+import type { QuotaGauge } from './gauge.ts';
 
-/** Stored in this order. Never reorder. */
 export const principalResources: readonly PrincipalResource[] = ['connections', 'watches', 'sessions', 'waiters'];
 
 /** The wildcard name that holds the default limits. */
@@ -21,15 +21,20 @@ const builtIn: Readonly<Record<PrincipalResource, { readonly limit: number; read
 /** The limits of all principals. They are one record, stored on first use. */
 export class PrincipalQuotas implements StoredRecord {
   readonly table = 'principalQuotas';
-  readonly #limits = new Map<string, LimitTable<PrincipalResource>>();
-
-  high = 0;
-  low = 0;
-  stored = false;
+  checksum: Hash64 | null = null;
+  readonly #limits = new Map<string, Map<PrincipalResource, number>>();
 
   /** The sorted names of the principals that have their own limits. */
   get names(): string[] {
     return [...this.#limits.keys()].toSorted();
+  }
+
+  /** The limits that admins have set, sorted by principal and resource. */
+  get limits(): PrincipalLimit[] {
+    return this.names.flatMap((principal) => {
+      const limits = [...this.#limits.get(principal)!].toSorted(([a], [b]) => (a < b ? -1 : 1));
+      return limits.map(([resource, limit]) => ({ principal, resource, limit }));
+    });
   }
 
   /** Returns `null` for host administrators. They have no limits, so that they can correct one that is too low. */
@@ -41,26 +46,27 @@ export class PrincipalQuotas implements StoredRecord {
 
   /** Returns whether the limit changed. */
   set({ limit, principal, resource }: PrincipalLimit): boolean {
-    const limits = this.#limits.get(principal) ?? new LimitTable(principalResources);
-    const changed = limits.set(resource, limit);
-    if (limits.isEmpty) this.#limits.delete(principal);
+    const limits = this.#limits.get(principal) ?? new Map<PrincipalResource, number>();
+    const changed = limit !== (limits.get(resource) ?? null);
+    if (limit === null) limits.delete(resource);
+    else limits.set(resource, limit);
+    if (limits.size === 0) this.#limits.delete(principal);
     else this.#limits.set(principal, limits);
     return changed;
   }
-
-  write(writer: RecordWriter): void {
-    writer.u16(this.#limits.size);
-    for (const name of this.names) this.#limits.get(name)!.write(writer.text(name));
-  }
-
-  read(reader: RecordReader): void {
-    for (let left = reader.u16(); left > 0; left--) {
-      const limits = new LimitTable(principalResources);
-      this.#limits.set(reader.text(), limits);
-      limits.read(reader);
-    }
-  }
 }
+
+export const principalQuotasTable: Table<{ readonly principalQuotas: PrincipalQuotas }> = defineTable({
+  name: 'principalQuotas',
+  prefix: 0x0d,
+  fields: struct({
+    limits: list(struct({ principal: text, resource: oneOf(...principalResources), limit: nullable(uint) })),
+  }),
+  load: ({ principalQuotas }, { limits }) => {
+    for (const limit of limits) principalQuotas.set(limit);
+    return principalQuotas;
+  },
+});
 
 /** Every JWT subject is a principal, so metrics name only a few, and only if they use this fraction of their limit. */
 const minGaugedFraction = 0.5;

@@ -1,11 +1,13 @@
 // The form in which responses are cached for duplicate commands.
+
 import {
+  type ActiveLockState,
   decodeResult,
   type ErrorCode,
   encodeResult,
+  errorCodes,
   errorDescriptions,
   type Fence,
-  type Flow,
   type LeaseId,
   limits,
   type Outcome,
@@ -13,11 +15,9 @@ import {
   type Revision,
 } from '@conclave/protocol';
 import { maxIdempotentResponseBytes, smallResponseBytes } from '../bounds.ts';
-import type { Hash64 } from '../encoding/hash.ts';
-import type { StoredRecord } from '../encoding/tables.ts';
+import type { StoredRecord } from '../checkpoint/table.ts';
+import { bytes as byteField, converted, type Field, nullable, oneOf, uint, union } from '../encoding/fields.ts';
 import type { ErrorResponse, Response } from '../errors.ts';
-import type { LockRequest } from '../locks/lock.ts';
-import { requestState } from '../locks/queries.ts';
 
 export type CachedResponse =
   /** A small result, kept decoded. Loading a checkpoint turns it into `bytes`. */
@@ -33,64 +33,34 @@ export type CachedResponse =
   | { readonly form: 'cancelled' }
   | { readonly form: 'released'; readonly fence: Fence };
 
+/** Stores a `result` as `bytes`. */
+export const cachedResponse: Field<CachedResponse> = converted(
+  union<Exclude<CachedResponse, { form: 'result' }>>({
+    bytes: { bytes: byteField },
+    error: {
+      code: oneOf(...(Object.keys(errorCodes) as ErrorCode[])),
+      outcome: oneOf('not-applied', 'unknown'),
+      number: nullable(uint),
+    },
+    forgotten: { revision: uint },
+    request: {},
+    refused: {},
+    cancelled: {},
+    released: { fence: uint },
+  }),
+  (cached: CachedResponse) =>
+    cached.form === 'result' ? { form: 'bytes' as const, bytes: encodeResult(cached.result) } : cached,
+  (stored) => stored,
+);
+
 /** The cached response to one command of a session. */
-export class ResponseRecord implements StoredRecord {
-  readonly table = 'response';
+export interface ResponseRecord extends StoredRecord {
+  readonly table: 'responses';
   readonly session: LeaseId;
   readonly sequence: number;
   cached: CachedResponse;
   /** Size charged against `maxCachedBytesPerSession`. */
   readonly bytes: number;
-
-  high = 0;
-  low = 0;
-  stored = false;
-
-  constructor(session: LeaseId, sequence: number, cached: CachedResponse, bytes: number) {
-    this.session = session;
-    this.sequence = sequence;
-    this.cached = cached;
-    this.bytes = bytes;
-  }
-}
-
-/** The cached response to a command with an idempotency key. */
-export class IdempotencyRecord implements StoredRecord {
-  readonly table = 'idempotency';
-  /** The idempotency key as a Latin-1 string. */
-  readonly key: string;
-  /** Log index of the command. Keys expire in this order. */
-  readonly order: number;
-  readonly expiresAtMs: number;
-  /** Hash of the operation and its author. */
-  readonly fingerprint: Hash64;
-  /** The client whose quota the record counts against. */
-  readonly flow: Flow;
-  /** Whether the record uses the quota reserved for operator commands. */
-  readonly isReserved: boolean;
-  readonly cached: CachedResponse;
-
-  high = 0;
-  low = 0;
-  stored = false;
-
-  constructor(
-    key: string,
-    order: number,
-    expiresAtMs: number,
-    fingerprint: Hash64,
-    flow: Flow,
-    isReserved: boolean,
-    cached: CachedResponse,
-  ) {
-    this.key = key;
-    this.order = order;
-    this.expiresAtMs = expiresAtMs;
-    this.fingerprint = fingerprint;
-    this.flow = flow;
-    this.isReserved = isReserved;
-    this.cached = cached;
-  }
 }
 
 export interface SizedResponse {
@@ -137,8 +107,8 @@ function isSmall(response: Result): boolean {
   return response.type !== 'txn';
 }
 
-/** Builds the response to a duplicate command. For an acquire, `request` is its waiting or granted request. */
-export function replayResponse(cached: CachedResponse, request: LockRequest | undefined, revision: Revision): Response {
+/** Builds the response to a duplicate command. For an acquire, `request` is the state of its request. */
+export function replayResponse(cached: CachedResponse, request: ActiveLockState | null, revision: Revision): Response {
   switch (cached.form) {
     case 'result':
       return cached.result;
@@ -162,8 +132,8 @@ export function replayResponse(cached: CachedResponse, request: LockRequest | un
         details: { revision: cached.revision },
       };
     case 'request':
-      if (request === undefined) throw new Error('state machine: cached acquire has no lock request');
-      return { type: 'lockAcquire', revision, ...requestState(request) };
+      if (request === null) throw new Error('state machine: cached acquire has no lock request');
+      return { type: 'lockAcquire', revision, ...request };
     case 'released':
       return { type: 'lockAcquire', revision, state: 'released', fence: cached.fence };
     case 'refused':

@@ -1,10 +1,19 @@
 // Recognizes duplicate requests by session and sequence number (Raft dissertation §6.3). A duplicate gets the cached
 // response and has no effect. Commands without a session use `idempotency-keys.ts`.
+
 import { type Identity, limits, type Operation, ProtocolError } from '@conclave/protocol';
 import { maxCachedBytesPerSession } from '../bounds.ts';
 import { limitExceeded, type Response } from '../errors.ts';
+import type { LockRequest } from '../locks/lock.ts';
+import { requestState } from '../locks/queries.ts';
 import type { State } from '../state.ts';
-import { prepareForSession, ResponseRecord, replayResponse } from './cached-response.ts';
+import {
+  type CachedResponse,
+  prepareForSession,
+  type ResponseRecord,
+  replayResponse,
+  type SizedResponse,
+} from './cached-response.ts';
 import { isSession, type SessionLease } from './lease.ts';
 
 type SessionIdentity = Extract<Identity, { by: 'session' }>;
@@ -36,7 +45,8 @@ export function findDuplicate(state: State, lease: SessionLease, identity: Sessi
   const entry = session.responses.get(sequence);
   if (entry !== undefined) {
     if (typeof entry === 'number') return { type: 'put', revision: entry, previous: null };
-    return replayResponse(entry.cached, session.requests.get(sequence), state.counters.revision);
+    const request = session.requests.get(sequence);
+    return replayResponse(entry.cached, request === undefined ? null : requestState(request), state.counters.revision);
   }
   if (!session.responses.isInWindow(sequence)) {
     throw limitExceeded(
@@ -83,12 +93,30 @@ export function cacheResponse(state: State, lease: SessionLease, sequence: numbe
   }
   const { responses } = state.shares;
   const budgetBytes = Math.min(maxCachedBytesPerSession - session.cachedBytes, responses.roomFor(flow.client));
-  const { cached, bytes } = prepareForSession(response, state.counters.revision, budgetBytes);
-  const record = new ResponseRecord(lease.id, sequence, cached, bytes);
+  const sized = prepareForSession(response, state.counters.revision, budgetBytes);
+  state.tracker.markDirty(addResponse(state, lease, sequence, sized));
+}
+
+/** Adds a new or loaded response to its session, and charges it to the client's shares. */
+export function addResponse(
+  { shares }: State,
+  { flow, id, session }: SessionLease,
+  sequence: number,
+  { bytes, cached }: SizedResponse,
+): ResponseRecord {
+  const record: ResponseRecord = { table: 'responses', checksum: null, session: id, sequence, cached, bytes };
   session.responses.set(sequence, record);
   session.cachedBytes += bytes;
-  state.shares.responseRecords.take(flow.client);
-  if (bytes > 0) responses.take(flow.client, bytes);
+  shares.responseRecords.take(flow.client);
+  if (bytes > 0) shares.responses.take(flow.client, bytes);
+  return record;
+}
+
+/** Changes the response that a retry of the request's acquire gets, unless the client has acknowledged it. */
+export function replaceResponse(state: State, { owner, sequence }: LockRequest, cached: CachedResponse): void {
+  const record = state.leases.get(owner)?.session?.responses.get(sequence);
+  if (typeof record !== 'object') return;
+  record.cached = cached;
   state.tracker.markDirty(record);
 }
 

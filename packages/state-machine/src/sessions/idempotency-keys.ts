@@ -1,8 +1,10 @@
 // Deduplicates commands that have no session. The response for each idempotency key is cached for
 // `limits.idempotencyTtlMs`.
+
 import {
   type Command,
   decodeOperation,
+  type Flow,
   FlowShare,
   type Identity,
   limits,
@@ -12,14 +14,60 @@ import {
 import { principalOf } from '../access/checks.ts';
 import { isHostAdmin } from '../access/host-admin.ts';
 import { checkShare, maxEvictionsPerEntry, unknownFlow } from '../bounds.ts';
+import type { ChangeTracker } from '../checkpoint/change-tracker.ts';
+import { defineTable, type StoredRecord, type Table } from '../checkpoint/table.ts';
+import type { Counters } from '../counters.ts';
+import { boolean, flow as flowField, int32, latin1, struct, uint } from '../encoding/fields.ts';
 import { type Hash64, hashInto } from '../encoding/hash.ts';
 import { toLatin1 } from '../encoding/key-bytes.ts';
 import type { Response } from '../errors.ts';
-import type { State } from '../state.ts';
-import { IdempotencyRecord, prepareForKey, replayResponse } from './cached-response.ts';
+import { type CachedResponse, cachedResponse, prepareForKey, replayResponse } from './cached-response.ts';
 
 type KeyIdentity = Extract<Identity, { by: 'key' }>;
 type Sender = Pick<Command, 'author' | 'flow' | 'rulesIndex'>;
+
+/** The cached response to a command with an idempotency key. */
+interface IdempotencyRecord extends StoredRecord {
+  readonly table: 'idempotency';
+  /** The idempotency key as a Latin-1 string. */
+  readonly key: string;
+  /** Log index of the command. Keys expire in this order. */
+  readonly order: number;
+  readonly expiresAtMs: number;
+  /** Hash of the operation and its author. */
+  readonly fingerprint: Hash64;
+  /** The client whose quota the record counts against. */
+  readonly flow: Flow;
+  /** Whether the record uses the quota reserved for operator commands. */
+  readonly isReserved: boolean;
+  readonly cached: CachedResponse;
+}
+
+/** The parts of the state that deduplication by key uses. */
+interface IdempotencyState {
+  readonly idempotencyKeys: IdempotencyKeys;
+  readonly counters: Counters;
+  readonly tracker: ChangeTracker;
+}
+
+export const idempotencyTable: Table<IdempotencyState> = defineTable({
+  name: 'idempotency',
+  prefix: 0x07,
+  fields: struct({
+    key: latin1,
+    order: uint,
+    expiresAtMs: uint,
+    fingerprint: struct({ high: int32, low: int32 }),
+    flow: flowField,
+    isReserved: boolean,
+    cached: cachedResponse,
+  }),
+  key: ({ key }) => [key],
+  load: (_state, row): IdempotencyRecord => ({ table: 'idempotency', checksum: null, ...row }),
+  restore: ({ idempotencyKeys }, records) => {
+    for (const record of records.toSorted((a, b) => a.order - b.order)) idempotencyKeys.add(record);
+  },
+});
 
 /** Operator commands have a reserved quota, so that they still work when clients have filled the table. */
 const administrative: ReadonlySet<Operation['type']> = new Set<Operation['type']>([
@@ -102,7 +150,7 @@ export class IdempotencyKeys {
  * for another operation or by another author, so that the response does not leak.
  */
 export function findDuplicateByKey(
-  state: State,
+  state: IdempotencyState,
   { key }: KeyIdentity,
   sender: Sender,
   operation: Uint8Array,
@@ -116,7 +164,7 @@ export function findDuplicateByKey(
   }
   const { high, low } = fingerprintOf(sender, operation);
   if (high === record.fingerprint.high && low === record.fingerprint.low)
-    return replayResponse(record.cached, undefined, revision);
+    return replayResponse(record.cached, null, revision);
   throw new ProtocolError(
     'INVALID_ARGUMENT',
     'the idempotency key was used before, for another operation or by another author; use a new key for each operation',
@@ -124,7 +172,7 @@ export function findDuplicateByKey(
 }
 
 export function cacheResponseByKey(
-  state: State,
+  state: IdempotencyState,
   identity: KeyIdentity,
   sender: Sender,
   operation: Uint8Array,
@@ -138,21 +186,23 @@ export function cacheResponseByKey(
     idempotencyKeys.remove(expired);
     tracker.markDeleted(expired);
   }
-  const record = new IdempotencyRecord(
+  const record: IdempotencyRecord = {
+    table: 'idempotency',
+    checksum: null,
     key,
     order,
-    counters.clusterTimeMs + limits.idempotencyTtlMs,
-    fingerprintOf(sender, operation),
-    sender.flow ?? unknownFlow,
-    idempotencyKeys.needsReserved(sender, operation),
-    prepareForKey(response, counters.revision),
-  );
+    expiresAtMs: counters.clusterTimeMs + limits.idempotencyTtlMs,
+    fingerprint: fingerprintOf(sender, operation),
+    flow: sender.flow ?? unknownFlow,
+    isReserved: idempotencyKeys.needsReserved(sender, operation),
+    cached: prepareForKey(response, counters.revision),
+  };
   idempotencyKeys.add(record);
   tracker.markDirty(record);
 }
 
 /** Evicts a bounded number of expired keys. Every entry with commands calls it once, which spreads out the work. */
-export function evictExpired({ counters, idempotencyKeys, tracker }: State): void {
+export function evictExpired({ counters, idempotencyKeys, tracker }: IdempotencyState): void {
   for (let left = maxEvictionsPerEntry; left > 0; left--) {
     const expired = idempotencyKeys.takeExpired(counters.clusterTimeMs);
     if (expired === null) return;

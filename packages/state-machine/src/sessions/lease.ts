@@ -1,13 +1,14 @@
 import type { Flow, LeaseId } from '@conclave/protocol';
-import type { StoredRecord } from '../encoding/tables.ts';
-import type { LockRequest } from '../locks/lock.ts';
+import type { StoredRecord } from '../checkpoint/table.ts';
+import type { Hash64 } from '../encoding/hash.ts';
+import { SessionRequests } from '../locks/lock.ts';
 import type { Version } from '../mvcc/version.ts';
-import { type SortedMap, sortedMap } from '../sorted-map.ts';
 import { ResponseRing } from './response-ring.ts';
 
 /** A replicated TTL that keys can be attached to. A session is a lease with lock requests and cached responses. */
 export class Lease implements StoredRecord {
-  readonly table = 'lease';
+  readonly table = 'leases';
+  checksum: Hash64 | null = null;
   readonly id: LeaseId;
   readonly ttlMs: number;
   /** `leaseExpire` must match this number. Currently always 1. */
@@ -20,7 +21,7 @@ export class Lease implements StoredRecord {
   /** The client that created the lease. The lease and its lock requests count against this client's quotas. */
   readonly flow: Flow;
   /** The principal that created the lease, or `null` if the client had no credentials. Once set, it never changes. */
-  owner: string | null = null;
+  owner: string | null;
   /** `null` for a plain lease. */
   readonly session: Session | null;
 
@@ -29,44 +30,22 @@ export class Lease implements StoredRecord {
   /** Total size of the events that deleting `keys` would produce. */
   keyEventBytes = 0;
 
-  high = 0;
-  low = 0;
-  stored = false;
-
-  constructor(
-    id: LeaseId,
-    ttlMs: number,
-    generation: number,
-    remainingMs: number | null,
-    flow: Flow,
-    session: Session | null,
-  ) {
-    this.id = id;
-    this.ttlMs = ttlMs;
-    this.generation = generation;
-    this.remainingMs = remainingMs;
-    this.flow = flow;
-    this.session = session;
+  constructor(lease: Omit<Lease, keyof StoredRecord | 'keys' | 'keyEventBytes'>) {
+    this.id = lease.id;
+    this.ttlMs = lease.ttlMs;
+    this.generation = lease.generation;
+    this.remainingMs = lease.remainingMs;
+    this.flow = lease.flow;
+    this.owner = lease.owner;
+    this.session = lease.session;
   }
 }
 
-export class Session {
+export class Session extends SessionRequests {
   readonly secretHash: Uint8Array;
   readonly metadata: Readonly<Record<string, string>>;
   /** Epoch of the last resumption, initially 0. New commands with an older epoch are rejected. */
   epoch: number;
-
-  /**
-   * Waiting and granted lock requests, by sequence number. The client chooses those numbers, and could make all of them
-   * collide in an `IdMap` or a `Map`.
-   */
-  readonly requests: SortedMap<number, LockRequest> = sortedMap();
-  /** Upper bounds on the changes and event bytes needed to end all `requests`. */
-  requestWeight = 0;
-  requestEventBytes = 0;
-  /** Number of queued or upgrading requests. */
-  waiting = 0;
-
   readonly responses: ResponseRing;
   cachedBytes = 0;
 
@@ -76,6 +55,7 @@ export class Session {
     acknowledgedBelow: number,
     epoch: number,
   ) {
+    super();
     this.secretHash = secretHash;
     this.metadata = metadata;
     this.responses = new ResponseRing(acknowledgedBelow);
@@ -85,6 +65,12 @@ export class Session {
   /** The client will not retry lower sequence numbers, so their responses are no longer cached. */
   get acknowledgedBelow(): number {
     return this.responses.start;
+  }
+
+  /** The revision of each put from `acknowledgedBelow` up to the last one, with 0 for other sequence numbers. */
+  get putRevisions(): number[] {
+    const revisions = this.responses.toArray().map((entry) => (typeof entry === 'number' ? entry : 0));
+    return revisions.slice(0, revisions.findLastIndex((revision) => revision > 0) + 1);
   }
 }
 

@@ -18,7 +18,7 @@ import {
   type SessionProof,
   type SessionTtl,
 } from '@conclave/protocol';
-import { adopt, checkOwner, isForeign } from '../access/checks.ts';
+import { checkOwner, isForeign } from '../access/checks.ts';
 import type { ApplyContext } from '../apply-context.ts';
 import { checkShare, maxMetadataFields, overheadBytes } from '../bounds.ts';
 import { fromLatin1, toLatin1 } from '../encoding/key-bytes.ts';
@@ -41,24 +41,21 @@ export function leaseGrant(state: State, context: ApplyContext, { ttlMs }: Lease
 
 /** The client has no session ID yet, so a duplicate open is recognized by its secret. */
 export function sessionOpen(state: State, context: ApplyContext, operation: SessionOpen): SessionOpenResult {
-  const secret = toLatin1(operation.secretHash);
-  const existing = state.secrets.get(secret);
+  const existing = state.secrets.get(toLatin1(operation.secretHash));
   if (existing !== undefined) {
     checkOwner(existing, context.principal);
     adopt(state, existing, context.principal);
   }
   context.isDuplicate = existing !== undefined;
-  const lease = existing ?? createSession(state, context, operation, secret);
+  const lease = existing ?? createSession(state, context, operation);
   return { type: 'sessionOpen', session: lease.id, ttlMs: lease.ttlMs };
 }
 
-function createSession(state: State, context: ApplyContext, operation: SessionOpen, secret: string): Lease {
+function createSession(state: State, context: ApplyContext, operation: SessionOpen): Lease {
   const fields = Object.keys(operation.metadata).length;
   if (fields > maxMetadataFields) throw tooLarge(`has ${fields} fields of metadata`, maxMetadataFields);
   const session = new Session(operation.secretHash.slice(), operation.metadata, firstSequence, firstEpoch);
-  const lease = createLease(state, context, operation.ttlMs, session);
-  if (isSession(lease)) state.secrets.set(secret, lease);
-  return lease;
+  return createLease(state, context, operation.ttlMs, session);
 }
 
 /** Resumes sessions on a new connection. Each session is accepted or rejected independently. */
@@ -76,6 +73,16 @@ function attach(state: State, context: ApplyContext, { epoch, secretHash, sessio
   state.tracker.markDirty(lease);
   context.notify({ type: 'sessionMoved', session: id, epoch });
   return { session: id, ttlMs: lease.ttlMs };
+}
+
+/** Gives a session that was opened without credentials to the first principal that presents its secret. */
+function adopt({ owned, tracker }: State, session: Lease, principal: string | null): void {
+  if (session.owner !== null || principal === null) return;
+  session.owner = principal;
+  tracker.markDirty(session);
+  // This may exceed a quota, but a rejection would make the client lose its locks.
+  owned.sessions.add(principal, 1);
+  owned.waiters.add(principal, session.session?.waiting ?? 0);
 }
 
 /** Records the remaining TTLs for the next leader. A checkpoint from another term is stale and is ignored. */
@@ -102,18 +109,26 @@ export function restoreFullTtl(state: State, lease: Lease): boolean {
 }
 
 function createLease(state: State, context: ApplyContext, ttlMs: number, session: Session | null): Lease {
-  const { counters } = state;
+  const { flow, principal: owner } = context;
   // Plain leases share the session quota, because the leader runs a timer for each.
-  checkOwnerQuota(state, context.principal, 'sessions');
-  checkShare(state.shares.leases, context.flow, 'sessions and leases');
-  const lease = new Lease(counters.nextLease, ttlMs, firstGeneration, null, context.flow, session);
-  lease.owner = context.principal;
-  state.shares.leases.take(lease.flow);
-  state.owned.sessions.add(lease.owner, 1);
-  counters.nextLease += 1;
-  state.leases.set(lease.id, lease);
+  checkOwnerQuota(state, owner, 'sessions');
+  checkShare(state.shares.leases, flow, 'sessions and leases');
+  const id = state.counters.nextLease++;
+  const lease = addLease(
+    state,
+    new Lease({ id, ttlMs, generation: firstGeneration, remainingMs: null, flow, owner, session }),
+  );
   state.tracker.markDirty(lease);
   context.changeDeadline({ type: 'leaseGranted', lease: lease.id, generation: lease.generation, ttlMs });
+  return lease;
+}
+
+/** Adds a new or loaded lease to the state, and charges it to its quotas. */
+export function addLease({ leases, owned, secrets, shares }: State, lease: Lease): Lease {
+  leases.set(lease.id, lease);
+  shares.leases.take(lease.flow);
+  owned.sessions.add(lease.owner, 1);
+  if (isSession(lease)) secrets.set(toLatin1(lease.session.secretHash), lease);
   return lease;
 }
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { limits } from '@conclave/protocol';
 import * as fc from 'fast-check';
-import { ResponseRecord } from './cached-response.ts';
+import type { ResponseRecord } from './cached-response.ts';
 import { ResponseRing, type RingEntry } from './response-ring.ts';
 
 test('the ring matches a map while it wraps, grows and skips ahead', () => {
@@ -19,7 +19,7 @@ test('the ring matches a map while it wraps, grows and skips ahead', () => {
         if (step === 'advance') {
           ring.advance(sequence, (record) => evicted.add(record));
         } else {
-          model.set(sequence, step === 'put' ? sequence : new ResponseRecord(1, sequence, { form: 'refused' }, 0));
+          model.set(sequence, step === 'put' ? sequence : ({ sequence } as ResponseRecord));
           ring.set(sequence, model.get(sequence)!);
         }
         for (const [cached, entry] of model) {

@@ -70,8 +70,8 @@ const planted: readonly Bug[] = [
     edits: [
       {
         file: 'state-machine/src/locks/release.ts',
-        find: '      cacheCancellation(state, lease, sequence);\n    }\n    return',
-        replace: '      if (sequence < 0) cacheCancellation(state, lease, sequence);\n    }\n    return',
+        find: '      state.tracker.markDirty(addResponse(',
+        replace: '      if (sequence < 0) state.tracker.markDirty(addResponse(',
       },
     ],
   },

@@ -20,19 +20,19 @@ const planted: readonly Bug[] = [
     seenIn: 'Raft dissertation §6.3: the table is part of the state',
     edits: [
       {
-        file: 'state-machine/src/checkpoint/response-record.ts',
-        find: '    if (revision > 0) ring.set(',
-        replace: '    if (revision < 0) ring.set(',
+        file: 'state-machine/src/sessions/tables.ts',
+        find: '    if (revision > 0) loaded.responses.set(',
+        replace: '    if (revision < 0) loaded.responses.set(',
       },
       {
-        file: 'state-machine/src/checkpoint/decode.ts',
-        find: '  session.session.responses.set(record.sequence, record);\n  session.session.cachedBytes += bytes;\n',
-        replace: '',
+        file: 'state-machine/src/sessions/tables.ts',
+        find: '    return addResponse(state, lease, row.sequence, row);\n',
+        replace: `    return row.bytes < 0 ? addResponse(state, lease, row.sequence, row) : { ...row, table: 'responses' as const, checksum: null };\n`,
       },
       {
-        file: 'state-machine/src/checkpoint/load.ts',
-        find: '    const byExpiry = this.#idempotencyRecords.toSorted((a, b) => a.order - b.order);\n    for (const record of byExpiry) state.idempotencyKeys.add(record);\n',
-        replace: '',
+        file: 'state-machine/src/sessions/idempotency-keys.ts',
+        find: 'records.toSorted((a, b) => a.order - b.order)',
+        replace: 'records.slice(0, 0)',
       },
     ],
   },
@@ -76,8 +76,8 @@ const planted: readonly Bug[] = [
     edits: [
       {
         file: 'state-machine/src/mvcc/removed-slots.ts',
-        find: '.u32(removedSlots)',
-        replace: '.u32(removedSlots & 1)',
+        find: '{ removedSlots }',
+        replace: '{ removedSlots: removedSlots & 1 }',
       },
     ],
   },
@@ -87,7 +87,7 @@ const planted: readonly Bug[] = [
     seenIn: 'loading rebuilds all derived state',
     edits: [
       {
-        file: 'state-machine/src/checkpoint/load.ts',
+        file: 'state-machine/src/sessions/tables.ts',
         find: 'if (state.keys.isLatest(version)) attachToLease',
         replace: 'if (position < 0) attachToLease',
       },

@@ -1,8 +1,7 @@
-import { DamagedStateError } from '../errors.ts';
+// Reads and writes bytes directly. Only history blocks use more than `raw` (docs/decisions/wire-encoding.md).
+import { damagedRecord } from '../errors.ts';
 import { type Hash64, hashInto } from './hash.ts';
-import { toLatin1 } from './key-bytes.ts';
 import type { SlabPool } from './slab-pool.ts';
-import { put32, put64, read32, read64, recordFormat } from './tables.ts';
 
 /** The protocol's limits keep all strings far below this. */
 const maxTextLength = 0xffff;
@@ -20,7 +19,7 @@ const maxVarintBytes = 8;
 const slabBytes = 131_072;
 
 /** Encodes one record at a time, directly into the memory that it returns. Integers are big-endian. */
-export class RecordWriter {
+export class BinaryWriter {
   #slab: Uint8Array = new Uint8Array(0);
   /** Extent of the current record in the slab. */
   #start = 0;
@@ -90,32 +89,13 @@ export class RecordWriter {
     return this;
   }
 
-  /** Length as u32, then the bytes. */
-  blob(value: Uint8Array): this {
-    return this.u32(value.length).raw(value);
-  }
-
-  /** Like `blob`, for a string with one byte per character. */
-  latin1(value: string): this {
-    const offset = this.u32(value.length).#advance(value.length);
-    for (let i = 0; i < value.length; i++) this.#slab[offset + i] = value.charCodeAt(i);
-    return this;
-  }
-
-  /** Length as u16, then the UTF-16 code units. Any string round-trips, even with lone surrogates. */
-  text(value: string): this {
+  /** 0 for `null`, or 1, the length as u16 and the UTF-16 code units. */
+  nullableText(value: string | null): this {
+    if (value === null) return this.u8(0);
     if (value.length > maxTextLength) throw new Error(`record string is too long: ${value.length} characters`);
-    this.u16(value.length);
+    this.u8(1).u16(value.length);
     for (let i = 0; i < value.length; i++) this.u16(value.charCodeAt(i));
     return this;
-  }
-
-  nullableText(value: string | null): this {
-    return value === null ? this.u8(0) : this.u8(1).text(value);
-  }
-
-  nullableBlob(value: Uint8Array | null): this {
-    return value === null ? this.u8(0) : this.u8(1).blob(value);
   }
 
   /** Overwrites a field at `offset` in the current record. */
@@ -128,13 +108,9 @@ export class RecordWriter {
     hashInto(hash, this.#slab, this.#start + offset, this.#end);
   }
 
-  /** Appends the checksum of `key` and the fields, stores it in `hash`, and returns the record. */
-  finish(key: Uint8Array, hash: Hash64 = { high: 0, low: 0 }): Uint8Array {
-    hash.high = 0;
-    hash.low = 0;
-    hashInto(hash, key, 0, key.length);
-    this.hashFrom(0, hash);
-    return this.u32(hash.high).u32(hash.low).written;
+  /** Appends the checksum and returns the record. */
+  finish({ high, low }: Hash64): Uint8Array {
+    return this.u32(high).u32(low).written;
   }
 
   /** Extends the record and returns the offset of the new bytes. This may replace the slab. */
@@ -160,7 +136,7 @@ function assertUnsigned(value: number): void {
 }
 
 /** Decodes fields without verifying a checksum. Throws `DamagedStateError` if they are malformed. */
-export class FieldReader {
+export class BinaryReader {
   readonly #key: Uint8Array;
   readonly #bytes: Uint8Array;
   #offset = 0;
@@ -214,37 +190,11 @@ export class FieldReader {
     return this.#bytes.subarray(offset, offset + length);
   }
 
-  /** Returns a view into the record's bytes. */
-  blob(): Uint8Array {
-    return this.raw(this.u32());
-  }
-
-  latin1(): string {
-    return toLatin1(this.blob());
-  }
-
-  text(): string {
-    const length = this.u16();
-    let text = '';
-    for (let i = 0; i < length; i++) text += String.fromCharCode(this.u16());
-    return text;
-  }
-
   nullableText(): string | null {
-    return this.u8() === 0 ? null : this.text();
-  }
-
-  nullableBlob(): Uint8Array | null {
-    return this.u8() === 0 ? null : this.blob();
-  }
-
-  expect(condition: boolean, problem: string): asserts condition {
-    if (!condition) this.fail(problem);
-  }
-
-  /** Verifies that the whole record has been read. */
-  end(): void {
-    if (this.#offset !== this.#bytes.length) this.fail(`${this.#bytes.length - this.#offset} trailing bytes`);
+    if (this.u8() === 0) return null;
+    let text = '';
+    for (let left = this.u16(); left > 0; left--) text += String.fromCharCode(this.u16());
+    return text;
   }
 
   #advance(bytes: number): number {
@@ -255,32 +205,8 @@ export class FieldReader {
   }
 
   fail(problem: string): never {
-    throw new DamagedStateError(`record ${hex(this.#key)}: ${problem}`);
+    throw damagedRecord(this.#key, problem);
   }
-}
-
-/** Verifies a record's checksum before any field can be read. */
-export class RecordReader extends FieldReader {
-  /** The verified checksum. */
-  readonly hash: Hash64 = { high: 0, low: 0 };
-
-  constructor(key: Uint8Array, record: Uint8Array) {
-    const fields = withoutChecksum(record);
-    super(key, fields);
-    if (fields.length === 0) this.fail('too short for a checksum');
-    hashInto(this.hash, key, 0, key.length);
-    hashInto(this.hash, fields, 0, fields.length);
-    const high = read32(record, fields.length) | 0;
-    const low = read32(record, fields.length + 4) | 0;
-    if (high !== this.hash.high || low !== this.hash.low) this.fail('checksum mismatch');
-  }
-}
-
-/** Verifies a record's checksum and format, and returns a reader at its first field. */
-export function openRecord(key: Uint8Array, record: Uint8Array): RecordReader {
-  const reader: RecordReader = new RecordReader(key, record);
-  reader.expect(reader.u8() === recordFormat, 'unknown format');
-  return reader;
 }
 
 /** Returns a plain view even of a Node.js `Buffer`, whose `slice` would not copy. */
@@ -288,6 +214,24 @@ export function withoutChecksum(record: Uint8Array): Uint8Array {
   return new Uint8Array(record.buffer, record.byteOffset, Math.max(0, record.length - checksumBytes));
 }
 
-function hex(bytes: Uint8Array): string {
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+const high32 = 0x1_0000_0000;
+
+export function read64(bytes: Uint8Array, offset: number): number {
+  return read32(bytes, offset) * high32 + read32(bytes, offset + 4);
+}
+
+export function read32(bytes: Uint8Array, offset: number): number {
+  return ((bytes[offset]! << 24) | (bytes[offset + 1]! << 16) | (bytes[offset + 2]! << 8) | bytes[offset + 3]!) >>> 0;
+}
+
+export function put64(bytes: Uint8Array, offset: number, value: number): void {
+  put32(bytes, offset, Math.floor(value / high32));
+  put32(bytes, offset + 4, value >>> 0);
+}
+
+function put32(bytes: Uint8Array, offset: number, value: number): void {
+  bytes[offset] = value >>> 24;
+  bytes[offset + 1] = value >>> 16;
+  bytes[offset + 2] = value >>> 8;
+  bytes[offset + 3] = value;
 }

@@ -1,0 +1,28 @@
+import { rulesTable } from '../access/rules.ts';
+import { countersTable } from '../counters.ts';
+import { retentionTable } from '../keys/retention.ts';
+import { pastHoldsTable } from '../locks/past-holds.ts';
+import { requestsTable } from '../locks/requests-table.ts';
+import { clusterTable, membersTable } from '../members.ts';
+import { prefixQuotasTable } from '../quotas/prefix-quotas.ts';
+import { principalQuotasTable } from '../quotas/principal-quotas.ts';
+import { idempotencyTable } from '../sessions/idempotency-keys.ts';
+import { leasesTable, responsesTable } from '../sessions/tables.ts';
+import type { State } from '../state.ts';
+import type { Table } from './table.ts';
+
+/** The tables whose records are part of the digest, by prefix. `mvcc/history-tables.ts` has the others. */
+export const tables: readonly Table<State>[] = [
+  countersTable,
+  leasesTable,
+  requestsTable,
+  pastHoldsTable,
+  responsesTable,
+  idempotencyTable,
+  clusterTable,
+  membersTable,
+  retentionTable,
+  rulesTable,
+  prefixQuotasTable,
+  principalQuotasTable,
+];

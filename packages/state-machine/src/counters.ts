@@ -1,0 +1,35 @@
+import type { LeaseId, Revision } from '@conclave/protocol';
+import { defineTable, type StoredRecord, type Table } from './checkpoint/table.ts';
+import { struct, uint } from './encoding/fields.ts';
+import type { Hash64 } from './encoding/hash.ts';
+
+export class Counters implements StoredRecord {
+  readonly table = 'counters';
+  checksum: Hash64 | null = null;
+  revision: Revision = 0;
+  /** Oldest readable revision, or 0 if nothing has been compacted. */
+  compacted: Revision = 0;
+  clusterTimeMs = 0;
+  nextLease: LeaseId = 1;
+  /** Increases with each restore from a backup. History does not continue across incarnations. */
+  incarnation = 1;
+  /** Running total of the bytes that have become history. Compaction does not reduce it. */
+  historyBytes = 0;
+  /** Cluster time at which the budget for long deadlock searches is full again. */
+  deadlockBudgetFullAtMs = 0;
+}
+
+export const countersTable: Table<{ readonly counters: Counters }> = defineTable({
+  name: 'counters',
+  prefix: 0x01,
+  fields: struct({
+    revision: uint,
+    compacted: uint,
+    clusterTimeMs: uint,
+    nextLease: uint,
+    incarnation: uint,
+    historyBytes: uint,
+    deadlockBudgetFullAtMs: uint,
+  }),
+  load: ({ counters }, row) => Object.assign(counters, row),
+});
