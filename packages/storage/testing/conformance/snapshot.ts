@@ -174,7 +174,7 @@ export function snapshotTests(implementation: Implementation, harness: () => Har
   });
 
   test('progress grows from 0 to 1 and is unavailable after release', async () => {
-    const { chunks, exported } = await createSource();
+    const { source, chunks, exported } = await createSource();
     const extents = [];
     for (let next = 0; next <= chunks.length; next++) extents.push(await exported.extent(next));
     const byteCounts = extents.map(({ bytes: transferred }) => transferred);
@@ -189,6 +189,7 @@ export function snapshotTests(implementation: Implementation, harness: () => Har
     if (shares.some((share) => share !== null)) assert.deepEqual([shares[0], shares.at(-1)], [0, 1]);
     await exported.release();
     await assert.rejects(exported.extent(0), hasCode('closed'));
+    await source.stop();
   });
 
   test('exports need a checkpoint and are limited in number', async () => {
