@@ -5,8 +5,8 @@
 // contains a PART, and each FILE given by absolute path. A failed file is retried once, alone. If it then passes, it is
 // listed as FLAKY and does not fail the run. The last line is `N passed, N failed, N skipped`.
 //
-// The run fails if a test fails, a file has no tests, or a test leaves a process running. With CONCLAVE_REQUIRE=all,
-// which CI sets, a skipped test also fails the run.
+// The run fails if a test fails, a file has no tests, a test leaves a process running, or Node.js prints a warning.
+// With CONCLAVE_REQUIRE=all, which CI sets, a skipped test also fails the run.
 //
 // Test processes inherit the Node.js flags of this process, which is how they load TypeScript sources.
 import { mkdtempSync, readdirSync } from 'node:fs';

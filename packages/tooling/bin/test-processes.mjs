@@ -30,8 +30,11 @@ export const root = join(dirname(fileURLToPath(import.meta.url)), '../../..');
 /** Time that processes started by a test have to exit after the last test process. */
 const lingerMs = 5_000;
 const maxNamesPrinted = 5;
+/** Node.js starts each warning with the pid. */
+const nodeWarning = /^\(node:\d+\) .*/gm;
 
-process.execArgv.push('--import', new URL('end-of-file.mjs', import.meta.url).href);
+for (const preload of ['expected-warnings.mjs', 'end-of-file.mjs'])
+  process.execArgv.push('--import', new URL(preload, import.meta.url).href);
 
 /**
  * Runs at most `concurrency` test processes at a time. They and their descendants belong to `family`. A process that a
@@ -62,8 +65,10 @@ async function runTestProcess({ file, testFiles }, family, timeoutMs) {
 
   for await (const { type, data } of run({ files: [file], timeout: timeoutMs })) {
     if (type === 'test:stdout') process.stdout.write(data.message);
-    else if (type === 'test:stderr') process.stderr.write(data.message);
-    else if (type === 'test:diagnostic' && data.message.includes('asynchronous activity')) errors.push(data.message);
+    else if (type === 'test:stderr') {
+      process.stderr.write(data.message);
+      errors.push(...(data.message.match(nodeWarning) ?? []));
+    } else if (type === 'test:diagnostic' && data.message.includes('asynchronous activity')) errors.push(data.message);
     else if (data.name === file) {
       // This event describes the process. Use `test:complete`, because `test:fail` is omitted if a test also failed.
       const error = type === 'test:complete' ? data.details.error : undefined;

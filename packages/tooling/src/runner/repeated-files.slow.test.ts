@@ -173,6 +173,16 @@ test('leaves a process', () => {
   assert.equal(code, 0);
 });
 
+test('a Node.js warning fails its file, but mock timers cause none', { timeout }, async () => {
+  const { code, lines } = await runFiles({
+    [`${separate}/a.test.ts`]: `test('warns', () => process.emitWarning('on purpose'));`,
+    [`${separate}/b.test.ts`]: `test('mocks timers', (context) => context.mock.timers.enable());`,
+  });
+  assert.match(lines.join('\n'), /^FAIL packages\/cli\/src\/a\.test\.ts\n {5}\(node:\d+\) Warning: on purpose$/m);
+  assert.equal(lines.at(-1), '2 passed, 1 failed, 0 skipped');
+  assert.equal(code, 1);
+});
+
 test('no file is retried if too many fail', { timeout }, async () => {
   const names = Array.from({ length: 25 }, (_, nth) => `${shared}/${nth}.test.ts`);
   const body = `test('broken', () => assert.fail('broken'));`;
