@@ -6,7 +6,8 @@
 // listed as FLAKY and does not fail the run. The last line is `N passed, N failed, N skipped`.
 //
 // The run fails if a test fails, a file has no tests, a test leaves a process running, or Node.js prints a warning.
-// With CONCLAVE_REQUIRE=all, which CI sets, a skipped test also fails the run.
+// With CONCLAVE_TEST_REQUIRE=all, which CI sets, a skipped test also fails the run. CONCLAVE_TEST_SOAK=1 makes the
+// tests that sweep seeds or random cases run their long version.
 //
 // Test processes inherit the Node.js flags of this process, which is how they load TypeScript sources.
 import { mkdtempSync, readdirSync } from 'node:fs';
@@ -14,16 +15,18 @@ import { tmpdir } from 'node:os';
 import { isAbsolute, join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import { guard, guardDirectory } from '@conclave/testkit/processes/guardian';
+import { bundleCommand } from './bundled-command.mjs';
 import { inSharedProcesses } from './shared-processes.mjs';
 import { isSlow } from './slow-tests.mjs';
+import { inStartOrder } from './start-order.mjs';
 import { printFailure, root, runTestProcesses } from './test-processes.mjs';
 
-const requireAll = process.env.CONCLAVE_REQUIRE === 'all';
+const requireAll = process.env.CONCLAVE_TEST_REQUIRE === 'all';
+const isSoak = Boolean(process.env.CONCLAVE_TEST_SOAK);
 
 /** Time limit for one test process, so that a hanging test fails the run. */
 const defaultFileSeconds = 5 * 60;
-const concurrency = 2;
-/** If more files fail, the build is considered broken and nothing is retried. Equals two full shared processes. */
+/** If more files fail, the build is considered broken and nothing is retried. Exceeds one shared process. */
 const maxRetriedFiles = 24;
 /** Time budget for retries. A retry that has already started runs until its own timeout. */
 const maxRetryMs = 10 * 60_000;
@@ -46,8 +49,11 @@ const directory = mkdtempSync(join(tmpdir(), 'conclave-tests-'));
 guardDirectory(directory);
 
 const started = performance.now();
+// A soak run takes the time to test the files that are published.
+if (!isSoak && matchedFiles.some((file) => isSlow(relative(root, file))))
+  process.env.CONCLAVE_TEST_PROGRAM = await bundleCommand(root);
 const runs = [...inSharedProcesses(matchedFiles, root, directory), ...explicitFiles.map(createSoloRun)];
-const firstOutcomes = await runTestProcesses(runs, { family, timeoutMs, concurrency });
+const firstOutcomes = await runTestProcesses(inStartOrder(runs), { family, timeoutMs });
 report(await retryFailed(firstOutcomes));
 
 function isSelected(path) {
@@ -104,7 +110,7 @@ async function retryEach(files) {
       break;
     }
     console.log(`Repeating ${relative(root, file)} alone.`);
-    retried.set(file, await runTestProcesses([createSoloRun(file)], { family, timeoutMs, concurrency: 1 }));
+    retried.set(file, await runTestProcesses([createSoloRun(file)], { family, timeoutMs }));
   }
   return retried;
 }

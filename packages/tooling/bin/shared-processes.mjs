@@ -1,13 +1,13 @@
-// Loading a package's sources takes a second of CPU time, far more than most tests need. Test files that start no
-// processes therefore share a process with others from the same package.
+// Loading a package's sources takes a second of CPU time, far more than most tests need. Test files therefore share a
+// process with others from the same package.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-/** Packages whose tests start no processes and do not change signals, the environment or the working directory. */
-const sharingPackages = ['bench', 'client', 'core', 'load', 'member', 'protocol', 'state-machine', 'storage'];
+/** Packages whose tests start long-lived processes, or change signals, the environment or the working directory. */
+const separatePackages = new Set(['cli', 'e2e']);
 /** Limits the effect of a misbehaving file on others, and keeps both cores busy until the end. */
-const maxFilesTogether = 12;
+const maxFilesTogether = 16;
 
 /**
  * node:test attributes a result to the file that defines the test. A file that runs a conformance suite needs its own
@@ -15,6 +15,8 @@ const maxFilesTogether = 12;
  */
 const ownTest = /^test\(/m;
 const conformanceSuite = /^conformance\(/m;
+/** A top-level hook would apply to all files in the process. */
+const topLevelHook = /^(before|after)(Each)?\(/m;
 
 /**
  * Groups `files` into test processes. For each shared process, writes a file of imports into `folder`.
@@ -27,19 +29,20 @@ const conformanceSuite = /^conformance\(/m;
 export function inSharedProcesses(files, root, folder) {
   const packageOf = (file) => relative(join(root, 'packages'), file).split(/[/\\]/)[0];
   const canShare = (file) => {
-    if (!sharingPackages.includes(packageOf(file))) return false;
+    if (separatePackages.has(packageOf(file)) || file.endsWith('.slow.test.ts')) return false;
     const text = readFileSync(file, 'utf8');
-    return ownTest.test(text) && !conformanceSuite.test(text);
+    return ownTest.test(text) && !conformanceSuite.test(text) && !topLevelHook.test(text);
   };
-  const runs = files.filter((file) => !canShare(file)).map((file) => ({ file, testFiles: [file] }));
-  for (const name of sharingPackages) {
-    const packageFiles = files.filter((file) => packageOf(file) === name && canShare(file));
+  const sharing = files.filter(canShare);
+  const runs = files.filter((file) => !sharing.includes(file)).map((file) => ({ file, testFiles: [file] }));
+  for (const name of new Set(sharing.map(packageOf))) {
+    const packageFiles = sharing.filter((file) => packageOf(file) === name);
     const processes = Math.ceil(packageFiles.length / maxFilesTogether);
     for (let shard = 0; shard < processes; shard++) {
       // Distribute round-robin, because slow files tend to be neighbors.
       const testFiles = packageFiles.filter((_, i) => i % processes === shard);
       const file = join(folder, `${name}-${shard + 1}.test.mjs`);
-      const imports = testFiles.map((testFile) => `await import(${JSON.stringify(pathToFileURL(testFile).href)});`);
+      const imports = testFiles.map((testFile) => `import ${JSON.stringify(pathToFileURL(testFile).href)};`);
       writeFileSync(file, `${imports.join('\n')}\n`);
       runs.push({ file, testFiles });
     }

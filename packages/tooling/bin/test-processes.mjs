@@ -11,6 +11,7 @@ import {
   killFamily,
   killIfRunning,
 } from '@conclave/testkit/processes/family';
+import { mapOnSpareCpu } from './spare-cpu.mjs';
 
 /**
  * @typedef {object} TestRun One test process.
@@ -33,26 +34,22 @@ const maxNamesPrinted = 5;
 /** Node.js starts each warning with the pid. */
 const nodeWarning = /^\(node:\d+\) .*/gm;
 
+// V8 starts with a small young generation. A large one saves 15 to 30% of the CPU time of short tests.
+process.execArgv.push('--min-semi-space-size=32', '--max-semi-space-size=32');
 for (const preload of ['expected-warnings.mjs', 'end-of-file.mjs'])
   process.execArgv.push('--import', new URL(preload, import.meta.url).href);
 
 /**
- * Runs at most `concurrency` test processes at a time. They and their descendants belong to `family`. A process that a
- * test leaves running is killed and counts as a failure.
+ * Runs the test processes, several at a time. They and their descendants belong to `family`. A process that a test
+ * leaves running is killed and counts as a failure.
  *
  * @param {readonly TestRun[]} runs
- * @param {{ family: string, concurrency: number, timeoutMs: number }} options
+ * @param {{ family: string, timeoutMs: number }} options
  * @returns {Promise<Outcome[]>}
  */
-export async function runTestProcesses(runs, { family, concurrency, timeoutMs }) {
-  const waiting = [...runs];
-  const outcomes = [];
-  const work = async () => {
-    for (let next = waiting.shift(); next !== undefined; next = waiting.shift())
-      outcomes.push(...(await runTestProcess(next, family, timeoutMs)));
-  };
-  await Promise.all(Array.from({ length: concurrency }, work));
-  return [...outcomes, ...(await killLeakedProcesses(runs, family))];
+export async function runTestProcesses(runs, { family, timeoutMs }) {
+  const outcomes = await mapOnSpareCpu(runs, async (next) => runTestProcess(next, family, timeoutMs));
+  return [...outcomes.flat(), ...(await killLeakedProcesses(runs, family))];
 }
 
 async function runTestProcess({ file, testFiles }, family, timeoutMs) {

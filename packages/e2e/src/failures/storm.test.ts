@@ -9,7 +9,7 @@ test('a real cluster keeps every promise under overlapping faults', { timeout: 4
   const report = await runFaults(parseOptions(['--workload', 'mixed', '--seconds', '15']));
   const text = formatReport(report);
   assert.deepEqual(listFailures(report), [], text);
-  if (process.env['CONCLAVE_REQUIRE'] === 'all') assert.deepEqual(report.warnings, []);
+  if (process.env['CONCLAVE_TEST_REQUIRE'] === 'all') assert.deepEqual(report.warnings, []);
   assert.ok(countInjected(report) > report.rounds, text);
   const successes = Object.entries(report.stats).filter(([label]) => label.endsWith(': ok'));
   assert.ok(successes.reduce((sum, [, count]) => sum + count, 0) > 100, text);

@@ -26,7 +26,7 @@ test('damage to each file has the outcome listed in docs/internals/durability.md
   const table = await outcomeTable(victim);
   // Set by `npm run regenerate` and `npm run torture`, respectively.
   if (process.env['CONCLAVE_WRITE'] === 'outcomes') writeFileSync(document, withTable(readDocument(), table));
-  if (process.env['CONCLAVE_SHOW'] === 'outcomes') console.log(table);
+  if (process.env['CONCLAVE_TEST_SHOW'] === 'outcomes') console.log(table);
   assert.equal(tableIn(readDocument()), table);
 });
 

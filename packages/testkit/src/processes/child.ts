@@ -28,10 +28,8 @@ const maxKeptLines = 2_000;
 const maxShownLines = 40;
 const killTimeoutMs = 5_000;
 
-/** These configure the test run. The `conclave` command would warn that it does not know them. */
-const withoutHarnessVariables = Object.fromEntries(
-  ['REQUIRE', 'KEEP', 'SHOW', 'PROPERTY_RUNS'].map((name) => [`CONCLAVE_${name}`, undefined]),
-);
+/** Node.js reads these certificates at every start, which can take 75 ms. Processes under test need none of them. */
+const withoutExtraCertificates = { NODE_EXTRA_CA_CERTS: undefined };
 
 interface Waiter {
   readonly check: (line: ChildLine) => boolean;
@@ -53,7 +51,7 @@ export class Child implements AsyncDisposable {
     this.#process = spawn(options.program ?? process.execPath, args, {
       detached: true,
       stdio: ['ignore', 'pipe', 'pipe'],
-      env: { ...process.env, ...withoutHarnessVariables, ...familyEnvironment(this.#family), ...options.env },
+      env: { ...process.env, ...withoutExtraCertificates, ...familyEnvironment(this.#family), ...options.env },
       ...(options.cwd !== undefined && { cwd: options.cwd }),
     });
     this.#collect('stdout');

@@ -1,5 +1,5 @@
-// Starts the `conclave` command: from dist/ if that is up to date, otherwise from source, which starts about four times
-// slower.
+// Starts the `conclave` command: from the test runner's bundle if there is one, from dist/ if that is up to date, and
+// otherwise from source. Each starts several times slower than the one before.
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Child, type ChildOptions } from './child.ts';
@@ -21,9 +21,7 @@ const runtimePackages = [
 const built = join(packages, 'cli/bin/conclave.js');
 const source = join(packages, 'cli/src/main.ts');
 
-const programArguments: readonly string[] = isBuilt()
-  ? [built]
-  : ['--import', import.meta.resolve('tsx'), '--conditions=conclave-source', source];
+const programArguments = chooseProgram();
 
 /** Returns the Node.js arguments that run the command, for tests that spawn it themselves, such as under strace. */
 export function conclaveArguments(args: readonly string[]): string[] {
@@ -64,6 +62,12 @@ export function readOutput(child: Child, stream: 'stdout' | 'stderr'): string {
     .filter((line) => line.stream === stream)
     .map(({ text }) => text)
     .join('\n');
+}
+
+function chooseProgram(): readonly string[] {
+  const bundled = process.env['CONCLAVE_TEST_PROGRAM'];
+  if (bundled !== undefined) return [bundled];
+  return isBuilt() ? [built] : ['--import', import.meta.resolve('tsx'), '--conditions=conclave-source', source];
 }
 
 /**

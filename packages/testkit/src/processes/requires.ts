@@ -38,7 +38,7 @@ const programs: Readonly<Partial<Record<Facility, readonly string[]>>> = {
   systemd: ['systemd-analyze'],
 };
 
-/** Returns the reason to skip, or false. With CONCLAVE_REQUIRE=all, the runner counts a skip as a failure. */
+/** Returns the reason to skip, or false. With CONCLAVE_TEST_REQUIRE=all, the runner counts a skip as a failure. */
 export function requires(...facilities: readonly Facility[]): string | false {
   const missing = facilities.flatMap((facility) => describeIfMissing(facility) ?? []);
   return missing.length > 0 ? `this machine has ${missing.join(' and ')}` : false;

@@ -7,10 +7,10 @@ export interface TemporaryDirectory extends Disposable {
   readonly path: string;
 }
 
-/** Creates a directory that is removed on disposal or when this process exits, unless CONCLAVE_KEEP=1 is set. */
+/** Creates a directory that is removed on disposal or when this process exits, unless CONCLAVE_TEST_KEEP=1 is set. */
 export function temporaryDirectory(): TemporaryDirectory {
   const path = mkdtempSync(join(tmpdir(), 'conclave-test-'));
-  if (process.env['CONCLAVE_KEEP'] === '1') return { path, [Symbol.dispose]: () => {} };
+  if (process.env['CONCLAVE_TEST_KEEP'] === '1') return { path, [Symbol.dispose]: () => {} };
   guardDirectory(path);
   return {
     path,

@@ -55,7 +55,7 @@ ${body}
   }
   // node:test does not start a run inside a test process.
   await using runner = new Child([...nodeFlags, join(workspace.path, 'packages/tooling/bin/run-tests.mjs')], {
-    env: { NODE_TEST_CONTEXT: undefined, CONCLAVE_REQUIRE: undefined },
+    env: { NODE_TEST_CONTEXT: undefined, CONCLAVE_TEST_REQUIRE: undefined },
     cwd: workspace.path,
   });
   const printedFailure = runner.line(/^FAIL /, runTimeoutMs).then(

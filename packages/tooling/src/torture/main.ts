@@ -1,6 +1,6 @@
 // `npm run torture` runs the storage fault tests and prints the two tables of docs/internals/durability.md with the
 // results. It fails if a row's test fails or does not run. Tests that this machine cannot run are skipped, which is
-// also a failure with CONCLAVE_REQUIRE=all.
+// also a failure with CONCLAVE_TEST_REQUIRE=all.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { run } from 'node:test';
@@ -20,7 +20,7 @@ const files = [
 
 guard();
 // Makes outcome-table.test.ts print its table.
-process.env['CONCLAVE_SHOW'] = 'outcomes';
+process.env['CONCLAVE_TEST_SHOW'] = 'outcomes';
 
 const outcomes = new Map<string, Outcome>();
 let table = '';
@@ -47,5 +47,5 @@ const skipped = [...outcomes.values()].filter((outcome) => outcome.startsWith('s
 console.log(
   `\n${outcomes.size - skipped} tests in ${files.length} files, ${skipped} skipped, ${failed} rows or tests failed`,
 );
-const hasForbiddenSkips = process.env['CONCLAVE_REQUIRE'] === 'all' && skipped > 0;
+const hasForbiddenSkips = process.env['CONCLAVE_TEST_REQUIRE'] === 'all' && skipped > 0;
 process.exitCode = failed > 0 || faults.length === 0 || table === '' || hasForbiddenSkips ? 1 : 0;
