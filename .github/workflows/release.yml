@@ -33,6 +33,8 @@ jobs:
           persist-credentials: false
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run
+        env:
+          CONCLAVE_TEST_SOAK: 1
 
   # Build tools run here, without permission to push or publish.
   pack:

@@ -5,6 +5,7 @@ import { simulate } from './run.ts';
 import { settingsFor } from './swarm.ts';
 
 const seconds = 10;
+const seeds = process.env['CONCLAVE_TEST_SOAK'] ? 80 : 20;
 
 function traceOf(seed: number): string {
   return simulate(seed, settingsFor(seed, null, 5_000)).hash;
@@ -17,8 +18,8 @@ function seedOfCommit(): number {
 }
 
 for (const [name, first, count] of [
-  ['fixed seeds', 1, 80],
-  ['seeds of this commit', seedOfCommit(), 40],
+  ['fixed seeds', 1, seeds],
+  ['seeds of this commit', seedOfCommit(), seeds / 2],
 ] as const) {
   test(`${name}: every invariant holds under faults, and the cluster heals`, () => {
     for (let seed = first; seed < first + count; seed++) {
@@ -32,7 +33,7 @@ for (const [name, first, count] of [
 }
 
 test('every invariant holds for three members under crashes and partitions', () => {
-  for (let seed = 1; seed <= 60; seed++) simulate(seed, settingsFor(seed, 3, seconds * 1_000));
+  for (let seed = 1; seed <= seeds; seed++) simulate(seed, settingsFor(seed, 3, seconds * 1_000));
 });
 
 test('the same seed produces the same trace, and another seed a different one', () => {

@@ -24,7 +24,7 @@ import { intents, rangeQuery } from '../testing/random-log.ts';
 import type { Applied } from './apply.ts';
 import type { ErrorResponse } from './errors.ts';
 
-const runs = Number(process.env['CONCLAVE_PROPERTY_RUNS'] ?? 300);
+const runs = process.env['CONCLAVE_TEST_SOAK'] ? 300 : 60;
 
 const uncachedErrors: ReadonlySet<string> = new Set(['SESSION_EXPIRED', 'STALE_SEQUENCE', 'FENCED']);
 
@@ -52,6 +52,8 @@ test('responses, events and notifications match the model', () => {
 });
 
 test('a request gets DEADLOCK exactly when the model finds a deadlock among locks', () => {
+  // Fewer runs would not reliably reach the counts below.
+  const numRuns = 300;
   const seen = { deadlocks: 0, upgradeDeadlocks: 0, waits: 0 };
   fc.assert(
     fc.property(nestedLocking, (log) => {
@@ -66,10 +68,10 @@ test('a request gets DEADLOCK exactly when the model finds a deadlock among lock
           seen.upgradeDeadlocks += 1;
       }
     }),
-    { numRuns: runs },
+    { numRuns },
   );
-  assert.ok(seen.upgradeDeadlocks > runs / 10 && seen.deadlocks > seen.upgradeDeadlocks, JSON.stringify(seen));
-  assert.ok(seen.waits > runs, JSON.stringify(seen));
+  assert.ok(seen.upgradeDeadlocks > numRuns / 10 && seen.deadlocks > seen.upgradeDeadlocks, JSON.stringify(seen));
+  assert.ok(seen.waits > numRuns, JSON.stringify(seen));
 });
 
 test('reads match the model at every readable revision', () => {

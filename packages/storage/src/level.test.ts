@@ -9,7 +9,7 @@ import { openStorage } from './open.ts';
 conformance({
   name: 'LevelDB',
   failsOnDemand: false,
-  modelRuns: 25,
+  modelRuns: process.env['CONCLAVE_TEST_SOAK'] ? 25 : 8,
   create: async () => {
     const directory = await mkdtemp(join(tmpdir(), 'conclave-storage-'));
     const options = { directory, clusterId: 'conformance', memberId: member(1), reserveBytes: 0 };

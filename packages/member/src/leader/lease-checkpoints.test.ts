@@ -6,7 +6,7 @@ import { LeaseCluster } from '../../testing/lease-cluster.ts';
 import { defaultLeaseCheckpointSchedule } from '../settings.ts';
 
 const ttlMs = 300_000;
-const seeds = Number(process.env['CONCLAVE_PROPERTY_RUNS'] ?? 200);
+const seeds = process.env['CONCLAVE_TEST_SOAK'] ? 200 : 50;
 const secretHash = new Uint8Array(32).fill(7);
 
 function prngOf(seed: number): Prng {

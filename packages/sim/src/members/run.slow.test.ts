@@ -13,9 +13,10 @@ function seedOfCommit(): number {
   return Number.parseInt(commit.slice(0, 7), 16);
 }
 
-/** Usually enough seeds for every fault to occur. */
-const fewSeeds = 18;
+/** The tests with fixed seeds run more of them until every fault has occurred. */
+const fewSeeds = process.env['CONCLAVE_TEST_SOAK'] ? 18 : 6;
 const manySeeds = 60;
+const seedsPerCommit = process.env['CONCLAVE_TEST_SOAK'] ? 10 : 3;
 
 async function run(seed: number, level: 'whole' | 'rules' = 'whole'): Promise<MemberRunReport> {
   const settingsFor = level === 'rules' ? rulesSettingsFor : memberSettingsFor;
@@ -57,7 +58,7 @@ test('changing rules: the same seed produces the same trace and counters', async
 
 test('seeds of this commit: every invariant holds, and the cluster heals', async () => {
   const first = seedOfCommit();
-  for (let seed = first; seed < first + 10; seed++) await run(seed);
+  for (let seed = first; seed < first + seedsPerCommit; seed++) await run(seed);
 });
 
 test('the same seed produces the same trace, and another seed a different one', async () => {

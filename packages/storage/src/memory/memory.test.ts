@@ -21,7 +21,7 @@ const storeUuid = '00000000-0000-4000-8000-000000000001';
 conformance({
   name: 'memory',
   failsOnDemand: true,
-  modelRuns: 200,
+  modelRuns: process.env['CONCLAVE_TEST_SOAK'] ? 200 : 60,
   create: async () => {
     let failing = false;
     const disk = new MemoryDisk({

@@ -116,7 +116,7 @@ test('random damage to one file is detected or harmless', async (context) => {
         await storage.close();
       }
     }),
-    { numRuns: 150 },
+    { numRuns: process.env['CONCLAVE_TEST_SOAK'] ? 150 : 40 },
   );
 });
 

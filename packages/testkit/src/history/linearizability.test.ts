@@ -10,7 +10,7 @@ import { Random } from './testing/random.ts';
 import { type StoreSettings, simulateStore } from './testing/simulated-store.ts';
 
 const settings: StoreSettings = { operations: 300, keys: 6, clients: 6, unknown: 0.05, withRevisions: false };
-const seeds = Array.from({ length: 60 }, (_, index) => index + 1);
+const seeds = Array.from({ length: process.env['CONCLAVE_TEST_SOAK'] ? 60 : 20 }, (_, index) => index + 1);
 
 function rules(records: readonly HistoryRecord[]): string[] {
   const { violations, undecided } = checkLinearizability(records);

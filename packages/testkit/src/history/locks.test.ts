@@ -6,7 +6,7 @@ import type { HistoryRecord, OperationRecord } from './record.ts';
 import { simulateLocks } from './testing/simulated-locks.ts';
 
 const settings = { locks: 3, holdsPerLock: 25 };
-const seeds = Array.from({ length: 40 }, (_, index) => index + 1);
+const seeds = Array.from({ length: process.env['CONCLAVE_TEST_SOAK'] ? 40 : 12 }, (_, index) => index + 1);
 
 type Acquired = Extract<OperationRecord<'acquire'>, { status: 'ok' }>;
 

@@ -5,7 +5,7 @@ import { checkRevisions } from './revisions.ts';
 import { type StoreSettings, simulateStore } from './testing/simulated-store.ts';
 
 const settings: StoreSettings = { operations: 300, keys: 6, clients: 6, unknown: 0.05, withRevisions: true };
-const seeds = Array.from({ length: 40 }, (_, index) => index + 1);
+const seeds = Array.from({ length: process.env['CONCLAVE_TEST_SOAK'] ? 40 : 12 }, (_, index) => index + 1);
 
 type Write = Extract<HistoryRecord, { op: 'put'; status: 'ok' }>;
 

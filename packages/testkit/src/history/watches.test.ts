@@ -7,7 +7,7 @@ import { simulateWatch } from './testing/simulated-watches.ts';
 import { checkTruth } from './truth.ts';
 import { checkWatches } from './watches.ts';
 
-const seeds = Array.from({ length: 60 }, (_, index) => index + 1);
+const seeds = Array.from({ length: process.env['CONCLAVE_TEST_SOAK'] ? 60 : 16 }, (_, index) => index + 1);
 const settings = { operations: 300, keys: 6, clients: 6, unknown: 0.05, withRevisions: true };
 
 function validStream(seed: number): { stream: WatchStreamRecord[]; truth: EventRecord[] } {
