@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { alarmDescriptions } from '@conclave/client/admin';
@@ -36,7 +36,7 @@ test('every alert has a test', () => {
   }
 });
 
-test('every alarm and every alert has a runbook that names it, and every runbook is listed', () => {
+test('every alarm and every alert has a runbook that names it', () => {
   const rules = read('deploy/prometheus/conclave.rules.yml').split('- alert: ').slice(1);
   const alerts = rules.map((rule) => [/^\w+/.exec(rule)?.[0] ?? '', /runbook: (\S+)/.exec(rule)?.[1] ?? ''] as const);
   const alarms = Object.entries(alarmDescriptions).map(
@@ -46,10 +46,6 @@ test('every alarm and every alert has a runbook that names it, and every runbook
   for (const [name, page] of [...alerts, ...alarms]) {
     assert.equal(existsSync(join(root, page)), true, `${name}: there is no ${page}`);
     assert.match(read(page), new RegExp(`^Alarms and alerts: .*\\b${name}\\b`, 'm'), page);
-  }
-  const index = read('docs/operations/runbooks/README.md');
-  for (const page of readdirSync(join(root, 'docs/operations/runbooks'))) {
-    if (page !== 'README.md') assert.match(index, new RegExp(`\\(${page}\\)`), `${page} is not listed`);
   }
 });
 

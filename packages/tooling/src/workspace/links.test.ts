@@ -1,7 +1,7 @@
 // Keeps the docs and the code from pointing at files or headings that no longer exist.
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { test } from 'node:test';
 import { root } from './packages.ts';
 
@@ -34,6 +34,22 @@ test('every page that a source, deployment or Markdown file mentions exists', ()
   );
   assert.deepEqual(broken, []);
 });
+
+test('every page under docs is listed in the nearest README.md', () => {
+  const unlisted = pages
+    .filter(({ path }) => path.startsWith('docs/') && path !== 'docs/README.md')
+    .flatMap(({ path }) => {
+      const index = indexOf(path);
+      return readProse(index).includes(`](${relative(dirname(index), path)})`) ? [] : [`${index} lacks ${path}`];
+    });
+  assert.deepEqual(unlisted, []);
+});
+
+/** Returns the closest README.md in the page's folder or above it, other than the page itself. */
+function indexOf(page: string, folder = dirname(page)): string {
+  const index = join(folder, 'README.md');
+  return index !== page && exists(index) ? index : indexOf(page, dirname(folder));
+}
 
 /** Checks a path relative to the repository root, with an optional `#heading`. */
 function exists(target: string): boolean {
