@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { Harness, until } from '../testing/harness.ts';
 import { inspectLock } from './admin.ts';
 import { Condition, onAbort } from './call.ts';
-import { realEnvironment } from './environment.ts';
+import { realEnvironment } from './real-environment.ts';
 
 test('many calls that share a signal or session cause no listener leak warning', async (context) => {
   const warnings: Error[] = [];

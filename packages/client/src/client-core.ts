@@ -122,7 +122,7 @@ export class ClientCore {
     this.sessions = new Sessions(environment, this.exchange, SleepDetector.of(base), metadata, () =>
       this.#livenessProbe.reschedule(),
     );
-    this.selfWaits = new SelfWaitMonitor(environment, this.sessions);
+    this.selfWaits = new SelfWaitMonitor(environment, () => this.sessions.holds);
     this.watches = new Watches(environment, this.link, this.exchange);
     for (const listener of [this.#livenessProbe, this.sessions, this.exchange, this.watches])
       this.link.addListener(listener);

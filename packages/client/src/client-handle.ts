@@ -3,14 +3,8 @@ import { callback, check, checkOptions, type Rule } from './argument.ts';
 import { type CallOptions, callRules, type WriteOptions } from './call.ts';
 import type { Client } from './client.ts';
 import type { ClientCore, ClientEvents } from './client-core.ts';
-import {
-  type Config,
-  type ConfigDocuments,
-  type ConfigOptions,
-  type ConfigSetOptions,
-  openConfig,
-  openConfigs,
-} from './config/config.ts';
+import type { Config, ConfigDocuments, ConfigOptions, ConfigSetOptions } from './config/config.ts';
+import { openConfig, openConfigs } from './config/open.ts';
 import type { StandardSchema } from './config/standard-schema.ts';
 import { type Election, ElectionHandle } from './election/election.ts';
 import type { Unsubscribe } from './emitter.ts';

@@ -19,11 +19,12 @@ import { type CallOptions, callRules } from './call.ts';
 import type { Client } from './client.ts';
 import { ClientCore } from './client-core.ts';
 import { ClientHandle } from './client-handle.ts';
-import { type Environment, type OpenSocket, realEnvironment, type Trust } from './environment.ts';
+import type { Environment, OpenSocket, Trust } from './environment.ts';
 import { ConclaveError } from './error.ts';
 import type { Tracer } from './exchange/trace.ts';
 import { type Key, KeySpace } from './keys/key-space.ts';
 import type { Credentials } from './link/credentials.ts';
+import { realEnvironment } from './real-environment.ts';
 import { metadataRule } from './session/session.ts';
 
 /** Options for `connect`. */

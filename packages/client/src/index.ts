@@ -43,11 +43,11 @@ export type { CompareFailed, DeleteDone, DeleteOptions, PutDone, PutOptions } fr
 export type { Credentials } from './link/credentials.ts';
 export type { ClientState } from './link/link.ts';
 export type { Held, Lock, LockMode, ProofOptions, SingleLock, UpgradeOptions } from './lock/handle.ts';
-export type { Guard, HoldEvents } from './lock/hold.ts';
 export type { HoldOptions, LockChoice, LockOptions, PermitOptions, Semaphore, SemaphoreOptions } from './lock/lock.ts';
 export type { MirrorChange, MirrorEvent } from './mirror/change.ts';
 export type { Mirror, MirrorEvents, MirrorOptions } from './mirror/mirror.ts';
 export type { MirrorListOptions, MirrorView } from './mirror/view.ts';
+export type { Guard, HoldEvents } from './session/hold.ts';
 export type { SessionState } from './session/liveness.ts';
 export type { Session, SessionCallOptions } from './session/session.ts';
 export type {

@@ -3,6 +3,6 @@
 export { findRepeatedField, limits } from '@conclave/protocol';
 export { createClient } from './connect.ts';
 export type { Cancel, Clock, Environment, OpenSocket, Random, Socket, SocketEvents, Timers } from './environment.ts';
-export { realEnvironment } from './environment.ts';
 export { ConclaveError } from './error.ts';
+export { realEnvironment } from './real-environment.ts';
 export { readCaFile } from './transport.node.ts';

@@ -1,22 +1,7 @@
 import type { Revision } from '@conclave/protocol';
-import {
-  check,
-  checkedLater,
-  checkOptions,
-  checkPart,
-  milliseconds,
-  object,
-  type Rule,
-  type Rules,
-} from '../argument.ts';
-import { type CallOptions, callRules, toDeadline, type WriteOptions } from '../call.ts';
-import type { ClientCore } from '../client-core.ts';
+import type { CallOptions, WriteOptions } from '../call.ts';
 import type { Unsubscribe } from '../emitter.ts';
-import { ConclaveError } from '../error.ts';
-import type { KeySpace } from '../keys/key-space.ts';
 import type { ConfigCache } from './cache.ts';
-import { ConfigHandle } from './config-handle.ts';
-import { type DocumentSpec, documentKey, type Shape, standardSchema } from './document.ts';
 import type { SchemaIssue, Validates } from './standard-schema.ts';
 
 /** One of several documents that are loaded together. */
@@ -50,22 +35,6 @@ export interface ConfigOptions<T> extends ConfigSetOptions {
   /** The value to use until a valid document exists. Without a default, the document is required. */
   readonly default?: T;
 }
-
-const cacheRule: Rule = {
-  expected: 'an object with load() and save()',
-  accepts: (value) => {
-    const candidate = value as Partial<ConfigCache> | null;
-    return typeof candidate?.load === 'function' && typeof candidate.save === 'function';
-  },
-};
-const setRules: Rules<ConfigSetOptions> = { ...callRules, cache: cacheRule, cacheAfterMs: milliseconds };
-const configRules: Rules<ConfigOptions<unknown>> = { ...setRules, default: checkedLater };
-/** `documentKey` checks the name. */
-const documentRules: Rules<ConfigDocument<unknown>> = {
-  name: checkedLater,
-  schema: standardSchema,
-  default: checkedLater,
-};
 
 /** A change of a configuration value. */
 export interface ConfigChange<T> {
@@ -120,70 +89,4 @@ export interface Config<T> extends AsyncDisposable {
   update(change: ConfigUpdate<T>, options?: WriteOptions): Promise<Revision>;
   /** Stops updates and waits for pending cache writes. */
   close(): Promise<void>;
-}
-
-export async function openConfig<T>(
-  core: ClientCore,
-  space: KeySpace,
-  name: string,
-  schema: Validates<T>,
-  options: ConfigOptions<T>,
-): Promise<Config<T>> {
-  check('schema', schema, standardSchema);
-  checkOptions(options, configRules);
-  const shape: Shape<T> = {
-    documents: [{ name, key: documentKey(name), schema, fallback: toFallback(options) }],
-    assemble: ([value]) => value as T,
-    split: (value) => [value],
-  };
-  return open(core, space, shape, options);
-}
-
-export async function openConfigs<T>(
-  core: ClientCore,
-  space: KeySpace,
-  documents: ConfigDocuments<T>,
-  options: ConfigSetOptions = {},
-): Promise<Config<T>> {
-  check('documents', documents, object);
-  checkOptions(options, setRules);
-  const fields = Object.entries<ConfigDocument<unknown>>(documents);
-  for (const [field, document] of fields) {
-    checkPart(`documents.${field}`, document, documentRules);
-    check(`documents.${field}.schema`, document.schema, standardSchema);
-  }
-  if (new Set(fields.map(([, { name }]) => name)).size < fields.length) {
-    throw new ConclaveError('INVALID_ARGUMENT', 'documents must have distinct names');
-  }
-  const shape: Shape<T> = {
-    documents: fields.map(([, document]): DocumentSpec => {
-      const { name, schema } = document;
-      return { name, key: documentKey(name), schema, fallback: toFallback(document) };
-    }),
-    assemble: (values) => Object.fromEntries(fields.map(([field], index) => [field, values[index]])) as T,
-    split: (value) => fields.map(([field]) => (value as Partial<T> | null)?.[field as keyof T]),
-  };
-  return open(core, space, shape, options);
-}
-
-/** `undefined` means no default, because it is not a JSON value. */
-function toFallback({ default: value }: { readonly default?: unknown }): DocumentSpec['fallback'] {
-  return value === undefined ? null : { value };
-}
-
-async function open<T>(
-  core: ClientCore,
-  space: KeySpace,
-  shape: Shape<T>,
-  options: ConfigSetOptions,
-): Promise<Config<T>> {
-  const deadline = toDeadline(core.environment, options);
-  const config = new ConfigHandle(core, space, shape, options.cache ?? null);
-  try {
-    await config.start(deadline, options.cacheAfterMs);
-    return config;
-  } catch (error) {
-    await config.close();
-    throw error;
-  }
 }

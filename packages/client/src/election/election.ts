@@ -91,8 +91,8 @@ export class ElectionHandle implements Election {
   async campaign(value: string | Uint8Array, options: HoldOptions = {}): Promise<Leadership> {
     const request = { claims: [{ mode: 'exclusive', name: this.#lock }], wait: true, value: toValue(value) } as const;
     checkOptions(options, holdRules);
-    const hold = await acquireHold(this.#core, `election ${this.name}`, request, options);
-    return new LeadershipHandle(this.#core, expectGranted(hold), this.name);
+    const grant = await acquireHold(this.#core, `election ${this.name}`, request, options);
+    return new LeadershipHandle(this.#core, expectGranted(grant), this.name);
   }
 
   async leader(options: ReadOptions = {}): Promise<LeaderInfo | null> {
@@ -132,9 +132,9 @@ class LeadershipHandle extends LockHandle implements Leadership {
   async proclaim(value: string | Uint8Array, options: WriteOptions = {}): Promise<void> {
     checkOptions(options, writeRules);
     this.assertHeld();
-    const { fence, name, session } = this.hold;
+    const { fence, name } = this.hold;
     const operation = { type: 'proclaim', name, fence, value: toValue(value) } as const;
-    const { written } = await this.core.mutate(`election ${this.name}`, operation, options, session);
+    const { written } = await this.core.mutate(`election ${this.name}`, operation, options, this.grant.session);
     if (written) return;
     this.hold.end('the term has ended');
     throw this.signal.reason;

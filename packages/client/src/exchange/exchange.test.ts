@@ -5,8 +5,8 @@ import { decodeClientFrame } from '@conclave/protocol/testing/frames.ts';
 import { fillQueue } from '../../testing/full-queue.ts';
 import { Harness } from '../../testing/harness.ts';
 import { noDeadline } from '../call.ts';
-import { realEnvironment } from '../environment.ts';
 import type { Link } from '../link/link.ts';
+import { realEnvironment } from '../real-environment.ts';
 import { Exchange } from './exchange.ts';
 
 const welcome = { incarnation: 1, windowRequests: 4_096, windowBytes: 2 ** 24 } as Welcome;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ErrorBody } from '@conclave/protocol';
-import { realEnvironment } from '../environment.ts';
 import { ConclaveError } from '../error.ts';
+import { realEnvironment } from '../real-environment.ts';
 import { DeadlineTimer, Request, RequestQueue, type RequestSpec } from './request.ts';
 
 function createRequest(

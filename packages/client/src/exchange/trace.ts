@@ -1,5 +1,4 @@
 import type { ClientMessage } from '@conclave/protocol';
-import type { Environment } from '../environment.ts';
 
 /** The subset of OpenTelemetry's `Span` that the client uses. */
 export interface Span {
@@ -29,10 +28,10 @@ const sampledFlag = 1;
 
 /** The span of one request, from the call to the response. Each attempt and each transient error is an event. */
 export class RequestTrace {
-  readonly #report: Environment['report'];
+  readonly #report: (error: unknown, where: string) => void;
   #span: Span | null = null;
 
-  constructor(tracer: Tracer, label: string, report: Environment['report']) {
+  constructor(tracer: Tracer, label: string, report: (error: unknown, where: string) => void) {
     this.#report = report;
     // Use only the first word of the label. Keys in span names would make their cardinality unbounded.
     const attributes = { 'conclave.request': label };

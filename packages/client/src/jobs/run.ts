@@ -7,7 +7,7 @@ import { ConclaveError, canceledError } from '../error.ts';
 import type { Entry } from '../keys/entry.ts';
 import type { TxnStep } from '../keys/txn.ts';
 import type { Lock } from '../lock/handle.ts';
-import type { Guard } from '../lock/hold.ts';
+import type { Guard } from '../session/hold.ts';
 import { toBytes } from '../text.ts';
 
 const maxResultBytes = 65_536;

@@ -24,7 +24,7 @@ import {
 import { type WriteOptions, writeRules } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import { ConclaveError } from '../error.ts';
-import type { Guard } from '../lock/hold.ts';
+import type { Guard } from '../session/hold.ts';
 import { leaseRule, resolveLease, type Session, sessionRule } from '../session/session.ts';
 import { toValue } from '../text.ts';
 import { type Entry, toEntry, toEntryOrNull } from './entry.ts';

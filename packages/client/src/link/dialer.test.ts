@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encodeMemberMessage, joinFrame, protocolVersion, type Welcome } from '@conclave/protocol';
 import type { Environment, SocketEvents } from '../environment.ts';
-import { realEnvironment } from '../environment.ts';
 import type { ConclaveError } from '../error.ts';
+import { realEnvironment } from '../real-environment.ts';
 import { CredentialSource } from './credentials.ts';
 import { Link } from './link.ts';
 

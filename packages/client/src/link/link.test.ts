@@ -4,7 +4,7 @@ import { encodeMemberMessage, joinFrame, protocolVersion, type Welcome } from '@
 import { Harness, until } from '../../testing/harness.ts';
 import { bounds } from '../bounds.ts';
 import type { Environment, SocketEvents } from '../environment.ts';
-import { realEnvironment } from '../environment.ts';
+import { realEnvironment } from '../real-environment.ts';
 import { CredentialSource } from './credentials.ts';
 import { Link } from './link.ts';
 

@@ -7,10 +7,10 @@ import { type CallOptions, callRules, toDeadline, waitFor } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import type { Unsubscribe } from '../emitter.ts';
 import { ConclaveError } from '../error.ts';
+import type { Guard, Hold, HoldEvents } from '../session/hold.ts';
 import type { SessionIdentity } from '../session/identity.ts';
 import { toBytes } from '../text.ts';
-import type { Guard, Hold, HoldEvents } from './hold.ts';
-import { type Conversion, convertLock, releaseLock } from './request.ts';
+import { type Conversion, convertLock, type Grant, releaseLock } from './request.ts';
 
 /** A granted lock, permit or leadership. It is held until `signal` aborts. Disposing of it releases it. */
 export interface Held extends AsyncDisposable {
@@ -98,26 +98,26 @@ export interface SingleLock extends Lock {
   downgrade(options?: CallOptions): Promise<void>;
 }
 
-const holds = new WeakMap<Held, Hold>();
+const grants = new WeakMap<Held, Grant>();
 
 export const heldLocksRule: Rule = {
   expected: 'an array of locks',
-  accepts: (value) => Array.isArray(value) && value.every((held: Held) => holds.has(held)),
+  accepts: (value) => Array.isArray(value) && value.every((held: Held) => grants.has(held)),
 };
 const proofRules: Rules<ProofOptions> = { ...callRules, name: shortText(limits.maxLockNameBytes, 1) };
 const upgradeRules: Rules<UpgradeOptions> = { ...callRules, heldLocks: heldLocksRule };
 
 /** Lets `alias` stand for `original` in the `heldLocks` option. */
 export function registerAlias(alias: Held, original: Held): void {
-  holds.set(alias, holds.get(original) as Hold);
+  grants.set(alias, grants.get(original) as Grant);
 }
 
 /** Converts the `heldLocks` option to sequence numbers. Throws unless `session` still holds every lock. */
 export function toHeldLocks(session: SessionIdentity, heldLocks: readonly Held[] = []): readonly number[] {
   return heldLocks.map((held) => {
     held.assertHeld();
-    const hold = holds.get(held);
-    if (hold?.session === session) return hold.sequence;
+    const grant = grants.get(held);
+    if (grant?.session === session) return grant.hold.holder.sequence;
     const message = `heldLocks must list locks of the same session, but ${held.name} belongs to another`;
     throw new ConclaveError('INVALID_ARGUMENT', message);
   });
@@ -131,15 +131,17 @@ interface CachedProof {
 export class LockHandle implements Lock {
   readonly name: string;
   protected readonly core: ClientCore;
+  protected readonly grant: Grant;
   protected readonly hold: Hold;
   #proofs: Map<string, CachedProof> | null = null;
   #released: Promise<boolean> | null = null;
 
-  constructor(core: ClientCore, hold: Hold, name: string) {
+  constructor(core: ClientCore, grant: Grant, name: string) {
     this.name = name;
     this.core = core;
-    this.hold = hold;
-    holds.set(this, hold);
+    this.grant = grant;
+    this.hold = grant.hold;
+    grants.set(this, grant);
   }
 
   get fence(): Fence {
@@ -181,7 +183,7 @@ export class LockHandle implements Lock {
     if (cached !== undefined && nowMs < cached.untilMs) return cached.jwt;
 
     const name = chosen === undefined ? first : { ...first, name: toBytes(chosen, 'name') };
-    const { queue } = this.hold.session;
+    const { queue } = this.grant.session;
     const fields = { audience, holder, name };
     const request = this.core.control(`proof of ${this.name}`, 'proofRequest', fields, call, { queue });
     const { jwt } = await request.finally(() => this.assertHeld());
@@ -215,7 +217,7 @@ export class LockHandle implements Lock {
 
   /** Calls `releaseLock` once. Later calls return the same promise. */
   protected releaseTo(successor: LockRequestId | null): Promise<boolean> {
-    this.#released ??= releaseLock(this.hold, successor, `release of ${this.name}`);
+    this.#released ??= releaseLock(this.grant, successor, `release of ${this.name}`);
     return this.#released;
   }
 }
@@ -223,8 +225,8 @@ export class LockHandle implements Lock {
 export class SingleLockHandle extends LockHandle implements SingleLock {
   #mode: LockMode;
 
-  constructor(core: ClientCore, hold: Hold, name: string, mode: LockMode) {
-    super(core, hold, name);
+  constructor(core: ClientCore, grant: Grant, name: string, mode: LockMode) {
+    super(core, grant, name);
     this.#mode = mode;
   }
 
@@ -234,8 +236,8 @@ export class SingleLockHandle extends LockHandle implements SingleLock {
 
   async upgrade(options: UpgradeOptions = {}): Promise<void> {
     checkOptions(options, upgradeRules);
-    const heldLocks = toHeldLocks(this.hold.session, options.heldLocks);
-    if (heldLocks.includes(this.hold.sequence)) {
+    const heldLocks = toHeldLocks(this.grant.session, options.heldLocks);
+    if (heldLocks.includes(this.hold.holder.sequence)) {
       throw new ConclaveError('INVALID_ARGUMENT', `heldLocks must not include ${this.name}, the lock being upgraded`);
     }
     await this.#convert({ mode: 'exclusive', wait: true, heldLocks }, options);
@@ -262,7 +264,7 @@ export class SingleLockHandle extends LockHandle implements SingleLock {
     if (mode === this.#mode) return true;
     // The cluster may admit other holders before the response to a downgrade arrives.
     this.#mode = 'shared';
-    const isConverted = await convertLock(this.core, this.hold, conversion, { label, deadline });
+    const isConverted = await convertLock(this.core, this.grant, conversion, { label, deadline });
     if (isConverted) this.#mode = mode;
     return isConverted;
   }

@@ -32,9 +32,8 @@ import {
   SingleLockHandle,
   toHeldLocks,
 } from './handle.ts';
-import type { Hold } from './hold.ts';
 import { acquireReentrant } from './reentrant.ts';
-import { requestLock } from './request.ts';
+import { type Grant, requestLock } from './request.ts';
 
 /** Options for acquiring a lock, a permit or a leadership. */
 export interface HoldOptions extends CallOptions {
@@ -123,7 +122,7 @@ export async function acquireHold(
   label: string,
   { claims, value, wait }: Pick<LockAcquire, 'claims' | 'value' | 'wait'>,
   options: HoldOptions,
-): Promise<Hold | null> {
+): Promise<Grant | null> {
   const { lockDelayMs = 0, priority = 0, session, ttlMs } = options;
   if (session !== undefined && ttlMs !== undefined) {
     throw new ConclaveError('INVALID_ARGUMENT', 'ttlMs must not be combined with session, which has its own TTL');
@@ -133,7 +132,7 @@ export async function acquireHold(
   encode(operation);
   const deadline = toDeadline(core.environment, options, wait ? Number.POSITIVE_INFINITY : undefined);
   const call = core.selfWaits.begin(claims, wait);
-  let hold: Hold | null = null;
+  let grant: Grant | null = null;
   try {
     for (;;) {
       core.checkDeadlines();
@@ -142,8 +141,8 @@ export async function acquireHold(
       try {
         const result = await requestLock(core, identity, { ...operation, heldLocks }, { label, deadline });
         if (result === 'retry') continue;
-        if (result !== 'busy') hold = result;
-        return hold;
+        if (result !== 'busy') grant = result;
+        return grant;
       } catch (error) {
         // If an implicit session expires during the wait, a new one joins the end of the queue.
         const hasExpired = identity.liveness.hasEnded && ConclaveError.is(error, 'SESSION_EXPIRED');
@@ -151,7 +150,7 @@ export async function acquireHold(
       }
     }
   } finally {
-    if (call !== null) core.selfWaits.end(call, hold);
+    if (call !== null) core.selfWaits.end(call, grant?.hold ?? null);
   }
 }
 
@@ -173,8 +172,8 @@ export async function acquireLock(
   const label = `lock ${text}`;
   const acquire = async (): Promise<SingleLock | null> => {
     const claims = [{ mode, name: { kind: 'lock', name } }] as const;
-    const hold = await acquireHold(core, label, { claims, wait, value: null }, options);
-    return hold && new SingleLockHandle(core, hold, text, mode);
+    const grant = await acquireHold(core, label, { claims, wait, value: null }, options);
+    return grant && new SingleLockHandle(core, grant, text, mode);
   };
   if (owner === undefined) return acquire();
   // Names are arbitrary bytes, and different names can decode to the same text.
@@ -218,8 +217,8 @@ export async function acquireLocks(
   const claims = names.map((choice, index) => toClaim(space, choice, `names[${index}]`));
   checkOptions(options, holdRules);
   const text = claims.map(({ name }) => toText(name.name)).join(', ');
-  const hold = await acquireHold(core, `lock ${text}`, { claims, wait, value: null }, options);
-  return hold && new LockHandle(core, hold, text);
+  const grant = await acquireHold(core, `lock ${text}`, { claims, wait, value: null }, options);
+  return grant && new LockHandle(core, grant, text);
 }
 
 function toClaim(space: KeySpace, choice: LockChoice, path: string): LockClaim {
@@ -257,7 +256,7 @@ export class SemaphoreHandle implements Semaphore {
   async #acquire(wait: boolean, options: PermitOptions): Promise<Lock | null> {
     checkOptions(options, permitRules);
     const claims = [{ mode: 'permits', name: this.#lock, limit: this.permits, count: options.count ?? 1 }] as const;
-    const hold = await acquireHold(this.#core, `semaphore ${this.name}`, { claims, wait, value: null }, options);
-    return hold && new LockHandle(this.#core, hold, this.name);
+    const grant = await acquireHold(this.#core, `semaphore ${this.name}`, { claims, wait, value: null }, options);
+    return grant && new LockHandle(this.#core, grant, this.name);
   }
 }

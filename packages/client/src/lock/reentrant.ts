@@ -4,8 +4,8 @@ import { type CallOptions, Condition, callRules, type Deadline, onAbort } from '
 import type { ClientCore } from '../client-core.ts';
 import type { Unsubscribe } from '../emitter.ts';
 import { ConclaveError } from '../error.ts';
+import type { Guard, HoldEvents } from '../session/hold.ts';
 import { type LockMode, type ProofOptions, registerAlias, type SingleLock, type UpgradeOptions } from './handle.ts';
-import type { Guard, HoldEvents } from './hold.ts';
 
 interface ReentrantRequest {
   readonly owner: object;

@@ -13,13 +13,24 @@ import type {
   LockState,
 } from '@conclave/protocol';
 import { Condition, type Deadline, noDeadline } from '../call.ts';
-import type { ClientCore } from '../client-core.ts';
 import type { Environment } from '../environment.ts';
 import { asConclaveError, ConclaveError } from '../error.ts';
-import { encode, type RequestOptions, type ResultOf } from '../exchange/exchange.ts';
+import { type Exchange, encode, type RequestOptions, type ResultOf } from '../exchange/exchange.ts';
 import type { SequenceSlot } from '../exchange/request.ts';
-import type { SessionIdentity } from '../session/identity.ts';
-import { type Guard, Hold, type LockPush, verifyGuards } from './hold.ts';
+import { type Guard, Hold, type LockPush, verifyGuards } from '../session/hold.ts';
+import type { GrantListener, SessionIdentity } from '../session/identity.ts';
+
+/** The part of a client that sends lock requests. */
+interface Requester {
+  readonly environment: Environment;
+  readonly exchange: Exchange;
+}
+
+/** A hold, and the session through which it is converted and released. */
+export interface Grant {
+  readonly session: SessionIdentity;
+  readonly hold: Hold;
+}
 
 /** The state of a lock request, and when the message that observed it was sent. */
 type Status = { readonly sentMs: number } & (
@@ -37,7 +48,7 @@ const freshTtlFraction = 1 / 3;
  * Receives the pushes for one lock request. It is registered before the request is sent, because a push can arrive in
  * the same frame as the response, before the code that awaits the response resumes.
  */
-export class GrantWaiter {
+class GrantWaiter implements GrantListener {
   /** The latest push of each type, to be replayed once the hold exists. */
   readonly pushes: Partial<Record<LockPush['type'], LockPush>> = {};
   readonly #changed: Condition;
@@ -84,12 +95,12 @@ export class GrantWaiter {
  * `retry` if the grant was lost before it could be used.
  */
 export async function requestLock(
-  core: ClientCore,
+  requester: Requester,
   session: SessionIdentity,
   operation: LockAcquire,
   options: RequestOptions,
-): Promise<Hold | 'busy' | 'retry'> {
-  const { environment } = core;
+): Promise<Grant | 'busy' | 'retry'> {
+  const { environment } = requester;
   const mutation = encode(operation);
   const waiter = new GrantWaiter(environment, options, session.liveness.signal);
   const slot: SequenceSlot = { sequence: null, assigned: (sequence) => session.grantWaiters.set(sequence, waiter) };
@@ -105,22 +116,22 @@ export async function requestLock(
     const initial = await send();
     const holder = { session: session.id, sequence: slot.sequence as number };
     // Repeating the acquire returns its current state, as long as its sequence number is still open.
-    const poll = () => (session.ledger.isOpen(holder.sequence) ? send() : queryStatus(core, holder, options));
+    const poll = () => (session.ledger.isOpen(holder.sequence) ? send() : queryStatus(requester, holder, options));
     const status = await waiter.waitForGrant(initial, poll);
     if (status.state !== 'held') return status.state === 'refused' ? 'busy' : 'retry';
 
     const { name } = operation.claims[0] as LockClaim;
-    const grant: Guard = { target: 'lock', name, fence: status.fence, holder };
+    const guard: Guard = { target: 'lock', name, fence: status.fence, holder };
     // After a long wait, too little of the TTL would be left without a new confirmation.
     const isStale = status.wasPushed && environment.clock.nowMs() - status.sentMs >= session.ttlMs * freshTtlFraction;
-    const confirmedMs = isStale ? await confirmGrant(core, session, grant, options.deadline) : status.sentMs;
+    const confirmedMs = isStale ? await confirmGrant(requester, session, guard, options.deadline) : status.sentMs;
     if (confirmedMs === null) return 'retry';
 
     // A hold that expires locally must be canceled, or the cluster would keep it for the life of the session.
-    const hold = new Hold(environment, session, grant, confirmedMs, cancel);
+    const hold = new Hold(environment, session.liveness, guard, confirmedMs, cancel);
     for (const push of Object.values(waiter.pushes)) hold.handlePush(push);
     hold.checkDeadline(environment.clock.nowMs());
-    return hold.hasEnded ? 'retry' : hold;
+    return hold.hasEnded ? 'retry' : { session, hold };
   } catch (error) {
     cancel();
     throw toNotApplied(asConclaveError(error), session);
@@ -141,15 +152,15 @@ function toNotApplied(error: ConclaveError, { liveness }: SessionIdentity): Conc
 
 /** Returns a time at which the grant was still held, or `null` if it is lost. */
 async function confirmGrant(
-  { environment, exchange }: ClientCore,
+  { environment, exchange }: Requester,
   { liveness }: SessionIdentity,
-  grant: Guard,
+  guard: Guard,
   deadline: Deadline,
 ): Promise<number | null> {
   for (;;) {
     const atMs = Math.min(deadline.atMs, environment.clock.nowMs() + confirmTimeoutMs);
     try {
-      return await verifyGuards(exchange, [grant], { ...deadline, atMs });
+      return await verifyGuards(exchange, [guard], { ...deadline, atMs });
     } catch (error) {
       if (!ConclaveError.is(error, 'DEADLINE_EXCEEDED') || atMs === deadline.atMs) throw error;
       if (liveness.hasEnded) throw liveness.endedError();
@@ -157,7 +168,7 @@ async function confirmGrant(
   }
 }
 
-async function queryStatus({ exchange }: ClientCore, id: LockRequestId, options: RequestOptions): Promise<Status> {
+async function queryStatus({ exchange }: Requester, id: LockRequestId, options: RequestOptions): Promise<Status> {
   const { result, sentMs } = await exchange.query({ type: 'lockRequest', ...id }, options);
   return result.request === null ? { state: 'cancelled', sentMs } : { ...result.request, sentMs };
 }
@@ -166,13 +177,14 @@ export type Conversion = Omit<LockConvert, 'sequence' | 'type'>;
 
 /** Changes the mode of a hold. Returns false if other holders prevent an upgrade that does not wait. */
 export async function convertLock(
-  core: ClientCore,
-  hold: Hold,
+  requester: Requester,
+  grant: Grant,
   conversion: Conversion,
   options: RequestOptions,
 ): Promise<boolean> {
-  const { sequence, session } = hold;
-  const waiter = new GrantWaiter(core.environment, options, hold.signal);
+  const { hold, session } = grant;
+  const { sequence } = hold.holder;
+  const waiter = new GrantWaiter(requester.environment, options, hold.signal);
   hold.isConverting = true;
   session.grantWaiters.set(sequence, waiter);
   try {
@@ -181,7 +193,7 @@ export async function convertLock(
     if (outcome === 'queued' && fence !== null) {
       // The cluster reports a waiting upgrade as held under its old fence.
       const poll = async (): Promise<Status> => {
-        const current = await queryStatus(core, hold.guard.holder, options);
+        const current = await queryStatus(requester, hold.holder, options);
         return current.state === 'held' && current.fence <= fence ? { state: 'queued', sentMs } : current;
       };
       const status = await waiter.waitForGrant({ state: 'queued', sentMs }, poll, fence);
@@ -198,7 +210,7 @@ export async function convertLock(
       hold.isConverting = false;
       throw asConclaveError(error);
     }
-    void revertToShared(hold, options.label);
+    void revertToShared(grant, options.label);
     const cause = asConclaveError(error);
     if (conversion.mode === 'exclusive') throw cause;
     // The downgrade continues in the background, even if this request was never sent.
@@ -215,8 +227,8 @@ function applyConversion(hold: Hold, fence: Fence | null): void {
 }
 
 /** Undoes an upgrade, whether queued or already granted, or completes a failed downgrade. */
-async function revertToShared(hold: Hold, label: string): Promise<void> {
-  const { sequence, session } = hold;
+async function revertToShared({ hold, session }: Grant, label: string): Promise<void> {
+  const { sequence } = hold.holder;
   const operation = { type: 'lockConvert', sequence, mode: 'shared', wait: false, heldLocks: [] } as const;
   const result = await cleanUp(session, operation, label);
   if (result !== null) applyConversion(hold, result.fence);
@@ -227,12 +239,17 @@ async function revertToShared(hold: Hold, label: string): Promise<void> {
  * Releases a hold to `successor`, or to the next waiter. Returns false if the successor was no longer waiting, in which
  * case the next waiter gets the lock. Never rejects.
  */
-export async function releaseLock(hold: Hold, successor: LockRequestId | null, label: string): Promise<boolean> {
+export async function releaseLock(
+  { hold, session }: Grant,
+  successor: LockRequestId | null,
+  label: string,
+): Promise<boolean> {
   // A hold that is past its deadline stays lost, even if its timer has not fired yet.
-  hold.session.liveness.checkDeadlines();
+  session.liveness.checkDeadlines();
   // Abort the signal before the cluster can grant the lock again.
   hold.end('released', undefined, { cause: 'released' });
-  const { fence, sequence, session } = hold;
+  const { fence } = hold;
+  const { sequence } = hold.holder;
   if (hold.isConverting) {
     // The current fence is unknown, so cancel instead. Unlike a release, that requires no fence.
     await cleanUp(session, { type: 'lockCancel', sequence }, label);

@@ -1,18 +1,8 @@
 import type { LockClaim } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
 import type { Cancel, Clock, Environment } from '../environment.ts';
-import type { Sessions } from '../session/sessions.ts';
+import type { Hold, LockCall } from '../session/hold.ts';
 import { toLatin1, toText } from '../text.ts';
-import type { Hold } from './hold.ts';
-
-/** One call that acquires locks. */
-export interface LockCall {
-  readonly claims: readonly LockClaim[];
-  /** Holds the call's stack, which is formatted only for a warning. `null` if it was not captured. */
-  readonly site: Error | null;
-  /** When the call started or, once it is granted, when that happened. */
-  sinceMs: number;
-}
 
 /**
  * Warns when a call keeps waiting for a lock that the same client holds. That is either a self-deadlock or two tasks
@@ -20,14 +10,14 @@ export interface LockCall {
  */
 export class SelfWaitMonitor {
   readonly #environment: Environment;
-  readonly #sessions: Sessions;
+  readonly #listHolds: () => readonly Hold[];
   readonly #waiting = new Set<LockCall>();
   readonly #warnedSites = new Set<string>();
   #cancelTimer: Cancel | null = null;
 
-  constructor(environment: Environment, sessions: Sessions) {
+  constructor(environment: Environment, listHolds: () => readonly Hold[]) {
     this.#environment = environment;
-    this.#sessions = sessions;
+    this.#listHolds = listHolds;
   }
 
   /** Must run synchronously within the application's call. Returns `null` if the call is not monitored. */
@@ -62,7 +52,7 @@ export class SelfWaitMonitor {
   #check(): void {
     const cutoffMs = this.#environment.clock.nowMs() - bounds.selfWaitWarningMs;
     const holders = new Map<string, LockCall>();
-    for (const { call } of this.#sessions.holds) {
+    for (const { call } of this.#listHolds()) {
       if (call !== null && call.sinceMs <= cutoffMs) for (const claim of call.claims) holders.set(lockId(claim), call);
     }
     for (const { claims, sinceMs } of this.#waiting) {

@@ -12,12 +12,19 @@ import {
   type ResultOf,
 } from '../exchange/exchange.ts';
 import { type MutationSession, type Reply, RequestQueue, type SequenceSlot } from '../exchange/request.ts';
-import type { GrantWaiter } from '../lock/request.ts';
+import type { LockPush } from './hold.ts';
 import { SessionLiveness } from './liveness.ts';
 
 export interface SessionOptions {
   readonly ttlMs: number;
   readonly metadata: Readonly<Record<string, string>>;
+}
+
+/** A lock request that is waiting for its grant. */
+export interface GrantListener {
+  handlePush(push: LockPush): void;
+  /** Called when a connection has claimed the session. */
+  reattached(): void;
 }
 
 /**
@@ -33,7 +40,7 @@ export class SessionIdentity implements MutationSession {
   readonly queue: RequestQueue;
   readonly ledger: SequenceLedger = new SequenceLedger();
   /** Pending lock requests, by the sequence number of their acquire. */
-  readonly grantWaiters: Map<number, GrantWaiter> = new Map();
+  readonly grantWaiters: Map<number, GrantListener> = new Map();
   readonly #environment: Environment;
   readonly #exchange: Exchange;
   readonly #metadata: SessionOptions['metadata'];

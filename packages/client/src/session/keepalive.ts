@@ -2,7 +2,7 @@ import { keepaliveBatchMs, limits, wireLimits } from '@conclave/protocol';
 import type { Deadline } from '../call.ts';
 import type { Cancel, Environment } from '../environment.ts';
 import type { Exchange } from '../exchange/exchange.ts';
-import { type Hold, verifyGuards } from '../lock/hold.ts';
+import { type Hold, verifyGuards } from './hold.ts';
 import type { SessionIdentity } from './identity.ts';
 import type { SleepDetector } from './sleep-detector.ts';
 
@@ -141,7 +141,7 @@ export class KeepaliveLoop {
       // `lost` is null if the member lags too far behind to know.
       if (result.lost === null) return this.#confirmByQuery(holds, deadline);
       for (const index of result.lost) holds[index]?.end('revoked');
-      for (const hold of holds) hold.confirm(sentMs);
+      for (const hold of holds) hold.lease.confirm(sentMs);
     } catch {
       this.#isFailing = true;
       this.#renewWithin(this.#intervalMs / 4);
@@ -160,7 +160,7 @@ export class KeepaliveLoop {
     try {
       const confirmedMs = await verifyGuards(this.#exchange, guards, deadline);
       if (confirmedMs !== null) {
-        for (const hold of holds) hold.confirm(confirmedMs);
+        for (const hold of holds) hold.lease.confirm(confirmedMs);
       } else if (holds.length > 1) {
         const half = holds.length >> 1;
         await this.#confirmBatch(holds.slice(0, half), deadline);

@@ -1,8 +1,8 @@
-import { bounds } from '../bounds.ts';
 import { Emitter } from '../emitter.ts';
 import type { Clock, Environment } from '../environment.ts';
 import { ConclaveError } from '../error.ts';
-import type { Hold } from '../lock/hold.ts';
+import type { Hold, HoldOwner } from './hold.ts';
+import { expiryAdvice, LocalLease } from './local-lease.ts';
 
 /**
  * The state of a session. The last three states are final.
@@ -20,66 +20,11 @@ export type SessionEvents = {
   readonly state: readonly [SessionState, ConclaveError | null];
 };
 
-export const expiryAdvice =
-  'The event loop was blocked or the cluster was unreachable. If that is expected, use a longer TTL';
-
-/** Returns the safety margin to subtract from a TTL. It covers 1% of clock drift, plus rounding. */
-export function driftMarginMs(ttlMs: number): number {
-  return ttlMs / 100 + bounds.driftConstantMs;
-}
-
-/**
- * A conservative estimate of a session's lease (Chubby §2.8). The cluster counts the TTL from when a request arrived,
- * and the client from when it was sent. The local deadline therefore comes first, without synchronized clocks.
- */
-export class LocalLease {
-  readonly ttlMs: number;
-  #confirmedMs: number | null = null;
-  #suspectSinceMs: number | null = null;
-
-  constructor(ttlMs: number) {
-    this.ttlMs = ttlMs;
-  }
-
-  /** Records that a request sent at `sentMs` renewed the lease. Responses may arrive out of order. */
-  confirm(sentMs: number): void {
-    if (this.#confirmedMs === null || sentMs > this.#confirmedMs) this.#confirmedMs = sentMs;
-    if (this.#suspectSinceMs !== null && sentMs >= this.#suspectSinceMs) this.#suspectSinceMs = null;
-  }
-
-  /** Puts the lease in jeopardy until a later request confirms it. Used when the monotonic clock may have stopped. */
-  suspect(nowMs: number): void {
-    this.#suspectSinceMs = nowMs;
-  }
-
-  /** Infinite until the first confirmation, because the session holds nothing before that. */
-  get deadlineMs(): number {
-    return (this.#confirmedMs ?? Number.POSITIVE_INFINITY) + this.ttlMs - driftMarginMs(this.ttlMs);
-  }
-
-  isExpired(nowMs: number): boolean {
-    return nowMs >= this.deadlineMs;
-  }
-
-  isInJeopardy(nowMs: number): boolean {
-    return this.#suspectSinceMs !== null || nowMs >= this.#jeopardyMs;
-  }
-
-  /** Returns the time at which the lease enters jeopardy, or its deadline if it is already in jeopardy. */
-  nextChangeMs(nowMs: number): number {
-    return this.isInJeopardy(nowMs) ? this.deadlineMs : this.#jeopardyMs;
-  }
-
-  get #jeopardyMs(): number {
-    return (this.#confirmedMs ?? Number.POSITIVE_INFINITY) + this.ttlMs / 2;
-  }
-}
-
 /**
  * Decides by the local clock whether the application may still rely on a session and its holds. Aborts their signals
  * before the cluster can grant the locks to another client (P3).
  */
-export class SessionLiveness {
+export class SessionLiveness implements HoldOwner {
   readonly lease: LocalLease;
   readonly events: Emitter<SessionEvents>;
   /** Names the session in error messages. Includes the ID once the session is open. */
@@ -146,7 +91,7 @@ export class SessionLiveness {
   nextCheckMs(nowMs: number): number {
     if (this.hasEnded) return Number.POSITIVE_INFINITY;
     let atMs = this.lease.nextChangeMs(nowMs);
-    for (const hold of this.#holds) atMs = Math.min(atMs, hold.deadlineMs);
+    for (const hold of this.#holds) atMs = Math.min(atMs, hold.lease.deadlineMs);
     return atMs;
   }
 

@@ -5,7 +5,7 @@ import { Harness, until } from '../../testing/harness.ts';
 import { perform } from '../admin.ts';
 import { ConclaveError } from '../error.ts';
 import { SequenceLedger } from './identity.ts';
-import { driftMarginMs, LocalLease } from './liveness.ts';
+import { driftMarginMs, LocalLease } from './local-lease.ts';
 
 test('the deadline counts from when a confirmed request was sent, less a margin', () => {
   const lease = new LocalLease(10_000);

@@ -4,7 +4,7 @@ import type { Environment } from '../environment.ts';
 import { ConclaveError, clientClosedError } from '../error.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import type { LinkListener } from '../link/link.ts';
-import type { Hold } from '../lock/hold.ts';
+import type { Hold } from './hold.ts';
 import { SessionIdentity, type SessionOptions } from './identity.ts';
 import { KeepaliveLoop } from './keepalive.ts';
 import type { SleepDetector } from './sleep-detector.ts';
@@ -130,7 +130,8 @@ export class Sessions implements LinkListener {
     session?.grantWaiters.get(message.sequence)?.handlePush(message);
     // A plain grant concerns only its waiter, so skip the search through all holds.
     if (message.type === 'granted' && !message.contended) return true;
-    for (const hold of session?.liveness.holds ?? []) if (hold.sequence === message.sequence) hold.handlePush(message);
+    for (const hold of session?.liveness.holds ?? [])
+      if (hold.holder.sequence === message.sequence) hold.handlePush(message);
     return true;
   }
 

@@ -2,7 +2,8 @@ import type { VirtualProcess } from '@conclave/member/testing';
 import { check, milliseconds } from '../argument.ts';
 import type { Client } from '../client.ts';
 import { type ConnectOptions, createClient } from '../connect.ts';
-import { type Environment, type OpenSocket, realEnvironment } from '../environment.ts';
+import type { Environment, OpenSocket } from '../environment.ts';
+import { realEnvironment } from '../real-environment.ts';
 import type { Timeline } from './timeline.ts';
 
 /** A simulated process of your application. Its faults affect all of its clients and no others. */

@@ -1,5 +1,5 @@
 import { Random, Scheduler, type World } from '@conclave/member/testing';
-import { realEnvironment } from '../environment.ts';
+import { realEnvironment } from '../real-environment.ts';
 
 export interface TimelineOptions {
   readonly seed: number;

@@ -1,13 +1,11 @@
-import type { Fence, HoldRef, LockName, LockRequestId, MemberMessage } from '@conclave/protocol';
+import type { Fence, HoldRef, LockClaim, LockName, LockRequestId, MemberMessage } from '@conclave/protocol';
 import type { Deadline } from '../call.ts';
 import { Emitter } from '../emitter.ts';
 import type { Environment } from '../environment.ts';
 import { ConclaveError } from '../error.ts';
 import type { Exchange } from '../exchange/exchange.ts';
-import type { SessionIdentity } from '../session/identity.ts';
-import { driftMarginMs, expiryAdvice } from '../session/liveness.ts';
 import { toText } from '../text.ts';
-import type { LockCall } from './self-wait-monitor.ts';
+import { expiryAdvice, LocalLease } from './local-lease.ts';
 
 /** A transaction condition that is true only while a lock is held under this fence. Create one with `lock.guard()`. */
 export interface Guard {
@@ -26,6 +24,22 @@ export type HoldEvents = {
 /** An unsolicited message from the member about a lock request. */
 export type LockPush = Extract<MemberMessage, { type: 'granted' | 'contended' | 'revoked' }>;
 
+/** One call that acquires locks. */
+export interface LockCall {
+  readonly claims: readonly LockClaim[];
+  /** Holds the call's stack, which is formatted only for a warning. `null` if it was not captured. */
+  readonly site: Error | null;
+  /** When the call started or, once it is granted, when that happened. */
+  sinceMs: number;
+}
+
+/** The part of a session that its holds use. */
+export interface HoldOwner {
+  readonly lease: LocalLease;
+  addHold(hold: Hold): void;
+  removeHold(hold: Hold): void;
+}
+
 /**
  * A granted lock request: one lock, or several under the same fence.
  *
@@ -33,39 +47,34 @@ export type LockPush = Extract<MemberMessage, { type: 'granted' | 'contended' | 
  * on. The next grant then waits for one TTL, so the hold is safe for one TTL after a confirming request was sent.
  */
 export class Hold {
-  readonly session: SessionIdentity;
   readonly events: Emitter<HoldEvents>;
   /** The first lock of the request. A guard on it covers the others, because they all end together. */
   readonly name: LockName;
-  /** Sequence number of the acquire. */
-  readonly sequence: number;
+  /** The session and the sequence number of the acquire. */
+  readonly holder: LockRequestId;
+  readonly lease: LocalLease;
   /** Whether a mode change is in flight. The cluster may then already have a newer fence. */
   isConverting = false;
   /** The call that acquired the hold, if it is monitored. */
   call: LockCall | null = null;
+  readonly #owner: HoldOwner;
   readonly #onExpired: () => void;
   #fence: Fence;
-  #confirmedMs: number;
   #isContended = false;
   /** The controller and the error are created on demand, because most holders never read the signal. */
   #controller: AbortController | null = null;
   #createError: (() => ConclaveError) | null = null;
 
-  constructor(
-    { report }: Environment,
-    session: SessionIdentity,
-    grant: Guard,
-    confirmedMs: number,
-    onExpired: () => void,
-  ) {
-    this.session = session;
+  constructor({ report }: Environment, owner: HoldOwner, grant: Guard, confirmedMs: number, onExpired: () => void) {
     this.events = new Emitter(report, ['contended']);
     this.name = grant.name;
-    this.sequence = grant.holder.sequence;
+    this.holder = grant.holder;
+    this.lease = new LocalLease(owner.lease.ttlMs);
+    this.lease.confirm(confirmedMs);
+    this.#owner = owner;
     this.#fence = grant.fence;
-    this.#confirmedMs = confirmedMs;
     this.#onExpired = onExpired;
-    session.liveness.addHold(this);
+    owner.addHold(this);
   }
 
   get fence(): Fence {
@@ -88,36 +97,26 @@ export class Hold {
     return this.#isContended;
   }
 
-  get deadlineMs(): number {
-    const { ttlMs } = this.session;
-    return this.#confirmedMs + ttlMs - driftMarginMs(ttlMs);
-  }
-
   /** Identifies the hold in a keepalive. */
   get ref(): HoldRef {
-    return { session: this.session.id, sequence: this.sequence, fence: this.#fence };
+    return { session: this.holder.session, sequence: this.holder.sequence, fence: this.#fence };
   }
 
   get guard(): Guard {
-    const holder = { session: this.session.id, sequence: this.sequence };
-    return { target: 'lock', name: this.name, fence: this.#fence, holder };
+    return { target: 'lock', name: this.name, fence: this.#fence, holder: { ...this.holder } };
   }
 
   remainingMs(nowMs: number): number {
-    return this.hasEnded ? 0 : Math.max(0, Math.min(this.session.liveness.lease.deadlineMs, this.deadlineMs) - nowMs);
+    return this.hasEnded ? 0 : Math.max(0, Math.min(this.#owner.lease.deadlineMs, this.lease.deadlineMs) - nowMs);
   }
 
   advanceFence(fence: Fence): void {
     this.#fence = Math.max(this.#fence, fence);
   }
 
-  confirm(sentMs: number): void {
-    this.#confirmedMs = Math.max(this.#confirmedMs, sentMs);
-  }
-
   checkDeadline(nowMs: number): void {
-    if (nowMs < this.deadlineMs) return;
-    this.end(`not confirmed within the TTL of ${this.session.ttlMs} ms. ${expiryAdvice}`);
+    if (!this.lease.isExpired(nowMs)) return;
+    this.end(`not confirmed within the TTL of ${this.lease.ttlMs} ms. ${expiryAdvice}`);
     this.#onExpired();
   }
 
@@ -143,7 +142,7 @@ export class Hold {
       const message = `${this.name.kind} ${name} (fence ${fence}) is no longer held: ${reason}`;
       return new ConclaveError('LOCK_LOST', message, { details: { fence, name, ...details }, cause });
     };
-    this.session.liveness.removeHold(this);
+    this.#owner.removeHold(this);
     this.#controller?.abort(this.#createError());
   }
 }
