@@ -107,11 +107,6 @@ export const heldLocksRule: Rule = {
 const proofRules: Rules<ProofOptions> = { ...callRules, name: shortText(limits.maxLockNameBytes, 1) };
 const upgradeRules: Rules<UpgradeOptions> = { ...callRules, heldLocks: heldLocksRule };
 
-/** Lets `alias` stand for `original` in the `heldLocks` option. */
-export function registerAlias(alias: Held, original: Held): void {
-  grants.set(alias, grants.get(original) as Grant);
-}
-
 /** Converts the `heldLocks` option to sequence numbers. Throws unless `session` still holds every lock. */
 export function toHeldLocks(session: SessionIdentity, heldLocks: readonly Held[] = []): readonly number[] {
   return heldLocks.map((held) => {
@@ -128,12 +123,14 @@ interface CachedProof {
   readonly untilMs: number;
 }
 
+/** All handles of a reentrant lock share their proofs. */
+const proofsByHold = new WeakMap<Hold, Map<string, CachedProof>>();
+
 export class LockHandle implements Lock {
   readonly name: string;
   protected readonly core: ClientCore;
   protected readonly grant: Grant;
   protected readonly hold: Hold;
-  #proofs: Map<string, CachedProof> | null = null;
   #released: Promise<boolean> | null = null;
 
   constructor(core: ClientCore, grant: Grant, name: string) {
@@ -176,7 +173,8 @@ export class LockHandle implements Lock {
     checkOptions(options, proofRules);
     const { name: chosen, ...call } = options;
     const { fence, holder, name: first } = this.guard();
-    const proofs = (this.#proofs ??= new Map<string, CachedProof>());
+    const proofs = proofsByHold.get(this.hold) ?? new Map<string, CachedProof>();
+    proofsByHold.set(this.hold, proofs);
     const key = JSON.stringify([fence, audience, chosen]);
     const nowMs = this.core.environment.clock.nowMs();
     const cached = proofs.get(key);
@@ -223,15 +221,8 @@ export class LockHandle implements Lock {
 }
 
 export class SingleLockHandle extends LockHandle implements SingleLock {
-  #mode: LockMode;
-
-  constructor(core: ClientCore, grant: Grant, name: string, mode: LockMode) {
-    super(core, grant, name);
-    this.#mode = mode;
-  }
-
   get mode(): LockMode {
-    return this.#mode;
+    return this.grant.isShared ? 'shared' : 'exclusive';
   }
 
   async upgrade(options: UpgradeOptions = {}): Promise<void> {
@@ -261,11 +252,11 @@ export class SingleLockHandle extends LockHandle implements SingleLock {
       throw new ConclaveError('INVALID_ARGUMENT', `${label}: another upgrade or downgrade is in progress`);
     }
     // A failed conversion reverts to shared, which must not happen to a lock that was already exclusive.
-    if (mode === this.#mode) return true;
+    if (mode === this.mode) return true;
     // The cluster may admit other holders before the response to a downgrade arrives.
-    this.#mode = 'shared';
+    this.grant.isShared = true;
     const isConverted = await convertLock(this.core, this.grant, conversion, { label, deadline });
-    if (isConverted) this.#mode = mode;
+    if (isConverted) this.grant.isShared = mode === 'shared';
     return isConverted;
   }
 }

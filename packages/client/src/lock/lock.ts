@@ -170,16 +170,16 @@ export async function acquireLock(
   const { mode = 'exclusive', owner, session, ttlMs = bounds.defaultSessionTtlMs } = options;
   const text = toText(name);
   const label = `lock ${text}`;
-  const acquire = async (): Promise<SingleLock | null> => {
-    const claims = [{ mode, name: { kind: 'lock', name } }] as const;
-    const grant = await acquireHold(core, label, { claims, wait, value: null }, options);
-    return grant && new SingleLockHandle(core, grant, text, mode);
-  };
-  if (owner === undefined) return acquire();
+  const claims = [{ mode, name: { kind: 'lock', name } }] as const;
+  const acquire = (): Promise<Grant | null> => acquireHold(core, label, { claims, wait, value: null }, options);
+  if (owner === undefined) {
+    const grant = await acquire();
+    return grant && new SingleLockHandle(core, grant, text);
+  }
   // Names are arbitrary bytes, and different names can decode to the same text.
   const key = `${session === undefined ? `ttl ${ttlMs}` : `session ${session.id}`} ${toLatin1(name)}`;
   const deadline = toDeadline(core.environment, options, Number.POSITIVE_INFINITY);
-  return acquireReentrant(core, { owner, key, mode, wait, label, deadline, acquire });
+  return acquireReentrant(core, { owner, key, name: text, mode, wait, label, deadline, acquire });
 }
 
 /** Runs `work` and releases the lock. Rejects with LOCK_LOST if the lock was lost before `work` finished. */

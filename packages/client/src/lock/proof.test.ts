@@ -27,6 +27,15 @@ test('a proof is reused until it ages or the fence changes, and never after the 
   await assert.rejects(lock.proof('db'), { code: 'LOCK_LOST' });
 });
 
+test('the handles of a reentrant lock share their proofs', async () => {
+  await using cluster = await createTestCluster({ members: 1 });
+  const client = await cluster.connect();
+  const owner = {};
+  const first = await (await client.lock('a', { owner })).proof('db');
+  await cluster.sleep(2_000);
+  assert.equal(await (await client.lock('a', { owner })).proof('db'), first);
+});
+
 test('a member signs only for a lock that a session of the same connection holds', async () => {
   await using cluster = await createTestCluster({ members: 1 });
   const [client, thief] = [await cluster.connect(), await cluster.connect()];

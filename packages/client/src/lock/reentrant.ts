@@ -2,27 +2,29 @@ import { checkOptions } from '../argument.ts';
 import { bounds } from '../bounds.ts';
 import { type CallOptions, Condition, callRules, type Deadline, onAbort } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
-import type { Unsubscribe } from '../emitter.ts';
 import { ConclaveError } from '../error.ts';
-import type { Guard, HoldEvents } from '../session/hold.ts';
-import { type LockMode, type ProofOptions, registerAlias, type SingleLock, type UpgradeOptions } from './handle.ts';
+import { type LockMode, type SingleLock, SingleLockHandle } from './handle.ts';
+import type { Grant } from './request.ts';
 
 interface ReentrantRequest {
   readonly owner: object;
   /** Identifies the lock and its session among the owner's locks. */
   readonly key: string;
+  readonly name: string;
   readonly mode: LockMode;
   readonly wait: boolean;
   readonly label: string;
   readonly deadline: Deadline;
   /** Requests the lock from the cluster. */
-  readonly acquire: () => Promise<SingleLock | null>;
+  readonly acquire: () => Promise<Grant | null>;
 }
 
 /** A granted lock and the number of its unreleased handles. */
 interface CountedLock {
-  readonly lock: SingleLock;
+  readonly grant: Grant;
   count: number;
+  /** Removes the lock from its owner's locks, unless a newer grant has replaced it. */
+  readonly forget: () => void;
 }
 
 /** The locks of one owner. While a lock is being acquired, its entry is a condition that other callers wait on. */
@@ -32,7 +34,7 @@ const ownersByClient = new WeakMap<ClientCore, WeakMap<object, OwnedLocks>>();
 
 /** Acquires a lock, or returns another handle if the owner already holds it. The cluster sees only one hold. */
 export async function acquireReentrant(core: ClientCore, request: ReentrantRequest): Promise<SingleLock | null> {
-  const { deadline, key, mode, owner, wait } = request;
+  const { deadline, key, name, owner, wait } = request;
   const owned = getOwnedLocks(core, owner);
   for (;;) {
     const entry = owned.get(key);
@@ -42,8 +44,9 @@ export async function acquireReentrant(core: ClientCore, request: ReentrantReque
       await entry.until(() => owned.get(key) !== entry, deadline);
     } else {
       core.checkDeadlines();
-      if (!entry.lock.signal.aborted) return reenter(owned, key, entry, mode);
-      owned.delete(key);
+      if (entry.grant.hold.hasEnded) return acquireFirst(core, owned, request);
+      checkReentry(entry, request);
+      return new ReentrantHandle(core, entry, name);
     }
   }
 }
@@ -59,142 +62,88 @@ function getOwnedLocks(core: ClientCore, owner: object): OwnedLocks {
 async function acquireFirst(
   core: ClientCore,
   owned: OwnedLocks,
-  { acquire, key, label }: ReentrantRequest,
+  { acquire, key, label, name }: ReentrantRequest,
 ): Promise<SingleLock | null> {
   const pending = new Condition(core.environment, label);
   owned.set(key, pending);
   try {
-    const lock = await acquire();
-    if (lock === null) return null;
-    const counted = { lock, count: 1 };
+    const grant = await acquire();
+    if (grant === null) return null;
+    const counted: CountedLock = { grant, count: 0, forget: () => owned.get(key) === counted && owned.delete(key) };
     owned.set(key, counted);
-    return new ReentrantHandle(owned, key, counted);
+    return new ReentrantHandle(core, counted, name);
   } finally {
     if (owned.get(key) === pending) owned.delete(key);
     pending.notify();
   }
 }
 
-function reenter(owned: OwnedLocks, key: string, counted: CountedLock, mode: LockMode): SingleLock {
-  const { lock } = counted;
-  if (mode === 'exclusive' && lock.mode === 'shared') {
-    const message = `lock ${lock.name}: the owner holds it in shared mode; call upgrade() to make it exclusive`;
+function checkReentry({ count, grant }: CountedLock, { label, mode }: ReentrantRequest): void {
+  if (mode === 'exclusive' && grant.isShared) {
+    const message = `${label}: the owner holds it in shared mode; call upgrade() to make it exclusive`;
     throw new ConclaveError('INVALID_ARGUMENT', message);
   }
   const limit = bounds.maxReentries;
-  if (counted.count >= limit) {
-    const message = `lock ${lock.name}: an owner can have at most ${limit} handles`;
+  if (count >= limit) {
+    const message = `${label}: an owner can have at most ${limit} handles`;
     throw new ConclaveError('LIMIT_EXCEEDED', message, { details: { limit } });
   }
-  counted.count++;
-  return new ReentrantHandle(owned, key, counted);
 }
 
-class ReentrantHandle implements SingleLock {
-  readonly #owned: OwnedLocks;
-  readonly #key: string;
+/** One of several handles to the same grant. It has its own signal, and only the last one releases the lock. */
+class ReentrantHandle extends SingleLockHandle {
   readonly #counted: CountedLock;
-  readonly #lock: SingleLock;
   readonly #controller = new AbortController();
   readonly #stopListening: () => void;
   #released: Promise<void> | null = null;
 
-  constructor(owned: OwnedLocks, key: string, counted: CountedLock) {
-    this.#owned = owned;
-    this.#key = key;
+  constructor(core: ClientCore, counted: CountedLock, name: string) {
+    super(core, counted.grant, name);
     this.#counted = counted;
-    this.#lock = counted.lock;
-    registerAlias(this, counted.lock);
-    this.#stopListening = onAbort(this.#lock.signal, () => this.#controller.abort(this.#lock.signal.reason));
+    counted.count++;
+    this.#stopListening = onAbort(this.hold.signal, () => this.#controller.abort(this.hold.signal.reason));
   }
 
-  get name(): string {
-    return this.#lock.name;
-  }
-
-  get fence(): number {
-    return this.#lock.fence;
-  }
-
-  get mode(): LockMode {
-    return this.#lock.mode;
-  }
-
-  get signal(): AbortSignal {
+  override get signal(): AbortSignal {
     return this.#controller.signal;
   }
 
-  get isContended(): boolean {
-    return this.#lock.isContended;
+  override remainingMs(): number {
+    return this.signal.aborted ? 0 : super.remainingMs();
   }
 
-  remainingMs(): number {
-    return this.signal.aborted ? 0 : this.#lock.remainingMs();
+  override assertHeld(): void {
+    this.signal.throwIfAborted();
+    super.assertHeld();
   }
 
-  assertHeld(): void {
-    if (this.signal.aborted) throw this.signal.reason;
-    this.#lock.assertHeld();
-  }
-
-  guard(): Guard {
-    this.assertHeld();
-    return this.#lock.guard();
-  }
-
-  async proof(audience: string, options?: ProofOptions): Promise<string> {
-    this.assertHeld();
-    return this.#lock.proof(audience, options);
-  }
-
-  on<E extends keyof HoldEvents>(event: E, listener: (...values: HoldEvents[E]) => void): Unsubscribe {
-    return this.#lock.on(event, listener);
-  }
-
-  async upgrade(options?: UpgradeOptions): Promise<void> {
-    this.assertHeld();
-    await this.#lock.upgrade(options);
-  }
-
-  async tryUpgrade(options?: CallOptions): Promise<boolean> {
-    this.assertHeld();
-    return this.#lock.tryUpgrade(options);
-  }
-
-  async downgrade(options?: CallOptions): Promise<void> {
+  override async downgrade(options?: CallOptions): Promise<void> {
     this.assertHeld();
     if (this.#counted.count > 1) {
-      throw new ConclaveError(
-        'INVALID_ARGUMENT',
-        `lock ${this.name}: cannot downgrade while the owner has other handles to it`,
-      );
+      const message = `lock ${this.name}: cannot downgrade while the owner has other handles to it`;
+      throw new ConclaveError('INVALID_ARGUMENT', message);
     }
-    await this.#lock.downgrade(options);
+    await super.downgrade(options);
   }
 
-  async release(options: CallOptions = {}): Promise<void> {
+  override async release(options: CallOptions = {}): Promise<void> {
     checkOptions(options, callRules);
     this.#released ??= this.#release(options);
     await this.#released;
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.release();
-  }
-
   async #release(options: CallOptions): Promise<void> {
     const { fence, name } = this;
-    // Reading the time left aborts the signal of a lock that is past its deadline, so that it counts as lost.
-    this.#lock.remainingMs();
+    // A lock that is past its deadline counts as lost, not as released.
+    this.core.checkDeadlines();
     this.#stopListening();
     this.#controller.abort(
       new ConclaveError('LOCK_LOST', `lock ${name} (fence ${fence}) is no longer held: released`, {
         details: { fence, name, cause: 'released' },
       }),
     );
-    this.#counted.count--;
-    if (this.#counted.count > 0) return;
-    if (this.#owned.get(this.#key) === this.#counted) this.#owned.delete(this.#key);
-    await this.#lock.release(options);
+    if (--this.#counted.count > 0) return;
+    this.#counted.forget();
+    await super.release(options);
   }
 }

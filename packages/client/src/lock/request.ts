@@ -30,6 +30,8 @@ interface Requester {
 export interface Grant {
   readonly session: SessionIdentity;
   readonly hold: Hold;
+  /** Whether the application may rely only on shared mode for the first lock. */
+  isShared: boolean;
 }
 
 /** The state of a lock request, and when the message that observed it was sent. */
@@ -120,7 +122,7 @@ export async function requestLock(
     const status = await waiter.waitForGrant(initial, poll);
     if (status.state !== 'held') return status.state === 'refused' ? 'busy' : 'retry';
 
-    const { name } = operation.claims[0] as LockClaim;
+    const { mode, name } = operation.claims[0] as LockClaim;
     const guard: Guard = { target: 'lock', name, fence: status.fence, holder };
     // After a long wait, too little of the TTL would be left without a new confirmation.
     const isStale = status.wasPushed && environment.clock.nowMs() - status.sentMs >= session.ttlMs * freshTtlFraction;
@@ -131,7 +133,7 @@ export async function requestLock(
     const hold = new Hold(environment, session.liveness, guard, confirmedMs, cancel);
     for (const push of Object.values(waiter.pushes)) hold.handlePush(push);
     hold.checkDeadline(environment.clock.nowMs());
-    return hold.hasEnded ? 'retry' : { session, hold };
+    return hold.hasEnded ? 'retry' : { session, hold, isShared: mode === 'shared' };
   } catch (error) {
     cancel();
     throw toNotApplied(asConclaveError(error), session);
