@@ -65,6 +65,16 @@ export function borrowValue(value: string | Uint8Array): Uint8Array {
   return isValid ? value : toValue(value);
 }
 
+export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
+  const whole = new Uint8Array(parts.reduce((size, { length }) => size + length, 0));
+  let offset = 0;
+  for (const part of parts) {
+    whole.set(part, offset);
+    offset += part.length;
+  }
+  return whole;
+}
+
 /** Decodes UTF-8 for display. Different bytes can give the same string, so use `toLatin1` for comparisons. */
 export function toText(bytes: Uint8Array): string {
   return decoder.decode(bytes);

@@ -1,7 +1,7 @@
 import { type KeyRange, limits } from '@conclave/protocol';
 import { checkSize, invalidArgument, isBytes } from '../argument.ts';
 import { ConclaveError } from '../error.ts';
-import { toBytes, toText } from '../text.ts';
+import { concatBytes, toBytes, toText } from '../text.ts';
 
 /** A key or name. Strings are encoded as UTF-8, and keys sort by their bytes. */
 export type Key = string | Uint8Array;
@@ -52,12 +52,7 @@ export class KeySpace {
 
   #addPrefix(key: Key, name: string, minBytes: number, maxBytes: number): Uint8Array {
     let bytes = toBytes(key, name);
-    if (this.#prefix.length > 0) {
-      const joined = new Uint8Array(this.#prefix.length + bytes.length);
-      joined.set(this.#prefix);
-      joined.set(bytes, this.#prefix.length);
-      bytes = joined;
-    }
+    if (this.#prefix.length > 0) bytes = concatBytes([this.#prefix, bytes]);
     checkSize(name, bytes, minBytes, maxBytes);
     return bytes;
   }

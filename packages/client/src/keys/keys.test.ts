@@ -42,6 +42,18 @@ test('a large range is listed at one revision, in both directions, awaited or it
   await assert.rejects(client.list({ prefix: 'k/' }, { limit: -1 }), { code: 'INVALID_ARGUMENT' });
 });
 
+test('a listing that was awaited still yields every page when it is iterated', async (context) => {
+  const harness = await Harness.start(context);
+  const { client } = await harness.client();
+  const keys = Array.from({ length: 1_001 }, (_, n) => `k/${n}`).toSorted();
+  await client.txn({ then: keys.map((key) => ({ put: key, value: '' })) });
+  const listing = client.list('k/');
+  await listing;
+  const iterated: string[] = [];
+  for await (const { key } of listing) iterated.push(key);
+  assert.deepEqual(iterated, keys);
+});
+
 test('a namespace adds its prefix to keys and locks, and strips it from returned keys', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();

@@ -1,8 +1,9 @@
-import type { KeyRange, Range, RangeResult, Revision } from '@conclave/protocol';
+import type { Revision } from '@conclave/protocol';
 import { boolean, checkOptions, integer, type Rules } from '../argument.ts';
-import { type Deadline, toCallOptions, toDeadline } from '../call.ts';
+import { toCallOptions, toDeadline } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import { ConclaveError } from '../error.ts';
+import { concatBytes } from '../text.ts';
 import { type Entry, type KeyEntry, toEntry } from './entry.ts';
 import { type KeySpace, type Selector, toListSelector } from './key-space.ts';
 import { type ReadOptions, rangeOperation, readRules } from './read.ts';
@@ -52,117 +53,72 @@ export type Listing<E extends KeyEntry = Entry> = Promise<List<E>> & AsyncIterab
 /** Small enough for a member to serve in a few milliseconds. */
 const pageEntries = 1_000;
 
-interface Page {
-  readonly result: RangeResult;
-  readonly stalenessMs: number | null;
-}
-
-/** Reads a range page by page, at the revision of the first page. */
-class Pages {
-  readonly #core: ClientCore;
-  readonly #options: ListOptions;
-  #deadline: Deadline;
-  #hasFirstPage = false;
-  #range: KeyRange;
-  #remaining: number;
-  #revision: Revision | null;
-
-  constructor(core: ClientCore, range: KeyRange, options: ListOptions) {
-    const { limit = Number.POSITIVE_INFINITY, revision = null } = options;
-    this.#core = core;
-    this.#options = options;
-    this.#deadline = toDeadline(core.environment, options);
-    this.#range = range;
-    this.#remaining = limit;
-    this.#revision = revision;
-  }
-
-  /** Restarts the timeout, so that an iterating consumer's own time does not count. */
-  resetDeadline(): void {
-    this.#deadline = toDeadline(this.#core.environment, this.#options);
-  }
-
-  get hasNext(): boolean {
-    return this.#remaining > 0;
-  }
-
-  async next(): Promise<Page> {
-    const { consistency, countOnly = false, keysOnly = false, reverse = false } = this.#options;
-    const operation: Range = rangeOperation(this.#range, {
-      revision: this.#revision,
-      limit: Math.min(this.#remaining, pageEntries),
-      order: reverse ? 'descending' : 'ascending',
-      keysOnly,
-      countOnly,
-    });
-    const { result, stalenessMs } = await this.#core
-      .query('list', operation, { consistency, ...toCallOptions(this.#core.environment, this.#deadline) })
-      .catch((error: unknown) => this.#rethrow(error));
-    this.#hasFirstPage = true;
-    this.#remaining -= result.entries.length;
-    this.#revision = result.revision;
-    const last = result.entries.at(-1);
-    if (!result.more || last === undefined) this.#remaining = 0;
-    else if (reverse) this.#range = { key: this.#range.key, end: last.key };
-    else this.#range = { key: keyAfter(last.key), end: this.#range.end };
-    return { result, stalenessMs };
-  }
-
-  #rethrow(error: unknown): never {
-    if (!this.#hasFirstPage || !ConclaveError.is(error, 'COMPACTED')) throw error;
-    const message = `list: revision ${this.#revision} was compacted between two pages; retry or increase retention`;
-    throw new ConclaveError('COMPACTED', message, { details: error.details, cause: error });
-  }
-}
-
 export function list(core: ClientCore, space: KeySpace, selector: Selector, options: ListOptions): Listing {
-  const consumed = { byIterator: false };
-  const first = firstPage(core, space, selector, options);
+  let isIterated = false;
+  const pages = readPages(core, space, selector, options, () => isIterated);
   // By the time the first page arrives, `for await` has requested its iterator and takes over the paging.
-  const fullList = (async (): Promise<List> => {
-    const { page, pages } = await first;
-    const { count, revision } = page.result;
-    const entries = page.result.entries.map((entry) => toEntry(entry, space));
-    let { more } = page.result;
-    while (!consumed.byIterator && pages.hasNext) {
-      const { result } = await pages.next();
-      for (const entry of result.entries) entries.push(toEntry(entry, space));
-      more = result.more;
-    }
-    return { revision, entries, more, count, stalenessMs: page.stalenessMs };
-  })();
+  const collected = collect(pages, () => isIterated);
   const iterate = async function* (): AsyncGenerator<Entry, void, void> {
-    const { page, pages } = await first;
-    for (let { result } = page; ; { result } = await pages.next()) {
-      for (const entry of result.entries) yield toEntry(entry, space);
-      if (!pages.hasNext) return;
-      pages.resetDeadline();
-    }
+    for (const entry of (await collected).entries) yield entry;
+    for await (const { entries } of pages) for (const entry of entries) yield entry;
   };
-  return Object.assign(fullList, {
+  return Object.assign(collected, {
     [Symbol.asyncIterator]: (): AsyncIterator<Entry> => {
-      consumed.byIterator = true;
+      isIterated = true;
       // The iterator reports errors instead.
-      fullList.catch(() => {});
+      collected.catch(() => {});
       return iterate();
     },
   });
 }
 
-async function firstPage(
+/** Joins the pages into one list, until they end or an iterator takes over. */
+async function collect(pages: AsyncIterator<List, void>, isIterated: () => boolean): Promise<List> {
+  const first = (await pages.next()).value as List;
+  const entries = [...first.entries];
+  let { more } = first;
+  while (more && !isIterated()) {
+    const page = await pages.next();
+    if (page.done === true) break;
+    entries.push(...page.value.entries);
+    ({ more } = page.value);
+  }
+  return { ...first, entries, more };
+}
+
+/** Reads a range page by page, at the revision of the first page. Yields at least one page. */
+async function* readPages(
   core: ClientCore,
   space: KeySpace,
   selector: Selector,
   options: ListOptions,
-): Promise<{ readonly pages: Pages; readonly page: Page }> {
+  isIterated: () => boolean,
+): AsyncGenerator<List, void, void> {
   checkOptions(options, listRules);
-  const pages = new Pages(core, space.range(toListSelector(selector)), options);
-  return { pages, page: await pages.next() };
-}
-
-/** Returns the smallest key greater than `key`. */
-function keyAfter(key: Uint8Array): Uint8Array {
-  const next = new Uint8Array(key.length + 1);
-  next.set(key);
-  return next;
+  const { consistency, countOnly = false, keysOnly = false, reverse = false } = options;
+  const order = reverse ? 'descending' : 'ascending';
+  let { limit: remaining = Number.POSITIVE_INFINITY, revision = null } = options;
+  let range = space.range(toListSelector(selector));
+  let deadline = toDeadline(core.environment, options);
+  for (let isFirst = true; ; isFirst = false) {
+    const limit = Math.min(remaining, pageEntries);
+    const operation = rangeOperation(range, { revision, limit, order, keysOnly, countOnly });
+    const { result, stalenessMs } = await core
+      .query('list', operation, { consistency, ...toCallOptions(core.environment, deadline) })
+      .catch((error: unknown) => {
+        if (isFirst || !ConclaveError.is(error, 'COMPACTED')) throw error;
+        const message = `list: revision ${revision} was compacted between two pages; retry or increase retention`;
+        throw new ConclaveError('COMPACTED', message, { details: error.details, cause: error });
+      });
+    const { count, entries, more } = result;
+    ({ revision } = result);
+    yield { revision, entries: entries.map((entry) => toEntry(entry, space)), more, count, stalenessMs };
+    remaining -= entries.length;
+    const last = entries.at(-1)?.key;
+    if (!more || last === undefined || remaining <= 0) return;
+    // The smallest key after `last` is `last` followed by a zero byte.
+    range = reverse ? { ...range, end: last } : { ...range, key: concatBytes([last, Uint8Array.of(0)]) };
+    // An iterating consumer's own time does not count against the timeout.
+    if (isIterated()) deadline = toDeadline(core.environment, options);
+  }
 }

@@ -12,6 +12,7 @@ import {
 import { ConclaveError, fromBody } from '../error.ts';
 import { toEntry } from '../keys/entry.ts';
 import type { KeySpace } from '../keys/key-space.ts';
+import { concatBytes } from '../text.ts';
 import { ReceivedEvents, type SnapshotBatch } from './batch.ts';
 import { BatchBuffer } from './batch-buffer.ts';
 
@@ -60,7 +61,6 @@ export class WatchStream {
   #wasCreated = false;
   #incarnation = 0;
   #fragments: Uint8Array[] = [];
-  #fragmentBytes = 0;
   #snapshotEntries: KeyValue[] = [];
   #snapshotBytes = 0;
   /** Set while a snapshot is expected or partly received. */
@@ -116,7 +116,6 @@ export class WatchStream {
     this.wireId = null;
     this.#moveProgress = null;
     this.#fragments = [];
-    this.#fragmentBytes = 0;
     this.#snapshotEntries = [];
     this.#snapshotBytes = 0;
     this.#owedBytes = 0;
@@ -179,25 +178,18 @@ export class WatchStream {
 
   /** Handles a revision or a fragment of one. `whole` is the shared decoding, valid only if there are no fragments. */
   events(bytes: Uint8Array, more: boolean, whole: ReceivedEvents): void {
-    if (more || this.#fragmentBytes > 0) {
-      this.#fragments.push(bytes);
-      this.#fragmentBytes += bytes.length;
-    }
-    if (more) return;
+    if (more) return void this.#fragments.push(bytes);
     let received = whole;
-    let size = bytes.length;
     // Most revisions are not fragmented, and that path allocates nothing per watch.
-    if (this.#fragmentBytes > 0) {
-      size = this.#fragmentBytes;
-      received = new ReceivedEvents(concatenate(this.#fragments, size), whole.atMs);
-      this.#fragments = [];
-      this.#fragmentBytes = 0;
+    if (this.#fragments.length > 0) {
+      bytes = concatBytes([...this.#fragments.splice(0), bytes]);
+      received = new ReceivedEvents(bytes, whole.atMs);
     }
     const { atMs, revision } = received;
     this.#lastUpdateMs = atMs;
-    if (this.#position !== null && revision <= this.#position) return this.#returnCredit(size);
+    if (this.#position !== null && revision <= this.#position) return this.#returnCredit(bytes.length);
     this.#advance(revision);
-    this.buffer.add(received.batchFor(this.options.space), size);
+    this.buffer.add(received.batchFor(this.options.space), bytes.length);
   }
 
   /**
@@ -305,14 +297,4 @@ export class WatchStream {
     this.#owedBytes = 0;
     this.#wire.credit(this, owed);
   }
-}
-
-function concatenate(fragments: readonly Uint8Array[], size: number): Uint8Array {
-  const whole = new Uint8Array(size);
-  let offset = 0;
-  for (const fragment of fragments) {
-    whole.set(fragment, offset);
-    offset += fragment.length;
-  }
-  return whole;
 }
