@@ -1,8 +1,9 @@
-import type { KeyValue, Put, Revision } from '@conclave/protocol';
+import type { Delete, Put, Revision } from '@conclave/protocol';
 import { boolean, checkOptions, needsValue, type Rules, revisionNumber } from '../argument.ts';
 import { type WriteOptions, writeRules } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import { ConclaveError } from '../error.ts';
+import type { ResultOf } from '../exchange/exchange.ts';
 import type { SessionIdentity } from '../session/identity.ts';
 import { getIdentity, leaseRule, resolveLease, type Session, sessionRule } from '../session/session.ts';
 import { borrowValue } from '../text.ts';
@@ -94,40 +95,13 @@ export async function put(
     returnPrevious: options.previous ?? false,
   };
   const label = `put ${formatKey(key)}`;
-  if (options.ifRevision !== undefined) return putIf(core, space, label, operation, options.ifRevision, options);
-  const { previous, revision } = await core.mutate(label, operation, options, writingSession(core, options));
-  return { ok: true, revision, previous: toEntryOrNull(previous, space) };
-}
-
-/** A key that is attached to a session is also written under that session's identity. */
-function writingSession(core: ClientCore, { session }: PutOptions): SessionIdentity | undefined {
-  return session === undefined ? undefined : getIdentity(core, session);
-}
-
-async function putIf(
-  core: ClientCore,
-  space: KeySpace,
-  label: string,
-  operation: Put,
-  ifRevision: Revision,
-  options: PutOptions,
-): Promise<PutDone | CompareFailed> {
-  const compare = { target: 'mod', key: operation.key, relation: '=', operand: ifRevision } as const;
-  const readCurrent = rangeOperation({ key: operation.key, end: null });
-  const txn = { type: 'txn', compares: [compare], then: [operation], else: [readCurrent] } as const;
-  const { results, revision, succeeded } = await core.mutate(label, txn, options, writingSession(core, options));
-  const [stepResult] = results;
-  if (succeeded)
-    return {
-      ok: true,
-      revision,
-      previous: toEntryOrNull(stepResult?.type === 'put' ? stepResult.previous : null, space),
-    };
-  return {
-    ok: false,
-    revision,
-    current: toEntryOrNull(stepResult?.type === 'range' ? stepResult.entries[0] : null, space),
-  };
+  // A key that is attached to a session is also written under that session's identity.
+  const session = options.session && getIdentity(core, options.session);
+  const result = await (options.ifRevision === undefined
+    ? core.mutate(label, operation, options, session)
+    : mutateIf(core, space, label, operation, options.ifRevision, options, session));
+  if ('ok' in result) return result;
+  return { ok: true, revision: result.revision, previous: toEntryOrNull(result.previous, space) };
 }
 
 export async function deleteKeys(
@@ -143,29 +117,29 @@ export async function deleteKeys(
     throw new ConclaveError('INVALID_ARGUMENT', 'ifRevision must be used with a single key, got a range');
   }
   const operation = { type: 'delete', range, returnPrevious: previous } as const;
-  if (ifRevision === undefined) {
-    const result = await core.mutate('delete', operation, options);
-    return {
-      ok: true,
-      revision: result.revision,
-      deleted: result.deleted,
-      previous: toEntries(result.previous, space),
-    };
-  }
-  const compare = { target: 'mod', key: range.key, relation: '=', operand: ifRevision } as const;
-  const txn = { type: 'txn', compares: [compare], then: [operation], else: [rangeOperation(range)] } as const;
-  const { results, revision, succeeded } = await core.mutate('delete', txn, options);
-  const [stepResult] = results;
-  if (succeeded && stepResult?.type === 'delete') {
-    return { ok: true, revision, deleted: stepResult.deleted, previous: toEntries(stepResult.previous, space) };
-  }
-  return {
-    ok: false,
-    revision,
-    current: toEntryOrNull(stepResult?.type === 'range' ? stepResult.entries[0] : null, space),
-  };
+  const result = await (ifRevision === undefined
+    ? core.mutate('delete', operation, options)
+    : mutateIf(core, space, 'delete', operation, ifRevision, options));
+  if ('ok' in result) return result;
+  const { deleted, revision } = result;
+  return { ok: true, revision, deleted, previous: result.previous.map((entry) => toEntry(entry, space)) };
 }
 
-function toEntries(keyValues: readonly KeyValue[], space: KeySpace): Entry[] {
-  return keyValues.map((keyValue) => toEntry(keyValue, space));
+/** Applies a write to one key in a transaction that compares its `modRevision`, and otherwise reads the key. */
+async function mutateIf<O extends Put | Delete>(
+  core: ClientCore,
+  space: KeySpace,
+  label: string,
+  operation: O,
+  ifRevision: Revision,
+  options: WriteOptions,
+  session?: SessionIdentity,
+): Promise<ResultOf<O['type']> | CompareFailed> {
+  const { key } = operation.type === 'put' ? operation : operation.range;
+  const compares = [{ target: 'mod', key, relation: '=', operand: ifRevision }] as const;
+  const txn = { type: 'txn', compares, then: [operation], else: [rangeOperation({ key, end: null })] } as const;
+  const { results, revision, succeeded } = await core.mutate(label, txn, options, session);
+  const [step] = results;
+  if (succeeded) return { ...step, revision } as ResultOf<O['type']>;
+  return { ok: false, revision, current: toEntryOrNull(step?.type === 'range' ? step.entries[0] : null, space) };
 }
