@@ -13,7 +13,6 @@ import {
   invalidRecord,
   type JobOutcome,
   now,
-  outcomeJson,
   parseDate,
   parseFields,
   parseOutcome,
@@ -118,7 +117,7 @@ export function stateStep(path: string, state: CronState): TxnStep {
 }
 
 export function runStep(path: string, { firing, ...outcome }: CronRun): TxnStep {
-  return { put: `jobs/runs/${path}/${firing.toISOString()}`, value: JSON.stringify(outcomeJson(outcome)) };
+  return { put: `jobs/runs/${path}/${firing.toISOString()}`, value: JSON.stringify(outcome) };
 }
 
 /** Returns the recorded runs, newest first. Skips invalid records, so that one of them cannot hide the others. */
@@ -138,16 +137,10 @@ export async function listRuns(client: Client, path: string, limit: number, call
 
 /** Deletes the oldest runs in excess of `keep`. */
 export async function trimRuns(client: Client, lock: Lock, path: string, keep: number): Promise<void> {
-  const keys: Uint8Array[] = [];
-  for await (const { keyBytes } of client.list({ prefix: `jobs/runs/${path}/` }, { keysOnly: true }))
-    keys.push(keyBytes);
-  const old = keys.slice(0, Math.min(maxDeletesPerTrim, Math.max(0, keys.length - keep)));
-  if (old.length > 0)
-    await writeGuarded(
-      client,
-      lock,
-      old.map((key) => ({ delete: key })),
-    );
+  const { entries } = await client.list({ prefix: `jobs/runs/${path}/` }, { keysOnly: true });
+  const old = entries.slice(0, -keep).slice(0, maxDeletesPerTrim);
+  const steps = old.map(({ keyBytes }) => ({ delete: keyBytes }));
+  if (steps.length > 0) await writeGuarded(client, lock, steps);
 }
 
 /**

@@ -1,21 +1,10 @@
-import {
-  abortSignal,
-  callback,
-  check,
-  checkOptions,
-  integer,
-  milliseconds,
-  oneOf,
-  type Rules,
-  shortText,
-} from '../argument.ts';
+import { callback, check, checkOptions, integer, milliseconds, oneOf, type Rules, shortText } from '../argument.ts';
 import { bounds } from '../bounds.ts';
 import { type CallOptions, callRules, onAbort } from '../call.ts';
 import type { Client } from '../client.ts';
 import { checkClient, getCore } from '../client-handle.ts';
 import { ConclaveError } from '../error.ts';
 import type { Lock } from '../lock/handle.ts';
-import { ttlRule } from '../session/session.ts';
 import {
   type CronRun,
   type CronState,
@@ -29,17 +18,13 @@ import {
   trimRuns,
 } from './cron-state.ts';
 import {
-  abandonedOutcome,
-  defaultMaxAttempts,
   escapeName,
   executeRun,
-  instanceName,
   type JobContext,
-  type JobOutcome,
-  maxByBytes,
   now,
   releaseQuietly,
   retryMs,
+  runRules,
   sleep,
   writeGuarded,
 } from './run.ts';
@@ -137,19 +122,15 @@ export function cron(
   check('schedule', schedule, shortText(maxScheduleBytes, 1));
   check('run', run, callback);
   checkOptions(options, cronRules);
-  const { keep = defaultKeep, timezone = 'UTC' } = options;
-  return new CronInstance(client, name, parseSchedule(schedule, timezone), run, { ...options, keep });
+  return new CronInstance(client, name, parseSchedule(schedule, options.timezone ?? 'UTC'), run, { ...options });
 }
 
 const cronRules: Rules<CronOptions> = {
+  ...runRules,
   catchUp: oneOf('none', 'latest', 'all'),
   timezone: shortText(maxScheduleBytes, 1),
   graceMs: milliseconds,
-  ttlMs: ttlRule,
-  by: shortText(maxByBytes),
-  maxAttempts: integer(1),
   keep: integer(1, maxKeep),
-  signal: abortSignal,
   onRun: callback,
   onError: callback,
 };
@@ -168,7 +149,7 @@ class CronInstance implements CronHandle {
   readonly #client: Client;
   readonly #schedule: Schedule;
   readonly #run: (context: CronContext) => unknown;
-  readonly #options: CronOptions & { readonly keep: number };
+  readonly #options: CronOptions;
   readonly #path: string;
   readonly #stopping = new AbortController();
   readonly #stopped: Promise<void>;
@@ -179,7 +160,7 @@ class CronInstance implements CronHandle {
     name: string,
     schedule: Schedule,
     run: (context: CronContext) => unknown,
-    options: CronOptions & { readonly keep: number },
+    options: CronOptions,
   ) {
     this.#client = client;
     this.name = name;
@@ -214,8 +195,7 @@ class CronInstance implements CronHandle {
       try {
         await this.#takeTurn();
       } catch (error) {
-        if (this.#isStopping) return;
-        if (getCore(this.#client).isClosed) return;
+        if (this.#isStopping || getCore(this.#client).isClosed) return;
         this.#handleError(error);
         await this.#sleep(retryMs);
       }
@@ -331,30 +311,19 @@ class CronInstance implements CronHandle {
   }
 
   async #execute(lock: Lock, state: CronState, firing: Date): Promise<void> {
-    const { by, keep, maxAttempts = defaultMaxAttempts, onRun, signal } = this.#options;
-    const interrupted = state.running;
-    const start = {
-      by: instanceName(lock, by),
-      fence: lock.fence,
-      attempt: (interrupted?.attempt ?? 0) + 1,
-      startedAt: now(this.#client),
-    };
-    const end = (outcome: JobOutcome): Promise<CronRun> => this.#finish(lock, state, { ...outcome, firing });
-    const { cause, outcome } =
-      interrupted !== null && interrupted.attempt >= maxAttempts
-        ? { cause: null, outcome: await end(abandonedOutcome(interrupted, now(this.#client))) }
-        : await executeRun(this.#client, {
-            name: this.name,
-            label: `cron ${this.name}`,
-            lock,
-            start,
-            signal,
-            begin: () => this.#record(lock, { ...state, running: { ...start, firing } }),
-            undo: () => this.#record(lock, state),
-            end,
-            run: (context) => this.#run({ ...context, firing }),
-            onError: (error) => this.#handleError(error),
-          });
+    const { keep = defaultKeep, onRun } = this.#options;
+    const { cause, outcome } = await executeRun(this.#client, {
+      name: this.name,
+      label: `cron ${this.name}`,
+      lock,
+      options: this.#options,
+      interrupted: state.running,
+      begin: (start) => this.#record(lock, { ...state, running: { ...start, firing } }),
+      undo: () => this.#record(lock, state),
+      end: (result) => this.#finish(lock, state, { ...result, firing }),
+      run: (context) => this.#run({ ...context, firing }),
+      onError: (error) => this.#handleError(error),
+    });
     this.#callListener(() => onRun?.({ ...outcome, firing }, cause), 'onRun');
     await trimRuns(this.#client, lock, this.#path, keep);
   }

@@ -1,26 +1,22 @@
-import { callback, check, checkOptions, integer, type Rules, shortText } from '../argument.ts';
+import { callback, check, checkOptions, type Rules } from '../argument.ts';
 import { type CallOptions, callRules } from '../call.ts';
 import type { Client } from '../client.ts';
 import { checkClient, getCore } from '../client-handle.ts';
 import { ConclaveError } from '../error.ts';
+import type { Entry } from '../keys/entry.ts';
 import type { Lock } from '../lock/handle.ts';
-import { type Session, sessionRule, ttlRule } from '../session/session.ts';
+import { type Session, sessionRule } from '../session/session.ts';
 import {
-  abandonedOutcome,
-  defaultMaxAttempts,
   escapeName,
   executeRun,
-  instanceName,
   type JobContext,
   type JobOutcome,
-  maxByBytes,
-  now,
-  outcomeJson,
   parseFields,
   parseOutcome,
   parseRunStart,
   type RunStart,
   releaseQuietly,
+  runRules,
   writeGuarded,
 } from './run.ts';
 
@@ -41,13 +37,7 @@ export interface OnceOptions extends CallOptions {
   readonly maxAttempts?: number;
 }
 
-const onceRules: Rules<OnceOptions> = {
-  ...callRules,
-  ttlMs: ttlRule,
-  session: sessionRule,
-  by: shortText(maxByBytes),
-  maxAttempts: integer(1),
-};
+const onceRules: Rules<OnceOptions> = { ...callRules, ...runRules, session: sessionRule };
 
 /** The result of `once`. */
 export type OnceOutcome = JobOutcome & {
@@ -76,7 +66,7 @@ export async function once<T>(
   checkClient(client);
   check('run', run, callback);
   checkOptions(options, onceRules);
-  const { by, maxAttempts = defaultMaxAttempts, session, signal, timeoutMs, ttlMs } = options;
+  const { session, signal, timeoutMs, ttlMs } = options;
   const key = recordKey(name);
   const recorded = await onceOutcome(client, name, options);
   if (recorded !== null) return recorded;
@@ -89,34 +79,25 @@ export async function once<T>(
   try {
     // The previous lock holder may have finished the job.
     const entry = await client.get(key);
-    const outcome = entry === null ? null : parseOutcome(entry);
-    if (outcome !== null) return { ...outcome, ran: false, cause: null };
-    const interrupted: RunStart | null = entry === null ? null : parseRunStart(entry, parseFields(entry));
-    if (interrupted !== null && interrupted.attempt >= maxAttempts) {
-      const abandoned = await writeOutcome(client, lock, key, abandonedOutcome(interrupted, now(client)));
-      return { ...abandoned, ran: false, cause: null };
-    }
-    const start = {
-      by: instanceName(lock, by),
-      fence: lock.fence,
-      attempt: (interrupted?.attempt ?? 0) + 1,
-      startedAt: now(client),
-    };
+    const record = entry && parseRecord(entry);
+    if (record !== null && record.state !== 'running') return { ...record, ran: false, cause: null };
     const label = `once ${name}`;
-    const running = JSON.stringify({ state: 'running', ...start }) + ' '.repeat(reservedBytes);
-    const ended = await executeRun(client, {
+    const { cause, outcome, ran } = await executeRun(client, {
       name,
       label,
       lock,
-      start,
-      signal,
-      begin: () => writeGuarded(client, lock, [{ put: key, value: running }]),
+      options,
+      interrupted: record,
+      begin: (start) => {
+        const value = JSON.stringify({ state: 'running', ...start }) + ' '.repeat(reservedBytes);
+        return writeGuarded(client, lock, [{ put: key, value }]);
+      },
       undo: () => writeGuarded(client, lock, [entry === null ? { delete: key } : { put: key, value: entry.value }]),
       end: (result) => writeOutcome(client, lock, key, result),
       run,
       onError: (error) => getCore(client).environment.report(error, label),
     });
-    return { ...ended.outcome, ran: true, cause: ended.cause };
+    return { ...outcome, ran, cause };
   } finally {
     await releaseQuietly(lock);
   }
@@ -150,7 +131,10 @@ export async function inspectOnce(client: Client, name: string, options: CallOpt
   checkClient(client);
   checkOptions(options, callRules);
   const entry = await client.get(recordKey(name), options);
-  if (entry === null) return null;
+  return entry && parseRecord(entry);
+}
+
+function parseRecord(entry: Entry): OnceInfo {
   return parseOutcome(entry) ?? { ...parseRunStart(entry, parseFields(entry)), state: 'running' };
 }
 
@@ -172,7 +156,7 @@ function recordKey(name: string): string {
 /** Returns the outcome as it was recorded. If a quota has no room for it, that is a failure with a short message. */
 async function writeOutcome(client: Client, lock: Lock, key: string, outcome: JobOutcome): Promise<JobOutcome> {
   const write = async (recorded: JobOutcome): Promise<JobOutcome> => {
-    await writeGuarded(client, lock, [{ put: key, value: JSON.stringify(outcomeJson(recorded)) }]);
+    await writeGuarded(client, lock, [{ put: key, value: JSON.stringify(recorded) }]);
     return recorded;
   };
   try {

@@ -1,5 +1,5 @@
 import { limits } from '@conclave/protocol';
-import { check, checkSize, shortText } from '../argument.ts';
+import { abortSignal, check, checkSize, integer, type Rules, shortText } from '../argument.ts';
 import { Condition, onAbort } from '../call.ts';
 import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';
@@ -8,15 +8,16 @@ import type { Entry } from '../keys/entry.ts';
 import type { TxnStep } from '../keys/txn.ts';
 import type { Lock } from '../lock/handle.ts';
 import type { Guard } from '../session/hold.ts';
+import { ttlRule } from '../session/session.ts';
 import { toBytes } from '../text.ts';
 
 const maxResultBytes = 65_536;
 const maxErrorCharacters = 1_024;
 /** Size limit of the `by` option. */
-export const maxByBytes = 1_024;
+const maxByBytes = 1_024;
 /** Leaves room for `jobs/once/` or `jobs/cron/` in the name of the job's lock. */
 const maxEscapedNameBytes = limits.maxLockNameBytes - 'jobs/once/'.length;
-export const defaultMaxAttempts = 5;
+const defaultMaxAttempts = 5;
 /** The pause after a failed request. */
 export const retryMs = 1_000;
 /** The client retries a write silently for this long. A lasting failure is reported afterward. */
@@ -51,23 +52,35 @@ export type JobOutcome =
   | (RunEnd & { readonly state: 'done'; readonly result: unknown })
   | (RunEnd & { readonly state: 'failed'; readonly error: string });
 
-interface RunEnd {
+/** The record of a run that has started. */
+export interface RunStart {
   /** The name of the instance that ran the job. */
   readonly by: string;
   readonly fence: number;
   readonly attempt: number;
   /** Wall-clock time on that instance. */
   readonly startedAt: Date;
+}
+
+interface RunEnd extends RunStart {
   readonly endedAt: Date;
 }
 
-/** The record of a run that has started. */
-export interface RunStart {
-  readonly by: string;
-  readonly fence: number;
-  readonly attempt: number;
-  readonly startedAt: Date;
+/** The options that `once` and `cron` have in common. */
+interface RunOptions {
+  readonly ttlMs?: number;
+  readonly by?: string;
+  readonly maxAttempts?: number;
+  /** If the job throws after this signal aborts, no outcome is recorded. */
+  readonly signal?: AbortSignal;
 }
+
+export const runRules: Rules<RunOptions> = {
+  ttlMs: ttlRule,
+  by: shortText(maxByBytes),
+  maxAttempts: integer(1),
+  signal: abortSignal,
+};
 
 /** One run of a job. It writes its records with `writeGuarded`. */
 export interface RunPlan {
@@ -75,11 +88,11 @@ export interface RunPlan {
   /** Names the job in error messages. */
   readonly label: string;
   readonly lock: Lock;
-  readonly start: RunStart;
-  /** The caller's signal. If the job throws after it aborts, no outcome is recorded. */
-  readonly signal: AbortSignal | undefined;
+  readonly options: RunOptions;
+  /** The previous attempt, if it ended without an outcome. */
+  readonly interrupted: RunStart | null;
   /** Records the start. It must take enough room that `end` can succeed at a full quota. */
-  readonly begin: () => Promise<unknown>;
+  readonly begin: (start: RunStart) => Promise<unknown>;
   /** Reverts `begin`, so that a job that did not start uses up no attempt. */
   readonly undo: () => Promise<unknown>;
   /** Marks the run as finished, and returns the outcome as it was recorded. Must be idempotent. */
@@ -93,16 +106,28 @@ type JobResult =
   | { readonly state: 'done'; readonly result: unknown; readonly cause: null }
   | { readonly state: 'failed'; readonly error: string; readonly cause: unknown };
 
-/** Records the start, runs the job and records the outcome. */
-export async function executeRun(client: Client, plan: RunPlan): Promise<{ outcome: JobOutcome; cause: unknown }> {
-  await plan.begin();
-  const { cause, ...result } = await callJob(plan);
-  const outcome = await recordOutcome(client, plan, { ...result, ...plan.start, endedAt: now(client) });
-  return { outcome, cause };
+/** Records the start, runs the job and records the outcome. Records a failure instead if no attempt is left. */
+export async function executeRun(
+  client: Client,
+  plan: RunPlan,
+): Promise<{ outcome: JobOutcome; cause: unknown; ran: boolean }> {
+  const { interrupted, lock, options } = plan;
+  if (interrupted !== null && interrupted.attempt >= (options.maxAttempts ?? defaultMaxAttempts)) {
+    const error = `the job was interrupted ${interrupted.attempt} times`;
+    const outcome = await plan.end({ ...interrupted, state: 'failed', error, endedAt: now(client) });
+    return { outcome, cause: null, ran: false };
+  }
+  const by = options.by ?? `session ${lock.guard().holder.session}`;
+  const start = { by, fence: lock.fence, attempt: (interrupted?.attempt ?? 0) + 1, startedAt: now(client) };
+  await plan.begin(start);
+  const { cause, ...result } = await callJob(plan, start.attempt);
+  const outcome = await recordOutcome(client, plan, { ...result, ...start, endedAt: now(client) });
+  return { outcome, cause, ran: true };
 }
 
 /** Rejects with LOCK_LOST, CANCELLED or JobNotStartedError if the run has no outcome. */
-async function callJob({ label, lock, name, run, signal, start, undo }: RunPlan): Promise<JobResult> {
+async function callJob({ label, lock, name, options, run, undo }: RunPlan, attempt: number): Promise<JobResult> {
+  const { signal } = options;
   // The process may have been paused or told to stop while it recorded the start.
   lock.assertHeld();
   if (signal?.aborted) {
@@ -117,7 +142,7 @@ async function callJob({ label, lock, name, run, signal, start, undo }: RunPlan)
     signal: controller.signal,
     remainingMs: () => lock.remainingMs(),
     fence: lock.fence,
-    attempt: start.attempt,
+    attempt,
     assertHeld: () => lock.assertHeld(),
     guard: () => lock.guard(),
   };
@@ -141,7 +166,8 @@ async function callJob({ label, lock, name, run, signal, start, undo }: RunPlan)
  * interrupted one and repeat it.
  */
 async function recordOutcome(client: Client, plan: RunPlan, outcome: JobOutcome): Promise<JobOutcome> {
-  const { label, lock, signal } = plan;
+  const { label, lock } = plan;
+  const { signal } = plan.options;
   const { clock } = getCore(client).environment;
   const deniedUntilMs = clock.nowMs() + maxDeniedMs;
   let reportedCode: string | null = null;
@@ -208,15 +234,6 @@ function describeError(error: unknown): string {
   }
 }
 
-export function outcomeJson(outcome: JobOutcome): Readonly<Record<string, unknown>> {
-  return { ...outcome, startedAt: outcome.startedAt.toISOString(), endedAt: outcome.endedAt.toISOString() };
-}
-
-/** Returns the outcome of a run that has used up its attempts. */
-export function abandonedOutcome(start: RunStart, endedAt: Date): JobOutcome {
-  return { ...start, state: 'failed', error: `the job was interrupted ${start.attempt} times`, endedAt };
-}
-
 /** Escapes the name, so that a slash in it cannot put one job's keys under another job's prefix. */
 export function escapeName(name: string): string {
   check('name', name, shortText(limits.maxKeyBytes, 1));
@@ -228,10 +245,6 @@ export function escapeName(name: string): string {
 /** A release that times out continues in the background, and must not hide the job's outcome. */
 export async function releaseQuietly(lock: Lock): Promise<void> {
   await lock.release().catch(() => {});
-}
-
-export function instanceName(lock: Lock, by: string | undefined): string {
-  return by ?? `session ${lock.guard().holder.session}`;
 }
 
 /** A stored job record. Any client can write these keys, so every field is validated. */
