@@ -1,6 +1,7 @@
 import { ConclaveError } from '../error.ts';
 import { assemble, enclose, type ItemText, itemIndentation, type Place, pathTo, rootPlace } from './json-layout.ts';
 import {
+  childrenOf,
   isRepresentable,
   type JsonArray,
   type JsonNode,
@@ -399,7 +400,7 @@ function findMismatch(node: JsonNode | undefined, after: Snapshot, reread: Snaps
     return null;
   }
   if (after.kind !== 'object' || reread.kind !== 'object') return { path, after, reread };
-  const members = node?.kind === 'object' ? new Map(node.members.map(({ name, value }) => [name, value])) : null;
+  const members = node?.kind === 'object' ? childrenOf(node) : null;
   for (const name of new Set([...after.fields.keys(), ...reread.fields.keys()])) {
     if (members?.has(name) === false) continue;
     const [field, other] = [after.fields.get(name), reread.fields.get(name)];

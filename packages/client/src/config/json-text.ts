@@ -85,6 +85,12 @@ export function locateJson(source: string): JsonNode {
   return root.items[0] as JsonNode;
 }
 
+/** Returns the values in a container by index or name. With duplicate names, the last wins, as in `JSON.parse`. */
+export function childrenOf(node: JsonArray | JsonObject): ReadonlyMap<number | string, JsonNode> {
+  if (node.kind === 'array') return new Map(node.items.entries());
+  return new Map(node.members.map(({ name, value }) => [name, value]));
+}
+
 export function textOf({ end, source, start }: Located): string {
   return source.slice(start, end);
 }

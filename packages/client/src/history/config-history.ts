@@ -1,4 +1,4 @@
-import type { Revision } from '@conclave/protocol';
+import { compareBytes, type Revision } from '@conclave/protocol';
 import { check, checkOptions, needsValue, object, type Rules, revisionNumber } from '../argument.ts';
 import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
 import type { Client } from '../client.ts';
@@ -122,7 +122,7 @@ export async function rollbackConfig(
     if (issues !== null)
       throw new ConclaveError('INVALID_ARGUMENT', `config ${name} at revision ${to}: ${formatIssues(issues)}`);
   }
-  if (current !== null && isEqual(current.value, old.value))
+  if (current !== null && compareBytes(current.value, old.value) === 0)
     return { ok: true, revision: current.modRevision, restored, changed: false };
   const reason = write.reason ?? `rollback to revision ${restored}`;
   // Keep the document attached to its lease or session.
@@ -134,8 +134,4 @@ export async function rollbackConfig(
     ifRevision: current?.modRevision ?? 0,
   });
   return written.ok ? { ok: true, revision: written.revision, restored, changed: true } : written;
-}
-
-function isEqual(a: Uint8Array, b: Uint8Array): boolean {
-  return a.length === b.length && a.every((byte, i) => byte === b[i]);
 }

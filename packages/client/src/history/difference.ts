@@ -1,9 +1,9 @@
 import { check, orNull, type Rule } from '../argument.ts';
 import {
+  childrenOf,
   compactText,
   exactNumber,
   type JsonNode,
-  type JsonObject,
   locateJson,
   pointer,
   textOf,
@@ -71,44 +71,19 @@ function compare(before: Content, after: Content, path: string, depth: number, c
   if (typeof before === 'object' && typeof after === 'object') {
     if (before.kind === 'scalar' && after.kind === 'scalar' && scalarsEqual(textOf(before), textOf(after))) return;
     if (depth < maxDepth) {
-      if (before.kind === 'array' && after.kind === 'array')
-        return compareItems(before.items, after.items, path, depth, changes);
-      if (before.kind === 'object' && after.kind === 'object')
-        return compareFields(before, after, path, depth, changes);
+      if (before.kind !== 'scalar' && after.kind === before.kind) {
+        const [old, current] = [childrenOf(before), childrenOf(after)];
+        const steps = [...new Set([...old.keys(), ...current.keys()])];
+        // Remove elements from the end, so that the indices of the remaining ones do not change.
+        const removed = before.kind === 'array' ? steps.splice(current.size).toReversed() : [];
+        for (const step of [...steps, ...removed]) {
+          compare(old.get(step), current.get(step), pointer(path, step), depth + 1, changes);
+        }
+        return;
+      }
     } else if (compactText(before) === compactText(after)) return;
   }
   changes.push({ op: 'replace', path, ...oldValue(before), ...newValue(after) });
-}
-
-function compareItems(
-  before: readonly JsonNode[],
-  after: readonly JsonNode[],
-  path: string,
-  depth: number,
-  changes: Difference[],
-): void {
-  const commonLength = Math.min(before.length, after.length);
-  for (let i = 0; i < commonLength; i++) compare(before[i], after[i], pointer(path, i), depth + 1, changes);
-  // Remove from the end, so that the indices of the remaining elements do not change.
-  for (let i = before.length - 1; i >= commonLength; i--)
-    compare(before[i], undefined, pointer(path, i), depth + 1, changes);
-  for (let i = commonLength; i < after.length; i++) compare(undefined, after[i], pointer(path, i), depth + 1, changes);
-}
-
-function compareFields(
-  before: JsonObject,
-  after: JsonObject,
-  path: string,
-  depth: number,
-  changes: Difference[],
-): void {
-  // With duplicate names, the last field wins, as in JSON.parse.
-  const [beforeFields, afterFields] = [before, after].map(
-    ({ members }) => new Map(members.map(({ name, value }) => [name, value])),
-  ) as [Map<string, JsonNode>, Map<string, JsonNode>];
-  for (const name of new Set([...beforeFields.keys(), ...afterFields.keys()])) {
-    compare(beforeFields.get(name), afterFields.get(name), pointer(path, name), depth + 1, changes);
-  }
 }
 
 /** Compares two JSON scalars by exact value, ignoring number notation and string escapes. */

@@ -47,26 +47,21 @@ export function diffEntries(
   synthetic: MirrorChange['synthetic'],
 ): MirrorChange {
   const events: MirrorEvent[] = [];
-  const [old, current] = [before.range('', null, false), after.range('', null, false)];
-  let [oldItem, newItem] = [old.next(), current.next()];
-  while (oldItem.done !== true || newItem.done !== true) {
-    const order =
-      oldItem.done === true ? 1 : newItem.done === true ? -1 : compare(oldItem.value.name, newItem.value.name);
-    if (order < 0 && oldItem.done !== true) {
-      const { entry: previous } = oldItem.value;
-      events.push({ type: 'delete', key: previous.key, previous });
-    } else if (newItem.done !== true) {
-      const { entry } = newItem.value;
-      const previous = order === 0 && oldItem.done !== true ? oldItem.value.entry : null;
-      // Equal revisions imply equal values, even after a restore, because the backup shares the earlier history.
-      if (previous?.modRevision !== entry.modRevision) events.push({ type: 'put', key: entry.key, entry, previous });
+  const oldItems = before.range('', null, false);
+  let old = oldItems.next().value;
+  const deleteBelow = (end: string | null): void => {
+    for (; old !== undefined; old = oldItems.next().value) {
+      if (end !== null && old.name >= end) return;
+      events.push({ type: 'delete', key: old.entry.key, previous: old.entry });
     }
-    if (order <= 0) oldItem = old.next();
-    if (order >= 0) newItem = current.next();
+  };
+  for (const { entry, name } of after.range('', null, false)) {
+    deleteBelow(name);
+    const previous = old?.name === name ? old.entry : null;
+    if (previous !== null) old = oldItems.next().value;
+    // Equal revisions imply equal values, even after a restore, because the backup shares the earlier history.
+    if (previous?.modRevision !== entry.modRevision) events.push({ type: 'put', key: entry.key, entry, previous });
   }
+  deleteBelow(null);
   return { revision, events, synthetic, author: null, reason: null, wallTimeMs: null };
-}
-
-function compare(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }

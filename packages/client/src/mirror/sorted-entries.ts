@@ -39,7 +39,7 @@ export class SortedEntries {
   }
 
   /** Yields the items in [low, high). The range is open-ended if `high` is `null`. */
-  *range(low: string, high: string | null, reverse: boolean): Generator<Item, void, void> {
+  *range(low: string, high: string | null, reverse: boolean): Generator<Item, undefined, void> {
     const step = reverse ? -1 : 1;
     const { chunks } = this;
     const first = reverse && high === null ? chunks.length - 1 : findChunk(chunks, reverse ? (high ?? '') : low);
