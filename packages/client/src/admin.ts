@@ -84,27 +84,32 @@ export {
   unblockPrincipal,
 } from './admin/rules.ts';
 export {
+  clusterHealth,
+  inspectMember,
+  type MemberStatsOptions,
+  memberStats,
+  snapshotDeliveries,
+  watchStats,
+} from './admin/stats.ts';
+export { type AccessInfo, compileGrants, whoami } from './admin/whoami.ts';
+
+// The types and tables of the statistics.
+
+export {
   type Alarm,
   type AlarmDescription,
   type AlarmKind,
   alarmDescriptions,
   type ClientDetails,
   type ClusterHealth,
-  clusterHealth,
-  inspectMember,
   type MemberDetails,
   type MemberSample,
   type MemberStats,
-  type MemberStatsOptions,
-  memberStats,
   type SnapshotDelivery,
   type StatsSpan,
   type StatsUpdate,
-  snapshotDeliveries,
   statsSpans,
   type TermCause,
   type TermRecord,
   type Timings,
-  watchStats,
-} from './admin/stats.ts';
-export { type AccessInfo, compileGrants, whoami } from './admin/whoami.ts';
+} from '@conclave/protocol';

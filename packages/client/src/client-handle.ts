@@ -41,7 +41,7 @@ import { type Mirror, type MirrorOptions, openMirror } from './mirror/mirror.ts'
 import { openSession, type Session, type SessionCallOptions } from './session/session.ts';
 import { toValue } from './text.ts';
 import type { WatchBatch } from './watch/batch.ts';
-import { openWatch, runWatch, type Watcher, type WatchOptions, type WatchRun } from './watch/watcher.ts';
+import { openWatch, type Watcher, type WatchOptions, type WatchRun } from './watch/watcher.ts';
 
 interface Internals {
   readonly core: ClientCore;
@@ -133,7 +133,7 @@ export class ClientHandle implements Client {
   ): Watcher | WatchRun {
     if (options !== undefined) check('handle', handleOrOptions, callback);
     if (typeof handleOrOptions !== 'function') return openWatch(this.#core, this.#space, selector, handleOrOptions);
-    return runWatch(openWatch(this.#core, this.#space, selector, options ?? {}), handleOrOptions);
+    return openWatch(this.#core, this.#space, selector, options ?? {}).run(handleOrOptions);
   }
 
   async mirror(selectors: Selector | readonly Selector[], options: MirrorOptions = {}): Promise<Mirror> {

@@ -197,7 +197,6 @@ function defaultEndpoints(): readonly string[] {
 }
 
 function checkEndpoints(endpoints: readonly string[]): void {
-  check('endpoints', endpoints, array);
   if (endpoints.length === 0)
     throw new ConclaveError('INVALID_ARGUMENT', 'endpoints must have at least one URL, got none');
   for (const [i, endpoint] of endpoints.entries()) check(`endpoints[${i}]`, endpoint, memberUrl);

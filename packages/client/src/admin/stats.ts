@@ -21,25 +21,6 @@ import { asConclaveError, ConclaveError, clientClosedError } from '../error.ts';
 import type { LinkListener } from '../link/link.ts';
 import { whoami } from './whoami.ts';
 
-export {
-  type Alarm,
-  type AlarmDescription,
-  type AlarmKind,
-  alarmDescriptions,
-  type ClientDetails,
-  type ClusterHealth,
-  type MemberDetails,
-  type MemberSample,
-  type MemberStats,
-  type SnapshotDelivery,
-  type StatsSpan,
-  type StatsUpdate,
-  statsSpans,
-  type TermCause,
-  type TermRecord,
-  type Timings,
-} from '@conclave/protocol';
-
 export interface MemberOptions extends CallOptions {
   /** The member's ID. Default: the member that the client is connected to. */
   readonly member?: number;

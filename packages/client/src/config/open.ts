@@ -44,7 +44,7 @@ export async function openConfig<T>(
   check('schema', schema, standardSchema);
   checkOptions(options, configRules);
   const shape: Shape<T> = {
-    documents: [{ name, key: documentKey(name), schema, fallback: toFallback(options) }],
+    documents: [toSpec({ name, schema, default: options.default })],
     assemble: ([value]) => value as T,
     split: (value) => [value],
   };
@@ -68,19 +68,16 @@ export async function openConfigs<T>(
     throw new ConclaveError('INVALID_ARGUMENT', 'documents must have distinct names');
   }
   const shape: Shape<T> = {
-    documents: fields.map(([, document]): DocumentSpec => {
-      const { name, schema } = document;
-      return { name, key: documentKey(name), schema, fallback: toFallback(document) };
-    }),
+    documents: fields.map(([, document]) => toSpec(document)),
     assemble: (values) => Object.fromEntries(fields.map(([field], index) => [field, values[index]])) as T,
     split: (value) => fields.map(([field]) => (value as Partial<T> | null)?.[field as keyof T]),
   };
   return open(core, space, shape, options);
 }
 
-/** `undefined` means no default, because it is not a JSON value. */
-function toFallback({ default: value }: { readonly default?: unknown }): DocumentSpec['fallback'] {
-  return value === undefined ? null : { value };
+function toSpec({ default: value, name, schema }: ConfigDocument<unknown>): DocumentSpec {
+  // `undefined` means no default, because it is not a JSON value.
+  return { name, key: documentKey(name), schema, fallback: value === undefined ? null : { value } };
 }
 
 async function open<T>(

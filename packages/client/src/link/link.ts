@@ -160,13 +160,8 @@ export class Link {
     this.#options.credentials.close();
     this.#connection?.close();
     this.#connection = null;
-    this.#setState('closed', null);
-  }
-
-  #setState(state: ClientState, error: ConclaveError | null): void {
-    if (state === this.#state) return;
-    this.#state = state;
-    this.#options.stateChanged(state, error);
+    this.#state = 'closed';
+    this.#options.stateChanged('closed', null);
   }
 
   #connect(url: string, isMove = false): Connection {

@@ -48,13 +48,6 @@ export class KeepaliveLoop {
     return Math.min(...Array.from(this.#sessions, ({ ttlMs }) => ttlMs));
   }
 
-  /** When the next session expires unless it is renewed. Infinite if there is none. */
-  get earliestDeadlineMs(): number {
-    let atMs = Number.POSITIVE_INFINITY;
-    for (const { liveness } of this.#sessions) if (!liveness.hasEnded) atMs = Math.min(atMs, liveness.lease.deadlineMs);
-    return atMs;
-  }
-
   get #intervalMs(): number {
     return this.shortestTtlMs / keepalivesPerTtl;
   }

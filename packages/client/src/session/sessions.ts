@@ -47,8 +47,11 @@ export class Sessions implements LinkListener {
     return [...this.#sessions].flatMap(({ liveness }) => [...liveness.holds]);
   }
 
+  /** When the next session expires unless it is renewed. Infinite if there is none. */
   get earliestDeadlineMs(): number {
-    return this.#keepalives.earliestDeadlineMs;
+    let atMs = Number.POSITIVE_INFINITY;
+    for (const { liveness } of this.#sessions) if (!liveness.hasEnded) atMs = Math.min(atMs, liveness.lease.deadlineMs);
+    return atMs;
   }
 
   get shortestTtlMs(): number {

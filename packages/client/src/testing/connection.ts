@@ -60,7 +60,10 @@ export class Connection implements Socket {
   close(): void {
     if (this.#isClientClosed) return;
     this.#isClientClosed = true;
-    this.#toMember(() => this.#notifyMemberOfClose());
+    this.#toMember(() => {
+      this.#isMemberClosed = true;
+      this.#accepted?.closed();
+    });
   }
 
   /** Whether the client will receive no more events. */
@@ -72,21 +75,10 @@ export class Connection implements Socket {
     this.#isLost = true;
   }
 
-  /** Closes the connection as the operating system does when the client's process dies. */
-  processEnded(): void {
-    this.#isClientClosed = true;
-    this.#toMember(() => this.#notifyMemberOfClose());
-  }
-
   /** Resets the connection as the operating system does when the member's process dies. */
   memberEnded(): void {
     this.#isMemberClosed = true;
     this.#end('reset');
-  }
-
-  #notifyMemberOfClose(): void {
-    this.#isMemberClosed = true;
-    this.#accepted?.closed();
   }
 
   #end(reason: string): void {

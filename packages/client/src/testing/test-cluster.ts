@@ -125,7 +125,7 @@ export class TestCluster implements AsyncDisposable {
         return connection;
       },
       () => {
-        for (const connection of this.#connections) if (connection.process === virtual) connection.processEnded();
+        for (const connection of this.#connections) if (connection.process === virtual) connection.close();
       },
     );
     this.#processes.push(process);

@@ -173,12 +173,12 @@ export class WatchHandle implements Watcher {
     return this.#stream.buffer.next();
   }
 
-  async run(handle: (batch: WatchBatch) => void | Promise<void>): Promise<void> {
-    try {
-      await this.#stream.buffer.forEach(handle);
-    } finally {
-      await this.close();
-    }
+  run(handle: (batch: WatchBatch) => void | Promise<void>): WatchRun {
+    const close = (): Promise<void> => this.close();
+    const done = this.#stream.buffer.forEach(handle).finally(() => void close());
+    // Awaiting `done` is optional, so prevent an unhandled rejection.
+    done.catch(() => {});
+    return { done, close, [Symbol.asyncDispose]: close };
   }
 
   [Symbol.asyncIterator](): AsyncIterator<WatchBatch, void, void> {
@@ -200,14 +200,4 @@ export class WatchHandle implements Watcher {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close();
   }
-}
-
-export function runWatch(watcher: WatchHandle, handle: (batch: WatchBatch) => void | Promise<void>): WatchRun {
-  const done = watcher.run(handle);
-  // Awaiting `done` is optional, so prevent an unhandled rejection.
-  done.catch(() => {});
-  const close = async (): Promise<void> => {
-    await watcher.close();
-  };
-  return { done, close, [Symbol.asyncDispose]: close };
 }
