@@ -15,6 +15,6 @@ test('the README example works', async (context) => {
   const changes = [{ key: bytes('a'), value: bytes('1') }];
   await storage.state.checkpoint({ position: position(3, 1), configuration: founders, digest: bytes('d'), changes });
   assert.deepEqual(new Uint8Array(storage.state.get(bytes('a'))!), bytes('1'));
-  for await (const batch of storage.state.scan({ from: bytes('a') })) assert.equal(batch.length, 1);
+  for await (const batch of storage.state.scan()) assert.equal(batch.length, 1);
   await storage.close();
 });

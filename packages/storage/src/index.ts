@@ -24,7 +24,6 @@ export {
   type Identity,
   type LogStore,
   type RecoveredLog,
-  type ScanRange,
   type ScrubOptions,
   type SnapshotExport,
   type SnapshotStaging,

@@ -21,7 +21,8 @@ import { AnchorFile } from './log/anchor.ts';
 import { LevelLog } from './log/level-log.ts';
 import { readMeta, verifyLog } from './log/read.ts';
 import { assertSameOwner, checkAgainstAnchor, reconcile } from './recovery.ts';
-import { LevelSnapshots } from './snapshot/level-snapshots.ts';
+import { levelBackend } from './snapshot/level-snapshots.ts';
+import { Snapshots } from './snapshot/snapshots.ts';
 import { type CheckpointRecord, decodeCheckpoint } from './state/checkpoint-record.ts';
 import { checkpointKey } from './state/keys.ts';
 import { LevelState } from './state/level-state.ts';
@@ -110,11 +111,7 @@ async function open(
   notes.push(...(await removeUnusedStates(layout, basename(state.directory))));
 
   const lowSpaceBytes = options.lowSpaceBytes ?? defaultLowSpaceBytes;
-  const snapshots = new LevelSnapshots(
-    { layout, member, lowSpaceBytes },
-    new LevelState(stateLevel, record),
-    meta.stateGeneration,
-  );
+  const snapshots = new Snapshots(levelBackend({ layout, member, lowSpaceBytes }), new LevelState(stateLevel, record));
   const storage = new LevelStorage({
     layout,
     member,
@@ -234,7 +231,7 @@ interface LevelStorageParts {
   readonly layout: Layout;
   readonly member: StoreIdentity;
   readonly log: LevelLog;
-  readonly snapshots: LevelSnapshots;
+  readonly snapshots: Snapshots<LevelState>;
   readonly notes: readonly string[];
   readonly reserveBytes: number;
   readonly lowSpaceBytes: number;
@@ -247,7 +244,7 @@ class LevelStorage implements Storage {
   readonly identity: Identity;
   readonly storeUuid: string;
   readonly log: LevelLog;
-  readonly snapshots: LevelSnapshots;
+  readonly snapshots: Snapshots<LevelState>;
   readonly notes: readonly string[];
   readonly #parts: LevelStorageParts;
   #reserveIntact: boolean;

@@ -81,17 +81,6 @@ export interface StateRecord {
   readonly value: Uint8Array;
 }
 
-export interface ScanRange {
-  /** Inclusive lower bound. */
-  readonly from?: Uint8Array;
-  /** Exclusive upper bound. */
-  readonly to?: Uint8Array;
-  /** Scans in descending key order. */
-  readonly reverse?: boolean;
-  /** Maximum number of records across all batches. */
-  readonly limit?: number;
-}
-
 export interface ScrubOptions {
   readonly signal: AbortSignal;
   /** Throttles the scrub. Awaited every few hundred kilobytes with the number of records verified so far. */
@@ -112,7 +101,7 @@ export interface StateStore {
   get(key: Uint8Array): Uint8Array | null;
 
   /** Yields bounded batches in key order, from a consistent view taken when the first batch is requested. */
-  scan(range?: ScanRange): AsyncIterable<readonly StateRecord[]>;
+  scan(): AsyncIterable<readonly StateRecord[]>;
 
   /** Reads and verifies every record. Rejects with the signal's reason when aborted. */
   scrub(options: ScrubOptions): Promise<{ readonly records: number; readonly bytes: number }>;

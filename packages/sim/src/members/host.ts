@@ -382,7 +382,7 @@ export class MemberHost {
         return state.checkpoint(next);
       },
       get: (key) => state.get(key),
-      scan: (range) => state.scan(range),
+      scan: () => state.scan(),
       scrub: async (options) => state.scrub(options),
     };
   }

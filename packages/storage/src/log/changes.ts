@@ -213,15 +213,15 @@ export function withPeerStore(
 }
 
 /** The log's interface to the state store, for compaction and for switching to a snapshot. */
-export interface StateSwitch {
+export interface StateSwitch<State> {
   /** Position of the last durable checkpoint. The log is never compacted past it. */
   readonly checkpointed: LogPosition | null;
 
   /**
-   * Reserves the staged snapshot so that it can no longer be aborted or replaced, and returns its generation. Throws
+   * Reserves the staged snapshot so that it can no longer be aborted or replaced, and returns its state. Throws
    * `misuse` unless the staging is finished and matches `snapshot`.
    */
-  claim(snapshot: SnapshotMeta): number;
+  claim(snapshot: SnapshotMeta): State;
 
   /** Makes the claimed snapshot the current state. Called once the switch is durable in the log. */
   adopt(): void;

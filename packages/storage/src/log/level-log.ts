@@ -4,6 +4,7 @@ import { isMemberId, isUuid } from '../identity.ts';
 import type { Level } from '../leveldb/open-level.ts';
 import { SpaceReclaimer } from '../leveldb/space-reclaimer.ts';
 import { SerialQueue } from '../serial-queue.ts';
+import type { StateGeneration } from '../snapshot/snapshots.ts';
 import type { LogStore, RecoveredLog } from '../storage.ts';
 import { asStorageError, assertUse, Poison, StorageError } from '../storage-error.ts';
 import type { AnchorFile } from './anchor.ts';
@@ -26,7 +27,7 @@ export interface LevelLogParts {
   readonly recovered: RecoveredLog;
   /** First index of each stored record. */
   readonly firstIndexes: readonly Index[];
-  readonly stateSwitch: StateSwitch;
+  readonly stateSwitch: StateSwitch<StateGeneration>;
 }
 
 /** The Raft log in LevelDB, together with its anchor. */
@@ -34,7 +35,7 @@ export class LevelLog implements LogStore {
   readonly recovered: RecoveredLog;
   readonly #level: Level;
   readonly #anchor: AnchorFile;
-  readonly #stateSwitch: StateSwitch;
+  readonly #stateSwitch: StateSwitch<StateGeneration>;
   readonly #records: RecordIndex;
   readonly #reclaimer: SpaceReclaimer;
   readonly #queue = new SerialQueue();
@@ -73,7 +74,7 @@ export class LevelLog implements LogStore {
     assertUse(!this.#persisting, 'another persist is in flight');
     const write = mergeJobs(this.#head, this.#stateSwitch.checkpointed, jobs);
     // This must be the last check: a claimed snapshot can no longer be aborted.
-    const generation = write.snapshot === null ? null : this.#stateSwitch.claim(write.snapshot);
+    const generation = write.snapshot === null ? null : this.#stateSwitch.claim(write.snapshot).generation;
     this.#persisting = true;
     const done = this.#queue.run(async () => this.#poison.guard('the log', async () => this.#write(write, generation)));
     if (removesEntries(this.#head, write)) this.#truncating = done.catch(() => undefined);

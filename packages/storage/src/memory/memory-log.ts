@@ -5,23 +5,19 @@ import { SerialQueue } from '../serial-queue.ts';
 import type { LogStore, RecoveredLog } from '../storage.ts';
 import { assertUse, Poison, StorageError } from '../storage-error.ts';
 import type { MemoryDisk, StateImage } from './memory-disk.ts';
-
-/** Also exposes the claimed state, which the log installs in the disk image. */
-export interface MemoryStateSwitch extends StateSwitch {
-  readonly claimed: StateImage | null;
-}
+import type { MemoryState } from './memory-state.ts';
 
 export class MemoryLog implements LogStore {
   readonly recovered: RecoveredLog;
   readonly #disk: MemoryDisk;
   readonly #alive: () => boolean;
-  readonly #stateSwitch: MemoryStateSwitch;
+  readonly #stateSwitch: StateSwitch<MemoryState>;
   readonly #queue = new SerialQueue();
   readonly #poison = new Poison();
   #head: LogHead;
   #persisting = false;
 
-  constructor(disk: MemoryDisk, alive: () => boolean, recovered: RecoveredLog, stateSwitch: MemoryStateSwitch) {
+  constructor(disk: MemoryDisk, alive: () => boolean, recovered: RecoveredLog, stateSwitch: StateSwitch<MemoryState>) {
     this.#disk = disk;
     this.#stateSwitch = stateSwitch;
     this.#alive = alive;
@@ -41,8 +37,7 @@ export class MemoryLog implements LogStore {
     this.#assertOpen();
     assertUse(!this.#persisting, 'another persist is in flight');
     const write = mergeJobs(this.#head, this.#stateSwitch.checkpointed, jobs);
-    if (write.snapshot !== null) this.#stateSwitch.claim(write.snapshot);
-    const state = write.snapshot === null ? null : this.#stateSwitch.claimed;
+    const state = write.snapshot === null ? null : this.#stateSwitch.claim(write.snapshot).image;
     this.#persisting = true;
     try {
       await this.#queue.run(async () => {

@@ -1,25 +1,18 @@
 import { scanBatchBytes, scanBatchRecords } from '../bounds.ts';
 import { SerialQueue } from '../serial-queue.ts';
+import type { CheckpointView, StateGeneration } from '../snapshot/snapshots.ts';
 import { assertCheckpoint } from '../state/checkpoint-rules.ts';
-import {
-  type Checkpoint,
-  type ScanRange,
-  type ScrubOptions,
-  type StateChange,
-  type StateRecord,
-  type StateStore,
-} from '../storage.ts';
+import { type Checkpoint, compareBytes, type ScrubOptions, type StateChange, type StateRecord } from '../storage.ts';
 import { assertUse, Poison, StorageError } from '../storage-error.ts';
 import { fromBinaryString, type MemoryDisk, type StateImage, toBinaryString } from './memory-disk.ts';
 
-export interface StateView {
-  readonly checkpoint: Checkpoint;
-  readonly records: readonly StateRecord[];
-}
+/** Records per read of an export. Small, so that a chunk spans several reads as it does with LevelDB. */
+const recordsPerRead = 64;
 
-export class MemoryState implements StateStore {
+export class MemoryState implements StateGeneration {
+  /** @internal */
+  readonly image: StateImage;
   readonly #disk: MemoryDisk;
-  readonly #image: StateImage;
   readonly #alive: () => boolean;
   readonly #queue = new SerialQueue();
   readonly #poison = new Poison();
@@ -29,9 +22,13 @@ export class MemoryState implements StateStore {
 
   constructor(disk: MemoryDisk, image: StateImage, alive: () => boolean) {
     this.#disk = disk;
-    this.#image = image;
+    this.image = image;
     this.#alive = alive;
     this.#checkpointed = image.checkpoint;
+  }
+
+  get generation(): number {
+    return this.image.generation;
   }
 
   get checkpointed(): Checkpoint | null {
@@ -39,14 +36,14 @@ export class MemoryState implements StateStore {
   }
 
   async checkpoint(next: Checkpoint & { readonly changes: readonly StateChange[] }): Promise<void> {
-    this.assertOpen();
+    this.#assertOpen();
     assertUse(!this.#writing, 'another checkpoint is in flight');
     assertCheckpoint(this.#checkpointed, next);
     const { position, configuration, digest } = next;
     const checkpoint = { position, configuration, digest: digest.slice() };
     // Copy the bytes, as a real disk would.
     const changes = next.changes.map(({ key, value }) => [toBinaryString(key), value?.slice() ?? null] as const);
-    const state = this.#image;
+    const state = this.image;
     const apply = (): void => {
       for (const [key, value] of changes) {
         if (value === null) state.records.delete(key);
@@ -66,20 +63,20 @@ export class MemoryState implements StateStore {
   }
 
   get(key: Uint8Array): Uint8Array | null {
-    this.assertOpen();
-    return this.#image.records.get(toBinaryString(key)) ?? null;
+    this.#assertOpen();
+    return this.image.records.get(toBinaryString(key)) ?? null;
   }
 
-  async *scan(range: ScanRange = {}): AsyncGenerator<readonly StateRecord[], void, void> {
-    this.assertOpen();
+  async *scan(): AsyncGenerator<readonly StateRecord[], void, void> {
+    this.#assertOpen();
     let batch: StateRecord[] = [];
     let bytes = 0;
-    for (const record of this.#snapshot(range)) {
+    for (const record of this.#sortedRecords()) {
       batch.push(record);
       bytes += record.key.length + record.value.length;
       if (batch.length < scanBatchRecords && bytes < scanBatchBytes) continue;
       yield batch;
-      this.assertOpen();
+      this.#assertOpen();
       batch = [];
       bytes = 0;
     }
@@ -100,40 +97,56 @@ export class MemoryState implements StateStore {
     return totals;
   }
 
-  /** Returns the last checkpoint and its records, for a snapshot export. */
-  async view(): Promise<StateView> {
-    this.assertOpen();
+  async view(): Promise<CheckpointView> {
+    this.#assertOpen();
     return this.#queue.run(async () => {
-      this.assertOpen();
+      this.#assertOpen();
       const checkpoint = this.#checkpointed;
       assertUse(checkpoint !== null, 'cannot export a snapshot before the first checkpoint');
-      return { checkpoint, records: this.#snapshot({}) };
+      const records = this.#sortedRecords();
+      const source = {
+        read: async (from: Uint8Array) => {
+          this.#assertOpen();
+          const start = indexOf(records, from);
+          return records.slice(start, start + recordsPerRead);
+        },
+        sizeFrom: async (key: Uint8Array) => sizeOf(records.slice(indexOf(records, key))),
+        release: async () => undefined,
+      };
+      return { checkpoint, source, bytes: sizeOf(records) };
     });
   }
 
-  /** Called when a received snapshot replaces this state. */
-  close(): void {
+  async close(): Promise<void> {
     this.#closed = true;
-  }
-
-  async idle(): Promise<void> {
     await this.#queue.idle();
   }
 
   /** Sorted on demand: a simulated state is small. */
-  #snapshot({ from, to, reverse, limit }: ScanRange): StateRecord[] {
-    const low = from === undefined ? '' : toBinaryString(from);
-    const high = to === undefined ? null : toBinaryString(to);
-    const inRange = [...this.#image.records]
-      .filter(([key]) => key >= low && (high === null || key < high))
-      .toSorted(([a], [b]) => (a < b ? -1 : 1));
-    if (reverse === true) inRange.reverse();
-    return inRange.slice(0, limit ?? inRange.length).map(([key, value]) => ({ key: fromBinaryString(key), value }));
+  #sortedRecords(): StateRecord[] {
+    return [...this.image.records]
+      .toSorted(([a], [b]) => (a < b ? -1 : 1))
+      .map(([key, value]) => ({ key: fromBinaryString(key), value }));
   }
 
-  /** Throws `closed`, or the error that poisoned this store. */
-  assertOpen(): void {
+  #assertOpen(): void {
     if (this.#closed || !this.#alive()) throw new StorageError('closed', 'The state is closed');
     this.#poison.check();
   }
+}
+
+/** Returns the position of the first record at or after `from`. The records must be sorted. */
+function indexOf(records: readonly StateRecord[], from: Uint8Array): number {
+  let low = 0;
+  let high = records.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (compareBytes(records[middle]!.key, from) < 0) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+function sizeOf(records: readonly StateRecord[]): number {
+  return records.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
 }

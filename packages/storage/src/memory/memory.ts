@@ -3,12 +3,13 @@ import { assertIdentity, describeIdentity, isUuid, sameIdentity } from '../ident
 import { runsWith } from '../log/changes.ts';
 import { initialVotingState } from '../log/voting-state.ts';
 import { checkAgainstAnchor, reconcile } from '../recovery.ts';
+import { Snapshots } from '../snapshot/snapshots.ts';
 import type { Identity, Space, Storage } from '../storage.ts';
 import { assertUse, StorageError } from '../storage-error.ts';
 import type { MemoryDisk } from './memory-disk.ts';
 import { MemoryLog } from './memory-log.ts';
-import { MemorySnapshots } from './memory-snapshots.ts';
-import type { MemoryState } from './memory-state.ts';
+import { memoryBackend } from './memory-snapshots.ts';
+import { MemoryState } from './memory-state.ts';
 
 export { type Cut, MemoryDisk, type MemoryDiskOptions, type PendingWrite, type StoreName } from './memory-disk.ts';
 
@@ -69,7 +70,7 @@ class MemoryStorage implements Storage {
   readonly identity: Identity;
   readonly storeUuid: string;
   readonly log: MemoryLog;
-  readonly snapshots: MemorySnapshots;
+  readonly snapshots: Snapshots<MemoryState>;
   readonly notes: readonly string[] = [];
   readonly #disk: MemoryDisk;
   readonly #release: () => void;
@@ -84,7 +85,7 @@ class MemoryStorage implements Storage {
     this.#release = hold.release;
     this.#processAlive = hold.alive;
     const alive = (): boolean => !this.#closed && hold.alive();
-    this.snapshots = new MemorySnapshots(disk, alive);
+    this.snapshots = new Snapshots(memoryBackend(disk, alive), new MemoryState(disk, disk.image.state, alive));
     this.log = new MemoryLog(disk, alive, recovered, this.snapshots);
   }
 
@@ -106,7 +107,7 @@ class MemoryStorage implements Storage {
     // After a crash, pending writes never settle and the disk is already unlocked.
     if (!this.#processAlive()) return;
     await this.log.idle();
-    await this.state.idle();
+    await this.snapshots.close();
     this.#release();
   }
 }

@@ -1,128 +1,129 @@
 import { randomUUID } from 'node:crypto';
-import { rm } from 'node:fs/promises';
-import type { LogPosition, SnapshotMeta } from '@conclave/core';
+import { mkdir, rm } from 'node:fs/promises';
+import type { SnapshotMeta } from '@conclave/core';
 import { crc32 } from '@node-rs/crc32';
-import { maxSnapshotExports } from '../bounds.ts';
+import { stagingBatchBytes, stagingSpaceCheckBytes } from '../bounds.ts';
+import { directoryMode, syncDirectory } from '../directory/file-system.ts';
 import { type Layout, type StoreIdentity, stateDatabase } from '../directory/layout.ts';
-import type { StateSwitch } from '../log/changes.ts';
-import { SerialQueue } from '../serial-queue.ts';
+import { freeBytes } from '../directory/reserve.ts';
+import { createLevel, type Level, staggerWriteBuffer } from '../leveldb/open-level.ts';
+import { encodeCheckpoint } from '../state/checkpoint-record.ts';
+import { frameSeed, frameValue } from '../state/frame.ts';
+import { checkpointKey, dataKey } from '../state/keys.ts';
 import { LevelState } from '../state/level-state.ts';
-import type { SnapshotExport, SnapshotStore } from '../storage.ts';
-import { assertUse } from '../storage-error.ts';
-import { assertSnapshotId, sameSnapshot } from './chunk.ts';
-import { ChunkedExport } from './chunked-export.ts';
-import { type ClaimedState, LevelStaging } from './level-staging.ts';
+import type { Checkpoint, StateRecord } from '../storage.ts';
+import { asStorageError, StorageError } from '../storage-error.ts';
+import type { SnapshotBackend } from './snapshots.ts';
+import type { RecordSink } from './staging.ts';
 
-export interface LevelSnapshotsOptions {
+interface BackendOptions {
   readonly layout: Layout;
   readonly member: StoreIdentity;
+  /** Free space that a snapshot must leave for the log. */
   readonly lowSpaceBytes: number;
 }
 
-/** Owns the current state, its exports, and the incoming snapshot that will replace it. */
-export class LevelSnapshots implements SnapshotStore, StateSwitch {
-  readonly #options: LevelSnapshotsOptions;
-  readonly #exports = new Set<SnapshotExport>();
-  #pendingExports = 0;
-  #state: LevelState;
-  #generation: number;
-  #staging: LevelStaging | null = null;
-  readonly #stagingQueue = new SerialQueue();
-  /** The snapshot that the log is switching to. */
-  #claimed: (ClaimedState & { readonly generation: number }) | null = null;
-  /** Deletion of the previous generation. If it fails, the next open cleans up. */
-  #retiring: Promise<void> = Promise.resolve();
+interface SinkOptions extends BackendOptions {
+  readonly meta: SnapshotMeta;
+  readonly generation: number;
+}
 
-  constructor(options: LevelSnapshotsOptions, state: LevelState, generation: number) {
+/** Keeps each generation of the state in its own LevelDB directory. */
+export function levelBackend(options: BackendOptions): SnapshotBackend<LevelState> {
+  return {
+    clusterId: options.member.clusterId,
+    crc32,
+    stamp: () => ({ id: randomUUID(), savedAtMs: Date.now() }),
+    create: async (generation, meta) => LevelSink.create({ ...options, generation, meta }),
+    remove: async (generation) => removeGeneration(options.layout, generation),
+  };
+}
+
+class LevelSink implements RecordSink<LevelState> {
+  readonly #options: SinkOptions;
+  readonly #level: Level;
+  readonly #seed: number;
+  #batch: ReturnType<Level['batch']> | null = null;
+  #batchBytes = 0;
+  #bytesSinceSpaceCheck = 0;
+
+  private constructor(options: SinkOptions, level: Level) {
     this.#options = options;
-    this.#state = state;
-    this.#generation = generation;
+    this.#level = level;
+    this.#seed = frameSeed(options.member.storeUuid, options.generation);
   }
 
-  get state(): LevelState {
-    return this.#state;
-  }
-
-  get checkpointed(): LogPosition | null {
-    return this.#state.checkpointed?.position ?? null;
-  }
-
-  get exports(): readonly SnapshotExport[] {
-    return [...this.#exports];
-  }
-
-  get staging(): LevelStaging | null {
-    return this.#staging?.aborted === false ? this.#staging : null;
-  }
-
-  async export(): Promise<SnapshotExport> {
-    assertUse(
-      this.#exports.size + this.#pendingExports < maxSnapshotExports,
-      `cannot export more than ${maxSnapshotExports} snapshots at a time`,
-    );
-    this.#pendingExports++;
+  static async create(options: SinkOptions): Promise<LevelSink> {
+    const { generation, layout, member } = options;
+    const state = stateDatabase(layout, generation);
     try {
-      const { checkpoint, source, bytes } = await this.#state.view();
-      const { position, configuration, digest } = checkpoint;
-      const meta: SnapshotMeta = { id: randomUUID(), position, configuration };
-      const head = { clusterId: this.#options.member.clusterId, meta, digest, bytes, savedAtMs: Date.now() };
-      const exported: SnapshotExport = new ChunkedExport(head, source, crc32, () => this.#exports.delete(exported));
-      this.#exports.add(exported);
-      return exported;
-    } finally {
-      this.#pendingExports--;
+      await assertEnoughSpace(options, 0);
+      // An earlier abort may have failed to delete it.
+      await removeGeneration(layout, generation);
+      await mkdir(state.directory, { mode: directoryMode });
+      return new LevelSink(options, await createLevel(staggerWriteBuffer(state, member.memberId)));
+    } catch (error) {
+      await removeGeneration(layout, generation);
+      throw asStorageError(error, `Preparing ${state.name}/ for a snapshot failed`);
     }
   }
 
-  async stage(meta: SnapshotMeta): Promise<LevelStaging> {
-    assertSnapshotId(meta.id);
-    return this.#stagingQueue.run(async () => {
-      await this.#staging?.abort();
-      assertUse(this.#claimed === null, 'cannot stage a snapshot while the log switches to another');
-      this.#staging = null;
-      await this.#retiring;
-      this.#staging = await LevelStaging.begin({ ...this.#options, meta, generation: this.#generation + 1 });
-      return this.#staging;
-    });
+  async expect(bytes: number): Promise<void> {
+    await assertEnoughSpace(this.#options, bytes);
   }
 
-  claim(snapshot: SnapshotMeta): number {
-    const staging = this.#staging;
-    assertUse(
-      staging?.finished === true && sameSnapshot(staging.meta, snapshot),
-      `cannot switch to snapshot ${snapshot.id}, no finished staging matches it`,
-    );
-    this.#claimed = { generation: staging.generation, ...staging.claim() };
-    return staging.generation;
+  async add(records: readonly StateRecord[], chunkBytes: number): Promise<void> {
+    for (const { key, value } of records) this.#put(dataKey(key), frameValue(key, value, this.#seed));
+    if (this.#batchBytes >= stagingBatchBytes) await this.#flush();
+    this.#bytesSinceSpaceCheck += chunkBytes;
+    if (this.#bytesSinceSpaceCheck < stagingSpaceCheckBytes) return;
+    this.#bytesSinceSpaceCheck = 0;
+    await assertEnoughSpace(this.#options, 0);
   }
 
-  adopt(): void {
-    assertUse(this.#claimed !== null, 'no snapshot was claimed');
-    const { generation, level, record } = this.#claimed;
-    const old = { state: this.#state, directory: stateDatabase(this.#options.layout, this.#generation).directory };
-    this.#claimed = null;
-    this.#staging = null;
-    this.#generation = generation;
-    this.#state = new LevelState(level, record);
-    this.#retiring = this.#retire(old.state, old.directory).catch(() => undefined);
+  async finish(checkpoint: Checkpoint): Promise<LevelState> {
+    const { generation, layout, member } = this.#options;
+    const record = { storeUuid: member.storeUuid, generation, checkpoint };
+    // The checkpoint record goes in the last batch, so its presence proves that the state is complete.
+    this.#put(checkpointKey, encodeCheckpoint(record));
+    await this.#flush();
+    await syncDirectory(this.#level.location);
+    await syncDirectory(layout.directory);
+    return new LevelState(this.#level, record);
   }
 
-  async close(): Promise<void> {
-    for (const exported of this.#exports) await exported.release();
-    try {
-      await this.#stagingQueue.run(async () => this.#staging?.abort());
-      // A leftover claim means that the log write failed. Keep both generations: the next open picks the current one.
-      await this.#claimed?.level.close();
-    } finally {
-      await this.#retiring;
-      await this.#state.close();
-    }
+  async discard(): Promise<void> {
+    await this.#level.close();
+    await removeGeneration(this.#options.layout, this.#options.generation);
   }
 
-  async #retire(state: LevelState, directory: string): Promise<void> {
-    const closed = state.close();
-    for (const exported of this.#exports) await exported.release();
-    await closed;
-    await rm(directory, { recursive: true, force: true });
+  /** Adds to the current batch. */
+  #put(key: Buffer, value: Buffer): void {
+    this.#batch ??= this.#level.batch();
+    this.#batch.put(key, value);
+    this.#batchBytes += key.length + value.length;
   }
+
+  async #flush(): Promise<void> {
+    const batch = this.#batch;
+    if (batch === null) return;
+    this.#batch = null;
+    this.#batchBytes = 0;
+    // `write` also closes the batch.
+    await batch.write({ sync: true });
+  }
+}
+
+async function removeGeneration(layout: Layout, generation: number): Promise<void> {
+  await rm(stateDatabase(layout, generation).directory, { recursive: true, force: true });
+}
+
+async function assertEnoughSpace({ layout, lowSpaceBytes, meta }: SinkOptions, bytes: number): Promise<void> {
+  const free = await freeBytes(layout.directory);
+  if (free - bytes >= lowSpaceBytes) return;
+  throw new StorageError(
+    'no-space',
+    `Not enough space for snapshot ${meta.id}${bytes > 0 ? ` of about ${bytes} bytes` : ''}: ${free} bytes are free, and ` +
+      `${lowSpaceBytes} are kept for the log`,
+  );
 }

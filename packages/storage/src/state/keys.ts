@@ -21,7 +21,7 @@ export function stripPrefix(stored: Uint8Array): Uint8Array {
   return stored.subarray(1);
 }
 
-/** Maps a range of record keys to LevelDB keys. */
-export function storedRange(from: Uint8Array = new Uint8Array(0), to?: Uint8Array): { gte: Buffer; lt: Buffer } {
-  return { gte: dataKey(from), lt: to === undefined ? Buffer.of(recordPrefix + 1) : dataKey(to) };
+/** Returns the range of LevelDB keys that holds the records at or after a key. */
+export function storedRange(from: Uint8Array): { gte: Buffer; lt: Buffer } {
+  return { gte: dataKey(from), lt: Buffer.of(recordPrefix + 1) };
 }

@@ -1,35 +1,21 @@
 import { basename } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import {
-  checkpointSliceBytes,
-  checkpointSliceRecords,
-  scanBatchBytes,
-  scanBatchRecords,
-  stateGarbageBytes,
-} from '../bounds.ts';
+import { checkpointSliceBytes, checkpointSliceRecords, stateGarbageBytes } from '../bounds.ts';
 import { scrubTables } from '../leveldb/inspect.ts';
 import type { Level } from '../leveldb/open-level.ts';
 import { SpaceReclaimer } from '../leveldb/space-reclaimer.ts';
 import { SerialQueue } from '../serial-queue.ts';
-import type { Checkpoint, ScanRange, ScrubOptions, StateChange, StateRecord, StateStore } from '../storage.ts';
+import type { CheckpointView, StateGeneration } from '../snapshot/snapshots.ts';
+import type { Checkpoint, ScrubOptions, StateChange, StateRecord } from '../storage.ts';
 import { assertUse, Poison, StorageError } from '../storage-error.ts';
 import { type CheckpointRecord, encodeCheckpoint } from './checkpoint-record.ts';
 import { assertCheckpoint } from './checkpoint-rules.ts';
 import { frameSeed, frameValue, throwReadError, verifyValue } from './frame.ts';
 import { checkpointKey, dataKey } from './keys.ts';
-import { LevelRecordSource, StateView } from './state-view.ts';
-
-const scanSize = { records: scanBatchRecords, bytes: scanBatchBytes };
-
-export interface CheckpointView {
-  readonly checkpoint: Checkpoint;
-  readonly source: LevelRecordSource;
-  /** Estimated size of the records. */
-  readonly bytes: number;
-}
+import { StateView } from './state-view.ts';
 
 /** The state machine's records in LevelDB. */
-export class LevelState implements StateStore {
+export class LevelState implements StateGeneration {
   readonly #level: Level;
   readonly #seed: number;
   readonly #reclaimer: SpaceReclaimer;
@@ -44,6 +30,10 @@ export class LevelState implements StateStore {
     this.#seed = frameSeed(record.storeUuid, record.generation);
     this.#reclaimer = new SpaceReclaimer(level, stateGarbageBytes);
     this.#record = record;
+  }
+
+  get generation(): number {
+    return this.#record.generation;
   }
 
   get checkpointed(): Checkpoint | null {
@@ -79,8 +69,8 @@ export class LevelState implements StateStore {
     }
   }
 
-  async *scan(range: ScanRange = {}): AsyncGenerator<readonly StateRecord[], void, void> {
-    yield* this.#scan(range, true);
+  async *scan(): AsyncGenerator<readonly StateRecord[], void, void> {
+    yield* this.#scan(true);
   }
 
   async scrub({ signal, pace }: ScrubOptions): Promise<{ readonly records: number; readonly bytes: number }> {
@@ -94,7 +84,7 @@ export class LevelState implements StateStore {
     const damage = await scrubTables(this.#level.location, basename(this.#level.location), pause);
     if (damage !== null) throw new StorageError('corrupt', `The state is damaged: ${damage}`);
     // Bypass LevelDB's cache, so that the scrub does not evict data in use.
-    for await (const batch of this.#scan({}, false)) {
+    for await (const batch of this.#scan(false)) {
       for (const { key, value } of batch) {
         totals.records++;
         totals.bytes += key.length + value.length;
@@ -104,14 +94,13 @@ export class LevelState implements StateStore {
     return totals;
   }
 
-  /** Returns the last checkpoint and a view of its records, for a snapshot export. */
   async view(): Promise<CheckpointView> {
     this.#assertOpen();
     // Queued, so that the view is taken between two checkpoints.
     return this.#queue.run(async () => {
       this.#assertOpen();
       assertUse(this.checkpointed !== null, 'cannot export a snapshot before the first checkpoint');
-      const source = new LevelRecordSource(this.#openView(false));
+      const source = this.#openView(false);
       return { checkpoint: this.checkpointed, source, bytes: await source.sizeFrom(new Uint8Array(0)) };
     });
   }
@@ -163,12 +152,11 @@ export class LevelState implements StateStore {
     return new StateView(this.#level, { seed: this.#seed, fillCache, reclaimer: this.#reclaimer });
   }
 
-  async *#scan(range: ScanRange, fillCache: boolean): AsyncGenerator<readonly StateRecord[], void, void> {
+  async *#scan(fillCache: boolean): AsyncGenerator<readonly StateRecord[], void, void> {
     this.#assertOpen();
     const view = this.#openView(fillCache);
     try {
-      // Reading ahead overlaps disk reads with the caller's work, which speeds up startup.
-      for await (const batch of view.scan(range, scanSize, true)) {
+      for await (const batch of view.scan()) {
         yield batch;
         this.#assertOpen();
       }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { scanBatchBytes, scanBatchRecords } from '../../src/bounds.ts';
-import type { ScanRange, StateChange } from '../../src/storage.ts';
+import type { StateChange } from '../../src/storage.ts';
 import { bytes, entries, founders, hasCode, index, job, position, text } from './fixtures.ts';
 import type { Harness, Implementation } from './harness.ts';
 
@@ -17,14 +17,13 @@ export function stateTests(implementation: Implementation, harness: () => Harnes
     changes: readonly StateChange[],
     digest = bytes(`digest ${appliedIndex}`),
   ) => state().checkpoint({ position: position(appliedIndex, 1), configuration: founders, digest, changes });
-  const scan = async (range?: ScanRange) => {
+  const scan = async () => {
     const lines: string[] = [];
-    for await (const batch of state().scan(range)) {
+    for await (const batch of state().scan()) {
       lines.push(...batch.map(({ key, value }) => `${text(key)}=${text(value)}`));
     }
     return lines;
   };
-  const scanValues = async (range?: ScanRange) => valuesOf(await scan(range));
   /** Needed before a reopen, which treats a checkpoint past the end of the log as data loss. */
   const fillLog = async (to: number) => harness().storage.log.persist([job({ term: 1, entries: entries(1, to, 1) })]);
 
@@ -66,20 +65,13 @@ export function stateTests(implementation: Implementation, harness: () => Harnes
     assert.equal(harness().storage.log.recovered.hardState.commit, 7);
   });
 
-  test('a scan is in byte order and honors its range, direction and limit', async () => {
+  test('a scan is in byte order', async () => {
     await checkpoint(0, [
       ...puts({ a: '1', ab: '2', b: '3', c: '4', '': '0' }),
       { key: Uint8Array.of(0xff, 0), value: bytes('6') },
       { key: Uint8Array.of(0x80), value: bytes('5') },
     ]);
-    assert.equal(await scanValues(), '0123456');
-    assert.equal(await scanValues({ reverse: true }), '6543210');
-    assert.equal(await scanValues({ from: bytes('ab') }), '23456');
-    assert.equal(await scanValues({ to: bytes('b') }), '012');
-    assert.equal(await scanValues({ from: bytes('a'), to: bytes('c') }), '123');
-    assert.equal(await scanValues({ from: bytes('a'), to: bytes('c'), reverse: true, limit: 2 }), '32');
-    assert.equal(await scanValues({ limit: 0 }), '');
-    assert.equal(await scanValues({ from: bytes('c'), to: bytes('a') }), '');
+    assert.equal(valuesOf(await scan()), '0123456');
   });
 
   test('a scan comes in bounded batches', async () => {
