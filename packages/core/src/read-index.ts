@@ -1,5 +1,4 @@
 import { heartbeat } from './leader.ts';
-import { holdsLease } from './lease.ts';
 import type { ReadIndexRequest, ReadIndexResponse, ReadSequence } from './message.ts';
 import { leadingQuorum, reachedByQuorum } from './quorum.ts';
 import { type Raft, send } from './raft.ts';
@@ -46,6 +45,32 @@ function startRound(raft: Raft): void {
   if (reads.rounds.length >= options.maxReadRounds) return;
   reads.startRound(sendRound(raft), log.committed);
   confirmRounds(raft);
+}
+
+/**
+ * Returns whether the leader may serve reads without contacting a quorum (thesis §6.4.1). A voter grants no vote for
+ * one election timeout after a heartbeat, even across a restart, so no other leader can be elected in that time. This
+ * depends on clock rates only, not on synchronized clocks:
+ *
+ *     leader  --sent---------------- lease ---------------|  margin  |
+ *     voter   -------received------------------- grants no vote ---------------|
+ *
+ * A voter counts only once it has this term's first entry and the current configuration, so that it knows lease reads
+ * are on.
+ */
+function holdsLease(raft: Raft): boolean {
+  const { configuration, configurations, lease, log, options, progress, reads } = raft;
+  if (!configuration.leaseReads || lease.isRevoked || raft.transfer !== null) return false;
+  if (configurations.latestIndex > log.committed) return false;
+  const requiredMatch = Math.max(configurations.latestIndex, raft.termStart);
+  const confirmed = reachedByQuorum(configuration, (member) => {
+    if (member === options.id) return reads.sequence;
+    const peer = progress.get(member);
+    return peer !== undefined && peer.match >= requiredMatch ? peer.readSequence : 0;
+  });
+  const { electionMs, leaseMarginMs, maxClockDrift } = options;
+  const leaseMs = (electionMs * (1 - maxClockDrift)) / (1 + maxClockDrift) - leaseMarginMs;
+  return raft.now < lease.sentAt(confirmed) + leaseMs;
 }
 
 /**

@@ -2,7 +2,7 @@ import type { MemberContext } from '../component.ts';
 import type { Cancel } from '../environment.ts';
 import { bounds } from '../settings.ts';
 import type { ClusterClock } from './cluster-clock.ts';
-import type { InternalProposer } from './leader.ts';
+import type { InternalProposer } from './internal-proposer.ts';
 
 /** Proposes history compaction when the retention policy calls for it. It does not wait for slow watchers. */
 export class Compactor {

@@ -1,17 +1,14 @@
 import type { Entry, Term } from '@conclave/core';
 import type { Applied, StateMachine } from '@conclave/state-machine';
 import type { Component, LocalLeader, MemberContext } from '../component.ts';
-import type { WritePipeline } from '../gateway/writes/write-pipeline.ts';
 import type { Replication } from '../replication/replication.ts';
 import { ClusterClock, TermDurations } from './cluster-clock.ts';
 import { Compactor } from './compactor.ts';
 import { ExpiryAlarm } from './expiry-alarm.ts';
+import type { InternalProposer } from './internal-proposer.ts';
 import { Lessor } from './lessor.ts';
 import { type KnownKeys, MembershipReconciler } from './membership-reconciler.ts';
 import { SpaceGuard } from './space-guard.ts';
-
-/** Proposes the leader's own commands. */
-export type InternalProposer = Pick<WritePipeline, 'proposeInternal'>;
 
 /** Creates a `Leader` when this member wins an election, and disposes of it when the member steps down. */
 export class LeaderRole implements Component {

@@ -4,7 +4,7 @@ import type { MemberContext } from '../component.ts';
 import type { Clock } from '../environment.ts';
 import { bounds, defaultLeaseCheckpointSchedule, type LeaseCheckpointSchedule } from '../settings.ts';
 import { DeadlineHeap } from './deadline-heap.ts';
-import type { InternalProposer } from './leader.ts';
+import type { InternalProposer } from './internal-proposer.ts';
 
 export interface LeaseTime {
   readonly ttlMs: number;

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { LeaseId } from '@conclave/protocol';
 import { stubContext } from '../../testing/stubs.ts';
 import { ExpiryAlarm } from './expiry-alarm.ts';
-import type { InternalProposer } from './leader.ts';
+import type { InternalProposer } from './internal-proposer.ts';
 import { Lessor } from './lessor.ts';
 
 const heartbeatMs = 100;

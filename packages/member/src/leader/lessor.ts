@@ -6,7 +6,7 @@ import type { ReadBarrier } from '../replication/read-barrier.ts';
 import { bounds } from '../settings.ts';
 import { DeadlineHeap } from './deadline-heap.ts';
 import type { ExpiryAlarm } from './expiry-alarm.ts';
-import type { InternalProposer } from './leader.ts';
+import type { InternalProposer } from './internal-proposer.ts';
 import { LeaseCheckpoints, type LeaseTime } from './lease-checkpoints.ts';
 import { OverdueLeases } from './overdue-leases.ts';
 

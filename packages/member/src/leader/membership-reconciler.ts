@@ -6,7 +6,7 @@ import type { Cancel } from '../environment.ts';
 import type { Enrollment } from '../peers/enrollment.ts';
 import { chooseSuccessor, replicatingPeers } from '../replication/leader-transfers.ts';
 import type { Replication } from '../replication/replication.ts';
-import type { InternalProposer } from './leader.ts';
+import type { InternalProposer } from './internal-proposer.ts';
 import { planChange } from './membership-plan.ts';
 
 export type KnownKeys = Pick<Enrollment, 'keyOf'>;

@@ -53,12 +53,10 @@ export class Checkpointer {
     this.#context = context;
     this.#driver = driver;
     this.#disk = disk;
-    this.#sweeper = new HistorySweeper(context, this);
-  }
-
-  recordsRemoved(count: number): void {
-    this.markDirty(count * removalBytes);
-    this.schedule();
+    this.#sweeper = new HistorySweeper(context, (versions) => {
+      this.markDirty(versions * removalBytes);
+      this.schedule();
+    });
   }
 
   markDirty(bytes: number): void {

@@ -17,7 +17,7 @@ test('sweeping keeps up with 10,000 changes per turn, even if checkpoints are sl
   const due: (() => void)[] = [];
   const context = stubContext({ machine });
   const timers = { ...context.timers, soon: (run: () => void) => void due.push(run) };
-  const sweeper = new HistorySweeper({ ...context, timers }, { recordsRemoved: () => {} });
+  const sweeper = new HistorySweeper({ ...context, timers }, () => {});
   for (let turn = 1; turn <= 200; turn++) {
     machine.versionsWritten += 10_000;
     due.shift()?.();

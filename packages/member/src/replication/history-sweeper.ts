@@ -2,13 +2,12 @@ import type { StateMachine } from '@conclave/state-machine';
 import type { MemberContext } from '../component.ts';
 import type { Timers } from '../environment.ts';
 import { bounds } from '../settings.ts';
-import type { Checkpointer } from './checkpointer.ts';
 
 /** Deletes the records of compacted history in small batches. Reads already treat them as deleted. */
 export class HistorySweeper {
   readonly #machine: StateMachine;
   readonly #timers: Timers;
-  readonly #checkpointer: Pick<Checkpointer, 'recordsRemoved'>;
+  readonly #onRemoved: (versions: number) => void;
   #removedSinceCheckpoint = 0;
   #maxPerCheckpoint: number = bounds.sweptPerCheckpoint;
   /** `machine.versionsWritten` at the last checkpoint. */
@@ -16,10 +15,10 @@ export class HistorySweeper {
   #isScheduled = false;
   #isStopped = false;
 
-  constructor({ machine, timers }: MemberContext, checkpointer: Pick<Checkpointer, 'recordsRemoved'>) {
+  constructor({ machine, timers }: MemberContext, onRemoved: (versions: number) => void) {
     this.#machine = machine;
     this.#timers = timers;
-    this.#checkpointer = checkpointer;
+    this.#onRemoved = onRemoved;
     this.#writtenAtCheckpoint = machine.versionsWritten;
   }
 
@@ -60,7 +59,7 @@ export class HistorySweeper {
     const { done, removed } = this.#machine.sweep(maxVersions);
     if (removed > 0) {
       this.#removedSinceCheckpoint += removed;
-      this.#checkpointer.recordsRemoved(removed);
+      this.#onRemoved(removed);
     }
     if (!done) this.#schedule();
   }

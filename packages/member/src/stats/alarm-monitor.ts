@@ -2,7 +2,9 @@ import type { MemberId } from '@conclave/core';
 import { type Alarm, type AlarmKind, type MemberSample, statsLimits } from '@conclave/protocol';
 import { describeExpiringTokens } from '../access/token-expiry.ts';
 import type { MemberContext } from '../component.ts';
-import type { StatsSources } from './stats.ts';
+import type { LeaderRole } from '../leader/leader.ts';
+import type { Peers } from '../peers/peers.ts';
+import type { Replication } from '../replication/replication.ts';
 
 /** Election timeouts without a leader before the alarm. It allows for a few failed elections. */
 const leaderlessElections = 5;
@@ -16,10 +18,16 @@ const expiryAlarmLifeMs = 300_000;
 /** Grace period before a new leader reports other members as down. */
 const settlingMs = 5_000;
 
+interface AlarmSources {
+  readonly peers: Peers;
+  readonly replication: Replication;
+  readonly leaderRole: LeaderRole;
+}
+
 /** Raises, clears and logs the alarms for operators. Only the leader reports unreachable members and clock skew. */
 export class AlarmMonitor {
   readonly #context: MemberContext;
-  readonly #sources: StatsSources;
+  readonly #sources: AlarmSources;
   /** Active alarms, by kind and member. */
   readonly #alarms = new Map<string, Alarm>();
   #leaderlessSinceMs: number | null = null;
@@ -27,7 +35,7 @@ export class AlarmMonitor {
   readonly #skews = new Map<number, { skewMs: number; reports: number }>();
   #slowSyncDetail: string | null = null;
 
-  constructor(context: MemberContext, sources: StatsSources) {
+  constructor(context: MemberContext, sources: AlarmSources) {
     this.#context = context;
     this.#sources = sources;
   }

@@ -11,10 +11,18 @@ import {
 } from '@conclave/protocol';
 import type { MemberContext } from '../component.ts';
 import type { Cancel } from '../environment.ts';
+import type { Gateway } from '../gateway/gateway.ts';
 import type { Inspected, PeerRequestId } from '../peers/messages.ts';
+import type { Peers } from '../peers/peers.ts';
+import type { Replication } from '../replication/replication.ts';
 import { bounds } from '../settings.ts';
 import type { AlarmMonitor } from './alarm-monitor.ts';
-import type { StatsSources } from './stats.ts';
+
+interface InspectionSources {
+  readonly peers: Peers;
+  readonly replication: Replication;
+  readonly gateway: Gateway;
+}
 
 interface PendingInspection {
   readonly resolve: (result: StatsResult) => void;
@@ -25,7 +33,7 @@ interface PendingInspection {
 /** Fetches member-local details, such as the list of clients, from any member of the cluster. */
 export class Inspections {
   readonly #context: MemberContext;
-  readonly #sources: StatsSources;
+  readonly #sources: InspectionSources;
   readonly #id: MemberId;
   readonly #alarmMonitor: Pick<AlarmMonitor, 'alarms'>;
   readonly #startedMs: number;
@@ -35,7 +43,7 @@ export class Inspections {
   /** Cached, because collecting details is slow with thousands of connections. */
   #details: { readonly untilMs: number; readonly details: MemberDetails } | null = null;
 
-  constructor(context: MemberContext, sources: StatsSources, alarmMonitor: Pick<AlarmMonitor, 'alarms'>) {
+  constructor(context: MemberContext, sources: InspectionSources, alarmMonitor: Pick<AlarmMonitor, 'alarms'>) {
     this.#context = context;
     this.#sources = sources;
     this.#id = context.settings.id;

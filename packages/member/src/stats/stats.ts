@@ -32,7 +32,7 @@ import { type Gauges, Sampler } from './sampler.ts';
 import { TermHistory } from './term-history.ts';
 
 /** The components that statistics are collected from. */
-export interface StatsSources {
+interface StatsSources {
   readonly peers: Peers;
   readonly replication: Replication;
   readonly gateway: Gateway;

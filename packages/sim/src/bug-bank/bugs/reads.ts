@@ -58,7 +58,7 @@ export const readBugs: readonly Bug[] = [
     onlyWith: 'stale leaders with leases',
     edits: [
       {
-        file: 'core/src/lease.ts',
+        file: 'core/src/read-index.ts',
         find: '(electionMs * (1 - maxClockDrift)) / (1 + maxClockDrift) - leaseMarginMs;',
         replace: '1.5 * electionMs + 0 * maxClockDrift * leaseMarginMs;',
       },
@@ -71,7 +71,7 @@ export const readBugs: readonly Bug[] = [
     onlyWith: 'stale leaders with leases',
     edits: [
       {
-        file: 'core/src/lease.ts',
+        file: 'core/src/read-index.ts',
         find: '  return raft.now < lease.sentAt(confirmed) + leaseMs;',
         replace:
           '  const contact = reachedByQuorum(configuration, (member) =>\n    member === options.id ? raft.now : (progress.get(member)?.lastContact ?? Number.NEGATIVE_INFINITY),\n  );\n  return confirmed > 0 && raft.now < contact + leaseMs;',
