@@ -121,7 +121,7 @@ test('decoded keys and values are views: the bytes of the frame are not copied',
 
 test('a client cannot send internal operations', () => {
   const internal: Operation[] = [
-    { type: 'leaseExpire', lease: 1, generation: 1, term: 1 },
+    { type: 'leaseExpire', lease: 1, term: 1 },
     { type: 'leaseCheckpoint', term: 1, leases: [] },
     { type: 'lockDelayEnd', session: 1, sequence: 1, term: 1 },
     { type: 'sessionOpen', ttlMs: 15_000, secretHash: new Uint8Array(32), metadata: {} },

@@ -3,7 +3,7 @@
 // with its own golden files.
 //
 // History (version, schema hash, changes):
-// 1 9e8b8e6b6ce9b029 Initial version.
+// 1 bd2f7f1d0edfb641 Initial version.
 import { ProtocolError } from './error.ts';
 
 export const protocolVersion = 1;

@@ -44,7 +44,7 @@ export type SessionEnd = Exclude<SessionEndCause, 'fenced'>;
 
 /** A change to the timers that the leader runs for leases and lock delays. */
 export type DeadlineChange =
-  | { readonly type: 'leaseGranted'; readonly lease: LeaseId; readonly generation: number; readonly ttlMs: number }
+  | { readonly type: 'leaseGranted'; readonly lease: LeaseId; readonly ttlMs: number }
   | { readonly type: 'leaseEnded'; readonly lease: LeaseId }
   /** A lease checkpoint from the current term was applied. */
   | { readonly type: 'leasesCheckpointed' }

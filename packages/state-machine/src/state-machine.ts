@@ -59,7 +59,6 @@ export interface SessionIdentity {
 
 export interface LeaseDeadline {
   readonly lease: LeaseId;
-  readonly generation: number;
   readonly ttlMs: number;
   /** Checkpointed time left, or `null` for the full TTL. */
   readonly remainingMs: number | null;
@@ -310,12 +309,7 @@ export class StateMachine {
   deadlines(): Deadlines {
     const { delayed, leases } = this.#state;
     return {
-      leases: [...leases.values()].map(({ id, generation, remainingMs, ttlMs }) => ({
-        lease: id,
-        generation,
-        ttlMs,
-        remainingMs,
-      })),
+      leases: [...leases.values()].map(({ id, remainingMs, ttlMs }) => ({ lease: id, ttlMs, remainingMs })),
       delays: [...delayed.values()].map(({ delayMs, owner, sequence }) => ({ session: owner, sequence, delayMs })),
     };
   }

@@ -63,8 +63,7 @@ export function runInModel(model: Model, operation: Operation): Result | null {
     }
     case 'leaseExpire': {
       const exists = model.leases.some(({ id }) => id === operation.lease);
-      if (exists && operation.generation === 1 && operation.term === model.term)
-        endLease(model, operation.lease, 'expired');
+      if (exists && operation.term === model.term) endLease(model, operation.lease, 'expired');
       return null;
     }
     case 'leaseCheckpoint':

@@ -115,8 +115,8 @@ export function compact(revision: number): Compact {
   return { type: 'compact', revision };
 }
 
-export function expire(lease: number, term: number, generation = 1): LeaseExpire {
-  return { type: 'leaseExpire', lease, generation, term };
+export function expire(lease: number, term: number): LeaseExpire {
+  return { type: 'leaseExpire', lease, term };
 }
 
 export function session(id: number, sequence: number, acknowledgedBelow = 1, epoch = 0): { identity: SessionCommand } {

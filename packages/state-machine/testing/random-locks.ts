@@ -138,7 +138,7 @@ export const contention: fc.Arbitrary<Intent[]> = fc
         arbitrary: fc.tuple(slot, fc.boolean()).map(([at, expires]) => (model: Model): Operation => {
           const lease = pickLease(model, at) ?? 1;
           if (!expires) return { type: 'leaseRevoke', lease };
-          return { type: 'leaseExpire', lease, generation: 1, term: Math.max(1, model.term) };
+          return { type: 'leaseExpire', lease, term: Math.max(1, model.term) };
         }),
       }),
       identity: fc.constant('session' as const),

@@ -200,7 +200,6 @@ const operation: fc.Arbitrary<Resolve<Operation | Uint8Array>> = fc.oneof(
         (model: Model): Operation => ({
           type: 'leaseExpire',
           lease: pickLease(model, at) ?? 1,
-          generation: 1,
           term: Math.max(1, stale ? model.term - 1 : model.term),
         }),
     ),

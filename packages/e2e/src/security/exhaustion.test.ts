@@ -159,7 +159,7 @@ test('abandoned-locks: expired holds count as memory until their lock delay ends
   member.do({ ...acquire('lock', 'a', 'b'), lockDelayMs: 60_000 }, { identity });
   const heldBytes = lockBytes();
   assert.notEqual(heldBytes, 0);
-  member.do({ type: 'leaseExpire', lease: 1, generation: 1, term: 1 });
+  member.do({ type: 'leaseExpire', lease: 1, term: 1 });
   assert.equal(lockBytes(), heldBytes);
   member.checkpoint();
   mock.resetCalls();
@@ -185,7 +185,7 @@ test("abandoned-locks: expired holds stay in their own client's share, also afte
     return response?.type === 'error' ? response.code : response?.type;
   };
   assert.equal(takeLocks('@eve'), 'lockAcquire');
-  member.do({ type: 'leaseExpire', lease: 1, generation: 1, term: 1 });
+  member.do({ type: 'leaseExpire', lease: 1, term: 1 });
   assert.equal(takeLocks('@eve'), 'LIMIT_EXCEEDED');
   member.checkpoint();
   member.restart();

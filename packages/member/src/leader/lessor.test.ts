@@ -7,7 +7,6 @@ import type { InternalProposer } from './internal-proposer.ts';
 import { Lessor } from './lessor.ts';
 
 const heartbeatMs = 100;
-const generation = 1;
 const term = 7;
 
 interface Timer {
@@ -30,7 +29,7 @@ class Fixture {
 
   constructor(leases: readonly { readonly lease: LeaseId; readonly ttlMs: number; readonly owner?: string }[]) {
     const owners = new Map(leases.map(({ lease, owner }) => [lease, owner ?? null]));
-    const deadlines = { leases: leases.map((other) => ({ ...other, generation, remainingMs: null })), delays: [] };
+    const deadlines = { leases: leases.map((other) => ({ ...other, remainingMs: null })), delays: [] };
     const context = stubContext({
       settings: { heartbeatMs },
       machine: { deadlines: () => deadlines, ownerOf: (lease: LeaseId) => owners.get(lease) },
@@ -47,7 +46,7 @@ class Fixture {
     const proposer: InternalProposer = {
       proposeInternal: (build) => {
         const operation = build();
-        assert.ok(operation?.type === 'leaseExpire' && operation.term === term && operation.generation === generation);
+        assert.ok(operation?.type === 'leaseExpire' && operation.term === term);
         this.expired.set(operation.lease, this.nowMs);
         if (this.applies) this.lessor.applied([{ type: 'leaseEnded', lease: operation.lease }]);
       },

@@ -16,11 +16,6 @@ interface LessorDependencies {
   readonly expiryAlarm: ExpiryAlarm;
 }
 
-interface Lease {
-  readonly generation: number;
-  readonly ttlMs: number;
-}
-
 /**
  * Returns the longest outage of the leader that a healthy client survives. Clients renew every third of the TTL and
  * retry after a twelfth, so an outage of half the TTL leaves time for one more attempt.
@@ -42,7 +37,7 @@ export class Lessor {
   readonly #barrier: Pick<ReadBarrier, 'wait'>;
   readonly #proposer: InternalProposer;
   readonly #tickMs: number;
-  readonly #leases = new Map<LeaseId, Lease>();
+  readonly #ttlsMs = new Map<LeaseId, number>();
   readonly #deadlines = new DeadlineHeap<LeaseId>();
   /** Leases that have left `#deadlines` and wait for their turn to expire. A renewal still saves them. */
   readonly #overdue = new OverdueLeases();
@@ -76,8 +71,8 @@ export class Lessor {
     const nowMs = this.#context.clock.nowMs();
     this.#lastTickMs = nowMs;
     const { delays, leases } = this.#context.machine.deadlines();
-    for (const { lease, generation, remainingMs, ttlMs } of leases) {
-      this.#track(lease, { generation, ttlMs }, nowMs + (remainingMs ?? ttlMs));
+    for (const { lease, remainingMs, ttlMs } of leases) {
+      this.#track(lease, ttlMs, nowMs + (remainingMs ?? ttlMs));
     }
     this.#checkpoints.start(leases, previousTermMs);
     for (const delay of delays) this.#trackDelay(delay, delay.delayMs, nowMs);
@@ -98,7 +93,7 @@ export class Lessor {
     for (const change of changes) {
       switch (change.type) {
         case 'leaseGranted':
-          this.#track(change.lease, change, nowMs + change.ttlMs);
+          this.#track(change.lease, change.ttlMs, nowMs + change.ttlMs);
           this.#checkpoints.track(change.lease, change.ttlMs);
           break;
         case 'leaseEnded':
@@ -164,15 +159,15 @@ export class Lessor {
   }
 
   #renewOne(lease: LeaseId, arrivedMs: number): number | null {
-    const tracked = this.#leases.get(lease);
-    if (tracked === undefined) return null;
-    const deadlineMs = arrivedMs + tracked.ttlMs;
+    const ttlMs = this.#ttlsMs.get(lease);
+    if (ttlMs === undefined) return null;
+    const deadlineMs = arrivedMs + ttlMs;
     if (deadlineMs > (this.#deadlines.deadlineOf(lease) ?? 0)) this.#setDeadline(lease, deadlineMs);
-    return tracked.ttlMs;
+    return ttlMs;
   }
 
-  #track(lease: LeaseId, { generation, ttlMs }: Lease, deadlineMs: number): void {
-    this.#leases.set(lease, { generation, ttlMs });
+  #track(lease: LeaseId, ttlMs: number, deadlineMs: number): void {
+    this.#ttlsMs.set(lease, ttlMs);
     this.#setDeadline(lease, deadlineMs);
   }
 
@@ -182,12 +177,12 @@ export class Lessor {
   }
 
   timeOf(lease: LeaseId): LeaseTime | undefined {
-    const tracked = this.#leases.get(lease);
-    return tracked && { ttlMs: tracked.ttlMs, deadlineMs: this.#deadlines.deadlineOf(lease) ?? null };
+    const ttlMs = this.#ttlsMs.get(lease);
+    return ttlMs === undefined ? undefined : { ttlMs, deadlineMs: this.#deadlines.deadlineOf(lease) ?? null };
   }
 
   #forget(lease: LeaseId): void {
-    this.#leases.delete(lease);
+    this.#ttlsMs.delete(lease);
     this.#deadlines.delete(lease);
     this.#overdue.delete(lease);
     this.#confirming.delete(lease);
@@ -249,22 +244,22 @@ export class Lessor {
       const nowMs = this.#context.clock.nowMs();
       const tookMs = nowMs - startedMs;
       for (const lease of leases) {
-        const tracked = this.#leases.get(lease);
-        if (!this.#confirming.delete(lease) || tracked === undefined) continue;
+        const ttlMs = this.#ttlsMs.get(lease);
+        if (!this.#confirming.delete(lease) || ttlMs === undefined) continue;
         const renewed = this.#deadlines.deadlineOf(lease) !== undefined;
         if (renewed) continue;
-        if (confirmed && tookMs <= survivablePauseMs(tracked.ttlMs)) this.#proposeExpiry(lease, tracked.generation);
-        else this.#setDeadline(lease, nowMs + tracked.ttlMs);
+        if (confirmed && tookMs <= survivablePauseMs(ttlMs)) this.#proposeExpiry(lease);
+        else this.#setDeadline(lease, nowMs + ttlMs);
       }
       this.#extendAfterOutage('no majority confirmed this leader', tookMs);
       this.#armTimer();
     });
   }
 
-  #proposeExpiry(lease: LeaseId, generation: number): void {
+  #proposeExpiry(lease: LeaseId): void {
     this.#expiring.set(lease, []);
-    this.#alarm.record(1, this.#leases.size, this.#context.clock.nowMs());
-    this.#proposer.proposeInternal(() => ({ type: 'leaseExpire', lease, generation, term: this.#term }));
+    this.#alarm.record(1, this.#ttlsMs.size, this.#context.clock.nowMs());
+    this.#proposer.proposeInternal(() => ({ type: 'leaseExpire', lease, term: this.#term }));
   }
 
   #endDelay(key: string): void {
@@ -278,7 +273,7 @@ export class Lessor {
     if (outageMs <= survivablePauseMs(limits.minTtlMs)) return;
     const nowMs = this.#context.clock.nowMs();
     let extended = 0;
-    for (const [lease, { ttlMs }] of this.#leases) {
+    for (const [lease, ttlMs] of this.#ttlsMs) {
       if (outageMs <= survivablePauseMs(ttlMs) || this.#expiring.has(lease)) continue;
       extended++;
       this.#setDeadline(lease, nowMs + ttlMs);

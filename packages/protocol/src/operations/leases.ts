@@ -108,9 +108,9 @@ export const SessionAttachResult = variant('sessionAttach', 53, {
   sessions: list(SessionTtl, limits.maxSessionsPerAttach),
 });
 
-/** Internal. Expires a lease. Ignored if the term or the lease's generation has changed since the leader decided. */
+/** Internal. Expires a lease. Ignored if the term has changed since the leader decided. */
 export interface LeaseExpire extends Infer<typeof LeaseExpire> {}
-export const LeaseExpire = variant('leaseExpire', 49, { lease: LeaseId, generation: integer(0), term });
+export const LeaseExpire = variant('leaseExpire', 49, { lease: LeaseId, term });
 
 export interface LeaseRemaining extends Infer<typeof LeaseRemaining> {}
 export const LeaseRemaining = struct({ lease: LeaseId, remainingMs: nullable(integer(1, limits.maxTtlMs)) });

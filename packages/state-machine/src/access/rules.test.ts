@@ -119,7 +119,7 @@ test("under enforcement, only the leader's own commands need no principal", () =
   assert.match(outcome(member.do(open, { author: 'ana' })), /^UNAUTHENTICATED/);
   member.do(open, by(member, 'ana'));
   assert.equal(member.machine.ownerOf(1), 'ana');
-  member.do({ type: 'leaseExpire', lease: 1, generation: 1, term: 1 });
+  member.do({ type: 'leaseExpire', lease: 1, term: 1 });
   assert.equal(member.machine.ownerOf(1), undefined);
 });
 

@@ -239,10 +239,10 @@ test('session expiry releases locks, leaves queues and deletes keys in one revis
   assert.deepEqual(requestLock(member, 2, 1, a), { state: 'held', fence: before + 1 });
 });
 
-test('an expiry from another term or generation is ignored (etcd#15247, etcd#12528)', () => {
+test('an expiry from another term is ignored (etcd#15247, etcd#12528)', () => {
   const member = withSessions(1);
   member.term = 5;
-  for (const stale of [expire(1, 4), expire(1, 6), expire(1, 5, 2)]) {
+  for (const stale of [expire(1, 4), expire(1, 6)]) {
     const { response, notifications } = member.do(stale);
     assert.deepEqual([response, notifications], [null, []]);
     assert.ok(member.machine.session(1));

@@ -11,8 +11,6 @@ export class Lease implements StoredRecord {
   checksum: Hash64 | null = null;
   readonly id: LeaseId;
   readonly ttlMs: number;
-  /** `leaseExpire` must match this number. Currently always 1. */
-  readonly generation: number;
   /**
    * Checkpointed time left, from which a new leader starts its timer. `null` means the full TTL. The leader resets it
    * to `null` before confirming a renewal (docs/decisions/lease-checkpoints.md).
@@ -33,7 +31,6 @@ export class Lease implements StoredRecord {
   constructor(lease: Omit<Lease, keyof StoredRecord | 'keys' | 'keyEventBytes'>) {
     this.id = lease.id;
     this.ttlMs = lease.ttlMs;
-    this.generation = lease.generation;
     this.remainingMs = lease.remainingMs;
     this.flow = lease.flow;
     this.owner = lease.owner;

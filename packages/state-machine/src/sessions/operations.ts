@@ -29,7 +29,6 @@ import type { State } from '../state.ts';
 import { type Steps, visitsPerStep } from '../steps.ts';
 import { isSession, Lease, Session } from './lease.ts';
 
-const firstGeneration = 1;
 const firstSequence = 1;
 /** Epoch of the connection that opens a session. */
 const firstEpoch = 0;
@@ -114,12 +113,9 @@ function createLease(state: State, context: ApplyContext, ttlMs: number, session
   checkOwnerQuota(state, owner, 'sessions');
   checkShare(state.shares.leases, flow, 'sessions and leases');
   const id = state.counters.nextLease++;
-  const lease = addLease(
-    state,
-    new Lease({ id, ttlMs, generation: firstGeneration, remainingMs: null, flow, owner, session }),
-  );
+  const lease = addLease(state, new Lease({ id, ttlMs, remainingMs: null, flow, owner, session }));
   state.tracker.markDirty(lease);
-  context.changeDeadline({ type: 'leaseGranted', lease: lease.id, generation: lease.generation, ttlMs });
+  context.changeDeadline({ type: 'leaseGranted', lease: lease.id, ttlMs });
   return lease;
 }
 

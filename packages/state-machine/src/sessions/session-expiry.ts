@@ -17,7 +17,7 @@ import { isSession, type Lease, type SessionLease } from './lease.ts';
  */
 export function leaseExpire(state: State, context: ApplyContext, operation: LeaseExpire): void {
   const lease = state.leases.get(operation.lease);
-  if (lease === undefined || lease.generation !== operation.generation || operation.term !== context.term) return;
+  if (lease === undefined || operation.term !== context.term) return;
   endLease(state, context, lease, 'expired');
 }
 

@@ -32,7 +32,6 @@ export const leasesTable: Table<State> = defineTable({
   fields: struct({
     id: uint,
     ttlMs: uint,
-    generation: uint,
     remainingMs: nullable(uint),
     flow,
     owner: nullable(text),
