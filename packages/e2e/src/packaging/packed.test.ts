@@ -150,6 +150,16 @@ test('Vite bundles the whole client into less than 55,000 gzipped bytes', async 
   assert.ok(bytes > 10_000 && bytes < maxBundleBytes, `${bytes} bytes`);
 });
 
+// A file named readme.test.ts would be packed although `files` excludes it, because it counts as a README.
+test('no package contains a test or a test helper', () => {
+  const found = publicPackages.flatMap((name) =>
+    readdirSync(installed(name), { recursive: true, encoding: 'utf8' })
+      .filter((path) => !path.startsWith('node_modules') && /^testing\/|\.(test|process)\./.test(path))
+      .map((path) => `${name}/${path}`),
+  );
+  assert.deepEqual(found, []);
+});
+
 test('publint finds nothing in any package, and attw nothing in the client', async () => {
   for (const name of publicPackages) {
     const manifest = JSON.parse(readFileSync(join(installed(name), 'package.json'), 'utf8')) as Record<string, unknown>;
