@@ -5,7 +5,7 @@ import { idleDriver, stubContext } from '../../testing/stubs.ts';
 import type { Timers } from '../environment.ts';
 import { Meters } from '../meters.ts';
 import { decodePeerFrame, encodePeerFrames } from '../peers/codec.ts';
-import type { PeerMessage, UsageReport } from '../peers/messages.ts';
+import type { Packed, PeerMessage } from '../peers/messages.ts';
 import { bounds } from '../settings.ts';
 import { Scheduler } from '../testing/scheduler.ts';
 import { Budget } from './budget.ts';
@@ -49,7 +49,7 @@ class Cluster {
   #send(from: MemberId, report: PeerMessage): void {
     const [frame = new Uint8Array()] = encodePeerFrames([report], bounds.peerFrameBytes);
     for (const to of ids.filter((id) => id !== from)) {
-      this.#throttles[to - 1]?.receive(from, decodePeerFrame(frame, from, to)[0] as UsageReport);
+      this.#throttles[to - 1]?.receive(from, decodePeerFrame(frame, from, to)[0] as Packed<'usage'>);
     }
   }
 

@@ -1,7 +1,7 @@
 import type { MemberId } from '@conclave/core';
 import type { MemberContext } from '../component.ts';
 import type { Cancel } from '../environment.ts';
-import type { UsageReport } from '../peers/messages.ts';
+import type { Packed } from '../peers/messages.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { RaftDriver } from '../replication/raft-driver.ts';
 import { bounds } from '../settings.ts';
@@ -89,7 +89,7 @@ export class Throttle {
     quota.activeStages.add(stage);
   }
 
-  receive(peer: MemberId, report: UsageReport): void {
+  receive(peer: MemberId, report: Packed<'usage'>): void {
     this.#usage.receive(peer, report, this.#context.clock.nowMs());
   }
 

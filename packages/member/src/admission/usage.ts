@@ -1,5 +1,5 @@
 import type { MemberId } from '@conclave/core';
-import type { UsageReport } from '../peers/messages.ts';
+import type { Packed } from '../peers/messages.ts';
 import { bounds } from '../settings.ts';
 
 /** How the load of one client compares to that of the others. Rates are milliseconds of work per millisecond. */
@@ -34,7 +34,7 @@ export class Usage {
   #requesters: string[] = [];
   /** The clients that most recently sent a request to any member, newest first. */
   #latestRequesters: { readonly client: string; readonly atMs: number }[] = [];
-  readonly #reports = new Map<MemberId, { readonly report: UsageReport; readonly atMs: number }>();
+  readonly #reports = new Map<MemberId, { readonly report: Packed<'usage'>; readonly atMs: number }>();
 
   get isIdle(): boolean {
     return this.#clients.size === 0;
@@ -66,13 +66,13 @@ export class Usage {
     return usage.usedMs % bounds.unthrottledMs < costMs && usage.usedMs >= bounds.unthrottledMs;
   }
 
-  receive(peer: MemberId, report: UsageReport, nowMs: number): void {
+  receive(peer: MemberId, report: Packed<'usage'>, nowMs: number): void {
     this.#reports.set(peer, { report, atMs: nowMs });
     this.#recordRequesters(report.requesters, nowMs);
   }
 
   /** Decays all usage. Returns the report to broadcast, or null if there were no requests and little work. */
-  endPeriod(nowMs: number): UsageReport | null {
+  endPeriod(nowMs: number): Packed<'usage'> | null {
     const requesters = this.#requesters;
     this.#requesters = [];
     this.#recordRequesters(requesters, nowMs);

@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { EntryKind, type Index, type MemberId, type Message, type Term } from '@conclave/core';
-import { maxEntryCommands } from '@conclave/protocol';
+import { limits, maxEntryCommands } from '@conclave/protocol';
 import * as fc from 'fast-check';
+import { pack } from 'msgpackr/pack';
 import { decodePeerFrame, encodePeerFrames } from './codec.ts';
 import { decodeHello } from './handshake.ts';
 import type { PeerMessage } from './messages.ts';
-import { PeerProtocolError } from './wire.ts';
+import { FrameWriter, PeerProtocolError } from './wire.ts';
 
 const from = 1 as MemberId;
 const to = 2 as MemberId;
@@ -160,6 +161,14 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
     maxLevel: number,
     diskLow: fc.boolean(),
   }),
+  fc.record({
+    type: fc.constant('usage' as const),
+    top: word,
+    topUs: number,
+    totalUs: number,
+    requesters: fc.array(word),
+  }),
+  fc.record({ type: fc.constant('stats' as const), update: bytes }),
   fc.record({ type: fc.constant('inspect' as const), request: number }),
   fc.record({ type: fc.constant('inspectSnapshots' as const), request: number }),
   fc.record({ type: fc.constant('inspected' as const), request: number, result: bytes }),
@@ -244,9 +253,73 @@ function decodeOrReject(frame: Uint8Array): void {
 }
 
 test('a count that exceeds the frame is rejected before anything is allocated', () => {
-  const renew = inOneFrame([{ type: 'renew', request: 1, isReadOnly: false, leases: [] }]);
-  new DataView(renew.buffer, renew.byteOffset).setUint32(renew.length - 4, 0xffff_ffff);
-  assert.throws(() => decodePeerFrame(renew, from, to), PeerProtocolError);
+  const empty = { from, to, term: 1, prevIndex: 0, prevTerm: 0, commit: 0, entries: [] };
+  const frame = inOneFrame([{ type: 'raft', message: { type: 'append', ...empty } as unknown as Message }]);
+  new DataView(frame.buffer, frame.byteOffset).setUint32(frame.length - 4, 0xffff_ffff);
+  assert.throws(() => decodePeerFrame(frame, from, to), PeerProtocolError);
+});
+
+function packedFrame(messagePack: Uint8Array): Uint8Array {
+  const writer = new FrameWriter();
+  writer.byte(5);
+  writer.bytes(messagePack);
+  return writer.take();
+}
+
+const hex = (digits: string): Uint8Array => Buffer.from(digits, 'hex');
+const endorsement = { member: 1, key: 'k', signature: new Uint8Array(1) };
+const malformed: Readonly<Record<string, readonly [Uint8Array, RegExp]>> = {
+  'no bytes': [hex(''), /invalid peer message/],
+  'null in place of a message': [pack(null), /message must be an object/],
+  'an inherited name as its type': [pack({ type: 'toString' }), /type must be one of .*, got toString/],
+  'the type of a direct message': [pack({ type: 'forward' }), /type must be one of .*, got forward/],
+  'a missing field': [pack({ type: 'inspect' }), /request must be a non-negative safe integer, got undefined/],
+  'a fraction': [pack({ type: 'inspect', request: 1.5 }), /got 1.5/],
+  'a negative number': [pack({ type: 'inspect', request: -1 }), /got -1/],
+  'a 64-bit integer': [pack({ type: 'inspect', request: 2n ** 60n }), /got bigint/],
+  'an extension in place of bytes': [pack({ type: 'stats', update: new Date(0) }), /update must be bytes/],
+  'a bad list item': [pack({ type: 'renewed', request: 1, ttlsMs: [1, 'x'] }), /ttlsMs must be .*, got x/],
+  'too many endorsements': [
+    pack({
+      type: 'enroll',
+      ...endorsement,
+      endorsements: Array.from({ length: limits.maxEndorsements + 1 }, () => endorsement),
+    }),
+    /endorsements has \d+ items, the limit is/,
+  ],
+  'trailing bytes': [Uint8Array.of(...pack({ type: 'inspect', request: 1 }), 0), /end of buffer not reached/],
+  // These lengths have made other decoders hang or run out of memory (msgpack-python issues 97 and 417).
+  'an array of four billion items': [hex('ddff000000'), /end of MessagePack data/],
+  'a map of four billion entries': [hex('dfff000000'), /end of MessagePack data/],
+  'a string of four billion bytes': [hex('dbff000000'), /end of MessagePack data/],
+  'a million nested arrays': [hex('91'.repeat(1_000_000)), /call stack/],
+  'a reference to itself': [hex('d6690000000191d67000000001'), /Structured clone extension is disabled/],
+  // Even with `useRecords: false`, this makes msgpackr read the byte 0x40 as a record instead of the integer 64.
+  'a record definition': [hex('d4724091a16101'), /type must be one of/],
+  'a truncated record definition': [hex('d4724091a161'), /invalid peer message/],
+};
+for (const [problem, [messagePack, expected]] of Object.entries(malformed)) {
+  test(`a packed message with ${problem} is rejected, and does not affect the next one`, () => {
+    assert.throws(() => decodePeerFrame(packedFrame(messagePack), from, to), {
+      name: 'PeerProtocolError',
+      message: expected,
+    });
+    const next = { type: 'inspect', request: 0x40 } as const;
+    assert.deepEqual(decodePeerFrame(inOneFrame([next]), from, to), [next]);
+  });
+}
+
+test('the unknown fields of a packed message are dropped', () => {
+  const frame = packedFrame(pack({ type: 'inspect', request: 1, addedLater: true }));
+  assert.deepEqual(decodePeerFrame(frame, from, to), [{ type: 'inspect', request: 1 }]);
+});
+
+test('the bytes of a packed message do not retain the frame', () => {
+  const sent = { type: 'stats', update: Uint8Array.of(1, 2, 3) } as const;
+  const frame = Buffer.from(inOneFrame([sent]));
+  const received = decodePeerFrame(frame, from, to);
+  frame.fill(0);
+  assert.deepEqual(received, [sent]);
 });
 
 test('a position beyond the largest entry is rejected', () => {

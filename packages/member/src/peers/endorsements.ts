@@ -3,7 +3,7 @@
 import type { MemberId } from '@conclave/core';
 import { type Endorsement, limits } from '@conclave/protocol';
 import type { MemberContext } from '../component.ts';
-import { decodeUtf8, encodeUtf8, type FrameReader, FrameWriter, PeerProtocolError } from './wire.ts';
+import { type FrameReader, FrameWriter, PeerProtocolError } from './wire.ts';
 
 type Subject = Pick<Endorsement, 'member' | 'key'>;
 
@@ -45,10 +45,10 @@ export function verifyChain(
 /** Returns the bytes to sign. They start with a zero, unlike the TLS messages and JWTs that the same key signs. */
 export function endorsementMessage(clusterId: string, { key, member }: Subject): Uint8Array {
   const message = new FrameWriter();
-  message.bytes(encodeUtf8('conclave endorsement'));
-  message.bytes(encodeUtf8(clusterId));
+  message.string('conclave endorsement');
+  message.string(clusterId);
   message.number(member);
-  message.bytes(encodeUtf8(key));
+  message.string(key);
   return message.take();
 }
 
@@ -56,7 +56,7 @@ export function writeEndorsements(writer: FrameWriter, chain: readonly Endorseme
   writer.count(chain.length);
   for (const { key, member, signature } of chain) {
     writer.number(member);
-    writer.bytes(encodeUtf8(key));
+    writer.string(key);
     writer.bytes(signature);
   }
 }
@@ -68,7 +68,7 @@ export function readEndorsements(reader: FrameReader): Endorsement[] {
   }
   return Array.from({ length }, () => ({
     member: reader.number(),
-    key: decodeUtf8(reader.bytes()),
+    key: reader.string(),
     signature: reader.bytes().slice(),
   }));
 }

@@ -6,7 +6,7 @@ import type { Directory } from './directory.ts';
 import { endorse, verifyChain } from './endorsements.ts';
 import type { PeerLinks } from './links.ts';
 import { EnrollmentPendingError, PeerRefusedError, type Verdict } from './refusal.ts';
-import { encodeUtf8, FrameWriter } from './wire.ts';
+import { FrameWriter } from './wire.ts';
 
 const seeReplace = 'See `conclave member replace`';
 
@@ -163,7 +163,7 @@ export class Enrollment {
   /** The IDs keep a proof from being reflected to its sender. The binding keeps it from being relayed or replayed. */
   #foundingProof(secret: Uint8Array, from: MemberId, to: MemberId, { binding }: PeerConnection): Uint8Array {
     const message = new FrameWriter();
-    message.bytes(encodeUtf8(`conclave founding proof ${this.#context.settings.clusterId}`));
+    message.string(`conclave founding proof ${this.#context.settings.clusterId}`);
     for (const member of [from, to]) message.number(member);
     message.bytes(binding);
     return this.#context.hmac(secret, message.take());

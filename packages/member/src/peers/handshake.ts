@@ -7,7 +7,7 @@ import type { Directory } from './directory.ts';
 import { readEndorsements, writeEndorsements } from './endorsements.ts';
 import type { Enrollment } from './enrollment.ts';
 import { PeerRefusedError } from './refusal.ts';
-import { decodeUtf8, encodeUtf8, FrameReader, FrameWriter, PeerProtocolError } from './wire.ts';
+import { FrameReader, FrameWriter, PeerProtocolError } from './wire.ts';
 
 /** The first frame of each link between members, in both directions. */
 export interface PeerHello {
@@ -33,16 +33,16 @@ export interface PeerHello {
 export function encodeHello(hello: PeerHello): Uint8Array {
   const writer = new FrameWriter();
   writer.number(peerProtocolVersion);
-  writer.bytes(encodeUtf8(hello.clusterId));
+  writer.string(hello.clusterId);
   writer.number(hello.memberId);
   writer.number(hello.to);
-  writer.bytes(encodeUtf8(hello.storeUuid));
+  writer.string(hello.storeUuid);
   writer.number(hello.bootId);
   writer.number(hello.acknowledged.term);
   writer.number(hello.acknowledged.index);
   writer.number(hello.maxLevel);
-  writer.bytes(encodeUtf8(hello.peerUrl));
-  writer.byte(hello.proof === null ? 0 : 1);
+  writer.string(hello.peerUrl);
+  writer.boolean(hello.proof !== null);
   if (hello.proof !== null) writer.bytes(hello.proof);
   writeEndorsements(writer, hello.endorsements);
   return writer.take();
@@ -57,15 +57,15 @@ export function decodeHello(bytes: Uint8Array): PeerHello {
     );
   }
   return {
-    clusterId: decodeUtf8(reader.bytes()),
+    clusterId: reader.string(),
     memberId: reader.number() as MemberId,
     to: reader.number() as MemberId,
-    storeUuid: decodeUtf8(reader.bytes()),
+    storeUuid: reader.string(),
     bootId: reader.number(),
     acknowledged: { term: reader.number() as never, index: reader.number() as never },
     maxLevel: reader.number(),
-    peerUrl: decodeUtf8(reader.bytes()),
-    proof: reader.byte() === 0 ? null : reader.bytes().slice(),
+    peerUrl: reader.string(),
+    proof: reader.boolean() ? reader.bytes().slice() : null,
     endorsements: readEndorsements(reader),
   };
 }

@@ -31,16 +31,16 @@ export function writeRaft(writer: FrameWriter, message: Message): void {
       writer.number(message.campaignTerm);
       writer.number(message.lastIndex);
       writer.number(message.lastTerm);
-      return writer.byte(message.transfer ? 1 : 0);
+      return writer.boolean(message.transfer);
     case 'preVoteResponse':
       writer.number(message.campaignTerm);
-      return writer.byte(message.granted ? 1 : 0);
+      return writer.boolean(message.granted);
     case 'vote':
       writer.number(message.lastIndex);
       writer.number(message.lastTerm);
-      return writer.byte(message.transfer ? 1 : 0);
+      return writer.boolean(message.transfer);
     case 'voteResponse':
-      return writer.byte(message.granted ? 1 : 0);
+      return writer.boolean(message.granted);
     case 'append':
       writer.number(message.prevIndex);
       writer.number(message.prevTerm);
@@ -48,7 +48,7 @@ export function writeRaft(writer: FrameWriter, message: Message): void {
       return writeEntries(writer, message.entries);
     case 'appendAccepted':
       writer.number(message.match);
-      return writer.byte(message.hasWaiters ? 1 : 0);
+      return writer.boolean(message.hasWaiters);
     case 'appendRejected':
       writer.number(message.rejected);
       writer.number(message.hintIndex);
@@ -58,7 +58,7 @@ export function writeRaft(writer: FrameWriter, message: Message): void {
       return writer.number(message.readSequence);
     case 'heartbeatResponse':
       writer.number(message.readSequence);
-      return writer.byte(message.canLead ? 1 : 0);
+      return writer.boolean(message.canLead);
     case 'commitNotice':
       return writer.number(message.commit);
     case 'readIndexRequest':
@@ -90,10 +90,10 @@ export function readRaft(reader: FrameReader, from: MemberId, to: MemberId): Mes
     case tags.preVote: {
       const campaignTerm = readTerm();
       const end = { lastIndex: readIndex(), lastTerm: readTerm() };
-      return { type: 'preVote', from, to, term, campaignTerm, ...end, transfer: reader.byte() === 1 };
+      return { type: 'preVote', from, to, term, campaignTerm, ...end, transfer: reader.boolean() };
     }
     case tags.preVoteResponse:
-      return { type: 'preVoteResponse', from, to, term, campaignTerm: readTerm(), granted: reader.byte() === 1 };
+      return { type: 'preVoteResponse', from, to, term, campaignTerm: readTerm(), granted: reader.boolean() };
     case tags.vote:
       return {
         type: 'vote',
@@ -102,10 +102,10 @@ export function readRaft(reader: FrameReader, from: MemberId, to: MemberId): Mes
         term,
         lastIndex: readIndex(),
         lastTerm: readTerm(),
-        transfer: reader.byte() === 1,
+        transfer: reader.boolean(),
       };
     case tags.voteResponse:
-      return { type: 'voteResponse', from, to, term, granted: reader.byte() === 1 };
+      return { type: 'voteResponse', from, to, term, granted: reader.boolean() };
     case tags.append: {
       const prevIndex = readIndex();
       const prevTerm = readTerm();
@@ -113,7 +113,7 @@ export function readRaft(reader: FrameReader, from: MemberId, to: MemberId): Mes
       return { type: 'append', from, to, term, prevIndex, prevTerm, commit, entries: readEntries(reader, prevIndex) };
     }
     case tags.appendAccepted:
-      return { type: 'appendAccepted', from, to, term, match: readIndex(), hasWaiters: reader.byte() === 1 };
+      return { type: 'appendAccepted', from, to, term, match: readIndex(), hasWaiters: reader.boolean() };
     case tags.appendRejected:
       return {
         type: 'appendRejected',
@@ -133,7 +133,7 @@ export function readRaft(reader: FrameReader, from: MemberId, to: MemberId): Mes
         to,
         term,
         readSequence: reader.number(),
-        canLead: reader.byte() === 1,
+        canLead: reader.boolean(),
       };
     case tags.commitNotice:
       return { type: 'commitNotice', from, to, term, commit: readIndex() };

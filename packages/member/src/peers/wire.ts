@@ -21,6 +21,10 @@ export class FrameWriter {
     this.#bytes[this.#length++] = value;
   }
 
+  boolean(value: boolean): void {
+    this.byte(value ? 1 : 0);
+  }
+
   number(value: number): void {
     this.#reserve(numberBytes);
     this.#view.setFloat64(this.#length, value);
@@ -38,6 +42,10 @@ export class FrameWriter {
     this.#reserve(value.length);
     this.#bytes.set(value, this.#length);
     this.#length += value.length;
+  }
+
+  string(value: string): void {
+    this.bytes(encodeUtf8(value));
   }
 
   /** Returns a copy of the frame and resets the writer. */
@@ -90,6 +98,10 @@ export class FrameReader {
     return this.#bytes[offset] as number;
   }
 
+  boolean(): boolean {
+    return this.byte() === 1;
+  }
+
   /** Reads a non-negative safe integer. */
   number(): number {
     const offset = this.#advance(numberBytes);
@@ -118,6 +130,10 @@ export class FrameReader {
     const length = this.count(1);
     const offset = this.#advance(length);
     return this.#bytes.subarray(offset, offset + length);
+  }
+
+  string(): string {
+    return decodeUtf8(this.bytes());
   }
 
   #advance(length: number): number {

@@ -2,13 +2,7 @@ import type { Failure, MemberId, RaftStatus, TransferId } from '@conclave/core';
 import type { Outcome } from '@conclave/protocol';
 import type { Leadership, MemberContext } from '../component.ts';
 import type { PeerLinks } from '../peers/links.ts';
-import {
-  type PeerRequestId,
-  type TransferFailure,
-  type TransferRequest,
-  type TransferResponse,
-  transferFailures,
-} from '../peers/messages.ts';
+import { type Packed, type PeerRequestId, type TransferFailure, transferFailures } from '../peers/messages.ts';
 import { bounds } from '../settings.ts';
 import type { RaftDriver } from './raft-driver.ts';
 
@@ -27,7 +21,7 @@ export class TransferError extends Error {
   readonly outcome: Outcome;
 
   constructor(reason: TransferFailure, outcome: Outcome = failuresBeforeStart.has(reason) ? 'not-applied' : 'unknown') {
-    super(transferFailures[reason].text);
+    super(transferFailures[reason]);
     this.reason = reason;
     this.outcome = outcome;
   }
@@ -119,7 +113,7 @@ export class LeaderTransfers {
     });
   }
 
-  #handleRequest(from: MemberId, { request, to }: TransferRequest): void {
+  #handleRequest(from: MemberId, { request, to }: Packed<'transferRequest'>): void {
     const respond = (failure: TransferFailure | null): void =>
       this.#links.send(from, { type: 'transferResponse', request, failure });
     this.begin(to).then(
@@ -128,7 +122,7 @@ export class LeaderTransfers {
     );
   }
 
-  handleResponse({ failure, request }: TransferResponse): void {
+  handleResponse({ failure, request }: Packed<'transferResponse'>): void {
     const waiter = this.#forwarded.get(request);
     if (failure === null) waiter?.resolve();
     else waiter?.reject(new TransferError(failure));

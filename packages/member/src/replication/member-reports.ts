@@ -2,7 +2,7 @@ import type { MemberId } from '@conclave/core';
 import { commandsOf } from '../command-level.ts';
 import type { MemberContext } from '../component.ts';
 import type { Cancel } from '../environment.ts';
-import type { Report } from '../peers/messages.ts';
+import type { Packed } from '../peers/messages.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { DiskMonitor } from './disk-monitor.ts';
 
@@ -14,7 +14,7 @@ export class MemberReports {
   readonly #context: MemberContext;
   readonly #peers: Peers;
   readonly #disk: DiskMonitor;
-  readonly #received = new Map<MemberId, { readonly report: Report; readonly atMs: number }>();
+  readonly #received = new Map<MemberId, { readonly report: Packed<'report'>; readonly atMs: number }>();
   #timer: Cancel | null = null;
 
   constructor(context: MemberContext, peers: Peers, disk: DiskMonitor) {
@@ -40,7 +40,7 @@ export class MemberReports {
   }
 
   /** This member's own report. */
-  get local(): Report {
+  get local(): Packed<'report'> {
     const { machine, raft, settings } = this.#context;
     const { committed, durable } = raft.status();
     return {
@@ -55,7 +55,7 @@ export class MemberReports {
   }
 
   /** Returns the latest report of a member, or `null` if it has not reported recently. */
-  get(member: MemberId): Report | null {
+  get(member: MemberId): Packed<'report'> | null {
     const { clock, settings } = this.#context;
     if (member === settings.id) return this.local;
     const received = this.#received.get(member);

@@ -12,7 +12,7 @@ import {
 import type { MemberContext } from '../component.ts';
 import type { Cancel } from '../environment.ts';
 import type { Gateway } from '../gateway/gateway.ts';
-import type { Inspected, PeerRequestId } from '../peers/messages.ts';
+import type { Packed, PeerRequestId } from '../peers/messages.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { Replication } from '../replication/replication.ts';
 import { bounds } from '../settings.ts';
@@ -105,7 +105,7 @@ export class Inspections {
     this.#sources.peers.links.send(to, { type: 'inspected', request, result: encodeStatsResult(result) });
   }
 
-  #handleResponse({ result: bytes, request }: Inspected): void {
+  #handleResponse({ result: bytes, request }: Packed<'inspected'>): void {
     const pending = this.#take(request);
     try {
       pending?.resolve(decodeStatsResult(bytes));

@@ -5,14 +5,14 @@ import { leadership, stubContext } from '../../../testing/stubs.ts';
 import type { Timers } from '../../environment.ts';
 import { decodePeerFrame, encodePeerFrames } from '../../peers/codec.ts';
 import { PeerLinks } from '../../peers/links.ts';
-import type { PeerMessage, Renew } from '../../peers/messages.ts';
+import type { Packed, PeerMessage } from '../../peers/messages.ts';
 import { Renewals } from './renewals.ts';
 
 const [leader, member] = [1 as MemberId, 2 as MemberId];
 interface Follower {
   readonly renewals: Renewals;
   /** Renews a lease, and returns the request that went to the leader. */
-  readonly renew: (lease: number) => Renew;
+  readonly renew: (lease: number) => Packed<'renew'>;
   readonly receive: (message: PeerMessage) => void;
   readonly results: unknown[];
 }
@@ -20,7 +20,7 @@ interface Follower {
 function startFollower(): Follower {
   const soon: (() => void)[] = [];
   const timers: Timers = { after: () => () => {}, soon: (run) => void soon.push(run) };
-  const sent: Renew[] = [];
+  const sent: Packed<'renew'>[] = [];
   const transport = {
     send: (_to: MemberId, _channel: string, frame: Uint8Array) => {
       for (const message of decodePeerFrame(frame, member, leader)) if (message.type === 'renew') sent.push(message);
@@ -37,10 +37,10 @@ function startFollower(): Follower {
   };
   renewals.leadershipChanged(leadership(leader));
   const results: unknown[] = [];
-  const renew = (lease: number): Renew => {
+  const renew = (lease: number): Packed<'renew'> => {
     renewals.renew([lease], (ttlsMs) => results.push(ttlsMs));
     for (let run = soon.shift(); run !== undefined; run = soon.shift()) run();
-    return sent.at(-1) as Renew;
+    return sent.at(-1) as Packed<'renew'>;
   };
   return { renew, receive, renewals, results };
 }

@@ -3,7 +3,7 @@ import { IdMap, type LeaseId } from '@conclave/protocol';
 import type { Leadership, LocalLeader, MemberContext, TtlCallback } from '../../component.ts';
 import type { Cancel, Channel, Timers } from '../../environment.ts';
 import { channelOf, type PeerLinks } from '../../peers/links.ts';
-import type { PeerRequestId, Renew } from '../../peers/messages.ts';
+import type { Packed, PeerRequestId } from '../../peers/messages.ts';
 import { bounds } from '../../settings.ts';
 
 interface Waiter {
@@ -76,7 +76,7 @@ export class Renewals {
     }
   }
 
-  #handleRequest(peer: MemberId, { leases, isReadOnly, request }: Renew): void {
+  #handleRequest(peer: MemberId, { leases, isReadOnly, request }: Packed<'renew'>): void {
     this.#callLessor(leases, isReadOnly, (ttlsMs) => this.#links.send(peer, { type: 'renewed', request, ttlsMs }));
   }
 

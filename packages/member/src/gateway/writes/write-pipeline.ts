@@ -13,7 +13,7 @@ import { type Writer, WriteWindow } from '../../admission/write-window.ts';
 import type { Leadership, LocalLeader, MemberContext } from '../../component.ts';
 import type { Cancel, Channel } from '../../environment.ts';
 import { channelOf, type PeerLinks } from '../../peers/links.ts';
-import type { Declined, Forward, PeerRequestId, Proposed } from '../../peers/messages.ts';
+import type { Forward, Packed, PeerRequestId, Proposed } from '../../peers/messages.ts';
 import type { LeaderTransfers } from '../../replication/leader-transfers.ts';
 import type { RaftDriver } from '../../replication/raft-driver.ts';
 import type { ProposalSource } from '../../replication/replication.ts';
@@ -258,7 +258,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
     else this.waiters.add(mutation, index as Index, term as Term, position);
   }
 
-  #handleDeclined(peer: MemberId, { request, code }: Declined): void {
+  #handleDeclined(peer: MemberId, { request, code }: Packed<'declined'>): void {
     const mutation = this.#takeForwarded(peer, request);
     if (mutation === null) return;
     mutation.unresolvedAttempts--;

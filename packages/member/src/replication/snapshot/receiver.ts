@@ -2,12 +2,12 @@ import type { MemberId, Term } from '@conclave/core';
 import type { SnapshotStaging } from '@conclave/storage';
 import { asError, type MemberContext } from '../../component.ts';
 import type { PeerLinks } from '../../peers/links.ts';
-import type { SnapshotChunk, SnapshotEnd, SnapshotOffer } from '../../peers/messages.ts';
+import type { Packed, SnapshotChunk } from '../../peers/messages.ts';
 import { bounds } from '../../settings.ts';
 import type { RaftInbox } from '../raft-driver.ts';
 import { installingSnapshot } from './installer.ts';
 
-type SenderMessage = SnapshotOffer | SnapshotChunk | SnapshotEnd;
+type SenderMessage = Packed<'snapshotOffer' | 'snapshotEnd'> | SnapshotChunk;
 
 interface QueuedMessage {
   readonly from: MemberId;
@@ -110,7 +110,7 @@ export class SnapshotReceiver {
     }
   }
 
-  async #handleOffer(from: MemberId, { meta, term }: SnapshotOffer): Promise<void> {
+  async #handleOffer(from: MemberId, { meta, term }: Packed<'snapshotOffer'>): Promise<void> {
     if (meta.position.index <= this.#context.machine.applied.index) return this.#skipOffer(from, meta.id);
     // Staging this snapshot would delete the one that the store may be switching to. The sender repeats its offer.
     if (this.#completedId !== null && this.#completedId !== meta.id) return;
@@ -142,7 +142,7 @@ export class SnapshotReceiver {
     this.#sendProgress(from, id);
   }
 
-  async #handleEnd(from: MemberId, { chunks, id }: SnapshotEnd): Promise<void> {
+  async #handleEnd(from: MemberId, { chunks, id }: Packed<'snapshotEnd'>): Promise<void> {
     const staging = this.#staging;
     if (staging?.meta.id !== id) return;
     if (!staging.finished && staging.next === chunks) {

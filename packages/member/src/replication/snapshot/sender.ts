@@ -4,7 +4,7 @@ import type { SnapshotExport } from '@conclave/storage';
 import { asError, type MemberContext } from '../../component.ts';
 import type { Cancel } from '../../environment.ts';
 import type { PeerLinks } from '../../peers/links.ts';
-import type { SnapshotProgress } from '../../peers/messages.ts';
+import type { Packed } from '../../peers/messages.ts';
 import { bounds } from '../../settings.ts';
 import type { RaftInbox } from '../raft-driver.ts';
 
@@ -122,7 +122,7 @@ export class SnapshotSender {
     );
   }
 
-  handleProgress(from: MemberId, { done, id, next, failure }: SnapshotProgress): void {
+  handleProgress(from: MemberId, { done, id, next, failure }: Packed<'snapshotProgress'>): void {
     for (const stream of this.#streams.values()) {
       if (stream.member !== from || stream.source?.export.meta.id !== id) continue;
       stream.lastResponseMs = this.#context.clock.nowMs();
