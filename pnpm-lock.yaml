@@ -471,6 +471,9 @@ importers:
       '@conclave/state-machine':
         specifier: workspace:*
         version: link:../state-machine
+      msgpackr:
+        specifier: 'catalog:'
+        version: 2.1.3
     devDependencies:
       '@conclave/storage':
         specifier: workspace:*
@@ -637,6 +640,9 @@ importers:
       classic-level:
         specifier: 'catalog:'
         version: 3.0.0
+      msgpackr:
+        specifier: 'catalog:'
+        version: 2.1.3
     devDependencies:
       '@conclave/core':
         specifier: workspace:*

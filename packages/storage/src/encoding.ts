@@ -1,8 +1,9 @@
 // Building blocks of the on-disk formats. All integers are big-endian, so that keys sort numerically.
-import type { Configuration, MemberId } from '@conclave/core';
-import { maxMembers } from './bounds.ts';
-import { assertUse } from './storage-error.ts';
+import { crc32 } from 'node:zlib';
+import { StorageError } from './storage-error.ts';
 
+export const crcBytes = 4;
+export const uuidLength = 16;
 const wordSize = 2 ** 32;
 
 /** Writes consecutive fields into a buffer of known size. Throws on overflow. */
@@ -44,6 +45,19 @@ export class FieldWriter {
     this.#offset += value.length;
     return this;
   }
+
+  /** Appends the CRC-32 of all fields, and returns the buffer. */
+  seal(): Buffer {
+    return this.u32(crc32(this.buffer.subarray(0, this.#offset))).buffer;
+  }
+}
+
+/** Returns a reader for the fields of a sealed record. Throws `corrupt` with `name` in its message. */
+export function unseal(record: Uint8Array, name: string): FieldReader {
+  const fields = record.subarray(0, -crcBytes);
+  if (fields.length > 0 && crc32(fields) === new FieldReader(record, fields.length).u32())
+    return new FieldReader(fields);
+  throw new StorageError('corrupt', `The checksum of ${name} does not match`);
 }
 
 /** Reads consecutive fields. Throws a RangeError if the data ends early, which decoders treat as corruption. */
@@ -89,6 +103,12 @@ export class FieldReader {
     return this.#buffer.subarray(offset, offset + length);
   }
 
+  uuid(): string {
+    return this.bytes(uuidLength)
+      .toString('hex')
+      .replace(/^(.{8})(.{4})(.{4})(.{4})(.{12})$/, '$1-$2-$3-$4-$5');
+  }
+
   #advance(length: number): number {
     const offset = this.#offset;
     if (length > this.#buffer.length - offset) throw new RangeError('a field extends past the end of the data');
@@ -111,47 +131,8 @@ export function uuidBytes(uuid: string): Buffer {
   const cached = uuidCache.get(uuid);
   if (cached !== undefined) return cached;
   const bytes = Buffer.from(uuid.replaceAll('-', ''), 'hex');
-  if (bytes.length !== 16) throw new RangeError(`${JSON.stringify(uuid)} is not a uuid`);
+  if (bytes.length !== uuidLength) throw new RangeError(`${JSON.stringify(uuid)} is not a uuid`);
   if (uuidCache.size >= maxCachedUuids) uuidCache.clear();
   uuidCache.set(uuid, bytes);
   return bytes;
-}
-
-export function formatUuid(bytes: Buffer): string {
-  return bytes.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})(.{12})$/, '$1-$2-$3-$4-$5');
-}
-
-// A configuration is a flags byte (bit 0: lease reads) and four lists: voters, outgoing voters, learners and next
-// learners. Each list is a count u16 followed by member IDs u32.
-
-const leaseReadsFlag = 1;
-
-export function configurationBytes(configuration: Configuration): number {
-  return memberLists(configuration).reduce((sum, list) => sum + 2 + 4 * list.length, 1);
-}
-
-export function writeConfiguration(writer: FieldWriter, configuration: Configuration): void {
-  writer.u8(configuration.leaseReads ? leaseReadsFlag : 0);
-  for (const list of memberLists(configuration)) {
-    assertUse(list.length <= maxMembers, `configuration has ${list.length} members, limit is ${maxMembers}`);
-    writer.u16(list.length);
-    for (const member of list) writer.u32(member);
-  }
-}
-
-export function readConfiguration(reader: FieldReader): Configuration {
-  const leaseReads = (reader.u8() & leaseReadsFlag) !== 0;
-  const voters = readMembers(reader);
-  const votersOutgoing = readMembers(reader);
-  const learners = readMembers(reader);
-  return { voters, votersOutgoing, learners, learnersNext: readMembers(reader), leaseReads };
-}
-
-function readMembers(reader: FieldReader): MemberId[] {
-  return Array.from({ length: reader.u16() }, () => reader.u32() as MemberId);
-}
-
-function memberLists(configuration: Configuration): readonly (readonly MemberId[])[] {
-  const { voters, votersOutgoing, learners, learnersNext } = configuration;
-  return [voters, votersOutgoing, learners, learnersNext];
 }

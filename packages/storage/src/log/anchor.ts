@@ -6,7 +6,7 @@ import { crc32 } from 'node:zlib';
 import type { Index, MemberId, Term } from '@conclave/core';
 import { anchorSyncPeriodMs } from '../bounds.ts';
 import { fileMode } from '../directory/file-system.ts';
-import { FieldReader, FieldWriter, formatUuid, uuidBytes } from '../encoding.ts';
+import { FieldReader, FieldWriter, uuidBytes } from '../encoding.ts';
 import type { Identity } from '../storage.ts';
 import { checkFormat, isErrno, StorageError } from '../storage-error.ts';
 import { initialVotingState, type VotingState } from './voting-state.ts';
@@ -172,7 +172,7 @@ export function decodeSlot(bytes: Buffer): Slot | null {
   checkFormat('anchor file', reader.u8(), format);
   const clusterIdBytes = reader.u8();
   const memberId = reader.u32() as MemberId;
-  const storeUuid = formatUuid(reader.bytes(16));
+  const storeUuid = reader.uuid();
   const sequence = reader.u64();
   const term = reader.u64() as Term;
   const vote = reader.u32() as MemberId | 0;

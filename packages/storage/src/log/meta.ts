@@ -1,4 +1,5 @@
-// The log's meta record. It is rewritten in every batch, so it always matches the entries.
+// The log's meta record. It is rewritten in every batch, so it always matches the entries. With msgpackr, that
+// would cost a batch 12 to 19% more CPU time (docs/decisions/wire-encoding.md).
 //
 //     format u8 | cluster id length u8, cluster id | member u32 | store uuid 16 B
 //     term u64 | vote u32, 0: none | commit u64 | acknowledged term u64 | acknowledged index u64
@@ -7,23 +8,13 @@
 //     crc u32: CRC-32 of the preceding bytes
 import { crc32 } from 'node:zlib';
 import type { Configuration, Index, LogPosition, MemberId, Term } from '@conclave/core';
-import {
-  asBuffer,
-  configurationBytes,
-  FieldReader,
-  FieldWriter,
-  formatUuid,
-  readConfiguration,
-  uuidBytes,
-  writeConfiguration,
-} from '../encoding.ts';
+import { maxMembers } from '../bounds.ts';
+import { crcBytes, type FieldReader, FieldWriter, unseal, uuidBytes, uuidLength } from '../encoding.ts';
 import type { Identity } from '../storage.ts';
-import { checkFormat, StorageError } from '../storage-error.ts';
+import { assertUse, checkFormat } from '../storage-error.ts';
 import type { LogHead } from './changes.ts';
 
 const format = 1;
-const crcBytes = 4;
-const uuidLength = 16;
 
 export interface LogMeta extends Identity, Omit<LogHead, 'terms'> {
   readonly storeUuid: string;
@@ -92,21 +83,16 @@ export function encodeMeta(meta: LogMeta): Buffer {
   writeConfiguration(writer, meta.configuration);
   writer.u16(meta.peerStores.size);
   for (const [member, uuid] of meta.peerStores) writer.u32(member).bytes(uuidBytes(uuid));
-  return writer.u32(crc32(writer.buffer.subarray(0, writer.offset))).buffer;
+  return writer.seal();
 }
 
 /** Throws `corrupt` or `unknown-format`. */
 export function decodeMeta(value: Uint8Array): LogMeta {
-  const bytes = asBuffer(value);
-  const crcOffset = bytes.length - crcBytes;
-  if (crcOffset < 1 || crc32(bytes.subarray(0, crcOffset)) !== bytes.readUInt32BE(crcOffset)) {
-    throw new StorageError('corrupt', "The checksum of the log's meta record does not match");
-  }
-  const reader = new FieldReader(bytes);
+  const reader = unseal(value, "the log's meta record");
   checkFormat('log', reader.u8(), format);
   const clusterId = reader.bytes(reader.u8()).toString('latin1');
   const memberId = reader.u32() as MemberId;
-  const storeUuid = formatUuid(reader.bytes(uuidLength));
+  const storeUuid = reader.uuid();
   const term = reader.u64() as Term;
   const vote = reader.u32() as MemberId | 0;
   const hardState = { term, vote: vote === 0 ? null : vote, commit: reader.u64() as Index };
@@ -119,7 +105,7 @@ export function decodeMeta(value: Uint8Array): LogMeta {
   const configuration = readConfiguration(reader);
   const peerStores = new Map<MemberId, string>();
   for (let left = reader.u16(); left > 0; left--) {
-    peerStores.set(reader.u32() as MemberId, formatUuid(reader.bytes(uuidLength)));
+    peerStores.set(reader.u32() as MemberId, reader.uuid());
   }
   return {
     clusterId,
@@ -135,4 +121,39 @@ export function decodeMeta(value: Uint8Array): LogMeta {
     configuration,
     peerStores,
   };
+}
+
+// A configuration is a flags byte (bit 0: lease reads) and four lists: voters, outgoing voters, learners and next
+// learners. Each list is a count u16 followed by member IDs u32.
+
+const leaseReadsFlag = 1;
+
+function configurationBytes(configuration: Configuration): number {
+  return memberLists(configuration).reduce((sum, list) => sum + 2 + 4 * list.length, 1);
+}
+
+function writeConfiguration(writer: FieldWriter, configuration: Configuration): void {
+  writer.u8(configuration.leaseReads ? leaseReadsFlag : 0);
+  for (const list of memberLists(configuration)) {
+    assertUse(list.length <= maxMembers, `configuration has ${list.length} members, limit is ${maxMembers}`);
+    writer.u16(list.length);
+    for (const member of list) writer.u32(member);
+  }
+}
+
+function readConfiguration(reader: FieldReader): Configuration {
+  const leaseReads = (reader.u8() & leaseReadsFlag) !== 0;
+  const voters = readMembers(reader);
+  const votersOutgoing = readMembers(reader);
+  const learners = readMembers(reader);
+  return { voters, votersOutgoing, learners, learnersNext: readMembers(reader), leaseReads };
+}
+
+function readMembers(reader: FieldReader): MemberId[] {
+  return Array.from({ length: reader.u16() }, () => reader.u32() as MemberId);
+}
+
+function memberLists(configuration: Configuration): readonly (readonly MemberId[])[] {
+  const { voters, votersOutgoing, learners, learnersNext } = configuration;
+  return [voters, votersOutgoing, learners, learnersNext];
 }
