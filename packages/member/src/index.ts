@@ -50,5 +50,6 @@ export {
   type LeaseCheckpointSchedule,
   type MemberAddress,
   type MemberSettings,
+  minLinkBytesPerSecond,
 } from './settings.ts';
 export type { Stats } from './stats/stats.ts';

@@ -71,6 +71,16 @@ export const defaultLeaseCheckpointSchedule: LeaseCheckpointSchedule = {
   quietAfterMs: limits.maxTtlMs,
 };
 
+/** A full batch of writes. It becomes one log entry and travels in one peer frame. */
+const batchBytes = 262_144;
+/** Writes in flight from one follower. The leader can propose all of them in one turn. */
+const forwardWindowBytes = 4_194_304;
+/** Time for a peer to respond to a request. */
+const peerTimeoutMs = 3_000;
+
+/** The slowest supported link. Timeouts grow by the time that data in flight needs at this rate. */
+export const minLinkBytesPerSecond = 131_072;
+
 /** All limits of a member. The limits of the wire and of the replicated state are in the protocol package. */
 export const bounds = {
   // Replication
@@ -78,11 +88,11 @@ export const bounds = {
   /** Work per turn of the Raft driver. The last proposal may exceed the byte limit. */
   maxInputsPerTurn: 4_096,
   maxProposalsPerTurn: 1_024,
-  maxProposedBytesPerTurn: 4_194_304,
+  maxProposedBytesPerTurn: forwardWindowBytes,
   /** Size of a log entry that several writes share. */
-  maxSharedEntryBytes: 262_144,
+  maxSharedEntryBytes: batchBytes,
   /** Queued writes of this size are proposed at once. Each counts with its fixed overhead. */
-  fullBatchBytes: 262_144,
+  fullBatchBytes: batchBytes,
   /** Time for which a batch in flight holds back the next one. On slower links and disks, batches overlap. */
   batchHold: { perWriteMs: 0.25, minMs: 5, maxMs: 20 },
   /** Time for which the leader waits for busy clients to write again, if it expects at least `minLingerWrites`. */
@@ -98,8 +108,8 @@ export const bounds = {
   sweptPerCheckpoint: 32_768,
   /** Under heavy writes, both rise to this multiple of the versions written, so that sweeping always catches up. */
   sweptPerWritten: 3,
-  /** Interval for measuring free disk space. */
-  diskCheckMs: 1_000,
+  /** Interval for measuring free disk space, reporting it and the log's progress to peers, and checking retention. */
+  housekeepingMs: 1_000,
 
   // Admission control
 
@@ -197,16 +207,16 @@ export const bounds = {
   // Requests to peers
 
   /** Target size of a peer frame. The last message may exceed it. */
-  peerFrameBytes: 262_144,
+  peerFrameBytes: batchBytes,
   /** Forwarded writes that the leader has not acknowledged. The last write may exceed the byte limit. */
-  forwardWindowBytes: 4_194_304,
+  forwardWindowBytes,
   forwardWindowRequests: 2_048,
   /** A forwarded write is retried if the leader is silent for this long after it should have arrived. */
-  forwardTimeoutMs: 3_000,
+  forwardTimeoutMs: peerTimeoutMs,
   /** The slowest link on which forwarded writes do not time out. */
-  minForwardBytesPerSecond: 131_072,
+  minForwardBytesPerSecond: minLinkBytesPerSecond,
   /** Time for the leader to confirm a renewal or a session claim. */
-  renewalTimeoutMs: 3_000,
+  renewalTimeoutMs: peerTimeoutMs,
   /** Batching delay for the keepalives of plain leases. Sessions use `keepaliveBatchMs`. */
   leaseBatchMs: 25,
   /** A keepalive batch with this many leases is sent immediately. */
@@ -214,7 +224,7 @@ export const bounds = {
   /** Time that a renewed keepalive waits for the read barrier that confirms its locks. */
   holdCheckTimeoutMs: 100,
   /** Time for a peer to respond to an inspection. */
-  inspectionTimeoutMs: 2_000,
+  inspectionTimeoutMs: peerTimeoutMs,
   /** Time for which a member caches the details of its clients. */
   inspectionCacheMs: 200,
   /** Leases per renewal message. */
@@ -244,13 +254,11 @@ export const bounds = {
   snapshotWindowChunks: 4,
   /** Limits a transfer to 25 MB/s, which preserves the latency of log writes. */
   snapshotChunkIntervalMs: 10,
-  /** If the receiver is silent, the offer is repeated at this interval until the timeout. */
-  snapshotRepeatMs: 1_000,
+  /** Interval for reporting progress to Raft, and for repeating the offer to a silent receiver until the timeout. */
+  snapshotCheckMs: 1_000,
   snapshotTimeoutMs: 15_000,
   /** A backup below this rate can be preempted, after a grace period of `snapshotTimeoutMs`. */
   minBackupBytesPerSecond: 1_048_576,
-  /** Minimum interval between progress reports to Raft. */
-  snapshotReportMs: 1_000,
   /** Initial and maximum delay of the exponential backoff between snapshots for one member. */
   snapshotRetryMs: 5_000,
   snapshotMaxRetryMs: 60_000,
@@ -259,17 +267,14 @@ export const bounds = {
 
   /** Minimum interval between transfer attempts of a leader that is low on disk space. Each attempt pauses writes. */
   lowDiskTransferIntervalMs: 10_000,
-  /** Further expiries are delayed, but never dropped. */
-  maxExpiriesPerSecond: 1_000,
+  /** Leases that the leader expires, and leases that it checkpoints. Further ones are delayed, but never dropped. */
+  maxLeasesPerSecond: 1_000,
   /** Maximum number of leases that one tick queues for expiry. Clients cannot create that many in one tick. */
   maxOverdueLeasesPerTick: 10_000,
   /** The mass expiry alarm fires when at least this share and this number of leases expire within the window. */
   expiryAlarmShare: 0.2,
   minExpiriesForAlarm: 20,
   expiryAlarmWindowMs: 10_000,
-  /** Interval for checking the retention policy. */
-  retentionCheckMs: 1_000,
-  maxLeasesCheckpointedPerSecond: 1_000,
 
   // Watches
 

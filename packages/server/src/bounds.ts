@@ -6,30 +6,25 @@ export const bounds = {
   maxPeerFrameBytes: 67_108_864,
   /**
    * Unsent bytes per link. Further frames are dropped, and Raft resends them. This is more than twice
-   * `forwardWindowBytes`, so a member that respects that window never drops a forwarded write.
+   * `forwardWindowBytes`, so a member that respects that window never drops a forwarded write. It also caps the data in
+   * flight that can extend the silence timeout of any connection.
    */
   maxPeerBufferedBytes: 16_777_216,
-  peerHelloTimeoutMs: 5_000,
   /** Bytes that a peer may send before its handshake is accepted. */
   maxPeerHelloBytes: 8_192,
-  /** Time for a peer's old process to respond to a ping when a new process connects as the same member. */
-  duplicatePingMs: 1_000,
+  /** First delay of the backoff between attempts to connect. It grows up to `peerProbeMs`. */
   minReconnectMs: 50,
-  maxReconnectMs: 1_000,
-  /** A peer that cannot be reached is logged after this long, and again at this interval. */
-  linkFailureGraceMs: 5_000,
+  /** A peer that cannot be reached is logged after `peerSilenceMs`, and again at this interval. */
   linkFailureReminderMs: 60_000,
 
   // Detecting dead connections (net/liveness.ts)
 
-  peerPingIntervalMs: 1_000,
+  /** Interval for probing a peer: with a ping if its link is up, and with a new connection if it is down. */
+  peerProbeMs: 1_000,
+  /** A peer counts as down after this long without a response, whether to a connection, a hello or a ping. */
   peerSilenceMs: 5_000,
   clientPingIntervalMs: 10_000,
   clientSilenceMs: 20_000,
-  /** Slowest supported link. The silence timeout grows by the time that in-flight data needs at this rate. */
-  minSendBytesPerSecond: 131_072,
-  /** Cap on the in-flight data that can extend the silence timeout. */
-  maxInFlightBytes: 16_777_216,
 
   // WebSocket input
 

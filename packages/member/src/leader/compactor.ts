@@ -20,7 +20,7 @@ export class Compactor {
   /** The first check is immediate. Otherwise a series of short terms would never compact. */
   start(): void {
     this.#compactIfDue();
-    this.#timer = this.#context.timers.after(bounds.retentionCheckMs, () => this.start());
+    this.#timer = this.#context.timers.after(bounds.housekeepingMs, () => this.start());
   }
 
   stop(): void {

@@ -110,7 +110,7 @@ export class LeaseCheckpoints {
   /** Checkpoints the leases that are due. Called about once per heartbeat. */
   tick(heartbeatMs: number): void {
     if (this.#clearing !== null) return;
-    const max = Math.max(1, Math.floor((bounds.maxLeasesCheckpointedPerSecond * heartbeatMs) / 1_000));
+    const max = Math.max(1, Math.floor((bounds.maxLeasesPerSecond * heartbeatMs) / 1_000));
     const nowMs = this.#clock.nowMs();
     for (const lease of this.#due.takeDue(nowMs, max)) {
       const time = this.#lessor.timeOf(lease);

@@ -50,7 +50,7 @@ export class DiskMonitor {
   #scheduleNext(): void {
     this.#checking = null;
     // Measurements never overlap, so calls cannot pile up on a hung disk.
-    if (!this.#isStopped) this.#timer = this.#context.timers.after(bounds.diskCheckMs, () => this.start());
+    if (!this.#isStopped) this.#timer = this.#context.timers.after(bounds.housekeepingMs, () => this.start());
   }
 
   async #check(): Promise<void> {

@@ -4,10 +4,11 @@ import type { MemberContext } from '../component.ts';
 import type { Cancel } from '../environment.ts';
 import type { Packed } from '../peers/messages.ts';
 import type { Peers } from '../peers/peers.ts';
+import { bounds } from '../settings.ts';
 import type { DiskMonitor } from './disk-monitor.ts';
 
-const reportIntervalMs = 1_000;
-const maxReportAgeMs = 3_000;
+/** A member counts as unreachable once it has missed this many reports. */
+const maxMissedReports = 3;
 
 /** Exchanges log progress, disk state and supported command level with all peers, once a second. */
 export class MemberReports {
@@ -28,7 +29,7 @@ export class MemberReports {
     // An uncommitted configuration changes the set of peers without any entry being applied.
     this.#peers.membership.refresh();
     this.#peers.broadcast(this.local);
-    this.#timer = this.#context.timers.after(reportIntervalMs, () => this.start());
+    this.#timer = this.#context.timers.after(bounds.housekeepingMs, () => this.start());
   }
 
   stop(): void {
@@ -59,6 +60,7 @@ export class MemberReports {
     const { clock, settings } = this.#context;
     if (member === settings.id) return this.local;
     const received = this.#received.get(member);
-    return received !== undefined && clock.nowMs() - received.atMs <= maxReportAgeMs ? received.report : null;
+    const maxAgeMs = maxMissedReports * bounds.housekeepingMs;
+    return received !== undefined && clock.nowMs() - received.atMs <= maxAgeMs ? received.report : null;
   }
 }

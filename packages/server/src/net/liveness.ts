@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { minLinkBytesPerSecond } from '@conclave/member';
 import type { WebSocket } from 'ws';
 import { bounds } from '../bounds.ts';
 import { failWebSocket } from './web-socket.ts';
@@ -39,7 +40,7 @@ export class LivenessMonitor {
 
   constructor({ pingIntervalMs, silenceMs }: LivenessOptions) {
     this.#maxSilentChecks = Math.max(1, Math.floor(silenceMs / pingIntervalMs));
-    this.#minBytesPerCheck = (bounds.minSendBytesPerSecond * pingIntervalMs) / 1_000;
+    this.#minBytesPerCheck = (minLinkBytesPerSecond * pingIntervalMs) / 1_000;
     this.#bytesBetweenPings = checksBetweenPings * this.#minBytesPerCheck;
     // After a stall, timers run before I/O. `setImmediate` lets pending input be read first.
     this.#timer = setInterval(() => setImmediate(() => this.#check()), pingIntervalMs);
@@ -84,7 +85,7 @@ export class LivenessMonitor {
   /** Returns the number of silent checks after which this socket is considered dead. */
   #allowedSilentChecks({ bytesConfirmed, pingOffsets, transport }: SocketState): number {
     const next = pingOffsets[0] ?? transport.bytesWritten;
-    const inFlight = Math.min(next - bytesConfirmed, bounds.maxInFlightBytes);
+    const inFlight = Math.min(next - bytesConfirmed, bounds.maxPeerBufferedBytes);
     return this.#maxSilentChecks + Math.floor(inFlight / this.#minBytesPerCheck);
   }
 }

@@ -4,7 +4,7 @@ import type { MemberId } from '@conclave/member';
 import { bounds } from '../bounds.ts';
 import { type LinkFailure, LinkFailures } from './link-failures.ts';
 
-const { linkFailureGraceMs: graceMs, linkFailureReminderMs: reminderMs } = bounds;
+const { peerSilenceMs: graceMs, linkFailureReminderMs: reminderMs } = bounds;
 
 /** Fails an attempt every second, alternating between the URLs, and returns the times of the log lines. */
 function loggedAt(failure: LinkFailure, untilMs: number, urls = ['ws://a:1']): number[] {

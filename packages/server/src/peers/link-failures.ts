@@ -39,7 +39,7 @@ export class LinkFailures {
     this.#sinceMs ??= nowMs;
     // These two are normal for a moment while members start or join.
     const mayPass = kind === 'unreachable' || kind === 'enrolling';
-    if (mayPass && nowMs - this.#sinceMs < bounds.linkFailureGraceMs) return;
+    if (mayPass && nowMs - this.#sinceMs < bounds.peerSilenceMs) return;
     const logged = this.#logged.get(url);
     if (logged?.reason === reason && nowMs - logged.atMs < bounds.linkFailureReminderMs) return;
     this.#logged.set(url, { reason, atMs: nowMs });

@@ -153,7 +153,7 @@ test('a returning peer is dialed at once, without waiting for the backoff', {
   for (const socket of dialed) socket.terminate();
   const startedMs = performance.now();
   for (let attempt = 0; attempt < 30; attempt++) await connectAsPeer();
-  const most = channels.length * (1 + Math.ceil((performance.now() - startedMs) / bounds.maxReconnectMs));
+  const most = channels.length * (1 + Math.ceil((performance.now() - startedMs) / bounds.peerProbeMs));
   assert.ok(dialed.length <= most, `${dialed.length} attempts, ${most} at most`);
   context.mock.timers.reset();
   for (const socket of server.clients) socket.terminate();

@@ -156,7 +156,7 @@ export class PeerLink {
   retryNow(): void {
     const nowMs = performance.now();
     if (this.#retryTimer === null || nowMs < this.#nextEarlyRetryMs) return;
-    this.#nextEarlyRetryMs = nowMs + bounds.maxReconnectMs;
+    this.#nextEarlyRetryMs = nowMs + bounds.peerProbeMs;
     clearTimeout(this.#retryTimer);
     this.#dial();
   }
@@ -174,7 +174,7 @@ export class PeerLink {
     const socket = new WebSocket(new URL(`/${this.#channel}`, url.replace(/^ws:/i, 'wss:')).href, peerSubprotocol, {
       ...this.#tls,
       perMessageDeflate: false,
-      handshakeTimeout: bounds.peerHelloTimeoutMs,
+      handshakeTimeout: bounds.peerSilenceMs,
       // The peer sends only its hello on this link.
       maxPayload: bounds.maxPeerHelloBytes,
       // Masking only protects proxies from browsers. A zero mask saves a copy of every frame.
@@ -206,7 +206,7 @@ export class PeerLink {
       socket.send(this.#member().hello(this.#peer, connection));
       this.#connection = connection;
       // A stranger at this address must not keep the link from trying the peer's other addresses.
-      const timeoutMs = bounds.peerHelloTimeoutMs;
+      const timeoutMs = bounds.peerSilenceMs;
       const timer = setTimeout(() => failWebSocket(socket, `no hello within ${timeoutMs} ms`), timeoutMs);
       socket.once('close', () => clearTimeout(timer));
       socket.once('message', (data: Buffer) => {
@@ -280,7 +280,7 @@ export class PeerLink {
       else this.#log.warn(fields, 'link lost');
       this.#member().peerLost(this.#peer, this.#channel);
     } else this.#failures.record(url, failure, performance.now());
-    const ceiling = Math.min(bounds.maxReconnectMs, bounds.minReconnectMs * 2 ** this.#attempts++);
+    const ceiling = Math.min(bounds.peerProbeMs, bounds.minReconnectMs * 2 ** this.#attempts++);
     this.#dialAfter(ceiling * (0.5 + Math.random() / 2));
   }
 }

@@ -31,7 +31,7 @@ export const leftClusterCode = 1000;
 export const enrollingCode = 1013;
 
 export const peerLiveness: LivenessOptions = {
-  pingIntervalMs: bounds.peerPingIntervalMs,
+  pingIntervalMs: bounds.peerProbeMs,
   silenceMs: bounds.peerSilenceMs,
 };
 
@@ -127,8 +127,8 @@ export class PeerListener {
     };
     transport.on('data', limitHello);
     const timer = setTimeout(
-      () => this.#drop(socket, `no hello within ${bounds.peerHelloTimeoutMs} ms`),
-      bounds.peerHelloTimeoutMs,
+      () => this.#drop(socket, `no hello within ${bounds.peerSilenceMs} ms`),
+      bounds.peerSilenceMs,
     );
     socket.on('error', ({ message }) =>
       this.#log.warn({ peer: from, address, reason: message }, 'a link from a peer failed'),
@@ -224,7 +224,7 @@ function describeDuplicate(memberId: MemberId): string {
 /** Distinct from the 8-byte pings of `LivenessMonitor`. */
 const probe = Buffer.from('are you still there?');
 
-/** Resolves to false if the link closes first, or stays silent for `bounds.duplicatePingMs`. */
+/** Resolves to false if the link closes first, or stays silent for `bounds.peerProbeMs`. */
 async function respondsToPing(link: WebSocket): Promise<boolean> {
   return new Promise((resolve) => {
     const settle = (isAlive: boolean): void => {
@@ -237,7 +237,7 @@ async function respondsToPing(link: WebSocket): Promise<boolean> {
       if (data.equals(probe)) settle(true);
     };
     const onClose = (): void => settle(false);
-    const timer = setTimeout(onClose, bounds.duplicatePingMs);
+    const timer = setTimeout(onClose, bounds.peerProbeMs);
     link.on('pong', onPong);
     link.on('close', onClose);
     if (link.readyState === link.OPEN) link.ping(probe, undefined, () => {});

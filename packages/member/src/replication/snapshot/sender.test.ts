@@ -124,7 +124,7 @@ test('after a loss, the stream resumes from the position of the receiver', async
   await fixture.advance(10 * bounds.snapshotChunkIntervalMs);
   fixture.sent.length = 0;
   // The receiver is silent, so the sender repeats its offer.
-  await fixture.advance(bounds.snapshotRepeatMs);
+  await fixture.advance(bounds.snapshotCheckMs);
   assert.deepEqual(
     fixture.sent.map(({ type }) => type),
     ['snapshotOffer'],
@@ -152,12 +152,12 @@ test('progress is reported to Raft once a second, and only if the receiver has a
   await fixture.begin(1);
   await fixture.receiveProgress(0);
   for (let next = 1; next <= 6; next++) {
-    await fixture.advance(bounds.snapshotReportMs / 2);
+    await fixture.advance(bounds.snapshotCheckMs / 2);
     await fixture.receiveProgress(next);
   }
   assert.deepEqual(fixture.outcomes.splice(0), ['1 progressed', '1 progressed', '1 progressed']);
   for (let times = 0; times < 5; times++) {
-    await fixture.advance(bounds.snapshotReportMs);
+    await fixture.advance(bounds.snapshotCheckMs);
     await fixture.receiveProgress(6);
   }
   assert.deepEqual(fixture.outcomes, []);
@@ -178,7 +178,7 @@ test('after a failure, the next offer is delayed', async () => {
 test('a stream fails when its receiver stays silent, and is canceled when leadership is lost', async () => {
   const fixture = new Fixture();
   await fixture.begin(1);
-  await fixture.advance(bounds.snapshotTimeoutMs + bounds.snapshotRepeatMs);
+  await fixture.advance(bounds.snapshotTimeoutMs + bounds.snapshotCheckMs);
   assert.deepEqual(fixture.outcomes, ['1 failed']);
   const other = new Fixture();
   await other.begin(1);

@@ -142,7 +142,7 @@ export class SnapshotSender {
     // The position moves backward if the receiver started over.
     stream.lastPosition = next;
     const now = this.#context.clock.nowMs();
-    if (!hasAdvanced || now - stream.reportedAtMs < bounds.snapshotReportMs) return;
+    if (!hasAdvanced || now - stream.reportedAtMs < bounds.snapshotCheckMs) return;
     stream.reportedAtMs = now;
     this.#driver.push({ type: 'snapshotProgress', token: stream.token });
   }
@@ -185,10 +185,10 @@ export class SnapshotSender {
 
   /** Repeats the offer while the receiver is silent, which makes it report its position. Gives up at the timeout. */
   #watchForSilence(stream: Stream): void {
-    stream.cancelTimeout = this.#context.timers.after(bounds.snapshotRepeatMs, () => {
+    stream.cancelTimeout = this.#context.timers.after(bounds.snapshotCheckMs, () => {
       const silentMs = this.#context.clock.nowMs() - stream.lastResponseMs;
       if (silentMs >= bounds.snapshotTimeoutMs) return this.#fail(stream, `silent for ${Math.round(silentMs)} ms`);
-      if (silentMs >= bounds.snapshotRepeatMs) {
+      if (silentMs >= bounds.snapshotCheckMs) {
         stream.acknowledged = null;
         this.#sendOffer(stream);
       }
