@@ -51,6 +51,9 @@ catalogs:
     classic-level:
       specifier: 3.0.0
       version: 3.0.0
+    commander:
+      specifier: 14.0.3
+      version: 14.0.3
     croner:
       specifier: 11.2.0
       version: 11.2.0
@@ -264,6 +267,9 @@ importers:
       '@opentelemetry/api':
         specifier: '>=1.4'
         version: 1.10.0
+      commander:
+        specifier: 'catalog:'
+        version: 14.0.3
     devDependencies:
       '@types/node':
         specifier: 'catalog:'
@@ -2075,6 +2081,10 @@ packages:
   co@4.6.0:
     resolution: {integrity: sha512-QVb0dM5HvG+uaxitm8wONl7jltx8dqhfU33DcqtOZcLSVIKSDDLDi7+0LbAKiyI8hD9u42m2YxXSkMGWThaecQ==}
     engines: {iojs: '>= 1.0.0', node: '>= 0.12.0'}
+
+  commander@14.0.3:
+    resolution: {integrity: sha512-H+y0Jo/T1RZ9qPP4Eh1pkcQcLRglraJaSLoyOtHxu6AapkjWVCy2Sit1QQ4x3Dng8qDlSsZEet7g5Pq06MvTgw==}
+    engines: {node: '>=20'}
 
   commander@2.20.3:
     resolution: {integrity: sha512-GpVkmM8vF2vQUkj2LvZmD35JxeJOLCwJ9cUkugyk2nuhbv3+mJvpLYYt+0+USMxE+oj+ey/lJEnhZw75x/OMcQ==}
@@ -3965,6 +3975,8 @@ snapshots:
       node-gyp-build: 4.8.4
 
   co@4.6.0: {}
+
+  commander@14.0.3: {}
 
   commander@2.20.3: {}
 

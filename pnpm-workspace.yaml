@@ -18,6 +18,7 @@ catalog:
   '@types/ws': 8.18.2
   axe-core: 4.14.1
   classic-level: 3.0.0
+  commander: 14.0.3
   croner: 11.2.0
   diff: 9.0.0
   dockerfile-utils: 0.16.3

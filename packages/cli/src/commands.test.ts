@@ -1,16 +1,62 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { clientOptions } from './client.ts';
-import { parse } from './command.ts';
-import { allCommands, loadCommand } from './commands.ts';
+import { listCommands } from './command-line/command.ts';
+import { flagName } from './command-line/flag.ts';
+import { parse } from './command-line/parser.ts';
+import { loadProgram, locateCommand } from './commands.ts';
 import { UsageError } from './exit.ts';
 
-async function assertUsageError([name = '', ...argv]: readonly string[], message = /./): Promise<void> {
-  const command = await loadCommand(name);
-  assert.ok(command !== null, name);
-  const expected = { name: UsageError.name, message };
-  await assert.rejects(async () => command.run(parse(command, argv)), expected, [name, ...argv].join(' '));
+async function run(words: readonly string[]): Promise<void> {
+  await (await parse(await locateCommand(words))).run();
 }
+
+async function assertUsageError(words: readonly string[], message = /./): Promise<void> {
+  await assert.rejects(run(words), { name: UsageError.name, message }, words.join(' '));
+}
+
+test('a misspelled command, subcommand or flag gets a suggestion', async () => {
+  for (const [line, message] of [
+    ['stauts', /^unknown command "stauts"\. Did you mean status\?$/],
+    ['--json auth token craete ana', /^unknown command "craete"\. Did you mean create\?$/],
+    ['cluster sho', /Did you mean show\?$/],
+    ['get a --endpoint ws://a:1', /^unknown flag --endpoint\. Did you mean --endpoints\?$/],
+    ['get a --endpoint=ws://a:1', /^unknown flag --endpoint\. Did you mean --endpoints\?$/],
+    ['fly', /^unknown command "fly" \(see `conclave --help`\)$/],
+    ['constructor', /^unknown command/],
+    ['--ttl-ms 5 lock a', /^--ttl-ms is not a global flag/],
+  ] as const) {
+    await assertUsageError(line.split(' '), message);
+  }
+});
+
+test('help describes a command at any depth, and fails for one that does not exist', async (context) => {
+  const log = context.mock.method(console, 'log', () => {});
+  for (const [line, usage] of [
+    ['help', 'conclave [global flags] <command> [flags]'],
+    ['-h', 'conclave [global flags] <command> [flags]'],
+    ['help auth token', 'conclave auth token <command>'],
+    ['--json auth token create ana --days 1 --help', 'conclave auth token create PRINCIPAL'],
+    ['cluster --help', 'conclave cluster [<command>]'],
+    ['lock a -h -- make', 'conclave lock NAME… [-- COMMAND…]'],
+  ] as const) {
+    await run(line.split(' '));
+    assert.equal(String(log.mock.calls.at(-1)?.arguments[0]).split('\n')[0], `Usage: ${usage}`);
+  }
+  for (const line of ['help typo', 'typo --help', 'help auth token typo'])
+    await assertUsageError(line.split(' '), /^unknown command "typo"/);
+});
+
+test('a command line loads only the command that it names', async () => {
+  const { program } = await locateCommand(['--endpoints', 'server', 'get', 'dev']);
+  assert.deepEqual(Object.keys(program.subcommands ?? {}), ['get']);
+});
+
+test('every conflict names a flag of the same command', async () => {
+  for (const { node, path } of listCommands(await loadProgram())) {
+    const conflicts = Object.values(node.flags ?? {}).flatMap((flag) => flag.conflicts ?? []);
+    for (const key of conflicts) assert.ok(node.flags?.[key], `${path.join(' ')} has no flag ${key}`);
+  }
+});
 
 test('a command without -- is a usage error that shows the corrected line', async () => {
   for (const [line, message] of [
@@ -68,9 +114,12 @@ test('an unset shell variable is a usage error, not a wildcard or a default', as
 });
 
 test('every flag of every command rejects an empty value', async () => {
-  for (const { name, options } of await allCommands()) {
-    for (const [option, { type }] of Object.entries(options))
-      if (type === 'string') await assertUsageError([name, `--${option}=`]);
+  for (const { node, path } of listCommands(await loadProgram()).slice(1)) {
+    for (const [key, { placeholder, read }] of Object.entries(node.flags ?? {})) {
+      if (placeholder === undefined) continue;
+      assert.throws(() => read(key, ['']), /must not be empty/);
+      await assertUsageError([...path, `${flagName(key)}=`]);
+    }
   }
 });
 
@@ -78,7 +127,7 @@ test('auth rejects a bad command line before it connects', async () => {
   for (const [line, message] of [
     ['auth token', /token list \| token create PRINCIPAL \| token revoke ID$/],
     ['auth role set payments', /usage: conclave auth role set NAME GRANT…/],
-    ['auth token create ana --hours 1 --no-expiry', /only one of/],
+    ['auth token create ana --hours 1 --no-expiry', /--hours cannot be combined with --no-expiry/],
     ['auth principal block ana --hours 1', /--hours does not apply/],
     ['auth issuer set github --rule admin', /--rule must be roles and distinct claims/],
     ['auth recover ana', /--data is required/],
@@ -107,7 +156,6 @@ test('a flag of another subcommand is a usage error', async () => {
     'member promote 1': '--name=a',
     'member replace 1 ws://a:1,ws://a:2': '--learner --client-url=ws://b:1',
     'member update 1 --name=a': '--learner --wait',
-    'once a --forget': '--ttl-ms=1000 --wait-ms=1 --foreground',
     'quota list': '--reason=why --keys=1',
     'session list': '--reason=why',
     'snapshot inspect file': '--endpoints=ws://a:1 --id=1',
@@ -116,18 +164,6 @@ test('a flag of another subcommand is a usage error', async () => {
   })) {
     for (const flag of flags.split(' '))
       await assertUsageError([...line.split(' '), flag], new RegExp(`^${flag.split('=')[0]} does not apply to `));
-  }
-});
-
-test('a command with subcommands says which of them read each of its own flags', async () => {
-  const shared = [...Object.keys(clientOptions), 'namespace'];
-  // Their alternatives are arguments, not subcommands.
-  const exempt = new Set(['server', 'bench', 'delete', 'watch', 'compact']);
-  for (const { name, options, subcommandFlags = {}, usage } of await allCommands()) {
-    if (!usage.includes('|') || exempt.has(name)) continue;
-    const assigned = new Set([...shared, ...Object.values(subcommandFlags).flat()]);
-    const unassigned = Object.keys(options).filter((flag) => !assigned.has(flag));
-    assert.deepEqual(unassigned, [], name);
   }
 });
 
@@ -140,6 +176,9 @@ test('a flag that another one would override is a usage error', async () => {
     'lock a --try --wait-ms=5000',
     'lock a --shared --permits=2',
     'lock release a --force --all --fence=1',
+    'once a --forget --ttl-ms=1000',
+    'once a --forget --wait-ms=1',
+    'once a --forget --foreground',
     'snapshot schedule dir --once --every-ms=1000',
     'watch a --snapshot --from=1',
   ]) {
@@ -150,6 +189,11 @@ test('a flag that another one would override is a usage error', async () => {
 test('a flag with two different values is a usage error', async () => {
   await assertUsageError(['delete', '--prefix=a/', '--prefix=b/'], /^--prefix takes one value, but was given 2$/);
   await assertUsageError(['status', '--endpoints=ws://a:1', '--endpoints=ws://b:1'], /one value/);
+});
+
+test('a priority above 255 is a usage error', async () => {
+  const message = /^--priority must be an integer from 0 to 255, got "256"$/;
+  await assertUsageError(['lock', 'x', '--priority', '256', '--', 'true'], message);
 });
 
 test('an argument too many is a usage error', async () => {

@@ -1,8 +1,13 @@
-import type { Command } from './command.ts';
+import { readFileSync } from 'node:fs';
+import { clientFlags } from './client.ts';
+import { type Command, command } from './command-line/command.ts';
+import type { FlagTable } from './command-line/flag.ts';
+import { type CommandLine, findOperand, formatHelp, locate } from './command-line/parser.ts';
+import { namespace } from './namespace.ts';
 
 /**
- * The command registry, in help order. Commands load lazily because importing the server takes longer than most
- * commands take to run.
+ * The top-level commands, in help order. They load lazily because importing the server takes longer than most commands
+ * take to run.
  */
 const loaders: Readonly<Record<string, () => Promise<Command>>> = {
   dev: async () => (await import('./commands/dev.ts')).dev,
@@ -30,13 +35,47 @@ const loaders: Readonly<Record<string, () => Promise<Command>>> = {
   compact: async () => (await import('./commands/compact.ts')).compact,
   data: async () => (await import('./commands/data.ts')).data,
   bench: async () => (await import('./commands/bench.ts')).bench,
-  completion: async () => (await import('./commands/completion.ts')).completion(allCommands),
+  completion: async () => (await import('./commands/completion.ts')).completion(loadProgram),
+  version: async () => version,
+  help: async () => help,
 };
 
-export async function loadCommand(name: string): Promise<Command | null> {
-  return Object.hasOwn(loaders, name) ? ((await loaders[name]?.()) ?? null) : null;
+const globalFlags: FlagTable = { ...clientFlags, namespace };
+
+const version = command({
+  summary: 'Print the version.',
+  async run() {
+    console.log(JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')).version);
+  },
+});
+
+const help = command({
+  summary: 'Show the help of a command.',
+  arguments: ['[COMMAND…]'],
+  mayBeEmpty: '[COMMAND…]',
+  run: async (_flags, path) => console.log(formatHelp(await locateCommand(path))),
+});
+
+/** Returns the command tree. If `name` is a top-level command, the tree contains only that one. */
+export async function loadProgram(name = ''): Promise<Command> {
+  const needed = Object.entries(loaders).filter(([key]) => key === name || !Object.hasOwn(loaders, name));
+  return {
+    summary: 'Run and operate a Conclave cluster.',
+    details: ['Run `conclave <command> --help` for details.'],
+    usage: '[global flags] <command> [flags]',
+    flags: globalFlags,
+    subcommands: Object.fromEntries(await Promise.all(needed.map(async ([key, load]) => [key, await load()]))),
+  };
 }
 
-export async function allCommands(): Promise<readonly Command[]> {
-  return Promise.all(Object.values(loaders).map(async (load) => load()));
+/** Finds and loads the command that the words name. `--help` and `--version` stand for commands. */
+export async function locateCommand(words: readonly string[]): Promise<CommandLine> {
+  const index = findOperand(words, [globalFlags]);
+  if (words[index] === '--version') return locateCommand(words.with(index, 'version'));
+  const own = words.includes('--') ? words.slice(0, words.indexOf('--')) : words;
+  const others = own.filter((word) => word !== '--help' && word !== '-h');
+  if (words[index] !== 'help' && others.length === own.length) return locate(await loadProgram(words[index]), words);
+  // Everything else on the line, including flags, only selects the command to describe.
+  const topic = words[index] === 'help' ? others.toSpliced(index, 1) : others;
+  return locate(await loadProgram('help'), ['help', '--', ...topic]);
 }

@@ -1,15 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import type { Credentials } from '@conclave/client';
-import type { Arguments } from './command.ts';
 import { UsageError } from './exit.ts';
 
 /** A pipe, as in `--token-file <(vault …)`, can be read only once. */
 const tokensByPipe = new Map<string, string>();
 
 /** Reads `--token-file`, `$CONCLAVE_TOKEN` or `$CONCLAVE_TOKEN_FILE`. A token in a flag would show in `ps`. */
-export async function parseCredentials(parsed: Arguments): Promise<Credentials | undefined> {
-  const path = parsed.text('token-file');
+export async function readCredentials(path: string | undefined): Promise<Credentials | undefined> {
   if (path !== undefined) return fromFile('--token-file', path);
   const { CONCLAVE_TOKEN: token = '', CONCLAVE_TOKEN_FILE: file = '' } = process.env;
   if (token !== '') return token;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { memberOptions, toVariableName } from './commands/server-configuration.ts';
+import { memberFlags, toVariableName } from './commands/server-configuration.ts';
 import { environmentWarnings, serverVariables } from './environment.ts';
 
 const warningsFor = (environment: NodeJS.ProcessEnv): string => [...environmentWarnings(environment)].join('\n');
@@ -26,5 +26,5 @@ test('the variables of Kubernetes, the container image and a surrounding lock ge
 });
 
 test('every setting of the server has a known variable', () => {
-  assert.deepEqual(serverVariables, ['config', ...Object.keys(memberOptions)].map(toVariableName));
+  assert.deepEqual(serverVariables, ['config', ...Object.keys(memberFlags)].map(toVariableName));
 });

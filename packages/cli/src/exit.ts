@@ -31,10 +31,33 @@ export const exitDescriptions: Readonly<Record<keyof typeof exitCode, string>> =
   brokenPipe: 'Broken pipe',
 };
 
+export function formatExitCodes(): string {
+  const lines = Object.entries(exitCode).map(([name, code]) => {
+    return `  ${String(code).padEnd(5)}${exitDescriptions[name as keyof typeof exitCode]}`;
+  });
+  return ['Exit codes (lock, elect and once also pass on the exit code of their COMMAND):', ...lines].join('\n');
+}
+
+/** Ends a command. The process prints the message after the command's name, and exits with `exitCode`. */
+export abstract class CommandError extends Error {
+  abstract readonly exitCode: number;
+}
+
+/** An invalid command line. */
+export class UsageError extends CommandError {
+  override readonly name = 'UsageError';
+  override readonly exitCode: number = exitCode.usage;
+}
+
+/** The command worked, and its answer is no: for example, the key does not exist. */
+export class NegativeResult extends CommandError {
+  override readonly exitCode: number = exitCode.negative;
+}
+
 /** The child command after `--` failed to start. */
-export class CommandNotStarted extends Error {
+export class CommandNotStarted extends CommandError {
   override readonly name = 'CommandNotStarted';
-  readonly exitCode: number;
+  override readonly exitCode: number;
 
   constructor(command: string, { code, message }: NodeJS.ErrnoException) {
     super(`${command}: ${describeSpawnError(command, code, message)}`);
@@ -47,9 +70,4 @@ function describeSpawnError(command: string, code: string | undefined, message: 
   return command.includes('/') && existsSync(command)
     ? 'interpreter not found (check the #! line)'
     : 'command not found';
-}
-
-/** An invalid command line. The process prints the message and exits with code 2. */
-export class UsageError extends Error {
-  override readonly name = 'UsageError';
 }

@@ -1,59 +1,57 @@
 // The flow shared by `lock` and `elect`: acquire, hold until the child exits or a signal arrives, release.
-import type { Client, Held, LockOptions, Session } from '@conclave/client';
-import { ConclaveError, clientOptions, parseTimeout, toJsonNameFields, withClient } from './client.ts';
-import type { Arguments, Option } from './command.ts';
-import { exitCode, UsageError } from './exit.ts';
-import { namespaceEnvironment, namespaceOption } from './namespace.ts';
-import { escapeControls, formatError, printError, printJson } from './output.ts';
+import { type Client, ConclaveError, type Held, type LockOptions, type Session } from '@conclave/client';
+import { limits } from '@conclave/client/internal';
+import { base64, type ClientFlags, clientFlags, defaultTimeoutMs, jsonName, withClient } from './client.ts';
+import { type FlagTable, given, integer, toggle, withDefault } from './command-line/flag.ts';
+import { exitCode, NegativeResult, UsageError } from './exit.ts';
+import { namespace, namespaceEnvironment } from './namespace.ts';
+import { formatError, printError, printLine } from './output.ts';
 import { onTerminationSignal } from './signals.ts';
 import { supervise } from './supervisor.ts';
 
-export const holdOptions: Readonly<Record<string, Option>> = {
-  ...namespaceOption,
-  ...clientOptions,
-  'timeout-ms': {
-    type: 'string',
-    value: 'MS',
-    help: 'timeout for connecting, opening a session and non-blocking attempts',
-    default: '10000',
-  },
-  'ttl-ms': { type: 'string', value: 'MS', help: 'session time to live', default: '15000' },
-  'wait-ms': {
-    type: 'string',
-    value: 'MS',
-    help: 'exit with 1 after waiting this long in the queue',
-  },
-  'kill-after-ms': {
-    type: 'string',
-    value: 'MS',
-    help: 'delay between SIGTERM and SIGKILL, at most half the TTL',
-    default: '2000',
-  },
-  foreground: {
-    type: 'boolean',
-    help: 'let COMMAND use the terminal; its child processes are then not killed',
-  },
-};
-
-/** The flags of `holdOptions` that concern the wait and the session, and those that concern COMMAND. */
-export const holdFlags: readonly string[] = ['ttl-ms', 'wait-ms'];
-export const childFlags: readonly string[] = ['kill-after-ms', 'foreground'];
-
-export const priorityOption: Readonly<Record<string, Option>> = {
-  priority: {
-    type: 'string',
-    value: 'P',
-    help: '0 to 255; higher priorities go first and can starve lower ones',
-    default: '0',
-  },
-};
-
 const defaultTtlMs = 15_000;
-const minTtlMs = 1_000;
-const maxTtlMs = 300_000;
+const defaultKillAfterMs = 2_000;
 const maxPriority = 255;
 const waitNoticeMs = 1_000;
 const releaseTimeoutMs = 5_000;
+
+export interface SessionFlags extends ClientFlags {
+  readonly ttlMs: number;
+  readonly waitMs: number | undefined;
+  readonly killAfterMs: number | undefined;
+  readonly foreground: boolean;
+  readonly namespace: string | undefined;
+}
+
+/** The flags of a command that runs COMMAND in a session. */
+export const sessionFlags: FlagTable<SessionFlags> = {
+  ttlMs: withDefault(integer('MS', 'session time to live', limits.minTtlMs, limits.maxTtlMs), defaultTtlMs),
+  waitMs: integer('MS', 'exit with 1 after waiting this long in the queue', 1),
+  killAfterMs: {
+    ...integer('MS', 'delay between SIGTERM and SIGKILL, at most half the TTL', 0, limits.maxTtlMs),
+    defaultHelp: `${defaultKillAfterMs}`,
+  },
+  foreground: toggle('let COMMAND use the terminal; its child processes are then not killed'),
+  namespace,
+  ...clientFlags,
+  timeoutMs: { ...clientFlags.timeoutMs, help: 'timeout for connecting, opening a session and non-blocking attempts' },
+};
+
+interface HoldFlags extends SessionFlags {
+  readonly hold: boolean;
+  readonly priority: number;
+  readonly base64: boolean;
+}
+
+export const holdFlags: FlagTable<HoldFlags> = {
+  hold: toggle('confirm that there is no COMMAND, and hold until interrupted'),
+  priority: withDefault(
+    integer('P', '0 to 255; higher priorities go first and can starve lower ones', 0, maxPriority),
+    0,
+  ),
+  base64,
+  ...sessionFlags,
+};
 
 type AcquireOptions = LockOptions & {
   readonly session: Session;
@@ -68,62 +66,46 @@ export interface HoldTarget<H extends Held> {
   readonly environment: Readonly<Record<string, string>>;
   /** The name as typed on the command line. */
   readonly name: string;
-  /** Whether a non-blocking attempt is supported. */
-  readonly canTry: boolean;
+  /** The words after `--`. Without any, the hold lasts until the process is interrupted. */
+  readonly child: readonly string[];
   readonly extraJson?: Readonly<Record<string, unknown>>;
   /** Returns `null` if a non-blocking attempt fails. */
   readonly acquire: (client: Client, options: AcquireOptions) => Promise<H | null>;
   readonly release: (held: H, options: { readonly timeoutMs: number }) => Promise<void>;
 }
 
-interface HoldSettings {
-  readonly ttlMs: number;
-  readonly killAfterMs: number;
-  readonly foreground: boolean;
-  /** Timeout for reaching the cluster. */
-  readonly timeoutMs: number;
-  /** Maximum time in the queue, or `undefined` for no limit. */
-  readonly waitMs: number | undefined;
-}
-
-/** @param minWaitMs 0 if the command supports a non-blocking attempt. */
-export function parseHoldSettings(parsed: Arguments, minWaitMs: 0 | 1): HoldSettings {
-  const ttlMs = parsed.number('ttl-ms', minTtlMs, maxTtlMs, defaultTtlMs);
-  return {
-    ttlMs,
-    killAfterMs: parseKillAfter(parsed, ttlMs),
-    foreground: parsed.flag('foreground'),
-    timeoutMs: parseTimeout(parsed),
-    waitMs: parsed.number('wait-ms', minWaitMs, Number.MAX_SAFE_INTEGER),
-  };
-}
-
 /**
  * A healthy session drops to two thirds of its TTL between renewals. Capping the grace period at half the TTL keeps
  * that from triggering SIGTERM.
  */
-function parseKillAfter(parsed: Arguments, ttlMs: number): number {
-  const maxMs = Math.floor(ttlMs / 2);
-  const killAfterMs = parsed.number('kill-after-ms', 0, maxTtlMs, Math.min(2_000, maxMs));
+export function resolveKillAfter(flags: SessionFlags): number {
+  const maxMs = Math.floor(flags.ttlMs / 2);
+  const { killAfterMs = Math.min(defaultKillAfterMs, maxMs) } = flags;
   if (killAfterMs <= maxMs) return killAfterMs;
   throw new UsageError(`--kill-after-ms must be at most ${maxMs} (half the TTL), got ${killAfterMs}`);
 }
 
-export async function acquireAndHold<H extends Held>(parsed: Arguments, target: HoldTarget<H>): Promise<number> {
-  const deadlineMs = performance.now() + parseTimeout(parsed);
-  const priority = parsed.number('priority', 0, maxPriority, 0);
-  const settings = { ...parseHoldSettings(parsed, target.canTry ? 0 : 1), priority };
-  return withClient(parsed, (client) => hold(parsed, target, client, settings, deadlineMs), 'session');
+/** A `waitMs` of 0 makes a single non-blocking attempt. */
+export async function acquireAndHold<H extends Held>(flags: HoldFlags, target: HoldTarget<H>): Promise<number> {
+  const hasChild = target.child.length > 0;
+  if (hasChild && flags.hold) throw new UsageError('--hold cannot be combined with a command');
+  if (!hasChild && (flags.foreground || flags.killAfterMs !== undefined)) {
+    const flag = flags.foreground ? '--foreground' : '--kill-after-ms';
+    throw new UsageError(`${flag} does not apply to ${target.command} without a COMMAND`);
+  }
+  const deadlineMs = performance.now() + (flags.timeoutMs ?? defaultTimeoutMs);
+  const resolved = { ...flags, killAfterMs: resolveKillAfter(flags) };
+  return withClient(flags, async ({ client }) => hold(resolved, target, client, deadlineMs), 'session');
 }
 
 async function hold<H extends Held>(
-  parsed: Arguments,
+  flags: HoldFlags & { readonly killAfterMs: number },
   target: HoldTarget<H>,
   client: Client,
-  { foreground, killAfterMs, priority, ttlMs, waitMs }: HoldSettings & { readonly priority: number },
   deadlineMs: number,
 ): Promise<number> {
-  const { command, name } = target;
+  const { foreground, killAfterMs, priority, ttlMs, waitMs } = flags;
+  const { child, command, name } = target;
   const metadata = { pid: `${process.pid}`, program: `conclave ${command}` };
   const interrupted = new AbortController();
   const stopListening = onTerminationSignal(() => interrupted.abort());
@@ -131,25 +113,23 @@ async function hold<H extends Held>(
   const remainingMs = (): number => Math.max(1, Math.ceil(deadlineMs - performance.now()));
   // Closing the client closes the session with a short timeout, so an unreachable cluster cannot block the exit.
   const session = await client.session({ ttlMs, metadata, signal, timeoutMs: remainingMs() });
-  const isTry = parsed.flag('try') || waitMs === 0;
+  const isTry = waitMs === 0;
   const timeoutMs = isTry ? remainingMs() : waitMs;
-  const options = { session, signal, isTry, priority, ...(timeoutMs !== undefined && { timeoutMs }) };
+  const options = { session, signal, isTry, priority, ...given({ timeoutMs }) };
   const notice = setTimeout(() => {
-    if (!isTry && !parsed.flag('json')) printError(`waiting for ${name}`);
+    if (!isTry && !flags.json) printError(`waiting for ${name}`);
   }, waitNoticeMs);
   const held = await acquire(target, client, options).finally(() => clearTimeout(notice));
-  if (held === null) {
-    if (!interrupted.signal.aborted) printError(`conclave ${command}: ${name} was not acquired`);
-    return exitCode.negative;
-  }
-  announce(parsed, held, target);
+  if (held === null && signal.aborted) return exitCode.negative;
+  if (held === null) throw new NegativeResult(`${name} was not acquired`);
+  announce(flags, held, target);
   try {
-    if (parsed.childCommand.length === 0) return await waitForEnd(target, held, interrupted.signal);
+    if (child.length === 0) return await waitForEnd(target, held, interrupted.signal);
     if (interrupted.signal.aborted) return exitCode.negative;
     stopListening();
     const { code } = await supervise({
-      command: parsed.childCommand,
-      environment: { ...target.environment, ...namespaceEnvironment(parsed), CONCLAVE_FENCE: `${held.fence}` },
+      command: child,
+      environment: { ...target.environment, ...namespaceEnvironment(flags), CONCLAVE_FENCE: `${held.fence}` },
       title: `conclave ${command}: ${name}`,
       signal: held.signal,
       remainingMs: () => held.remainingMs(),
@@ -180,15 +160,11 @@ async function acquire<H extends Held>(
 }
 
 /** Prints to stderr if there is a child, because stdout belongs to it. */
-function announce<H extends Held>(parsed: Arguments, { fence }: H, { extraJson, name }: HoldTarget<H>): void {
-  const data = { ...toJsonNameFields(parsed, name), fence, ...extraJson };
-  const line = parsed.flag('json') ? JSON.stringify(data) : `acquired ${name}, fence ${fence}`;
-  if (parsed.childCommand.length > 0) printError(line);
-  else if (parsed.flag('json')) printJson(data);
-  else {
-    console.log(escapeControls(line));
-    printError('No command follows --, so it stays held until you press Ctrl-C.');
-  }
+function announce<H extends Held>(flags: HoldFlags, { fence }: H, { child, extraJson, name }: HoldTarget<H>): void {
+  const data = { ...jsonName(flags, name), fence, ...extraJson };
+  const print = child.length > 0 ? printError : printLine;
+  print(flags.json ? JSON.stringify(data) : `acquired ${name}, fence ${fence}`);
+  if (child.length === 0 && !flags.json) printError('No command follows --, so it stays held until you press Ctrl-C.');
 }
 
 /** Waits until the process is interrupted or the lock is lost. */

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { styleText } from 'node:util';
 import type { Entry } from '@conclave/client';
+import { type Flag, toggle } from './command-line/flag.ts';
 
 // Keys, names and values are bytes. They are printed as text if they are valid UTF-8, and as base64 otherwise.
 
@@ -104,6 +105,19 @@ export function printJson(value: unknown): void {
   printLine(JSON.stringify(value));
 }
 
+export const json: Flag<boolean> = toggle('print JSON');
+
+export interface OutputFlags {
+  readonly json: boolean;
+}
+
+/** Prints a result: `data` under `--json`, and otherwise a line or a table. */
+export function report(flags: OutputFlags, data: object, text: string | readonly (readonly Cell[])[]): void {
+  if (flags.json) printJson(data);
+  else if (typeof text === 'string') printLine(text);
+  else printTable(text);
+}
+
 /** Prints escaped, tab-separated cells. */
 export function printCells(cells: readonly string[]): void {
   console.log(cells.map(escapeControls).join('\t'));
@@ -123,8 +137,11 @@ export interface TableStyle {
   readonly colors?: Readonly<Record<string, Style>>;
 }
 
-export function printTable(rows: readonly (readonly string[])[], { colors = {}, hasHeader }: TableStyle = {}): void {
-  const escaped = rows.map((row) => row.map(escapeControls));
+/** `null` is printed as a dash. */
+export type Cell = string | number | null;
+
+export function printTable(rows: readonly (readonly Cell[])[], { colors = {}, hasHeader }: TableStyle = {}): void {
+  const escaped = rows.map((row) => row.map((cell) => escapeControls(String(cell ?? '-'))));
   const widths: number[] = [];
   for (const row of escaped) for (const [i, cell] of row.entries()) widths[i] = Math.max(widths[i] ?? 0, cell.length);
   for (const [i, row] of escaped.entries()) {
@@ -150,4 +167,8 @@ export function printValue(value: Uint8Array): void {
 
 export function formatError(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
+}
+
+export function quoteForShell(word: string): string {
+  return /^[\w./:=,@-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }

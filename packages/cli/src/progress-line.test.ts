@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { OnProgress } from '@conclave/server';
-import { Arguments } from './command.ts';
 import { type Terminal, withProgress } from './progress-line.ts';
 
 class Screen implements Terminal {
@@ -22,7 +21,7 @@ class Screen implements Terminal {
   }
 }
 
-const plain = new Arguments({}, [], []);
+const plain = { json: false };
 
 test('the progress line is drawn on a terminal and erased even if the work fails', async () => {
   const screen = new Screen(true);
@@ -62,6 +61,6 @@ test('no progress is shown in a file, in a pipe or with --json', async () => {
   const work = async (onProgress?: OnProgress): Promise<void> => assert.equal(onProgress, undefined);
   const [file, terminal] = [new Screen(false), new Screen(true)];
   await withProgress(plain, work, file);
-  await withProgress(new Arguments({ json: true }, [], []), work, terminal);
+  await withProgress({ json: true }, work, terminal);
   assert.equal(file.written + terminal.written, '');
 });

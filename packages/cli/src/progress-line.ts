@@ -1,6 +1,5 @@
 import type { OnProgress, Progress } from '@conclave/server';
-import type { Arguments } from './command.ts';
-import { escapeControls } from './output.ts';
+import { escapeControls, type OutputFlags } from './output.ts';
 
 /** The subset of `process.stderr` that the progress line needs. */
 export interface Terminal {
@@ -20,12 +19,12 @@ const eraseLine = '\r\u001B[K';
  * callback.
  */
 export async function withProgress<T>(
-  parsed: Arguments,
+  flags: OutputFlags,
   work: (onProgress: OnProgress | undefined) => Promise<T>,
   terminal: Terminal = process.stderr,
   nowMs: () => number = () => performance.now(),
 ): Promise<T> {
-  if (terminal.isTTY !== true || parsed.flag('json')) return work(undefined);
+  if (terminal.isTTY !== true || flags.json) return work(undefined);
   let paintedMs = Number.NEGATIVE_INFINITY;
   let paintedPhase = '';
   const paint: OnProgress = (progress) => {

@@ -1,11 +1,9 @@
 // A namespace goes in front of the whole key. The document `payments/flags` is the key `config/payments/flags`, but the
 // document `flags` in the namespace `payments/` is `payments/config/flags`. Jobs are alike. Keys, locks and elections
 // have no such fixed prefix, so both spellings name the same one.
-import type { Client } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
-import { parseTimeout } from './client.ts';
-import type { Arguments } from './command.ts';
-import { warnIfNamespaceRepeated } from './namespace.ts';
+import type { Connection } from './client.ts';
+import { type NamespaceFlags, warnIfNamespaceRepeated } from './namespace.ts';
 import { warnOnce } from './output.ts';
 
 /** How many slashes of a name are tried as the end of a namespace. */
@@ -14,30 +12,30 @@ const maxNamespaceDepth = 4;
 /**
  * Warns if the name of a document or job seems to include a namespace. A slash is legal in a name, so one that is
  * already stored passes, unless it also exists in the namespace.
+ *
+ * @param isStderrData A script reads stderr, where a mere guess would get in its way.
  */
 export async function checkStoredName(
-  parsed: Arguments,
-  client: Client,
+  flags: NamespaceFlags,
+  { call, client }: Connection,
   name: string,
   keyOf: (name: string) => string,
+  isStderrData = false,
 ): Promise<void> {
-  if (parsed.has('namespace')) return warnIfNamespaceRepeated(parsed, name);
+  if (flags.namespace !== undefined) return warnIfNamespaceRepeated(flags, name);
   if (name.startsWith(keyOf(''))) return warnOnce(`${name} already starts with ${keyOf('')}, which is added again`);
   const readings = [...name.matchAll(/\/(?=.)/gs)].slice(0, maxNamespaceDepth).map(({ index }) => {
     return { namespace: name.slice(0, index + 1), rest: name.slice(index + 1) };
   });
   const [first] = readings;
   if (first === undefined) return;
-  const options = { timeoutMs: parseTimeout(parsed) };
   // A refused read would appear in the audit log.
-  const { allows } = await whoami(client, options);
+  const { allows } = await whoami(client, call);
   const exists = async (key: string): Promise<boolean> =>
-    allows('keys read', key) && (await client.get(key, options)) !== null;
+    allows('keys read', key) && (await client.get(key, call)) !== null;
   const keys = [keyOf(name), ...readings.map(({ namespace, rest }) => namespace + keyOf(rest))];
   const [isStored, ...isInNamespace] = await Promise.all(keys.map(exists));
   const found = readings[isInNamespace.indexOf(true)];
-  // `once --json` prints its result to stderr, where a mere guess would get in a script's way.
-  const isStderrData = parsed.flag('json') && parsed.childCommand.length > 0;
   if (found === undefined && (isStored === true || isStderrData)) return;
   const { namespace, rest } = found ?? first;
   warnOnce(

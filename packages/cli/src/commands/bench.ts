@@ -1,115 +1,77 @@
 import { connect } from '@conclave/client';
-import { type LoadReport, runLoad, type WorkloadName, workloadNames } from '@conclave/load';
-import { endpointOptions, parseTarget } from '../client.ts';
-import type { Arguments, Command } from '../command.ts';
+import { runLoad, type WorkloadName } from '@conclave/load';
+import { endpointFlags, parseTarget } from '../client.ts';
+import { type Command, command } from '../command-line/command.ts';
+import { given, integer, toggle, type ValuesOf } from '../command-line/flag.ts';
 import { exitCode, UsageError } from '../exit.ts';
-import { namespaceOption, parseNamespace } from '../namespace.ts';
-import { printJson, printTable } from '../output.ts';
+import { namespace } from '../namespace.ts';
+import { report } from '../output.ts';
 import { interruption } from '../signals.ts';
 
-const keyFlags = ['keys', 'value-bytes'];
-const writeFlags = [...keyFlags, 'verify'];
-
-export const bench: Command = {
-  name: 'bench',
-  usage: workloadNames.join('|'),
-  summary: [
-    'Measure throughput and latency under load.',
-    '',
-    'The benchmark deletes its keys at the end. Their history remains until it is compacted.',
-  ].join('\n'),
-  options: {
-    connections: {
-      type: 'string',
-      value: 'N',
-      help: 'number of client connections',
-      default: 'grows with --outstanding',
-    },
-    outstanding: {
-      type: 'string',
-      value: 'N',
-      help: 'concurrent operations across all connections',
-      default: '1',
-    },
-    'value-bytes': { type: 'string', value: 'N', help: 'value size', default: '256' },
-    keys: { type: 'string', value: 'N', help: 'number of distinct keys', default: '10000' },
-    seconds: { type: 'string', value: 'N', help: 'duration', default: '10' },
-    rate: { type: 'string', value: 'N', help: 'operations per second', default: 'unlimited' },
-    verify: {
-      type: 'boolean',
-      help: 'check every acknowledged write afterward, and exit with 1 if any is missing',
-    },
-    ...namespaceOption,
-    ...endpointOptions,
-  },
-  subcommandFlags: {
-    put: writeFlags,
-    get: keyFlags,
-    'get-local': keyFlags,
-    mixed: writeFlags,
-    txn: writeFlags,
-    lock: [],
-    range: keyFlags,
-    keepalive: [],
-  } satisfies Record<WorkloadName, readonly string[]>,
-  run: async (parsed) => {
-    const report = await runBenchmark(parsed, interruption());
-    if (parsed.flag('json')) printJson(report);
-    else print(report);
-    return report.verified !== null && report.verified.missing > 0 ? exitCode.negative : exitCode.ok;
-  },
+const loadFlags = {
+  connections: { ...integer('N', 'number of client connections', 0), defaultHelp: 'grows with --outstanding' },
+  outstanding: { ...integer('N', 'concurrent operations across all connections', 0), defaultHelp: '1' },
+  seconds: { ...integer('N', 'duration', 0), defaultHelp: '10' },
+  rate: { ...integer('N', 'operations per second', 0), defaultHelp: 'unlimited' },
+  namespace,
+  ...endpointFlags,
 };
 
-async function runBenchmark(parsed: Arguments, signal: AbortSignal): Promise<LoadReport> {
-  const target = await parseTarget(parsed);
-  const namespace = parseNamespace(parsed);
-  const options = {
-    work: parseWorkload(parsed),
+const readFlags = {
+  keys: { ...integer('N', 'number of distinct keys', 0), defaultHelp: '10000' },
+  valueBytes: { ...integer('N', 'value size', 0), defaultHelp: '256' },
+  ...loadFlags,
+};
+
+const writeFlags = {
+  verify: toggle('check every acknowledged write afterward, and exit with 1 if any is missing'),
+  ...readFlags,
+};
+
+type BenchFlags = ValuesOf<typeof loadFlags> & Partial<ValuesOf<typeof writeFlags>>;
+
+export const bench: Command = {
+  summary: 'Measure throughput and latency under load.',
+  details: ['The benchmark deletes its keys at the end. Their history remains until it is compacted.'],
+  subcommands: {
+    put: workload('put', 'Write random keys.', writeFlags),
+    get: workload('get', 'Read random keys.', readFlags),
+    'get-local': workload('get-local', 'Read random keys with local consistency.', readFlags),
+    mixed: workload('mixed', 'Read 90% of the time, and write otherwise.', writeFlags),
+    txn: workload('txn', 'Compare and swap keys.', writeFlags),
+    lock: workload('lock', 'Acquire and release locks.', loadFlags),
+    range: workload('range', 'Read 100 consecutive keys at a time.', readFlags),
+    keepalive: workload('keepalive', 'Renew leases.', loadFlags),
+  } satisfies Record<WorkloadName, Command>,
+};
+
+function workload(work: WorkloadName, summary: string, flags: typeof loadFlags): Command {
+  return command({ summary, flags, run: async (values) => run(work, values) });
+}
+
+async function run(work: WorkloadName, flags: BenchFlags): Promise<number> {
+  const { connections, keys, outstanding, rate, seconds, valueBytes, verify } = flags;
+  const signal = interruption();
+  const target = await parseTarget(flags);
+  const result = await runLoad({
+    work,
     endpoints: target.endpoints,
-    connect: async () => connect({ ...target, namespace }),
-    verify: parsed.flag('verify'),
+    connect: async () => connect({ ...target, namespace: flags.namespace ?? '' }),
     signal,
-    ...optional('connections', parseCount(parsed, 'connections')),
-    ...optional('outstanding', parseCount(parsed, 'outstanding')),
-    ...optional('valueBytes', parseCount(parsed, 'value-bytes')),
-    ...optional('keys', parseCount(parsed, 'keys')),
-    ...optional('seconds', parseCount(parsed, 'seconds')),
-    ...optional('rate', parseCount(parsed, 'rate')),
-  };
-  try {
-    return await runLoad(options);
-  } catch (error) {
+    ...given({ connections, keys, outstanding, rate, seconds, valueBytes, verify }),
+  }).catch((error: unknown) => {
     // runLoad() reports an invalid option as a RangeError.
-    if (error instanceof RangeError) throw new UsageError(error.message);
-    throw error;
-  }
-}
-
-function parseWorkload({ positionals }: Arguments): WorkloadName {
-  const [text, ...extra] = positionals;
-  const workload = workloadNames.find((name) => name === text);
-  if (workload === undefined || extra.length > 0)
-    throw new UsageError(`expected a workload: ${workloadNames.join(', ')}`);
-  return workload;
-}
-
-function parseCount(parsed: Arguments, name: string): number | undefined {
-  return parsed.number(name, 0, Number.MAX_SAFE_INTEGER);
-}
-
-function optional<Name extends string>(name: Name, value: number | undefined): { readonly [N in Name]?: number } {
-  return value === undefined ? {} : ({ [name]: value } as { readonly [N in Name]?: number });
-}
-
-function print(report: LoadReport): void {
-  const { errors, longestGapMs, opsPerSecond, p50Ms, p99Ms, unknown, verified } = report;
-  printTable([
+    throw error instanceof RangeError ? new UsageError(error.message) : error;
+  });
+  const { errors, longestGapMs, opsPerSecond, p50Ms, p99Ms, unknown, verified } = result;
+  report(flags, result, [
     ['operations/s', opsPerSecond.toFixed(0)],
     ['p50', `${p50Ms.toFixed(2)} ms`],
     ['p99', `${p99Ms.toFixed(2)} ms`],
-    ['errors', `${errors}`],
-    ['outcome unknown', `${unknown}`],
+    ['errors', errors],
+    ['outcome unknown', unknown],
     ['longest gap', `${longestGapMs.toFixed(0)} ms`],
     ...(verified === null ? [] : [['acknowledged, missing', `${verified.acknowledged}, ${verified.missing}`]]),
   ]);
+  return verified !== null && verified.missing > 0 ? exitCode.negative : exitCode.ok;
 }

@@ -1,63 +1,58 @@
 import { isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
 import { authorityDays, defaultCertificateDays, writeCertificate } from '../certificate-directory.ts';
-import { type Arguments, type Command, runSubcommand } from '../command.ts';
-import { exitCode, UsageError } from '../exit.ts';
-import { printError, printJson, printTable } from '../output.ts';
+import { type Command, command } from '../command-line/command.ts';
+import { integer, required, text, withDefault } from '../command-line/flag.ts';
+import { UsageError } from '../exit.ts';
+import { json, printError, report } from '../output.ts';
 
 const dayMs = 86_400_000;
 
-export const certs: Command = {
-  name: 'certs',
-  usage: 'create --ca DIR HOST…',
-  summary: [
-    'Create TLS certificates for members.',
-    '',
+const create = command({
+  summary: 'Create or renew certificates.',
+  details: [
     'Writes HOST.crt and HOST.key to DIR for each HOST, which is a DNS name or an IP address. To give one certificate',
     'several names, separate them with commas: db1.example,10.0.0.1.',
     '',
     'The first run also creates a certificate authority (CA): ca.crt and ca.key. Run the command again to renew',
     'certificates or to add a member. To sign with your own CA, put its unencrypted key in ca.key, and its certificate',
     'and those above it in ca.crt.',
-  ].join('\n'),
-  options: {
-    ca: { type: 'string', value: 'DIR', help: 'directory of the CA and the certificates' },
-    days: { type: 'string', value: 'N', help: 'lifetime of the certificates', default: `${defaultCertificateDays}` },
-    json: { type: 'boolean', help: 'print JSON' },
+  ],
+  arguments: ['HOST…'],
+  usage: '--ca DIR HOST…',
+  flags: {
+    ca: required(text('DIR', 'directory of the CA and the certificates')),
+    days: withDefault(integer('N', 'lifetime of the certificates', 1, authorityDays), defaultCertificateDays),
+    json,
   },
-  run: async (parsed) => runSubcommand({ create }, parsed),
-};
+  async run(flags, operands) {
+    const { ca: directory, days } = flags;
+    const hostLists = operands.map((list) => list.split(',').map(parseHost));
+    const repeated = hostLists.map(([first]) => first).find((first, i, all) => all.indexOf(first) !== i);
+    if (repeated !== undefined)
+      throw new UsageError(`each certificate needs its own first name, got ${repeated} twice`);
+    // Certificates have no milliseconds.
+    const wantedMs = Date.now() + days * dayMs - 1_000;
+    const certificates = [];
+    for (const hosts of hostLists) certificates.push({ hosts, ...(await writeCertificate(directory, hosts, days)) });
+    if (certificates.some(({ expiresAt }) => Date.parse(expiresAt) < wantedMs)) {
+      printError(`warning: the certificates last less than ${days} days, because the CA expires before then`);
+    }
+    report(flags, { certificates }, [
+      ['HOSTS', '--tls-cert', '--tls-key', 'EXPIRES'],
+      ...certificates.map(({ cert, expiresAt, hosts, key }) => [hosts.join(','), cert, key, expiresAt.slice(0, 10)]),
+    ]);
+    if (flags.json) return;
+    console.log(`\nGive clients ${certificates[0]?.ca}. Keep ca.key off the members: it can impersonate any of them.`);
+  },
+});
 
-async function create(parsed: Arguments): Promise<number> {
-  const directory = parsed.required('ca');
-  const days = parsed.number('days', 1, authorityDays, defaultCertificateDays);
-  const hostLists = parsed.positionals.slice(1).map((list) => list.split(',').map(parseHost));
-  if (hostLists.length === 0) throw new UsageError(`usage: conclave certs ${certs.usage}`);
-  const repeated = hostLists.map(([first]) => first).find((first, i, all) => all.indexOf(first) !== i);
-  if (repeated !== undefined) throw new UsageError(`each certificate needs its own first name, got ${repeated} twice`);
-  // Certificates have no milliseconds.
-  const wantedMs = Date.now() + days * dayMs - 1_000;
-  const certificates = [];
-  for (const hosts of hostLists) certificates.push({ hosts, ...(await writeCertificate(directory, hosts, days)) });
-  if (certificates.some(({ expiresAt }) => Date.parse(expiresAt) < wantedMs)) {
-    printError(`warning: the certificates last less than ${days} days, because the CA expires before then`);
-  }
-  if (parsed.flag('json')) {
-    printJson({ certificates });
-    return exitCode.ok;
-  }
-  printTable([
-    ['HOSTS', '--tls-cert', '--tls-key', 'EXPIRES'],
-    ...certificates.map(({ cert, expiresAt, hosts, key }) => [hosts.join(','), cert, key, expiresAt.slice(0, 10)]),
-  ]);
-  console.log(`\nGive clients ${certificates[0]?.ca}. Keep ca.key off the members: it can impersonate any of them.`);
-  return exitCode.ok;
-}
+export const certs: Command = { summary: 'Create TLS certificates for members.', subcommands: { create } };
 
-function parseHost(text: string): string {
-  if (isIP(text) === 4) return text;
-  if (isIP(text) === 6 && !text.includes('%')) return new URL(`ws://[${text}]`).hostname.slice(1, -1);
-  const name = /[/\\?#]/.test(text) ? '' : domainToASCII(text);
+function parseHost(host: string): string {
+  if (isIP(host) === 4) return host;
+  if (isIP(host) === 6 && !host.includes('%')) return new URL(`ws://[${host}]`).hostname.slice(1, -1);
+  const name = /[/\\?#]/.test(host) ? '' : domainToASCII(host);
   if (isIP(name) === 0 && /^(?:\*\.)?[\w-]{1,63}(?:\.[\w-]{1,63})*$/.test(name)) return name;
-  throw new UsageError(`HOST must be a DNS name or an IP address without a port, got ${JSON.stringify(text)}`);
+  throw new UsageError(`HOST must be a DNS name or an IP address without a port, got ${JSON.stringify(host)}`);
 }

@@ -6,14 +6,7 @@ import {
   type MemberDetails,
   type TermRecord,
 } from '@conclave/client/admin';
-import {
-  clientOptions,
-  hasExplicitEndpoints,
-  isAccessError,
-  parseTarget,
-  parseTimeout,
-  type Target,
-} from '../client.ts';
+import { clientFlags, defaultTimeoutMs, isAccessError, parseTarget, type Target } from '../client.ts';
 import {
   agree,
   describeCatchUp,
@@ -22,7 +15,7 @@ import {
   type Survey,
   surveyCluster,
 } from '../cluster-survey.ts';
-import { type Command, expectNoPositionals } from '../command.ts';
+import { type Command, command } from '../command-line/command.ts';
 import { exitCode } from '../exit.ts';
 import { colorize, escapeControls, formatCount, printJson, printLine } from '../output.ts';
 
@@ -40,23 +33,20 @@ const electionWindowMs = 900_000;
 const unstableElectionCount = 4;
 const slowWatchLagRevisions = 1_000;
 
-export const check: Command = {
-  name: 'check',
-  usage: '',
-  summary:
-    'Diagnose cluster problems and suggest fixes.\n\nExits with 1 if it finds a problem.\nJSON: {ok,findings:[{severity:"problem"|"note",message,remedy,runbook?}]}',
-  options: { ...clientOptions },
-  run: async (parsed) => {
-    expectNoPositionals(parsed);
-    const timeoutMs = parseTimeout(parsed);
-    const target = await parseTarget(parsed);
-    const findings = await diagnose(target, timeoutMs, hasExplicitEndpoints(parsed));
+export const check: Command = command({
+  summary: 'Diagnose cluster problems and suggest fixes.',
+  details: ['Exits with 1 if it finds a problem.'],
+  json: '{ok,findings:[{severity:"problem"|"note",message,remedy,runbook?}]}',
+  flags: clientFlags,
+  async run(flags) {
+    const areExplicit = (flags.endpoints ?? flags.data ?? process.env['CONCLAVE_ENDPOINTS']) !== undefined;
+    const findings = await diagnose(await parseTarget(flags), flags.timeoutMs ?? defaultTimeoutMs, areExplicit);
     const hasProblem = findings.some(({ severity }) => severity === 'problem');
-    if (parsed.flag('json')) printJson({ ok: !hasProblem, findings });
+    if (flags.json) printJson({ ok: !hasProblem, findings });
     else print(findings);
     return hasProblem ? exitCode.negative : exitCode.ok;
   },
-};
+});
 
 async function diagnose(target: Target, timeoutMs: number, areExplicit: boolean): Promise<Finding[]> {
   const { endpoints } = target;

@@ -1,19 +1,13 @@
 import { buffer } from 'node:stream/consumers';
-import type { Client } from '@conclave/client';
-import {
-  type ConfigDiffOptions,
-  configDiff,
-  configHistory,
-  type Difference,
-  type KeyRevision,
-  rollbackConfig,
-} from '@conclave/client/history';
+import { configDiff, configHistory, type Difference, type KeyRevision, rollbackConfig } from '@conclave/client/history';
 import { findRepeatedField } from '@conclave/client/internal';
-import { clientOptions, parseReason, parseTimeout, reasonOption, withClient } from '../client.ts';
-import { type Arguments, type Command, expectArgument, runSubcommand } from '../command.ts';
-import { exitCode, UsageError } from '../exit.ts';
-import { namespaceOption } from '../namespace.ts';
+import { type Connection, clientFlags, reason, withClient } from '../client.ts';
+import { type Command, command } from '../command-line/command.ts';
+import { given, integer, required, type ValuesOf, withDefault } from '../command-line/flag.ts';
+import { exitCode, NegativeResult, UsageError } from '../exit.ts';
+import { type NamespaceFlags, namespace } from '../namespace.ts';
 import {
+  type Cell,
   formatError,
   formatValue,
   jsonValue,
@@ -22,59 +16,126 @@ import {
   printLine,
   printTable,
   printValue,
+  report,
 } from '../output.ts';
 import { checkStoredName } from '../stored-name.ts';
-import { parsePutOptions, reportPut } from './keys.ts';
+import { notWritten } from './keys.ts';
 
-const maxRevision = Number.MAX_SAFE_INTEGER;
 const maxLimit = 1_000;
 const defaultLimit = 20;
 const maxValueWidth = 60;
 
-export const config: Command = {
-  name: 'config',
-  usage: 'get NAME | set NAME JSON | history NAME | diff NAME | rollback NAME --to N',
-  summary: [
-    'Read, write or roll back a configuration document.',
-    '',
-    '  get       Print the document',
-    '  set       Replace the document and print the changes. Does not check your schema. Pass - to read stdin',
-    '  history   List the revisions of the key config/NAME, newest first',
-    '  diff      Compare two revisions, by default the latest two',
-    '  rollback  Write an earlier value as a new revision',
-    '',
-    'Exits with 1 if the document is not found, or if set or rollback conflicts with another write.',
-    '',
-    'JSON:',
-    '  get       {name,revision,version,value,encoding?}, where value is the stored text',
-    '  set       {revision}',
-    '  history   {name,revisions:[{revision,type,value?,encoding?,version?,author,reason,time}],next,compacted}',
-    '  diff      {name,from,to,differences:[{op,path,previous?,previousText?,value?,valueText?}]}',
-    '  rollback  {name,revision,restored,changed}',
-    'Pass next to --before for the next page. The Text fields hold the stored JSON, with no rounding of numbers.',
+const documentFlags = { namespace, ...clientFlags };
+
+const get = command({
+  summary: 'Print the document.',
+  json: '{name,revision,version,value,encoding?}, where value is the stored text',
+  arguments: ['NAME'],
+  flags: documentFlags,
+  async run(flags, name) {
+    const entry = await withDocument(flags, name, async ({ call, client }) => client.get(documentKey(name), call));
+    if (entry === null)
+      throw new NegativeResult(`document ${name} not found (see \`${formatCommand(flags, 'list config/')}\`)`);
+    const { modRevision: revision, value, version } = entry;
+    if (flags.json) printJson({ name, revision, version, ...jsonValue(value) });
+    else printValue(value);
+  },
+});
+
+const set = command({
+  summary: 'Replace the document and print the changes.',
+  details: ['Put JSON in single quotes, or pass - to read stdin. This command does not check your schema.'],
+  json: '{revision}',
+  arguments: ['NAME', 'JSON'],
+  flags: {
+    ifRevision: integer('N', 'write only if the document is at revision N (0: only if absent)', 0),
+    reason,
+    ...documentFlags,
+  },
+  async run(flags, name, source) {
+    // Store the text as given, because JavaScript rounds long numbers.
+    const document = await readDocument(source);
+    await withDocument(flags, name, async ({ call, client }) => {
+      const result = await client.put(documentKey(name), document, {
+        ...call,
+        ...given({ ifRevision: flags.ifRevision }),
+      });
+      if (!result.ok) throw notWritten(documentKey(name), result);
+      const { revision } = result;
+      report(flags, { revision }, `wrote ${name} at revision ${revision}`);
+      if (!flags.json) await printChanges(flags, { call, client }, name, revision);
+    });
+  },
+});
+
+const history = command({
+  summary: 'List the revisions of the key config/NAME, newest first.',
+  details: ['For the next page, pass next to --before.'],
+  json: '{name,revisions:[{revision,type,value?,encoding?,version?,author,reason,time}],next,compacted}',
+  arguments: ['NAME'],
+  flags: {
+    limit: withDefault(integer('N', 'maximum number of revisions', 1, maxLimit), defaultLimit),
+    before: integer('N', 'list only revisions before N', 1),
+    ...documentFlags,
+  },
+  async run(flags, name) {
+    const { before, limit } = flags;
+    const { compacted, next, revisions } = await withDocument(flags, name, async ({ call, client }) =>
+      configHistory(client, name, { ...call, ...given({ before, limit }) }),
+    );
+    if (flags.json) printJson({ name, revisions: revisions.map(jsonRevision), next, compacted });
+    else {
+      printTable([['REVISION', 'TIME', 'AUTHOR', 'REASON', 'VALUE'], ...revisions.map(formatRow)]);
+      if (next !== null) printError(`for older revisions, use --before ${next}`);
+      if (compacted !== null) printError(`history before revision ${compacted} has been compacted`);
+    }
+    return revisions.length === 0 ? exitCode.negative : exitCode.ok;
+  },
+});
+
+const diff = command({
+  summary: 'Compare two revisions, by default the latest two.',
+  json: [
+    '{name,from,to,differences:[{op,path,previous?,previousText?,value?,valueText?}]}',
+    'The Text fields hold the stored JSON, with no rounding of numbers.',
   ].join('\n'),
-  options: {
-    'if-revision': {
-      type: 'string',
-      value: 'N',
-      help: 'set: write only if the document is at revision N (0: only if absent)',
-    },
-    limit: { type: 'string', value: 'N', help: 'history: maximum number of revisions', default: `${defaultLimit}` },
-    before: { type: 'string', value: 'N', help: 'history: list only revisions before N' },
-    from: { type: 'string', value: 'N', help: 'diff: base revision' },
-    to: { type: 'string', value: 'N', help: 'diff, rollback: target revision' },
-    ...reasonOption,
-    ...namespaceOption,
-    ...clientOptions,
+  arguments: ['NAME'],
+  flags: { from: integer('N', 'base revision', 1), to: integer('N', 'target revision', 1), ...documentFlags },
+  async run(flags, name) {
+    const result = await withDocument(flags, name, async ({ call, client }) =>
+      configDiff(client, name, { ...call, ...given({ from: flags.from, to: flags.to }) }),
+    );
+    if (flags.json) return printJson({ name, ...result, differences: result.differences.map(jsonDifference) });
+    printError(`config ${name}: from ${result.from ?? '(none)'} to ${result.to ?? '(none)'}`);
+    for (const difference of result.differences) printLine(formatDifference(difference));
   },
-  subcommandFlags: {
-    get: [],
-    set: ['if-revision', 'reason'],
-    history: ['limit', 'before'],
-    diff: ['from', 'to'],
-    rollback: ['to', 'reason'],
+});
+
+const rollback = command({
+  summary: 'Write an earlier value as a new revision.',
+  json: '{name,revision,restored,changed}',
+  arguments: ['NAME'],
+  flags: { to: required(integer('N', 'target revision', 1)), reason, ...documentFlags },
+  async run(flags, name) {
+    const result = await withDocument(flags, name, async ({ call, client }) =>
+      rollbackConfig(client, name, { ...call, to: flags.to }),
+    );
+    if (!result.ok) {
+      const change = result.current === null ? 'deleted' : `modified at revision ${result.current.modRevision}`;
+      throw new NegativeResult(`${name} was not rolled back: it was ${change} by another client`);
+    }
+    const { changed, restored, revision } = result;
+    const line = changed
+      ? `${name} rolled back to revision ${restored} (new revision ${revision})`
+      : `${name} already matches revision ${restored}`;
+    report(flags, { name, revision, restored, changed }, line);
   },
-  run: async (parsed) => runSubcommand({ get, set, history, diff, rollback }, parsed),
+});
+
+export const config: Command = {
+  summary: 'Read, write or roll back a configuration document.',
+  details: ['Exits with 1 if the document is not found, or if set or rollback conflicts with another write.'],
+  subcommands: { get, set, history, diff, rollback },
 };
 
 function documentKey(name: string): string {
@@ -82,95 +143,69 @@ function documentKey(name: string): string {
 }
 
 /** Like `withClient`, but first warns if the name seems to include a namespace. */
-async function withDocument<T>(parsed: Arguments, name: string, work: (client: Client) => Promise<T>): Promise<T> {
-  return withClient(parsed, async (client) => {
-    await checkStoredName(parsed, client, name, documentKey);
-    return work(client);
+async function withDocument<T>(
+  flags: ValuesOf<typeof documentFlags>,
+  name: string,
+  work: (connection: Connection) => Promise<T>,
+): Promise<T> {
+  return withClient(flags, async (connection) => {
+    await checkStoredName(flags, connection, name, documentKey);
+    return work(connection);
   });
 }
 
 /** Formats a command for the user to run next, in the same namespace. */
-function formatCommand(parsed: Arguments, words: string): string {
-  return `conclave ${words}${parsed.has('namespace') ? ` --namespace ${parsed.text('namespace')}` : ''}`;
+function formatCommand(flags: NamespaceFlags, words: string): string {
+  return `conclave ${words}${flags.namespace === undefined ? '' : ` --namespace ${flags.namespace}`}`;
 }
 
-async function get(parsed: Arguments): Promise<number> {
-  const name = expectArgument('config', 'NAME', parsed);
-  const options = { timeoutMs: parseTimeout(parsed) };
-  const entry = await withDocument(parsed, name, (client) => client.get(documentKey(name), options));
-  if (entry === null) {
-    printError(`conclave config: document ${name} not found (see \`${formatCommand(parsed, 'list config/')}\`)`);
-    return exitCode.negative;
-  }
-  const { modRevision: revision, value, version } = entry;
-  if (parsed.flag('json')) printJson({ name, revision, version, ...jsonValue(value) });
-  else printValue(value);
-  return exitCode.ok;
-}
-
-async function set(parsed: Arguments): Promise<number> {
-  const [, name, json, ...extra] = parsed.positionals;
-  if (name === undefined || json === undefined || extra.length > 0)
-    throw new UsageError('usage: conclave config set NAME JSON, with JSON in single quotes');
-  const bytes = json === '-' ? await buffer(process.stdin) : Buffer.from(json);
-  let text: string;
+async function readDocument(source: string): Promise<string> {
+  const bytes = source === '-' ? await buffer(process.stdin) : Buffer.from(source);
+  let document: string;
   try {
-    text = new TextDecoder('utf-8', { fatal: true }).decode(bytes);
-    JSON.parse(text);
+    document = new TextDecoder('utf-8', { fatal: true }).decode(bytes);
+    JSON.parse(document);
   } catch (error) {
-    const hint = json === '-' ? '' : `. In a shell, put it in single quotes: '{"enabled":true}'`;
-    throw new UsageError(`the document is not valid JSON: ${(error as Error).message}${hint}`);
+    const hint = source === '-' ? '' : `. In a shell, put it in single quotes: '{"enabled":true}'`;
+    throw new UsageError(`the document is not valid JSON: ${formatError(error)}${hint}`);
   }
-  const repeated = findRepeatedField(text);
+  const repeated = findRepeatedField(document);
   if (repeated !== null) throw new UsageError(`the document has the field ${JSON.stringify(repeated)} twice`);
-  const options = parsePutOptions(parsed);
-  return withDocument(parsed, name, async (client) => {
-    // Store the text as given, because JavaScript rounds long numbers.
-    const result = await client.put(documentKey(name), text, options);
-    if (result.ok && !parsed.flag('json')) await printChanges(parsed, client, name, result.revision);
-    return reportPut(parsed, 'config', documentKey(name), result);
-  });
+  return document;
 }
 
-async function printChanges(parsed: Arguments, client: Client, name: string, revision: number): Promise<void> {
-  printLine(`wrote ${name} at revision ${revision}`);
+async function printChanges(
+  flags: NamespaceFlags,
+  { call, client }: Connection,
+  name: string,
+  to: number,
+): Promise<void> {
   try {
-    const { differences, from } = await configDiff(client, name, { to: revision, timeoutMs: parseTimeout(parsed) });
+    const { differences, from } = await configDiff(client, name, { ...call, to });
     for (const difference of differences) printLine(formatDifference(difference));
     if (differences.length === 0) printLine('no changes');
-    else if (from !== null) printLine(`to undo: ${formatCommand(parsed, `config rollback ${name} --to ${from}`)}`);
+    else if (from !== null) printLine(`to undo: ${formatCommand(flags, `config rollback ${name} --to ${from}`)}`);
   } catch (error) {
     // The write succeeded, even if this principal may not read the document.
     printError(`conclave config: cannot show the changes: ${formatError(error)}`);
   }
 }
 
-async function history(parsed: Arguments): Promise<number> {
-  const name = expectArgument('config', 'NAME', parsed);
-  const limit = parsed.number('limit', 1, maxLimit, defaultLimit);
-  const before = parsed.number('before', 1, maxRevision, maxRevision);
-  const options = { limit, before, timeoutMs: parseTimeout(parsed) };
-  const { compacted, next, revisions } = await withDocument(parsed, name, (client) =>
-    configHistory(client, name, options),
-  );
-  if (parsed.flag('json')) printJson({ name, revisions: revisions.map(jsonRevision), next, compacted });
-  else {
-    printTable([['REVISION', 'TIME', 'AUTHOR', 'REASON', 'VALUE'], ...revisions.map(formatRow)]);
-    if (next !== null) console.error(`for older revisions, use --before ${next}`);
-    if (compacted !== null) console.error(`history before revision ${compacted} has been compacted`);
-  }
-  return revisions.length === 0 ? exitCode.negative : exitCode.ok;
-}
-
-function jsonRevision({ author, entry, reason, revision, wallTimeMs }: KeyRevision): Readonly<Record<string, unknown>> {
+function jsonRevision({
+  author,
+  entry,
+  reason: why,
+  revision,
+  wallTimeMs,
+}: KeyRevision): Readonly<Record<string, unknown>> {
   const change =
     entry === null ? { type: 'delete' } : { type: 'put', ...jsonValue(entry.value), version: entry.version };
-  return { revision, ...change, author, reason, time: formatTime(wallTimeMs) };
+  return { revision, ...change, author, reason: why, time: formatTime(wallTimeMs) };
 }
 
-function formatRow({ author, entry, reason, revision, wallTimeMs }: KeyRevision): string[] {
+function formatRow({ author, entry, reason: why, revision, wallTimeMs }: KeyRevision): Cell[] {
   const value = entry === null ? '(deleted)' : truncate(formatValue(entry.value));
-  return [`${revision}`, formatTime(wallTimeMs) ?? '-', author ?? '-', reason ?? '-', value];
+  return [revision, formatTime(wallTimeMs), author, why, value];
 }
 
 function formatTime(wallTimeMs: number | null): string | null {
@@ -182,24 +217,6 @@ function truncate(text: string): string {
   if (!process.stdout.isTTY) return text;
   const line = text.replaceAll(/\s+/g, ' ');
   return line.length <= maxValueWidth ? line : `${line.slice(0, maxValueWidth - 1)}…`;
-}
-
-async function diff(parsed: Arguments): Promise<number> {
-  const name = expectArgument('config', 'NAME', parsed);
-  const [from, to] = [parsed.number('from', 1, maxRevision), parsed.number('to', 1, maxRevision)];
-  const options: ConfigDiffOptions = {
-    timeoutMs: parseTimeout(parsed),
-    ...(from === undefined ? {} : { from }),
-    ...(to === undefined ? {} : { to }),
-  };
-  const result = await withDocument(parsed, name, (client) => configDiff(client, name, options));
-  if (parsed.flag('json')) {
-    printJson({ name, ...result, differences: result.differences.map(jsonDifference) });
-    return exitCode.ok;
-  }
-  console.error(`config ${name}: from ${result.from ?? '(none)'} to ${result.to ?? '(none)'}`);
-  for (const difference of result.differences) printLine(formatDifference(difference));
-  return exitCode.ok;
 }
 
 /** Leaves out the parsed values if they are nested too deeply for `JSON.stringify`. The Text fields remain. */
@@ -218,23 +235,4 @@ function formatDifference(difference: Difference): string {
   if (difference.op === 'add') return `+ ${path}  ${difference.valueText}`;
   if (difference.op === 'remove') return `- ${path}  ${difference.previousText}`;
   return `~ ${path}  ${difference.previousText} → ${difference.valueText}`;
-}
-
-async function rollback(parsed: Arguments): Promise<number> {
-  const name = expectArgument('config', 'NAME', parsed);
-  const to = parsed.number('to', 1, maxRevision);
-  if (to === undefined) throw new UsageError('rollback requires --to N');
-  const options = { to, timeoutMs: parseTimeout(parsed), ...parseReason(parsed) };
-  const result = await withDocument(parsed, name, (client) => rollbackConfig(client, name, options));
-  if (!result.ok) {
-    console.error(
-      `conclave config: ${name} was not rolled back: it was ${result.current === null ? 'deleted' : `modified at revision ${result.current.modRevision}`} by another client`,
-    );
-    return exitCode.negative;
-  }
-  const { changed, restored, revision } = result;
-  if (parsed.flag('json')) printJson({ name, revision, restored, changed });
-  else if (changed) console.log(`${name} rolled back to revision ${restored} (new revision ${revision})`);
-  else console.log(`${name} already matches revision ${restored}`);
-  return exitCode.ok;
 }

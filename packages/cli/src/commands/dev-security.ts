@@ -7,6 +7,7 @@ import { createToken } from '@conclave/client/admin';
 import { writeOutputFile } from '@conclave/output-file';
 import { adminSocketPath, CertificateChain } from '@conclave/server';
 import { defaultCertificateDays, writeCertificate } from '../certificate-directory.ts';
+import { quoteForShell } from '../output.ts';
 
 const principal = 'dev';
 /** 60 days, which is before the members raise an alarm. */
@@ -75,16 +76,12 @@ export class DevSecurity {
       '',
       'Try these in another terminal:',
       `  export CONCLAVE_ENDPOINTS=${endpoints.join(',')}`,
-      `  export CONCLAVE_CA=${quote(this.ca)}`,
-      `  export CONCLAVE_TOKEN_FILE=${quote(this.tokenFile)}`,
+      `  export CONCLAVE_CA=${quoteForShell(this.ca)}`,
+      `  export CONCLAVE_TOKEN_FILE=${quoteForShell(this.tokenFile)}`,
       "  npx conclave auth role set payments 'keys read,write payments/'",
       '  npx conclave auth token create billing --role payments --out billing.token',
       '  npx conclave put payments/limit 100 --token-file billing.token',
       '  npx conclave put greeting hello --token-file billing.token   # denied',
     ];
   }
-}
-
-function quote(path: string): string {
-  return /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", String.raw`'\''`)}'`;
 }

@@ -4,36 +4,42 @@ import { existsSync, readdirSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { makeDirectory, resolveDestination, writeOutputFile } from '@conclave/output-file';
-import { type Arguments, type Command, expectNoPositionals } from '../command.ts';
+import { type Command, command } from '../command-line/command.ts';
+import { integer, text, toggle, type ValuesOf, withDefault } from '../command-line/flag.ts';
 import { serverVariables } from '../environment.ts';
 import { exitCode, UsageError } from '../exit.ts';
+import { formatError, quoteForShell } from '../output.ts';
 import { onTerminationSignal } from '../signals.ts';
 import { DevSecurity } from './dev-security.ts';
-import { allowOptions, logLevelOption, parseLogLevel, parseTiming, timeOptions } from './server-flags.ts';
-
-export const dev: Command = {
-  name: 'dev',
-  usage: '',
-  summary: 'Run a local development cluster.\n\nEach member runs in its own process. Data persists across restarts.',
-  options: {
-    members: { type: 'string', value: 'N', help: 'number of members', default: '3' },
-    data: { type: 'string', value: 'DIR', help: 'data directory', default: '.conclave' },
-    port: {
-      type: 'string',
-      value: 'PORT',
-      help: 'member i uses PORT+i and PORT+100+i, or free ports if 0',
-      default: '7400',
-    },
-    secure: { type: 'boolean', help: 'use TLS, access rules and an admin token, with separate data in DIR/secure' },
-    ...allowOptions,
-    ...timeOptions,
-    ...logLevelOption('warn'),
-    json: { type: 'boolean', help: 'print one line of JSON when the cluster is ready' },
-  },
-  run,
-};
+import { sharedFlags } from './server-configuration.ts';
 
 const maxMembers = 9;
+const maxBasePort = 65_535 - 100 - maxMembers;
+const heartbeatsPerElection = 3;
+
+const devFlags = {
+  members: withDefault(integer('N', 'number of members', 1, maxMembers), 3),
+  data: withDefault(text('DIR', 'data directory'), '.conclave'),
+  port: withDefault(integer('PORT', 'member i uses PORT+i and PORT+100+i, or free ports if 0', 0, maxBasePort), 7_400),
+  secure: toggle('use TLS, access rules and an admin token, with separate data in DIR/secure'),
+  ...sharedFlags,
+  heartbeatMs: withDefault(sharedFlags.heartbeatMs, 100),
+  electionMs: withDefault(sharedFlags.electionMs, 1_000),
+  logLevel: withDefault(sharedFlags.logLevel, 'warn'),
+  json: toggle('print one line of JSON when the cluster is ready'),
+};
+
+export const dev: Command = command({
+  summary: 'Run a local development cluster.',
+  details: ['Each member runs in its own process. Data persists across restarts.'],
+  flags: devFlags,
+  async run(flags) {
+    // A cluster remembers its URLs and its enforcement, so the two kinds cannot share their data.
+    const data = join(flags.data, flags.secure ? 'secure' : '');
+    const security = flags.secure ? new DevSecurity(data) : null;
+    return new DevCluster(await planMembers(flags, data, security), security, flags.json).run();
+  },
+});
 
 /** Pages from development servers on this machine may use the cluster. */
 const localOrigins = ['http://localhost:*', 'https://localhost:*', 'http://127.0.0.1:*', 'http://[::1]:*'];
@@ -53,21 +59,18 @@ interface MemberPlan {
   readonly arguments: readonly string[];
 }
 
-async function run(parsed: Arguments): Promise<number> {
-  expectNoPositionals(parsed);
-  // A cluster remembers its URLs and its enforcement, so the two kinds cannot share their data.
-  const data = join(parsed.text('data') ?? '.conclave', parsed.flag('secure') ? 'secure' : '');
-  const security = parsed.flag('secure') ? new DevSecurity(data) : null;
-  const plans = await planMembers(parsed, data, security);
-  const cluster = new DevCluster(plans, security, parsed.flag('json'));
-  return cluster.run();
-}
-
-async function planMembers(parsed: Arguments, data: string, security: DevSecurity | null): Promise<MemberPlan[]> {
-  const count = parsed.number('members', 1, maxMembers, 3);
-  const port = parsed.number('port', 0, 65_535 - 100 - maxMembers, 7_400);
+async function planMembers(
+  flags: ValuesOf<typeof devFlags>,
+  data: string,
+  security: DevSecurity | null,
+): Promise<MemberPlan[]> {
+  const { electionMs, heartbeatMs, members: count, port } = flags;
   checkMemberCount(data, count);
-  const { electionMs, heartbeatMs } = parseTiming(parsed);
+  if (electionMs < heartbeatMs * heartbeatsPerElection) {
+    throw new UsageError(
+      `--election-ms must be at least ${heartbeatsPerElection} times --heartbeat-ms (${heartbeatMs}), got ${electionMs}`,
+    );
+  }
   const ports = port === 0 ? await freePorts(2 * count) : null;
   const members = Array.from({ length: count }, (_, i) => ({
     id: i + 1,
@@ -75,24 +78,15 @@ async function planMembers(parsed: Arguments, data: string, security: DevSecurit
     clientUrl: `${security === null ? 'ws' : 'wss'}://${host}:${ports?.[i] ?? port + i + 1}`,
     peerUrl: `ws://${host}:${ports?.[count + i] ?? port + 100 + i + 1}`,
   }));
-  const memberFlags = members.flatMap(({ clientUrl, id, peerUrl }) => ['--member', `${id}=${clientUrl},${peerUrl}`]);
-  const allowFlags = Object.keys(allowOptions).flatMap((flag) =>
-    parsed.texts(flag).flatMap((value) => [`--${flag}`, value]),
-  );
-  for (const origin of localOrigins) allowFlags.push('--allow-origin', origin);
-  const timing = ['--heartbeat-ms', `${heartbeatMs}`, '--election-ms', `${electionMs}`];
-  const logging = ['--log-level', parseLogLevel(parsed, 'warn'), '--log-format', parsed.flag('json') ? 'json' : 'text'];
   const shared = [
-    '--cluster',
-    'dev',
-    '--founding-secret',
-    await ensureFoundingSecret(data),
-    ...memberFlags,
-    ...((await security?.prepareMembers()) ?? []),
-    ...timing,
-    ...logging,
-    ...allowFlags,
-  ];
+    ['--cluster', 'dev', '--founding-secret', await ensureFoundingSecret(data)],
+    members.flatMap(({ clientUrl, id, peerUrl }) => ['--member', `${id}=${clientUrl},${peerUrl}`]),
+    (await security?.prepareMembers()) ?? [],
+    ['--heartbeat-ms', `${heartbeatMs}`, '--election-ms', `${electionMs}`],
+    ['--log-level', flags.logLevel, '--log-format', flags.json ? 'json' : 'text'],
+    flags.allowHost.flatMap((name) => ['--allow-host', name]),
+    [...flags.allowOrigin, ...localOrigins].flatMap((origin) => ['--allow-origin', origin]),
+  ].flat();
   return members.map((member) => ({
     ...member,
     arguments: ['server', '--data', member.directory, '--id', `${member.id}`, ...shared],
@@ -201,7 +195,7 @@ class DevCluster {
   #handleSetupFailure(error: unknown): void {
     if (this.#stopping) return;
     this.#failed = true;
-    console.error(`cannot create the admin token: ${error instanceof Error ? error.message : String(error)}`);
+    console.error(`cannot create the admin token: ${formatError(error)}`);
     this.#stop();
   }
 
@@ -240,10 +234,8 @@ class DevCluster {
       this.#stop();
       return;
     }
-    const command = ['npx', 'conclave', ...plan.arguments].map((part) =>
-      /[^\w./:=,-]/.test(part) ? JSON.stringify(part) : part,
-    );
-    console.error(`member ${plan.id} exited (${cause}). To restart it:\n  ${command.join(' ')}`);
+    const restart = ['npx', 'conclave', ...plan.arguments].map(quoteForShell).join(' ');
+    console.error(`member ${plan.id} exited (${cause}). To restart it:\n  ${restart}`);
   }
 
   #stop(): void {

@@ -1,29 +1,10 @@
 import { readFileSync } from 'node:fs';
-import type {
-  Client,
-  CompareFailed,
-  DeleteDone,
-  Entry,
-  PutDone,
-  PutOptions,
-  Selector,
-  WriteOptions,
-} from '@conclave/client';
-import {
-  base64Option,
-  ConclaveError,
-  clientOptions,
-  consistencyOption,
-  parseConsistency,
-  parseKey,
-  parseReason,
-  parseTimeout,
-  reasonOption,
-  withClient,
-} from '../client.ts';
-import type { Arguments, Command, Option } from '../command.ts';
-import { exitCode, UsageError } from '../exit.ts';
-import { namespaceOption } from '../namespace.ts';
+import { type CompareFailed, ConclaveError, type DeleteDone, type Selector } from '@conclave/client';
+import { base64, type Connection, clientFlags, type KeyFlags, parseKey, reason, withClient } from '../client.ts';
+import { type Command, command } from '../command-line/command.ts';
+import { choice, type FlagTable, given, integer, text, toggle, withDefault } from '../command-line/flag.ts';
+import { exitCode, NegativeResult, UsageError } from '../exit.ts';
+import { namespace } from '../namespace.ts';
 import {
   formatKey,
   formatValue,
@@ -33,195 +14,148 @@ import {
   printError,
   printJson,
   printValue,
+  report,
 } from '../output.ts';
 
-const maxRevision = Number.MAX_SAFE_INTEGER;
+interface SelectorFlags extends KeyFlags {
+  readonly prefix: string | undefined;
+  readonly all: boolean;
+}
 
-export const selectorOptions: Readonly<Record<string, Option>> = {
-  prefix: { type: 'string', value: 'P', help: 'select keys that start with P' },
-  all: { type: 'boolean', help: 'select every key' },
+export const selectorFlags: FlagTable<Required<SelectorFlags>> = {
+  prefix: text('P', 'select keys that start with P'),
+  all: toggle('select every key'),
+  base64,
+  namespace,
 };
 
-export const put: Command = {
-  name: 'put',
-  usage: 'KEY VALUE',
-  summary: 'Set the value of a key.\n\nIf VALUE is -, it is read from stdin.',
-  allowEmptyAt: 1,
-  options: {
-    'if-revision': {
-      type: 'string',
-      value: 'N',
-      help: 'write only if the key was last modified at revision N (0: only if absent)',
-    },
-    ...reasonOption,
-    ...base64Option,
-    ...namespaceOption,
-    ...clientOptions,
+const keyFlags = { base64, namespace, ...clientFlags };
+
+const consistency = withDefault(
+  choice('LEVEL', 'linearizable, or local (may be stale)', ['linearizable', 'local']),
+  'linearizable',
+);
+
+export const put: Command = command({
+  summary: 'Set the value of a key.',
+  details: ['If VALUE is -, it is read from stdin.'],
+  json: '{revision}',
+  arguments: ['KEY', 'VALUE'],
+  mayBeEmpty: 'VALUE',
+  flags: {
+    ifRevision: integer('N', 'write only if the key was last modified at revision N (0: only if absent)', 0),
+    reason,
+    ...keyFlags,
   },
-  run: async (parsed) => {
-    const [key, value] = expectArguments(parsed, 2, 'KEY VALUE');
+  async run(flags, key, value) {
     const content = value === '-' ? new Uint8Array(readFileSync(0)) : value;
-    const options = parsePutOptions(parsed);
-    const result = await withClient(parsed, (client) => client.put(parseKey(parsed, key), content, options));
-    return reportPut(parsed, 'put', key, result);
+    const result = await withClient(flags, async ({ call, client }) =>
+      client.put(parseKey(flags, key), content, { ...call, ...given({ ifRevision: flags.ifRevision }) }),
+    );
+    if (!result.ok) throw notWritten(key, result);
+    if (flags.json) printJson({ revision: result.revision });
   },
-};
+});
 
-export function parsePutOptions(parsed: Arguments): PutOptions {
-  const ifRevision = parsed.number('if-revision', 0, maxRevision);
-  return { ...parseReason(parsed), timeoutMs: parseTimeout(parsed), ...(ifRevision !== undefined && { ifRevision }) };
+export function notWritten(key: string, { current }: CompareFailed): NegativeResult {
+  const cause = current === null ? 'it does not exist' : `it was last modified at revision ${current.modRevision}`;
+  return new NegativeResult(`${key} was not written: ${cause}`);
 }
 
-/** Reports the result of a write and returns the exit code. */
-export function reportPut(parsed: Arguments, command: string, key: string, result: PutDone | CompareFailed): number {
-  if (!result.ok) {
-    const reason =
-      result.current === null ? 'it does not exist' : `it was last modified at revision ${result.current.modRevision}`;
-    printError(`conclave ${command}: ${key} was not written: ${reason}`);
-    return exitCode.negative;
-  }
-  if (parsed.flag('json')) printJson({ revision: result.revision });
-  return exitCode.ok;
-}
-
-export const get: Command = {
-  name: 'get',
-  usage: 'KEY',
-  summary: [
-    'Print the value of a key.',
-    '',
+export const get: Command = command({
+  summary: 'Print the value of a key.',
+  details: [
     'Exits with 1 if the key is not found. Piped output is the exact stored value. On a terminal, control characters',
     'are escaped and binary values are shown as base64.',
-    'JSON: {key,keyEncoding?,value,encoding?,createRevision,modRevision,version}',
-  ].join('\n'),
-  options: {
-    revision: { type: 'string', value: 'N', help: 'read at revision N' },
-    'if-modified-since': {
-      type: 'string',
-      value: 'N',
-      help: 'exit with 1 unless modified after revision N (JSON: {"unchanged":true})',
+  ],
+  json: '{key,keyEncoding?,value,encoding?,createRevision,modRevision,version}',
+  arguments: ['KEY'],
+  flags: {
+    revision: integer('N', 'read at revision N', 1),
+    ifModifiedSince: {
+      ...integer('N', 'exit with 1 unless modified after revision N (JSON: {"unchanged":true})', 0),
       conflicts: ['revision', 'consistency'],
     },
-    ...consistencyOption,
-    ...base64Option,
-    ...namespaceOption,
-    ...clientOptions,
+    consistency,
+    ...keyFlags,
   },
-  run: async (parsed) => {
-    const [key] = expectArguments(parsed, 1, 'KEY');
-    const ifModifiedSince = parsed.number('if-modified-since', 0, maxRevision);
-    if (ifModifiedSince !== undefined) return getIfModified(parsed, key, ifModifiedSince);
-    const revision = parsed.number('revision', 1, maxRevision);
-    const options = { consistency: parseConsistency(parsed), timeoutMs: parseTimeout(parsed) };
-    const entry = await withClient(parsed, (client) =>
-      client.get(parseKey(parsed, key), revision === undefined ? options : { ...options, revision }),
+  async run(flags, key) {
+    const { ifModifiedSince, revision } = flags;
+    const entry = await withClient(flags, async ({ call, client }) =>
+      ifModifiedSince === undefined
+        ? client.get(parseKey(flags, key), { ...call, consistency: flags.consistency, ...given({ revision }) })
+        : client.get(parseKey(flags, key), { ...call, ifModifiedSince }),
     );
-    return printEntry(parsed, key, entry);
-  },
-};
-
-async function getIfModified(parsed: Arguments, key: string, ifModifiedSince: number): Promise<number> {
-  const options = { timeoutMs: parseTimeout(parsed), ifModifiedSince };
-  const entry = await withClient(parsed, async (client) => client.get(parseKey(parsed, key), options));
-  if (entry !== 'unchanged') return printEntry(parsed, key, entry);
-  if (parsed.flag('json')) printJson({ unchanged: true });
-  else printError(`conclave get: ${key} has not changed since revision ${ifModifiedSince}`);
-  return exitCode.negative;
-}
-
-function printEntry(parsed: Arguments, key: string, entry: Entry | null): number {
-  if (entry === null) {
-    printError(`conclave get: key ${key} not found`);
+    if (entry === null) throw new NegativeResult(`key ${key} not found`);
+    if (entry !== 'unchanged') return flags.json ? printJson(jsonEntry(entry)) : printValue(entry.value);
+    if (!flags.json) throw new NegativeResult(`${key} has not changed since revision ${ifModifiedSince}`);
+    printJson({ unchanged: true });
     return exitCode.negative;
-  }
-  if (parsed.flag('json')) printJson(jsonEntry(entry));
-  else printValue(entry.value);
-  return exitCode.ok;
-}
-
-export const list: Command = {
-  name: 'list',
-  usage: '[PREFIX]',
-  summary: 'List the keys that start with PREFIX, and their values, in key order.',
-  options: {
-    prefix: { type: 'string', value: 'P', help: 'list only keys that start with P' },
-    limit: { type: 'string', value: 'N', help: 'maximum number of keys' },
-    reverse: { type: 'boolean', help: 'list in descending order' },
-    'keys-only': { type: 'boolean', help: 'omit values' },
-    count: { type: 'boolean', help: 'print only the number of keys', conflicts: ['limit', 'reverse', 'keys-only'] },
-    ...consistencyOption,
-    ...base64Option,
-    ...namespaceOption,
-    ...clientOptions,
   },
-  run: async (parsed) => {
-    if (parsed.positionals.length + (parsed.has('prefix') ? 1 : 0) > 1) {
-      throw new UsageError('expected at most one PREFIX');
-    }
-    const prefix = parsed.text('prefix') ?? parsed.positionals[0];
-    const selector = prefix === undefined ? ({ all: true } as const) : { prefix: parseKey(parsed, prefix) };
-    const limit = parsed.number('limit', 1, maxRevision);
-    const json = parsed.flag('json');
-    const keysOnly = parsed.flag('keys-only');
-    const common = { consistency: parseConsistency(parsed), timeoutMs: parseTimeout(parsed) };
-    const options = { ...common, reverse: parsed.flag('reverse'), ...(limit !== undefined && { limit }) };
-    return withClient(parsed, async (client) => {
-      if (parsed.flag('count')) {
-        const { count, revision } = await client.list(selector, { ...common, countOnly: true });
-        if (json) printJson({ revision, count });
-        else console.log(count);
-        return exitCode.ok;
+});
+
+export const list: Command = command({
+  summary: 'List the keys that start with PREFIX, and their values, in key order.',
+  arguments: ['[PREFIX]'],
+  flags: {
+    prefix: text('P', 'list only keys that start with P'),
+    limit: integer('N', 'maximum number of keys', 1),
+    reverse: toggle('list in descending order'),
+    keysOnly: toggle('omit values'),
+    count: { ...toggle('print only the number of keys'), conflicts: ['limit', 'reverse', 'keysOnly'] },
+    consistency,
+    ...keyFlags,
+  },
+  async run(flags, operand) {
+    if (operand !== undefined && flags.prefix !== undefined) throw new UsageError('expected at most one PREFIX');
+    const { keysOnly, limit, prefix = operand, reverse } = flags;
+    const selector = prefix === undefined ? ({ all: true } as const) : { prefix: parseKey(flags, prefix) };
+    await withClient(flags, async ({ call, client }) => {
+      const options = { ...call, consistency: flags.consistency };
+      if (flags.count) {
+        const { count, revision } = await client.list(selector, { ...options, countOnly: true });
+        return report(flags, { revision, count }, `${count}`);
       }
-      const { entries, more, revision } = await client.list(selector, options);
-      if (json) {
-        printJson({
-          revision,
-          entries: entries.map((entry) => (keysOnly ? jsonKey(entry.keyBytes) : jsonEntry(entry))),
-          more,
-        });
-      } else {
-        for (const { keyBytes, value } of entries) {
-          printCells(keysOnly ? [formatKey(keyBytes)] : [formatKey(keyBytes), formatValue(value)]);
-        }
-        if (more) console.error('output truncated: more keys match');
+      const { entries, more, revision } = await client.list(selector, { ...options, reverse, ...given({ limit }) });
+      if (flags.json) {
+        const listed = entries.map((entry) => (keysOnly ? jsonKey(entry.keyBytes) : jsonEntry(entry)));
+        return printJson({ revision, entries: listed, more });
       }
-      return exitCode.ok;
+      for (const { keyBytes, value } of entries)
+        printCells(keysOnly ? [formatKey(keyBytes)] : [formatKey(keyBytes), formatValue(value)]);
+      if (more) printError('output truncated: more keys match');
     });
   },
-};
+});
 
-export const remove: Command = {
-  name: 'delete',
-  usage: 'KEY | --prefix P | --all',
-  summary: [
-    'Delete one or more keys.',
-    '',
+export const remove: Command = command({
+  summary: 'Delete one or more keys.',
+  details: [
     'One atomic deletion covers up to 10,000 keys and 16 MiB of values. Use --in-batches for more.',
     'Exits with 1 if no key matches.',
-  ].join('\n'),
-  options: {
-    ...selectorOptions,
-    'in-batches': { type: 'boolean', help: 'delete in key order, in as many revisions as needed' },
-    ...reasonOption,
-    ...base64Option,
-    ...namespaceOption,
-    ...clientOptions,
+  ],
+  json: '{revision,deleted}',
+  arguments: ['[KEY]'],
+  usage: 'KEY | --prefix P | --all',
+  flags: {
+    inBatches: toggle('delete in key order, in as many revisions as needed'),
+    reason,
+    ...selectorFlags,
+    ...clientFlags,
   },
-  run: async (parsed) => {
-    const selector = parseSelector(parsed);
-    const options = { ...parseReason(parsed), timeoutMs: parseTimeout(parsed) };
-    const deleteKeys = parsed.flag('in-batches') ? deleteInBatches : deleteAtOnce;
-    const { deleted, revision } = await withClient(parsed, async (client) => deleteKeys(client, selector, options));
-    if (parsed.flag('json')) printJson({ revision, deleted });
-    else console.log(`${deleted} deleted`);
+  async run(flags, key) {
+    const selector = parseSelector(flags, key);
+    const deleteKeys = flags.inBatches ? deleteInBatches : deleteAtOnce;
+    const { deleted, revision } = await withClient(flags, async (connection) => deleteKeys(connection, selector));
+    report(flags, { revision, deleted }, `${deleted} deleted`);
     return deleted === 0 ? exitCode.negative : exitCode.ok;
   },
-};
+});
 
 type Deletion = Pick<DeleteDone, 'deleted' | 'revision'>;
 
-async function deleteAtOnce(client: Client, selector: Selector, options: WriteOptions): Promise<Deletion> {
-  return client.delete(selector, options).catch((cause: unknown) => {
+async function deleteAtOnce({ call, client }: Connection, selector: Selector): Promise<Deletion> {
+  return client.delete(selector, call).catch((cause: unknown) => {
     if (!ConclaveError.is(cause, 'TOO_LARGE')) throw cause;
     throw new ConclaveError(cause.code, `${cause.message}. Nothing was deleted: pass --in-batches`, { cause });
   });
@@ -230,19 +164,18 @@ async function deleteAtOnce(client: Client, selector: Selector, options: WriteOp
 const maxBatchKeys = 1_000;
 
 /** Halves a batch until its values fit into one revision. `timeoutMs` applies to each request. */
-async function deleteInBatches(client: Client, selector: Selector, options: WriteOptions): Promise<Deletion> {
-  const { reason: _reason, ...call } = options;
+async function deleteInBatches({ call, client }: Connection, selector: Selector): Promise<Deletion> {
   const listKeys = async (range: Selector, limit: number, reverse = false): Promise<Uint8Array[]> =>
     (await client.list(range, { ...call, keysOnly: true, limit, reverse })).entries.map(({ keyBytes }) => keyBytes);
   // A fixed end keeps other writers from prolonging the loop.
   const [last] = await listKeys(selector, 1, true);
-  if (last === undefined) return client.delete(selector, options);
+  if (last === undefined) return client.delete(selector, call);
   let [from = last] = await listKeys(selector, 1);
   let [batchKeys, deleted] = [maxBatchKeys, 0];
   while (Buffer.compare(from, last) < 0) {
     const to = (await listKeys({ from, to: last }, batchKeys + 1))[batchKeys] ?? last;
     try {
-      deleted += (await client.delete({ from, to }, options)).deleted;
+      deleted += (await client.delete({ from, to }, call)).deleted;
       from = to;
       batchKeys = Math.min(2 * batchKeys, maxBatchKeys);
     } catch (error) {
@@ -250,29 +183,14 @@ async function deleteInBatches(client: Client, selector: Selector, options: Writ
       batchKeys = Math.ceil(batchKeys / 2);
     }
   }
-  const rest = await client.delete(selector, options);
+  const rest = await client.delete(selector, call);
   return { deleted: deleted + rest.deleted, revision: rest.revision };
 }
 
-export function parseSelector(parsed: Arguments): Selector {
-  const prefix = parsed.text('prefix');
-  const [key, ...extra] = parsed.positionals;
-  if (extra.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(extra[0])}`);
-  const choices: Selector[] = [];
-  if (key !== undefined) choices.push({ key: parseKey(parsed, key) });
-  if (prefix !== undefined) choices.push({ prefix: parseKey(parsed, prefix) });
-  if (parsed.flag('all')) choices.push({ all: true });
-  const [choice] = choices;
-  if (choice === undefined || choices.length > 1)
+export function parseSelector(flags: SelectorFlags, key: string | undefined): Selector {
+  const { all, prefix } = flags;
+  if ([key !== undefined, prefix !== undefined, all].filter(Boolean).length !== 1)
     throw new UsageError('expected exactly one of KEY, --prefix P or --all');
-  return choice;
-}
-
-function expectArguments(parsed: Arguments, count: 1, usage: string): readonly [string];
-function expectArguments(parsed: Arguments, count: 2, usage: string): readonly [string, string];
-function expectArguments({ positionals }: Arguments, count: number, usage: string): readonly string[] {
-  if (positionals.length !== count) {
-    throw new UsageError(`expected ${usage}, got ${positionals.length} arguments`);
-  }
-  return positionals;
+  if (key !== undefined) return { key: parseKey(flags, key) };
+  return prefix === undefined ? { all: true } : { prefix: parseKey(flags, prefix) };
 }

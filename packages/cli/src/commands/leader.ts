@@ -1,52 +1,42 @@
-import type { Client } from '@conclave/client';
+import { ConclaveError } from '@conclave/client';
 import { transferLeader } from '@conclave/client/admin';
-import { ConclaveError, clientOptions, parseTimeout, withClient } from '../client.ts';
-import { type Command, parseInteger } from '../command.ts';
-import { exitCode, UsageError } from '../exit.ts';
-import { printJson } from '../output.ts';
+import { type Connection, clientFlags, withClient } from '../client.ts';
+import { type Command, command } from '../command-line/command.ts';
+import { parseInteger } from '../command-line/flag.ts';
+import { UsageError } from '../exit.ts';
+import { report } from '../output.ts';
 
-export const leader: Command = {
-  name: 'leader',
-  usage: 'transfer [ID]',
-  summary:
-    'Transfer Raft leadership to another member.\n\nID defaults to the most up-to-date voter. Writes are queued during the transfer.',
-  options: { ...clientOptions },
-  run: async (parsed) => {
-    const [subcommand, id, ...extra] = parsed.positionals;
-    if (subcommand !== 'transfer' || extra.length > 0) throw new UsageError('usage: conclave leader transfer [ID]');
+const transfer = command({
+  summary: 'Transfer Raft leadership to another member.',
+  details: ['ID defaults to the most up-to-date voter. Writes are queued during the transfer.'],
+  json: '{leader}',
+  arguments: ['[ID]'],
+  flags: clientFlags,
+  async run(flags, id) {
     const to = id === undefined ? null : parseInteger('ID', id, 1);
-    const timeoutMs = parseTimeout(parsed);
-    const { wasLeader, leader: leaderId } = await withClient(parsed, (client) => transfer(client, to, timeoutMs));
-    if (parsed.flag('json')) printJson({ leader: leaderId });
-    else console.log(`member ${leaderId} is ${wasLeader ? 'already' : 'now'} the leader`);
-    return exitCode.ok;
+    const { wasLeader, leader: leaderId } = await withClient(flags, async (connection) => transferTo(connection, to));
+    report(flags, { leader: leaderId }, `member ${leaderId} is ${wasLeader ? 'already' : 'now'} the leader`);
   },
-};
+});
+
+export const leader: Command = { summary: 'Manage Raft leadership.', subcommands: { transfer } };
 
 interface TransferResult {
   readonly leader: number;
   readonly wasLeader: boolean;
 }
 
-async function transfer(client: Client, to: number | null, timeoutMs: number): Promise<TransferResult> {
+async function transferTo({ call, client }: Connection, to: number | null): Promise<TransferResult> {
   try {
-    return { ...(await transferLeader(client, to, { timeoutMs })), wasLeader: false };
+    return { ...(await transferLeader(client, to, call)), wasLeader: false };
   } catch (error) {
     if (to === null || !ConclaveError.is(error, 'INVALID_ARGUMENT')) throw error;
-    const { leader: leaderId, members } = await client.status({ timeoutMs });
+    const { leader: leaderId, members } = await client.status(call);
     if (leaderId === to) return { leader: to, wasLeader: true };
     const target = members.find((member) => member.id === to);
-    if (target === undefined) {
-      const ids = members.map((member) => member.id).join(', ');
-      throw new UsageError(`member ${to} not found (members: ${ids}); member ${leaderId} is still the leader`, {
-        cause: error,
-      });
-    }
-    if (target.role === 'learner') {
-      throw new UsageError(`member ${to} is a learner and cannot lead; member ${leaderId} is still the leader`, {
-        cause: error,
-      });
-    }
-    throw error;
+    if (target !== undefined && target.role !== 'learner') throw error;
+    const ids = members.map((member) => member.id).join(', ');
+    const problem = target === undefined ? `not found (members: ${ids})` : 'is a learner and cannot lead';
+    throw new UsageError(`member ${to} ${problem}; member ${leaderId} is still the leader`, { cause: error });
   }
 }

@@ -1,15 +1,8 @@
 import { connectedMember, getQuotas, type Quotas, setPrefixQuota, setPrincipalQuota } from '@conclave/client/admin';
-import {
-  base64Option,
-  clientOptions,
-  parseKey,
-  parseReason,
-  parseTimeout,
-  reasonOption,
-  withClient,
-} from '../client.ts';
-import { type Arguments, type Command, expectNoArguments, parseInteger, parseSize, runSubcommand } from '../command.ts';
-import { exitCode, UsageError } from '../exit.ts';
+import { base64, clientFlags, parseKey, reason, withClient } from '../client.ts';
+import { type Command, command } from '../command-line/command.ts';
+import { parsed, parseInteger, parseSize, text, toggle, type ValuesOf } from '../command-line/flag.ts';
+import { UsageError } from '../exit.ts';
 import { checkFullPrefix, warnIfOutsideNamespace } from '../namespace.ts';
 import { formatKey, jsonBytes, printJson, printLine, printTable } from '../output.ts';
 
@@ -19,107 +12,98 @@ type Target =
   | { readonly kind: 'prefix'; readonly name: string | Uint8Array }
   | { readonly kind: 'principal'; readonly name: string };
 
-export const quota: Command = {
-  name: 'quota',
-  usage: 'list | set | delete [--prefix PREFIX | --all | --principal NAME]',
-  summary: [
-    'Show and change quotas.',
-    '',
-    '  list     Show usage and limits',
-    '  set      Change the given limits of a prefix or principal. The value "default" resets one',
-    '  delete   Reset all limits of a prefix or principal',
-    '',
-    'By default, a prefix has no limits and a principal has those of "*". See docs/operations/quotas.md.',
-    'JSON: {member,prefixes:[{prefix,resource,used,limit,counting}],principals:[{principal,resource,used,limit}]}',
-  ].join('\n'),
-  options: {
-    prefix: { type: 'string', value: 'PREFIX', help: 'a key prefix, including any namespace', conflicts: ['all'] },
-    all: { type: 'boolean', help: 'the empty prefix, which covers all keys' },
-    keys: { type: 'string', value: 'N', help: 'set: number of keys under the prefix' },
-    bytes: { type: 'string', value: 'N', help: 'set: size of those keys and their values, such as 4096 or 64MiB' },
-    principal: {
-      type: 'string',
-      value: 'NAME',
-      help: 'a principal, or "*" for the defaults',
-      conflicts: ['prefix', 'all'],
-    },
-    connections: { type: 'string', value: 'N', help: "set: the principal's connections to one member" },
-    watches: { type: 'string', value: 'N', help: 'set: its watches on one member' },
-    sessions: { type: 'string', value: 'N', help: 'set: its sessions and leases in the cluster' },
-    waiters: { type: 'string', value: 'N', help: 'set: its waiting lock requests in the cluster' },
-    ...reasonOption,
-    ...base64Option,
-    ...clientOptions,
-  },
-  subcommandFlags: {
-    list: ['prefix', 'base64', 'all', 'principal'],
-    set: ['prefix', 'base64', 'all', 'principal', ...resources.prefix, ...resources.principal, 'reason'],
-    delete: ['prefix', 'base64', 'all', 'principal', 'reason'],
-  },
-  run: async (parsed) => runSubcommand({ list, set, delete: reset }, parsed),
+const targetFlags = {
+  prefix: { ...text('PREFIX', 'a key prefix, including any namespace'), conflicts: ['all'] },
+  all: toggle('the empty prefix, which covers all keys'),
+  principal: { ...text('NAME', 'a principal, or "*" for the defaults'), conflicts: ['prefix', 'all'] },
+  base64,
+  ...clientFlags,
 };
 
-async function list(parsed: Arguments): Promise<number> {
-  return changeAndShow(parsed, findTarget(parsed), null);
+type TargetFlags = ValuesOf<typeof targetFlags>;
+
+/** Declares a flag for a limit. The value `default` yields `null`. */
+function limitFlag(help: string, parse = (label: string, value: string) => parseInteger(label, value, 0)) {
+  return parsed('N', help, (label, value) => (value === 'default' ? null : parse(label, value)));
 }
 
-async function set(parsed: Arguments): Promise<number> {
-  const target = parseTarget(parsed);
-  const allowed: readonly string[] = resources[target.kind];
-  const otherKind = target.kind === 'prefix' ? 'principal' : 'prefix';
-  const misplaced = resources[otherKind].find((resource) => parsed.has(resource));
-  if (misplaced !== undefined) throw new UsageError(`--${misplaced} requires set --${otherKind}`);
-  if (parsed.has('prefix') && typeof target.name === 'string') checkFullPrefix('--prefix', target.name);
-  if (parsed.flag('all')) warnIfOutsideNamespace('--all', () => false);
-  const given = allowed.filter((resource) => parsed.has(resource));
-  if (given.length === 0) throw new UsageError(`set --${target.kind} requires one of --${allowed.join(', --')}`);
-  return changeAndShow(parsed, target, Object.fromEntries(given.map((name) => [name, parseLimit(parsed, name)])));
+const list = command({
+  summary: 'Show usage and limits.',
+  flags: targetFlags,
+  run: async (flags) => changeAndShow(flags, findTarget(flags), null),
+});
+
+const set = command({
+  summary: 'Change the given limits of a prefix or principal. The value "default" resets one.',
+  flags: {
+    keys: limitFlag('number of keys under the prefix'),
+    bytes: limitFlag('size of those keys and their values, such as 4096 or 64MiB', parseSize),
+    connections: limitFlag("the principal's connections to one member"),
+    watches: limitFlag('its watches on one member'),
+    sessions: limitFlag('its sessions and leases in the cluster'),
+    waiters: limitFlag('its waiting lock requests in the cluster'),
+    reason,
+    ...targetFlags,
+  },
+  async run(flags) {
+    const target = requireTarget(flags);
+    const otherKind = target.kind === 'prefix' ? 'principal' : 'prefix';
+    const misplaced = resources[otherKind].find((resource) => flags[resource] !== undefined);
+    if (misplaced !== undefined) throw new UsageError(`--${misplaced} requires set --${otherKind}`);
+    if (flags.prefix !== undefined && !flags.base64) checkFullPrefix('--prefix', flags.prefix);
+    if (flags.all) warnIfOutsideNamespace('--all', () => false);
+    const allowed = resources[target.kind];
+    const limits = allowed.flatMap((name) => (flags[name] === undefined ? [] : [[name, flags[name]] as const]));
+    if (limits.length === 0) throw new UsageError(`set --${target.kind} requires one of --${allowed.join(', --')}`);
+    await changeAndShow(flags, target, Object.fromEntries(limits));
+  },
+});
+
+const reset = command({
+  summary: 'Reset all limits of a prefix or principal.',
+  flags: { reason, ...targetFlags },
+  async run(flags) {
+    const target = requireTarget(flags);
+    await changeAndShow(flags, target, Object.fromEntries(resources[target.kind].map((name) => [name, null])));
+  },
+});
+
+export const quota: Command = {
+  summary: 'Show and change quotas.',
+  details: ['By default, a prefix has no limits and a principal has those of "*". See docs/operations/quotas.md.'],
+  json: '{member,prefixes:[{prefix,resource,used,limit,counting}],principals:[{principal,resource,used,limit}]}',
+  subcommands: { list, set, delete: reset },
+};
+
+function findTarget(flags: TargetFlags): Target | null {
+  const prefix = flags.all ? '' : flags.prefix;
+  if (prefix !== undefined) return { kind: 'prefix', name: parseKey(flags, prefix) };
+  if (flags.base64) throw new UsageError('--base64 applies only to --prefix');
+  return flags.principal === undefined ? null : { kind: 'principal', name: flags.principal };
 }
 
-async function reset(parsed: Arguments): Promise<number> {
-  const target = parseTarget(parsed);
-  return changeAndShow(parsed, target, Object.fromEntries(resources[target.kind].map((name) => [name, null])));
-}
-
-function findTarget(parsed: Arguments): Target | null {
-  const [prefix, principal] = [parsed.flag('all') ? '' : parsed.text('prefix'), parsed.text('principal')];
-  if (prefix !== undefined) return { kind: 'prefix', name: parseKey(parsed, prefix) };
-  if (parsed.has('base64')) throw new UsageError('--base64 applies only to --prefix');
-  return principal === undefined ? null : { kind: 'principal', name: principal };
-}
-
-function parseTarget(parsed: Arguments): Target {
-  const target = findTarget(parsed);
+function requireTarget(flags: TargetFlags): Target {
+  const target = findTarget(flags);
   if (target === null) throw new UsageError('expected --prefix PREFIX, --all or --principal NAME');
   return target;
 }
 
-function parseLimit(parsed: Arguments, resource: string): number | null {
-  const text = parsed.text(resource) ?? '';
-  if (text === 'default') return null;
-  return resource === 'bytes' ? parseSize('--bytes', text) : parseInteger(`--${resource}`, text, 0);
-}
-
 async function changeAndShow(
-  parsed: Arguments,
+  flags: TargetFlags,
   target: Target | null,
   limits: Readonly<Record<string, number | null>> | null,
-): Promise<number> {
-  expectNoArguments('quota', parsed);
-  const call = { timeoutMs: parseTimeout(parsed) };
-  await withClient(parsed, async (client) => {
+): Promise<void> {
+  await withClient(flags, async ({ call, client }) => {
     if (target !== null && limits !== null) {
-      const write = { ...call, ...parseReason(parsed) };
-      if (target.kind === 'prefix') await setPrefixQuota(client, target.name, limits, write);
-      else await setPrincipalQuota(client, target.name, limits, write);
+      if (target.kind === 'prefix') await setPrefixQuota(client, target.name, limits, call);
+      else await setPrincipalQuota(client, target.name, limits, call);
     }
     const all = await getQuotas(client, target?.kind === 'principal' ? { ...call, principal: target.name } : call);
     const [quotas, member] = [select(all, target), connectedMember(client)];
-    if (!parsed.flag('json')) return printQuotas(quotas, member);
+    if (!flags.json) return printQuotas(quotas, member);
     const prefixes = quotas.prefixes.map(({ prefix, ...usage }) => ({ ...jsonBytes('prefix', prefix), ...usage }));
     printJson({ member, prefixes, principals: quotas.principals });
   });
-  return exitCode.ok;
 }
 
 function select({ prefixes, principals }: Quotas, target: Target | null): Quotas {

@@ -3,9 +3,14 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { parse } from '../command.ts';
+import { flagName } from '../command-line/flag.ts';
+import { locate, parse } from '../command-line/parser.ts';
 import { server } from './server.ts';
-import { loadConfiguration, memberOptions, toFileKey, toVariableName } from './server-configuration.ts';
+import { loadConfiguration, memberFlags, toFileKey, toVariableName } from './server-configuration.ts';
+
+async function flagsOf(words: readonly string[]): Promise<Parameters<typeof loadConfiguration>[0]> {
+  return { config: undefined, ...(await parse(locate(server, words))).flags };
+}
 
 function writeConfig(context: TestContext, content: unknown): string {
   const directory = mkdtempSync(join(tmpdir(), 'conclave-config-'));
@@ -15,7 +20,7 @@ function writeConfig(context: TestContext, content: unknown): string {
   return path;
 }
 
-test('flags override the environment, which overrides the file and the defaults', (context) => {
+test('flags override the environment, which overrides the file and the defaults', async (context) => {
   const path = writeConfig(context, {
     data: 'f',
     id: 1,
@@ -30,7 +35,7 @@ test('flags override the environment, which overrides the file and the defaults'
     CONCLAVE_ELECTION_MS: '400',
     CONCLAVE_INSECURE: 'true',
   };
-  const found = loadConfiguration(parse(server, ['--data', 'c', '--id', '2', '--cluster', 'c']), environment);
+  const found = loadConfiguration(await flagsOf(['--data', 'c', '--id', '2', '--cluster', 'c']), environment);
   assert.deepEqual(found, {
     data: 'c',
     id: 2,
@@ -49,49 +54,56 @@ test('flags override the environment, which overrides the file and the defaults'
   });
 });
 
-test('a join token and an ID from different sources both take effect', () => {
-  const flags = parse(server, ['--id', '1', '--cluster', 'c']);
+test('a join token and an ID from different sources both take effect', async () => {
+  const flags = await flagsOf(['--id', '1', '--cluster', 'c']);
   const { id, join: token } = loadConfiguration(flags, { CONCLAVE_JOIN: 't', CONCLAVE_DATA: 'd' });
   assert.deepEqual([id, token], [1, 't']);
 });
 
-test('a configuration error names the setting and its source', (context) => {
-  const assertInvalid = (argv: string[], environment: Record<string, string>, message: RegExp): void => {
-    assert.throws(() => loadConfiguration(parse(server, argv), environment), message);
+test('a configuration error names the setting and its source', async (context) => {
+  const assertInvalid = async (argv: string[], environment: Record<string, string>, message: RegExp): Promise<void> => {
+    await assert.rejects(async () => loadConfiguration(await flagsOf(argv), environment), message);
   };
   const required = ['--data', 'd', '--id', '1', '--cluster', 'c'];
-  assertInvalid(['--config', writeConfig(context, { heartbeat: 1 })], {}, /conclave\.json: .*heartbeat/);
-  assertInvalid(['--config', writeConfig(context, { members: [{ id: 0 }] })], {}, /conclave\.json: members\.0\.id: /);
-  assertInvalid(['--config', writeConfig(context, '{')], {}, /conclave\.json: .*JSON/);
-  assertInvalid(['--config', '/nowhere.json'], {}, /\/nowhere\.json: ENOENT/);
-  assertInvalid(
+  await assertInvalid(['--config', writeConfig(context, { heartbeat: 1 })], {}, /conclave\.json: .*heartbeat/);
+  await assertInvalid(
+    ['--config', writeConfig(context, { members: [{ id: 0 }] })],
+    {},
+    /conclave\.json: members\.0\.id: /,
+  );
+  await assertInvalid(['--config', writeConfig(context, '{')], {}, /conclave\.json: .*JSON/);
+  await assertInvalid(['--config', '/nowhere.json'], {}, /\/nowhere\.json: ENOENT/);
+  await assertInvalid(
     required,
     { CONCLAVE_HEARTBEAT_MS: 'often' },
     /^UsageError: \$CONCLAVE_HEARTBEAT_MS must be an integer from 5 to 60000, got "often"/,
   );
-  assertInvalid(required, { CONCLAVE_INSECURE: 'yes' }, /\$CONCLAVE_INSECURE must be true or false, got "yes"/);
-  assertInvalid(
+  await assertInvalid(required, { CONCLAVE_INSECURE: 'yes' }, /\$CONCLAVE_INSECURE must be true or false, got "yes"/);
+  await assertInvalid(
     [...required, '--election-ms', '200'],
     {},
     /electionMs must be at least 3 times heartbeatMs \(100\), got 200/,
   );
-  assertInvalid(['--data', 'd', '--id', '1'], {}, /cluster is required/);
+  await assertInvalid(['--data', 'd', '--id', '1'], {}, /cluster is required/);
 });
 
-test('a file that could be read in two ways is refused', (context) => {
+test('a file that could be read in two ways is refused', async (context) => {
   for (const [content, message] of [
     ['{"enforceAccess":true,"enforceAccess":false}', /conclave\.json: "enforceAccess" is set twice/],
     ['{"members":[{"id":1,"id":2}]}', /"id" is set twice/],
     [Buffer.from('{"data":"/srv/données"}', 'latin1'), /conclave\.json: the file must be UTF-8/],
     [Buffer.from('\uFEFF{}', 'utf16le'), /the file must be UTF-8/],
   ] as const) {
-    assert.throws(() => loadConfiguration(parse(server, ['--config', writeConfig(context, content)]), {}), message);
+    await assert.rejects(
+      async () => loadConfiguration(await flagsOf(['--config', writeConfig(context, content)]), {}),
+      message,
+    );
   }
 });
 
-test('relative paths in the file do not depend on the working directory', (context) => {
+test('relative paths in the file do not depend on the working directory', async (context) => {
   const path = writeConfig(context, { data: 'member', id: 1, cluster: 'c', tlsCert: 'tls/a.crt', tlsKey: '/a.key' });
-  const { data, tlsCert, tlsKey } = loadConfiguration(parse(server, ['--config', path]), {});
+  const { data, tlsCert, tlsKey } = loadConfiguration(await flagsOf(['--config', path]), {});
   assert.deepEqual(
     [data, tlsCert, tlsKey],
     [join(dirname(path), 'member'), join(dirname(path), 'tls/a.crt'), '/a.key'],
@@ -106,6 +118,6 @@ test('docs/reference/server-configuration.md lists every setting with its flag a
   const rows = [...document.matchAll(/^\| `(\w+)` \| `--([\w-]+)` \| `(\w+)` \|/gm)].map(([, ...cells]) => cells);
   assert.deepEqual(
     rows,
-    Object.keys(memberOptions).map((flag) => [toFileKey(flag), flag, toVariableName(flag)]),
+    Object.keys(memberFlags).map((key) => [toFileKey(key), flagName(key).slice(2), toVariableName(key)]),
   );
 });

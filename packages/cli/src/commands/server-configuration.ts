@@ -1,112 +1,96 @@
-import {
-  type ConfigurationLayer,
-  type MemberConfiguration,
-  mergeConfiguration,
-  readConfigurationFile,
-} from '@conclave/server';
-import { Arguments, type Option } from '../command.ts';
+import { type MemberConfiguration, mergeConfiguration, readConfigurationFile } from '@conclave/server';
+import { choice, type Flag, type FlagTable, integer, parsed, repeatable, text, toggle } from '../command-line/flag.ts';
 import { UsageError } from '../exit.ts';
-import {
-  allowOptions,
-  logFormatOption,
-  logLevelOption,
-  parseLogFormat,
-  parseLogLevel,
-  parseMember,
-  timeOptions,
-} from './server-flags.ts';
 
-/** Server flags that can also be set in the environment or the configuration file. */
-export const memberOptions: Readonly<Record<string, Option>> = {
-  data: { type: 'string', value: 'DIR', help: 'data directory' },
-  id: { type: 'string', value: 'N', help: 'ID of this founding member' },
-  cluster: { type: 'string', value: 'NAME', help: 'cluster name, the same on all members' },
-  member: {
-    type: 'string',
-    multiple: true,
-    value: 'ID=C,P',
-    help: 'ID, client URL and peer URL of a founding member',
+const maxElectionMs = 60_000;
+
+type SharedFlags = FlagTable<{
+  allowHost: string[];
+  allowOrigin: string[];
+  heartbeatMs: number | undefined;
+  electionMs: number | undefined;
+  logLevel: string | undefined;
+}>;
+
+/** The flags of `server` that `dev` also has. */
+export const sharedFlags: SharedFlags = {
+  allowHost: repeatable(text('NAME', 'allow this HTTP host name, or .NAME to include subdomains')),
+  allowOrigin: repeatable(text('URL', 'allow web pages from this origin')),
+  heartbeatMs: { ...integer('MS', 'Raft heartbeat interval', 5, maxElectionMs), defaultHelp: '100' },
+  electionMs: { ...integer('MS', 'Raft election timeout', 10, maxElectionMs), defaultHelp: '1000' },
+  logLevel: {
+    ...choice('LEVEL', 'debug, info, warn, error or silent', ['debug', 'info', 'warn', 'error', 'silent']),
+    defaultHelp: 'info',
   },
-  'founding-secret': {
-    type: 'string',
-    value: 'FILE',
-    help: 'secret that all founding members share, required beyond loopback',
-  },
-  join: { type: 'string', value: 'TOKEN', help: 'join an existing cluster with a token from `conclave member add`' },
-  listen: { type: 'string', value: 'HOST:PORT', help: 'address for clients', default: 'from the client URL' },
-  'listen-peer': { type: 'string', value: 'HOST:PORT', help: 'address for peers', default: 'from the peer URL' },
-  'tls-cert': { type: 'string', value: 'FILE', help: 'TLS certificate chain for the client port, in PEM format' },
-  'tls-key': { type: 'string', value: 'FILE', help: 'private key of that certificate' },
-  plaintext: { type: 'boolean', help: 'also accept clients without TLS, during a migration to TLS' },
-  'enforce-access': { type: 'boolean', help: 'enforce access rules even on loopback or with --insecure' },
-  ...allowOptions,
-  ...timeOptions,
-  ...logLevelOption('info'),
-  ...logFormatOption,
-  'audit-log': { type: 'string', value: 'FILE', help: 'append sign-ins, refusals and admin actions to this file' },
-  'no-throttle': { type: 'boolean', help: 'do not throttle client addresses that cause most of the load' },
-  insecure: { type: 'boolean', help: 'allow non-loopback addresses without TLS or authentication' },
 };
 
-export function toFileKey(flag: string): string {
-  const name = flag.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
-  return memberOptions[flag]?.multiple === true ? `${name}s` : name;
+/** The flags that place a founding member in its cluster. */
+export const founderFlags: FlagTable = {
+  data: text('DIR', 'data directory'),
+  id: integer('N', 'ID of this founding member', 1, 2 ** 32 - 1),
+  cluster: text('NAME', 'cluster name, the same on all members'),
+  member: repeatable(parsed('ID=C,P', 'ID, client URL and peer URL of a founding member', parseMember)),
+};
+
+/** Flags that can also be set in the environment or the configuration file, which is why they apply no defaults. */
+export const memberFlags: FlagTable = {
+  ...founderFlags,
+  foundingSecret: text('FILE', 'secret that all founding members share, required beyond loopback'),
+  join: text('TOKEN', 'join an existing cluster with a token from `conclave member add`'),
+  listen: { ...text('HOST:PORT', 'address for clients'), defaultHelp: 'from the client URL' },
+  listenPeer: { ...text('HOST:PORT', 'address for peers'), defaultHelp: 'from the peer URL' },
+  tlsCert: text('FILE', 'TLS certificate chain for the client port, in PEM format'),
+  tlsKey: text('FILE', 'private key of that certificate'),
+  plaintext: toggle('also accept clients without TLS, during a migration to TLS'),
+  enforceAccess: toggle('enforce access rules even on loopback or with --insecure'),
+  ...sharedFlags,
+  logFormat: { ...choice('FORMAT', 'json or text', ['json', 'text']), defaultHelp: 'json' },
+  auditLog: text('FILE', 'append sign-ins, refusals and admin actions to this file'),
+  noThrottle: toggle('do not throttle client addresses that cause most of the load'),
+  insecure: toggle('allow non-loopback addresses without TLS or authentication'),
+};
+
+export const configFlag: Flag<string | undefined> = {
+  ...text('FILE', 'JSON configuration file (see docs/reference/server-configuration.md)'),
+  defaultHelp: '$CONCLAVE_CONFIG',
+};
+
+function parseMember(label: string, value: string): object {
+  const [, id, clientUrl, peerUrl] = /^(\d+)=([^,]+),([^,]+)$/.exec(value) ?? [];
+  if (id !== undefined) return { id: Number(id), clientUrl, peerUrl };
+  const example = '1=ws://127.0.0.1:7401,ws://127.0.0.1:7501';
+  throw new UsageError(`${label} must be ID=CLIENT_URL,PEER_URL such as ${example}, got ${JSON.stringify(value)}`);
 }
 
-export function toVariableName(flag: string): string {
-  const plural = memberOptions[flag]?.multiple === true ? 's' : '';
-  return `CONCLAVE_${`${flag}${plural}`.replaceAll('-', '_').toUpperCase()}`;
+export function toFileKey(key: string): string {
+  return memberFlags[key]?.isRepeatable === true ? `${key}s` : key;
+}
+
+export function toVariableName(key: string): string {
+  return `CONCLAVE_${toFileKey(key).replaceAll(/[A-Z]/g, '_$&').toUpperCase()}`;
 }
 
 /** Merges flags, environment and file, in that order of precedence. Throws `UsageError` or `OptionError`. */
 export function loadConfiguration(
-  parsed: Arguments,
+  flags: { readonly config: string | undefined; readonly [key: string]: unknown },
   environment: Readonly<Record<string, string | undefined>>,
 ): MemberConfiguration {
-  const file = parsed.text('config') ?? environment['CONCLAVE_CONFIG'] ?? '';
-  return mergeConfiguration([
-    readFlags(parsed),
-    readEnvironment(environment),
-    // An empty variable counts as unset.
-    file === '' ? {} : readConfigurationFile(file),
-  ]);
+  // An empty variable counts as unset.
+  const file = flags.config ?? environment['CONCLAVE_CONFIG'] ?? '';
+  const settings = Object.entries(memberFlags).map(([key, flag]) => {
+    const variable = toVariableName(key);
+    const inherited = readVariable(flag, `$${variable}`, environment[variable] ?? '');
+    const value = flags[key];
+    const isAbsent = value === undefined || value === false || (Array.isArray(value) && value.length === 0);
+    return [toFileKey(key), isAbsent ? inherited : value];
+  });
+  return mergeConfiguration([Object.fromEntries(settings), file === '' ? {} : readConfigurationFile(file)]);
 }
 
-function readEnvironment(environment: Readonly<Record<string, string | undefined>>): ConfigurationLayer {
-  const values: Record<string, unknown> = {};
-  for (const [flag, { multiple, type }] of Object.entries(memberOptions)) {
-    const text = environment[toVariableName(flag)];
-    if (text === undefined || text === '') continue;
-    if (multiple === true) values[flag] = text.split(/\s+/).filter((item) => item !== '');
-    else values[flag] = type === 'boolean' ? parseBoolean(flag, text) : text;
-  }
-  try {
-    return readFlags(new Arguments(values, [], []));
-  } catch (error) {
-    if (!(error instanceof UsageError)) throw error;
-    throw new UsageError(error.message.replace(/^--([\w-]+)/, (_, flag: string) => `$${toVariableName(flag)}`));
-  }
-}
-
-function parseBoolean(flag: string, text: string): boolean {
-  if (text === 'true' || text === '1') return true;
-  if (text === 'false' || text === '0') return false;
-  throw new UsageError(`$${toVariableName(flag)} must be true or false, got ${JSON.stringify(text)}`);
-}
-
-function readFlags(parsed: Arguments): ConfigurationLayer {
-  const layer: Record<string, unknown> = {};
-  for (const name of ['data', 'cluster', 'founding-secret', 'join', 'listen', 'listen-peer', 'tls-cert', 'tls-key'])
-    layer[toFileKey(name)] = parsed.text(name);
-  layer['auditLog'] = parsed.text('audit-log');
-  layer['id'] = parsed.number('id', 1, 2 ** 32 - 1);
-  layer['heartbeatMs'] = parsed.number('heartbeat-ms', 5, 60_000);
-  layer['electionMs'] = parsed.number('election-ms', 10, 60_000);
-  if (parsed.has('member')) layer['members'] = parsed.texts('member').map(parseMember);
-  for (const flag of Object.keys(allowOptions)) if (parsed.has(flag)) layer[toFileKey(flag)] = parsed.texts(flag);
-  if (parsed.has('log-level')) layer['logLevel'] = parseLogLevel(parsed, 'info');
-  if (parsed.has('log-format')) layer['logFormat'] = parseLogFormat(parsed);
-  for (const flag of ['plaintext', 'enforce-access', 'no-throttle', 'insecure'])
-    if (parsed.has(flag)) layer[toFileKey(flag)] = parsed.flag(flag);
-  return layer;
+function readVariable({ isRepeatable, placeholder, read }: Flag<unknown>, label: string, value: string): unknown {
+  if (value === '') return undefined;
+  if (placeholder !== undefined) return read(label, isRepeatable ? (value.match(/\S+/g) ?? []) : [value]);
+  if (value === 'true' || value === '1') return true;
+  if (value === 'false' || value === '0') return false;
+  throw new UsageError(`${label} must be true or false, got ${JSON.stringify(value)}`);
 }

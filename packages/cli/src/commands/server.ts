@@ -3,28 +3,27 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { standardError } from '@conclave/output-file';
-import { type RunningMember, startMember, toMemberOptions } from '@conclave/server';
-import { type Arguments, type Command, expectNoPositionals } from '../command.ts';
+import { type MemberConfiguration, type RunningMember, startMember, toMemberOptions } from '@conclave/server';
+import { type Command, command } from '../command-line/command.ts';
+import { given, toggle } from '../command-line/flag.ts';
 import { exitCode } from '../exit.ts';
 import { formatError } from '../output.ts';
 import { exitPromptly, onReloadSignal, onTerminationSignal } from '../signals.ts';
-import { loadConfiguration, memberOptions } from './server-configuration.ts';
+import { configFlag, loadConfiguration, memberFlags } from './server-configuration.ts';
 
-export const server: Command = {
-  name: 'server',
+export const server: Command = command({
+  summary: 'Run a cluster member.',
+  details: ['The first start creates the data directory. Use the same command to restart.'],
   usage: '--data DIR (--id N --cluster NAME --member ID=CLIENT_URL,PEER_URL … | --join TOKEN)',
-  summary: 'Run a cluster member.\n\nThe first start creates the data directory. Use the same command to restart.',
-  options: {
-    ...memberOptions,
-    config: {
-      type: 'string',
-      value: 'FILE',
-      help: 'JSON configuration file (see docs/reference/server-configuration.md)',
-    },
-    'print-config': { type: 'boolean', help: 'print the effective configuration and exit' },
+  flags: { ...memberFlags, config: configFlag, printConfig: toggle('print the effective configuration and exit') },
+  async run(flags) {
+    const configuration = loadConfiguration(flags, process.env);
+    if (!flags.printConfig) return serve(configuration);
+    // The join token is a secret, and this output is meant to be shared.
+    const redacted = configuration.join === undefined ? {} : { join: '(not shown)' };
+    console.log(JSON.stringify({ ...configuration, ...redacted }, null, 2));
   },
-  run,
-};
+});
 
 /**
  * Lets the heap grow to four times its live size between full collections, which is the most that V8 chooses by itself.
@@ -41,22 +40,10 @@ const heapGrowthFlag = '--heap-growing-percent=300';
  */
 const earlyOptimizationFlag = '--interrupt-budget=20000';
 
-async function run(parsed: Arguments): Promise<number> {
-  expectNoPositionals(parsed);
-  const configuration = loadConfiguration(parsed, process.env);
-  if (parsed.flag('print-config')) {
-    // The join token is a secret, and this output is meant to be shared.
-    const redacted = configuration.join === undefined ? {} : { join: '(not shown)' };
-    console.log(JSON.stringify({ ...configuration, ...redacted }, null, 2));
-    return exitCode.ok;
-  }
+async function serve(configuration: MemberConfiguration): Promise<never> {
   setFlagsFromString(heapGrowthFlag);
   if (process.versions.node.startsWith('20.')) setFlagsFromString(earlyOptimizationFlag);
-  const dashboard = findDashboard();
-  const starting = startMember({
-    ...toMemberOptions(configuration),
-    ...(dashboard === undefined ? {} : { dashboard }),
-  });
+  const starting = startMember({ ...toMemberOptions(configuration), ...given({ dashboard: findDashboard() }) });
   // A reload during startup takes effect afterward, because the certificate may have been read already.
   const started = starting.catch(() => null);
   onReloadSignal(() => void started.then(async (member) => member?.reloadCertificate()));

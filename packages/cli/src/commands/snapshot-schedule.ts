@@ -1,16 +1,19 @@
 import { readdir, readFile, rename, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { constants, setPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { backup } from '@conclave/client/admin';
-import { makeDirectory, openOutputFile, temporaryPath } from '@conclave/output-file';
+import { makeDirectory, temporaryPath, writeOutputFile } from '@conclave/output-file';
 import { testRestore } from '@conclave/server';
 import { writeSnapshotFile } from '@conclave/storage';
-import { parseTarget, withClient } from '../client.ts';
-import type { Arguments } from '../command.ts';
+import { type ClientFlags, clientFlags, parseTarget, withClient } from '../client.ts';
+import { type Command, command } from '../command-line/command.ts';
+import { type FlagTable, integer, text, toggle, type ValuesOf, withDefault } from '../command-line/flag.ts';
 import { exitCode } from '../exit.ts';
 import { printError, printOrSkip } from '../output.ts';
 
+/** Generous, because the first chunk waits for a leader and a checkpoint. */
+export const chunkTimeoutMs = 30_000;
 const minEveryMs = 1_000;
 /** Node.js timers overflow at about 24.8 days. */
 const maxEveryMs = 2_000_000_000;
@@ -30,41 +33,67 @@ interface BackupResult {
   readonly removed: readonly string[];
 }
 
-/** Saves backups into `directory` periodically, and verifies each one with a test restore. */
-export async function schedule(parsed: Arguments, directory: string, timeoutMs: number): Promise<number> {
-  const everyMs = parsed.number('every-ms', minEveryMs, maxEveryMs, defaultEveryMs);
-  const keep = parsed.number('keep', 1, maxKeep, defaultKeep);
+export const backupFlags: FlagTable<ClientFlags> = {
+  ...clientFlags,
+  timeoutMs: { ...clientFlags.timeoutMs, help: 'timeout per chunk', defaultHelp: `${chunkTimeoutMs}` },
+};
+
+const scheduleFlags = {
+  everyMs: withDefault(integer('MS', 'interval between backups', minEveryMs, maxEveryMs), defaultEveryMs),
+  keep: withDefault(integer('N', 'number of backups to keep', 1, maxKeep), defaultKeep),
+  once: { ...toggle('save one backup and exit, for cron'), conflicts: ['everyMs'] },
+  scratch: { ...text('DIR', 'directory for test restores'), defaultHelp: 'system temporary directory' },
+  ...backupFlags,
+};
+
+type ScheduleFlags = ValuesOf<typeof scheduleFlags>;
+
+export const schedule: Command = command({
+  summary: 'Save backups periodically, verify each with a test restore, and delete the oldest.',
+  json: '{file,keys,revision,removed} per backup',
+  arguments: ['DIR'],
+  flags: scheduleFlags,
+  run: runSchedule,
+});
+
+/** Keeps a backup from taking CPU time away from members on the same machine. */
+export function lowerCpuPriority(): void {
+  try {
+    setPriority(constants.priority.PRIORITY_BELOW_NORMAL);
+  } catch {
+    // Some sandboxes forbid this. Continue at normal priority.
+  }
+}
+
+async function runSchedule(flags: ScheduleFlags, directory: string): Promise<number> {
+  lowerCpuPriority();
   // The loop survives every error, so it would keep running with flags that can never work.
-  if (!parsed.flag('once')) await parseTarget(parsed);
+  if (!flags.once) await parseTarget(flags);
   await makeDirectory(directory);
   for (;;) {
     const startMs = performance.now();
-    const result = await tryBackup(parsed, directory, keep, timeoutMs);
+    const result = await tryBackup(flags, directory);
     // A full disk fails both the backup and its metrics, and must not end the schedule.
     const hasMetrics = await writeMetrics(join(directory, metricsName), result).then(
       () => true,
       (error: Error) => printError(`conclave snapshot: cannot update ${metricsName}: ${error.message}`),
     );
     if (result instanceof Error) printError(`conclave snapshot: backup failed: ${result.message}`);
-    else if (parsed.flag('json')) printOrSkip(JSON.stringify(result));
+    else if (flags.json) printOrSkip(JSON.stringify(result));
     else printOrSkip(`${result.file}: ${result.keys} keys at revision ${result.revision}, verified by a test restore`);
-    if (parsed.flag('once')) return result instanceof Error || !hasMetrics ? exitCode.unavailable : exitCode.ok;
-    await delay(Math.max(0, everyMs - (performance.now() - startMs)));
+    if (flags.once) return result instanceof Error || !hasMetrics ? exitCode.unavailable : exitCode.ok;
+    await delay(Math.max(0, flags.everyMs - (performance.now() - startMs)));
   }
 }
 
 /** Returns errors instead of throwing them, so that the schedule survives a transient failure. */
-async function tryBackup(
-  parsed: Arguments,
-  directory: string,
-  keep: number,
-  timeoutMs: number,
-): Promise<BackupResult | Error> {
+async function tryBackup(flags: ScheduleFlags, directory: string): Promise<BackupResult | Error> {
+  const { keep, scratch = tmpdir(), timeoutMs = chunkTimeoutMs } = flags;
   const name = `backup-${new Date().toISOString().replaceAll(/[-:.]/g, '')}.snapshot`;
   try {
     await using unverified = temporaryPath(join(directory, `.${name}.unverified`));
-    await withClient(parsed, async (client) => writeSnapshotFile(unverified.path, backup(client, { timeoutMs })));
-    const { saved } = await testRestore(unverified.path, parsed.text('scratch') ?? tmpdir());
+    await withClient(flags, async ({ client }) => writeSnapshotFile(unverified.path, backup(client, { timeoutMs })));
+    const { saved } = await testRestore(unverified.path, scratch);
     const file = join(directory, name);
     await rename(unverified.path, file);
     return { file, keys: saved.keys, revision: saved.revision, removed: await pruneBackups(directory, name, keep) };
@@ -96,13 +125,11 @@ async function writeMetrics(path: string, result: BackupResult | Error): Promise
     `# TYPE ${verifiedMetric} gauge`,
     `${verifiedMetric} ${verifiedAt}`,
   ];
-  await using file = await openOutputFile(path, { mode: 0o644 });
-  await file.write(Buffer.from(`${lines.join('\n')}\n`));
-  await file.commit();
+  await writeOutputFile(path, `${lines.join('\n')}\n`, { mode: 0o644 });
 }
 
 /** Returns the time that an earlier run recorded. Without one, 0 makes the alert on old backups fire. */
 async function readVerifiedAt(path: string): Promise<number> {
-  const text = await readFile(path, 'utf8').catch(() => '');
-  return Number(new RegExp(`^${verifiedMetric} ([\\d.]+)$`, 'm').exec(text)?.[1] ?? 0);
+  const metrics = await readFile(path, 'utf8').catch(() => '');
+  return Number(new RegExp(`^${verifiedMetric} ([\\d.]+)$`, 'm').exec(metrics)?.[1] ?? 0);
 }

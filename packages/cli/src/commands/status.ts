@@ -1,40 +1,32 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { clusterHealth } from '@conclave/client/admin';
-import { clientOptions, parseTarget, parseTimeout } from '../client.ts';
+import { clientFlags, defaultTimeoutMs, parseTarget } from '../client.ts';
 import { agree, describeCatchUp, describeDisagreement, type Survey, surveyCluster } from '../cluster-survey.ts';
-import { type Command, expectNoPositionals } from '../command.ts';
-import { exitCode } from '../exit.ts';
+import { type Command, command } from '../command-line/command.ts';
+import { toggle } from '../command-line/flag.ts';
 import { colorize, escapeControls, printJson, printLine, printTable, waitForReader } from '../output.ts';
 
 /** Members report to each other once a second. */
 const watchIntervalMs = 1_000;
 
-export const status: Command = {
-  name: 'status',
-  usage: '[--watch]',
-  summary: [
-    'Show the members, the leader and replication progress.',
-    '',
-    'Queries every member, prints the majority view and flags members that disagree. Works without a quorum.',
-    'JSON: {clusterId,term,leader,revision,members:[…],views:[{member,url,leader,term}],unreachable:[{url,reason}]}',
-  ].join('\n'),
-  options: {
-    ...clientOptions,
-    watch: { type: 'boolean', short: 'w', help: 'refresh every second' },
-  },
-  run: async (parsed) => {
-    expectNoPositionals(parsed);
-    const [target, timeoutMs] = [await parseTarget(parsed), parseTimeout(parsed)];
+export const status: Command = command({
+  summary: 'Show the members, the leader and replication progress.',
+  details: ['Queries every member, prints the majority view and flags members that disagree. Works without a quorum.'],
+  json: '{clusterId,term,leader,revision,members:[…],views:[{member,url,leader,term}],unreachable:[{url,reason}]}',
+  flags: { watch: { ...toggle('refresh every second'), short: '-w' }, ...clientFlags },
+  async run(flags) {
+    const { timeoutMs = defaultTimeoutMs, watch } = flags;
+    const target = await parseTarget(flags);
     for (;;) {
       await using survey = await surveyCluster(target, timeoutMs);
-      if (parsed.flag('json')) printStatusJson(survey);
-      else await printStatus(survey, timeoutMs, parsed.flag('watch') && process.stdout.isTTY);
-      if (!parsed.flag('watch')) return exitCode.ok;
+      if (flags.json) printStatusJson(survey);
+      else await printStatus(survey, timeoutMs, watch && process.stdout.isTTY);
+      if (!watch) return;
       await delay(watchIntervalMs);
       await waitForReader();
     }
   },
-};
+});
 
 function printStatusJson({ views, status: majority, unreachable }: Survey): void {
   const { clusterId, leader, members, revision, term } = majority;
@@ -73,21 +65,11 @@ async function printStatus(
     printLine(
       `alarms: ${alarms.map(({ kind, member }) => `${kind} on member ${member}`).join(', ')}; see conclave check`,
     );
-  const formatCell = (value: number | null): string => (value === null ? '-' : `${value}`);
-  printTable(
-    [
-      ['ID', 'ROLE', 'CLIENT URL', 'PEER URL', 'APPLIED', 'COMMIT', 'DURABLE', 'PID'],
-      ...members.map(({ applied, clientUrl, commit, durable, id, peerUrl, pid, role }) => [
-        `${id}`,
-        role,
-        clientUrl,
-        peerUrl,
-        formatCell(applied),
-        formatCell(commit),
-        formatCell(durable),
-        formatCell(pid),
-      ]),
-    ],
-    { hasHeader: true, colors: { leader: 'green', candidate: 'yellow', unreachable: 'red' } },
-  );
+  const rows = members.map(({ applied, clientUrl, commit, durable, id, peerUrl, pid, role }) => {
+    return [id, role, clientUrl, peerUrl, applied, commit, durable, pid];
+  });
+  printTable([['ID', 'ROLE', 'CLIENT URL', 'PEER URL', 'APPLIED', 'COMMIT', 'DURABLE', 'PID'], ...rows], {
+    hasHeader: true,
+    colors: { leader: 'green', candidate: 'yellow', unreachable: 'red' },
+  });
 }

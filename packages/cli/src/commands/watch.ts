@@ -1,8 +1,7 @@
-import type { WatchBatch } from '@conclave/client';
-import { base64Option, ConclaveError, clientOptions, withClient } from '../client.ts';
-import type { Command } from '../command.ts';
-import { exitCode } from '../exit.ts';
-import { namespaceOption } from '../namespace.ts';
+import { ConclaveError, type WatchBatch } from '@conclave/client';
+import { clientFlags, withClient } from '../client.ts';
+import { type Command, command } from '../command-line/command.ts';
+import { integer, toggle } from '../command-line/flag.ts';
 import {
   formatKey,
   formatValue,
@@ -14,28 +13,26 @@ import {
   waitForReader,
 } from '../output.ts';
 import { interruption } from '../signals.ts';
-import { parseSelector, selectorOptions } from './keys.ts';
+import { parseSelector, selectorFlags } from './keys.ts';
 
-export const watch: Command = {
-  name: 'watch',
+export const watch: Command = command({
+  summary: 'Stream changes to keys.',
+  details: ['Prints one line per change, or one line per revision with --json, until interrupted.'],
+  arguments: ['[KEY]'],
   usage: 'KEY | --prefix P | --all',
-  summary:
-    'Stream changes to keys.\n\nPrints one line per change, or one line per revision with --json, until interrupted.',
-  options: {
-    ...selectorOptions,
-    from: { type: 'string', value: 'N', help: 'start at revision N instead of now' },
-    snapshot: { type: 'boolean', help: 'print the current values first', conflicts: ['from'] },
-    ...base64Option,
-    ...namespaceOption,
-    ...clientOptions,
-    'timeout-ms': { type: 'string', value: 'MS', help: 'connection timeout', default: '10000' },
+  flags: {
+    from: integer('N', 'start at revision N instead of now', 1),
+    snapshot: { ...toggle('print the current values first'), conflicts: ['from'] },
+    ...selectorFlags,
+    ...clientFlags,
+    timeoutMs: { ...clientFlags.timeoutMs, help: 'connection timeout' },
   },
-  run: async (parsed) => {
-    const selector = parseSelector(parsed);
-    const from = parsed.number('from', 1, Number.MAX_SAFE_INTEGER);
-    const start = from === undefined ? ({ initial: parsed.flag('snapshot') ? 'snapshot' : 'none' } as const) : { from };
-    const print = parsed.flag('json') ? printJsonBatch : printBatch;
-    return withClient(parsed, async (client) => {
+  async run(flags, key) {
+    const selector = parseSelector(flags, key);
+    const { from, snapshot } = flags;
+    const start = from === undefined ? ({ initial: snapshot ? 'snapshot' : 'none' } as const) : { from };
+    const print = flags.json ? printJsonBatch : printBatch;
+    await withClient(flags, async ({ client }) => {
       const signal = interruption();
       try {
         for await (const batch of client.watch(selector, { ...start, signal })) {
@@ -45,10 +42,9 @@ export const watch: Command = {
       } catch (error) {
         if (!(signal.aborted && ConclaveError.is(error, 'CANCELLED'))) throw error;
       }
-      return exitCode.ok;
     });
   },
-};
+});
 
 function printJsonBatch(batch: WatchBatch): void {
   if (batch.type === 'progress') return;

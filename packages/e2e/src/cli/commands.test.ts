@@ -289,7 +289,7 @@ test('failures print a reason and exit with 1 (negative result), 2 (usage), 3 (u
     [['get', 'nothing', ...endpoints], 1, /key nothing not found/],
     [['put', 'greeting', 'x', '--if-revision', '999999', ...endpoints], 1, /greeting was not written/],
     [['put', 'a', 'b', '--wrong'], 2, /--wrong/],
-    [['put', 'a', ...endpoints], 2, /expected KEY VALUE, got 1 arguments/],
+    [['put', 'a', ...endpoints], 2, /missing VALUE \(usage: conclave put KEY VALUE\)/],
     [['get', 'a', '--timeout-ms', '0'], 2, /--timeout-ms must be an integer from 1 to 3600000, got "0"/],
     [['get', 'a', '--endpoints', 'here'], 2, /--endpoints must be URLs such as .*, got "here"/],
     [['lock', 'a', '--ttl-ms', '999'], 2, /--ttl-ms must be an integer from 1000 to 300000, got "999"/],

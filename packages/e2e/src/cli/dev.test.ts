@@ -183,7 +183,7 @@ test('conclave dev prints a command that restarts a dead member', { timeout }, a
   assert.ok(leader !== null);
   process.kill(pids.get(leader) ?? 0, 'SIGKILL');
   const command = await dev.child.line(/^ {2}npx conclave server /, waitTimeoutMs);
-  const args = command.match(/"[^"]*"|\S+/g)?.map((word) => word.replaceAll('"', '')) ?? [];
+  const args = command.match(/'[^']*'|\S+/g)?.map((word) => word.replaceAll("'", '')) ?? [];
   await using restarted = conclave(args.slice(2));
   await client.put('while', 'it comes back');
   const { commit } = await waitFor(

@@ -67,7 +67,7 @@ test('elect exits with 1 when --wait-ms expires and with 2 on a usage error', as
   assert.equal((await waiting.waitForExit(timeoutMs)).code, 1);
   assert.match(readLines(waiting, 'stderr').join(), /taken was not acquired/);
   assert.equal((await wrong.waitForExit(timeoutMs)).code, 2);
-  assert.match(readLines(wrong, 'stderr').join(), /expected NAME VALUE/);
+  assert.match(readLines(wrong, 'stderr').join(), /usage: conclave elect NAME VALUE/);
   leadership.assertHeld();
 });
 

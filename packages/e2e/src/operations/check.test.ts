@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import { ConclaveError } from '@conclave/client';
 import { transferLeader } from '@conclave/client/admin';
@@ -121,17 +120,4 @@ test('check does not report requested leadership transfers, so it cannot block a
     settledFindings.filter(({ runbook }) => runbook === 'leader-changes'),
     [],
   );
-});
-
-test('bash completes commands, subcommands and options, but nothing after --', async () => {
-  const { stdout: completion } = await runConclave(['completion', 'bash']);
-  const complete = (...words: string[]): string[] => {
-    const script = `${completion}\nCOMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _conclave; echo "\${COMPREPLY[@]}"`;
-    const { stdout } = spawnSync('bash', ['-c', script, 'bash', 'conclave', ...words], { encoding: 'utf8' });
-    return stdout.trim().split(' ');
-  };
-  assert.deepEqual(complete('sna'), ['snapshot']);
-  assert.deepEqual(complete('snapshot', 'in'), ['inspect']);
-  assert.deepEqual(complete('lock', 'x', '--kill'), ['--kill-after-ms']);
-  assert.deepEqual(complete('lock', 'x', '--', '--kill'), ['']);
 });

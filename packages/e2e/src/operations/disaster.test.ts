@@ -229,8 +229,8 @@ test('snapshot and data commands explain a bad file or directory and use the rig
     '1',
   );
   await run(2, /data is required/, 'snapshot', 'restore', target.file, ...memberFlags);
-  await run(2, /expected save FILE, inspect FILE, restore FILE/, 'snapshot', 'take', target.file);
-  await run(2, /verify DIR or export DIR FILE/, 'data', 'verify');
+  await run(2, /unknown command "take"/, 'snapshot', 'take', target.file);
+  await run(2, /usage: conclave data verify DIR/, 'data', 'verify');
   await run(3, /There is no directory/, 'data', 'verify', target.data('none'));
   truncateSync(target.file, readFileSync(target.file).length - 1);
   const cut = await run(1, /is not a valid snapshot/, 'snapshot', 'inspect', target.file, '--json');

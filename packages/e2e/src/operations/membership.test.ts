@@ -268,7 +268,7 @@ test('member commands explain invalid arguments and use the right exit code', {
     assert.equal(result.code, code, result.stderr);
     assert.match(result.stderr, message);
   };
-  await assertRejected(2, /member: expected a subcommand: list, add/, 'kick', '1');
+  await assertRejected(2, /member: unknown command "kick"/, 'kick', '1');
   await assertRejected(2, /usage: conclave member remove ID/, 'remove');
   await assertRejected(2, /ID must be an integer from 1 to 4294967295, got "x"/, 'remove', 'x');
   await assertRejected(2, /CLIENT_URL,PEER_URL/, 'add', 'ws://127.0.0.1:1');

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
-import { type Command, describeFlag, formatFlag } from '@conclave/cli/src/command.ts';
-import { allCommands } from '@conclave/cli/src/commands.ts';
+import { formatDescription, formatUsage, type Located, listCommands } from '@conclave/cli/src/command-line/command.ts';
+import { type Flag, type FlagTable, flagName } from '@conclave/cli/src/command-line/flag.ts';
+import { loadProgram } from '@conclave/cli/src/commands.ts';
 import { exitCode, exitDescriptions } from '@conclave/cli/src/exit.ts';
 import { root } from '../workspace/packages.ts';
 
@@ -10,7 +11,6 @@ const head = [
   '# The command line',
   'Generated from `--help` by `npm run reference`. See also the [notes on scripting](../../packages/cli/README.md#scripting).',
   'To pass an argument that starts with a dash, put it after `--`.',
-  'Connection flags such as `--endpoints`, `--namespace` and `--json` can also come before the command.',
   '## Exit codes',
 ].join('\n\n');
 
@@ -21,17 +21,37 @@ export async function commandLinePage(): Promise<string> {
     exitDescriptions[name as keyof typeof exitCode],
   ]);
   const otherCodes = ['other', 'The exit code of the COMMAND run by `lock`, `elect` or `once`'];
-  const sections = (await allCommands()).map(sectionOf);
-  return `${[head, table(['Code', 'Meaning'], [...codes, otherCodes]), ...sections].join('\n\n')}\n`;
+  const program = await loadProgram();
+  const { flags: globalFlags = {} } = program;
+  const sections = [
+    table(['Code', 'Meaning'], [...codes, otherCodes]),
+    '## Global flags',
+    'These flags can also come before the command. Each command lists the ones that it accepts.',
+    flagTable(Object.entries(globalFlags)),
+    ...listCommands(program)
+      .slice(1)
+      .map((located) => sectionOf(located, globalFlags)),
+  ];
+  return `${[head, ...sections].join('\n\n')}\n`;
 }
 
-function sectionOf({ name, options, summary, usage }: Command): string {
-  const text = `\`\`\`text\n${`conclave ${name} ${usage}`.trim()}\n\n${summary}\n\`\`\``;
-  const flags = Object.entries(options).map(([long, option]) => {
-    return [`\`${formatFlag(long, option)}\``, option.default ?? '', describeFlag(option)];
+function sectionOf({ node, path }: Located, globalFlags: FlagTable): string {
+  const flags = Object.entries(node.flags ?? {});
+  const own = flags.filter(([key, flag]) => flag !== globalFlags[key]);
+  const shared = flags.filter(([key, flag]) => flag === globalFlags[key]).map(([key]) => `\`${flagName(key)}\``);
+  return [
+    `${'#'.repeat(path.length + 1)} conclave ${path.join(' ')}`,
+    `\`\`\`text\n${formatUsage({ node, path })}\n\n${formatDescription(node)}\n\`\`\``,
+    ...(own.length === 0 ? [] : [flagTable(own)]),
+    ...(shared.length === 0 ? [] : [`[Global flags](#global-flags): ${shared.join(', ')}`]),
+  ].join('\n\n');
+}
+
+function flagTable(flags: readonly (readonly [string, Flag<unknown>])[]): string {
+  const rows = flags.map(([key, { defaultHelp = '', help, placeholder, short }]) => {
+    return [`\`${[short && `${short},`, flagName(key), placeholder].filter(Boolean).join(' ')}\``, defaultHelp, help];
   });
-  const flagTable = flags.length === 0 ? [] : [table(['Flag', 'Default', 'Meaning'], flags)];
-  return [`## conclave ${name}`, text, ...flagTable].join('\n\n');
+  return table(['Flag', 'Default', 'Meaning'], rows);
 }
 
 function table(names: readonly string[], rows: readonly (readonly string[])[]): string {

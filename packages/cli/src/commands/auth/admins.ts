@@ -1,8 +1,9 @@
 // Finds everything that has full control of the cluster: members, and credentials with the admin permission.
 
 import { type AccessRules, listMembers } from '@conclave/client/admin';
-import { type Context, formatTime, labeledRows } from './action.ts';
+import { type Connection } from '../../client.ts';
 import { formatRule } from './claim-rules.ts';
+import { formatTime, labeledRows } from './tables.ts';
 
 /** A custom role can have the admin permission too. */
 export function includesAdmin(rules: AccessRules, roles: readonly string[]): boolean {
@@ -27,7 +28,7 @@ export function describeAdminCredentials(rules: AccessRules): string[] {
   return [...tokens, ...jwts];
 }
 
-export async function memberRows({ call, client }: Context): Promise<string[][]> {
+export async function memberRows({ call, client }: Connection): Promise<string[][]> {
   const members = (await listMembers(client, call)).members.filter(({ role }) => role !== 'removed');
   return labeledRows(
     'members',

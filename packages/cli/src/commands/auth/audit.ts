@@ -1,30 +1,31 @@
 import { auditTrail } from '@conclave/client/admin';
-import { type Action, formatTime, report } from './action.ts';
+import { clientFlags, withClient } from '../../client.ts';
+import { type Command, command } from '../../command-line/command.ts';
+import { choice, given, integer, withDefault } from '../../command-line/flag.ts';
+import { report } from '../../output.ts';
+import { formatTime } from './tables.ts';
 
-export const auditActions: readonly Action[] = [
-  {
-    name: 'audit',
-    isReadOnly: true,
-    flags: ['subject', 'limit', 'before'],
-    help: 'Show who changed rules, members or settings, or revoked locks or sessions',
-    prepare: (parsed) => {
-      const subject = parsed.choice('subject', ['rules', 'members', 'settings', 'locks', 'sessions']);
-      const before = parsed.number('before', 1, Number.MAX_SAFE_INTEGER);
-      const filter = {
-        limit: parsed.number('limit', 1, 1_000, 100),
-        ...(subject !== undefined && { subject }),
-        ...(before !== undefined && { before }),
-      };
-      return async ({ call, client }) => {
-        const entries = await auditTrail(client, { ...filter, ...call });
-        const rows = entries.map(({ details, principal, reason, revision, time }) => [
-          `${revision}`,
-          formatTime(time),
-          principal ?? '(no credentials)',
-          `${details.join('; ')}${reason === null ? '' : ` (reason: ${reason})`}`,
-        ]);
-        report(parsed, { entries }, [['REVISION', 'TIME', 'PRINCIPAL', 'ACTION'], ...rows]);
-      };
-    },
+const subjects = ['rules', 'members', 'settings', 'locks', 'sessions'] as const;
+
+export const audit: Command = command({
+  summary: 'Show who changed rules, members or settings, or revoked locks or sessions.',
+  flags: {
+    subject: choice('NAME', 'rules, members, settings, locks or sessions', subjects),
+    limit: withDefault(integer('N', 'maximum number of entries', 1, 1_000), 100),
+    before: integer('REVISION', 'show only earlier entries', 1),
+    ...clientFlags,
   },
-];
+  async run(flags) {
+    const { before, limit, subject } = flags;
+    const entries = await withClient(flags, async ({ call, client }) =>
+      auditTrail(client, { ...given({ before, limit, subject }), ...call }),
+    );
+    const rows = entries.map(({ details, principal, reason, revision, time }) => [
+      revision,
+      formatTime(time),
+      principal ?? '(no credentials)',
+      `${details.join('; ')}${reason === null ? '' : ` (reason: ${reason})`}`,
+    ]);
+    report(flags, { entries }, [['REVISION', 'TIME', 'PRINCIPAL', 'ACTION'], ...rows]);
+  },
+});

@@ -1,99 +1,103 @@
 import { createPublicKey } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { deleteIssuer, getAccessRules, type IssuerDefinition, setIssuer } from '@conclave/client/admin';
+import { deleteIssuer, getAccessRules, setIssuer } from '@conclave/client/admin';
 import { limits } from '@conclave/client/internal';
-import { parseCaFile } from '../../client.ts';
-import type { Arguments } from '../../command.ts';
+import { clientFlags, parseCaFile, withClient } from '../../client.ts';
+import { type Command, command } from '../../command-line/command.ts';
+import { parsed, repeatable, required, text } from '../../command-line/flag.ts';
 import { UsageError } from '../../exit.ts';
-import { type Action, type Context, labeledRows, report } from './action.ts';
+import { formatError, report } from '../../output.ts';
 import { formatRule, parseRule } from './claim-rules.ts';
-import { reportRevocation } from './revocation.ts';
+import { revocationFlags, revokeAccess } from './revocation.ts';
+import { labeledRows } from './tables.ts';
 
-export const issuerActions: readonly Action[] = [
-  { name: 'issuer list', isReadOnly: true, help: 'List the trusted issuers of JWTs', prepare: () => list },
-  {
-    name: 'issuer set',
-    operands: ['NAME'],
-    flags: ['issuer', 'audience', 'rule', 'keys', 'keys-url', 'keys-ca', 'bearer-file', 'now'],
-    help: 'Create or replace an issuer, with all of its rules',
-    prepare: (parsed, name) => {
-      const issuer = parseIssuer(parsed, name);
-      return async (context) => {
-        await setIssuer(context.client, issuer, context.call);
-        await reportRevocation(context, { issuer: name }, `issuer ${name} set`, {
-          lost: 'permissions',
-          concerns: (owner) => owner.startsWith(`${name}/`),
-        });
-      };
-    },
+const list = command({
+  summary: 'List the trusted issuers of JWTs.',
+  flags: clientFlags,
+  async run(flags) {
+    const { issuers } = await withClient(flags, async ({ call, client }) => getAccessRules(client, call));
+    const rows = issuers.flatMap(({ audience, issuer: iss, keysUrl, name, rules }) =>
+      labeledRows(name, [
+        `issuer ${iss}`,
+        `audience ${audience}`,
+        `keys ${keysUrl ?? 'stored in the cluster'}`,
+        ...rules.map((rule) => `rule ${formatRule(rule)}`),
+      ]),
+    );
+    report(flags, { issuers }, [['NAME', 'SETTINGS'], ...rows]);
   },
-  {
-    name: 'issuer delete',
-    operands: ['NAME'],
-    flags: ['now'],
-    help: 'Stop accepting its JWTs',
-    prepare: (_parsed, name) => async (context) => {
-      await deleteIssuer(context.client, name, context.call);
-      await reportRevocation(context, { issuer: name }, `issuer ${name} deleted`, {
-        lost: 'credentials',
-        concerns: (owner) => owner.startsWith(`${name}/`),
-      });
-    },
-  },
-];
+});
 
-function parseIssuer(parsed: Arguments, name: string): IssuerDefinition {
-  if (!parsed.has('rule')) throw new UsageError('--rule is required');
-  const rules = parsed.texts('rule').map(parseRule);
-  const fetchFlag = ['keys-url', 'keys-ca', 'bearer-file'].find((flag) => parsed.has(flag));
-  if (parsed.has('keys') && fetchFlag !== undefined) throw new UsageError(`--${fetchFlag} does not apply with --keys`);
-  return {
-    name,
-    issuer: parsed.required('issuer'),
-    audience: parsed.required('audience'),
-    keys: readFile(parsed, 'keys', toKeySet),
-    keysUrl: parsed.text('keys-url') ?? null,
-    ca: parseKeysCa(parsed),
-    bearerFile: parsed.text('bearer-file') ?? null,
-    rules,
-  };
+const set = command({
+  summary: 'Create or replace an issuer, with all of its rules.',
+  arguments: ['NAME'],
+  flags: {
+    rule: required(repeatable(parsed('RULE', "'ROLE,… CLAIM=VALUE …'", (_label, rule) => parseRule(rule)))),
+    issuer: required(text('ISS', 'expected iss claim')),
+    audience: required(text('AUD', 'expected aud claim')),
+    keys: {
+      ...parsed('FILE', 'a JSON Web Key Set or PEM public keys', readKeySet),
+      conflicts: ['keysUrl', 'keysCa', 'bearerFile'],
+    },
+    keysUrl: {
+      ...text('URL', 'HTTPS URL of the key set or discovery document'),
+      defaultHelp: 'ISS/.well-known/openid-configuration',
+    },
+    keysCa: parsed('FILE', 'CA certificates for --keys-url', readKeysCa),
+    bearerFile: text('PATH', 'file on each member with a JWT for --keys-url'),
+    ...revocationFlags,
+  },
+  async run(flags, name) {
+    const { audience, bearerFile = null, keys = null, keysCa: ca = null, keysUrl = null, rule: rules } = flags;
+    await revokeAccess(flags, async ({ call, client }) => {
+      await setIssuer(client, { name, issuer: flags.issuer, audience, keys, keysUrl, ca, bearerFile, rules }, call);
+      return { data: { issuer: name }, line: `issuer ${name} set`, lost: 'permissions', concerns: isOf(name) };
+    });
+  },
+});
+
+const remove = command({
+  summary: 'Stop accepting the JWTs of an issuer.',
+  arguments: ['NAME'],
+  flags: revocationFlags,
+  async run(flags, name) {
+    await revokeAccess(flags, async ({ call, client }) => {
+      await deleteIssuer(client, name, call);
+      return { data: { issuer: name }, line: `issuer ${name} deleted`, lost: 'credentials', concerns: isOf(name) };
+    });
+  },
+});
+
+export const issuer: Command = {
+  summary: 'List, set or delete issuers of JWTs.',
+  subcommands: { list, set, delete: remove },
+};
+
+function isOf(issuerName: string): (owner: string) => boolean {
+  return (owner) => owner.startsWith(`${issuerName}/`);
 }
 
-function readFile(parsed: Arguments, flag: string, convert: (text: string) => string): string | null {
-  const path = parsed.text(flag);
-  try {
-    // The decoder drops the byte order mark that Windows tools write.
-    return path === undefined ? null : convert(new TextDecoder().decode(readFileSync(path)));
-  } catch (error) {
-    throw new UsageError(`--${flag}: cannot read ${path}: ${(error as Error).message}`);
-  }
-}
-
-function parseKeysCa(parsed: Arguments): string | null {
-  const ca = parseCaFile(parsed, 'keys-ca') ?? null;
-  if (ca === null || ca.length <= limits.maxIssuerDocumentBytes) return ca;
+function readKeysCa(label: string, path: string): string {
+  const ca = parseCaFile(label, path);
+  if (ca.length <= limits.maxIssuerDocumentBytes) return ca;
   throw new UsageError(
-    `--keys-ca may have at most ${limits.maxIssuerDocumentBytes} bytes of certificates, got ${ca.length}. ` +
+    `${label} may have at most ${limits.maxIssuerDocumentBytes} bytes of certificates, got ${ca.length}. ` +
       'Pass only the CA of the identity provider, or omit the flag for a public CA',
   );
 }
 
-/** Converts all PEM keys or certificates in the text. Any other text must already be a key set. */
-function toKeySet(text: string): string {
-  if (!text.includes('-----BEGIN')) return text;
-  const blocks = text.split(/(?=-----BEGIN)/).filter((block) => block.startsWith('-----BEGIN'));
-  return JSON.stringify({ keys: blocks.map((block) => createPublicKey(block).export({ format: 'jwk' })) });
+function readKeySet(label: string, path: string): string {
+  try {
+    // The decoder drops the byte order mark that Windows tools write.
+    return toKeySet(new TextDecoder().decode(readFileSync(path)));
+  } catch (error) {
+    throw new UsageError(`${label}: cannot read ${path}: ${formatError(error)}`);
+  }
 }
 
-async function list({ call, client, parsed }: Context): Promise<void> {
-  const { issuers } = await getAccessRules(client, call);
-  const rows = issuers.flatMap(({ audience, issuer, keysUrl, name, rules }) =>
-    labeledRows(name, [
-      `issuer ${issuer}`,
-      `audience ${audience}`,
-      `keys ${keysUrl ?? 'stored in the cluster'}`,
-      ...rules.map((rule) => `rule ${formatRule(rule)}`),
-    ]),
-  );
-  report(parsed, { issuers }, [['NAME', 'SETTINGS'], ...rows]);
+/** Converts all PEM keys or certificates in a file. Any other text must already be a key set. */
+function toKeySet(content: string): string {
+  if (!content.includes('-----BEGIN')) return content;
+  const blocks = content.split(/(?=-----BEGIN)/).filter((block) => block.startsWith('-----BEGIN'));
+  return JSON.stringify({ keys: blocks.map((block) => createPublicKey(block).export({ format: 'jwk' })) });
 }

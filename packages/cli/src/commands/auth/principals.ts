@@ -5,75 +5,76 @@ import {
   setPrincipal,
   unblockPrincipal,
 } from '@conclave/client/admin';
-import { UsageError } from '../../exit.ts';
-import { type Action, type Context, report } from './action.ts';
-import { reportRevocation } from './revocation.ts';
+import { clientFlags, reason, withClient } from '../../client.ts';
+import { type Command, command } from '../../command-line/command.ts';
+import { repeatable, required, text } from '../../command-line/flag.ts';
+import { report } from '../../output.ts';
+import { revocationFlags, revokeAccess } from './revocation.ts';
 
-export const principalActions: readonly Action[] = [
-  {
-    name: 'principal list',
-    isReadOnly: true,
-    help: 'List people, services and blocked workloads',
-    prepare: () => list,
+const list = command({
+  summary: 'List people, services and blocked workloads.',
+  flags: clientFlags,
+  async run(flags) {
+    const { blocked, principals, tokens } = await withClient(flags, async ({ call, client }) =>
+      getAccessRules(client, call),
+    );
+    const rolesByName = new Map(principals.map(({ name, roles }) => [name, roles]));
+    const rows = [...new Set([...rolesByName.keys(), ...blocked])].map((name) => [
+      name,
+      rolesByName.get(name)?.join(', ') ?? '',
+      tokens.filter((token) => token.principal === name).length,
+      blocked.includes(name) ? 'blocked' : 'active',
+    ]);
+    report(flags, { principals, blocked }, [['PRINCIPAL', 'ROLES', 'TOKENS', 'STATE'], ...rows]);
   },
-  {
-    name: 'principal set',
-    operands: ['NAME'],
-    flags: ['role', 'now'],
-    help: 'Create a principal, or replace its roles with each --role',
-    prepare: (parsed, principal) => {
-      if (!parsed.has('role')) throw new UsageError('--role is required');
-      const roles = parsed.texts('role');
-      return async (context) => {
-        await setPrincipal(context.client, principal, roles, context.call);
-        await reportRevocation(context, { principal, roles }, `the roles of ${principal} are now ${roles.join(', ')}`, {
-          lost: 'permissions',
-          concerns: (owner) => owner === principal,
-        });
-      };
-    },
-  },
-  { name: 'principal delete', help: 'Delete a principal and its tokens', ...lockOut(deletePrincipal, 'deleted') },
-  {
-    name: 'principal block',
-    help: 'Refuse all credentials of NAME or ISSUER/SUBJECT',
-    ...lockOut(blockPrincipal, 'blocked'),
-  },
-  {
-    name: 'principal unblock',
-    operands: ['NAME'],
-    help: 'Accept them again',
-    prepare:
-      (parsed, principal) =>
-      async ({ call, client }) => {
-        await unblockPrincipal(client, principal, call);
-        report(parsed, { principal }, `${principal} unblocked`);
-      },
-  },
-];
+});
 
-function lockOut(change: typeof blockPrincipal, outcome: string): Omit<Action, 'name' | 'help'> {
-  return {
-    operands: ['NAME'],
-    flags: ['now'],
-    prepare: (_parsed, principal) => async (context) => {
-      await change(context.client, principal, context.call);
-      await reportRevocation(context, { principal }, `${principal} ${outcome}`, {
-        lost: 'credentials',
-        concerns: (owner) => owner === principal,
+const set = command({
+  summary: 'Create a principal, or replace its roles with each --role.',
+  arguments: ['NAME'],
+  flags: { role: required(repeatable(text('ROLE', 'a role of the principal'))), ...revocationFlags },
+  async run(flags, name) {
+    const roles = flags.role;
+    await revokeAccess(flags, async ({ call, client }) => {
+      await setPrincipal(client, name, roles, call);
+      const line = `the roles of ${name} are now ${roles.join(', ')}`;
+      return { data: { principal: name, roles }, line, lost: 'permissions', concerns: (owner) => owner === name };
+    });
+  },
+});
+
+function lockOut(summary: string, change: typeof blockPrincipal, outcome: string): Command {
+  return command({
+    summary,
+    arguments: ['NAME'],
+    flags: revocationFlags,
+    async run(flags, name) {
+      await revokeAccess(flags, async ({ call, client }) => {
+        await change(client, name, call);
+        const line = `${name} ${outcome}`;
+        return { data: { principal: name }, line, lost: 'credentials', concerns: (owner) => owner === name };
       });
     },
-  };
+  });
 }
 
-async function list({ call, client, parsed }: Context): Promise<void> {
-  const { blocked, principals, tokens } = await getAccessRules(client, call);
-  const rolesByName = new Map(principals.map(({ name, roles }) => [name, roles]));
-  const rows = [...new Set([...rolesByName.keys(), ...blocked])].map((name) => [
-    name,
-    rolesByName.get(name)?.join(', ') ?? '',
-    `${tokens.filter(({ principal }) => principal === name).length}`,
-    blocked.includes(name) ? 'blocked' : 'active',
-  ]);
-  report(parsed, { principals, blocked }, [['PRINCIPAL', 'ROLES', 'TOKENS', 'STATE'], ...rows]);
-}
+const unblock = command({
+  summary: 'Accept the credentials of a blocked principal again.',
+  arguments: ['NAME'],
+  flags: { reason, ...clientFlags },
+  async run(flags, name) {
+    await withClient(flags, async ({ call, client }) => unblockPrincipal(client, name, call));
+    report(flags, { principal: name }, `${name} unblocked`);
+  },
+});
+
+export const principal: Command = {
+  summary: 'List, set, delete, block or unblock principals.',
+  subcommands: {
+    list,
+    set,
+    delete: lockOut('Delete a principal and its tokens.', deletePrincipal, 'deleted'),
+    block: lockOut('Refuse all credentials of NAME or ISSUER/SUBJECT.', blockPrincipal, 'blocked'),
+    unblock,
+  },
+};

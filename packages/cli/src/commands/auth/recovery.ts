@@ -1,58 +1,57 @@
 import { ConclaveError } from '@conclave/client';
-import {
-  type AccessRules,
-  type CreateTokenOptions,
-  getAccessRules,
-  getQuotas,
-  perform,
-  setPrincipalQuota,
-} from '@conclave/client/admin';
+import { type AccessRules, getAccessRules, getQuotas, perform, setPrincipalQuota } from '@conclave/client/admin';
+import { type Connection, withClient } from '../../client.ts';
+import { type Command, command } from '../../command-line/command.ts';
+import { required, toggle, type ValuesOf } from '../../command-line/flag.ts';
 import { UsageError } from '../../exit.ts';
 import { printError, printJson } from '../../output.ts';
-import { type Action, type Context, labeledRows } from './action.ts';
 import { adminPrincipals, describeAdminCredentials, includesAdmin, memberRows } from './admins.ts';
-import { issueToken, openTokenFile, parseTokenOptions, tokenFlags } from './tokens.ts';
+import { labeledRows } from './tables.ts';
+import { issueToken, openTokenFile, tokenFlags } from './tokens.ts';
 
 const maxRounds = 100;
 const maxDeletionsPerRound = 1_000;
 /** Enough for a few commands and a dashboard. */
 const minConnections = 16;
 
-export const recoveryActions: readonly Action[] = [
-  {
-    name: 'recover',
-    operands: ['PRINCIPAL'],
-    flags: [...tokenFlags, 'revoke-others'],
-    help: 'Print a new admin token and list the other admin credentials. Requires --data',
-    prepare: (parsed, principal) => {
-      parsed.required('data');
-      const options = parseTokenOptions(parsed);
-      return async (context) => recover(context, principal, options);
-    },
-  },
-];
+const recoveryFlags = {
+  revokeOthers: toggle('revoke all earlier admin credentials'),
+  ...tokenFlags,
+  data: required(tokenFlags.data),
+};
 
-async function recover(context: Context, principal: string, options: CreateTokenOptions): Promise<void> {
-  const { call, client, parsed } = context;
+export const recover: Command = command({
+  summary: 'Print a new admin token and list the other admin credentials. Requires --data.',
+  arguments: ['PRINCIPAL'],
+  flags: recoveryFlags,
+  run: async (flags, principal) => withClient(flags, async (connection) => regainAccess(flags, connection, principal)),
+});
+
+async function regainAccess(
+  flags: ValuesOf<typeof recoveryFlags>,
+  connection: Connection,
+  principal: string,
+): Promise<void> {
+  const { call, client } = connection;
   const before = await getAccessRules(client, call);
   checkName(before, principal);
-  await using file = await openTokenFile(parsed);
+  await using file = await openTokenFile(flags.out);
   // Revoke first. Otherwise an intruder could replace the new token with one of the same ID.
-  const rules = parsed.flag('revoke-others') ? await revokeAdmins(context) : before;
+  const rules = flags.revokeOthers ? await revokeAdmins(connection) : before;
   checkName(rules, principal);
-  const issued = await issueToken(context, principal, { ...options, roles: ['admin'] }, file);
-  await allowConnections(context, principal);
+  const issued = await issueToken(flags, connection, principal, { roles: ['admin'] }, file);
+  await allowConnections(connection, principal);
   const others = describeAdminCredentials(rules);
   const revoked = describeAdminCredentials(before).filter((credential) => !others.includes(credential));
-  if (parsed.flag('json')) return printJson({ ...issued, mode: rules.mode, revoked, others });
+  if (flags.json) return printJson({ ...issued, mode: rules.mode, revoked, others });
   const rows = [
     ['mode', rules.mode],
     ...labeledRows('revoked', revoked),
     ...labeledRows('other admins', others),
-    ...(await memberRows(context)),
+    ...(await memberRows(connection)),
   ];
   // Standard output carries only the token.
-  for (const [label = '', text] of rows) printError(`${label.padEnd(14)}${text}`);
+  for (const [label = '', value] of rows) printError(`${label.padEnd(14)}${value}`);
 }
 
 /** Unblocking or promoting a principal would turn its existing tokens into admin tokens. */
@@ -64,7 +63,7 @@ function checkName(rules: AccessRules, principal: string): void {
 }
 
 /** The new token would be useless under a connection quota of 0, whether its principal's or the default. */
-async function allowConnections({ call, client }: Context, principal: string): Promise<void> {
+async function allowConnections({ call, client }: Connection, principal: string): Promise<void> {
   const { principals } = await getQuotas(client, { ...call, principal });
   if (!principals.some(({ limit, resource }) => resource === 'connections' && limit === 0)) return;
   await setPrincipalQuota(client, principal, { connections: minConnections }, call);
@@ -74,7 +73,7 @@ async function allowConnections({ call, client }: Context, principal: string): P
 }
 
 /** Repeats until a read finds no admin, because an intruder may add credentials meanwhile. Returns those rules. */
-async function revokeAdmins({ call, client }: Context): Promise<AccessRules> {
+async function revokeAdmins({ call, client }: Connection): Promise<AccessRules> {
   for (let round = 0; round < maxRounds; round++) {
     const rules = await getAccessRules(client, call);
     if (describeAdminCredentials(rules).length === 0) return rules;

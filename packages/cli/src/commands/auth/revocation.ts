@@ -15,11 +15,14 @@ import {
   revokeLock,
   whoami,
 } from '@conclave/client/admin';
-import { isAccessError } from '../../client.ts';
+import { type ClientFlags, type Connection, clientFlags, isAccessError, reason, withClient } from '../../client.ts';
+import { type FlagTable, toggle } from '../../command-line/flag.ts';
 import { formatKey, jsonBytes, printError, printJson, printLine, printTable } from '../../output.ts';
-import type { Context } from './action.ts';
 
 interface Revocation {
+  /** The result of the change, under `--json` and as a line. */
+  readonly data: object;
+  readonly line: string;
   /** Lost credentials affect all of an owner's requests. Lost permissions affect those that no role allows anymore. */
   readonly lost: 'credentials' | 'permissions';
   readonly concerns: (owner: string, roles: readonly string[]) => boolean;
@@ -38,45 +41,58 @@ const consequences: Readonly<Record<Revocation['lost'], string>> = {
   permissions: 'These continue, although no role allows them. To end them, repeat the command with --now:',
 };
 
-/** Prints the result of a change that has been applied, followed by the lock requests that it affects. */
-export async function reportRevocation(
-  context: Context,
-  json: object,
-  text: string,
-  revocation: Revocation,
+interface RevocationFlags extends ClientFlags {
+  readonly now: boolean;
+  readonly reason: string | undefined;
+}
+
+/** The flags of a command that can take access away. */
+export const revocationFlags: FlagTable<RevocationFlags> = {
+  now: toggle('end the affected holds and waits at once; only fencing then protects the resources'),
+  reason,
+  ...clientFlags,
+};
+
+/** Connects and applies a change. Prints its result, followed by the lock requests that it affects. */
+export async function revokeAccess(
+  flags: RevocationFlags,
+  change: (connection: Connection) => Promise<Revocation>,
 ): Promise<void> {
-  const { parsed } = context;
-  const ended = parsed.flag('now');
-  if (!parsed.flag('json')) printLine(text);
-  const requests = await findAffected(context, revocation).catch((error: unknown) => {
+  await withClient(flags, async (connection) => reportRevocation(flags, connection, await change(connection)));
+}
+
+async function reportRevocation(flags: RevocationFlags, connection: Connection, revocation: Revocation): Promise<void> {
+  const ended = flags.now;
+  if (!flags.json) printLine(revocation.line);
+  const requests = await findAffected(connection, revocation).catch((error: unknown) => {
     if (ended || !isAccessError(error)) throw error;
     printError('conclave auth: the change removed your own access, so the affected locks cannot be listed');
     return [];
   });
-  if (ended) await end(context, revocation, requests);
-  if (parsed.flag('json')) {
+  if (ended) await end(connection, revocation, requests);
+  if (flags.json) {
     const affected = requests.map(({ nameBytes, ...request }) => ({ ...jsonBytes('name', nameBytes), ...request }));
-    printJson({ ...json, affected, ended });
+    printJson({ ...revocation.data, affected, ended });
   } else if (requests.length > 0) {
     printLine(ended ? 'Ended:' : consequences[revocation.lost]);
     const rows = requests.map(({ fence, kind, nameBytes, owner, session }) => [
       kind,
       formatKey(nameBytes),
       owner,
-      `${session}`,
+      session,
       fence === null ? 'waiting' : `held with fence ${fence}`,
     ]);
     printTable([['KIND', 'NAME', 'PRINCIPAL', 'SESSION', 'STATE'], ...rows], { hasHeader: true });
   }
 }
 
-async function findAffected(context: Context, { concerns, lost }: Revocation): Promise<LockRequest[]> {
-  const { call, client } = context;
+async function findAffected(connection: Connection, { concerns, lost }: Revocation): Promise<LockRequest[]> {
+  const { call, client } = connection;
   const rules = await getAccessRules(client, call);
   if (lost === 'permissions' && (await whoami(client, call)).mode !== 'enforce') return [];
   const allowsByOwner = new Map<string, AccessInfo['allows']>();
   const affected: LockRequest[] = [];
-  for await (const request of listRequests(context)) {
+  for await (const request of listRequests(connection)) {
     const { kind, nameBytes, owner } = request;
     const roles = possibleRoles(rules, owner);
     if (!concerns(owner, roles)) continue;
@@ -95,14 +111,14 @@ function possibleRoles({ issuers, principals }: AccessRules, owner: string): rea
   return issuer?.rules.flatMap(({ roles }) => roles) ?? principals.find(({ name }) => name === owner)?.roles ?? [];
 }
 
-async function* listRequests(context: Context): AsyncGenerator<LockRequest> {
+async function* listRequests(connection: Connection): AsyncGenerator<LockRequest> {
   for (const kind of ['lock', 'semaphore', 'election'] as const) {
-    for await (const lock of listLocks(context.client, { ...context.call, kind }))
-      yield* await requestsOf(context, lock);
+    for await (const lock of listLocks(connection.client, { ...connection.call, kind }))
+      yield* await requestsOf(connection, lock);
   }
 }
 
-async function requestsOf({ call, client }: Context, lock: LockListing): Promise<LockRequest[]> {
+async function requestsOf({ call, client }: Connection, lock: LockListing): Promise<LockRequest[]> {
   const { holder, holding, kind, nameBytes, waiting } = lock;
   const isComplete = holder !== null && holding + waiting === 1;
   const { holders, queue } = isComplete
@@ -116,7 +132,7 @@ async function requestsOf({ call, client }: Context, lock: LockListing): Promise
 
 /** Revokes sessions before holds, so that a freed lock does not pass to another affected request. */
 async function end(
-  { call, client }: Context,
+  { call, client }: Connection,
   { concerns, lost }: Revocation,
   requests: readonly LockRequest[],
 ): Promise<void> {

@@ -1,54 +1,58 @@
 import { compileGrants, deleteRole, getAccessRules, setRole } from '@conclave/client/admin';
+import { clientFlags, reason, withClient } from '../../client.ts';
+import { type Command, command } from '../../command-line/command.ts';
 import { warnIfOutsideNamespace } from '../../namespace.ts';
-import { type Action, labeledRows, report } from './action.ts';
-import { reportRevocation } from './revocation.ts';
+import { report } from '../../output.ts';
+import { revocationFlags, revokeAccess } from './revocation.ts';
+import { labeledRows } from './tables.ts';
 
-export const roleActions: readonly Action[] = [
-  {
-    name: 'role list',
-    isReadOnly: true,
-    help: 'List roles and their grants',
-    prepare:
-      (parsed) =>
-      async ({ call, client }) => {
-        const { roles } = await getAccessRules(client, call);
-        const rows = roles.flatMap(({ builtIn, grants, name }) =>
-          labeledRows(builtIn ? `${name} (built in)` : name, grants),
-        );
-        report(parsed, { roles }, [['ROLE', 'GRANTS'], ...rows]);
-      },
+const list = command({
+  summary: 'List roles and their grants.',
+  flags: clientFlags,
+  async run(flags) {
+    const { roles } = await withClient(flags, async ({ call, client }) => getAccessRules(client, call));
+    const rows = roles.flatMap(({ builtIn, grants, name }) =>
+      labeledRows(builtIn ? `${name} (built in)` : name, grants),
+    );
+    report(flags, { roles }, [['ROLE', 'GRANTS'], ...rows]);
   },
-  {
-    name: 'role set',
-    operands: ['NAME', 'GRANT…'],
-    flags: ['now'],
-    help: 'Create a role, or replace its grants',
-    prepare: (_parsed, role, ...grants) => {
-      // Throws if a grant is malformed.
-      compileGrants(grants);
-      for (const grant of grants) {
-        const [, , scope] = grant.trim().split(/\s+/);
-        if (scope !== undefined)
-          warnIfOutsideNamespace(`the grant '${grant}'`, (namespace) => scope.startsWith(namespace));
-      }
-      return async (context) => {
-        await setRole(context.client, role, grants, context.call);
-        await reportRevocation(context, { role, grants }, `role ${role} set`, {
-          lost: 'permissions',
-          concerns: (_owner, roles) => roles.includes(role),
-        });
-      };
-    },
+});
+
+const set = command({
+  summary: 'Create a role, or replace its grants.',
+  details: [
+    "A GRANT is one argument, such as 'keys read,write payments/' or 'cluster read':",
+    '  keys read,write SCOPE',
+    '  locks|semaphores|elections read,hold,revoke SCOPE',
+    '  sessions read,revoke',
+    '  cluster read,operate',
+    'SCOPE is a name, a prefix that ends with / or *, a range FROM .. TO, or * for all.',
+  ],
+  arguments: ['NAME', 'GRANT…'],
+  flags: revocationFlags,
+  async run(flags, name, grants) {
+    // Throws if a grant is malformed.
+    compileGrants(grants);
+    for (const grant of grants) {
+      const [, , scope] = grant.trim().split(/\s+/);
+      if (scope !== undefined) warnIfOutsideNamespace(`the grant '${grant}'`, (prefix) => scope.startsWith(prefix));
+    }
+    await revokeAccess(flags, async ({ call, client }) => {
+      await setRole(client, name, grants, call);
+      const concerns = (_owner: string, roles: readonly string[]): boolean => roles.includes(name);
+      return { data: { role: name, grants }, line: `role ${name} set`, lost: 'permissions', concerns };
+    });
   },
-  {
-    name: 'role delete',
-    operands: ['NAME'],
-    help: 'Delete an unused role',
-    prepare:
-      (parsed, role) =>
-      async ({ call, client }) => {
-        await deleteRole(client, role, call);
-        report(parsed, { role }, `role ${role} deleted`);
-      },
+});
+
+const remove = command({
+  summary: 'Delete an unused role.',
+  arguments: ['NAME'],
+  flags: { reason, ...clientFlags },
+  async run(flags, name) {
+    await withClient(flags, async ({ call, client }) => deleteRole(client, name, call));
+    report(flags, { role: name }, `role ${name} deleted`);
   },
-];
+});
+
+export const role: Command = { summary: 'List, set or delete roles.', subcommands: { list, set, delete: remove } };

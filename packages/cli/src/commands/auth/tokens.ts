@@ -1,62 +1,87 @@
 import { stat } from 'node:fs/promises';
 import { type CreateTokenOptions, createToken, getAccessRules, revokeToken } from '@conclave/client/admin';
 import { type OutputFile, openOutputFile } from '@conclave/output-file';
-import type { Arguments } from '../../command.ts';
+import { type ClientFlags, type Connection, clientFlags, reason, withClient } from '../../client.ts';
+import { type Command, command } from '../../command-line/command.ts';
+import { type FlagTable, integer, repeatable, text, toggle, withDefault } from '../../command-line/flag.ts';
 import { UsageError } from '../../exit.ts';
-import { printError, printJson } from '../../output.ts';
-import { type Action, type Context, formatTime, report } from './action.ts';
-import { reportRevocation } from './revocation.ts';
+import { printError, printJson, report } from '../../output.ts';
+import { revocationFlags, revokeAccess } from './revocation.ts';
+import { formatTime } from './tables.ts';
 
 const hourMs = 3_600_000;
 const maxDays = 3_650;
-const lifetimeFlags = ['days', 'hours', 'no-expiry'];
 
-export const tokenFlags: readonly string[] = [...lifetimeFlags, 'note', 'out'];
-
-export const tokenActions: readonly Action[] = [
-  { name: 'token list', isReadOnly: true, help: 'List access tokens, without their secrets', prepare: () => list },
-  {
-    name: 'token create',
-    operands: ['PRINCIPAL'],
-    flags: [...tokenFlags, 'role'],
-    help: 'Print a new access token. A new principal needs --role',
-    prepare: (parsed, principal) => {
-      const options = parseTokenOptions(parsed);
-      return async (context) => {
-        const roles = await resolveRoles(context, principal);
-        await using file = await openTokenFile(parsed);
-        const issued = await issueToken(context, principal, { ...options, ...roles }, file);
-        if (parsed.flag('json')) printJson(issued);
-      };
-    },
-  },
-  {
-    name: 'token revoke',
-    operands: ['ID'],
-    flags: ['now'],
-    help: 'Revoke a token. --now ends all sessions of its principal',
-    prepare: (_parsed, id) => async (context) => {
-      const { call, client } = context;
-      const principal = (await getAccessRules(client, call)).tokens.find((token) => token.id === id)?.principal;
-      await revokeToken(client, id, call);
-      await reportRevocation(context, { id, principal }, `token ${id} of ${principal} revoked`, {
-        lost: 'credentials',
-        concerns: (owner) => owner === principal,
-      });
-    },
-  },
-];
-
-export function parseTokenOptions(parsed: Arguments): CreateTokenOptions {
-  if (lifetimeFlags.filter((flag) => parsed.has(flag)).length > 1)
-    throw new UsageError('use only one of --days, --hours and --no-expiry');
-  const hours = parsed.number('hours', 1, 24 * maxDays) ?? 24 * parsed.number('days', 1, maxDays, 90);
-  return { ttlMs: parsed.flag('no-expiry') ? null : hours * hourMs, note: parsed.text('note') ?? '' };
+interface TokenFlags extends ClientFlags {
+  readonly days: number;
+  readonly hours: number | undefined;
+  readonly noExpiry: boolean;
+  readonly note: string | undefined;
+  readonly out: string | undefined;
+  readonly reason: string | undefined;
 }
 
+/** The flags of a command that creates a token. */
+export const tokenFlags: FlagTable<TokenFlags> = {
+  days: withDefault(integer('N', 'lifetime of the token', 1, maxDays), 90),
+  hours: { ...integer('N', 'lifetime of the token', 1, 24 * maxDays), conflicts: ['days', 'noExpiry'] },
+  noExpiry: { ...toggle('create a token that never expires'), conflicts: ['days'] },
+  note: text('TEXT', 'description of the token'),
+  out: { ...text('FILE', 'write the token to a private file'), defaultHelp: 'standard output' },
+  reason,
+  ...clientFlags,
+};
+
+const list = command({
+  summary: 'List access tokens, without their secrets.',
+  flags: clientFlags,
+  async run(flags) {
+    const { tokens } = await withClient(flags, async ({ call, client }) => getAccessRules(client, call));
+    const rows = tokens.map(({ createdAt, expiresAt, id, note, principal }) => {
+      const hasExpired = expiresAt !== null && expiresAt.getTime() <= Date.now();
+      return [id, principal, formatTime(createdAt), hasExpired ? 'expired' : formatTime(expiresAt), note];
+    });
+    report(flags, { tokens }, [['ID', 'PRINCIPAL', 'CREATED', 'EXPIRES', 'NOTE'], ...rows]);
+  },
+});
+
+const create = command({
+  summary: 'Print a new access token. A new principal needs --role.',
+  arguments: ['PRINCIPAL'],
+  flags: { role: repeatable(text('ROLE', 'a role of the principal')), ...tokenFlags },
+  async run(flags, principal) {
+    await withClient(flags, async (connection) => {
+      const roles = await resolveRoles(connection, principal, flags.role);
+      await using file = await openTokenFile(flags.out);
+      const issued = await issueToken(flags, connection, principal, roles, file);
+      if (flags.json) printJson(issued);
+    });
+  },
+});
+
+const revoke = command({
+  summary: 'Revoke a token. --now ends all sessions of its principal.',
+  arguments: ['ID'],
+  flags: revocationFlags,
+  async run(flags, id) {
+    await revokeAccess(flags, async ({ call, client }) => {
+      const principal = (await getAccessRules(client, call)).tokens.find((each) => each.id === id)?.principal;
+      await revokeToken(client, id, call);
+      const line = `token ${id} of ${principal} revoked`;
+      return { data: { id, principal }, line, lost: 'credentials', concerns: (owner) => owner === principal };
+    });
+  },
+});
+
+export const token: Command = {
+  summary: 'List, create or revoke access tokens.',
+  subcommands: { list, create, revoke },
+};
+
+type Roles = Pick<CreateTokenOptions, 'roles'>;
+
 /** Roles belong to the principal, so a different `--role` would silently change what its other tokens may do. */
-async function resolveRoles({ call, client, parsed }: Context, principal: string): Promise<CreateTokenOptions> {
-  const roles = parsed.texts('role');
+async function resolveRoles({ call, client }: Connection, principal: string, roles: string[]): Promise<Roles> {
   const current = (await getAccessRules(client, call)).principals.find(({ name }) => name === principal)?.roles;
   if (current === undefined) {
     if (roles.length === 0) throw new UsageError(`--role is required, because ${principal} is a new principal`);
@@ -69,8 +94,7 @@ async function resolveRoles({ call, client, parsed }: Context, principal: string
 }
 
 /** Opens `--out`. Call it before any change, so that a bad path does not leave an unusable token behind. */
-export async function openTokenFile(parsed: Arguments): Promise<OutputFile | null> {
-  const path = parsed.text('out');
+export async function openTokenFile(path: string | undefined): Promise<OutputFile | null> {
   if (path === undefined) return null;
   // An existing file keeps its permissions, which may let an application's group read it.
   const existing = await stat(path).catch(() => null);
@@ -82,26 +106,20 @@ export async function openTokenFile(parsed: Arguments): Promise<OutputFile | nul
 
 /** Creates a token and writes it to `file` or standard output. Returns the fields to print under `--json`. */
 export async function issueToken(
-  { call, client, parsed }: Context,
+  flags: TokenFlags,
+  { call, client }: Connection,
   principal: string,
-  options: CreateTokenOptions,
+  roles: Roles,
   file: OutputFile | null,
 ): Promise<object> {
-  const { expiresAt, id, token } = await createToken(client, principal, { ...options, ...call });
-  await file?.write(Buffer.from(`${token}\n`));
+  const { days, hours = 24 * days, note = '' } = flags;
+  const ttlMs = flags.noExpiry ? null : hours * hourMs;
+  const { expiresAt, id, token: secret } = await createToken(client, principal, { ttlMs, note, ...roles, ...call });
+  await file?.write(Buffer.from(`${secret}\n`));
   await file?.commit();
-  if (!parsed.flag('json')) {
+  if (!flags.json) {
     printError(`created token ${id} for ${principal}, expires ${formatTime(expiresAt)}. It cannot be shown again.`);
-    if (file === null) console.log(token);
+    if (file === null) console.log(secret);
   }
-  return { id, principal, expiresAt, ...(file === null ? { token } : { file: parsed.text('out') }) };
-}
-
-async function list({ call, client, parsed }: Context): Promise<void> {
-  const { tokens } = await getAccessRules(client, call);
-  const rows = tokens.map(({ createdAt, expiresAt, id, note, principal }) => {
-    const hasExpired = expiresAt !== null && expiresAt.getTime() <= Date.now();
-    return [id, principal, formatTime(createdAt), hasExpired ? 'expired' : formatTime(expiresAt), note];
-  });
-  report(parsed, { tokens }, [['ID', 'PRINCIPAL', 'CREATED', 'EXPIRES', 'NOTE'], ...rows]);
+  return { id, principal, expiresAt, ...(file === null ? { token: secret } : { file: flags.out }) };
 }
