@@ -1,6 +1,6 @@
 import { join } from 'node:path';
+import { defaultConnections, runLoad } from '@conclave/cli/load';
 import { connect } from '@conclave/client';
-import { defaultConnections, runLoad } from '@conclave/load';
 import { TestCluster } from '@conclave/testkit/processes/test-cluster';
 import { formatMarkdownTable, formatNumber, formatVerdict } from '../harness/format.ts';
 import { RunDirectory } from '../harness/machine.ts';

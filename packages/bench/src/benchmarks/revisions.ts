@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { defaultConnections, runLoad } from '@conclave/load';
+import { defaultConnections, runLoad } from '@conclave/cli/load';
 import { formatNumber, formatTable, formatVerdict } from '../harness/format.ts';
 import { RunDirectory } from '../harness/machine.ts';
 import { trackUsage } from '../harness/process-usage.ts';

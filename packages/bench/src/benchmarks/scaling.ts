@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { defaultConnections } from '@conclave/load';
+import { defaultConnections } from '@conclave/cli/load';
 import { CostModel, type Predicted, type PutCost, perSecondDedicated, perSecondShared } from '../harness/cost-model.ts';
 import { DevCluster } from '../harness/dev-cluster.ts';
 import { formatMarkdownTable, formatNumber, formatVerdict } from '../harness/format.ts';

@@ -1,4 +1,4 @@
-import { defaultConnections } from '@conclave/load';
+import { defaultConnections } from '@conclave/cli/load';
 import { type BareAppend, measureBareAppend, measureBarePath } from '../harness/baselines.ts';
 import { DevCluster } from '../harness/dev-cluster.ts';
 import { formatNumber, formatTable, formatVerdict } from '../harness/format.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { type LoadReport, runLoad } from '@conclave/cli/load';
 import { type Client, connect } from '@conclave/client';
-import { type LoadReport, runLoad } from '@conclave/load';
 import { DevCluster } from '../harness/dev-cluster.ts';
 import { formatNumber, formatVerdict } from '../harness/format.ts';
 import { warmUp } from '../harness/load.ts';

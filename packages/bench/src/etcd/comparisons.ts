@@ -1,4 +1,4 @@
-import { defaultConnections } from '@conclave/load';
+import { defaultConnections } from '@conclave/cli/load';
 import { measureHandovers } from '../benchmarks/contend.ts';
 import { measureFanOut } from '../benchmarks/fan-out.ts';
 import type { DevCluster } from '../harness/dev-cluster.ts';

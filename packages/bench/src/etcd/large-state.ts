@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defaultConnections } from '@conclave/load';
+import { defaultConnections } from '@conclave/cli/load';
 import { restartAll } from '../benchmarks/restart.ts';
 import { fill, filledPrefix } from '../harness/dataset.ts';
 import { formatNumber } from '../harness/format.ts';

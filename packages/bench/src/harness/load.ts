@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type LoadReport, runLoad } from '@conclave/load';
+import { type LoadReport, runLoad } from '@conclave/cli/load';
 import type { DevCluster } from './dev-cluster.ts';
 import { trackUsage, type Usage } from './process-usage.ts';
 import { sum } from './statistics.ts';

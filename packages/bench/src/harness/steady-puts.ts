@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type LoadReport, runLoad } from '@conclave/load';
+import { type LoadReport, runLoad } from '@conclave/cli/load';
 import { formatNumber } from './format.ts';
 import { trackCpuPercent } from './process-usage.ts';
 import type { ServerCluster } from './server-cluster.ts';

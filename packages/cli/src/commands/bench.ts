@@ -1,9 +1,9 @@
 import { connect } from '@conclave/client';
-import { runLoad, type WorkloadName } from '@conclave/load';
 import { endpointFlags, parseTarget } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { given, integer, toggle, type ValuesOf } from '../command-line/flag.ts';
 import { exitCode, UsageError } from '../exit.ts';
+import { runLoad, type WorkloadName } from '../load.ts';
 import { namespace } from '../namespace.ts';
 import { report } from '../output.ts';
 import { interruption } from '../signals.ts';
