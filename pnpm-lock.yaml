@@ -209,12 +209,12 @@ importers:
 
   packages/bench:
     dependencies:
+      '@conclave/cli':
+        specifier: workspace:*
+        version: link:../cli
       '@conclave/client':
         specifier: workspace:*
         version: link:../client
-      '@conclave/load':
-        specifier: workspace:*
-        version: link:../load
       '@conclave/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -252,18 +252,15 @@ importers:
       '@conclave/dashboard':
         specifier: workspace:*
         version: link:../dashboard
-      '@conclave/load':
-        specifier: workspace:*
-        version: link:../load
-      '@conclave/output-file':
-        specifier: workspace:*
-        version: link:../output-file
       '@conclave/server':
         specifier: workspace:*
         version: link:../server
       '@conclave/storage':
         specifier: workspace:*
         version: link:../storage
+      '@conclave/trust':
+        specifier: workspace:*
+        version: link:../trust
       '@opentelemetry/api':
         specifier: '>=1.4'
         version: 1.10.0
@@ -280,9 +277,6 @@ importers:
 
   packages/client:
     dependencies:
-      '@conclave/output-file':
-        specifier: workspace:*
-        version: link:../output-file
       '@conclave/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -453,19 +447,6 @@ importers:
         specifier: 'catalog:'
         version: 2.9.1
 
-  packages/load:
-    dependencies:
-      '@conclave/client':
-        specifier: workspace:*
-        version: link:../client
-    devDependencies:
-      '@types/node':
-        specifier: 'catalog:'
-        version: 20.19.43
-      typescript:
-        specifier: 'catalog:'
-        version: 7.1.2
-
   packages/member:
     dependencies:
       '@conclave/core':
@@ -494,15 +475,6 @@ importers:
         specifier: 'catalog:'
         version: 7.1.2
 
-  packages/output-file:
-    devDependencies:
-      '@types/node':
-        specifier: 'catalog:'
-        version: 20.19.43
-      typescript:
-        specifier: 'catalog:'
-        version: 7.1.2
-
   packages/protocol:
     devDependencies:
       '@types/node':
@@ -526,9 +498,6 @@ importers:
       '@conclave/member':
         specifier: workspace:*
         version: link:../member
-      '@conclave/output-file':
-        specifier: workspace:*
-        version: link:../output-file
       '@conclave/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -637,9 +606,9 @@ importers:
 
   packages/storage:
     dependencies:
-      '@conclave/output-file':
+      '@conclave/trust':
         specifier: workspace:*
-        version: link:../output-file
+        version: link:../trust
       '@node-rs/crc32':
         specifier: 'catalog:'
         version: 1.10.8

@@ -2,8 +2,8 @@
 import { randomUUID } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { makeDirectory, resolveDestination, writeOutputFile } from '@conclave/output-file';
 import { CertificateChain, createAuthority, issueCertificate } from '@conclave/server';
+import { makeDirectory, resolveDestination, writeOutputFile } from '@conclave/trust/files';
 import { UsageError } from './exit.ts';
 
 export const authorityDays = 3_650;

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ConclaveError } from '@conclave/client';
-import { standardError } from '@conclave/output-file';
+import { standardError } from '@conclave/server/standard-error';
 import { CommandNotStarted, exitCode } from './exit.ts';
 import { launcherExited } from './launcher.ts';
 import { escapeControls, formatError } from './output.ts';

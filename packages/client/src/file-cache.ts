@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { makeDirectory, resolveDestination, writeOutputFile } from '@conclave/output-file';
+import { makeDirectory, resolveDestination, writeOutputFile } from '@conclave/trust/files';
 import { check } from './argument.ts';
 import type { ConfigCache } from './config/cache.ts';
 import { ConclaveError } from './error.ts';

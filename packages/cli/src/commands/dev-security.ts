@@ -4,8 +4,8 @@ import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { ConclaveError, connect } from '@conclave/client';
 import { createToken } from '@conclave/client/admin';
-import { writeOutputFile } from '@conclave/output-file';
 import { adminSocketPath, CertificateChain } from '@conclave/server';
+import { writeOutputFile } from '@conclave/trust/files';
 import { defaultCertificateDays, writeCertificate } from '../certificate-directory.ts';
 import { quoteForShell } from '../output.ts';
 

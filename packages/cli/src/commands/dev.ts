@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { makeDirectory, resolveDestination, writeOutputFile } from '@conclave/output-file';
+import { makeDirectory, resolveDestination, writeOutputFile } from '@conclave/trust/files';
 import { type Command, command } from '../command-line/command.ts';
 import { integer, text, toggle, type ValuesOf, withDefault } from '../command-line/flag.ts';
 import { serverVariables } from '../environment.ts';

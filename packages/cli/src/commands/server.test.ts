@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { standardError } from '@conclave/output-file';
+import { standardError } from '@conclave/server/standard-error';
 import { exitCode } from '../exit.ts';
 import { guardShutdown } from './server.ts';
 

@@ -10,9 +10,9 @@ import {
   type StateContents,
   verifySnapshot,
 } from '@conclave/member';
-import { temporaryPath } from '@conclave/output-file';
 import { originalClusterId, restoredClusterId } from '@conclave/protocol';
 import { initStorage, openSnapshotFile, type SnapshotSummary, StorageError } from '@conclave/storage';
+import { temporaryPath } from '@conclave/trust/files';
 import { clusterName } from '../config/cluster-id.ts';
 import { foundingIdentity, initialConfiguration } from '../config/identity.ts';
 import { type MemberUrls, OptionError } from '../config/options.ts';

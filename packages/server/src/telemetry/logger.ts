@@ -1,7 +1,7 @@
 import type { MemberId } from '@conclave/member';
-import { standardError } from '@conclave/output-file';
 import { type Logger, type LoggerOptions, pino } from 'pino';
 import type { MemberOptions } from '../config/options.ts';
+import { standardError } from './line-writer.ts';
 import { LogLimit } from './log-limit.ts';
 
 /** Creates the member's rate-limited logger. Never log stored values or secrets with it. */

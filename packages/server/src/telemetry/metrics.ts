@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Histogram, Member } from '@conclave/member';
-import { standardError } from '@conclave/output-file';
 import { collectDefaultMetrics, type Metric, Registry } from 'prom-client';
 import { bounds } from '../bounds.ts';
 import { version } from './host-process.ts';
+import { standardError } from './line-writer.ts';
 
 interface Sample {
   readonly labels: Readonly<Record<string, string | number>>;

@@ -1,6 +1,6 @@
 import { open, readdir, realpath, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { resolveDestination } from '@conclave/output-file';
+import { resolveDestination } from '@conclave/trust/files';
 import { isErrno, StorageError } from '../storage-error.ts';
 
 /** Owner only. LevelDB may create world-readable files, so the directory has to protect them. */

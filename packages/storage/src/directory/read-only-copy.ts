@@ -5,7 +5,7 @@ import { constants } from 'node:fs';
 import { access, copyFile, mkdir, readdir, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
-import { resolveDestination, temporaryPath } from '@conclave/output-file';
+import { resolveDestination, temporaryPath } from '@conclave/trust/files';
 import { assertUnlocked } from '../leveldb/open-level.ts';
 import { isErrno, StorageError } from '../storage-error.ts';
 import { directoryMode, exists, lockDirectory } from './file-system.ts';

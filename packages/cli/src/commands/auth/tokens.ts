@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { type CreateTokenOptions, createToken, getAccessRules, revokeToken } from '@conclave/client/admin';
-import { type OutputFile, openOutputFile } from '@conclave/output-file';
+import { type OutputFile, openOutputFile } from '@conclave/trust/files';
 import { type ClientFlags, type Connection, clientFlags, reason, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { type FlagTable, integer, repeatable, text, toggle, withDefault } from '../../command-line/flag.ts';

@@ -64,7 +64,7 @@ test("root's links are followed in a user namespace, where root has no user ID",
   const namespace = ['--reuid', `${other}`, 'unshare', '--map-current-user'];
   if (spawnSync('setpriv', [...namespace, 'true']).status !== 0) return context.skip('needs user namespaces');
   // The other user may not be able to read the repository.
-  const module = await readFile(join(import.meta.dirname, '../dist/destination.js'), 'utf8');
+  const module = await readFile(join(import.meta.dirname, '../../dist/files/destination.js'), 'utf8');
   const input = `${module}\nconsole.log((await resolveDestination('/dev/stdout')).descriptor);`;
   const node = [process.execPath, '--input-type=module'];
   assert.equal(execFileSync('setpriv', [...namespace, ...node], { input, cwd: '/', encoding: 'utf8' }), '1\n');

@@ -1,5 +1,5 @@
 import { writeSync } from 'node:fs';
-import { writeAll } from './output-file.ts';
+import { writeAll } from '@conclave/trust/files';
 
 const maxQueuedBytes = 1_048_576;
 
