@@ -15,9 +15,9 @@ export type { SnapshotHead } from './snapshot/chunk.ts';
 export {
   openSnapshotFile,
   type SnapshotFile,
+  type SnapshotSink,
   type SnapshotSummary,
-  type WrittenSnapshot,
-  writeSnapshotFile,
+  writeSnapshot,
 } from './snapshot/snapshot-file.ts';
 export {
   type Checkpoint,

@@ -12,10 +12,11 @@ import {
   type Identity,
   openStorage,
   readIdentity,
+  type SnapshotSink,
+  type SnapshotSummary,
   type Storage,
   StorageError,
-  type WrittenSnapshot,
-  writeSnapshotFile,
+  writeSnapshot,
 } from '@conclave/storage';
 import type { OnProgress } from './progress.ts';
 
@@ -67,7 +68,7 @@ export async function verifyData(directory: string, onProgress?: OnProgress): Pr
   });
 }
 
-export interface ExportedData extends WrittenSnapshot {
+export interface ExportedData extends SnapshotSummary {
   readonly log: LogExtent;
   readonly contents: StateContents;
   /** Warnings for the operator, for example that the directory is quarantined. */
@@ -81,14 +82,14 @@ export interface ExportOptions {
 }
 
 /**
- * Writes a snapshot file from the last checkpoint plus the log, for recovery when the cluster is lost.
+ * Writes a snapshot of the last checkpoint plus the log, for recovery when the cluster is lost.
  *
  * Entries after the stored commit index are included by default, because they may have been acknowledged to clients
  * (docs/operations/disaster.md). A quarantined directory is exported with a note.
  */
 export async function exportData(
   directory: string,
-  file: string,
+  sink: SnapshotSink,
   { committedOnly = false, onProgress }: ExportOptions = {},
 ): Promise<ExportedData> {
   return withStorageCopy(directory, { allowQuarantined: true }, onProgress, async (storage) => {
@@ -98,7 +99,7 @@ export async function exportData(
     await writeState(state, machine, configuration);
     const exported = await snapshots.export();
     try {
-      const summary = await writeSnapshotFile(file, exported.chunks(), (done, total) =>
+      const summary = await writeSnapshot(sink, exported.chunks(), (done, total) =>
         onProgress?.({ phase: 'writing', done, total, unit: 'bytes' }),
       );
       return { ...summary, log: extentOf(storage), contents: contentsOf(machine), notes };

@@ -1,6 +1,5 @@
 // A snapshot file is the concatenation of a stream's chunks. It is read and written one chunk at a time.
 import { type FileHandle, open } from 'node:fs/promises';
-import { type OutputFile, openOutputFile } from '@conclave/trust/files';
 import { crc32 } from '@node-rs/crc32';
 import { maxSnapshotChunkBytes } from '../bounds.ts';
 import type { StateRecord } from '../storage.ts';
@@ -11,9 +10,8 @@ import { ChunkDecoder } from './chunk-decoder.ts';
 /** Offset of the payload length in a chunk header. */
 const lengthOffset = 10;
 
-export interface WrittenSnapshot extends SnapshotSummary {
-  /** Whether the file can be read back. `false` for a pipe or a device. */
-  readonly isPlainFile: boolean;
+export interface SnapshotSink {
+  write(chunk: Uint8Array): Promise<void>;
 }
 
 export interface SnapshotSummary extends SnapshotTrailer {
@@ -23,30 +21,25 @@ export interface SnapshotSummary extends SnapshotTrailer {
 }
 
 /**
- * Writes a snapshot to a path that a user has named. A plain file is replaced only when the whole snapshot is durable.
- * Rejects with `bad-snapshot` if the stream is corrupt or ends too early, and with the stream's own error if that
- * fails. `onWritten` receives the bytes written and the expected total.
+ * Checks a snapshot stream while writing it to `sink`. Rejects with `bad-snapshot` if the stream is corrupt or ends too
+ * early, and passes on the errors of the stream and the sink. `onWritten` receives the bytes written and the expected
+ * total.
  */
-export async function writeSnapshotFile(
-  path: string,
+export async function writeSnapshot(
+  sink: SnapshotSink,
   chunks: AsyncIterable<Uint8Array>,
   onWritten?: (bytes: number, estimatedTotal: number) => void,
-): Promise<WrittenSnapshot> {
-  const throwWriteError = (error: unknown): never => {
-    throw fileError('write', path, error);
-  };
-  await using file: OutputFile = await openOutputFile(path).catch(throwWriteError);
+): Promise<SnapshotSummary> {
   const decoder = new ChunkDecoder(null, crc32);
   let fileBytes = 0;
   for await (const chunk of chunks) {
     withSnapshotError(() => decoder.take(chunk), 'The stream');
-    await file.write(chunk).catch(throwWriteError);
+    await sink.write(chunk);
     fileBytes += chunk.length;
     onWritten?.(fileBytes, decoder.head?.bytes ?? 0);
   }
   const head = withSnapshotError(() => decoder.complete, 'The stream');
-  await file.commit().catch(throwWriteError);
-  return { head, ...decoder.counts, chunks: decoder.next, fileBytes, isPlainFile: file.isPlainFile };
+  return { head, ...decoder.counts, chunks: decoder.next, fileBytes };
 }
 
 function withSnapshotError<T>(read: () => T, source: string): T {
@@ -76,7 +69,7 @@ export async function openSnapshotFile(path: string): Promise<SnapshotFile> {
   const reader = new Reader(
     path,
     await open(path, 'r').catch((error: unknown) => {
-      throw fileError('read', path, error);
+      throw readError(path, error);
     }),
   );
   try {
@@ -158,12 +151,12 @@ class Reader implements SnapshotFile {
 
 /** In a file, a bad chunk cannot be requested again, so the whole snapshot is bad. */
 function toSnapshotError(error: unknown, source: string): Error {
-  if (!(error instanceof StorageError)) return fileError('read', source, error);
+  if (!(error instanceof StorageError)) return readError(source, error);
   if (error.code !== 'bad-chunk') return error;
   return new StorageError('bad-snapshot', `${source} is not a valid snapshot. ${error.found}`, { cause: error });
 }
 
 /** Returns a plain Error, because the advice in a StorageError applies to data directories. */
-function fileError(action: 'read' | 'write', path: string, cause: unknown): Error {
-  return new Error(`cannot ${action} ${path}: ${causeMessage(cause)}`, { cause });
+function readError(path: string, cause: unknown): Error {
+  return new Error(`cannot read ${path}: ${causeMessage(cause)}`, { cause });
 }
