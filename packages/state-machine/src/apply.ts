@@ -15,7 +15,7 @@ import { auditedAction, recordAction } from './access/audit.ts';
 import { checkOwner, checkRevocation, principalOf } from './access/checks.ts';
 import { rulesSet } from './access/rules-set.ts';
 import { ApplyContext, type DeadlineChange, type Notification } from './apply-context.ts';
-import { keysCountedPerCommand, unknownFlow } from './bounds.ts';
+import { keysCountedPerCommand, maxEvictionsPerEntry, unknownFlow } from './bounds.ts';
 import { DamagedStateError, invariant, type Response, toErrorResponse, UnknownCommandError } from './errors.ts';
 import { compact } from './keys/compaction.ts';
 import { LazyEvents } from './keys/events.ts';
@@ -69,7 +69,7 @@ export function applyCommand(state: State, entry: CommandEntry, command: Command
   const { counters } = state;
   // A new leader's clock may lag behind its predecessor's, but cluster time must not go backward.
   counters.clusterTimeMs = Math.max(counters.clusterTimeMs, entry.payload.clusterTimeMs);
-  if (command === entry.payload.commands[0]) evictExpired(state);
+  if (command === entry.payload.commands[0]) evictExpired(state, counters.clusterTimeMs, maxEvictionsPerEntry);
   const { identity, operation } = command;
   let session: SessionLease | null = null;
   let sequence = 0;

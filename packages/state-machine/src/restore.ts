@@ -6,6 +6,7 @@ import { invariant } from './errors.ts';
 import { RetentionRecord } from './keys/retention.ts';
 import { cancelWaiting, endDelay, grantWaiting, locksOf } from './locks/grant.ts';
 import { ClusterRecord } from './members.ts';
+import { evictExpired } from './sessions/idempotency-keys.ts';
 import { endLease } from './sessions/session-expiry.ts';
 import type { State } from './state.ts';
 
@@ -29,13 +30,7 @@ export function reincarnate(state: State, wallTimeMs: number, incarnation: numbe
     commitRevision(state, context);
   }
   for (const request of state.delayed.values()) endDelay(state, createContext(state, wallTimeMs), request);
-  const endOfTime = Number.POSITIVE_INFINITY;
-  for (
-    let key = state.idempotencyKeys.takeExpired(endOfTime);
-    key !== null;
-    key = state.idempotencyKeys.takeExpired(endOfTime)
-  )
-    state.tracker.markDeleted(key);
+  evictExpired(state, Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY);
   for (const past of state.past.values()) {
     state.past.remove(past);
     state.tracker.markDeleted(past);

@@ -300,10 +300,9 @@ export class StateMachine {
   }
 
   /** Returns whether the hold is active, with this fence or with a later one from an upgrade or downgrade. */
-  isHeld({ fence, sequence, session }: HoldRef): boolean {
-    const lease = this.#state.leases.get(session);
-    const request = isSession(lease) ? lease.session.requests.get(sequence) : undefined;
-    return request !== undefined && !request.isWaiting && request.fence >= fence;
+  isHeld(hold: HoldRef): boolean {
+    const request = findRequest(this.#state, hold);
+    return request !== undefined && !request.isWaiting && request.fence >= hold.fence;
   }
 
   deadlines(): Deadlines {

@@ -12,21 +12,15 @@ const maxCachedRangeEntries = 1_000;
 /** Reads a range at `operation.revision`, by default the current one. Throws FUTURE_REVISION or COMPACTED. */
 export function queryRange(state: State, operation: Range): RangeResult {
   const revision = readableRevision(state, operation);
-  return readRange(state, dropStaleModifiedSince(state, operation), revision, revision, limits.maxRangeBytes, true)
-    .result;
+  const range = dropStaleModifiedSince(state, operation);
+  return readRange(state, range, revision, revision, limits.maxRangeBytes, true).result;
 }
 
 /** Incremental `queryRange`. Entries may be applied between steps, as long as the revision is not compacted. */
 export function* queryRangeInSteps(state: State, operation: Range): Steps<RangeResult> {
   const revision = readableRevision(state, operation);
-  return (yield* readRangeInSteps(
-    state,
-    dropStaleModifiedSince(state, operation),
-    revision,
-    revision,
-    limits.maxRangeBytes,
-    true,
-  )).result;
+  const range = dropStaleModifiedSince(state, operation);
+  return (yield* readRangeInSteps(state, range, revision, revision, limits.maxRangeBytes, true)).result;
 }
 
 function readableRevision(state: State, { range, revision }: Range): Revision {

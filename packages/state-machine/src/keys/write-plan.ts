@@ -52,7 +52,8 @@ export class WritePlan {
     const { key, lease, returnPrevious, value } = operation;
     const current = keys.get(key);
     const previousBytes = current === null ? 0 : keys.valueBytes(current);
-    this.#addChange(eventBytes(key.length, value.length, previousBytes));
+    this.#addChanges(1);
+    this.#addEventBytes(eventBytes(key.length, value.length, previousBytes));
     if (returnPrevious && current !== null) this.#addPrevious(key.length, previousBytes);
     if (lease !== null) this.#attach(operation, lease, current);
     this.#writes?.push(keyGrowth(keys, toLatin1(key), current, value));
@@ -85,11 +86,6 @@ export class WritePlan {
   /** Call this after the last write, because a later delete can make room for an earlier put. */
   checkQuotas(): void {
     if (this.#writes !== null) this.#state.prefixQuotas.check(this.#writes);
-  }
-
-  #addChange(bytes: number): void {
-    this.#addChanges(1);
-    this.#addEventBytes(bytes);
   }
 
   #addChanges(changes: number): void {

@@ -198,7 +198,7 @@ export function requestName(session: LeaseId, sequence: number): string {
   return `${session}:${sequence}`;
 }
 
-const kindPrefixes: Readonly<Record<LockKind, string>> = { lock: 'l', election: 'e', semaphore: 's' };
+export const kindPrefixes: Readonly<Record<LockKind, string>> = { lock: 'l', election: 'e', semaphore: 's' };
 
 export function lockKey(name: LockName): string {
   return kindPrefixes[name.kind] + toLatin1(name.name);
@@ -210,10 +210,6 @@ export function parseLockKey(key: string): LockName | null {
     if (key.startsWith(kindPrefixes[kind])) return { kind, name: fromLatin1(key.slice(1)) };
   }
   return null;
-}
-
-export function kindPrefix(kind: LockKind): string {
-  return kindPrefixes[kind];
 }
 
 export function publishedKey(name: LockName): string {

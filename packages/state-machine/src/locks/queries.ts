@@ -18,7 +18,7 @@ import {
 import { toLatin1 } from '../encoding/key-bytes.ts';
 import { isSession } from '../sessions/lease.ts';
 import type { State } from '../state.ts';
-import { byGrantOrder, inGrantOrder, kindPrefix, type Lock, type LockRequest, lockKey } from './lock.ts';
+import { byGrantOrder, inGrantOrder, kindPrefixes, type Lock, type LockRequest, lockKey } from './lock.ts';
 
 export function queryLock(state: State, { name }: LockQuery): LockQueryResult {
   const key = lockKey(name);
@@ -46,7 +46,7 @@ export function queryLockRequest(state: State, query: LockRequestQuery): LockReq
 
 export function listLocks(state: State, { kind, after, limit }: LockList): LockListResult {
   const max = limit === 0 ? limits.maxListEntries : Math.min(limit, limits.maxListEntries);
-  const prefix = kindPrefix(kind);
+  const prefix = kindPrefixes[kind];
   const locks: LockSummary[] = [];
   const start = after === null ? prefix : `${prefix + toLatin1(after)}\u0000`;
   for (const [key, lock] of state.locks.entries(start)) {

@@ -13,7 +13,7 @@ import {
 } from '@conclave/protocol';
 import { principalOf } from '../access/checks.ts';
 import { isHostAdmin } from '../access/host-admin.ts';
-import { checkShare, maxEvictionsPerEntry, unknownFlow } from '../bounds.ts';
+import { checkShare, unknownFlow } from '../bounds.ts';
 import type { ChangeTracker } from '../checkpoint/change-tracker.ts';
 import { defineTable, type StoredRecord, type Table } from '../checkpoint/table.ts';
 import type { Counters } from '../counters.ts';
@@ -201,10 +201,10 @@ export function cacheResponseByKey(
   tracker.markDirty(record);
 }
 
-/** Evicts a bounded number of expired keys. Every entry with commands calls it once, which spreads out the work. */
-export function evictExpired({ counters, idempotencyKeys, tracker }: IdempotencyState): void {
-  for (let left = maxEvictionsPerEntry; left > 0; left--) {
-    const expired = idempotencyKeys.takeExpired(counters.clusterTimeMs);
+/** Evicts up to `maxKeys` expired keys. Every entry with commands calls it once, which spreads out the work. */
+export function evictExpired({ idempotencyKeys, tracker }: IdempotencyState, atMs: number, maxKeys: number): void {
+  for (let left = maxKeys; left > 0; left--) {
+    const expired = idempotencyKeys.takeExpired(atMs);
     if (expired === null) return;
     tracker.markDeleted(expired);
   }
