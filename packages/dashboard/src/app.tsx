@@ -23,7 +23,7 @@ import { LoadPage } from './pages/load/load-page.tsx';
 import { LocksPage } from './pages/locks/locks-page.tsx';
 import { ServicesPage } from './pages/services/services-page.tsx';
 import { type PageName, pages, route } from './router.ts';
-import { ShortcutHelp, useShortcuts } from './shortcuts.tsx';
+import { Shortcuts } from './shortcuts.tsx';
 
 const views: Readonly<Record<PageName, () => JSX.Element>> = {
   cluster: ClusterPage,
@@ -46,7 +46,6 @@ function Dashboard(): JSX.Element {
   const page = route.value.page ?? offeredPages.value[0] ?? 'cluster';
   const main = useRef<HTMLElement>(null);
   const isFirst = useRef(true);
-  useShortcuts();
   useEffect(() => {
     document.title = `${pages[page][1]} · Conclave`;
     // Move focus to the new page for keyboard and screen reader users.
@@ -63,7 +62,7 @@ function Dashboard(): JSX.Element {
         <Page key={page} page={page} />
       </main>
       <Notices />
-      <ShortcutHelp />
+      <Shortcuts />
     </div>
   );
 }

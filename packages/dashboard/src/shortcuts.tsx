@@ -1,14 +1,14 @@
-import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { useEffect, useRef } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
+import { Modal } from './design/dialog.tsx';
 import { offeredPages } from './page-permissions.ts';
 import { navigate, pages } from './router.ts';
 
 const pageKeys = '1234567890';
-const isHelpOpen = signal(false);
 
-/** Installs the global keyboard shortcuts. They are inactive inside form fields and dialogs. */
-export function useShortcuts(): void {
+/** Handles the global keyboard shortcuts and shows their help. They are inactive inside form fields and dialogs. */
+export function Shortcuts(): JSX.Element | null {
+  const [isHelpOpen, setHelpOpen] = useState(false);
   useEffect(() => {
     const handleKeyDown = (event: KeyboardEvent): void => {
       const { altKey, ctrlKey, key, metaKey, target } = event;
@@ -16,7 +16,7 @@ export function useShortcuts(): void {
       if (altKey || ctrlKey || metaKey || isTyping) return;
       const page = offeredPages.value.find((_, index) => pageKeys[index] === key);
       if (page !== undefined) navigate(page);
-      else if (key === '?') isHelpOpen.value = true;
+      else if (key === '?') setHelpOpen(true);
       else if (key === '/') document.querySelector<HTMLInputElement>('input[type="search"]')?.focus();
       else return;
       event.preventDefault();
@@ -24,36 +24,22 @@ export function useShortcuts(): void {
     addEventListener('keydown', handleKeyDown);
     return () => removeEventListener('keydown', handleKeyDown);
   }, []);
-}
-
-export function ShortcutHelp(): JSX.Element | null {
-  const element = useRef<HTMLDialogElement>(null);
-  const isOpen = isHelpOpen.value;
-  useEffect(() => {
-    if (isOpen) element.current?.showModal();
-  }, [isOpen]);
-  if (!isOpen) return null;
-  const close = (): void => {
-    isHelpOpen.value = false;
-  };
+  if (!isHelpOpen) return null;
   return (
-    <dialog ref={element} aria-label="Keyboard shortcuts" onClose={close}>
-      <form method="dialog">
-        <h2>Keyboard shortcuts</h2>
-        <dl class="facts">
-          {offeredPages.value.map((page, index) => [
-            <dt key={page}>{pageKeys[index]}</dt>,
-            <dd key={`${page}.`}>{pages[page][1]}</dd>,
-          ])}
-          <dt>/</dt>
-          <dd>Search on this page</dd>
-          <dt>?</dt>
-          <dd>Show shortcuts</dd>
-        </dl>
-        <div class="dialog-buttons">
-          <button class="button">Close</button>
-        </div>
-      </form>
-    </dialog>
+    <Modal title="Keyboard shortcuts" onClose={() => setHelpOpen(false)}>
+      <dl class="facts">
+        {offeredPages.value.map((page, index) => [
+          <dt key={page}>{pageKeys[index]}</dt>,
+          <dd key={`${page}.`}>{pages[page][1]}</dd>,
+        ])}
+        <dt>/</dt>
+        <dd>Search on this page</dd>
+        <dt>?</dt>
+        <dd>Show shortcuts</dd>
+      </dl>
+      <div class="dialog-buttons">
+        <button class="button">Close</button>
+      </div>
+    </Modal>
   );
 }

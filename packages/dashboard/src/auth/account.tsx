@@ -12,10 +12,6 @@ import { SignInDialog } from './sign-in.tsx';
 import { switchToken, token } from './token.ts';
 import { user } from './user.ts';
 
-interface Closable {
-  readonly onClose: () => void;
-}
-
 /** Shows who the user is. Signing out works even while no member is reachable. */
 export function AccountButton(): JSX.Element {
   const [isOpen, setOpen] = useState(false);
@@ -58,7 +54,7 @@ function Account({ identity }: { readonly identity: AccessInfo }): JSX.Element {
   );
 }
 
-function Anonymous({ onClose }: Closable): JSX.Element {
+function Anonymous({ onClose }: { readonly onClose: () => void }): JSX.Element {
   const [name, setName] = useState(author);
   const [isSigningIn, setSigningIn] = useState(false);
   if (isSigningIn) return <SignInDialog onClose={onClose} />;

@@ -4,8 +4,8 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { firstEndpoint } from '../cluster/connection.ts';
 import { Field } from '../design/controls.tsx';
 import { Dialog } from '../design/dialog.tsx';
-import { Callout } from '../design/feedback.tsx';
-import { formatError } from '../design/format.ts';
+import { Callout, Failure } from '../design/feedback.tsx';
+import { useSubmit } from '../design/use-submit.ts';
 import { switchToken, token } from './token.ts';
 
 /** Tries the token before it is stored, so that a typo gets an error next to the field. */
@@ -24,31 +24,20 @@ async function signIn(text: string): Promise<void> {
 /** Replaces the dashboard while the cluster requires a token that this tab does not have. */
 export function SignInPage(): JSX.Element {
   const [text, setText] = useState('');
-  const [isBusy, setBusy] = useState(false);
-  const [problem, setProblem] = useState<string | null>(null);
+  const { error, isBusy, submit } = useSubmit(async () => signIn(text));
   useEffect(() => {
     document.title = 'Sign in · Conclave';
   }, []);
-  const submit = async (event: Event): Promise<void> => {
-    event.preventDefault();
-    setBusy(true);
-    try {
-      await signIn(text);
-    } catch (error) {
-      setProblem(formatError(error));
-      setBusy(false);
-    }
-  };
   return (
     <main class="sign-in">
       <img src="./icon.svg" alt="" />
       <h1>Sign in to Conclave</h1>
-      <form class="panel stack" onSubmit={(event) => void submit(event)}>
-        {token === null || problem !== null ? null : (
+      <form class="panel stack" onSubmit={submit}>
+        {token === null || error !== null ? null : (
           <Callout tone="warn">You were signed out because your token has expired or your access was revoked.</Callout>
         )}
         <TokenField value={text} onInput={setText} />
-        {problem === null ? null : <Callout tone="bad">{problem}</Callout>}
+        <Failure error={error} />
         <button class="button primary" disabled={isBusy || !isSecureContext}>
           {isBusy ? 'Signing in…' : 'Sign in'}
         </button>

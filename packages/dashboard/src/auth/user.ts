@@ -1,7 +1,7 @@
 import { type AccessInfo, whoami } from '@conclave/client/admin';
 import { computed, type ReadonlySignal, signal } from '@preact/signals';
 import { client } from '../cluster/connection.ts';
-import { tick } from '../cluster/polling.ts';
+import { skipWhileRunning, tick } from '../cluster/polling.ts';
 import { type Abilities, toAbilities } from './abilities.ts';
 import { forgetToken } from './token.ts';
 
@@ -25,18 +25,13 @@ client.on('unauthenticated', () => {
   void client.close();
 });
 
-let isInFlight = false;
-
-async function refreshUser(): Promise<void> {
-  if (isInFlight) return;
-  isInFlight = true;
+const refreshUser = skipWhileRunning(async () => {
   try {
     const next = await whoami(client);
     if (JSON.stringify(next) !== JSON.stringify(current.peek())) current.value = next;
   } catch {
     // Keep the last result. The outage banner reports a lost connection.
   }
-  isInFlight = false;
-}
+});
 
-tick.subscribe(() => void refreshUser());
+tick.subscribe(refreshUser);

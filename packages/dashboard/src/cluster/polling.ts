@@ -21,6 +21,18 @@ export function refreshNow(): void {
   count.value++;
 }
 
+/** Wraps `work` so that a call does nothing while an earlier one is still running. `work` must not reject. */
+export function skipWhileRunning(work: () => Promise<void>): () => void {
+  let isRunning = false;
+  return () => {
+    if (isRunning) return;
+    isRunning = true;
+    void work().finally(() => {
+      isRunning = false;
+    });
+  };
+}
+
 export interface QueryResult<T> {
   /** The latest result for the current query key, or `undefined` while loading. */
   readonly value: T | undefined;
@@ -40,10 +52,8 @@ export function useQuery<T>(queryKey: string, fetchValue: (signal: AbortSignal) 
   });
   useEffect(() => {
     const abort = new AbortController();
-    let isInFlight = false;
     const refresh = async (): Promise<void> => {
-      if (isInFlight || document.hidden) return;
-      isInFlight = true;
+      if (document.hidden) return;
       try {
         const value = await fetchValue(abort.signal);
         if (!abort.signal.aborted) setResult({ value, error: null, queryKey });
@@ -52,9 +62,8 @@ export function useQuery<T>(queryKey: string, fetchValue: (signal: AbortSignal) 
           setResult((last) => ({ value: last.queryKey === queryKey ? last.value : undefined, error, queryKey }));
         }
       }
-      isInFlight = false;
     };
-    const stop = tick.subscribe(() => void refresh());
+    const stop = tick.subscribe(skipWhileRunning(refresh));
     return () => {
       stop();
       abort.abort();
@@ -82,17 +91,18 @@ const initialState = { found: [], scanned: 0, isDone: false, error: null } as co
 
 /**
  * Filters a full listing in the browser, and repeats the scan to stay current. `queryKey` must change whenever an input
- * of the callbacks does. `null` disables the scan.
+ * of the callbacks does. `null` disables the scan. With `once`, the scan is not repeated.
  */
 export function useScan<T>(
   queryKey: string | null,
-  listAll: () => AsyncIterable<T>,
+  listAll: (signal: AbortSignal) => AsyncIterable<T>,
   predicate: (item: T) => boolean,
+  { once = false }: { readonly once?: boolean } = {},
 ): Scan<T> {
   const [scan, setScan] = useState<Scan<T> & { readonly queryKey: string | null }>({ ...initialState, queryKey });
   useEffect(() => {
     if (queryKey === null) return undefined;
-    let isDisposed = false;
+    const abort = new AbortController();
     let isFirst = true;
     let previousDurationMs = periodMs;
     let dueMs = Number.POSITIVE_INFINITY;
@@ -103,16 +113,16 @@ export function useScan<T>(
       let scanned = 0;
       const show = (isDone: boolean): void => setScan({ queryKey, found: [...found], scanned, isDone, error: null });
       try {
-        for await (const item of listAll()) {
-          if (isDisposed) return;
+        for await (const item of listAll(abort.signal)) {
+          if (abort.signal.aborted) return;
           if (predicate(item)) found.push(item);
           if (++scanned % progressInterval === 0 && isFirst) show(false);
           if (found.length === maxMatches) break;
         }
-        if (!isDisposed) show(true);
+        if (!abort.signal.aborted) show(true);
         isFirst = false;
       } catch (error) {
-        if (!isDisposed)
+        if (!abort.signal.aborted)
           setScan((last) => ({ ...(last.queryKey === queryKey ? last : initialState), queryKey, error }));
       }
       // A single slow pass usually means an outage rather than a long listing, and should not delay the next one.
@@ -122,10 +132,10 @@ export function useScan<T>(
     };
     const timer = setTimeout(() => void runScan(), debounceMs);
     const stop = tick.subscribe(() => {
-      if (performance.now() >= dueMs && !document.hidden) void runScan();
+      if (!once && performance.now() >= dueMs && !document.hidden) void runScan();
     });
     return () => {
-      isDisposed = true;
+      abort.abort();
       clearTimeout(timer);
       stop();
     };

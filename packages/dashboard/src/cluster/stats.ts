@@ -3,9 +3,8 @@ import { effect, type ReadonlySignal, signal } from '@preact/signals';
 import { may } from '../auth/user.ts';
 import { client } from './connection.ts';
 
-export interface FreshSamples {
+export interface FreshSamples extends Readonly<Record<StatsSpan, readonly MemberSample[]>> {
   readonly member: number;
-  readonly samples: Readonly<Record<StatsSpan, readonly MemberSample[]>>;
 }
 
 const terms = signal<readonly TermRecord[]>([]);
@@ -32,10 +31,7 @@ async function subscribe(stopped: AbortSignal): Promise<void> {
       for await (const update of watchStats(client, { signal: stopped })) {
         terms.value = update.terms;
         alarms.value = update.members.flatMap((member) => member.alarms).toSorted((a, b) => a.sinceMs - b.sinceMs);
-        fresh.value = update.members.map(({ day, hours, member, minutes }) => ({
-          member,
-          samples: { day, hours, minutes },
-        }));
+        fresh.value = update.members;
         latest.value = mergeLatest(latest.value, fresh.value);
       }
     } catch {
@@ -52,8 +48,8 @@ function mergeLatest(
   update: readonly FreshSamples[],
 ): ReadonlyMap<number, MemberSample> {
   const merged = new Map(before);
-  for (const { member, samples } of update) {
-    const last = samples.minutes.at(-1);
+  for (const { member, minutes } of update) {
+    const last = minutes.at(-1);
     if (last !== undefined) merged.set(member, last);
   }
   const newest = Math.max(...[...merged.values()].map(({ atMs }) => atMs));

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { type ListFrom, PagedList } from './paged-list.ts';
-import { tick } from './polling.ts';
+import { skipWhileRunning, tick } from './polling.ts';
 
 const prefetchRows = 500;
 
@@ -14,42 +14,51 @@ export interface LivePagedList<T> {
   readonly onViewportChange: (first: number, last: number) => void;
 }
 
-const initialState = { rows: undefined, isComplete: false, error: null } as const;
-
 /** Keeps a `PagedList` up to date while the component is mounted. Only the arguments of the first render are used. */
 export function usePagedList<T>(listFrom: ListFrom<T>, order: (a: T, b: T) => number): LivePagedList<T> {
-  const [state, setState] = useState<Omit<LivePagedList<T>, 'onViewportChange'>>(initialState);
+  const [list] = useState(() => new PagedList(listFrom, order));
+  return useLiveList(list, async (first, last) => list.refresh(Math.min(first, list.rows.length), last));
+}
+
+/**
+ * Loads a list ahead of the viewport, and calls `refresh` with the visible rows on every `tick`. Only the arguments of
+ * the first render are used.
+ */
+export function useLiveList<T>(
+  list: Pick<PagedList<T>, 'rows' | 'isComplete' | 'readTo'>,
+  refresh: (first: number, last: number, signal: AbortSignal) => Promise<void>,
+): LivePagedList<T> {
+  const [outcome, setOutcome] = useState<{ readonly error: unknown }>({ error: null });
   const viewport = useRef({ first: 0, last: 0 });
-  const read = useRef<() => void>(() => {});
+  const attempt = async (work: () => Promise<void>): Promise<void> => {
+    try {
+      await work();
+      setOutcome({ error: null });
+    } catch (error) {
+      setOutcome({ error });
+    }
+  };
+  const loadMore = async (): Promise<void> => {
+    const count = viewport.current.last + prefetchRows;
+    if (!list.isComplete && list.rows.length < count) await list.readTo(count);
+  };
   useEffect(() => {
-    let isDisposed = false;
-    const list = new PagedList(listFrom, order);
-    const attempt = async (work: () => Promise<void>): Promise<void> => {
-      try {
-        await work();
-        if (!isDisposed) setState({ rows: list.rows, isComplete: list.isComplete, error: null });
-      } catch (error) {
-        if (!isDisposed) setState((last) => ({ ...last, error }));
-      }
-    };
-    const loadMore = async (): Promise<void> => list.readTo(viewport.current.last + prefetchRows);
-    const refresh = async (): Promise<void> => {
-      const { first, last } = viewport.current;
-      await list.refresh(Math.min(first, list.rows.length), last);
+    const abort = new AbortController();
+    const update = async (): Promise<void> => {
+      await refresh(viewport.current.first, viewport.current.last, abort.signal);
       await loadMore();
     };
-    read.current = () => void attempt(loadMore);
-    const stop = tick.subscribe(() => {
-      if (!document.hidden) void attempt(refresh);
-    });
+    void attempt(loadMore);
+    const stop = tick.subscribe(skipWhileRunning(async () => (document.hidden ? undefined : attempt(update))));
     return () => {
-      isDisposed = true;
       stop();
+      abort.abort();
     };
   }, []);
   const onViewportChange = useRef((first: number, last: number): void => {
     viewport.current = { first, last };
-    read.current();
+    void attempt(loadMore);
   }).current;
-  return { ...state, onViewportChange };
+  const { isComplete, rows } = list;
+  return { ...outcome, rows: rows.length > 0 || isComplete ? rows : undefined, isComplete, onViewportChange };
 }

@@ -4,7 +4,7 @@ import { Icon } from './icon.tsx';
 
 export interface FieldProps {
   readonly label: string;
-  readonly hint?: string;
+  readonly hint?: string | undefined;
   /** Set for a group of controls that have their own labels. */
   readonly isGroup?: boolean;
   readonly children: ComponentChildren;
@@ -34,7 +34,7 @@ export interface TextFieldProps {
 
 export function TextField({ hint, label, onInput, ...input }: TextFieldProps): JSX.Element {
   return (
-    <Field label={label} {...(hint === undefined ? {} : { hint })}>
+    <Field label={label} hint={hint}>
       <input class="input" {...input} onInput={({ currentTarget }) => onInput(currentTarget.value)} />
     </Field>
   );
@@ -42,6 +42,36 @@ export function TextField({ hint, label, onInput, ...input }: TextFieldProps): J
 
 export function ReasonField({ onInput, value }: Pick<TextFieldProps, 'value' | 'onInput'>): JSX.Element {
   return <TextField label="Reason" hint="Recorded with the change." value={value} maxLength={400} onInput={onInput} />;
+}
+
+/** Converts the text of a `ReasonField` to the options of a write. */
+export function toReasonOption(text: string): { readonly reason?: string } {
+  return text.trim() === '' ? {} : { reason: text.trim() };
+}
+
+export interface SearchBoxProps {
+  readonly label: string;
+  readonly placeholder?: string;
+  readonly class?: string;
+  /** Receives the text without surrounding spaces. */
+  readonly onSearch: (text: string) => void;
+}
+
+export function SearchBox({
+  class: className = '',
+  label,
+  onSearch,
+  placeholder = label,
+}: SearchBoxProps): JSX.Element {
+  return (
+    <input
+      class={`input ${className}`}
+      type="search"
+      placeholder={placeholder}
+      aria-label={label}
+      onInput={({ currentTarget }) => onSearch(currentTarget.value.trim())}
+    />
+  );
 }
 
 export interface SegmentsProps<T extends string> {
@@ -77,6 +107,15 @@ export function RowAction({ onClick, subject, text }: RowActionProps): JSX.Eleme
     <button type="button" class="button quiet" aria-label={`${text}: ${subject}`} onClick={onClick}>
       {text}
     </button>
+  );
+}
+
+/** Leaves a detail panel on a narrow screen, where the panel replaces the list. */
+export function BackLink({ href }: { readonly href: string }): JSX.Element {
+  return (
+    <a class="button quiet icon-only back" href={href} aria-label="Back to the list">
+      <Icon name="back" />
+    </a>
   );
 }
 

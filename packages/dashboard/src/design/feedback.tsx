@@ -1,5 +1,6 @@
 import { signal } from '@preact/signals';
 import type { ComponentChildren, JSX } from 'preact';
+import { formatError } from './format.ts';
 import { Icon, type IconName } from './icon.tsx';
 
 export type Tone = 'good' | 'warn' | 'bad' | 'plain';
@@ -20,6 +21,11 @@ export function Callout({
       <div>{children}</div>
     </div>
   );
+}
+
+/** Shows an error, or nothing if it is `null`. */
+export function Failure({ error }: { readonly error: unknown }): JSX.Element | null {
+  return error === null ? null : <Callout tone="bad">{formatError(error)}</Callout>;
 }
 
 /** Placeholder for a list that is empty or still loading. */

@@ -46,19 +46,19 @@ function moveFocus(event: KeyboardEvent): void {
   link.focus();
 }
 
-export interface VirtualListProps {
+export interface VirtualListProps<T> {
   readonly label: string;
-  readonly count: number;
+  readonly items: readonly T[];
   readonly rowHeight: number;
-  readonly row: (index: number) => JSX.Element;
-  readonly onViewportChange?: OnViewportChange;
+  readonly row: (item: T, index: number) => JSX.Element;
+  readonly onViewportChange: OnViewportChange | undefined;
 }
 
 /** A list that renders only its visible rows. */
-export function VirtualList({ count, label, onViewportChange, row, rowHeight }: VirtualListProps): JSX.Element {
+export function VirtualList<T>({ items, label, onViewportChange, row, rowHeight }: VirtualListProps<T>): JSX.Element {
+  const count = items.length;
   const { element, first, last, measure } = useViewport(count, rowHeight, onViewportChange);
-  const rows = [];
-  for (let index = first; index <= last; index++) rows.push(row(index));
+  const rows = items.slice(first, last + 1).map((item, offset) => row(item, first + offset));
   return (
     <div
       ref={element}
@@ -83,13 +83,13 @@ export interface Column {
   readonly class?: string;
 }
 
-export interface VirtualTableProps {
+export interface VirtualTableProps<T> {
   readonly label: string;
   readonly columns: readonly Column[];
-  readonly count: number;
+  readonly items: readonly T[];
   /** Renders a `tr` with `aria-rowindex={index + 2}`. ARIA counts from 1 and includes the header. */
-  readonly row: (index: number) => JSX.Element;
-  readonly onViewportChange?: OnViewportChange;
+  readonly row: (item: T, index: number) => JSX.Element;
+  readonly onViewportChange: OnViewportChange | undefined;
 }
 
 /** These heights must match components.css. */
@@ -97,10 +97,10 @@ const rowHeight = 33;
 const headerHeight = 30;
 
 /** A table that renders only its visible rows. */
-export function VirtualTable({ columns, count, label, onViewportChange, row }: VirtualTableProps): JSX.Element {
+export function VirtualTable<T>({ columns, items, label, onViewportChange, row }: VirtualTableProps<T>): JSX.Element {
+  const count = items.length;
   const { element, first, last, measure } = useViewport(count, rowHeight, onViewportChange);
-  const rows = [];
-  for (let index = first; index <= last; index++) rows.push(row(index));
+  const rows = items.slice(first, last + 1).map((item, offset) => row(item, first + offset));
   const height = headerHeight + count * rowHeight;
   return (
     <div

@@ -5,8 +5,7 @@ import { user } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import { type QueryResult, useQuery } from '../../cluster/polling.ts';
 import { Segments } from '../../design/controls.tsx';
-import { Callout, Empty } from '../../design/feedback.tsx';
-import { formatError } from '../../design/format.ts';
+import { Callout, Empty, Failure } from '../../design/feedback.tsx';
 import { navigate, route } from '../../router.ts';
 import { AuditTrail } from './audit-trail.tsx';
 import { Issuers } from './issuers.tsx';
@@ -42,7 +41,7 @@ export function AccessPage(): JSX.Element {
           Once every client has a token, run <code>conclave auth {mode === 'observe' ? 'enforce' : 'observe'}</code>.
         </Callout>
       )}
-      {error === null ? null : <Callout tone="bad">{formatError(error)}</Callout>}
+      <Failure error={error} />
       {rules === undefined ? <Empty title="Loading…" /> : <View rules={rules} />}
     </>
   );

@@ -3,8 +3,8 @@ import type { JSX } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import { client } from '../../cluster/connection.ts';
 import { useQuery } from '../../cluster/polling.ts';
-import { Callout, Empty } from '../../design/feedback.tsx';
-import { formatError } from '../../design/format.ts';
+import { SearchBox } from '../../design/controls.tsx';
+import { Empty, Failure } from '../../design/feedback.tsx';
 import { DateTime } from '../../design/time.tsx';
 
 const maxRecords = 500;
@@ -26,16 +26,13 @@ export function AuditTrail(): JSX.Element {
   return (
     <section class="panel" aria-label="Audit trail">
       <header>
-        <input
-          class="input"
-          type="search"
+        <SearchBox
+          label="Filter the audit trail"
           placeholder="Filter by principal, action or reason"
-          aria-label="Filter the audit trail"
-          value={searchText}
-          onInput={({ currentTarget }) => setSearchText(currentTarget.value)}
+          onSearch={setSearchText}
         />
       </header>
-      {error === null ? null : <Callout tone="bad">{formatError(error)}</Callout>}
+      <Failure error={error} />
       {shown.length === 0 ? (
         <Empty title={records === undefined ? 'Loading…' : 'No actions to show'} />
       ) : (

@@ -11,12 +11,12 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { RoleList } from '../../auth/rule-lists.tsx';
 import { user } from '../../auth/user.ts';
+import { ChangeDialog } from '../../change-dialog.tsx';
 import { client } from '../../cluster/connection.ts';
 import { refreshNow } from '../../cluster/polling.ts';
 import { Field, Segments, TextField } from '../../design/controls.tsx';
 import { Dialog, SecretDialog } from '../../design/dialog.tsx';
 import { Callout } from '../../design/feedback.tsx';
-import { RuleDialog } from './rule-dialog.tsx';
 
 export type Token = AccessRules['tokens'][number];
 export type PrincipalAction = 'Edit roles' | 'Block' | 'Unblock' | 'Delete';
@@ -43,19 +43,19 @@ export function PrincipalDialog({ action, name, onClose, rules }: PrincipalDialo
   const [roles, setRoles] = useState(rules.principals.find((principal) => principal.name === name)?.roles ?? []);
   if (action === 'Edit roles') {
     return (
-      <RuleDialog
+      <ChangeDialog
         title={`Edit the roles of ${name}`}
         action="Save"
         onClose={onClose}
         change={async (options) => setPrincipal(client, name, roles, options)}
       >
         <RolePicker rules={rules} value={roles} onChange={setRoles} />
-      </RuleDialog>
+      </ChangeDialog>
     );
   }
   const [perform, consequence] = confirmations[action];
   return (
-    <RuleDialog
+    <ChangeDialog
       title={`${action} ${name}?`}
       action={action}
       danger={action !== 'Unblock'}
@@ -63,14 +63,14 @@ export function PrincipalDialog({ action, name, onClose, rules }: PrincipalDialo
       change={async (options) => perform(client, name, options)}
     >
       <p>{consequence}</p>
-    </RuleDialog>
+    </ChangeDialog>
   );
 }
 
 export function RevokeToken({ onClose, token }: { readonly token: Token; readonly onClose: () => void }): JSX.Element {
   const { id, principal } = token;
   return (
-    <RuleDialog
+    <ChangeDialog
       title={`Revoke token ${id} of ${principal}?`}
       action="Revoke"
       danger
@@ -79,7 +79,7 @@ export function RevokeToken({ onClose, token }: { readonly token: Token; readonl
     >
       <p>This cannot be undone. {disconnects}</p>
       {id === user.value?.tokenId ? <Callout tone="warn">You are signed in with this token.</Callout> : null}
-    </RuleDialog>
+    </ChangeDialog>
   );
 }
 

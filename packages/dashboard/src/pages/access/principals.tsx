@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { RoleList } from '../../auth/rule-lists.tsx';
 import { user } from '../../auth/user.ts';
-import { RowAction } from '../../design/controls.tsx';
+import { RowAction, SearchBox } from '../../design/controls.tsx';
 import { Empty } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
@@ -28,13 +28,11 @@ export function Principals({ rules }: { readonly rules: AccessRules }): JSX.Elem
   return (
     <section class="panel" aria-label="Principals">
       <header class="toolbar">
-        <input
-          class="input grow"
-          type="search"
+        <SearchBox
+          class="grow"
+          label="Search principals"
           placeholder="Search by name, role or token"
-          aria-label="Search principals"
-          value={searchText}
-          onInput={({ currentTarget }) => setSearchText(currentTarget.value)}
+          onSearch={setSearchText}
         />
         <button type="button" class="button" onClick={() => setAdding(true)}>
           <Icon name="add" />

@@ -1,12 +1,13 @@
+import type { WriteOptions } from '@conclave/client';
 import { type AccessRules, deleteRole, setRole } from '@conclave/client/admin';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { GrantList } from '../../auth/rule-lists.tsx';
+import { ChangeDialog } from '../../change-dialog.tsx';
 import { client } from '../../cluster/connection.ts';
 import { Field, RowAction, TextField } from '../../design/controls.tsx';
 import { formatCount } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
-import { RuleDialog, type RuleDialogProps } from './rule-dialog.tsx';
 
 type Role = AccessRules['roles'][number];
 
@@ -60,7 +61,7 @@ function RoleRow({ role, rules }: { readonly role: Role; readonly rules: AccessR
       <GrantList grants={grants} />
       {action === 'edit' ? <RoleEditor existing={role} rules={rules} onClose={close} /> : null}
       {action === 'delete' ? (
-        <RuleDialog
+        <ChangeDialog
           title={`Delete role ${name}?`}
           action="Delete"
           danger
@@ -68,7 +69,7 @@ function RoleRow({ role, rules }: { readonly role: Role; readonly rules: AccessR
           change={async (options) => deleteRole(client, name, options)}
         >
           <p>No principal or issuer uses this role.</p>
-        </RuleDialog>
+        </ChangeDialog>
       ) : null}
     </li>
   );
@@ -85,20 +86,16 @@ function RoleEditor({ existing, onClose, rules }: RoleEditorProps): JSX.Element 
   const [original] = useState(existing?.grants.join('\n'));
   const [name, setName] = useState(existing?.name ?? '');
   const [text, setText] = useState(original ?? '');
-  const save: RuleDialogProps['change'] = async (options) => {
+  const save = async (options: WriteOptions): Promise<void> => {
     if (rules.roles.find((other) => other.name === name)?.grants.join('\n') !== original) {
       throw new Error(`Role ${name} ${existing === null ? 'already exists' : 'was changed while you were editing'}.`);
     }
     const lines = text.split('\n').map((line) => line.trim());
-    await setRole(
-      client,
-      name,
-      lines.filter((line) => line !== ''),
-      options,
-    );
+    const grants = lines.filter((line) => line !== '');
+    await setRole(client, name, grants, options);
   };
   return (
-    <RuleDialog
+    <ChangeDialog
       title={existing === null ? 'New role' : `Edit role ${name}`}
       action="Save"
       onClose={onClose}
@@ -116,6 +113,6 @@ function RoleEditor({ existing, onClose, rules }: RoleEditorProps): JSX.Element 
           onInput={({ currentTarget }) => setText(currentTarget.value)}
         />
       </Field>
-    </RuleDialog>
+    </ChangeDialog>
   );
 }

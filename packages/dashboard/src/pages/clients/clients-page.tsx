@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import { client } from '../../cluster/connection.ts';
 import { useQuery } from '../../cluster/polling.ts';
 import { status } from '../../cluster/status.ts';
-import { Segments } from '../../design/controls.tsx';
+import { SearchBox, Segments } from '../../design/controls.tsx';
 import { Callout, Empty } from '../../design/feedback.tsx';
 import { formatBytes, formatCount } from '../../design/format.ts';
 import { Since } from '../../design/time.tsx';
@@ -48,14 +48,7 @@ export function ClientsPage(): JSX.Element {
       )}
       <section class="panel" aria-label="Connections">
         <header>
-          <input
-            class="input"
-            type="search"
-            placeholder="Search by name or address"
-            aria-label="Search clients"
-            value={searchText}
-            onInput={({ currentTarget }) => setSearchText(currentTarget.value.trim())}
-          />
+          <SearchBox label="Search clients" placeholder="Search by name or address" onSearch={setSearchText} />
         </header>
         {details === undefined ? (
           <Empty title="Loading…" />

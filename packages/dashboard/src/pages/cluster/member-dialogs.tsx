@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import { client } from '../../cluster/connection.ts';
 import { refreshNow } from '../../cluster/polling.ts';
 import type { MemberStatus } from '../../cluster/status.ts';
-import { Field, ReasonField, Segments, TextField } from '../../design/controls.tsx';
+import { Field, ReasonField, Segments, TextField, toReasonOption } from '../../design/controls.tsx';
 import { Dialog, SecretDialog } from '../../design/dialog.tsx';
 import { notify } from '../../design/feedback.tsx';
 
@@ -20,7 +20,6 @@ export function MemberDialog({ action, member, onClose }: MemberDialogProps): JS
   const [reason, setReason] = useState('');
   const [typed, setTyped] = useState('');
   const { id, name } = member;
-  const options = reason.trim() === '' ? {} : { reason: reason.trim() };
   if (action === 'lead') {
     const transfer = async (): Promise<void> => {
       const { leader } = await transferLeader(client, id);
@@ -34,7 +33,7 @@ export function MemberDialog({ action, member, onClose }: MemberDialogProps): JS
     );
   }
   const setRole = async (): Promise<void> => {
-    await setMemberRole(client, id, action === 'promote' ? 'voter' : 'removed', options);
+    await setMemberRole(client, id, action === 'promote' ? 'voter' : 'removed', toReasonOption(reason));
     notify(action === 'promote' ? `${name} will become a voter once it has caught up.` : `${name} is being removed.`);
     refreshNow();
   };

@@ -4,8 +4,9 @@ import { useEffect, useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import { status } from '../../cluster/status.ts';
-import { Callout, Empty } from '../../design/feedback.tsx';
-import { formatCount, formatError } from '../../design/format.ts';
+import { SearchBox } from '../../design/controls.tsx';
+import { Callout, Empty, Failure } from '../../design/feedback.tsx';
+import { formatCount } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { Clock } from '../../design/time.tsx';
 import { hrefTo, navigate, route } from '../../router.ts';
@@ -39,7 +40,7 @@ export function EventsPage(): JSX.Element {
           {paused === null ? 'Pause' : `Resume${missed === 0 ? '' : `, ${formatCount(missed)} new`}`}
         </button>
       </div>
-      {live.problem === null ? null : <Callout tone="bad">{live.problem}</Callout>}
+      <Failure error={live.error} />
       {live.revision > 0 && behind > maxLagRevisions ? (
         <Callout tone="warn">
           The feed cannot keep up and is {formatCount(behind)} revisions behind.{' '}
@@ -58,13 +59,11 @@ export function EventsPage(): JSX.Element {
             defaultValue={prefix}
             onChange={({ currentTarget }) => navigate('events', { prefix: currentTarget.value })}
           />
-          <input
-            class="input grow"
-            type="search"
+          <SearchBox
+            class="grow"
+            label="Filter changes"
             placeholder="Filter by key, author, reason or type"
-            aria-label="Filter changes"
-            value={searchText}
-            onInput={({ currentTarget }) => setSearchText(currentTarget.value)}
+            onSearch={setSearchText}
           />
         </header>
         {shown.length === 0 ? (
@@ -122,7 +121,7 @@ export interface Feed {
   readonly changes: readonly Change[];
   /** The latest revision received. */
   readonly revision: number;
-  readonly problem: string | null;
+  readonly error: unknown;
 }
 
 const maxChanges = 1_000;
@@ -135,16 +134,16 @@ const renderIntervalMs = 200;
  * revision.
  */
 function useFeed(prefix: string, generation: number): Feed {
-  const [feed, setFeed] = useState<Feed>({ changes: [], revision: 0, problem: null });
+  const [feed, setFeed] = useState<Feed>({ changes: [], revision: 0, error: null });
   useEffect(() => {
-    let problem: string | null = null;
+    let failure: unknown = null;
     let changes: readonly Change[] = [];
     let revision = 0;
     let timer: ReturnType<typeof setTimeout> | null = null;
     const abort = new AbortController();
     const show = (): void => {
       timer = null;
-      if (!abort.signal.aborted) setFeed({ changes, revision, problem });
+      if (!abort.signal.aborted) setFeed({ changes, revision, error: failure });
     };
     const handleBatch = (batch: WatchBatch): void => {
       revision = batch.revision;
@@ -163,7 +162,7 @@ function useFeed(prefix: string, generation: number): Feed {
         if (abort.signal.aborted) return;
         // The history we need was compacted, so continue from the current revision.
         if (ConclaveError.is(error, 'COMPACTED')) return follow(range, false);
-        problem = formatError(error);
+        failure = error;
         show();
       }
     };

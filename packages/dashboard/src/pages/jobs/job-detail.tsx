@@ -2,9 +2,9 @@ import type { JobOutcome } from '@conclave/client/jobs';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { SessionLink, sessionText } from '../../cluster/sessions.tsx';
-import { Segments } from '../../design/controls.tsx';
-import { Callout, Empty } from '../../design/feedback.tsx';
-import { formatCount, formatDuration, formatError } from '../../design/format.ts';
+import { BackLink, Segments } from '../../design/controls.tsx';
+import { Callout, Empty, Failure } from '../../design/feedback.tsx';
+import { formatCount, formatDuration } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { DateTime, nowMs, Since, Until } from '../../design/time.tsx';
 import { hrefTo } from '../../router.ts';
@@ -22,9 +22,7 @@ export function JobDetail({ id }: { readonly id: JobId }): JSX.Element {
   return (
     <section class="panel" aria-labelledby="job">
       <header>
-        <a class="button quiet icon-only back" href={back} aria-label="Back to the list">
-          <Icon name="back" />
-        </a>
+        <BackLink href={back} />
         <h2 id="job" class="mono key-title">
           {id.name}
         </h2>
@@ -33,7 +31,7 @@ export function JobDetail({ id }: { readonly id: JobId }): JSX.Element {
           <Icon name="close" />
         </a>
       </header>
-      {error === null ? null : <Callout tone="bad">{formatError(error)}</Callout>}
+      <Failure error={error} />
       {job === undefined && error === null ? <Empty title="Loading…" /> : null}
       {job === null ? <Empty title="Job not found" /> : null}
       {job && (

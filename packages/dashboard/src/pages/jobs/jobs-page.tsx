@@ -2,12 +2,12 @@ import type { JSX } from 'preact';
 import { NoPermission } from '../../auth/no-permission.tsx';
 import { may } from '../../auth/user.ts';
 import { Segments } from '../../design/controls.tsx';
-import { Callout, Empty } from '../../design/feedback.tsx';
-import { formatCount, formatError } from '../../design/format.ts';
+import { Empty } from '../../design/feedback.tsx';
+import { formatCount } from '../../design/format.ts';
 import { Ago } from '../../design/time.tsx';
 import { type Column, VirtualTable } from '../../design/virtual-scroll.tsx';
+import { ListView } from '../../list-view.tsx';
 import { hrefTo, navigate, route } from '../../router.ts';
-import { ListFooter } from '../locks/list-footer.tsx';
 import type { Job, JobId, JobKind } from './job.ts';
 import { Instance, JobDetail, NextRun, StatusBadge } from './job-detail.tsx';
 import { useActiveNamespaces, useJob, useJobIds } from './queries.ts';
@@ -112,33 +112,28 @@ interface JobListProps extends Omit<JobId, 'name'> {
 
 function JobList({ kind, namespace, selected }: JobListProps): JSX.Element {
   const list = useJobIds(namespace, kind);
-  const { error, onViewportChange, rows } = list;
   const columns = columnsByKind[kind].filter((column) => selected === null || column.class === undefined);
-  const row = (index: number): JSX.Element => {
-    const id = rows?.[index] as JobId;
-    return <JobRow key={id.name} id={id} index={index} columns={columns} isSelected={id.name === selected} />;
-  };
+  const row = (id: JobId, index: number): JSX.Element => (
+    <JobRow key={id.name} id={id} index={index} columns={columns} isSelected={id.name === selected} />
+  );
+  const empty = (
+    <Empty title={kind === 'cron' ? 'No scheduled jobs' : 'No one-time jobs'}>
+      A job appears here when your application calls <code>{kind}()</code> from <code>@conclave/client/jobs</code>.
+    </Empty>
+  );
   return (
     <section class="panel choices jobs" aria-label="Job list">
-      {error === null ? null : <Callout tone="bad">{formatError(error)}</Callout>}
-      {rows === undefined ? (
-        <Empty title="Loading…" />
-      ) : rows.length === 0 ? (
-        <Empty title={kind === 'cron' ? 'No scheduled jobs' : 'No one-time jobs'}>
-          A job appears here when your application calls <code>{kind}()</code> from <code>@conclave/client/jobs</code>.
-        </Empty>
-      ) : (
-        <>
+      <ListView list={list} search={null} empty={empty}>
+        {(ids, onViewportChange) => (
           <VirtualTable
             label="Jobs"
             columns={[{ name: 'Job' }, ...columns]}
-            count={rows.length}
+            items={ids}
             row={row}
             onViewportChange={onViewportChange}
           />
-          <ListFooter list={list} search={null} />
-        </>
-      )}
+        )}
+      </ListView>
     </section>
   );
 }

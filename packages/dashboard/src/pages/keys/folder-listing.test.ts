@@ -37,37 +37,37 @@ test('a listing has keys and folders in order, and skips the contents of folders
   const store = new Store(['a', 'b/x', ...numberedKeys('b/y/', 5_000), 'b0', 'c/1', 'd']);
   const listing = new FolderListing(encoder.encode(''), store.read);
   await listing.readTo(100);
-  assert.deepEqual(names(listing.items), ['a', 'b/', 'b0', 'c/', 'd']);
+  assert.deepEqual(names(listing.rows), ['a', 'b/', 'b0', 'c/', 'd']);
   assert.equal(listing.isComplete, true);
   assert.equal(store.reads, 2);
 
   const inner = new FolderListing(encoder.encode('b/'), store.read);
   await inner.readTo(100);
-  assert.deepEqual(names(inner.items), ['b/x', 'b/y/']);
+  assert.deepEqual(names(inner.rows), ['b/x', 'b/y/']);
 });
 
 test('keys are fetched on demand', async () => {
   const store = new Store(numberedKeys('k', 100_000));
   const listing = new FolderListing(encoder.encode('k'), store.read);
   await listing.readTo(50);
-  assert.equal(listing.items.length, 200);
+  assert.equal(listing.rows.length, 200);
   assert.equal(listing.isComplete, false);
   await listing.readTo(5_000);
-  assert.equal(listing.items.length, 6_200);
+  assert.equal(listing.rows.length, 6_200);
   assert.equal(store.reads, 4);
-  assert.equal(new Set(names(listing.items)).size, 6_200);
+  assert.equal(new Set(names(listing.rows)).size, 6_200);
 });
 
 test('a refresh picks up added and removed keys in the viewport only', async () => {
   const store = new Store([...numberedKeys('k', 3_000), 'm/1', 'z']);
   const listing = new FolderListing(encoder.encode(''), store.read);
   await listing.readTo(10_000);
-  assert.equal(listing.items.length, 3_002);
+  assert.equal(listing.rows.length, 3_002);
   store.keys = store.keys.filter((key) => key !== 'k000011');
   store.keys = [...store.keys, 'k000012/new', 'k000010a', 'zz'].toSorted();
   store.reads = 0;
   await listing.refresh(10, 30);
-  assert.deepEqual(names(listing.items.slice(9, 15)), [
+  assert.deepEqual(names(listing.rows.slice(9, 15)), [
     'k000009',
     'k000010',
     'k000010a',
@@ -75,11 +75,11 @@ test('a refresh picks up added and removed keys in the viewport only', async () 
     'k000012/',
     'k000013',
   ]);
-  assert.equal(listing.items.length, 3_003);
+  assert.equal(listing.rows.length, 3_003);
   assert.equal(store.reads, 1);
   // Refreshing the last rows also finds keys appended after them.
-  await listing.refresh(2_990, listing.items.length - 1);
-  assert.deepEqual(names(listing.items.slice(-3)), ['m/', 'z', 'zz']);
+  await listing.refresh(2_990, listing.rows.length - 1);
+  assert.deepEqual(names(listing.rows.slice(-3)), ['m/', 'z', 'zz']);
 });
 
 test('a refresh finds new keys if the listing is empty or ends before the viewport', async () => {
@@ -92,7 +92,7 @@ test('a refresh finds new keys if the listing is empty or ends before the viewpo
   ]) {
     store.keys = keys;
     await listing.refresh(10, 30);
-    assert.deepEqual(names(listing.items), keys);
+    assert.deepEqual(names(listing.rows), keys);
   }
 });
 
@@ -110,7 +110,7 @@ test('refreshes requested during a read run after it, as one refresh', async () 
   const refreshes = Array.from({ length: 10 }, async () => listing.refresh(0, 30));
   response.emit('delivered');
   await Promise.all([loading, ...refreshes]);
-  assert.deepEqual(names(listing.items), ['a', 'b']);
+  assert.deepEqual(names(listing.rows), ['a', 'b']);
   assert.equal(store.reads, 2);
 });
 
@@ -122,5 +122,5 @@ test('a load requested during a refresh runs after it, even if the refresh fails
     return page;
   });
   await Promise.all([assert.rejects(listing.refresh(0, 30), /no leader/), listing.readTo(100)]);
-  assert.deepEqual(names(listing.items), ['a']);
+  assert.deepEqual(names(listing.rows), ['a']);
 });

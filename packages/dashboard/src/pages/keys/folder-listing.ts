@@ -1,10 +1,11 @@
 import type { KeyEntry } from '@conclave/client';
 
 /** A direct child of a prefix: a key, or a folder that groups keys up to the next `/`. */
-export type Item =
-  | { readonly kind: 'key'; readonly start: Uint8Array; readonly entry: KeyEntry }
-  /** `start` is the folder's prefix, including the trailing `/`. */
-  | { readonly kind: 'folder'; readonly start: Uint8Array };
+export interface Item {
+  readonly kind: 'key' | 'folder';
+  /** The key, or the folder's prefix including the trailing `/`. */
+  readonly start: Uint8Array;
+}
 
 /** Reads entries in key order starting at `from`. The result can extend past the prefix. */
 export type ReadKeys = (
@@ -48,7 +49,7 @@ export class FolderListing {
     this.#next = prefix;
   }
 
-  get items(): readonly Item[] {
+  get rows(): readonly Item[] {
     return this.#items;
   }
 
@@ -115,13 +116,12 @@ export class FolderListing {
   ): Promise<{ items: Item[]; next: Uint8Array | null }> {
     const { entries, more } = await this.#read(from, limit);
     const items: Item[] = [];
-    for (const entry of entries) {
-      const key = entry.keyBytes;
+    for (const { keyBytes: key } of entries) {
       if (!startsWith(key, this.#prefix) || (end !== null && compareKeys(key, end) >= 0)) return { items, next: null };
       const last = items.at(-1);
       if (last?.kind === 'folder' && startsWith(key, last.start)) continue;
       const slashAt = key.indexOf(slash, this.#prefix.length);
-      if (slashAt === -1) items.push({ kind: 'key', start: key, entry });
+      if (slashAt === -1) items.push({ kind: 'key', start: key });
       else items.push({ kind: 'folder', start: key.slice(0, slashAt + 1) });
     }
     const last = items.at(-1);

@@ -1,14 +1,13 @@
-import type { Entry } from '@conclave/client';
+import type { Entry, WriteOptions } from '@conclave/client';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
+import { ChangeDialog } from '../../change-dialog.tsx';
 import { client } from '../../cluster/connection.ts';
 import { SessionLink } from '../../cluster/sessions.tsx';
-import { ReasonField, Segments } from '../../design/controls.tsx';
-import { Dialog } from '../../design/dialog.tsx';
+import { BackLink, Segments } from '../../design/controls.tsx';
 import { Empty, notify } from '../../design/feedback.tsx';
 import { formatBytes, formatCount } from '../../design/format.ts';
-import { Icon } from '../../design/icon.tsx';
 import { KeyEditor } from './key-editor.tsx';
 import { KeyHistory } from './key-history.tsx';
 import { parseKey } from './key-name.ts';
@@ -26,9 +25,7 @@ export function KeyDetail({ back, name }: { readonly name: string; readonly back
   return (
     <section class="panel" aria-labelledby="key">
       <header>
-        <a class="button quiet icon-only back" href={back} aria-label="Back to the list">
-          <Icon name="back" />
-        </a>
+        <BackLink href={back} />
         <h2 id="key" class="mono key-title">
           {name}
         </h2>
@@ -124,17 +121,14 @@ interface DeleteKeyProps {
 }
 
 function DeleteKey({ entry, name, onClose }: DeleteKeyProps): JSX.Element {
-  const [reason, setReason] = useState('');
-  const remove = async (): Promise<void> => {
-    const reasonOption = reason.trim() === '' ? {} : { reason: reason.trim() };
-    const result = await client.delete(parseKey(name), { ifRevision: entry.modRevision, ...reasonOption });
+  const remove = async (options: WriteOptions): Promise<void> => {
+    const result = await client.delete(parseKey(name), { ifRevision: entry.modRevision, ...options });
     if (!result.ok) throw new Error('The key was just changed by another client. Review the new value and try again.');
     notify(`Deleted ${name}.`);
   };
   return (
-    <Dialog title={`Delete ${name}?`} action="Delete" danger onClose={onClose} onSubmit={remove}>
+    <ChangeDialog title={`Delete ${name}?`} action="Delete" danger onClose={onClose} change={remove}>
       <p>You can restore the key from its history until that is compacted.</p>
-      <ReasonField value={reason} onInput={setReason} />
-    </Dialog>
+    </ChangeDialog>
   );
 }

@@ -1,13 +1,13 @@
 import type { Entry } from '@conclave/client';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { client } from '../../cluster/connection.ts';
-import { Field, ReasonField, Segments } from '../../design/controls.tsx';
-import { Callout, notify } from '../../design/feedback.tsx';
+import { Field, ReasonField, Segments, toReasonOption } from '../../design/controls.tsx';
+import { Callout, Failure, notify } from '../../design/feedback.tsx';
 import { formatCount, formatError } from '../../design/format.ts';
+import { useSubmit } from '../../design/use-submit.ts';
 import { Diff } from './diff.tsx';
 import { type Editable, type Notation, toBytes, toEditable, toEditableAs } from './editable.ts';
-import { parseKey } from './key-name.ts';
+import { replaceValue } from './queries.ts';
 import { detectView, prettyJson, validateJson } from './value.ts';
 
 export interface KeyEditorProps {
@@ -25,8 +25,7 @@ export function KeyEditor({ entry, name, onClose }: KeyEditorProps): JSX.Element
   const [base, setBase] = useState(entry);
   const [editable, setEditable] = useState(() => toEditable(entry?.value ?? new Uint8Array(0)));
   const [reason, setReason] = useState('');
-  const [problem, setProblem] = useState<string | null>(null);
-  const [isBusy, setBusy] = useState(false);
+  const [refusedNotation, setRefusedNotation] = useState<Notation | null>(null);
   const { notation, text } = editable;
   const { hexError, value } = tryEncode(editable);
   const mustBeJson = name.startsWith(configPrefix) || (base !== null && detectView(base.value) === 'json');
@@ -37,33 +36,19 @@ export function KeyEditor({ entry, name, onClose }: KeyEditorProps): JSX.Element
   const editAs = (next: Notation): void => {
     const changed = value === null ? null : toEditableAs(value, next);
     if (changed !== null) setEditable(changed);
-    setProblem(changed === null ? `This value cannot be edited as ${next}.` : null);
+    setRefusedNotation(changed === null ? next : null);
   };
-  const save = async (event: Event): Promise<void> => {
-    event.preventDefault();
-    if (value === null) return;
-    setBusy(true);
-    setProblem(null);
-    try {
-      const reasonOption = reason.trim() === '' ? {} : { reason: reason.trim() };
-      const lease = base === null || base.lease === null ? {} : { lease: base.lease };
-      const options = { ifRevision: base?.modRevision ?? 0, ...lease, ...reasonOption };
-      const result = await client.put(parseKey(name), value, options);
-      if (result.ok) {
-        notify(`Saved ${name} at revision ${formatCount(result.revision)}.`);
-        return onClose();
-      }
-      setProblem('The key was just changed by another client. Nothing was written.');
-    } catch (error) {
-      setProblem(formatError(error));
-    }
-    setBusy(false);
-  };
+  const { error, isBusy, submit } = useSubmit(async () => {
+    setRefusedNotation(null);
+    const revision = await replaceValue(name, base, toBytes(editable), toReasonOption(reason));
+    notify(`Saved ${name} at revision ${formatCount(revision)}.`);
+    onClose();
+  });
   return (
-    <form class="stack" onSubmit={(event) => void save(event)}>
+    <form class="stack" onSubmit={submit}>
       <Field
         label={base === null ? 'Value' : 'New value'}
-        {...(notation === 'hex' ? { hint: 'Two hexadecimal digits per byte' } : mustBeJson ? { hint: 'JSON' } : {})}
+        hint={notation === 'hex' ? 'Two hexadecimal digits per byte' : mustBeJson ? 'JSON' : undefined}
       >
         <textarea
           class="textarea"
@@ -95,7 +80,7 @@ export function KeyEditor({ entry, name, onClose }: KeyEditorProps): JSX.Element
         </Callout>
       ) : null}
       <ReasonField value={reason} onInput={setReason} />
-      {problem === null ? null : <Callout tone="bad">{problem}</Callout>}
+      <Failure error={refusedNotation === null ? error : `This value cannot be edited as ${refusedNotation}.`} />
       <div class="toolbar">
         <button class="button primary" disabled={isBusy || value === null || jsonError !== null || isOutdated}>
           Save

@@ -1,16 +1,16 @@
-import type { Entry } from '@conclave/client';
+import type { Entry, WriteOptions } from '@conclave/client';
 import { type KeyRevision, keyHistory } from '@conclave/client/history';
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
+import { ChangeDialog } from '../../change-dialog.tsx';
 import { client } from '../../cluster/connection.ts';
-import { ReasonField } from '../../design/controls.tsx';
-import { Dialog } from '../../design/dialog.tsx';
-import { Callout, notify } from '../../design/feedback.tsx';
-import { formatCount, formatError } from '../../design/format.ts';
+import { Failure, notify } from '../../design/feedback.tsx';
+import { formatCount } from '../../design/format.ts';
 import { Ago } from '../../design/time.tsx';
 import { Diff } from './diff.tsx';
 import { parseKey } from './key-name.ts';
+import { replaceValue } from './queries.ts';
 
 interface HistoryPage {
   readonly revisions: readonly KeyRevision[];
@@ -23,7 +23,7 @@ const pageSize = 20;
 /** Lists the revisions of a key. Each one expands to a diff and can be restored. */
 export function KeyHistory({ entry, name }: { readonly name: string; readonly entry: Entry | null }): JSX.Element {
   const [loaded, setLoaded] = useState<HistoryPage | null>(null);
-  const [problem, setProblem] = useState<string | null>(null);
+  const [failure, setFailure] = useState<unknown>(null);
   const [open, setOpen] = useState<number | null>(null);
   const [restoring, setRestoring] = useState<KeyRevision | null>(null);
   const newest = entry?.modRevision ?? null;
@@ -33,9 +33,9 @@ export function KeyHistory({ entry, name }: { readonly name: string; readonly en
     try {
       const { compacted, next, revisions } = await keyHistory(client, parseKey(name), options);
       setLoaded({ revisions: [...(before?.revisions ?? []), ...revisions], next, compacted });
-      setProblem(null);
+      setFailure(null);
     } catch (error) {
-      if (signal?.aborted !== true) setProblem(formatError(error));
+      if (signal?.aborted !== true) setFailure(error);
     }
   };
   useEffect(() => {
@@ -43,7 +43,7 @@ export function KeyHistory({ entry, name }: { readonly name: string; readonly en
     void read(null, abort.signal);
     return () => abort.abort();
   }, [name, newest]);
-  if (problem !== null) return <Callout tone="bad">{problem}</Callout>;
+  if (failure !== null) return <Failure error={failure} />;
   if (loaded === null) return <p class="muted">Loading…</p>;
   return (
     <div class="stack">
@@ -68,10 +68,7 @@ export function KeyHistory({ entry, name }: { readonly name: string; readonly en
             </button>
             {open === item.revision ? (
               <div class="stack history-detail">
-                <Diff
-                  before={loaded.revisions[index + 1]?.entry?.value ?? null}
-                  after={item.entry === null ? null : item.entry.value}
-                />
+                <Diff before={loaded.revisions[index + 1]?.entry?.value ?? null} after={item.entry?.value ?? null} />
                 {item.entry === null || item.revision === newest || !may.value.writeKey(name) ? null : (
                   <button type="button" class="button" onClick={() => setRestoring(item)}>
                     Restore this revision
@@ -106,19 +103,21 @@ interface RestoreProps {
 
 /** Writes an earlier value as a new revision. */
 function Restore({ entry, name, onClose, to }: RestoreProps): JSX.Element {
-  const [reason, setReason] = useState(`Rollback to revision ${to.revision}`);
   const value = to.entry?.value ?? new Uint8Array(0);
-  const restore = async (): Promise<void> => {
-    const lease = entry === null || entry.lease === null ? {} : { lease: entry.lease };
-    const result = await client.put(parseKey(name), value, { ifRevision: entry?.modRevision ?? 0, reason, ...lease });
-    if (!result.ok) throw new Error('The key was just changed by another client. Nothing was written.');
+  const restore = async (options: WriteOptions): Promise<void> => {
+    await replaceValue(name, entry, value, options);
     notify(`Restored ${name} to revision ${to.revision}.`);
   };
   return (
-    <Dialog title="Restore this value?" action="Restore" onClose={onClose} onSubmit={restore}>
+    <ChangeDialog
+      title="Restore this value?"
+      action="Restore"
+      onClose={onClose}
+      defaultReason={`Rollback to revision ${to.revision}`}
+      change={restore}
+    >
       <p>This writes a new revision. The current value stays in the history.</p>
       <Diff before={entry?.value ?? null} after={value} />
-      <ReasonField value={reason} onInput={setReason} />
-    </Dialog>
+    </ChangeDialog>
   );
 }

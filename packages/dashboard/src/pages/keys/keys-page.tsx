@@ -3,9 +3,9 @@ import { useState } from 'preact/hooks';
 import { NoPermission } from '../../auth/no-permission.tsx';
 import { may } from '../../auth/user.ts';
 import { useQuery } from '../../cluster/polling.ts';
-import { TextField } from '../../design/controls.tsx';
+import { SearchBox, TextField } from '../../design/controls.tsx';
 import { Dialog } from '../../design/dialog.tsx';
-import { Callout, Empty } from '../../design/feedback.tsx';
+import { Empty, Failure } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { VirtualList } from '../../design/virtual-scroll.tsx';
@@ -82,19 +82,18 @@ function KeyList({ selected, prefix }: KeyListProps): JSX.Element {
   const listing = useFolderListing(prefix);
   const search = useSearch(prefix, searchText);
   const isSearch = searchText !== '';
-  const names = isSearch ? search.found : listing.items;
+  const items = isSearch ? search.found : (listing.rows ?? []);
+  const isSearchOver = search.isDone || search.error !== null;
   const prefixLength = parseKey(prefix).length;
-  const problem = isSearch ? search.problem : listing.problem;
-  const row = (index: number): JSX.Element => {
-    const item = names[index] as string | Item;
-    const name = typeof item === 'string' ? item : formatKey(item.start);
-    const isFolder = typeof item !== 'string' && item.kind === 'folder';
+  const row = ({ kind, start }: Item): JSX.Element => {
+    const name = formatKey(start);
+    const isFolder = kind === 'folder';
     const query = isFolder ? { prefix: name } : { prefix, key: name };
     return (
       <li key={name}>
         <a class="key-row" href={hrefTo('keys', query)} aria-current={name === selected ? 'true' : undefined}>
-          <Icon name={isFolder ? 'folder' : 'key'} />
-          <span class="mono truncate">{formatKey(parseKey(name).subarray(prefixLength))}</span>
+          <Icon name={kind} />
+          <span class="mono truncate">{formatKey(start.subarray(prefixLength))}</span>
           {isFolder ? <FolderCount name={name} /> : null}
         </a>
       </li>
@@ -104,30 +103,27 @@ function KeyList({ selected, prefix }: KeyListProps): JSX.Element {
     <section class="panel choices" aria-label="Keys">
       <header>
         <Breadcrumbs prefix={prefix} />
-        <input
-          class="input"
-          type="search"
+        <SearchBox
+          label="Search keys"
           placeholder={prefix === '' ? 'Search all keys' : `Search in ${prefix}`}
-          aria-label="Search keys"
-          value={searchText}
-          onInput={({ currentTarget }) => setSearchText(currentTarget.value.trim())}
+          onSearch={setSearchText}
         />
       </header>
-      {problem === null ? null : <Callout tone="bad">{problem}</Callout>}
-      {names.length === 0 ? (
-        <NoKeys prefix={prefix} isSearch={isSearch} isLoaded={isSearch ? search.isDone : listing.isComplete} />
+      <Failure error={isSearch ? search.error : listing.error} />
+      {items.length === 0 ? (
+        <NoKeys prefix={prefix} isSearch={isSearch} isLoaded={isSearch ? isSearchOver : listing.isComplete} />
       ) : (
         <VirtualList
           label={isSearch ? 'Keys found' : 'Keys and folders'}
-          count={names.length}
+          items={items}
           rowHeight={rowHeight}
           row={row}
-          {...(isSearch ? {} : { onViewportChange: listing.onViewportChange })}
+          onViewportChange={isSearch ? undefined : listing.onViewportChange}
         />
       )}
       <footer class="list-footer muted" aria-live="polite">
         {isSearch
-          ? `${formatCount(search.found.length)} found in ${formatCount(search.scanned)} keys${search.isDone ? '' : '…'}`
+          ? `${formatCount(search.found.length)} found in ${formatCount(search.scanned)} keys${isSearchOver ? '' : '…'}`
           : listing.keys === null
             ? 'Counting…'
             : `${formatCount(listing.keys)} ${listing.keys === 1 ? 'key' : 'keys'}${prefix === '' ? '' : ` under ${prefix}`}`}

@@ -1,15 +1,14 @@
-import type { Entry, KeyEntry, WatchBatch } from '@conclave/client';
+import type { Entry, KeyEntry, WatchBatch, WriteOptions } from '@conclave/client';
 import { keyHistory } from '@conclave/client/history';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
-import { tick } from '../../cluster/polling.ts';
-import { formatError } from '../../design/format.ts';
+import { type Scan, useScan } from '../../cluster/polling.ts';
+import { type LivePagedList, useLiveList } from '../../cluster/use-paged-list.ts';
 import { compareKeys, FolderListing, type Item, type ReadKeys } from './folder-listing.ts';
 import { formatKey, parseKey } from './key-name.ts';
 
 export interface LiveEntry {
-  readonly name: string;
   /** `null` if the key does not exist. */
   readonly entry: Entry | null;
   /** The author of the latest change, or `null` if unknown. */
@@ -17,7 +16,7 @@ export interface LiveEntry {
   readonly reason: string | null;
 }
 
-/** Watches one key. Returns `undefined` until its initial value arrives. */
+/** Watches one key. Returns `undefined` until its initial value arrives. `name` must not change between renders. */
 export function useEntry(name: string): LiveEntry | undefined {
   const [live, setLive] = useState<LiveEntry>();
   useEffect(() => {
@@ -28,22 +27,35 @@ export function useEntry(name: string): LiveEntry | undefined {
     };
     const handleBatch = (batch: WatchBatch): void => {
       if (batch.type === 'snapshot') {
-        const initial = { name, entry: batch.entries[0] ?? null, author: null, reason: null };
+        const initial = { entry: batch.entries[0] ?? null, author: null, reason: null };
         setLive(initial);
         // The value is useful without its author.
         addAuthor(initial).catch(() => {});
       } else if (batch.type === 'events') {
         const last = batch.events.at(-1);
         const entry = last?.type === 'put' ? last.entry : null;
-        setLive({ name, entry, author: batch.author, reason: batch.reason });
+        setLive({ entry, author: batch.author, reason: batch.reason });
       }
     };
     const run = client.watch(parseKey(name), handleBatch, { initial: 'snapshot', onCompacted: 'resync' });
     // If the permission is revoked, the page replaces this panel.
     run.done.catch(() => {});
     return () => void run.close();
-  }, [name]);
-  return live?.name === name ? live : undefined;
+  }, []);
+  return live;
+}
+
+/** Writes a value unless the key has changed since `base`, and keeps its lease. Returns the new revision. */
+export async function replaceValue(
+  name: string,
+  base: Entry | null,
+  value: Uint8Array,
+  options: WriteOptions,
+): Promise<number> {
+  const lease = base === null || base.lease === null ? {} : { lease: base.lease };
+  const result = await client.put(parseKey(name), value, { ...options, ...lease, ifRevision: base?.modRevision ?? 0 });
+  if (!result.ok) throw new Error('The key was just changed by another client. Nothing was written.');
+  return result.revision;
 }
 
 /** Counts the readable keys under a prefix. */
@@ -73,137 +85,36 @@ function readableKeys(prefix: string): ReadKeys {
   };
 }
 
-const prefetchRows = 500;
-
-export interface LiveFolderListing {
-  readonly items: readonly Item[];
-  readonly isComplete: boolean;
+export interface LiveFolderListing extends LivePagedList<Item> {
   /** Total number of keys under the prefix, or `null` while counting. */
   readonly keys: number | null;
-  readonly problem: string | null;
-  /** Reports the visible rows, which drives refreshing and prefetching. */
-  readonly onViewportChange: (first: number, last: number) => void;
 }
 
-/** Keeps a `FolderListing` up to date while the component is mounted. */
+/** Keeps a `FolderListing` up to date while the component is mounted. `prefix` must not change between renders. */
 export function useFolderListing(prefix: string): LiveFolderListing {
-  const [state, setState] = useState<Omit<LiveFolderListing, 'onViewportChange'> & { readonly prefix: string }>(
-    initialState(prefix),
-  );
-  const viewport = useRef({ first: 0, last: 60 });
-  const read = useRef<() => void>(() => {});
-  useEffect(() => {
-    const abort = new AbortController();
-    let keys: number | null = null;
-    /** The revision and viewport of the last successful refresh. */
-    let refreshed = '';
-    let isRefreshing = false;
-    const listing = new FolderListing(parseKey(prefix), readableKeys(prefix));
-    const show = (problem: string | null): void => {
-      if (!abort.signal.aborted)
-        setState({ prefix, items: listing.items, isComplete: listing.isComplete, keys, problem });
-    };
-    const attempt = async (work: () => Promise<void>): Promise<void> => {
-      try {
-        await work();
-        show(null);
-      } catch (error) {
-        show(formatError(error));
-      }
-    };
-    const loadMore = async (): Promise<void> => {
-      const { last } = viewport.current;
-      if (!listing.isComplete && listing.items.length < last + prefetchRows) await listing.readTo(last + prefetchRows);
-    };
-    const refresh = async (): Promise<void> => {
-      const { count, revision } = await countKeys(prefix, abort.signal);
-      keys = count;
-      const { first, last } = viewport.current;
-      const current = `${revision} ${first} ${last}`;
-      if (current === refreshed) return;
-      await listing.refresh(first, last);
-      await loadMore();
-      refreshed = current;
-    };
-    read.current = () => void attempt(loadMore);
-    void attempt(loadMore);
-    const stop = tick.subscribe(() => {
-      if (isRefreshing || document.hidden) return;
-      isRefreshing = true;
-      void attempt(refresh).finally(() => {
-        isRefreshing = false;
-      });
-    });
-    return () => {
-      abort.abort();
-      stop();
-    };
-  }, [prefix]);
-  const onViewportChange = useRef((first: number, last: number): void => {
-    viewport.current = { first, last };
-    read.current();
-  }).current;
-  return { ...(state.prefix === prefix ? state : initialState(prefix)), onViewportChange };
+  const [listing] = useState(() => new FolderListing(parseKey(prefix), readableKeys(prefix)));
+  const [keys, setKeys] = useState<number | null>(null);
+  /** The revision and viewport of the last successful refresh. */
+  const refreshed = useRef('');
+  const list = useLiveList(listing, async (first, last, signal) => {
+    const { count, revision } = await countKeys(prefix, signal);
+    setKeys(count);
+    const current = `${revision} ${first} ${last}`;
+    if (current !== refreshed.current) await listing.refresh(first, last);
+    refreshed.current = current;
+  });
+  return { ...list, keys };
 }
 
-function initialState(prefix: string): Omit<LiveFolderListing, 'onViewportChange'> & { readonly prefix: string } {
-  return { prefix, items: [], isComplete: false, keys: null, problem: null };
-}
-
-export interface Search {
-  /** Display names of the matching keys. */
-  readonly found: readonly string[];
-  readonly scanned: number;
-  readonly isDone: boolean;
-  readonly problem: string | null;
-}
-
-const maxMatches = 1_000;
-const debounceMs = 200;
-const progressInterval = 10_000;
-
-/** Scans the keys under `prefix` for a case-insensitive substring, reporting partial results along the way. */
-export function useSearch(prefix: string, searchText: string): Search {
-  const [search, setSearch] = useState<Search>(emptySearch);
-  useEffect(() => {
-    if (searchText === '') return undefined;
-    setSearch(emptySearch);
-    const abort = new AbortController();
-    const timer = setTimeout(() => void scanKeys(prefix, searchText, abort.signal, setSearch), debounceMs);
-    return () => {
-      clearTimeout(timer);
-      abort.abort();
-    };
-  }, [prefix, searchText]);
-  return search;
-}
-
-const emptySearch: Search = { found: [], scanned: 0, isDone: false, problem: null };
-
-async function scanKeys(
-  prefix: string,
-  searchText: string,
-  signal: AbortSignal,
-  show: (search: Search) => void,
-): Promise<void> {
-  const needle = searchText.toLowerCase();
-  const found: string[] = [];
-  let scanned = 0;
-  const report = (isDone: boolean, problem: string | null = null): void => {
-    if (!signal.aborted) show({ found: [...found], scanned, isDone, problem });
-  };
-  try {
+/** Scans the keys under `prefix` once for a case-insensitive substring. An empty `searchText` disables the scan. */
+export function useSearch(prefix: string, searchText: string): Scan<Item> {
+  async function* listKeys(signal: AbortSignal): AsyncGenerator<Item, void, void> {
     const options = { keysOnly: true, consistency: 'local', signal } as const;
     for (const range of may.peek().readableRanges(prefix)) {
-      for await (const { keyBytes } of client.list(range, options)) {
-        const name = formatKey(keyBytes);
-        if (name.toLowerCase().includes(needle)) found.push(name);
-        if (++scanned % progressInterval === 0) report(false);
-        if (found.length >= maxMatches || signal.aborted) return report(true);
-      }
+      for await (const { keyBytes } of client.list(range, options)) yield { kind: 'key', start: keyBytes };
     }
-    report(true);
-  } catch (error) {
-    report(true, formatError(error));
   }
+  const needle = searchText.toLowerCase();
+  const isMatch = ({ start }: Item): boolean => formatKey(start).toLowerCase().includes(needle);
+  return useScan(needle === '' ? null : `${prefix} ${needle}`, listKeys, isMatch, { once: true });
 }

@@ -194,7 +194,7 @@ function useSamples(span: StatsSpan, members: readonly number[]): Samples {
     };
     for (const member of members) void loadHistory(member);
     const stop = freshSamples.subscribe((incoming) => {
-      for (const { member, samples: fresh } of incoming) add(member, fresh[span]);
+      for (const fresh of incoming) add(fresh.member, fresh[span]);
     });
     return () => {
       stop();

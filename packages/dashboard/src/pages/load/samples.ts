@@ -8,12 +8,8 @@ export function mergeSamples(
   incoming: readonly MemberSample[],
   max: number,
 ): readonly MemberSample[] {
-  const last = existing.at(-1)?.atMs ?? 0;
-  const isInOrder = incoming.every(({ atMs }, index) => atMs > (incoming[index - 1]?.atMs ?? last));
-  const merged = isInOrder
-    ? [...existing, ...incoming]
-    : [...new Map([...existing, ...incoming].map((sample) => [sample.atMs, sample])).values()];
-  return (isInOrder ? merged : merged.toSorted((a, b) => a.atMs - b.atMs)).slice(-max);
+  const byTime = new Map([...existing, ...incoming].map((sample) => [sample.atMs, sample]));
+  return [...byTime.values()].toSorted((a, b) => a.atMs - b.atMs).slice(-max);
 }
 
 /**

@@ -1,14 +1,15 @@
+import type { WriteOptions } from '@conclave/client';
 import { inspectLock, type LockHolderInfo, type LockInfo, revokeLock } from '@conclave/client/admin';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
+import { ChangeDialog } from '../../change-dialog.tsx';
 import { client } from '../../cluster/connection.ts';
-import { refreshNow, useQuery } from '../../cluster/polling.ts';
+import { useQuery } from '../../cluster/polling.ts';
 import { SessionLink } from '../../cluster/sessions.tsx';
-import { ReasonField } from '../../design/controls.tsx';
-import { Dialog } from '../../design/dialog.tsx';
-import { Callout, Empty, notify } from '../../design/feedback.tsx';
-import { formatCount, formatDuration, formatError } from '../../design/format.ts';
+import { BackLink } from '../../design/controls.tsx';
+import { Empty, Failure, notify } from '../../design/feedback.tsx';
+import { formatCount, formatDuration } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { Ago, Since } from '../../design/time.tsx';
 import { hrefTo } from '../../router.ts';
@@ -29,9 +30,7 @@ export function LockDetail({ kind, name }: LockDetailProps): JSX.Element {
   return (
     <section class="panel" aria-labelledby="lock">
       <header>
-        <a class="button quiet icon-only back" href={hrefTo('locks')} aria-label="Back to the list">
-          <Icon name="back" />
-        </a>
+        <BackLink href={hrefTo('locks')} />
         <h2 id="lock" class="mono key-title">
           {name}
         </h2>
@@ -40,7 +39,7 @@ export function LockDetail({ kind, name }: LockDetailProps): JSX.Element {
           <Icon name="close" />
         </a>
       </header>
-      {error === null ? null : <Callout tone="bad">{formatError(error)}</Callout>}
+      <Failure error={error} />
       {lock === undefined ? (
         <Empty title="Loading…" />
       ) : (
@@ -135,33 +134,30 @@ interface ForceReleaseProps extends LockDetailProps {
 }
 
 function ForceRelease({ holder, kind, name, onClose }: ForceReleaseProps): JSX.Element {
-  const [reason, setReason] = useState('');
   const [isNow, setNow] = useState(false);
   const { fence, sequence, session } = holder;
-  const release = async (): Promise<void> => {
-    const options = { kind, fence, holder: { session, sequence }, now: isNow, reason: reason.trim() };
-    const { revoked, delayMs } = await revokeLock(client, parseKey(name), options);
+  const release = async (options: WriteOptions): Promise<void> => {
+    const request = { ...options, kind, fence, holder: { session, sequence }, now: isNow };
+    const { revoked, delayMs } = await revokeLock(client, parseKey(name), request);
     if (!revoked) throw new Error('This holder has already released the lock.');
     notify(
       delayMs === 0 ? `Released ${name}.` : `Released ${name}. It becomes available in ${formatDuration(delayMs)}.`,
     );
-    refreshNow();
   };
   return (
-    <Dialog
+    <ChangeDialog
       title={`Force session ${session} to release ${name}?`}
       action="Force release"
       danger
-      disabled={reason.trim() === ''}
+      needsReason
       onClose={onClose}
-      onSubmit={release}
+      change={release}
     >
       <p>The holder is notified. The next grant waits for one TTL, so even a disconnected holder has time to stop.</p>
       <label class="check">
         <input type="checkbox" checked={isNow} onChange={({ currentTarget }) => setNow(currentTarget.checked)} />
         <span>Skip the delay. This is safe only if the protected resource rejects stale fences.</span>
       </label>
-      <ReasonField value={reason} onInput={setReason} />
-    </Dialog>
+    </ChangeDialog>
   );
 }

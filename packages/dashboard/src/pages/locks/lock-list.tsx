@@ -4,12 +4,13 @@ import { useState } from 'preact/hooks';
 import { NoPermission } from '../../auth/no-permission.tsx';
 import { may } from '../../auth/user.ts';
 import { SessionLink } from '../../cluster/sessions.tsx';
-import { Callout, Empty } from '../../design/feedback.tsx';
-import { formatCount, formatError } from '../../design/format.ts';
+import { SearchBox } from '../../design/controls.tsx';
+import { Empty } from '../../design/feedback.tsx';
+import { formatCount } from '../../design/format.ts';
 import { Since } from '../../design/time.tsx';
 import { type Column, type OnViewportChange, VirtualTable } from '../../design/virtual-scroll.tsx';
+import { ListView } from '../../list-view.tsx';
 import { hrefTo, navigate, route } from '../../router.ts';
-import { ListFooter } from './list-footer.tsx';
 import { LockDetail } from './lock-detail.tsx';
 import { LockLookup } from './lock-lookup.tsx';
 import { kinds, useLocks, useLocksWhere } from './queries.ts';
@@ -40,8 +41,11 @@ function LocksInUse({ kind, lock }: { readonly kind: string; readonly lock: stri
   const needle = searchText.toLowerCase();
   const isSearch = searchText !== '';
   const search = useLocksWhere(isSearch ? needle : null, ({ name }) => name.toLowerCase().includes(needle));
-  const shown = isSearch ? search.found : list.rows;
-  const { error } = isSearch ? search : list;
+  const empty = isSearch ? (
+    <Empty title="No matching locks">Press Enter to see the past holders of a lock with this exact name.</Empty>
+  ) : (
+    <Empty title="No locks in use">Locks, elections and semaphores appear here while they are in use.</Empty>
+  );
   const open = (event: Event): void => {
     event.preventDefault();
     const [first] = search.found;
@@ -51,35 +55,19 @@ function LocksInUse({ kind, lock }: { readonly kind: string; readonly lock: stri
     <section class="panel" aria-label="Locks, elections and semaphores">
       <header>
         <form class="search" onSubmit={open}>
-          <input
-            class="input"
-            type="search"
-            placeholder="Search locks"
-            aria-label="Search locks"
-            value={searchText}
-            onInput={({ currentTarget }) => setSearchText(currentTarget.value.trim())}
-          />
+          <SearchBox label="Search locks" onSearch={setSearchText} />
         </form>
       </header>
-      {error === null ? null : <Callout tone="bad">{formatError(error)}</Callout>}
-      {shown === undefined || (isSearch && shown.length === 0 && !search.isDone) ? (
-        <Empty title="Loading…" />
-      ) : shown.length === 0 ? (
-        <Empty title={isSearch ? 'No matching locks' : 'No locks in use'}>
-          {isSearch
-            ? 'Press Enter to see the past holders of a lock with this exact name.'
-            : 'Locks, elections and semaphores appear here while they are in use.'}
-        </Empty>
-      ) : (
-        <LockTable
-          key={isSearch}
-          locks={shown}
-          isNarrow={lock !== null}
-          isSelected={(item) => item.name === lock && item.kind === kind}
-          onViewportChange={isSearch ? undefined : list.onViewportChange}
-        />
-      )}
-      {(list.rows ?? []).length === 0 ? null : <ListFooter list={list} search={isSearch ? search : null} />}
+      <ListView list={list} search={isSearch ? search : null} empty={empty}>
+        {(locks, onViewportChange) => (
+          <LockTable
+            locks={locks}
+            isNarrow={lock !== null}
+            isSelected={(item) => item.name === lock && item.kind === kind}
+            onViewportChange={onViewportChange}
+          />
+        )}
+      </ListView>
     </section>
   );
 }
@@ -106,8 +94,7 @@ const wideColumns: readonly Column[] = [
 ];
 
 function LockTable({ isSelected, isNarrow, locks, onViewportChange }: LockTableProps): JSX.Element {
-  const row = (index: number): JSX.Element => {
-    const lock = locks[index] as LockListing;
+  const row = (lock: LockListing, index: number): JSX.Element => {
     const { delayed, holder, holding, kind, name, waiting } = lock;
     return (
       <tr
@@ -139,9 +126,9 @@ function LockTable({ isSelected, isNarrow, locks, onViewportChange }: LockTableP
     <VirtualTable
       label="In use"
       columns={isNarrow ? narrowColumns : wideColumns}
-      count={locks.length}
+      items={locks}
       row={row}
-      {...(onViewportChange === undefined ? {} : { onViewportChange })}
+      onViewportChange={onViewportChange}
     />
   );
 }

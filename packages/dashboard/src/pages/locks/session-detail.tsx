@@ -1,13 +1,14 @@
+import type { WriteOptions } from '@conclave/client';
 import { inspectLease, type LeaseInfo, leaseTimesLeft, listLeaseKeys, revokeLease } from '@conclave/client/admin';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
+import { ChangeDialog } from '../../change-dialog.tsx';
 import { client } from '../../cluster/connection.ts';
-import { refreshNow, useQuery } from '../../cluster/polling.ts';
-import { ReasonField } from '../../design/controls.tsx';
-import { Dialog } from '../../design/dialog.tsx';
-import { Callout, Empty, notify } from '../../design/feedback.tsx';
-import { formatCount, formatDuration, formatError } from '../../design/format.ts';
+import { useQuery } from '../../cluster/polling.ts';
+import { BackLink } from '../../design/controls.tsx';
+import { Empty, Failure, notify } from '../../design/feedback.tsx';
+import { formatCount, formatDuration } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { hrefTo } from '../../router.ts';
 import { KeyLink } from '../keys/key-link.tsx';
@@ -34,13 +35,7 @@ export function SessionDetail({ id }: { readonly id: number }): JSX.Element {
   return (
     <section class="panel" aria-labelledby="session">
       <header>
-        <a
-          class="button quiet icon-only back"
-          href={hrefTo('locks', { show: 'sessions' })}
-          aria-label="Back to the list"
-        >
-          <Icon name="back" />
-        </a>
+        <BackLink href={hrefTo('locks', { show: 'sessions' })} />
         <h2 id="session">
           {info?.isSession === false ? 'Lease' : 'Session'} {id}
         </h2>
@@ -55,7 +50,7 @@ export function SessionDetail({ id }: { readonly id: number }): JSX.Element {
           </a>
         </div>
       </header>
-      {error === null ? null : <Callout tone="bad">{formatError(error)}</Callout>}
+      <Failure error={error} />
       {data === undefined ? (
         <Empty title="Loading…" />
       ) : info === null ? (
@@ -124,28 +119,18 @@ async function fetchSession(id: number, signal: AbortSignal): Promise<SessionDat
 }
 
 function EndSession({ info, onClose }: { readonly info: LeaseInfo; readonly onClose: () => void }): JSX.Element {
-  const [reason, setReason] = useState('');
   const { holds, id, keys } = info;
-  const end = async (): Promise<void> => {
-    await revokeLease(client, id, { reason: reason.trim() });
+  const end = async (options: WriteOptions): Promise<void> => {
+    await revokeLease(client, id, options);
     notify(`Session ${id} ended.`);
-    refreshNow();
   };
   return (
-    <Dialog
-      title={`End session ${id}?`}
-      action="End session"
-      danger
-      disabled={reason.trim() === ''}
-      onClose={onClose}
-      onSubmit={end}
-    >
+    <ChangeDialog title={`End session ${id}?`} action="End session" danger needsReason onClose={onClose} change={end}>
       <p>
         The client is notified and loses {formatCount(holds)} {holds === 1 ? 'lock' : 'locks'} and {formatCount(keys)}{' '}
         {keys === 1 ? 'key' : 'keys'}. Its locks become available after one TTL.
       </p>
-      <ReasonField value={reason} onInput={setReason} />
-    </Dialog>
+    </ChangeDialog>
   );
 }
 

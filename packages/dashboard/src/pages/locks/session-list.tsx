@@ -5,11 +5,12 @@ import { client } from '../../cluster/connection.ts';
 import { useScan } from '../../cluster/polling.ts';
 import { describeSession } from '../../cluster/sessions.tsx';
 import { usePagedList } from '../../cluster/use-paged-list.ts';
-import { Callout, Empty } from '../../design/feedback.tsx';
-import { formatCount, formatError } from '../../design/format.ts';
+import { SearchBox } from '../../design/controls.tsx';
+import { Empty } from '../../design/feedback.tsx';
+import { formatCount } from '../../design/format.ts';
 import { type Column, type OnViewportChange, VirtualTable } from '../../design/virtual-scroll.tsx';
+import { ListView } from '../../list-view.tsx';
 import { hrefTo, navigate, route } from '../../router.ts';
-import { ListFooter } from './list-footer.tsx';
 import { useTimesLeft } from './queries.ts';
 import { SessionDetail, TimeLeft } from './session-detail.tsx';
 
@@ -28,39 +29,25 @@ export function SessionList(): JSX.Element {
     () => listLeases(client),
     (lease) => `${lease.id} ${describeSession(lease)}`.toLowerCase().includes(needle),
   );
-  const shown = isSearch ? search.found : list.rows;
-  const { error } = isSearch ? search : list;
+  const selected = session === null ? null : Number(session);
+  const empty = isSearch ? (
+    <Empty title="No matching sessions" />
+  ) : (
+    <Empty title="No sessions">A client opens a session with its first lock or write.</Empty>
+  );
   return (
     <div class={session === null ? 'stack' : 'split has-selection'}>
       <section class="panel choices" aria-label="Sessions">
         <header>
-          <input
-            class="input"
-            type="search"
-            placeholder="Search by ID, owner or metadata"
-            aria-label="Search sessions"
-            value={searchText}
-            onInput={({ currentTarget }) => setSearchText(currentTarget.value.trim())}
-          />
+          <SearchBox label="Search sessions" placeholder="Search by ID, owner or metadata" onSearch={setSearchText} />
         </header>
-        {error === null ? null : <Callout tone="bad">{formatError(error)}</Callout>}
-        {shown === undefined || (isSearch && shown.length === 0 && !search.isDone) ? (
-          <Empty title="Loading…" />
-        ) : shown.length === 0 ? (
-          <Empty title={isSearch ? 'No matching sessions' : 'No sessions'}>
-            {isSearch ? undefined : 'A client opens a session with its first lock or write.'}
-          </Empty>
-        ) : (
-          <SessionTable
-            key={isSearch}
-            sessions={shown}
-            selected={session === null ? null : Number(session)}
-            onViewportChange={isSearch ? undefined : list.onViewportChange}
-          />
-        )}
-        {(list.rows ?? []).length === 0 ? null : <ListFooter list={list} search={isSearch ? search : null} />}
+        <ListView list={list} search={isSearch ? search : null} empty={empty}>
+          {(sessions, onViewportChange) => (
+            <SessionTable sessions={sessions} selected={selected} onViewportChange={onViewportChange} />
+          )}
+        </ListView>
       </section>
-      {session === null ? null : <SessionDetail key={session} id={Number(session)} />}
+      {selected === null ? null : <SessionDetail key={session} id={selected} />}
     </div>
   );
 }
@@ -93,8 +80,7 @@ function SessionTable({ selected, onViewportChange, sessions }: SessionTableProp
     },
     [onViewportChange],
   );
-  const row = (index: number): JSX.Element => {
-    const item = sessions[index] as LeaseInfo;
+  const row = (item: LeaseInfo, index: number): JSX.Element => {
     const leftMs = times.get(item.id);
     const query = { show: 'sessions', session: `${item.id}` };
     const label = item.isSession ? describeSession(item) : 'standalone lease';
@@ -123,7 +109,7 @@ function SessionTable({ selected, onViewportChange, sessions }: SessionTableProp
     <VirtualTable
       label="Sessions and leases"
       columns={selected === null ? wideColumns : narrowColumns}
-      count={sessions.length}
+      items={sessions}
       row={row}
       onViewportChange={handleViewportChange}
     />

@@ -81,12 +81,8 @@ function assignColumns(
 
 /** Returns the sessions that transitively wait for `session`. Includes `session` itself if it is in a cycle. */
 function findBlocked(session: number, waitersByHolder: ReadonlyMap<number, readonly number[]>): Set<number> {
-  const reach = new Set<number>();
-  const stack = [...(waitersByHolder.get(session) ?? [])];
-  for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
-    if (reach.has(next)) continue;
-    reach.add(next);
-    stack.push(...(waitersByHolder.get(next) ?? []));
-  }
+  const reach = new Set(waitersByHolder.get(session));
+  // A loop over a set also visits the elements that it adds.
+  for (const blocked of reach) for (const waiter of waitersByHolder.get(blocked) ?? []) reach.add(waiter);
   return reach;
 }

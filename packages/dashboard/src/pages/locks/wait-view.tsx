@@ -3,8 +3,8 @@ import type { JSX } from 'preact';
 import { client } from '../../cluster/connection.ts';
 import { useQuery } from '../../cluster/polling.ts';
 import { sessionText } from '../../cluster/sessions.tsx';
-import { Callout, Empty } from '../../design/feedback.tsx';
-import { formatCount, formatError } from '../../design/format.ts';
+import { Callout, Empty, Failure } from '../../design/feedback.tsx';
+import { formatCount } from '../../design/format.ts';
 import { hrefTo } from '../../router.ts';
 import { useLocksWhere } from './queries.ts';
 import { buildWaitGraph, type WaitGraph, type WaitNode } from './wait-graph.ts';
@@ -30,7 +30,7 @@ export function WaitView(): JSX.Element {
   });
   return (
     <section class="panel" aria-label="Wait graph">
-      {error === null ? null : <Callout tone="bad">{formatError(error)}</Callout>}
+      <Failure error={error} />
       {!isDone || graph === undefined ? (
         <Empty title="Loading…" />
       ) : graph.nodes.length === 0 ? (

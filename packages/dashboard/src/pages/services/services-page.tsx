@@ -2,8 +2,9 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { maxMatches, useScan } from '../../cluster/polling.ts';
 import { SessionLink } from '../../cluster/sessions.tsx';
-import { Callout, Empty } from '../../design/feedback.tsx';
-import { formatCount, formatError } from '../../design/format.ts';
+import { SearchBox } from '../../design/controls.tsx';
+import { Callout, Empty, Failure } from '../../design/feedback.tsx';
+import { formatCount } from '../../design/format.ts';
 import { KeyLink } from '../keys/key-link.tsx';
 import { useTimesLeft } from '../locks/queries.ts';
 import { TimeLeft } from '../locks/session-detail.tsx';
@@ -25,16 +26,14 @@ export function ServicesPage(): JSX.Element {
     <>
       <div class="page-head">
         <h1>Services</h1>
-        <input
-          class="input side service-search"
-          type="search"
+        <SearchBox
+          class="side service-search"
+          label="Search services"
           placeholder="Search by key or value"
-          aria-label="Search services"
-          value={searchText}
-          onInput={({ currentTarget }) => setSearchText(currentTarget.value.trim())}
+          onSearch={setSearchText}
         />
       </div>
-      {error === null ? null : <Callout tone="bad">{formatError(error)}</Callout>}
+      <Failure error={error} />
       {found.length < maxMatches ? null : (
         <Callout tone="warn">Showing the first {formatCount(maxMatches)} instances. Search to find the others.</Callout>
       )}

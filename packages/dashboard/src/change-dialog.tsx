@@ -1,0 +1,27 @@
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { refreshNow } from './cluster/polling.ts';
+import { ReasonField, toReasonOption } from './design/controls.tsx';
+import { Dialog, type DialogProps } from './design/dialog.tsx';
+
+export interface ChangeDialogProps extends Omit<DialogProps, 'onSubmit' | 'disabled'> {
+  readonly change: (options: { readonly reason?: string }) => Promise<unknown>;
+  readonly needsReason?: boolean;
+  readonly defaultReason?: string;
+}
+
+/** Confirms a change to the cluster, and asks for the reason to record with it. */
+export function ChangeDialog(props: ChangeDialogProps): JSX.Element {
+  const { change, children, defaultReason = '', needsReason = false, ...dialog } = props;
+  const [reason, setReason] = useState(defaultReason);
+  const submit = async (): Promise<void> => {
+    await change(toReasonOption(reason));
+    refreshNow();
+  };
+  return (
+    <Dialog {...dialog} disabled={needsReason && reason.trim() === ''} onSubmit={submit}>
+      {children}
+      <ReasonField value={reason} onInput={setReason} />
+    </Dialog>
+  );
+}
