@@ -33,15 +33,7 @@ export interface JsonMember {
 }
 
 /** A container whose closing bracket has not been read yet. */
-type OpenContainer =
-  | { readonly kind: 'array'; readonly source: string; readonly start: number; end: number; readonly items: JsonNode[] }
-  | {
-      readonly kind: 'object';
-      readonly source: string;
-      readonly start: number;
-      end: number;
-      readonly members: JsonMember[];
-    };
+type OpenContainer = { end: number } & ((JsonArray & { items: JsonNode[] }) | (JsonObject & { members: JsonMember[] }));
 
 /**
  * Finds the position of every value in JSON text. Throws a SyntaxError if the text is not valid JSON. Does not recurse,
@@ -59,28 +51,23 @@ export function locateJson(source: string): JsonNode {
     else if (name !== null) container.members.push({ ...name, value });
     name = null;
   };
-  for (let offset = 0; offset < source.length; ) {
-    const start = offset;
-    const first = source[offset] as string;
-    if (isBetweenTokens(first)) offset++;
-    else if (first === ']' || first === '}') {
-      container.end = ++offset;
+  for (const [start, end] of tokensOf(source)) {
+    const first = source[start];
+    if (first === ',' || first === ':') continue;
+    if (first === ']' || first === '}') {
+      container.end = end;
       container = outer.pop() ?? root;
     } else if (first === '[' || first === '{') {
       const opened: OpenContainer =
         first === '['
-          ? { kind: 'array', source, start, end: start, items: [] }
-          : { kind: 'object', source, start, end: start, members: [] };
+          ? { kind: 'array', source, start, end, items: [] }
+          : { kind: 'object', source, start, end, members: [] };
       add(opened);
       outer.push(container);
       container = opened;
-      offset++;
-    } else {
-      offset = first === '"' ? endOfString(source, offset) : endOfWord(source, offset);
-      if (container.kind === 'object' && name === null) {
-        name = { name: JSON.parse(source.slice(start, offset)) as string, start, nameEnd: offset };
-      } else add({ kind: 'scalar', source, start, end: offset });
-    }
+    } else if (container.kind === 'object' && name === null) {
+      name = { name: JSON.parse(source.slice(start, end)) as string, start, nameEnd: end };
+    } else add({ kind: 'scalar', source, start, end });
   }
   return root.items[0] as JsonNode;
 }
@@ -96,32 +83,19 @@ export function textOf({ end, source, start }: Located): string {
 }
 
 /** Returns the text of a value without whitespace between its tokens. */
-export function compactText({ end, source, start }: JsonNode): string {
-  let text = '';
-  for (let offset = start; offset < end; ) {
-    const from = offset;
-    if (source[offset] === '"') offset = endOfString(source, offset);
-    else offset++;
-    if (!' \n\r\t'.includes(source[from] as string)) text += source.slice(from, offset);
-  }
-  return text;
+export function compactText(node: JsonNode): string {
+  const text = textOf(node);
+  return Array.from(tokensOf(text), ([start, end]) => text.slice(start, end)).join('');
 }
 
-function isBetweenTokens(character: string): boolean {
-  return ' \n\r\t,:\ufeff'.includes(character);
-}
+/** Matches a string without escapes, a punctuation mark, or a literal such as `true` or `1.5`. */
+const token = /"[^"]*"|[[\]{},:]|[^\s[\]{},:]+/g;
 
-function endOfString(source: string, start: number): number {
-  let offset = start + 1;
-  while (source[offset] !== '"') offset += source[offset] === '\\' ? 2 : 1;
-  return offset + 1;
-}
-
-/** Returns the end offset of a number, `true`, `false` or `null`. */
-function endOfWord(source: string, start: number): number {
-  let offset = start + 1;
-  while (offset < source.length && !' \n\r\t,]}'.includes(source[offset] as string)) offset++;
-  return offset;
+/** Yields the offsets of the tokens in valid JSON text. */
+function* tokensOf(source: string): Generator<[start: number, end: number], void, void> {
+  // A pattern that matched escapes itself would need stack space for each of them.
+  const masked = source.replace(/\\./g, '__');
+  for (const match of masked.matchAll(token)) yield [match.index, match.index + match[0].length];
 }
 
 /** Appends a name or an index to a JSON Pointer (RFC 6901). */
