@@ -1,6 +1,6 @@
 import type { Revision } from '@conclave/protocol';
 import { ConclaveError } from '../error.ts';
-import { type Document, type DocumentSpec, formatIssues, readDocument } from './document.ts';
+import { type DocumentSpec, formatIssues, readDocument } from './document.ts';
 
 /**
  * Stores the last valid documents as one string, so that an application can start without the cluster. Use
@@ -14,17 +14,23 @@ export interface ConfigCache {
 }
 
 /** The text of a document and the revision that wrote it. */
-export interface SavedDocument {
+interface SavedDocument {
   readonly text: string;
   readonly revision: Revision;
 }
 
+/** A saved document and the schema's output for it. */
+export interface ValidDocument extends SavedDocument {
+  readonly value: unknown;
+}
+
+/** One version of each document, in the order of the specs. `null` for a document that uses its default. */
+export type Versions = readonly (ValidDocument | null)[];
+
 export interface CacheContents {
   /** Wall-clock time of the save. */
   readonly savedMs: number;
-  /** In the order of the specs. `null` for a document that uses its default. */
-  readonly documents: readonly (SavedDocument | null)[];
-  readonly values: readonly unknown[];
+  readonly documents: Versions;
 }
 
 const formatVersion = 1;
@@ -34,41 +40,36 @@ export function encodeCache(
   specs: readonly DocumentSpec[],
   documents: readonly (SavedDocument | null)[],
 ): string {
-  const entries = specs.map(({ name }, index) => [name, documents[index] ?? null] as const);
+  const entries = specs.map(({ name }, index) => {
+    const saved = documents[index] ?? null;
+    return [name, saved && { text: saved.text, revision: saved.revision }] as const;
+  });
   return JSON.stringify({ format: formatVersion, savedMs, documents: Object.fromEntries(entries) });
 }
 
 /** Parses the cache and validates it against the current schemas. Throws if it is unusable. */
 export async function decodeCache(text: string, specs: readonly DocumentSpec[]): Promise<CacheContents> {
-  const saved: unknown = JSON.parse(text);
-  if (!isObject(saved) || saved['format'] !== formatVersion || typeof saved['savedMs'] !== 'number')
-    throw invalidCache('unknown format');
-  const savedByName = saved['documents'];
-  if (!isObject(savedByName)) throw invalidCache('unknown format');
-  const documents: (SavedDocument | null)[] = [];
-  const values: unknown[] = [];
-  for (const spec of specs) {
-    const savedDocument = parseSaved(Object.hasOwn(savedByName, spec.name) ? savedByName[spec.name] : null);
-    const document: Document = await readDocument(savedDocument?.text ?? null, spec);
-    if (document.issues !== null && (savedDocument !== null || spec.fallback === null)) {
-      throw invalidCache(`${spec.name}: ${formatIssues(document.issues)}`);
-    }
-    documents.push(savedDocument);
-    values.push(document.issues === null ? document.value : spec.fallback?.value);
-  }
-  return { savedMs: saved['savedMs'], documents, values };
+  const { documents: byName, format, savedMs } = fieldsOf(JSON.parse(text));
+  if (format !== formatVersion || typeof savedMs !== 'number') throw invalidCache('unknown format');
+  const saved = new Map(Object.entries(fieldsOf(byName)));
+  const documents: (ValidDocument | null)[] = [];
+  for (const spec of specs) documents.push(await decodeDocument(saved.get(spec.name) ?? null, spec));
+  return { savedMs, documents };
 }
 
-function parseSaved(value: unknown): SavedDocument | null {
-  if (value === null) return null;
-  if (!isObject(value)) throw invalidCache('unknown format');
-  const { revision, text } = value;
+async function decodeDocument(saved: unknown, spec: DocumentSpec): Promise<ValidDocument | null> {
+  if (saved === null && spec.fallback !== null) return null;
+  if (saved === null) throw invalidCache(`${spec.name}: there is no document`);
+  const { revision, text } = fieldsOf(saved);
   if (typeof revision !== 'number' || typeof text !== 'string') throw invalidCache('unknown format');
-  return { revision, text };
+  const document = await readDocument(text, spec);
+  if (document.issues !== null) throw invalidCache(`${spec.name}: ${formatIssues(document.issues)}`);
+  return { text, revision, value: document.value };
 }
 
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null;
+function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
+  if (typeof value !== 'object' || value === null) throw invalidCache('unknown format');
+  return value as Record<string, unknown>;
 }
 
 function invalidCache(problem: string): ConclaveError {

@@ -26,18 +26,19 @@ import {
   type ConfigCache,
   decodeCache,
   encodeCache,
-  type SavedDocument,
+  type ValidDocument,
+  type Versions,
 } from './cache.ts';
 import type { Config, ConfigChange, ConfigEvents, ConfigUpdate } from './config.ts';
 import { type DocumentSpec, formatIssues, readDocument, type Shape } from './document.ts';
 import type { SchemaIssue } from './standard-schema.ts';
-import { type LastValid, updateDocuments } from './update.ts';
+import { updateDocuments } from './update.ts';
 
 /** The validation state of one document. */
 class TrackedDocument {
   readonly spec: DocumentSpec;
   /** The last valid version, or `null` if there has been none. */
-  valid: (SavedDocument & { readonly value: unknown }) | null = null;
+  valid: ValidDocument | null = null;
   /** Issues of the stored version, or `null` if it is valid. */
   issues: readonly SchemaIssue[] | null = null;
   #entry: Entry | null | undefined;
@@ -49,10 +50,6 @@ class TrackedDocument {
   /** Whether the stored version is valid, or the default still applies. */
   get isUsable(): boolean {
     return this.issues === null || (this.valid === null && this.spec.fallback !== null);
-  }
-
-  get value(): unknown {
-    return this.valid === null ? this.spec.fallback?.value : this.valid.value;
   }
 
   /** Whether to emit `invalid`. A document that is missing and was never valid is not reported. */
@@ -77,11 +74,6 @@ class TrackedDocument {
   }
 }
 
-interface CurrentValue<T> {
-  readonly value: T;
-  readonly revision: Revision;
-}
-
 /** Validates documents on top of a mirror of their keys. The mirror waits for each validation before it advances. */
 export class ConfigHandle<T> implements Config<T> {
   readonly #core: ClientCore;
@@ -94,10 +86,10 @@ export class ConfigHandle<T> implements Config<T> {
   readonly #changed: Condition;
   readonly #cache: ConfigCache | null;
   readonly #writer: CacheWriter | null;
-  #current: CurrentValue<T> | null = null;
+  /** The value and the change that led to it. `null` until `start` has found a value. */
+  #current: ConfigChange<T> | null = null;
   /** Why the cluster's documents are unusable. */
   #unusableError: ConclaveError | null = null;
-  #lastChange: ConfigChange<T> | null = null;
   #cacheError: unknown;
   /** When the cached value was saved, or `null` if the value comes from the cluster. */
   #savedMs: number | null = null;
@@ -160,7 +152,7 @@ export class ConfigHandle<T> implements Config<T> {
 
   #useDefaults(): void {
     const { environment, link } = this.#core;
-    this.#publish(null);
+    this.#publish(this.#lastValid, null);
     const reason = link.lastError?.message ?? 'no response yet';
     environment.warn?.(`${this.#label}: using the default until a member is reachable (${reason})`);
   }
@@ -201,13 +193,9 @@ export class ConfigHandle<T> implements Config<T> {
   }
 
   /** Uses the cached value until the cluster has valid documents. */
-  #useCached({ documents, savedMs, values }: CacheContents): void {
-    for (const [index, document] of this.#documents.entries()) {
-      const saved = documents[index] ?? null;
-      if (saved !== null) document.valid ??= { ...saved, value: values[index] };
-    }
-    const revision = Math.max(...documents.map((saved) => saved?.revision ?? 0));
-    this.#current = { value: this.#shape.assemble(values), revision };
+  #useCached({ documents, savedMs }: CacheContents): void {
+    for (const [index, document] of this.#documents.entries()) document.valid ??= documents[index] ?? null;
+    this.#publish(documents, null);
     this.#savedMs = savedMs;
   }
 
@@ -220,11 +208,11 @@ export class ConfigHandle<T> implements Config<T> {
   }
 
   get value(): T {
-    return (this.#current as CurrentValue<T>).value;
+    return (this.#current as ConfigChange<T>).value;
   }
 
   get revision(): Revision {
-    return (this.#current as CurrentValue<T>).revision;
+    return (this.#current as ConfigChange<T>).revision;
   }
 
   get fromCache(): boolean {
@@ -246,15 +234,14 @@ export class ConfigHandle<T> implements Config<T> {
 
   changes(options: { readonly signal?: AbortSignal } = {}): AsyncIterable<ConfigChange<T>> {
     checkOptions(options, signalRules);
-    return this.#changes(this.#current as CurrentValue<T>, options.signal);
+    return this.#changes(this.#current as ConfigChange<T>, options.signal);
   }
 
   async update(change: ConfigUpdate<T>, options: WriteOptions = {}): Promise<Revision> {
     check('change', change, callback);
     checkOptions(options, writeRules);
     const deadline = toDeadline(this.#core.environment, options);
-    const lastValid = (): readonly LastValid[] =>
-      this.#documents.map(({ valid, value }) => ({ text: valid?.text ?? null, value }));
+    const lastValid = (): Versions => this.#lastValid;
     const revision = await updateDocuments(this.#core, this.#space, this.#shape, lastValid, change, options);
     try {
       if (!(await this.#waitForRevision(revision, deadline))) await this.#catchUp(deadline);
@@ -273,16 +260,13 @@ export class ConfigHandle<T> implements Config<T> {
     await this.close();
   }
 
-  async *#changes(from: CurrentValue<T>, signal: AbortSignal | undefined): AsyncGenerator<ConfigChange<T>, void, void> {
-    let previous = from;
-    for (;;) {
-      const delivered = previous;
+  async *#changes(from: ConfigChange<T>, signal: AbortSignal | undefined): AsyncGenerator<ConfigChange<T>, void, void> {
+    for (let latest = from; ; ) {
+      const delivered = latest;
       await this.#changed.until(() => this.#current !== delivered, { ...noDeadline, signal });
-      previous = this.#current as CurrentValue<T>;
-      const { revision, value } = previous;
-      const isSingleChange = this.#lastChange?.previous === delivered.value && this.#lastChange.value === value;
-      const { author = null, reason = null } = isSingleChange ? (this.#lastChange ?? {}) : {};
-      yield { value, previous: delivered.value, revision, author, reason };
+      latest = this.#current as ConfigChange<T>;
+      const isSingleChange = latest.previous === delivered.value;
+      yield isSingleChange ? { ...latest } : { ...latest, previous: delivered.value, author: null, reason: null };
     }
   }
 
@@ -302,7 +286,7 @@ export class ConfigHandle<T> implements Config<T> {
     if (unusable === undefined) {
       const wasCached = this.#savedMs !== null;
       this.#savedMs = null;
-      if (isNew) this.#publish(change);
+      if (isNew) this.#publish(this.#lastValid, change);
       if (isNew || wasCached) this.#save();
     } else {
       const code = view.get(unusable.spec.key) === null ? 'NOT_FOUND' : 'INVALID_ARGUMENT';
@@ -318,24 +302,23 @@ export class ConfigHandle<T> implements Config<T> {
     this.#core.environment.warn?.(`config ${spec.name} is invalid, so ${fallback} applies (${formatIssues(issues)})`);
   }
 
-  #publish(change: MirrorChange | null): void {
+  #publish(documents: Versions, change: MirrorChange | null): void {
     const before = this.#current;
-    const value = this.#shape.assemble(this.#documents.map((document) => document.value));
-    const revision = Math.max(...this.#documents.map(({ valid }) => valid?.revision ?? 0));
-    this.#current = { value, revision };
-    if (before === null) return;
+    const values = this.#shape.documents.map(({ fallback }, index) => (documents[index] ?? fallback)?.value);
+    const value = this.#shape.assemble(values);
+    const revision = Math.max(...documents.map((document) => document?.revision ?? 0));
     const { author = null, reason = null } = change ?? {};
-    const event: ConfigChange<T> = { value, previous: before.value, revision, author, reason };
-    this.#lastChange = event;
-    this.#emitOrDefer(() => this.#events.emit('change', event));
+    const current = { value, previous: before === null ? value : before.value, revision, author, reason };
+    this.#current = current;
+    if (before !== null) this.#emitOrDefer(() => this.#events.emit('change', { ...current }));
+  }
+
+  get #lastValid(): Versions {
+    return this.#documents.map(({ valid }) => valid);
   }
 
   #save(): void {
-    const documents = this.#documents.map(({ valid }) =>
-      valid === null ? null : { text: valid.text, revision: valid.revision },
-    );
-    const nowMs = this.#core.environment.clock.wallMs();
-    this.#writer?.save(encodeCache(nowMs, this.#shape.documents, documents));
+    this.#writer?.save(encodeCache(this.#core.environment.clock.wallMs(), this.#shape.documents, this.#lastValid));
   }
 
   #cacheFailed(error: unknown): void {

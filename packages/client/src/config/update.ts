@@ -5,23 +5,20 @@ import type { ClientCore } from '../client-core.ts';
 import { ConclaveError } from '../error.ts';
 import type { KeySpace } from '../keys/key-space.ts';
 import { type TxnGet, type TxnPut, txn } from '../keys/txn.ts';
+import type { Versions } from './cache.ts';
 import type { ConfigUpdate } from './config.ts';
 import { type Document, formatIssues, readDocument, type Shape } from './document.ts';
 import { Drafts } from './drafts.ts';
 
-/** The starting point of an update if the stored document is missing or invalid. */
-export interface LastValid {
-  /** `null` if there has been no valid document and `value` is the default. */
-  readonly text: string | null;
-  readonly value: unknown;
-}
-
-/** Runs the read-modify-write loop of `Config.update`. Returns the revision that holds the result. */
+/**
+ * Runs the read-modify-write loop of `Config.update`. Returns the revision that holds the result. If a stored document
+ * is missing or invalid, the update starts from `lastValid`, or else from the default.
+ */
 export async function updateDocuments<T>(
   core: ClientCore,
   space: KeySpace,
   shape: Shape<T>,
-  lastValid: () => readonly LastValid[],
+  lastValid: () => Versions,
   change: ConfigUpdate<T>,
   options: WriteOptions,
 ): Promise<Revision> {
@@ -34,12 +31,11 @@ export async function updateDocuments<T>(
     const storedDocuments = await Promise.all(
       specs.map((spec, index) => readDocument(entries[index]?.value ?? null, spec)),
     );
-    const fallbacks = lastValid();
     const drafts = new Drafts(
-      specs.map(({ name }, index) => {
-        const document = storedDocuments[index] as Document;
-        const { text, value } = document.issues === null ? document : (fallbacks[index] as LastValid);
-        return { name, text, value };
+      specs.map(({ fallback, name }, index) => {
+        const stored = storedDocuments[index] as Document;
+        const base = stored.issues === null ? stored : lastValid()[index];
+        return { name, text: base?.text ?? null, value: (base ?? fallback)?.value };
       }),
     );
     const argument = shape.assemble(drafts.values);
