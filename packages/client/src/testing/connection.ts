@@ -1,16 +1,16 @@
 import type { ClientConnection, ClientSocket, Member } from '@conclave/member';
 import type { VirtualProcess } from '@conclave/member/testing';
 import type { Socket, SocketEvents } from '../environment.ts';
-import type { Timeline } from './timeline.ts';
+import type { Path, Timeline } from './timeline.ts';
 
 /** An in-memory connection between a test process and a member. */
 export class Connection implements Socket {
   readonly memberId: number;
-  readonly process: VirtualProcess;
+  readonly #process: VirtualProcess;
   readonly #timeline: Timeline;
   readonly #events: SocketEvents;
-  readonly #pathToMember: ReturnType<Timeline['path']>;
-  readonly #pathToClient: ReturnType<Timeline['path']>;
+  readonly #pathToMember: Path;
+  readonly #pathToClient: Path;
   #accepted: ClientConnection | null = null;
   #isMemberReading = true;
   readonly #unread: Uint8Array[] = [];
@@ -28,14 +28,14 @@ export class Connection implements Socket {
     getMember: () => Member | undefined,
   ) {
     this.memberId = memberId;
-    this.process = process;
+    this.#process = process;
     this.#timeline = timeline;
     this.#events = events;
     this.#pathToMember = timeline.path();
     this.#pathToClient = timeline.path();
     this.#toMember(() => {
       const target = getMember();
-      if (target === undefined) return this.#end('refused');
+      if (target === undefined) return this.closeByMember('refused');
       this.#accepted = target.connectClient(this.#memberSide());
       this.#toClient(() => this.#events.opened());
     });
@@ -75,13 +75,8 @@ export class Connection implements Socket {
     this.#isLost = true;
   }
 
-  /** Resets the connection as the operating system does when the member's process dies. */
-  memberEnded(): void {
+  closeByMember(reason: string): void {
     this.#isMemberClosed = true;
-    this.#end('reset');
-  }
-
-  #end(reason: string): void {
     this.#toClient(() => {
       this.#isClientClosed = true;
       this.#events.closed(reason);
@@ -97,7 +92,7 @@ export class Connection implements Socket {
   #toClient(run: () => void): void {
     this.#pathToClient(() => {
       if (this.#isLost) return;
-      this.process.enter('arrivals', () => {
+      this.#process.enter('arrivals', () => {
         if (!this.#isClientClosed) run();
       });
     });
@@ -123,10 +118,7 @@ export class Connection implements Socket {
         this.#isMemberReading = true;
         this.#timeline.scheduler.after(0, () => this.#read());
       },
-      close: () => {
-        this.#isMemberClosed = true;
-        this.#end('closed by the member');
-      },
+      close: () => this.closeByMember('closed by the member'),
     };
   }
 }

@@ -1,8 +1,7 @@
-import { clientUrls, MemberCluster, VirtualProcess } from '@conclave/member/testing';
+import { clientUrls, MemberCluster } from '@conclave/member/testing';
 import { array, callback, check, checkOptions, integer, milliseconds, oneOf, type Rules } from '../argument.ts';
 import type { Client } from '../client.ts';
 import type { ConnectOptions } from '../connect.ts';
-import { Connection } from './connection.ts';
 import { type TestProcess, TestProcessHandle } from './test-process.ts';
 import { Timeline } from './timeline.ts';
 
@@ -62,7 +61,6 @@ export class TestCluster implements AsyncDisposable {
   readonly #timeline: Timeline;
   readonly #members: MemberCluster;
   readonly #processes: TestProcessHandle[] = [];
-  #connections: Connection[] = [];
   /** Members and processes that are cut off. */
   #cutOff: ReadonlySet<number | TestProcess> = new Set();
 
@@ -105,29 +103,8 @@ export class TestCluster implements AsyncDisposable {
 
   /** Creates a simulated application process, which can be paused, killed and partitioned. */
   process(): TestProcess {
-    const { scheduler } = this.#timeline;
-    const clock = { now: () => this.#timeline.nowMs, trueTime: (localMs: number) => localMs };
-    const virtual = new VirtualProcess(
-      scheduler,
-      () => {},
-      clock,
-      () => {},
-    );
-    const process: TestProcessHandle = new TestProcessHandle(
-      virtual,
-      this.#timeline,
-      this.endpoints,
-      (url, events) => {
-        const memberId = this.#members.endpoints.indexOf(url) + 1;
-        const connection = new Connection(this.#timeline, virtual, events, memberId, () => this.#members.at(url));
-        if (this.#isSeparated(process, memberId)) connection.lose();
-        this.#connections = [...this.#connections.filter(({ isClosed }) => !isClosed), connection];
-        return connection;
-      },
-      () => {
-        for (const connection of this.#connections) if (connection.process === virtual) connection.close();
-      },
-    );
+    const isCutOffFrom = (member: number): boolean => this.#isSeparated(process, member);
+    const process = new TestProcessHandle(this.#timeline, this.#members, isCutOffFrom);
     this.#processes.push(process);
     return process;
   }
@@ -147,7 +124,10 @@ export class TestCluster implements AsyncDisposable {
   /** Kills a member, like `kill -9`. Its disk is preserved. */
   async kill(member: number): Promise<void> {
     this.#checkMember(member);
-    for (const connection of this.#connections) if (connection.memberId === member) connection.memberEnded();
+    // The operating system resets the connections of a process that dies.
+    for (const connection of this.#processes.flatMap(({ connections }) => connections)) {
+      if (connection.memberId === member) connection.closeByMember('reset');
+    }
     await this.#members.kill(member);
   }
 
@@ -168,9 +148,8 @@ export class TestCluster implements AsyncDisposable {
     this.#cutOff = new Set(side);
     this.#members.isolate(...members);
     for (const process of this.#processes) {
-      for (const connection of this.#connections) {
-        if (connection.process === process.virtual && this.#isSeparated(process, connection.memberId))
-          connection.lose();
+      for (const connection of process.connections) {
+        if (this.#isSeparated(process, connection.memberId)) connection.lose();
       }
     }
   }
@@ -192,9 +171,9 @@ export class TestCluster implements AsyncDisposable {
   /** Closes all clients and stops the members and the clock. */
   async close(): Promise<void> {
     this.heal();
-    for (const process of this.#processes) if (process.virtual.isAlive) process.resume();
-    const clients = this.#processes.filter(({ virtual }) => virtual.isAlive).flatMap((process) => process.clients);
-    await Promise.all(clients.map((client) => client.close()));
+    const alive = this.#processes.filter(({ virtual }) => virtual.isAlive);
+    for (const process of alive) process.resume();
+    await Promise.all(alive.flatMap(({ clients }) => clients).map((client) => client.close()));
     await this.#members.stop();
     this.#timeline.end();
   }

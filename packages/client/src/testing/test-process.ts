@@ -1,9 +1,10 @@
-import type { VirtualProcess } from '@conclave/member/testing';
+import { type MemberCluster, VirtualProcess } from '@conclave/member/testing';
 import { check, milliseconds } from '../argument.ts';
 import type { Client } from '../client.ts';
 import { type ConnectOptions, createClient } from '../connect.ts';
-import type { Environment, OpenSocket } from '../environment.ts';
+import type { Environment } from '../environment.ts';
 import { realEnvironment } from '../real-environment.ts';
+import { Connection } from './connection.ts';
 import type { Timeline } from './timeline.ts';
 
 /** A simulated process of your application. Its faults affect all of its clients and no others. */
@@ -23,29 +24,33 @@ export interface TestProcess {
 export class TestProcessHandle implements TestProcess {
   readonly virtual: VirtualProcess;
   readonly clients: Client[] = [];
+  /** Connections to members. Closed ones are removed when the next one opens. */
+  connections: readonly Connection[] = [];
   readonly #endpoints: readonly string[];
   readonly #environment: Environment;
-  readonly #onKilled: () => void;
 
-  constructor(
-    virtual: VirtualProcess,
-    timeline: Timeline,
-    endpoints: readonly string[],
-    openSocket: OpenSocket,
-    onKilled: () => void,
-  ) {
+  /** `isCutOffFrom` returns whether a partition separates this process from a member. */
+  constructor(timeline: Timeline, members: MemberCluster, isCutOffFrom: (member: number) => boolean) {
+    const clock = { now: () => timeline.nowMs, trueTime: (localMs: number) => localMs };
+    const ignore = (): void => {};
+    const virtual = new VirtualProcess(timeline.scheduler, ignore, clock, ignore);
     this.virtual = virtual;
-    this.#endpoints = endpoints;
-    this.#onKilled = onKilled;
+    this.#endpoints = members.endpoints;
     const random = timeline.random.fork('process');
     this.#environment = {
-      clock: { nowMs: () => timeline.nowMs, wallMs: () => timeline.wallMs },
-      timers: { after: (delayMs, run) => virtual.after(delayMs, run), soon: (run) => virtual.soon(run) },
+      clock: members.world.clock,
+      timers: virtual,
       random: {
         fraction: () => random.next(),
         bytes: (length) => Uint8Array.from({ length }, () => random.integer(0, 256)),
       },
-      openSocket,
+      openSocket: (url, events) => {
+        const memberId = this.#endpoints.indexOf(url) + 1;
+        const connection = new Connection(timeline, virtual, events, memberId, () => members.at(url));
+        if (isCutOffFrom(memberId)) connection.lose();
+        this.connections = [...this.connections.filter(({ isClosed }) => !isClosed), connection];
+        return connection;
+      },
       report: realEnvironment.report,
       warn: realEnvironment.warn,
     };
@@ -72,6 +77,6 @@ export class TestProcessHandle implements TestProcess {
 
   kill(): void {
     this.virtual.kill();
-    this.#onKilled();
+    for (const connection of this.connections) connection.close();
   }
 }

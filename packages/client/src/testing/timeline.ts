@@ -32,7 +32,7 @@ export class Timeline {
   readonly random: Random;
   readonly #options: TimelineOptions;
   readonly #startedMs = realEnvironment.clock.nowMs();
-  #waiters: (() => void)[] = [];
+  readonly #waiters: (() => void)[] = [];
   #tickedMs = 0;
   #isStopped = false;
 
@@ -93,10 +93,7 @@ export class Timeline {
   }
 
   #notifyWaiters(): void {
-    if (this.#waiters.length === 0) return;
-    const waiters = this.#waiters;
-    this.#waiters = [];
-    for (const resolve of waiters) resolve();
+    for (const resolve of this.#waiters.splice(0)) resolve();
   }
 
   end(): void {
@@ -114,11 +111,11 @@ export class Timeline {
   #next(): void {
     if (this.#isStopped) return;
     const { fail, limitMs, tick } = this.#options;
-    if (tick !== null && !this.scheduler.step(this.#tickedMs + tickMs)) {
-      this.#tickedMs += tickMs;
-      tick(tickMs);
+    const untilMs = tick === null ? limitMs : this.#tickedMs + tickMs;
+    if (!this.scheduler.step(untilMs)) {
+      this.#tickedMs = untilMs;
+      tick?.(tickMs);
     }
-    if (tick === null && !this.scheduler.step(limitMs)) this.#tickedMs = limitMs;
     this.#notifyWaiters();
     if (this.#tickedMs < limitMs) return;
     this.end();

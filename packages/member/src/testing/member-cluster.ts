@@ -46,15 +46,20 @@ export interface LogRecord {
   readonly message: string;
 }
 
+/** The part of a member that outlasts its process. */
+interface Host {
+  readonly url: string;
+  readonly key: string;
+  readonly disk: MemoryDisk;
+}
+
 /** Real members in one process, with memory disks and in-memory links that perform the real handshake. */
 export class MemberCluster {
   readonly world: World;
   readonly #members = new Map<number, Member>();
   readonly #storages = new Map<number, Pick<Environment['store'], 'state'> & { close(): Promise<void> }>();
-  readonly #urls = new Map<number, string>();
+  readonly #hosts = new Map<number, Host>();
   readonly #settings: Omit<MemberClusterOptions, 'urls'>;
-  readonly #disks = new Map<number, MemoryDisk>();
-  readonly #keys = new Map<MemberId, string>();
   /** How each member enrolls, from its next start on. By default, founders trust the network. */
   readonly enrollments: Map<number, EnrollmentMethod> = new Map();
   /** The partition of each isolated member. Members can reach each other only within a partition. */
@@ -84,9 +89,13 @@ export class MemberCluster {
     const disk = new MemoryDisk({ onWrite: (write) => this.#write(id, write) });
     const storeUuid = `00000000-0000-4000-8000-${(++this.#stores).toString().padStart(12, '0')}`;
     initMemoryStorage(disk, { clusterId, memberId: id, storeUuid, configuration });
-    this.#disks.set(id, disk);
-    this.#keys.set(id, `key-${this.#stores}`);
-    this.#urls.set(id, url);
+    this.#hosts.set(id, { url, key: `key-${this.#stores}`, disk });
+  }
+
+  #host(id: number): Host {
+    const host = this.#hosts.get(id);
+    if (host === undefined) throw new Error(`there is no member ${id}`);
+    return host;
   }
 
   #write(id: number, write: PendingWrite): void {
@@ -111,16 +120,15 @@ export class MemberCluster {
 
   /** IDs of all members, running or not. */
   get ids(): MemberId[] {
-    return [...this.#urls.keys()] as MemberId[];
+    return [...this.#hosts.keys()] as MemberId[];
   }
 
   get endpoints(): string[] {
-    return [...this.#urls.values()];
+    return Array.from(this.#hosts.values(), ({ url }) => url);
   }
 
   setDiskLow(id: number, low: boolean): void {
-    const disk = this.#disks.get(id);
-    if (disk === undefined) throw new Error(`there is no member ${id}`);
+    const { disk } = this.#host(id);
     disk.space = { ...disk.space, freeBytes: low ? 1 : Number.MAX_SAFE_INTEGER, low };
   }
 
@@ -129,13 +137,14 @@ export class MemberCluster {
   }
 
   at(url: string): Member | undefined {
-    for (const [id, own] of this.#urls) if (own === url) return this.#members.get(id);
+    for (const [id, host] of this.#hosts) if (host.url === url) return this.#members.get(id);
     return undefined;
   }
 
   /** Starts a member with an empty disk. It must already be in the member table. */
   async join(id: number, secret: Uint8Array): Promise<void> {
-    this.enrollments.set(id, { by: 'token', secret, keys: new Map(this.#keys) });
+    const keys = new Map(this.ids.map((peer) => [peer, this.#host(peer).key]));
+    this.enrollments.set(id, { by: 'token', secret, keys });
     this.#format(id as MemberId, clientUrlOf(id), emptyConfiguration);
     await this.restart(id);
   }
@@ -143,8 +152,7 @@ export class MemberCluster {
   /** Restarts a member with a new, empty disk. */
   async wipe(id: number): Promise<void> {
     await this.kill(id);
-    const url = this.#urls.get(id) ?? '';
-    this.#format(id as MemberId, url, emptyConfiguration);
+    this.#format(id as MemberId, this.#host(id).url, emptyConfiguration);
     await this.restart(id);
   }
 
@@ -154,8 +162,7 @@ export class MemberCluster {
 
   /** Starts a stopped member from its disk. */
   async restart(id: number): Promise<void> {
-    const disk = this.#disks.get(id);
-    if (disk === undefined) throw new Error(`there is no member ${id}`);
+    const { disk, key } = this.#host(id);
     const memberId = id as MemberId;
     const storage = await openMemoryStorage(disk, { clusterId, memberId });
     this.#storages.set(id, storage);
@@ -184,7 +191,7 @@ export class MemberCluster {
       ...(verifyJwt === undefined ? {} : { verifyJwt }),
       ...(checkIssuer === undefined ? {} : { checkIssuer }),
       signFence: async (claims) => encodeURIComponent(JSON.stringify(claims)),
-      ...fakeSignatures(this.#keys.get(memberId) ?? ''),
+      ...fakeSignatures(key),
       hmac: (secret, message) => fingerprint(Uint8Array.of(...secret, ...message)),
       onFatal: (error) => {
         throw error;
@@ -197,10 +204,10 @@ export class MemberCluster {
       members: this.ids.map((peer) => ({
         id: peer,
         name: `m${peer}`,
-        clientUrl: this.#urls.get(peer) ?? '',
+        clientUrl: this.#host(peer).url,
         peerUrl: peerUrlOf(peer),
       })),
-      key: this.#keys.get(memberId) ?? '',
+      key,
       enrollment: this.enrollments.get(id) ?? { by: 'network' },
       pid: null,
       ...(commands === undefined ? {} : { commands }),
@@ -247,8 +254,8 @@ export class MemberCluster {
     if (caller === undefined || called === undefined || this.#partitions.get(from) !== this.#partitions.get(to))
       return false;
     const binding = encodeUtf8(`${++this.#connections}`);
-    const inbound = { key: this.#keys.get(from) ?? '', binding };
-    const outbound = { key: this.#keys.get(to) ?? '', binding };
+    const inbound = { key: this.#host(from).key, binding };
+    const outbound = { key: this.#host(to).key, binding };
     let refusedBy = from;
     try {
       const hello = caller.hello(to, outbound);
