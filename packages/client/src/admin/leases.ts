@@ -1,4 +1,4 @@
-import { type LeaseDescription, type LeaseKeysQuery, type LeaseKeysResult, wireLimits } from '@conclave/protocol';
+import { type LeaseDescription, type LeaseKeysResult, type LeaseListResult, wireLimits } from '@conclave/protocol';
 import { array, check, checkOptions, integer, type Rules } from '../argument.ts';
 import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
 import type { Client } from '../client.ts';
@@ -91,14 +91,8 @@ export async function* listLeases(
 ): AsyncGenerator<LeaseInfo, void, void> {
   checkOptions(options, listRules);
   const { after: start = 0, ...call } = options;
-  let after = start;
-  for (;;) {
-    const operation = { type: 'leases', after, limit: 0 } as const;
-    const page: { readonly leases: readonly LeaseDescription[]; readonly more: boolean } = await perform(
-      client,
-      operation,
-      call,
-    );
+  for (let after = start; ; ) {
+    const page: LeaseListResult = await perform(client, { type: 'leases', after, limit: 0 }, call);
     for (const lease of page.leases) yield toLeaseInfo(lease);
     const last = page.leases.at(-1);
     if (!page.more || last === undefined) return;
@@ -137,8 +131,7 @@ export async function* listLeaseKeys(
   check('lease', lease, leaseId);
   let after: Uint8Array | null = null;
   for (;;) {
-    const operation: LeaseKeysQuery = { type: 'leaseKeys', lease, after, limit: 0 };
-    const page: LeaseKeysResult = await perform<LeaseKeysQuery>(client, operation, options);
+    const page: LeaseKeysResult = await perform(client, { type: 'leaseKeys', lease, after, limit: 0 }, options);
     for (const key of page.keys) yield key.slice();
     const last = page.keys.at(-1);
     if (!page.more || last === undefined) return;

@@ -2,6 +2,7 @@ import type {
   LockDescription,
   LockHolder,
   LockKind,
+  LockListResult,
   LockName,
   LockRequestId,
   LockSummary,
@@ -150,12 +151,7 @@ export async function* listLocks(
   const { after: start, kind = 'lock', ...call } = options;
   let after: Uint8Array | null = start === undefined ? null : toBytes(start, 'after');
   for (;;) {
-    const operation = { type: 'locks', kind, after, limit: 0 } as const;
-    const page: { readonly locks: readonly LockSummary[]; readonly more: boolean } = await perform(
-      client,
-      operation,
-      call,
-    );
+    const page: LockListResult = await perform(client, { type: 'locks', kind, after, limit: 0 }, call);
     for (const summary of page.locks) yield toListing(summary);
     after = page.locks.at(-1)?.name.name ?? null;
     if (!page.more || after === null) return;

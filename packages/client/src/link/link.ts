@@ -56,7 +56,6 @@ export class Link {
   readonly #endpoints: Endpoints;
   readonly #dialer: Dialer;
   #listeners: readonly LinkListener[] = [];
-  #tracing = false;
   #connection: Connection | null = null;
   #members: readonly MemberAddress[] = [];
   #move: Move | null = null;
@@ -64,9 +63,8 @@ export class Link {
   #closePrevious: Cancel | null = null;
   #state: ClientState = 'connecting';
   #welcomedMs = 0;
-  #clusterId: string | null = null;
-  #member: number | null = null;
-  #incarnation = 0;
+  /** The welcome of the latest connection, even if that connection has ended. */
+  #welcome: Welcome | null = null;
   #lastReceivedMs = 0;
   #principal: string | null = null;
   /** The addresses tried with the latest credentials since the last welcome, and until when each may still accept. */
@@ -106,11 +104,11 @@ export class Link {
 
   /** ID of the connected member, or `null` while disconnected. */
   get member(): number | null {
-    return this.isReady ? this.#member : null;
+    return this.isReady ? (this.#welcome?.memberId ?? null) : null;
   }
 
   get incarnation(): number {
-    return this.#incarnation;
+    return this.#welcome?.incarnation ?? 0;
   }
 
   /** Why no member can be reached, by address. `null` while connected, or if no attempt has failed. */
@@ -128,7 +126,7 @@ export class Link {
 
   /** Whether the member records traces. */
   get isTracing(): boolean {
-    return this.isReady && this.#tracing;
+    return this.isReady && this.#welcome?.tracing === true;
   }
 
   start(): void {
@@ -179,7 +177,7 @@ export class Link {
         minVersion: minProtocolVersion,
         maxVersion: protocolVersion,
         author: this.#options.author,
-        clusterId: this.#clusterId,
+        clusterId: this.#welcome?.clusterId ?? null,
         credentials: token,
         sessions: isMove ? [] : this.#options.claimSessions(),
       }),
@@ -230,7 +228,7 @@ export class Link {
   }
 
   #welcomed(connection: Connection, welcome: Welcome, helloSentMs: number): void {
-    const expected = this.#incarnation + (welcome.clusterId === this.#clusterId ? 0 : 1);
+    const expected = this.incarnation + (welcome.clusterId === this.#welcome?.clusterId ? 0 : 1);
     if (welcome.incarnation < expected) {
       // The member predates a restore, or a second restore has reused an incarnation. Either way, its revisions and
       // fences belong to a different history.
@@ -253,10 +251,7 @@ export class Link {
 
   #adopt(connection: Connection, welcome: Welcome, helloSentMs: number): void {
     this.#connection = connection;
-    this.#clusterId = welcome.clusterId;
-    this.#member = welcome.memberId;
-    this.#incarnation = welcome.incarnation;
-    this.#tracing = welcome.tracing;
+    this.#welcome = welcome;
     this.#welcomedMs = this.#environment.clock.nowMs();
     this.#lastReceivedMs = this.#welcomedMs;
     this.#learn(welcome.members);
@@ -270,7 +265,7 @@ export class Link {
     this.#move = new Move(this.#environment, member, this.#connect(url, true), () => this.#cancelMove());
   }
 
-  #urlOf(member: number | null): string | undefined {
+  #urlOf(member: number | undefined): string | undefined {
     return this.#members.find(({ id }) => id === member)?.clientUrl;
   }
 
@@ -285,13 +280,13 @@ export class Link {
     if (endpoints.includes(url)) return true;
     // Behind a tunnel, any local process could be listening on a member's loopback address.
     if (isPlain && credentials.token !== null) return false;
-    return preferLeader ?? current === this.#urlOf(this.#member);
+    return preferLeader ?? current === this.#urlOf(this.#welcome?.memberId);
   }
 
   #moveWelcomed(welcome: Welcome, helloSentMs: number, token: string | null): void {
     const move = this.#move;
     const { access, clusterId, leaderId, memberId } = welcome;
-    const isSameCluster = clusterId === this.#clusterId && welcome.incarnation === this.#incarnation;
+    const isSameCluster = clusterId === this.#welcome?.clusterId && welcome.incarnation === this.incarnation;
     const isSamePrincipal = this.#principal === null || access.principal === this.#principal;
     if (memberId !== move?.member || leaderId === null || !isSameCluster || !isSamePrincipal) return this.#cancelMove();
     move.welcomed(this.#listeners, () => {

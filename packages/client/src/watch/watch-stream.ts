@@ -1,13 +1,14 @@
 import {
+  type ClientMessage,
   decodeEntries,
   type ErrorBody,
   type KeyRange,
   type KeyValue,
   type Revision,
-  type WatchCreate,
   type WatchedEvents,
   type WatchStart,
   type Welcome,
+  wireLimits,
 } from '@conclave/protocol';
 import { ConclaveError, fromBody } from '../error.ts';
 import { toEntry } from '../keys/entry.ts';
@@ -31,9 +32,8 @@ export interface StreamOptions {
 /** The operations that a stream needs from the connection. */
 export interface StreamWire {
   create(stream: WatchStream): void;
-  credit(stream: WatchStream, bytes: number): void;
   cancel(stream: WatchStream): void;
-  requestProgress(stream: WatchStream, revision: Revision): void;
+  send(message: ClientMessage): void;
   observeRevision(revision: Revision): void;
   nowMs(): number;
 }
@@ -90,10 +90,6 @@ export class WatchStream {
     return this.#lastUpdateMs;
   }
 
-  get #outstandingBytes(): number {
-    return this.buffer.bytes + this.#snapshotBytes;
-  }
-
   /** A watch with a full buffer is not recreated until the application reads from it. */
   get canCreate(): boolean {
     return !this.#isEnded && this.wireId === null && this.buffer.bytes < this.options.maxBufferedBytes;
@@ -122,13 +118,14 @@ export class WatchStream {
     if (this.#snapshot !== null) this.#snapshot = { ...this.#snapshot, revision: null, first: true };
   }
 
-  createMessage(watch: number): WatchCreate {
+  /** Creates the watch on the current connection, with the ID `watch`. */
+  create(watch: number): void {
     this.wireId = watch;
     const { events, keysOnly, maxBufferedBytes, onCompacted, previous, progressMs, selectors } = this.options;
     const onCompaction = onCompacted === 'resync' ? 'resync' : 'error';
-    const creditBytes = Math.max(1, maxBufferedBytes - this.#outstandingBytes);
+    const creditBytes = Math.max(1, maxBufferedBytes - this.buffer.bytes - this.#snapshotBytes);
     const from = this.#start();
-    return {
+    this.#wire.send({
       type: 'watchCreate',
       watch,
       selectors,
@@ -139,19 +136,20 @@ export class WatchStream {
       progressMs,
       onCompaction,
       creditBytes,
-    };
+    });
+    if (this.#requestedProgress !== null) this.#sendProgressRequest(this.#requestedProgress);
   }
 
   requestProgress(revision: Revision): void {
     if (this.#isEnded) return;
     this.#requestedProgress = Math.max(this.#requestedProgress ?? 0, revision);
-    this.#wire.requestProgress(this, revision);
+    this.#sendProgressRequest(revision);
   }
 
   /** Brings the position up to date. That of a quiet watch may be compacted, so the watch could not resume from it. */
   prepareMove(revision: Revision): void {
     this.#moveProgress = revision;
-    this.#wire.requestProgress(this, revision);
+    this.#sendProgressRequest(revision);
   }
 
   /** Whether the watch can resume elsewhere without restarting a snapshot or choosing a later "now". */
@@ -159,8 +157,8 @@ export class WatchStream {
     return this.#moveProgress === null && this.#snapshot === null && this.#position !== null;
   }
 
-  get requestedProgress(): Revision | null {
-    return this.#requestedProgress;
+  #sendProgressRequest(revision: Revision): void {
+    if (this.wireId !== null) this.#wire.send({ type: 'progressRequest', watches: [this.wireId], revision });
   }
 
   #start(): WatchStart {
@@ -287,14 +285,13 @@ export class WatchStream {
   /** Returns credit a quarter of the buffer at a time, to avoid one credit message per watch and event. */
   #returnCredit(bytes: number): void {
     if (this.#isEnded) return;
-    if (this.wireId === null) {
-      this.#wire.create(this);
-      return;
-    }
+    if (this.wireId === null) return this.#wire.create(this);
     this.#owedBytes += bytes;
     if (this.#owedBytes < this.options.maxBufferedBytes / 4) return;
-    const owed = this.#owedBytes;
-    this.#owedBytes = 0;
-    this.#wire.credit(this, owed);
+    while (this.#owedBytes > 0) {
+      const credit = Math.min(this.#owedBytes, wireLimits.maxCreditBytes);
+      this.#owedBytes -= credit;
+      this.#wire.send({ type: 'watchCredit', watch: this.wireId, bytes: credit });
+    }
   }
 }

@@ -1,4 +1,5 @@
 import {
+  type ClientMessage,
   type MemberMessage,
   type Revision,
   type WatchEnded,
@@ -58,28 +59,15 @@ export class Watches implements LinkListener, StreamWire {
     this.#nextId = id === maxWatchId ? 1 : id + 1;
     this.#byWireId.set(id, stream);
     try {
-      this.#link.send(stream.createMessage(id));
+      stream.create(id);
     } catch (error) {
       // Fail only this watch. Rethrowing would drop the connection every time the watch is recreated.
-      return stream.fail(asConclaveError(error));
+      stream.fail(asConclaveError(error));
     }
-    if (stream.requestedProgress !== null) this.requestProgress(stream, stream.requestedProgress);
   }
 
-  requestProgress(stream: WatchStream, revision: Revision): void {
-    if (stream.wireId === null) return;
-    this.#link.send({ type: 'progressRequest', watches: [stream.wireId], revision });
-  }
-
-  credit(stream: WatchStream, bytes: number): void {
-    if (stream.wireId === null) return;
-    for (let remaining = bytes; remaining > 0; remaining -= wireLimits.maxCreditBytes) {
-      this.#link.send({
-        type: 'watchCredit',
-        watch: stream.wireId,
-        bytes: Math.min(remaining, wireLimits.maxCreditBytes),
-      });
-    }
+  send(message: ClientMessage): void {
+    this.#link.send(message);
   }
 
   cancel(stream: WatchStream): void {
@@ -142,7 +130,8 @@ export class Watches implements LinkListener, StreamWire {
     const stream = this.#byWireId.get(watch);
     this.#byWireId.delete(watch);
     if (stream?.endedByMember(error) !== true) return;
-    this.#createLater(stream);
+    const waitMs = backoffMs(this.#rejections++, this.#environment.random);
+    this.#environment.timers.after(waitMs, () => this.create(stream));
     // The iterator sees none of these retries, so the application would not learn why its watch is silent.
     if (error !== null && this.#rejections === bounds.reportedWatchRejections) {
       this.#environment.report(fromBody(error), 'reconnecting a watch');
@@ -156,10 +145,5 @@ export class Watches implements LinkListener, StreamWire {
 
   failAll(error: ConclaveError): void {
     for (const stream of this.#streams) stream.fail(error);
-  }
-
-  #createLater(stream: WatchStream): void {
-    const waitMs = backoffMs(this.#rejections++, this.#environment.random);
-    this.#environment.timers.after(waitMs, () => this.create(stream));
   }
 }
