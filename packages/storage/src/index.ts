@@ -15,9 +15,9 @@ export type { SnapshotHead } from './snapshot/chunk.ts';
 export {
   openSnapshotFile,
   type SnapshotFile,
-  type SnapshotSink,
   type SnapshotSummary,
-  writeSnapshot,
+  type WrittenSnapshot,
+  writeSnapshotFile,
 } from './snapshot/snapshot-file.ts';
 export {
   type Checkpoint,

@@ -7,7 +7,6 @@ import { toggle } from '../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../exit.ts';
 import { json, printError, printJson, printLine, report } from '../output.ts';
 import { withProgress } from '../progress-line.ts';
-import { saveSnapshot } from '../snapshot-output.ts';
 
 /** Codes that indicate corrupt or missing data. Any other error means that the check could not run. */
 const corruptionCodes: ReadonlySet<StorageErrorCode> = new Set<StorageErrorCode>([
@@ -52,9 +51,7 @@ const exportTo = command({
   async run(flags, directory, file) {
     await assertOutsideDirectory(directory, file);
     const { contents, fileBytes, head, isPlainFile, log, notes } = await withProgress(flags, async (onProgress) =>
-      saveSnapshot(file, async (sink) =>
-        exportData(directory, sink, { committedOnly: flags.committedOnly, onProgress }),
-      ),
+      exportData(directory, file, { committedOnly: flags.committedOnly, onProgress }),
     );
     const { index, term } = head.meta.position;
     for (const note of notes) printError(`conclave data: warning: ${note}`);

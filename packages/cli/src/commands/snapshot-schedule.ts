@@ -1,16 +1,19 @@
 import { readdir, readFile, rename, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { constants, setPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { backup } from '@conclave/client/admin';
 import { testRestore } from '@conclave/server';
+import { writeSnapshotFile } from '@conclave/storage';
 import { makeDirectory, temporaryPath, writeOutputFile } from '@conclave/trust/files';
-import { parseTarget } from '../client.ts';
+import { type ClientFlags, clientFlags, parseTarget, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
-import { integer, text, toggle, type ValuesOf, withDefault } from '../command-line/flag.ts';
+import { type FlagTable, integer, text, toggle, type ValuesOf, withDefault } from '../command-line/flag.ts';
 import { exitCode } from '../exit.ts';
 import { printError, printOrSkip } from '../output.ts';
-import { backupFlags, lowerCpuPriority, saveBackup } from './snapshot-backup.ts';
 
+/** Generous, because the first chunk waits for a leader and a checkpoint. */
+export const chunkTimeoutMs = 30_000;
 const minEveryMs = 1_000;
 /** Node.js timers overflow at about 24.8 days. */
 const maxEveryMs = 2_000_000_000;
@@ -30,6 +33,11 @@ interface BackupResult {
   readonly removed: readonly string[];
 }
 
+export const backupFlags: FlagTable<ClientFlags> = {
+  ...clientFlags,
+  timeoutMs: { ...clientFlags.timeoutMs, help: 'timeout per chunk', defaultHelp: `${chunkTimeoutMs}` },
+};
+
 const scheduleFlags = {
   everyMs: withDefault(integer('MS', 'interval between backups', minEveryMs, maxEveryMs), defaultEveryMs),
   keep: withDefault(integer('N', 'number of backups to keep', 1, maxKeep), defaultKeep),
@@ -47,6 +55,15 @@ export const schedule: Command = command({
   flags: scheduleFlags,
   run: runSchedule,
 });
+
+/** Keeps a backup from taking CPU time away from members on the same machine. */
+export function lowerCpuPriority(): void {
+  try {
+    setPriority(constants.priority.PRIORITY_BELOW_NORMAL);
+  } catch {
+    // Some sandboxes forbid this. Continue at normal priority.
+  }
+}
 
 async function runSchedule(flags: ScheduleFlags, directory: string): Promise<number> {
   lowerCpuPriority();
@@ -71,11 +88,11 @@ async function runSchedule(flags: ScheduleFlags, directory: string): Promise<num
 
 /** Returns errors instead of throwing them, so that the schedule survives a transient failure. */
 async function tryBackup(flags: ScheduleFlags, directory: string): Promise<BackupResult | Error> {
-  const { keep, scratch = tmpdir() } = flags;
+  const { keep, scratch = tmpdir(), timeoutMs = chunkTimeoutMs } = flags;
   const name = `backup-${new Date().toISOString().replaceAll(/[-:.]/g, '')}.snapshot`;
   try {
     await using unverified = temporaryPath(join(directory, `.${name}.unverified`));
-    await saveBackup(flags, unverified.path);
+    await withClient(flags, async ({ client }) => writeSnapshotFile(unverified.path, backup(client, { timeoutMs })));
     const { saved } = await testRestore(unverified.path, scratch);
     const file = join(directory, name);
     await rename(unverified.path, file);

@@ -1,13 +1,14 @@
+import { backup } from '@conclave/client/admin';
 import { type InspectedSnapshot, inspectSnapshot, restoreMember } from '@conclave/server';
-import { StorageError } from '@conclave/storage';
+import { StorageError, writeSnapshotFile } from '@conclave/storage';
+import { withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { given, integer, toggle } from '../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../exit.ts';
 import { json, type OutputFlags, printError, printJson, report } from '../output.ts';
 import { withProgress } from '../progress-line.ts';
 import { configFlag, founderFlags, loadConfiguration } from './server-configuration.ts';
-import { backupFlags, lowerCpuPriority, saveBackup } from './snapshot-backup.ts';
-import { schedule } from './snapshot-schedule.ts';
+import { backupFlags, chunkTimeoutMs, lowerCpuPriority, schedule } from './snapshot-schedule.ts';
 
 const maxIncarnation = 4_096;
 
@@ -19,19 +20,21 @@ const save = command({
   async run(flags, file) {
     lowerCpuPriority();
     const saved = await withProgress(flags, async (onProgress) => {
-      const written = await saveBackup(flags, file, (done, total) => {
-        onProgress?.({ phase: 'saving', done, total, unit: 'bytes' });
-      });
+      const written = await withClient(flags, async ({ client }) =>
+        writeSnapshotFile(file, backup(client, { timeoutMs: flags.timeoutMs ?? chunkTimeoutMs }), (done, total) =>
+          onProgress?.({ phase: 'saving', done, total, unit: 'bytes' }),
+        ),
+      );
       // Read the file back to verify the bytes that reached the disk.
       return written.isPlainFile ? inspectSnapshot(file, onProgress) : written;
     });
     if ('contents' in saved) return reportContents(flags, file, saved);
     // A pipe or a device cannot be read back. The report goes to standard error, because FILE may be standard output.
-    const { chunks, fileBytes, records } = saved;
-    const { clusterId } = saved.head;
-    const line = `${file}: ${fileBytes} bytes, ${chunks} chunks, ${records} records of cluster ${clusterId}`;
+    const { chunks, fileBytes, head, records } = saved;
     printError(
-      flags.json ? JSON.stringify({ file, fileBytes, chunks, clusterId, records }) : `conclave snapshot: ${line}`,
+      flags.json
+        ? JSON.stringify({ file, fileBytes, chunks, clusterId: head.clusterId, records })
+        : `conclave snapshot: ${file}: ${fileBytes} bytes, ${chunks} chunks, ${records} records of cluster ${head.clusterId}`,
     );
   },
 });

@@ -21,7 +21,7 @@ for (const format of formats) {
     unpackDirectory(files, directory);
     const before = hashFiles(directory);
     assert.deepEqual(await verifyData(directory), expected.data);
-    const { head } = await exportData(directory, { write: async () => {} });
+    const { head } = await exportData(directory, join(temporary.path, 'export'));
     assert.equal(Buffer.from(head.digest).toString('hex'), expected.digest);
     assert.deepEqual(hashFiles(directory), before);
   });
@@ -71,7 +71,7 @@ test('a directory of a newer format is rejected and left unmodified', async () =
   };
   await assert.rejects(start(directory), expectedError);
   await assert.rejects(verifyData(directory), expectedError);
-  await assert.rejects(exportData(directory, { write: async () => {} }), expectedError);
+  await assert.rejects(exportData(directory, join(temporary.path, 'export')), expectedError);
   assert.deepEqual(hashFiles(directory), before);
 });
 

@@ -28,7 +28,8 @@ if (saved.code !== 0) throw new Error(saved.stderr);
 await writeAfterBackup();
 await cluster.kill(1);
 const directory = cluster.directoryOf(1);
-const { head } = await exportData(directory, { write: async () => {} });
+const exported = join(cluster.directory.path, 'export');
+const { head } = await exportData(directory, exported);
 const inspected = await inspectSnapshot(file);
 const golden = {
   files: packDirectory(directory),

@@ -37,7 +37,7 @@ test('members restored separately from one backup share their state and cluster 
   for (const id of ids) {
     const { clusterId } = await restore(`member-${id}`, { id });
     const { contents, log, memberId, records, storeUuid, voters } = await verifyData(directory(`member-${id}`));
-    const exported = await exportData(directory(`member-${id}`), { write: async () => {} });
+    const exported = await exportData(directory(`member-${id}`), join(temporary.path, `export-${id}`));
     const { digest, meta } = exported.head;
     assert.equal(memberId, id);
     stores.add(storeUuid);

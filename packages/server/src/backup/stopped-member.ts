@@ -12,11 +12,10 @@ import {
   type Identity,
   openStorage,
   readIdentity,
-  type SnapshotSink,
-  type SnapshotSummary,
   type Storage,
   StorageError,
-  writeSnapshot,
+  type WrittenSnapshot,
+  writeSnapshotFile,
 } from '@conclave/storage';
 import type { OnProgress } from './progress.ts';
 
@@ -68,7 +67,7 @@ export async function verifyData(directory: string, onProgress?: OnProgress): Pr
   });
 }
 
-export interface ExportedData extends SnapshotSummary {
+export interface ExportedData extends WrittenSnapshot {
   readonly log: LogExtent;
   readonly contents: StateContents;
   /** Warnings for the operator, for example that the directory is quarantined. */
@@ -82,14 +81,14 @@ export interface ExportOptions {
 }
 
 /**
- * Writes a snapshot of the last checkpoint plus the log, for recovery when the cluster is lost.
+ * Writes a snapshot file from the last checkpoint plus the log, for recovery when the cluster is lost.
  *
  * Entries after the stored commit index are included by default, because they may have been acknowledged to clients
  * (docs/operations/disaster.md). A quarantined directory is exported with a note.
  */
 export async function exportData(
   directory: string,
-  sink: SnapshotSink,
+  file: string,
   { committedOnly = false, onProgress }: ExportOptions = {},
 ): Promise<ExportedData> {
   return withStorageCopy(directory, { allowQuarantined: true }, onProgress, async (storage) => {
@@ -99,7 +98,7 @@ export async function exportData(
     await writeState(state, machine, configuration);
     const exported = await snapshots.export();
     try {
-      const summary = await writeSnapshot(sink, exported.chunks(), (done, total) =>
+      const summary = await writeSnapshotFile(file, exported.chunks(), (done, total) =>
         onProgress?.({ phase: 'writing', done, total, unit: 'bytes' }),
       );
       return { ...summary, log: extentOf(storage), contents: contentsOf(machine), notes };

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { appendFile, readFile, truncate, writeFile } from 'node:fs/promises';
+import { readdir, readFile, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { bytes, entries, founders, hasCode, job, position } from '../../testing/conformance/fixtures.ts';
 import { flipByte, newDirectory, reopen, temporaryDirectory } from '../../testing/torture/directories.ts';
-import { openSnapshotFile, type SnapshotSummary, writeSnapshot } from './snapshot-file.ts';
+import { openSnapshotFile, type SnapshotSummary, writeSnapshotFile } from './snapshot-file.ts';
 
 /** Fills several chunks and includes a split value. */
 const changes = [
@@ -24,7 +24,7 @@ async function saved(context: TestContext): Promise<{ path: string; summary: Sna
   });
   const path = join(await temporaryDirectory(context), 'backup');
   const exported = await storage.snapshots.export();
-  const summary = await writeSnapshot({ write: async (chunk) => appendFile(path, chunk) }, exported.chunks());
+  const summary = await writeSnapshotFile(path, exported.chunks());
   await exported.release();
   return { path, summary };
 }
@@ -48,6 +48,7 @@ test('a snapshot round-trips through a file and leaves no temporary file', async
   assert.ok(summary.chunks >= 4);
   assert.equal(summary.fileBytes, (await readFile(path)).length);
   assert.ok(summary.head.savedAtMs > 0);
+  assert.deepEqual(await readdir(join(path, '..')), ['backup']);
 });
 
 test('a file with any truncation, flipped byte or trailing data is rejected', async (context) => {
@@ -82,7 +83,7 @@ test('a file with any truncation, flipped byte or trailing data is rejected', as
   assert.equal((await readAll(path)).length, summary.records);
 });
 
-test('an incomplete or damaged stream is rejected', async (context) => {
+test('an incomplete or damaged stream keeps the old file and leaves no temporary file', async (context) => {
   const { path } = await saved(context);
   const before = await readFile(path);
   const chunks: Uint8Array[] = [];
@@ -97,17 +98,20 @@ test('an incomplete or damaged stream is rejected', async (context) => {
       yield part;
     }
   }
-  const sink = { write: async () => {} };
   const flipped = new Uint8Array(chunks[1]!);
   flipped[100]! ^= 1;
-  await assert.rejects(writeSnapshot(sink, stream(chunks[0]!, flipped)), hasCode('bad-snapshot'));
-  await assert.rejects(writeSnapshot(sink, stream(...chunks.slice(0, -1))), hasCode('bad-snapshot'));
+  await assert.rejects(writeSnapshotFile(path, stream(chunks[0]!, flipped)), hasCode('bad-snapshot'));
+  await assert.rejects(writeSnapshotFile(path, stream(...chunks.slice(0, -1))), hasCode('bad-snapshot'));
   // An error from the stream is passed through unchanged.
   const gone = new Error('gone');
-  await assert.rejects(writeSnapshot(sink, stream(chunks[0]!, gone)), (error) => error === gone);
+  await assert.rejects(writeSnapshotFile(path, stream(chunks[0]!, gone)), (error) => error === gone);
+  assert.deepEqual(await readFile(path), before);
+  assert.deepEqual(await readdir(join(path, '..')), ['backup']);
 });
 
 test("an I/O error names the file and the system's reason", async (context) => {
   const path = join(await temporaryDirectory(context), 'missing', 'file');
+  async function* nothing(): AsyncGenerator<Uint8Array> {}
   await assert.rejects(openSnapshotFile(path), { name: 'Error', message: new RegExp(`^cannot read ${path}: ENOENT`) });
+  await assert.rejects(writeSnapshotFile(path, nothing()), { message: new RegExp(`^cannot write ${path}: ENOENT`) });
 });

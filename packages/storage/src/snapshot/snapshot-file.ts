@@ -1,5 +1,6 @@
 // A snapshot file is the concatenation of a stream's chunks. It is read and written one chunk at a time.
 import { type FileHandle, open } from 'node:fs/promises';
+import { type OutputFile, openOutputFile } from '@conclave/trust/files';
 import { crc32 } from '@node-rs/crc32';
 import { maxSnapshotChunkBytes } from '../bounds.ts';
 import type { StateRecord } from '../storage.ts';
@@ -10,8 +11,9 @@ import { ChunkDecoder } from './chunk-decoder.ts';
 /** Offset of the payload length in a chunk header. */
 const lengthOffset = 10;
 
-export interface SnapshotSink {
-  write(chunk: Uint8Array): Promise<void>;
+export interface WrittenSnapshot extends SnapshotSummary {
+  /** Whether the file can be read back. `false` for a pipe or a device. */
+  readonly isPlainFile: boolean;
 }
 
 export interface SnapshotSummary extends SnapshotTrailer {
@@ -21,25 +23,30 @@ export interface SnapshotSummary extends SnapshotTrailer {
 }
 
 /**
- * Checks a snapshot stream while writing it to `sink`. Rejects with `bad-snapshot` if the stream is corrupt or ends too
- * early, and passes on the errors of the stream and the sink. `onWritten` receives the bytes written and the expected
- * total.
+ * Writes a snapshot to a path that a user has named. A plain file is replaced only when the whole snapshot is durable.
+ * Rejects with `bad-snapshot` if the stream is corrupt or ends too early, and with the stream's own error if that
+ * fails. `onWritten` receives the bytes written and the expected total.
  */
-export async function writeSnapshot(
-  sink: SnapshotSink,
+export async function writeSnapshotFile(
+  path: string,
   chunks: AsyncIterable<Uint8Array>,
   onWritten?: (bytes: number, estimatedTotal: number) => void,
-): Promise<SnapshotSummary> {
+): Promise<WrittenSnapshot> {
+  const throwWriteError = (error: unknown): never => {
+    throw fileError('write', path, error);
+  };
+  await using file: OutputFile = await openOutputFile(path).catch(throwWriteError);
   const decoder = new ChunkDecoder(null, crc32);
   let fileBytes = 0;
   for await (const chunk of chunks) {
     withSnapshotError(() => decoder.take(chunk), 'The stream');
-    await sink.write(chunk);
+    await file.write(chunk).catch(throwWriteError);
     fileBytes += chunk.length;
     onWritten?.(fileBytes, decoder.head?.bytes ?? 0);
   }
   const head = withSnapshotError(() => decoder.complete, 'The stream');
-  return { head, ...decoder.counts, chunks: decoder.next, fileBytes };
+  await file.commit().catch(throwWriteError);
+  return { head, ...decoder.counts, chunks: decoder.next, fileBytes, isPlainFile: file.isPlainFile };
 }
 
 function withSnapshotError<T>(read: () => T, source: string): T {
@@ -69,7 +76,7 @@ export async function openSnapshotFile(path: string): Promise<SnapshotFile> {
   const reader = new Reader(
     path,
     await open(path, 'r').catch((error: unknown) => {
-      throw readError(path, error);
+      throw fileError('read', path, error);
     }),
   );
   try {
@@ -151,12 +158,12 @@ class Reader implements SnapshotFile {
 
 /** In a file, a bad chunk cannot be requested again, so the whole snapshot is bad. */
 function toSnapshotError(error: unknown, source: string): Error {
-  if (!(error instanceof StorageError)) return readError(source, error);
+  if (!(error instanceof StorageError)) return fileError('read', source, error);
   if (error.code !== 'bad-chunk') return error;
   return new StorageError('bad-snapshot', `${source} is not a valid snapshot. ${error.found}`, { cause: error });
 }
 
 /** Returns a plain Error, because the advice in a StorageError applies to data directories. */
-function readError(path: string, cause: unknown): Error {
-  return new Error(`cannot read ${path}: ${causeMessage(cause)}`, { cause });
+function fileError(action: 'read' | 'write', path: string, cause: unknown): Error {
+  return new Error(`cannot ${action} ${path}: ${causeMessage(cause)}`, { cause });
 }
