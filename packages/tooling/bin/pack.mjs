@@ -3,15 +3,17 @@
 //
 // Packs every public package into DIRECTORY, which defaults to .packed. Stdout has only the command that installs them.
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 const root = join(import.meta.dirname, '../../..');
 // npm runs scripts in the repository root and passes the caller's directory in INIT_CWD.
 const destination = resolve(process.env.INIT_CWD ?? '.', process.argv[2] ?? join(root, '.packed'));
 const readManifest = (folder) => JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8'));
+// Git leaves the build output of a deleted package behind.
 const names = readdirSync(join(root, 'packages')).filter(
-  (name) => !name.startsWith('.') && readManifest(`packages/${name}`).private !== true,
+  (name) =>
+    existsSync(join(root, 'packages', name, 'package.json')) && readManifest(`packages/${name}`).private !== true,
 );
 
 // The printed pattern would also match the tarballs of an earlier version.
