@@ -1,5 +1,6 @@
 import { type Configuration, configurationOf, emptyConfiguration, type MemberId, type Prng } from '@conclave/core';
 import { initMemoryStorage, MemoryDisk, openMemoryStorage, type PendingWrite } from '@conclave/storage/memory';
+import { unpack } from 'msgpackr/unpack';
 import type { Commands } from '../command-level.ts';
 import type { Clock, Environment, PeerRoute, Timers } from '../environment.ts';
 import { Member } from '../member.ts';
@@ -315,7 +316,8 @@ export class MemberCluster {
   /** Returns the number of key versions in a member's last checkpoint. */
   countStoredVersions(id: number): number {
     const record = this.#storages.get(id)?.state.get(historyDigestKey) ?? null;
-    return record === null ? 0 : Number(new DataView(record.buffer, record.byteOffset).getBigUint64(1));
+    // Skip the format byte and the checksum.
+    return record === null ? 0 : unpack(record.subarray(1, -8))[0];
   }
 
   get leader(): number | null {
