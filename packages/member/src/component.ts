@@ -13,6 +13,8 @@ export interface Component {
   applied?(entry: Entry, result: Applied, position: number): void;
   /** Called after a batch of entries is applied. Work that need not be done per command belongs here. */
   appliedUpTo?(index: Index): void;
+  /** Called when a snapshot has replaced the state. */
+  snapshotInstalled?(index: Index): void;
   /** Called when the member table or the Raft configuration may have changed. */
   membersChanged?(): void;
   /** Cancels timers and fails pending requests. `reason` is the error to send to clients. */

@@ -103,8 +103,8 @@ export interface ClientSocket {
   readonly bufferedBytes: number;
   /** Remote IP address. Without it the client counts as local. */
   readonly address?: string | undefined;
-  /** Remote port. Connections with the same address and port share limits. If omitted, limits are not shared. */
-  readonly port?: number | undefined;
+  /** The flow of the host's own tasks for this socket. If omitted, the member creates one from the address. */
+  readonly flow?: { client: string; readonly connection: number } | undefined;
   /** True if the client has proved access to the data directory. It then acts as the admin `host/ID`. */
   readonly isHostAdmin?: boolean | undefined;
   /** Called when the member has accepted the client's hello, including its credentials. */

@@ -3,7 +3,10 @@ export { DamagedStateError, UnknownCommandError } from '@conclave/state-machine'
 export type { Applicant } from './access/access-control.ts';
 export { clientIdentity } from './access/client-identity.ts';
 export { CredentialsError, quote } from './access/credentials-error.ts';
-export { FairQueue } from './admission/fair-queue.ts';
+export { type Admission, createAdmission } from './admission/admission.ts';
+export { admissionLimits, connectionsWithin, memoryBudgets } from './admission/limits.ts';
+export type { Account, Pool } from './admission/pool.ts';
+export type { Task, TaskKind } from './admission/scheduler.ts';
 export type { Commands } from './command-level.ts';
 export {
   type AuditEvent,
@@ -44,6 +47,9 @@ export {
   verifySnapshot,
   writeState,
 } from './replication/restore.ts';
+export type { Call, Envelope, Notice, Reply } from './service/calls.ts';
+export type { ClientLink, LinkTransport } from './service/client-link.ts';
+export type { RequestService } from './service/request-service.ts';
 export {
   defaultLeaseCheckpointSchedule,
   type EnrollmentMethod,

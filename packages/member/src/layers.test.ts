@@ -16,6 +16,7 @@ const layers = [
   'admission',
   'access',
   'watch',
+  'service',
   'gateway',
   'leader',
   'stats',

@@ -1,11 +1,13 @@
 import { EntryKind, type Index, type MemberId, RaftNode, type RaftStatus } from '@conclave/core';
 import { type AccessMode, type ClusterStatus, type Permission, ProtocolError } from '@conclave/protocol';
 import type { Applicant } from './access/access-control.ts';
+import { type Admission, createAdmission } from './admission/admission.ts';
+import { memoryBudgets } from './admission/limits.ts';
 import { assertLevelSupported } from './command-level.ts';
 import { asError, type Component, type MemberContext, type MemberEvents } from './component.ts';
 import type { Channel, ClientSocket, Environment, PeerConnection, Timers } from './environment.ts';
 import type { ClientConnection } from './gateway/connection.ts';
-import { Gateway, notReady } from './gateway/gateway.ts';
+import { Gateway } from './gateway/gateway.ts';
 import { LeaderRole } from './leader/leader.ts';
 import { Meters } from './meters.ts';
 import type { PeerHello } from './peers/handshake.ts';
@@ -14,6 +16,7 @@ import type { Verdict } from './peers/refusal.ts';
 import { type Recovered, recover } from './replication/boot.ts';
 import { Replication } from './replication/replication.ts';
 import { installingSnapshot } from './replication/snapshot/installer.ts';
+import { RequestService } from './service/request-service.ts';
 import { type MemberAddress, type MemberSettings, raftOptions } from './settings.ts';
 import { Stats } from './stats/stats.ts';
 import { WatchHub } from './watch/watch-hub.ts';
@@ -24,21 +27,25 @@ import { WatchHub } from './watch/watch-hub.ts';
  * This class builds the components and routes events between them.
  *
  * ```text
- *                      ┌────────┐
- *                      │ leader │ lease expiry, membership changes, compaction
- *                      └───┬────┘
- *                          ▼ internal commands
- *            requests ┌─────────┐ proposals, read barriers ┌─────────────┐      ┌───────┐
- *   clients ◄───────► │ gateway │ ───────────────────────► │ replication │ ◄──► │ peers │ ◄──► other members
- *                     └─────────┘                          └──────┬──────┘      └───────┘
- *                       ▲     ▲            results                │ applied entries
- *                events │     └───────────────────────────────────┤
- *                   ┌───┴───┐              key changes            │
- *                   │ watch │ ◄───────────────────────────────────┘
- *                   └───────┘
+ *                                   ┌────────┐
+ *                                   │ leader │ lease expiry, membership changes, compaction
+ *                                   └───┬────┘
+ *                                       ▼ internal commands
+ *             frames ┌─────────┐   ┌─────────┐ proposals,    ┌─────────────┐      ┌───────┐
+ *   clients ◄──────► │ gateway │◄─►│ service │ ────────────► │ replication │ ◄──► │ peers │ ◄──► other members
+ *                    └─────────┘   └─────────┘ read barriers └──────┬──────┘      └───────┘
+ *                                    ▲     ▲       results          │ applied entries
+ *                             events │     └────────────────────────┤
+ *                                ┌───┴───┐         key changes      │
+ *                                │ watch │ ◄────────────────────────┘
+ *                                └───────┘
  * ```
  */
 export class Member {
+  /** Serves requests for any transport. `connectClient` is the adapter for the client protocol. */
+  readonly service: RequestService;
+  /** The scheduler and the pools. A transport uses them for the work and the memory before a request exists. */
+  readonly admission: Admission;
   readonly stats: Stats;
   readonly #context: MemberContext;
   readonly #onFatal: Environment['onFatal'];
@@ -71,14 +78,24 @@ export class Member {
 
     const peers = new Peers(context, storeUuid);
     const replication = new Replication(context, raft, peers);
-    const watches = new WatchHub(context);
-    const gateway = new Gateway(context, { peers, replication, watches });
-    const leaderRole = new LeaderRole(context, replication, gateway.writes, peers.enrollment);
-    this.stats = new Stats(context, { peers, replication, gateway, leaderRole });
+    const admission = createAdmission(
+      { ...context, isEnabled: settings.throttle ?? true, broadcast: (report) => peers.broadcast(report) },
+      settings.memoryBudgetBytes ?? memoryBudgets.default,
+    );
+    const watches = new WatchHub(context, admission.scheduler);
+    const parts = { admission, peers, replication, watches };
+    const service = new RequestService(context, { ...parts, stats: () => this.stats, unready: () => this.unready });
+    const gateway = new Gateway(context, service, admission, peers.membership.directory);
+    const leaderRole = new LeaderRole(context, replication, service.writes, peers.enrollment);
+    this.stats = new Stats(context, { ...parts, service, leaderRole });
+    peers.links.on('usage', (peer, report) => admission.throttle.receive(peer, report));
+    replication.attach(service.writes, gateway.flusher);
 
-    // The leader precedes the gateway, so a lease has its deadline before the client learns that it was granted.
-    // The gateway precedes the watches, so a watch that an entry forbids does not receive that entry's events.
-    this.#components = [peers, leaderRole, replication, gateway, watches, this.stats];
+    // The leader precedes the service, so a lease has its deadline before the client learns that it was granted.
+    // The service precedes the watches, so a watch that an entry forbids does not receive that entry's events.
+    this.#components = [peers, leaderRole, replication, admission.throttle, service, gateway, watches, this.stats];
+    this.service = service;
+    this.admission = admission;
     this.#context = context;
     this.#onFatal = environment.onFatal;
     this.#peers = peers;
@@ -102,16 +119,19 @@ export class Member {
         for (const component of this.#components) component.appliedUpTo?.(index);
       },
       snapshotInstalled: (index) => {
-        this.#gateway.writes.waiters.skipTo(index);
-        this.#gateway.recheckAccess();
+        for (const component of this.#components) component.snapshotInstalled?.(index);
         this.#membersChanged();
       },
       messagesLost: (peer, channel) => {
         if (this.#isStopped) return;
         this.#replication.driver.push({ type: 'unreachable', member: peer });
-        this.#gateway.messagesLost(peer, channel);
+        this.service.messagesLost(peer, channel);
       },
-      unavailable: (reason) => this.#gateway.redirectClients(reason),
+      unavailable: (reason) => {
+        // Clients must know the other members before they are sent there.
+        this.#gateway.membersChanged();
+        this.service.redirectClients(reason);
+      },
       failed: (error) => this.#fail(error),
     };
   }
@@ -146,19 +166,12 @@ export class Member {
 
   /** Accepts a client. Pass its frames to `receive` on the result, and call `closed` when the socket closes. */
   connectClient(socket: ClientSocket): ClientConnection {
-    const connection = this.#gateway.connect(socket, this.stats);
-    const { unready } = this;
-    if (unready === null) return connection;
-    this.#context.log.info({ address: socket.address, reason: unready }, 'turned a client away');
-    // The client is not authenticated yet.
-    const isPrivate = this.accessMode === 'enforce' && socket.isHostAdmin !== true;
-    connection.goodbye(new ProtocolError('UNAVAILABLE', isPrivate ? notReady : unready), null);
-    return connection;
+    return this.#gateway.connect(socket);
   }
 
   /** How this member applies the access rules at present. */
   get accessMode(): AccessMode {
-    return this.#gateway.access.policy.mode;
+    return this.service.access.policy.mode;
   }
 
   /**
@@ -167,7 +180,7 @@ export class Member {
    * checked with the leader.
    */
   async authorize(applicant: Applicant, permission: Permission, request: string): Promise<void> {
-    await this.#gateway.access.authorize(applicant, permission, request);
+    await this.service.access.authorize(applicant, permission, request);
   }
 
   /** Returns the first frame to send to a peer. Throws `PeerRefusedError` if the other end has the wrong key. */

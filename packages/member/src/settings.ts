@@ -38,8 +38,10 @@ export interface MemberSettings {
    * - `enforced`: only what the rules grant. A cluster that this member founds starts in the mode `enforce`
    */
   readonly access?: 'open' | 'insecure' | 'enforced';
-  /** Set to false to never throttle a dominant client (docs/decisions/admission.md). */
+  /** Set to false to never throttle a dominant client (docs/internals/overload.md). */
   readonly throttle?: boolean;
+  /** Memory from which the limits of the pools follow (`admission/limits.ts`). */
+  readonly memoryBudgetBytes?: number;
   /** How much checkpointed log to retain for lagging members. Members that are further behind get a snapshot. */
   readonly keptLog?: { readonly entries: number; readonly bytes: number };
   /** For tests. */
@@ -98,7 +100,7 @@ export const bounds = {
   /** Time for which the leader waits for busy clients to write again, if it expects at least `minLingerWrites`. */
   batchLinger: { perWriteMs: 0.0625, minMs: 1, maxMs: 4 },
   minLingerWrites: 8,
-  /** The applier yields after the entry that exceeds this time. */
+  /** Applying entries yields after this time, and so does sending their results. */
   maxApplySliceMs: 4,
   /** A checkpoint starts when this many bytes were applied, or after this interval. */
   checkpointBytes: 1_048_576,
@@ -111,73 +113,16 @@ export const bounds = {
   /** Interval for measuring free disk space, reporting it and the log's progress to peers, and checking retention. */
   housekeepingMs: 1_000,
 
-  // Admission control
-
-  /** Cost of the writes that one member has in flight for its clients: about 1,000 small puts, or 2.5 MB. */
-  writeWindowMs: 50,
-  /** Cost of the queued writes that one client may start per round-robin turn. */
-  writeTurnMs: 0.5,
-  /** Express writes bypass the write window. Limits per connection, in total, and per write (a put of about 7 KB). */
-  expressWritesPerConnection: 2,
-  maxExpressWrites: 512,
-  maxExpressWriteMs: 0.2,
-  /** A connection's claims bypass the write window until it has claimed this many sessions. */
-  maxReservedClaims: 8,
-  /** The quota of a throttled client is refilled every tick, and its rate is adjusted every period. */
-  throttleTickMs: 10,
-  throttlePeriodMs: 100,
-  /** The event loop counts as lagging if a timer is late by more than this. */
-  maxLoopLagMs: 3,
-  /** A member does not throttle a client that caused it less work than this in the last second. */
-  unthrottledMs: 15,
-  /** Minimum rate of a throttled client, summed over all members: about 2,000 small puts or 5 MB per second. */
-  minThrottledRate: 0.1,
-  /** A throttled client is also guaranteed this multiple of the combined usage of all other clients. */
-  dominanceFactor: 2,
-  /** Longest time that a throttled client can be paused for one expensive request or response. */
-  maxThrottlePauseMs: 1_000,
-  throttleWarningIntervalMs: 60_000,
-  /** Live events are throttled only for a connection on which one revision matches more watches than this. */
-  maxUnthrottledFanOut: 64,
-  /** A watch that falls more than this many revisions behind for lack of credit is throttled while it catches up. */
-  maxUnthrottledRevisions: 1_000,
-  /** A connection counts as quiet while its exponentially decaying work total is below `quietConnectionMs`. */
-  quietConnectionMs: 1,
-  quietHalfLifeMs: 1_000,
-  /** Largest frame or response for which a quiet connection is exempt from throttling. */
-  maxQuietBytes: 8_192,
-  /** Pending requests of one connection. Above these limits its socket is not read. */
-  windowRequests: 4_096,
-  windowBytes: 8_388_608,
-  /** Pending requests of all connections, and the block sizes in which `SharedBlocks` counts them. */
-  maxRequests: 32_768,
-  requestBlock: 16,
-  maxRequestBytes: 67_108_864,
-  requestBlockBytes: 65_536,
-  /** Time per turn for newly received frames. Queued frames get a second slice of the same length. */
-  frameSliceMs: 2,
-  /** Round-robin time slice for one connection with queued frames. */
-  connectionSliceMs: 0.25,
-  /** Connections with at most this much queued input are scheduled separately from those with more. */
-  smallBacklogBytes: 1_024,
-  /** A connection is closed when its frames have waited this long for its window or quota. */
-  maxFrameWaitMs: 60_000,
-
   // Requests and responses
 
   /** Timeout of a request that does not specify one. */
   defaultDeadlineMs: 30_000,
   /** Time for a client to complete its handshake. */
   helloTimeoutMs: 5_000,
-  /** Time and bytes for producing responses in one turn. The last response may exceed the byte limit. */
-  responseSliceMs: 2,
-  maxResponseBytesPerTurn: 1_048_576,
-  /** Flushing the outboxes yields after this time. */
-  flushSliceMs: 4,
-  /** Responses up to this size take priority over larger ones. */
-  smallResponseBytes: 65_536,
-  /** In-flight writes per member that change many keys or have a response above `smallResponseBytes`. */
-  maxLargeCommands: 4,
+  /** Interval for checking deadlines. */
+  sweepMs: 250,
+  /** A connection is closed if its input or output makes no progress for this long. One frame can take 30 s. */
+  maxClientStallMs: 60_000,
   /** Time for which a signed fence is valid. */
   proofLifetimeSeconds: 600,
   /** Slower requests are logged. */
@@ -187,6 +132,8 @@ export const bounds = {
 
   /** A client is busy after two sweeps of 250 ms in a row with this many writes and linearizable reads. */
   busyRequestsPerSweep: 3,
+  /** A client with more sessions than this stays where it is, because claiming them would take too long. */
+  maxMovedSessions: 8,
   /** Suggestions to move, for all followers together. With TLS, each move costs the leader a handshake. */
   maxMovesPerSecond: 250,
   /** Initial and maximum delay of the exponential backoff between suggestions to one connection. */
@@ -199,8 +146,8 @@ export const bounds = {
   accessCatchUpMs: 1_000,
   /** Concurrent `issuerCheck` requests. Each takes a file descriptor from those reserved for storage. */
   maxIssuerChecks: 4,
-  /** Maximum number of messages per connection that wait while the member catches up. */
-  maxParkedMessages: 1_024,
+  /** Maximum number of calls per link that wait while the member catches up. */
+  maxParkedCalls: 1_024,
   /** Cached permissions, one for each set of roles. */
   maxCompiledRoleSets: 4_096,
 
@@ -229,24 +176,6 @@ export const bounds = {
   inspectionCacheMs: 200,
   /** Leases per renewal message. */
   maxLeasesPerRenewal: 16_384,
-
-  // Slow clients
-
-  /** Unsent bytes of one connection above which its responses wait. */
-  maxUnsentResponseBytes: 1_048_576,
-  /** Unsent bytes of one connection above which its watches fall behind. */
-  maxClientBufferedBytes: 4_194_304,
-  /** Unsent bytes of one connection above which it is closed. */
-  maxClientBacklogBytes: 67_108_864,
-  /** Unsent bytes of all connections, and the block size in which they are counted. */
-  maxUnsentBytes: 268_435_456,
-  unsentBlockBytes: 65_536,
-  /** Messages that cannot wait may exceed `maxUnsentBytes`. Above this total, the largest backlogs are closed. */
-  evictAboveUnsentBytes: 335_544_320,
-  /** Interval for polling the send buffers of backlogged sockets. */
-  socketPollMs: 50,
-  /** A backlogged connection is closed after this long without progress. One frame can take 30 s on a slow link. */
-  maxClientStallMs: 60_000,
 
   // Snapshots and backups
 
@@ -278,22 +207,18 @@ export const bounds = {
 
   // Watches
 
-  /** Memory of all watches, and the block size in which it is counted. */
-  maxWatchBytes: 268_435_456,
-  watchBlockBytes: 65_536,
+  /** Live events are throttled only for a connection on which one revision matches more watches than this. */
+  maxUnthrottledFanOut: 64,
+  /** A watch that falls more than this many revisions behind for lack of credit is throttled while it catches up. */
+  maxUnthrottledRevisions: 1_000,
   /** Budget for the live events of one revision. Once a batch of entries has used it, the rest come from history. */
   maxDeliveredBytes: 8_388_608,
-  /** Limit on filters × revisions while applying entries. Beyond it, widely watched keys are served from history. */
-  liveChecksPerTurn: 16_384,
+  /** Limit on watches × revisions, for one batch of entries or one page of history. The rest follow later. */
+  maxWatchChecks: 16_384,
   /** Selectors to add to or remove from the index of live watches in one step. A client can have 200,000. */
   indexedSelectorsPerStep: 512,
   /** Size of one history read, which unsynced watches share. */
   historyPageBytes: 131_072,
   /** Keys per message of a watch's initial snapshot. */
   snapshotPageEntries: 1_000,
-  /** Bytes per turn for unsynced watches, and the fixed cost that each page adds. */
-  catchUpBytesPerTurn: 262_144,
-  catchUpStepBytes: 4_096,
-  /** Limit on watches × revisions for one page of history. */
-  catchUpChecksPerPage: 16_384,
 } as const;

@@ -91,6 +91,7 @@ export class RawClient {
     const unread = this.#unread ?? [];
     this.#unread = null;
     for (const frame of unread) this.#receive(frame);
+    this.#connection.drained();
   }
 
   send(...messages: ClientMessage[]): void {

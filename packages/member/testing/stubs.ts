@@ -1,4 +1,5 @@
-import { Throttle } from '../src/admission/throttle.ts';
+import { type Admission, createAdmission } from '../src/admission/admission.ts';
+import { memoryBudgets } from '../src/admission/limits.ts';
 import type { Leadership, LocalLeader, MemberContext } from '../src/component.ts';
 import { Meters } from '../src/meters.ts';
 import type { PeerLinks } from '../src/peers/links.ts';
@@ -43,6 +44,7 @@ export function leadership(leaderId: number | null, local: DeepPartial<LocalLead
   return stub<Leadership>({ leaderId, local });
 }
 
-export function disabledThrottle(): Throttle {
-  return new Throttle(stubContext({ settings: { throttle: false } }), { broadcast: ignore }, idleDriver);
+/** Returns a scheduler and pools with the default budget. No client is ever throttled. */
+export function stubAdmission(context: MemberContext): Admission {
+  return createAdmission({ ...context, isEnabled: false, broadcast: ignore }, memoryBudgets.default);
 }

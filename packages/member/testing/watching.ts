@@ -10,15 +10,14 @@ import {
   type WatchCreate,
 } from '@conclave/protocol';
 import { Member as StoredMachine } from '@conclave/state-machine/testing/member.ts';
-import { MemberQuotas } from '../src/admission/member-quotas.ts';
-import type { Throttle } from '../src/admission/throttle.ts';
-import type { ClientSocket, Timers } from '../src/environment.ts';
-import { Outbox } from '../src/gateway/outbox.ts';
-import { OutboxFlusher } from '../src/gateway/outbox-flusher.ts';
+import { MemberQuotas } from '../src/access/member-quotas.ts';
+import type { Admission } from '../src/admission/admission.ts';
+import { Outbox, OutboxFlusher } from '../src/gateway/outbox.ts';
 import { Meters } from '../src/meters.ts';
 import { WatchClient } from '../src/watch/watch-client.ts';
 import { WatchHub } from '../src/watch/watch-hub.ts';
-import { disabledThrottle, stubContext } from './stubs.ts';
+import { EventLoop } from './event-loop.ts';
+import { stubAdmission, stubContext } from './stubs.ts';
 
 const enoughBytes = 1_000_000;
 
@@ -34,29 +33,20 @@ function formatEvent(event: KeyEvent): string {
   return `${text(event.entry.key)}=${text(event.entry.value)}${before}`;
 }
 
-export class WatchWorld {
+export class WatchWorld extends EventLoop {
   /** The state machine and its store. */
   readonly state: StoredMachine = new StoredMachine();
   readonly hub: WatchHub;
-  readonly throttle: Throttle;
+  readonly admission: Admission;
   readonly flusher: OutboxFlusher;
-  #nowMs = 0;
-  #soon: (() => void)[] = [];
-  #timers: { readonly atMs: number; readonly run: () => void }[] = [];
 
   constructor() {
-    const timers: Timers = {
-      soon: (run) => this.#soon.push(run),
-      after: (delayMs, run) => {
-        const timer = { atMs: this.#nowMs + delayMs, run };
-        this.#timers.push(timer);
-        return () => (this.#timers = this.#timers.filter((other) => other !== timer));
-      },
-    };
-    const clock = { nowMs: () => this.#nowMs, wallMs: () => 0 };
-    this.throttle = disabledThrottle();
+    super();
+    const { clock, timers } = this;
+    const context = stubContext({ machine: this.state.machine, clock, timers });
+    this.admission = stubAdmission(context);
     this.flusher = new OutboxFlusher(clock, timers);
-    this.hub = new WatchHub(stubContext({ machine: this.state.machine, clock, timers }));
+    this.hub = new WatchHub(context, this.admission.scheduler);
   }
 
   /** Applies and publishes an operation, and returns the revision. Clients receive the events in the next turn. */
@@ -66,29 +56,6 @@ export class WatchWorld {
     if (events !== null) this.hub.publish(events);
     this.hub.appliedUpTo();
     return this.state.machine.revision;
-  }
-
-  /** Runs one turn of the event loop. */
-  turn(): void {
-    for (const run of this.#soon.splice(0)) run();
-  }
-
-  /** Runs turns until no work is scheduled. */
-  settle(): void {
-    while (this.#soon.length > 0) this.turn();
-  }
-
-  advance(ms: number): void {
-    const until = this.#nowMs + ms;
-    for (;;) {
-      this.settle();
-      const next = this.#timers.toSorted((a, b) => a.atMs - b.atMs)[0];
-      if (next === undefined || next.atMs > until) break;
-      this.#nowMs = next.atMs;
-      this.#timers = this.#timers.filter((other) => other !== next);
-      next.run();
-    }
-    this.#nowMs = until;
   }
 
   client(): WatchConnection {
@@ -102,29 +69,34 @@ let nextPort = 1;
 export class WatchConnection {
   readonly messages: MemberMessage[] = [];
   readonly client: WatchClient;
-  /** Simulated size of the socket's send buffer. */
-  bufferedBytes = 0;
+  readonly #outbox: Outbox;
+  readonly #socket = { send: (frame: Uint8Array) => this.messages.push(...decodeMemberFrame(frame)), bufferedBytes: 0 };
 
   constructor(world: WatchWorld) {
-    const socket: ClientSocket = {
-      send: (frame) => this.messages.push(...decodeMemberFrame(frame)),
-      bufferedBytes: 0,
-      pause: () => {},
-      resume: () => {},
-      close: () => {},
-    };
-    Object.defineProperty(socket, 'bufferedBytes', { get: () => this.bufferedBytes });
-    const address = { client: 'test', connection: nextPort++ };
-    const outbox = new Outbox(world, { socket, client: address, onOverflow: () => {} });
+    const { admission, flusher } = world;
+    const flow = { client: 'test', connection: nextPort++ };
+    const output = admission.pools.output.open(flow);
+    this.#outbox = new Outbox({ flusher, throttle: admission.throttle }, this.#socket, output);
     const quota = new MemberQuotas({ machine: world.state.machine, meters: new Meters() }).account('watches', {
       principal: null,
     });
-    this.client = new WatchClient(world.hub, outbox, address, quota);
+    this.client = new WatchClient(
+      world.hub,
+      admission,
+      { flow, output, notify: (message) => this.#outbox.add(message) },
+      quota,
+    );
+  }
+
+  /** Simulates the size of the socket's send buffer. */
+  set bufferedBytes(bytes: number) {
+    this.#socket.bufferedBytes = bytes;
+    this.#outbox.measure();
   }
 
   /** Creates a watch, by default on all keys from `a` upward, starting now. */
   watch(id: number, options: Partial<WatchCreate> = {}): void {
-    this.client.create({
+    this.client.handle({
       type: 'watchCreate',
       watch: id,
       selectors: [{ key: key('a'), end: key('') }],

@@ -25,6 +25,9 @@ export function levelOf(type: Mutation['type']): number {
   return introducedIn[type] ?? 1;
 }
 
+/** The `connection` of a flow that lasts for one request only, such as an HTTP request. */
+export const noConnection = 0;
+
 /** Internal. Names who pays for a request: a client, and one of its connections. */
 export interface Flow extends Infer<typeof Flow> {}
 export const Flow = struct({

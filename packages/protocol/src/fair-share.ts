@@ -5,7 +5,7 @@ import type { Flow } from './command.ts';
  *
  * A client may hold 2 × free² / limit slots. One greedy client therefore gets half of the table, and two competing ones
  * get 30% each. A client that holds nothing can take any free slot. The square leaves room for latecomers: after 100
- * greedy clients in a row, 500 of 100,000 slots are still free. See docs/decisions/fair-shares.md.
+ * greedy clients in a row, 500 of 100,000 slots are still free. See docs/internals/overload.md.
  */
 export class FairShare {
   /** Number of slots in the table. */
@@ -59,13 +59,13 @@ export class FairShare {
 }
 
 /** Returns how many slots one client may hold when `taken` of `limit` slots are in use. */
-function fairShare(limit: number, taken: number): number {
+export function fairShare(limit: number, taken: number): number {
   const free = Math.max(0, limit - taken);
   return (2 * free * free) / limit;
 }
 
 /** Fraction of the table that must stay free when a connection's first slot exceeds its client's share. */
-const reservedFraction = 1 / 4;
+export const reservedFraction = 1 / 4;
 
 /**
  * Divides a shared table fairly among clients and, within a client, among connections.

@@ -23,7 +23,7 @@ export {
   encodeStatsUpdate,
 } from './codec.ts';
 export type * from './command.ts';
-export { commandVersion, levelOf, maxEntryCommands } from './command.ts';
+export { commandVersion, levelOf, maxEntryCommands, noConnection } from './command.ts';
 export * from './error.ts';
 export * from './fair-share.ts';
 export type { Fence, LeaseId, Revision } from './fields.ts';

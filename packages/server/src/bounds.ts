@@ -30,26 +30,18 @@ export const bounds = {
 
   /** Fragments per message. Each can pin 64 KiB in ws, however small it is. Browsers send fragments of that size. */
   maxMessageFragments: 256,
-  /** Input that a client may send before the member has welcomed it. */
-  maxBytesBeforeWelcome: 65_536,
   /** Client input that ws parses at once. */
   inputPieceBytes: 4_096,
-  /** Time for all client input per event loop turn. After that, only up to `smallInputBytes` is parsed on arrival. */
-  inputSliceMs: 3,
-  smallInputBytes: 512,
-  /** Maximum bytes parsed while waiting for the client's close frame. */
-  maxClosingBytes: 16_384,
   /** A client connection that sends more pings and pongs than this is closed. */
   maxControlFramesPerSecond: 100,
-  /** A client message above this size needs one of `maxLargeMessages` slots. */
-  smallMessageBytes: 65_536,
-  maxLargeMessages: 128,
+  /** Input that a connection may send before its welcome, after its goodbye, or as a message without reserving room. */
+  maxUnreservedBytes: 65_536,
   /** Time for a large message to arrive completely. */
   messageTimeoutMs: 30_000,
 
   // Connections and file descriptors
 
-  /** Client TCP connections, both WebSocket and HTTP. The open file limit can lower this. */
+  /** Client TCP connections, both WebSocket and HTTP. The open file limit and the memory budget can lower this. */
   maxClientConnections: 12_800,
   /** TCP connections from other members, which open one per channel. */
   maxPeerConnections: 256,
@@ -73,34 +65,17 @@ export const bounds = {
   maxAcceptBurstMs: 50,
   /** A WebSocket connection counts as short if it is rejected or closed within this time. */
   shortConnectionMs: 1_000,
-  /** A client may have a burst of short connections, and then one per interval. Beyond that, new connections wait. */
-  shortConnectionBurst: 50,
+  /** A client may have one short connection per interval, after a burst. Beyond that, its new connections wait. */
   shortConnectionIntervalMs: 20,
   maxReconnectDelayMs: 500,
-  maxDelayedClients: 1_024,
 
   // TLS
 
-  /** Shares of the event loop for the handshakes of the client port and the peer port. Further connections wait. */
-  handshakeShare: 0.5,
-  peerHandshakeShare: 0.25,
-  /** Handshakes run this long before they yield to the event loop. */
-  handshakeSliceMs: 4,
-  /** Handshakes that start together. */
-  handshakeBatch: 4,
-  /** An address with this many queued records starts no handshake, so that its running ones finish in time. */
-  maxHandshakeBacklog: 16,
-  /** Unfinished handshakes of one address. */
-  maxHandshakesPerClient: 256,
   handshakeTimeoutMs: 5_000,
   /** Input buffered before a handshake starts. It fits the largest TLS record. */
   maxClientHelloBytes: 17_408,
   /** The rest of a handshake with a client certificate. A member sends about 600 bytes. */
   maxCertificateHandshakeBytes: 2_048,
-  /** TLS records that a port decrypts on arrival in one event loop turn. A key update takes about 11 µs. */
-  maxTlsRecordsPerTurn: 256,
-  /** Share of the event loop for the records beyond that. */
-  tlsOverflowShare: 0.5,
   certificateReloadMs: 60_000,
   /** A certificate raises an alarm at most this long before it expires: 30 days. */
   certificateWarningMs: 2_592_000_000,
@@ -116,22 +91,10 @@ export const bounds = {
   maxHeaderBytes: 16_384,
   /** Time to send the request body and read the whole response. */
   requestTimeoutMs: 60_000,
-  /** Input buffered per connection ahead of the HTTP parser. */
-  maxUnparsedBytes: 65_536,
   /** Input passed to the HTTP parser at once, which limits how many pipelined requests it sees. */
   maxParsedBytes: 1_024,
   /** Output passed to a connection at once: one TLS record. */
   outputPieceBytes: 16_384,
-  /** Queued tasks run this long before they yield to the event loop. */
-  taskSliceMs: 1,
-  /** Length of a burst in which tasks may exceed their share of the event loop. */
-  taskBurstMs: 100,
-  /** Share of the event loop for parsing requests and upgrading to WebSocket. */
-  parserShare: 0.5,
-  /** Share of the event loop for handling HTTP requests. */
-  httpShare: 0.25,
-  /** Concurrent HTTP requests, not counting health checks. Further requests wait. */
-  maxHttpRequests: 32,
 
   // Telemetry
 

@@ -20,6 +20,7 @@ import {
   wireLimits,
 } from '@conclave/protocol';
 import { WebSocket } from 'ws';
+import { until } from '../testing/admission.ts';
 import { bounds } from './bounds.ts';
 import type { MemberOptions } from './config/options.ts';
 import { type RunningMember, startMember } from './start-member.ts';
@@ -178,6 +179,7 @@ test('a record definition, for which a general decoder may compile code, is reje
 
 const messageTooBig = 1009;
 const unsupportedData = 1003;
+const closedWithoutStatus = 1005;
 
 test('an oversized frame closes only its own connection, and the log names the limit', async () => {
   const client = await new RawClient().open();
@@ -373,4 +375,21 @@ test('invalid options are rejected before the directory is created', async () =>
   await assert.rejects(startMember(optionsFor(path, { listen: 'here' })), /address must be .*, got "here"/);
   await assert.rejects(startMember(optionsFor(path, { allowHosts: ['a:80'] })), /allowed host must be .*, got "a:80"/);
   assert.equal(existsSync(path), false);
+});
+
+test('a paused connection that gets a goodbye completes its closing handshake', async (context) => {
+  const { admission, service } = running.member;
+  const opening = context.mock.method(service, 'open');
+  const socket = new WebSocket(`ws://127.0.0.1:${running.clientPort}`, subprotocol);
+  await once(socket, 'open');
+  socket.send(encodeClientFrame([hello]));
+  await once(socket, 'message');
+  const link = opening.mock.calls[0]?.result;
+  link?.requests.add(admission.pools.requests.limits.perAccount);
+  const pausing = context.mock.method(WebSocket.prototype, 'pause');
+  socket.send(encodeClientFrame([{ type: 'statusRequest', id: 1 }]));
+  await until(() => pausing.mock.callCount() > 0);
+  const closed = once(pausing.mock.calls[0]?.this as WebSocket, 'close');
+  service.redirectClients('go elsewhere');
+  assert.equal((await closed)[0], closedWithoutStatus);
 });

@@ -9,6 +9,7 @@ import { connect as connectTls } from 'node:tls';
 import { Member, type MemberId } from '@conclave/member';
 import { pino } from 'pino';
 import { WebSocketServer } from 'ws';
+import { clientAdmission } from '../testing/admission.ts';
 import { HttpPort } from './net/http-port.ts';
 import { type RunningMember, startMember } from './start-member.ts';
 
@@ -144,7 +145,7 @@ test('a connection that is being upgraded when a port closes is closed with it',
   let upgrading: () => void = () => {};
   const reached = new Promise<void>((resolve) => (upgrading = resolve));
   const sockets = new WebSocketServer({ noServer: true });
-  const port = new HttpPort(10, sockets, pino({ level: 'silent' }), {
+  const port = new HttpPort(clientAdmission(), 10, sockets, pino({ level: 'silent' }), {
     request: async () => {},
     upgrade: () => upgrading(),
   });

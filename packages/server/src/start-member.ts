@@ -14,6 +14,7 @@ import { bounds } from './bounds.ts';
 import { ClientPorts } from './clients/client-ports.ts';
 import { certificateOptions, checkScheme, isExposed, requiredAccess } from './config/exposure.ts';
 import { type MemberIdentity, resolveIdentity } from './config/identity.ts';
+import { memoryBudget } from './config/memory-budget.ts';
 import { type Endpoint, type MemberOptions, OptionError, parseEndpoint, parseListen } from './config/options.ts';
 import { parseAllowed } from './config/origin-policy.ts';
 import { type DataDirectory, openDataDirectory } from './data-directory.ts';
@@ -64,7 +65,8 @@ export async function startMember(options: MemberOptions): Promise<RunningMember
   await checkClientPort(options, ownAddress(identity).clientUrl);
   listenAddresses(options, ownAddress(identity));
   const descriptors = descriptorLimit();
-  const limits = connectionLimits(descriptors);
+  const memoryBudgetBytes = memoryBudget(options);
+  const limits = connectionLimits(descriptors, memoryBudgetBytes);
   const log = createLogger(options, identity.id);
   if (limits.clients < bounds.fewClientConnections) {
     log.warn(
@@ -77,7 +79,7 @@ export async function startMember(options: MemberOptions): Promise<RunningMember
   const data = await openDataDirectory(options.directory, identity);
   const { storage } = data;
   try {
-    return await run(options, identity, data, { dashboard, limits, log });
+    return await run(options, identity, data, { dashboard, limits, log, memoryBudgetBytes });
   } catch (error) {
     await storage.close();
     throw error;
@@ -108,11 +110,18 @@ function logIgnoredOptions(options: MemberOptions, { by }: EnrollmentMethod, mem
   log.warn({ unknown }, 'some configured members are not in the member table: add them with `conclave member add`');
 }
 
+interface Resources {
+  readonly dashboard: ReadonlyMap<string, WebFile> | null;
+  readonly limits: ConnectionLimits;
+  readonly log: Logger;
+  readonly memoryBudgetBytes: number;
+}
+
 async function run(
   options: MemberOptions,
   identity: MemberIdentity,
   { enrollment, key, storage }: DataDirectory,
-  { dashboard, limits, log }: { dashboard: ReadonlyMap<string, WebFile> | null; limits: ConnectionLimits; log: Logger },
+  { dashboard, limits, log, memoryBudgetBytes }: Resources,
 ): Promise<RunningMember> {
   for (const note of storage.notes) log.warn(note);
   const { clusterId, id } = identity;
@@ -128,7 +137,7 @@ async function run(
   };
   const clock = { nowMs: () => performance.now(), wallMs: () => Date.now() };
   const auditLog = options.auditLog === undefined ? null : await AuditLog.open(options.auditLog, id, clock);
-  const jwts = new JwtVerifier({ clock, fetchKeySet, log });
+  const jwts = new JwtVerifier({ clock, fetchKeySet, log }, () => member.admission.pools);
   const host = new HostProcess(options.directory);
   host.alarms.set('auditLog', () => auditLog?.problem ?? null);
   const traced = createSpanRecorder(id, log);
@@ -175,6 +184,7 @@ async function run(
     enrollment,
     electionMs: options.electionMs ?? 1_000,
     heartbeatMs: options.heartbeatMs ?? 100,
+    memoryBudgetBytes,
     throttle: options.noThrottle !== true,
     access: requiredAccess(options, ownAddress(identity).clientUrl),
     pid: process.pid,
@@ -211,7 +221,10 @@ async function run(
     throw error;
   }
   member.start();
-  log.info({ member: id, cluster: settings.clusterId, clients: clientPort, peers: peerPort }, 'member is running');
+  log.info(
+    { member: id, cluster: settings.clusterId, clients: clientPort, peers: peerPort, memoryBudgetBytes },
+    'member is running',
+  );
 
   const prepare = async (): Promise<void> => prepareToStop(member, { isLinked: (peer) => links.isLinked(peer), log });
   const reloadCertificate = async (): Promise<void> => clients.certificate?.reload();

@@ -8,10 +8,9 @@ import { residentMemory } from '@conclave/testkit/attacks/resident-memory';
 import { attackDuring, fillStore, type TrialOptions } from '@conclave/testkit/attacks/trial';
 import { TestCluster } from '@conclave/testkit/processes/test-cluster';
 
-/** Resident memory that no member may exceed. At rest it takes about 130 MB. */
-const maxMemberBytes = 600_000_000;
-/** The 2,500 connections of `parked-frames` each hold about 160 KB of input, which no shared limit covers. */
-const maxParkedBytes = 750_000_000;
+/** No member may exceed its memory budget. At rest it takes about 130 MB. */
+const budgetMib = 512;
+const maxBytes = budgetMib * 2 ** 20;
 const maxRestingBytes = 230_000_000;
 /** How long the ordinary client runs during each attack. */
 const seconds = 1.5;
@@ -19,7 +18,8 @@ const seconds = 1.5;
 /** Starts a cluster with data for the attacks to read. */
 export async function startTarget(): Promise<TestCluster> {
   // The election timeout is far above the delays of a busy machine, and far below those of a successful attack.
-  const cluster = await TestCluster.start({ heartbeatMs: 100, electionMs: 3_000 });
+  const env = { CONCLAVE_MEMORY_BUDGET_MIB: `${budgetMib}` };
+  const cluster = await TestCluster.start({ heartbeatMs: 100, electionMs: 3_000, env });
   await fillStore(cluster);
   return cluster;
 }
@@ -36,7 +36,6 @@ export class AttackedCluster implements AsyncDisposable {
     const visit = async () => OrdinaryClient.visit(cluster.endpoints, seconds);
     const { counts, elections, ended, peakBytes, result } = await attackDuring(cluster, this.#attacker, options, visit);
     assert.deepEqual({ failures: result.failures, elections, ended }, { failures: [], elections: 0, ended: [] });
-    const maxBytes = options.attack === 'parked-frames' ? maxParkedBytes : maxMemberBytes;
     assert.ok(peakBytes < maxBytes, `a member took ${peakBytes} bytes, the limit is ${maxBytes}`);
     assert.ok((counts['connections'] ?? 0) > 0, `the attack did nothing: ${JSON.stringify(counts)}`);
   }

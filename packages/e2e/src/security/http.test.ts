@@ -69,15 +69,13 @@ test('http-gateway: a request without credentials is refused before its body is 
 
 test('forged-address: forwarding headers change neither a decision nor the address that limits and logs use', async (context) => {
   const { member } = cluster.member(1);
-  const [connections, checks] = [
-    context.mock.method(member, 'connectClient'),
-    context.mock.method(member, 'authorize'),
-  ];
+  const [connections, checks] = [context.mock.method(member.service, 'open'), context.mock.method(member, 'authorize')];
   for (const forged of ['127.0.0.1', 'unix:', '203.0.113.7']) {
     const headers = { 'x-forwarded-for': forged, 'x-real-ip': forged, forwarded: `for=${forged}` };
     for (const path of ['/v1/keys/secret', '/metrics'])
       assert.equal((await cluster.request(path, { headers })).status, 401);
   }
+  assert.equal(connections.mock.callCount(), checks.mock.callCount());
   const addresses = [...connections.mock.calls, ...checks.mock.calls].map((call) => call.arguments[0].address);
   assert.deepEqual(new Set(addresses), new Set(['127.0.0.1']));
 });

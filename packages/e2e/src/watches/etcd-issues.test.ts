@@ -40,11 +40,11 @@ test('etcd #15220: requested progress is sent after the events that it covers', 
   const client = world.client();
   client.watch(1, { ...from(1), creditBytes: 1 });
   client.watch(2);
-  client.client.progress({ type: 'progressRequest', watches: [1, 2], revision: 0 });
+  client.client.handle({ type: 'progressRequest', watches: [1, 2], revision: 0 });
   world.do(put('a', '4'));
   world.advance(200);
   assert.deepEqual([client.transcript(1), client.transcript(2)], [['1: a=1'], ['progress 3', '4: a=4']]);
-  client.client.credit({ type: 'watchCredit', watch: 1, bytes: 10_000 });
+  client.client.handle({ type: 'watchCredit', watch: 1, bytes: 10_000 });
   world.advance(200);
   assert.deepEqual(client.transcript(1), ['1: a=1', '2: a=2', '3: a=3', '4: a=4', 'progress 4']);
 });
@@ -135,9 +135,9 @@ test('etcd #17529: hundreds of watches on a slow connection neither starve nor s
     // Grant uneven credit, too little for any watch to catch up.
     for (const id of ids)
       if (id % 3 !== 0 && n % 4 === id % 4)
-        client.client.credit({ type: 'watchCredit', watch: id, bytes: (id % 50) + 80 });
+        client.client.handle({ type: 'watchCredit', watch: id, bytes: (id % 50) + 80 });
   }
-  for (const id of ids) client.client.credit({ type: 'watchCredit', watch: id, bytes: 1_000_000 });
+  for (const id of ids) client.client.handle({ type: 'watchCredit', watch: id, bytes: 1_000_000 });
   world.advance(100);
   const whole = Array.from({ length: revisions }, (_, n) => `${n + 1}: a=${n + 1}`);
   let ended = 0;
@@ -170,7 +170,7 @@ test('etcd #17529: watches that always lag do not starve one that is further beh
   client.watch(starving, from(1));
   for (let n = 1; n <= 20; n++) {
     write();
-    for (const id of busy) client.client.credit({ type: 'watchCredit', watch: id, bytes: eventBytes });
+    for (const id of busy) client.client.handle({ type: 'watchCredit', watch: id, bytes: eventBytes });
     world.turn();
   }
   assert.equal(
@@ -222,7 +222,7 @@ test('etcd #20221: a watch from a future revision receives no earlier events and
   const client = world.client();
   world.do(put('a', '1'));
   client.watch(1, from(4));
-  client.client.progress({ type: 'progressRequest', watches: [1], revision: 0 });
+  client.client.handle({ type: 'progressRequest', watches: [1], revision: 0 });
   world.advance(1_000);
   world.do(put('a', '2'));
   world.advance(1_000);

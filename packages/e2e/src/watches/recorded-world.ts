@@ -60,11 +60,11 @@ export class RecordedStream {
   }
 
   credit(bytes: number): void {
-    this.#connection.client.credit({ type: 'watchCredit', watch: this.#id, bytes });
+    this.#connection.client.handle({ type: 'watchCredit', watch: this.#id, bytes });
   }
 
   requestProgress(revision: number): void {
-    this.#connection.client.progress({ type: 'progressRequest', watches: [this.#id], revision });
+    this.#connection.client.handle({ type: 'progressRequest', watches: [this.#id], revision });
   }
 
   /** Records the messages received since the last call. */

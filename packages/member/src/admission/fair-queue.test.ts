@@ -55,7 +55,7 @@ test('flows keep their order, no item is lost or duplicated, and no flow misses 
           model[action.add]?.push(next);
           queue.add(flows[action.add] as object, next++);
         } else if ('drop' in action) {
-          assert.deepEqual(queue.removeFlow(flows[action.drop] as object), model[action.drop]);
+          assert.deepEqual(queue.removeSource(flows[action.drop] as object), model[action.drop]);
           model[action.drop] = [];
         } else if ('remove' in action) {
           const matches = (item: number): boolean => item % action.remove === 0;

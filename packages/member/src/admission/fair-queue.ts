@@ -1,15 +1,15 @@
 /** Identifies a source of items, such as a connection. */
 export type Source = object | string | number;
 
-/** A queue that is FIFO within each flow and round-robin across flows, which get equal shares by count and weight. */
+/** A queue that is FIFO within each source and round-robin across sources, which get equal shares by count and weight. */
 export class FairQueue<Item> {
-  /** The first flow in the map is served next. */
-  readonly #flows = new Map<Source, Item[]>();
+  /** The first source in the map is served next. */
+  readonly #sources = new Map<Source, Item[]>();
   readonly #weightOf: (item: Item) => number;
   #length = 0;
   #weight = 0;
 
-  constructor(weightOf: (item: Item) => number) {
+  constructor(weightOf: (item: Item) => number = () => 1) {
     this.#weightOf = weightOf;
   }
 
@@ -22,9 +22,9 @@ export class FairQueue<Item> {
     return this.#weight;
   }
 
-  add(flow: Source, item: Item): void {
-    const queue = this.#flows.get(flow);
-    if (queue === undefined) this.#flows.set(flow, [item]);
+  add(source: Source, item: Item): void {
+    const queue = this.#sources.get(source);
+    if (queue === undefined) this.#sources.set(source, [item]);
     else queue.push(item);
     this.#length++;
     this.#weight += this.#weightOf(item);
@@ -33,49 +33,63 @@ export class FairQueue<Item> {
   /** Takes up to `max` items and `maxWeight`. The last item may exceed the weight, so oversized items never starve. */
   take(max: number, maxWeight: number): Item[] {
     const taken: Item[] = [];
-    // Limit what each flow contributes per visit, so that the first flow cannot fill the batch.
-    const share = Math.max(1, Math.floor(max / this.#flows.size));
-    const shareWeight = maxWeight / this.#flows.size;
+    // Limit what each source contributes per visit, so that the first source cannot fill the batch.
+    const share = Math.max(1, Math.floor(max / this.#sources.size));
+    const shareWeight = maxWeight / this.#sources.size;
     let weight = 0;
-    // A flow with items left moves to the end of the map, where the loop reaches it again.
-    for (const [flow, queue] of this.#flows) {
+    // A source with items left moves to the end of the map, where the loop reaches it again.
+    for (const [source, queue] of this.#sources) {
       if (taken.length >= max || weight >= maxWeight) break;
       const limit = Math.min(share, max - taken.length, queue.length);
       const weightLimit = weight + Math.min(shareWeight, maxWeight - weight);
       let count = 0;
       while (count < limit && weight < weightLimit) weight += this.#weightOf(queue[count++] as Item);
       for (const item of queue.splice(0, count)) taken.push(item);
-      this.#flows.delete(flow);
-      if (queue.length > 0) this.#flows.set(flow, queue);
+      this.#sources.delete(source);
+      if (queue.length > 0) this.#sources.set(source, queue);
     }
     this.#length -= taken.length;
     this.#weight -= weight;
     return taken;
   }
 
+  /** Returns whether a source other than `skipped` has an item. */
+  hasOtherThan(skipped: Source | null): boolean {
+    return this.#sources.size > (skipped !== null && this.#sources.has(skipped) ? 1 : 0);
+  }
+
+  /** Takes the oldest item of the next source other than `skipped`. Returns `null` if there is none. */
+  takeOne(skipped: Source | null): Item | null {
+    for (const [source, queue] of this.#sources) {
+      if (source === skipped) continue;
+      const taken = queue.splice(0, 1);
+      this.#sources.delete(source);
+      if (queue.length > 0) this.#sources.set(source, queue);
+      this.#subtract(taken);
+      return taken[0] ?? null;
+    }
+    return null;
+  }
+
   *items(): Iterable<Item> {
-    for (const queue of this.#flows.values()) yield* queue;
+    for (const queue of this.#sources.values()) yield* queue;
   }
 
-  hasFlow(flow: Source): boolean {
-    return this.#flows.has(flow);
-  }
-
-  removeFlow(flow: Source): Item[] {
-    const items = this.#flows.get(flow) ?? [];
-    this.#flows.delete(flow);
+  removeSource(source: Source): Item[] {
+    const items = this.#sources.get(source) ?? [];
+    this.#sources.delete(source);
     this.#subtract(items);
     return items;
   }
 
   remove(matches: (item: Item) => boolean): Item[] {
     const removed: Item[] = [];
-    for (const [flow, queue] of this.#flows) {
+    for (const [source, queue] of this.#sources) {
       const kept = queue.filter((item) => !matches(item));
       if (kept.length === queue.length) continue;
       for (const item of queue) if (matches(item)) removed.push(item);
-      if (kept.length === 0) this.#flows.delete(flow);
-      else this.#flows.set(flow, kept);
+      if (kept.length === 0) this.#sources.delete(source);
+      else this.#sources.set(source, kept);
     }
     this.#subtract(removed);
     return removed;

@@ -1,24 +1,29 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MemberId } from '@conclave/core';
-import { idleDriver, stubContext } from '../../testing/stubs.ts';
+import type { Flow } from '@conclave/protocol';
+import { AdmissionWorld, exhaustQuota } from '../../testing/event-loop.ts';
 import type { Timers } from '../environment.ts';
 import { Meters } from '../meters.ts';
 import { decodePeerFrame, encodePeerFrames } from '../peers/codec.ts';
 import type { Packed, PeerMessage } from '../peers/messages.ts';
 import { bounds } from '../settings.ts';
 import { Scheduler } from '../testing/scheduler.ts';
-import { Budget } from './budget.ts';
-import { type Stage, Throttle } from './throttle.ts';
+import { admissionLimits } from './limits.ts';
+import { Throttle } from './throttle.ts';
 
 const ids = [1, 2, 3] as MemberId[];
-const largeFrameBytes = bounds.maxQuietBytes + 1;
+const { maxLoopLagMs, minThrottledRate, periodMs, smallBytes, unthrottledMs, usageWindowMs } = admissionLimits;
+const largeBytes = smallBytes + 1;
+
+type Kind = 'input' | 'requests';
 
 /** A connection that tries to cause `rate` milliseconds of work in each millisecond. */
 interface Demand {
-  readonly budget: Budget;
-  readonly throttle: Throttle;
   readonly rate: number;
+  readonly isHeld: (bytes: number) => boolean;
+  /** Sends a request that takes `costMs`. */
+  readonly request: (costMs: number) => void;
 }
 
 /** The throttles of three members in virtual time. Their event loops lag unless a test says otherwise. */
@@ -26,7 +31,7 @@ class Cluster {
   readonly time = new Scheduler();
   readonly meters = new Meters();
   readonly warnings: unknown[] = [];
-  lagMs = 2 * bounds.maxLoopLagMs;
+  lagMs = 2 * maxLoopLagMs;
   readonly #throttles: readonly Throttle[];
 
   constructor(isEnabled = true) {
@@ -40,10 +45,8 @@ class Cluster {
     };
     const clock = { nowMs: () => time.now, wallMs: () => 0 };
     const log = { info: () => {}, warn: (fields: unknown) => this.warnings.push(fields), error: () => {} };
-    const context = stubContext({ clock, timers, log, meters, settings: { throttle: isEnabled } });
-    this.#throttles = ids.map(
-      (id) => new Throttle(context, { broadcast: (report) => this.#send(id, report) }, idleDriver),
-    );
+    const options = { clock, timers, log, meters, isEnabled };
+    this.#throttles = ids.map((id) => new Throttle({ ...options, broadcast: (report) => this.#send(id, report) }));
   }
 
   #send(from: MemberId, report: PeerMessage): void {
@@ -53,18 +56,22 @@ class Cluster {
     }
   }
 
-  connect(member: number, host: string, rate = 0, stage: Stage = 'requests'): Demand {
+  connect(member: number, client: string, rate = 0, kind: Kind = 'input'): Demand {
     const throttle = this.#throttles[member - 1] as Throttle;
-    return { throttle, budget: new Budget(throttle, { client: host, connection: 1 }, stage), rate };
+    const flow: Flow = { client, connection: 1 };
+    const request = (costMs: number): void => {
+      throttle.requested(client);
+      throttle.charge(flow, kind, costMs);
+    };
+    return { rate, isHeld: (bytes) => throttle.holds(flow, kind, bytes), request };
   }
 
   /** Returns the part of each demand that was admitted. */
   run(forMs: number, ...demands: readonly Demand[]): number[] {
     const tallies = demands.map((demand) => ({ ...demand, admitted: 0 }));
     for (let i = 0; i < forMs; i++) {
-      for (const tally of tallies.filter(({ budget }) => budget.allows(largeFrameBytes))) {
-        tally.throttle.requested(tally.budget.client);
-        tally.budget.charge(tally.rate);
+      for (const tally of tallies.filter(({ isHeld }) => !isHeld(largeBytes))) {
+        tally.request(tally.rate);
         tally.admitted++;
       }
       this.time.runUntil(this.time.now + 1);
@@ -87,7 +94,7 @@ test('a flood is held to its guaranteed rate while another client waits on any m
   for (const member of [1, 2]) {
     const cluster = new Cluster();
     const [flood, other] = cluster.steady(cluster.connect(1, 'flood', 1), cluster.connect(member, 'other', 0.02));
-    assertNear(flood, bounds.minThrottledRate);
+    assertNear(flood, minThrottledRate);
     assert.equal(other, 1);
     assert.deepEqual(cluster.warnings, [{ client: 'flood' }]);
     assertNear(cluster.meters.throttledMs, 10_000);
@@ -98,16 +105,16 @@ test('a flood gains nothing by using all members', () => {
   const cluster = new Cluster();
   const floods = ids.map((id) => cluster.connect(id, 'flood', 1));
   const [, ...admitted] = cluster.steady(cluster.connect(1, 'other', 0.01), ...floods);
-  for (const part of admitted) assertNear(part, bounds.minThrottledRate / 3);
+  for (const part of admitted) assertNear(part, minThrottledRate / 3);
 });
 
 test('a flood is stopped within the turn in which it begins', () => {
   const cluster = new Cluster();
   cluster.run(1_000, cluster.connect(2, 'other', 0.02));
-  const { budget } = cluster.connect(1, 'flood');
+  const flood = cluster.connect(1, 'flood');
   let admittedMs = 0;
-  for (; admittedMs < 1_000 && budget.allows(0); admittedMs++) budget.charge(1);
-  assert.equal(admittedMs, bounds.unthrottledMs);
+  for (; admittedMs < 1_000 && !flood.isHeld(0); admittedMs++) flood.request(1);
+  assert.equal(admittedMs, unthrottledMs);
 });
 
 test('a throttled client is guaranteed twice the combined usage of all others', () => {
@@ -138,22 +145,22 @@ test('a quiet connection of a throttled address is served, and the debt of a cli
   const cluster = new Cluster();
   const [flood, other] = [cluster.connect(1, 'proxy', 1), cluster.connect(1, 'other', 0.01)];
   cluster.steady(flood, other);
-  flood.budget.charge(10_000);
-  const { budget: quiet } = cluster.connect(1, 'proxy');
-  assert.deepEqual([flood.budget.allows(100), quiet.allows(100), quiet.allows(largeFrameBytes)], [false, true, false]);
-  cluster.run(bounds.maxThrottlePauseMs + bounds.throttlePeriodMs, other);
-  assert.equal(flood.budget.allows(100), true);
+  flood.request(10_000);
+  const quiet = cluster.connect(1, 'proxy');
+  assert.deepEqual([flood.isHeld(100), quiet.isHeld(100), quiet.isHeld(largeBytes)], [true, false, true]);
+  cluster.run(usageWindowMs + periodMs, other);
+  assert.equal(flood.isHeld(100), false);
 });
 
-test('the large responses of a client do not hold up its requests', () => {
+test('the writes and large responses of a client do not hold up its input', () => {
   const cluster = new Cluster();
-  const [responses, requests] = cluster.steady(
-    cluster.connect(1, 'reader', 1, 'responses'),
+  const [requests, input] = cluster.steady(
+    cluster.connect(1, 'reader', 1, 'requests'),
     cluster.connect(1, 'reader', 0.01),
     cluster.connect(1, 'other', 0.01),
   );
-  assertNear(responses, bounds.minThrottledRate);
-  assert.equal(requests, 1);
+  assertNear(requests, minThrottledRate);
+  assert.equal(input, 1);
 });
 
 test('a throttle that is turned off admits everything', () => {
@@ -166,4 +173,11 @@ test('an idle member runs no timer for the throttle', () => {
   cluster.steady(cluster.connect(1, 'flood', 1), cluster.connect(2, 'other', 0.01));
   cluster.run(20_000);
   assert.equal(cluster.time.step(Number.POSITIVE_INFINITY), false);
+});
+
+test('HTTP requests are never quiet, because each of them is a new flow', () => {
+  const { admission } = new AdmissionWorld();
+  const newRequest = (): Flow => ({ client: 'flood', connection: 0 });
+  exhaustQuota(admission, newRequest(), 'requests');
+  assert.equal(admission.throttle.holds(newRequest(), 'requests', 100), true);
 });

@@ -1,43 +1,54 @@
 import type { MemberId } from '@conclave/core';
+import { type Flow, noConnection } from '@conclave/protocol';
 import type { MemberContext } from '../component.ts';
 import type { Cancel } from '../environment.ts';
 import type { Packed } from '../peers/messages.ts';
-import type { Peers } from '../peers/peers.ts';
-import type { RaftDriver } from '../replication/raft-driver.ts';
-import { bounds } from '../settings.ts';
+import { admissionLimits } from './limits.ts';
+import { TokenBucket } from './token-bucket.ts';
 import { Usage } from './usage.ts';
 
-/** A kind of work with its own token bucket, so that no kind starves another. `express` is for express writes. */
-export type Stage = 'requests' | 'writes' | 'express' | 'responses';
-const stages: readonly Stage[] = ['requests', 'writes', 'express', 'responses'];
+const { maxLoopLagMs, periodMs, quietMs, smallBytes, tickMs, usageWindowMs } = admissionLimits;
 
-/** A token bucket for each stage of the dominant client. */
+/** Each has its own token bucket, so that the keepalives of a connection are read while its writes wait. */
+type ThrottledKind = 'input' | 'requests';
+
+export function isThrottledKind(kind: string): kind is ThrottledKind {
+  return kind === 'input' || kind === 'requests';
+}
+
+/** What the dominant client may use. */
 interface Quota {
   readonly client: string;
-  /** Milliseconds of work that are added to each balance per millisecond. */
+  /** Milliseconds of work per millisecond, for each bucket. */
   rate: number;
-  readonly balanceMs: Record<Stage, number>;
-  /** The stages in which the client has caused work in this period. */
-  readonly activeStages: Set<Stage>;
-  /** The stages whose balance was empty at some time in this period. */
-  readonly exhaustedStages: Set<Stage>;
+  readonly buckets: Readonly<Record<ThrottledKind, TokenBucket>>;
+  /** Monotonic time at which the client last emptied a bucket. */
+  usedUpAtMs: number;
+}
+
+export interface ThrottleOptions extends Pick<MemberContext, 'clock' | 'log' | 'timers'> {
+  readonly isEnabled: boolean;
+  readonly meters: Pick<MemberContext['meters'], 'throttledMs'>;
+  /** Sends this member's usage to all others. */
+  readonly broadcast: (report: Packed<'usage'>) => void;
 }
 
 const rateIncrease = 1.25;
 const rateDecrease = 0.5;
+const warningIntervalMs = 60_000;
 
 /**
  * Paces a client that causes most of the cluster's work, while other clients are waiting for a lagging member.
  *
  * Fair queues alone are not enough: the event loop, the log and the disk stay saturated, which delays every request.
  * The client's rate halves while the event loop lags and other clients are sending requests, and grows otherwise. A
- * sole client is never paced, and neither are clients with similar loads. See docs/decisions/admission.md.
+ * sole client is never paced, and neither are clients with similar loads. See docs/internals/overload.md.
  */
 export class Throttle {
-  readonly #context: MemberContext;
-  readonly #peers: Pick<Peers, 'broadcast'>;
-  readonly #driver: Pick<RaftDriver, 'wake'>;
+  readonly #options: ThrottleOptions;
   readonly #usage = new Usage();
+  /** The recent work of each connection, as of `atMs`. */
+  readonly #recent = new WeakMap<Flow, { usedMs: number; atMs: number }>();
   #isEnabled: boolean;
   #quota: Quota | null = null;
   /** The tick timer, or `null` while all clients are idle. */
@@ -46,21 +57,30 @@ export class Throttle {
   #hasLagged = false;
   #lastWarningMs = Number.NEGATIVE_INFINITY;
 
-  constructor(context: MemberContext, peers: Pick<Peers, 'broadcast'>, driver: Pick<RaftDriver, 'wake'>) {
-    this.#context = context;
-    this.#peers = peers;
-    this.#driver = driver;
-    this.#isEnabled = context.settings.throttle ?? true;
+  constructor(options: ThrottleOptions) {
+    this.#options = options;
+    this.#isEnabled = options.isEnabled;
   }
 
-  /** Monotonic time at which the current period began: a coarse clock that costs nothing to read. */
-  get periodStartedMs(): number {
-    return this.#periodStartedMs;
+  /** Returns the client whose work of this kind must wait for its quota, or `null`. */
+  heldClient(kind: ThrottledKind): string | null {
+    return this.#quota?.buckets[kind].isEmpty(this.#options.clock.nowMs()) === true ? this.#quota.client : null;
   }
 
-  /** Returns whether `client` has used up its quota for now. */
-  isExhausted(client: string, stage: Stage): boolean {
-    return this.#quota?.client === client && this.#quota.balanceMs[stage] <= 0;
+  /**
+   * Returns whether the small work of this connection is never held. That is so for all clients but the throttled one,
+   * and for that client's quiet connections. Sessions behind a busy proxy therefore stay alive.
+   */
+  spares(flow: Flow): boolean {
+    if (this.#quota?.client !== flow.client) return true;
+    // A flow that lasts for one request would always be quiet.
+    return flow.connection !== noConnection && this.#recentOf(flow).usedMs < quietMs;
+  }
+
+  /** Returns whether work of about `bytes` must wait. */
+  holds(flow: Flow, kind: ThrottledKind, bytes: number): boolean {
+    if (this.#quota?.client !== flow.client || (bytes <= smallBytes && this.spares(flow))) return false;
+    return this.heldClient(kind) !== null;
   }
 
   /** Records that `client` sent a read or a write. Keepalives do not count, because no application waits for them. */
@@ -68,29 +88,37 @@ export class Throttle {
     if (this.#isEnabled) this.#usage.requested(client);
   }
 
-  /** Records work that `client` has caused. */
-  record(client: string, costMs: number): void {
+  /** Records work. The scheduler does this for its tasks. Call it for work that happens later or on other members. */
+  charge(flow: Flow, kind: ThrottledKind, costMs: number): void {
     if (!this.#isEnabled) return;
+    const { clock } = this.#options;
     if (this.#timer === null) {
-      this.#periodStartedMs = this.#context.clock.nowMs();
+      this.#periodStartedMs = clock.nowMs();
       this.#scheduleTick();
     }
     // Check now, because a flood could fill all queues before the period ends.
-    if (this.#usage.add(client, costMs)) this.#limitIfDominant(client);
+    if (this.#usage.add(flow.client, costMs)) this.#limitIfDominant(flow.client);
+    this.#recentOf(flow).usedMs += costMs;
+    const quota = this.#quota;
+    if (quota === null || this.spares(flow)) return;
+    const nowMs = clock.nowMs();
+    quota.buckets[kind].take(costMs, quota.rate, nowMs);
+    if (quota.buckets[kind].isEmpty(nowMs)) quota.usedUpAtMs = nowMs;
   }
 
-  /** Deducts work from the quota of `client`, if it has one. */
-  deduct(client: string, stage: Stage, costMs: number): void {
-    const quota = this.#quota;
-    if (quota?.client !== client) return;
-    // The debt is limited, because a measured time can include a pause of this process.
-    const balanceMs = Math.max(quota.balanceMs[stage] - costMs, -quota.rate * bounds.maxThrottlePauseMs);
-    quota.balanceMs[stage] = balanceMs;
-    quota.activeStages.add(stage);
+  /** Decays by the start of the period, which is a coarse clock that costs nothing to read. */
+  #recentOf(flow: Flow): { usedMs: number } {
+    const atMs = this.#periodStartedMs;
+    const recent = this.#recent.get(flow);
+    if (recent?.atMs === atMs) return recent;
+    const usedMs = recent === undefined ? 0 : recent.usedMs * 0.5 ** ((atMs - recent.atMs) / usageWindowMs);
+    const decayed = { usedMs, atMs };
+    this.#recent.set(flow, decayed);
+    return decayed;
   }
 
   receive(peer: MemberId, report: Packed<'usage'>): void {
-    this.#usage.receive(peer, report, this.#context.clock.nowMs());
+    this.#usage.receive(peer, report, this.#options.clock.nowMs());
   }
 
   stop(): void {
@@ -99,41 +127,30 @@ export class Throttle {
     this.#timer?.();
   }
 
+  get #isInDebt(): boolean {
+    return (this.heldClient('input') ?? this.heldClient('requests')) !== null;
+  }
+
   #scheduleTick(): void {
-    const { clock, timers } = this.#context;
-    const delayMs = this.#quota === null ? bounds.throttlePeriodMs : bounds.throttleTickMs;
+    const { clock, timers } = this.#options;
+    const delayMs = this.#quota === null ? periodMs : tickMs;
     const sinceMs = clock.nowMs();
+    const wasInDebt = this.#isInDebt;
     this.#timer?.();
     this.#timer = timers.after(delayMs, () => {
       const nowMs = clock.nowMs();
-      this.#hasLagged ||= nowMs - sinceMs - delayMs > bounds.maxLoopLagMs;
-      const wereWritesHeld = this.#quota !== null && this.#quota.balanceMs.writes <= 0;
-      this.#refill(nowMs - sinceMs);
-      if (this.#quota === null || nowMs - this.#periodStartedMs >= bounds.throttlePeriodMs) this.#endPeriod(nowMs);
-      // Queued writes are admitted only during a Raft driver turn. The other stages poll.
-      if (wereWritesHeld) this.#driver.wake();
+      this.#hasLagged ||= nowMs - sinceMs - delayMs > maxLoopLagMs;
+      // The debt for a short step is repaid within a tick, but its task still waits for the next one.
+      if (wasInDebt || (this.#quota !== null && this.#quota.usedUpAtMs >= sinceMs)) this.#report(nowMs - sinceMs);
+      if (this.#quota === null || nowMs - this.#periodStartedMs >= periodMs) this.#endPeriod(nowMs);
       if (this.#usage.isIdle && this.#quota === null) this.#timer = null;
       else this.#scheduleTick();
     });
   }
 
-  #refill(elapsedMs: number): void {
-    const quota = this.#quota;
-    if (quota === null) return;
-    const { balanceMs, client, rate } = quota;
-    const emptyStages = stages.filter((stage) => balanceMs[stage] <= 0);
-    for (const stage of emptyStages) quota.exhaustedStages.add(stage);
-    if (emptyStages.length > 0) {
-      this.#context.meters.throttledMs += elapsedMs;
-      this.#warn(client);
-    }
-    const maxMs = rate * bounds.throttlePeriodMs;
-    for (const stage of stages) balanceMs[stage] = Math.min(balanceMs[stage] + rate * elapsedMs, maxMs);
-  }
-
   #endPeriod(nowMs: number): void {
     const report = this.#usage.endPeriod(nowMs);
-    if (report !== null) this.#peers.broadcast(report);
+    if (report !== null) this.#options.broadcast(report);
     if (this.#quota !== null) this.#adjust(this.#quota, nowMs);
     this.#limitIfDominant(this.#usage.top);
     this.#periodStartedMs = nowMs;
@@ -142,32 +159,33 @@ export class Throttle {
 
   #adjust(quota: Quota, nowMs: number): void {
     const load = this.#usage.loadOf(quota.client, nowMs);
+    const isUsedUp = quota.usedUpAtMs >= this.#periodStartedMs;
     // Keep throttling a client that exhausts its quota, because it might be dominant again without one.
-    if (load === null || !(load.isDominant || quota.exhaustedStages.size > 0)) {
+    if (load === null || !(load.isDominant || isUsedUp || this.#isInDebt)) {
       this.#quota = null;
       return;
     }
     if (this.#hasLagged && load.areOthersWaiting) quota.rate *= rateDecrease;
     // Raise the rate only if the client did new work. Repaying debt says nothing about the member's capacity.
-    else if ([...quota.exhaustedStages].some((stage) => quota.activeStages.has(stage))) quota.rate *= rateIncrease;
+    else if (isUsedUp) quota.rate *= rateIncrease;
     quota.rate = Math.max(quota.rate, load.guaranteedRate);
-    quota.exhaustedStages.clear();
-    quota.activeStages.clear();
   }
 
   #limitIfDominant(client: string): void {
     if (this.#quota?.client === client) return;
-    const load = this.#usage.loadOf(client, this.#context.clock.nowMs());
+    const nowMs = this.#options.clock.nowMs();
+    const load = this.#usage.loadOf(client, nowMs);
     if (load === null || !load.isDominant) return;
+    const buckets = { input: new TokenBucket(nowMs), requests: new TokenBucket(nowMs) };
     const rate = Math.max(load.rate, load.guaranteedRate);
-    const balanceMs = { requests: 0, writes: 0, express: 0, responses: 0 };
-    this.#quota = { client, rate, balanceMs, activeStages: new Set(), exhaustedStages: new Set() };
+    this.#quota = { client, rate, buckets, usedUpAtMs: Number.NEGATIVE_INFINITY };
     this.#scheduleTick();
   }
 
-  #warn(client: string): void {
-    if (this.#periodStartedMs - this.#lastWarningMs < bounds.throttleWarningIntervalMs) return;
+  #report(throttledMs: number): void {
+    this.#options.meters.throttledMs += throttledMs;
+    if (this.#periodStartedMs - this.#lastWarningMs < warningIntervalMs) return;
     this.#lastWarningMs = this.#periodStartedMs;
-    this.#context.log.warn({ client }, 'throttling a client that causes most of the load');
+    this.#options.log.warn({ client: this.#quota?.client }, 'throttling a client that causes most of the load');
   }
 }

@@ -1,6 +1,8 @@
 import type { MemberId } from '@conclave/core';
 import type { Packed } from '../peers/messages.ts';
-import { bounds } from '../settings.ts';
+import { admissionLimits } from './limits.ts';
+
+const { dominanceFactor, minThrottledRate, periodMs, unthrottledMs, usageWindowMs } = admissionLimits;
 
 /** How the load of one client compares to that of the others. Rates are milliseconds of work per millisecond. */
 export interface Load {
@@ -14,11 +16,9 @@ export interface Load {
   readonly areOthersWaiting: boolean;
 }
 
-/** Approximate window of the decaying usage sum. Peer reports also expire after this time. */
-const windowMs = 1_000;
 /** A client counts as active for this long after its last request. */
-const activeMs = 3_000;
-const decayPerPeriod = 1 - bounds.throttlePeriodMs / windowMs;
+const activeMs = 3 * usageWindowMs;
+const decayPerPeriod = 1 - periodMs / usageWindowMs;
 /** A client whose usage has decayed to this is dropped from the table. */
 const negligibleMs = 0.1;
 /** Requesters per report. Two are enough to show that a client other than the dominant one is active. */
@@ -63,7 +63,7 @@ export class Usage {
     if (usage.usedMs <= top.usedMs) return false;
     top.client = client;
     top.usedMs = usage.usedMs;
-    return usage.usedMs % bounds.unthrottledMs < costMs && usage.usedMs >= bounds.unthrottledMs;
+    return usage.usedMs % unthrottledMs < costMs && usage.usedMs >= unthrottledMs;
   }
 
   receive(peer: MemberId, report: Packed<'usage'>, nowMs: number): void {
@@ -83,7 +83,7 @@ export class Usage {
       this.#totalMs += usage.usedMs;
       if (usage.usedMs < negligibleMs) this.#clients.delete(client);
     }
-    if (requesters.length === 0 && this.#totalMs < bounds.unthrottledMs) return null;
+    if (requesters.length === 0 && this.#totalMs < unthrottledMs) return null;
     const topUs = Math.round(this.#top.usedMs * microsecondsPerMs);
     const totalUs = Math.round(this.#totalMs * microsecondsPerMs);
     return { type: 'usage', top: this.#top.client, topUs, totalUs, requesters };
@@ -96,7 +96,7 @@ export class Usage {
     if (other === undefined || nowMs - other.atMs > activeMs) return null;
     let [clientMs, totalMs, members] = [usedMs, this.#totalMs, 1];
     for (const [peer, { atMs, report }] of this.#reports) {
-      if (nowMs - atMs > windowMs) {
+      if (nowMs - atMs > usageWindowMs) {
         this.#reports.delete(peer);
         continue;
       }
@@ -107,11 +107,11 @@ export class Usage {
     }
     const othersMs = totalMs - clientMs;
     return {
-      isDominant: clientMs > othersMs && usedMs >= bounds.unthrottledMs,
-      rate: usedMs / windowMs,
-      guaranteedRate: Math.max(bounds.minThrottledRate, (bounds.dominanceFactor * othersMs) / windowMs) / members,
+      isDominant: clientMs > othersMs && usedMs >= unthrottledMs,
+      rate: usedMs / usageWindowMs,
+      guaranteedRate: Math.max(minThrottledRate, (dominanceFactor * othersMs) / usageWindowMs) / members,
       // The periods of other members end at other times, and their reports may be late.
-      areOthersWaiting: nowMs - other.atMs <= 1.5 * bounds.throttlePeriodMs,
+      areOthersWaiting: nowMs - other.atMs <= 1.5 * periodMs,
     };
   }
 

@@ -6,9 +6,9 @@ import type { Member } from '@conclave/member';
 import { type ClientMessage, decodeClientOperation, encodeClientFrame, encodeOperation } from '@conclave/protocol';
 import { TestCluster } from '../../testing/cluster.ts';
 import { bytes, get, put, RawClient } from '../../testing/raw-client.ts';
-import type { MemberContext } from '../component.ts';
-import { type ReadRequest, ScheduledRead } from './reads/scheduled-read.ts';
-import type { Staleness } from './reads/staleness.ts';
+import { stub } from '../../testing/stubs.ts';
+import { ReadJob, type ReadServices } from '../service/reads/read-job.ts';
+import type { Request } from '../service/request.ts';
 
 setFlagsFromString('--expose-gc');
 const collect = runInNewContext('gc') as () => void;
@@ -78,17 +78,18 @@ test('a small waiting request does not keep the large frame it arrived in alive'
 });
 
 /** Creates a read whose key is a view of a large frame. */
-function scheduleRead(): { readonly read: ScheduledRead; readonly frame: WeakRef<object> } {
+function createRead(): { readonly read: ReadJob; readonly frame: WeakRef<object> } {
   const operation = encodeOperation(get('k'));
   const frame = new Uint8Array(1_500_000);
   frame.set(operation);
   const query = decodeClientOperation(frame.subarray(0, operation.length));
-  const read = new ScheduledRead({} as MemberContext, {} as Staleness, { query } as ReadRequest, 0);
+  const call = { ...request, type: 'query', consistency: 'local', minRevision: 0, operation } as const;
+  const read = new ReadJob(stub<ReadServices>({}), stub<Request>({ link: { charge: () => {} } }), call, query);
   return { read, frame: new WeakRef(frame.buffer) };
 }
 
-test('a read that waits in the scheduler releases its frame on the second sweep', async () => {
-  const { frame, read } = scheduleRead();
+test('a waiting read releases its frame on the second sweep', async () => {
+  const { frame, read } = createRead();
   const isKept: boolean[] = [];
   for (let sweep = 0; sweep < 3; sweep++) {
     read.onSweep();

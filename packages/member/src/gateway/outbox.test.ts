@@ -1,46 +1,37 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decodeMemberFrame, type MemberMessage, ProtocolError, wireLimits } from '@conclave/protocol';
-import { disabledThrottle } from '../../testing/stubs.ts';
-import type { ClientSocket, Timers } from '../environment.ts';
+import { AdmissionWorld } from '../../testing/event-loop.ts';
+import type { Account } from '../admission/pool.ts';
 import { bounds } from '../settings.ts';
-import { Outbox } from './outbox.ts';
-import { OutboxFlusher } from './outbox-flusher.ts';
+import { Outbox, OutboxFlusher } from './outbox.ts';
+
+/** A socket that sends at once, until its client stops reading. */
+class Socket {
+  readonly frames: Uint8Array[] = [];
+  bufferedBytes = 0;
+  isRead = true;
+
+  send(frame: Uint8Array): void {
+    this.frames.push(frame);
+    if (!this.isRead) this.bufferedBytes += frame.length;
+  }
+}
 
 interface Fixture {
   readonly outbox: Outbox;
-  readonly flusher: OutboxFlusher;
-  readonly frames: Uint8Array[];
-  buffered: number;
-  overflows: number;
+  readonly output: Account;
+  readonly socket: Socket;
+  readonly frames: readonly Uint8Array[];
   readonly turn: () => void;
 }
 
 function setUp(): Fixture {
-  const soon: (() => void)[] = [];
-  const frames: Uint8Array[] = [];
-  const clock = { nowMs: () => 0, wallMs: () => 0 };
-  const timers: Timers = { after: () => () => {}, soon: (run) => soon.push(run) };
-  const socket: ClientSocket = {
-    send: (frame) => frames.push(frame),
-    get bufferedBytes() {
-      return result.buffered;
-    },
-    pause: () => {},
-    resume: () => {},
-    close: () => {},
-  };
-  const services = { flusher: new OutboxFlusher(clock, timers), throttle: disabledThrottle() };
-  const outbox = new Outbox(services, {
-    socket,
-    client: { client: 'test', connection: 1 },
-    onOverflow: () => result.overflows++,
-  });
-  const turn = (): void => {
-    for (const run of soon.splice(0)) run();
-  };
-  const result: Fixture = { outbox, flusher: services.flusher, frames, buffered: 0, overflows: 0, turn };
-  return result;
+  const world = new AdmissionWorld();
+  const { pools, throttle } = world.admission;
+  const [socket, output] = [new Socket(), pools.output.open(world.flow())];
+  const outbox = new Outbox({ flusher: new OutboxFlusher(world.clock, world.timers), throttle }, socket, output);
+  return { outbox, output, socket, frames: socket.frames, turn: () => world.turn() };
 }
 
 const progress = (revision: number): MemberMessage => ({ type: 'watchProgress', watches: [1], revision });
@@ -83,37 +74,43 @@ test('a message that cannot be encoded throws in add, and the other messages are
   assert.deepEqual(decodeMemberFrame(frames[0] as Uint8Array), [progress(1)]);
 });
 
-test('an unread outbox first becomes congested and then overflows, and a closed one sends nothing', () => {
-  const fixture = setUp();
-  fixture.buffered = bounds.maxClientBufferedBytes + 1;
-  assert.ok(fixture.outbox.isCongested);
-  fixture.outbox.add(progress(1));
-  fixture.turn();
-  assert.equal(fixture.overflows, 0);
-  fixture.buffered = bounds.maxClientBacklogBytes + 1;
-  fixture.outbox.add(progress(2));
-  fixture.turn();
-  assert.equal(fixture.overflows, 1);
-  fixture.outbox.add(progress(3));
-  fixture.outbox.close();
-  fixture.turn();
-  assert.equal(fixture.frames.length, 2);
+test('a message counts as output from when it is added until the socket has sent it', () => {
+  const { outbox, output, socket, turn } = setUp();
+  outbox.add(progress(1));
+  assert.ok(output.used > 0);
+  turn();
+  assert.equal(output.used, 0);
+
+  socket.isRead = false;
+  while (output.hasRoom(0)) outbox.add(keepalive(1));
+  turn();
+  assert.deepEqual([output.used, output.hasRoom(0)], [socket.bufferedBytes, false]);
+  socket.bufferedBytes = 0;
+  outbox.measure();
+  assert.equal(output.used, 0);
 });
 
-test('when all clients together have too much unsent, the heaviest client loses its largest backlog', () => {
-  const { flusher, turn } = setUp();
-  const closed: string[] = [];
-  const backlogsMib = { heavy: [40, 45, 40, 1], other: [55, 40], third: [60, 50] };
-  for (const [host, sizes] of Object.entries(backlogsMib)) {
-    for (const [port, mib] of sizes.entries()) {
-      const ignore = (): void => {};
-      const socket = { send: ignore, bufferedBytes: mib * 2 ** 20, pause: ignore, resume: ignore, close: ignore };
-      const onOverflow = (): number => closed.push(`${host} ${mib}`);
-      const services = { flusher, throttle: disabledThrottle() };
-      new Outbox(services, { socket, client: { client: host, connection: port + 1 }, onOverflow }).add(progress(1));
-      assert.deepEqual(closed, []);
-      turn();
-    }
-  }
-  assert.deepEqual(closed, ['heavy 45']);
+test('a client that reads slowly is kept, and one that reads nothing for too long is reported', () => {
+  const { maxClientStallMs } = bounds;
+  const { outbox, socket, turn } = setUp();
+  socket.isRead = false;
+  for (let id = 1; id <= 10; id++) outbox.add(keepalive(id));
+  turn();
+  assert.equal(outbox.checkProgress(0), null);
+  socket.bufferedBytes--;
+  assert.equal(outbox.checkProgress(2 * maxClientStallMs), null);
+  // New messages are not progress.
+  outbox.add(progress(1));
+  turn();
+  assert.equal(outbox.checkProgress(3 * maxClientStallMs), null);
+  assert.match(outbox.checkProgress(3 * maxClientStallMs + 1) ?? '', /^slow client: read none of \d+ bytes/);
+});
+
+test('a closed outbox sends nothing', () => {
+  const { frames, outbox, turn } = setUp();
+  outbox.add(progress(1));
+  outbox.close();
+  outbox.add(progress(2));
+  turn();
+  assert.deepEqual(frames, []);
 });

@@ -1,22 +1,14 @@
-import { encodeMemberMessage, type Flow, joinFrame, type MemberMessage, wireLimits } from '@conclave/protocol';
-import { Budget } from '../admission/budget.ts';
+import { encodeMemberMessage, joinFrame, type MemberMessage, wireLimits } from '@conclave/protocol';
 import { costMs } from '../admission/cost.ts';
-import { SharedBlocks } from '../admission/shared-blocks.ts';
+import { admissionLimits } from '../admission/limits.ts';
+import type { Account } from '../admission/pool.ts';
 import type { Throttle } from '../admission/throttle.ts';
-import type { ClientSocket } from '../environment.ts';
+import type { ClientSocket, Clock, Timers } from '../environment.ts';
+import type { Corkable } from '../replication/replication.ts';
 import { bounds } from '../settings.ts';
-import type { WatchOutbox } from '../watch/watch-client.ts';
-import type { OutboxFlusher } from './outbox-flusher.ts';
 
 /** Size of the header that precedes the messages of a frame. */
 const frameHeaderBytes = 3;
-
-interface OutboxOptions {
-  readonly socket: ClientSocket;
-  readonly client: Flow;
-  /** Called when the client reads so slowly that it must be disconnected. */
-  readonly onOverflow: (reason: string) => void;
-}
 
 export interface OutboxServices {
   readonly flusher: OutboxFlusher;
@@ -24,76 +16,32 @@ export interface OutboxServices {
 }
 
 /**
- * Buffers the messages to one client, and applies backpressure when the client reads slowly.
+ * Sends the messages of each turn to one client in as few frames as possible.
  *
- * Each turn's messages are sent in as few frames as possible. As unsent bytes pile up, responses wait (`hasRoom`),
- * then watches fall behind (`isCongested`), and finally the client is disconnected (`flush` and `poll`).
+ * Unsent bytes count in the link's `output` account. While it is full, responses wait and watches fall behind.
  */
-export class Outbox implements WatchOutbox {
-  /** Charged for the work of producing responses. */
-  readonly budget: Budget;
-  readonly #socket: ClientSocket;
-  readonly #flusher: OutboxFlusher;
-  readonly #share: SharedBlocks;
-  readonly #onOverflow: (message: string) => void;
+export class Outbox {
+  readonly #services: OutboxServices;
+  readonly #socket: Pick<ClientSocket, 'bufferedBytes' | 'send'>;
+  readonly #output: Account;
   #messages: Uint8Array[] = [];
   #bytes = 0;
   /** `#bytes` without watch events, because this client does not control their size. */
   #chargedBytes = 0;
-  /** Bytes in the socket's buffer at the last flush or poll. */
+  /** Bytes in the socket's buffer when it was last measured. */
   #socketBytes = 0;
-  /** Bytes reserved for responses in progress. */
-  #reservedBytes = 0;
-  /** Total bytes written to the socket. */
-  #writtenBytes = 0;
-  /** Total bytes that have left the socket's buffer, and when that last increased (`null` before the first poll). */
-  #drainedBytes = 0;
-  #drainedAtMs: number | null = null;
+  /** The first sweep since the client last read anything, or `null` if there was none yet. */
+  #stalledSinceMs: number | null = null;
   #isClosed = false;
 
-  constructor({ flusher, throttle }: OutboxServices, { client, onOverflow, socket }: OutboxOptions) {
-    this.budget = new Budget(throttle, client, 'responses');
+  constructor(services: OutboxServices, socket: Pick<ClientSocket, 'bufferedBytes' | 'send'>, output: Account) {
+    this.#services = services;
     this.#socket = socket;
-    this.#flusher = flusher;
-    this.#share = new SharedBlocks(flusher.unsent, client, bounds.unsentBlockBytes);
-    this.#onOverflow = onOverflow;
+    this.#output = output;
   }
 
   get isClosed(): boolean {
     return this.#isClosed;
-  }
-
-  /** True while so much is unsent that watch events must wait. */
-  get isCongested(): boolean {
-    const bytes = this.#socket.bufferedBytes + this.#bytes;
-    return bytes > bounds.maxClientBufferedBytes || !this.#share.hasRoom(bytes);
-  }
-
-  /** Returns whether this connection's share of memory has room for `bytes` of watch events. Small ones always fit. */
-  hasRoomForEvents(bytes: number): boolean {
-    return bytes <= bounds.unsentBlockBytes || this.#share.hasRoom(this.#socket.bufferedBytes + this.#bytes + bytes);
-  }
-
-  /** Returns whether a small response may bypass the scheduler: little is unsent, and this turn has time left. */
-  tryFastPath(): boolean {
-    return this.#socketBytes + this.#bytes <= bounds.unsentBlockBytes && this.#flusher.tryFastPath();
-  }
-
-  /** Returns whether a response of about `bytes` can be produced now. */
-  hasRoom(bytes: number): boolean {
-    const unsent = this.#socket.bufferedBytes + this.#bytes + this.#reservedBytes;
-    return unsent <= bounds.maxUnsentResponseBytes && this.#share.hasRoom(unsent + bytes) && this.budget.allows(bytes);
-  }
-
-  /** Reserves room for a response until `unreserve` is called with the same number. */
-  reserve(bytes: number): void {
-    this.#reservedBytes += bytes;
-    this.#updateUsage();
-  }
-
-  unreserve(bytes: number): void {
-    this.#reservedBytes -= bytes;
-    this.#updateUsage();
   }
 
   /** Encodes the message immediately, so that frame sizes are exact and an encoding error reaches the caller. */
@@ -102,70 +50,91 @@ export class Outbox implements WatchOutbox {
     const bytes = encodeMemberMessage(message);
     const isFull = this.#messages.length >= wireLimits.maxFrameMessages;
     if (isFull || this.#bytes + bytes.length > wireLimits.maxMemberFrameBytes - frameHeaderBytes) this.flush();
-    if (this.#messages.push(bytes) === 1) this.#flusher.add(this);
-    this.#flusher.countBytes(bytes.length);
+    if (this.#messages.push(bytes) === 1) this.#services.flusher.add(this);
     this.#bytes += bytes.length;
+    this.#output.add(bytes.length);
     if (message.type !== 'watchEvents') this.#chargedBytes += bytes.length;
-    if (this.#bytes > bounds.unsentBlockBytes) this.#updateUsage();
   }
 
   flush(): void {
-    const messages = this.#messages;
-    if (messages.length === 0 || this.#isClosed) return;
+    if (this.#messages.length === 0) return;
+    const frame = joinFrame(this.#messages);
+    this.#services.throttle.charge(this.#output.flow, 'requests', this.#chargedBytes * costMs.sentByte);
+    this.#output.add(frame.length - this.#bytes);
+    this.#socketBytes += frame.length;
     this.#messages = [];
     this.#bytes = 0;
-    const frame = joinFrame(messages);
-    this.budget.charge(this.#chargedBytes * costMs.sentByte);
     this.#chargedBytes = 0;
-    this.#writtenBytes += frame.length;
     this.#socket.send(frame);
-    this.#socketBytes = this.#socket.bufferedBytes;
-    if (this.#share.isCounted || this.#socketBytes > bounds.unsentBlockBytes) this.#updateUsage();
-    if (this.#socketBytes > bounds.maxClientBacklogBytes) {
-      this.#onOverflow(
-        `slow client: ${this.#socketBytes} bytes are unsent, the limit is ${bounds.maxClientBacklogBytes}`,
-      );
-    }
+    this.measure();
   }
 
-  /** Unsent bytes of this connection, and of all connections of its client. */
-  get backlog(): { readonly bytes: number; readonly clientBytes: number } {
-    return { bytes: this.#socketBytes + this.#bytes, clientBytes: this.#share.clientTotal };
+  /** Releases the bytes that the socket has sent. */
+  measure(): void {
+    const { bufferedBytes } = this.#socket;
+    if (bufferedBytes < this.#socketBytes) this.#stalledSinceMs = null;
+    this.#output.add(bufferedBytes - this.#socketBytes);
+    this.#socketBytes = bufferedBytes;
   }
 
-  /** Disconnects the client to free memory. */
-  evict(): void {
-    const { clientBytes } = this.backlog;
-    this.close();
-    this.#onOverflow(`slow client: it has ${clientBytes} unsent bytes, and the member has no room for more`);
-  }
-
-  /** Checks the client's progress. Called regularly while the outbox is backlogged. */
-  poll(nowMs: number): void {
-    this.#socketBytes = this.#socket.bufferedBytes;
-    this.#updateUsage();
-    const drainedBytes = this.#writtenBytes - this.#socketBytes;
-    if (drainedBytes > this.#drainedBytes || this.#socketBytes === 0 || this.#drainedAtMs === null) {
-      this.#drainedBytes = drainedBytes;
-      this.#drainedAtMs = nowMs;
-    } else if (nowMs - this.#drainedAtMs > bounds.maxClientStallMs) {
-      this.#onOverflow(`slow client: read none of ${this.#socketBytes} bytes for ${bounds.maxClientStallMs} ms`);
-    }
-  }
-
-  #updateUsage(): void {
-    if (this.#isClosed) return;
-    if (!this.#share.isCounted) this.#drainedAtMs = null;
-    this.#share.use(this.#socketBytes + this.#bytes + this.#reservedBytes);
-    this.#flusher.setBacklogged(this, this.#share.isCounted);
+  /** Called on each sweep. Returns the reason to disconnect a client that has stopped reading, or `null`. */
+  checkProgress(nowMs: number): string | null {
+    if (this.#socketBytes > 0) this.measure();
+    if (this.#socketBytes <= admissionLimits.smallBytes) return null;
+    this.#stalledSinceMs ??= nowMs;
+    if (nowMs - this.#stalledSinceMs <= bounds.maxClientStallMs) return null;
+    return `slow client: read none of ${this.#socketBytes} bytes for ${bounds.maxClientStallMs} ms`;
   }
 
   /** Drops unsent messages. */
   close(): void {
-    if (this.#isClosed) return;
     this.#isClosed = true;
     this.#messages = [];
-    this.#share.use(0);
-    this.#flusher.setBacklogged(this, false);
+  }
+}
+
+const flushesPerClockCheck = 64;
+
+/**
+ * Flushes the outboxes of all clients. Most responses are produced during a Raft driver turn and sent at its end.
+ * Messages added between turns are sent after pending I/O has been processed.
+ */
+export class OutboxFlusher implements Corkable {
+  readonly #clock: Clock;
+  readonly #timers: Timers;
+  #waiting: Outbox[] = [];
+  /** True if a flush is scheduled or the turn will end with one. */
+  #isFlushPending = false;
+
+  constructor(clock: Clock, timers: Timers) {
+    this.#clock = clock;
+    this.#timers = timers;
+  }
+
+  /** Schedules a flush of `outbox`. Called for its first message since the last flush. */
+  add(outbox: Outbox): void {
+    this.#waiting.push(outbox);
+    if (this.#isFlushPending) return;
+    this.#isFlushPending = true;
+    this.#timers.soon(() => this.uncork());
+  }
+
+  cork(): void {
+    this.#isFlushPending = true;
+  }
+
+  uncork(): void {
+    this.#isFlushPending = false;
+    const waiting = this.#waiting;
+    if (waiting.length === 0) return;
+    this.#waiting = [];
+    const untilMs = waiting.length > flushesPerClockCheck ? this.#clock.nowMs() + bounds.maxApplySliceMs : 0;
+    for (const [i, outbox] of waiting.entries()) {
+      outbox.flush();
+      // Yield when the time slice ends: one event may go to 10,000 connections, at one system call each.
+      if ((i + 1) % flushesPerClockCheck !== 0 || this.#clock.nowMs() < untilMs) continue;
+      for (const deferred of waiting.slice(i + 1)) this.add(deferred);
+      return;
+    }
   }
 }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { type ClientMessage, encodeOperation, limits, type Operation } from '@conclave/protocol';
 import { TestCluster } from '../../testing/cluster.ts';
 import { bytes, get, put, RawClient } from '../../testing/raw-client.ts';
-import { bounds } from '../settings.ts';
+import { memoryBudgets, poolLimits } from '../admission/limits.ts';
 
 const everything: Operation = { ...get(''), range: { key: bytes('large/'), end: bytes('large0') } } as Operation;
 const values = 5;
@@ -56,8 +56,7 @@ for (const [name, messages] of [
     greedy.send(...messages);
     for (let i = 0; i < 20; i++) await other.call(put('k', `${i}`));
     await other.call(everything);
-    const max =
-      bounds.maxUnsentResponseBytes + bounds.maxLargeCommands * limits.maxRangeBytes + bounds.maxResponseBytesPerTurn;
+    const max = poolLimits(memoryBudgets.default).output.perAccount! + limits.maxRangeBytes;
     assert.equal(greedy.unreadBytes <= max, true, `${greedy.unreadBytes} bytes`);
     greedy.readAgain();
     for (let i = 0; i < requests; i++) await greedy.response('result', idOf(i));

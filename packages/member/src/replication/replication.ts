@@ -87,7 +87,7 @@ export class Replication implements Component, TurnHandler {
     peers.onRaftMessage((message) => driver.push({ type: 'message', message }));
   }
 
-  /** Connects the gateway. Must be called before `start`. */
+  /** Connects the writes and the responses of clients. Must be called before `start`. */
   attach(proposals: ProposalSource, responses: Corkable): void {
     this.#proposals = proposals;
     this.#responses = responses;

@@ -11,17 +11,17 @@ import {
 } from '@conclave/protocol';
 import type { MemberContext } from '../component.ts';
 import type { Cancel } from '../environment.ts';
-import type { Gateway } from '../gateway/gateway.ts';
 import type { Packed, PeerRequestId } from '../peers/messages.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { Replication } from '../replication/replication.ts';
+import type { RequestService } from '../service/request-service.ts';
 import { bounds } from '../settings.ts';
 import type { AlarmMonitor } from './alarm-monitor.ts';
 
 interface InspectionSources {
   readonly peers: Peers;
   readonly replication: Replication;
-  readonly gateway: Gateway;
+  readonly service: Pick<RequestService, 'clients'>;
 }
 
 interface PendingInspection {
@@ -137,7 +137,7 @@ export class Inspections {
   }
 
   #collect(): MemberDetails {
-    const clients = [...this.#sources.gateway.connections].map((connection) => connection.details());
+    const { clients } = this.#sources.service;
     return {
       member: this.#id,
       version: this.#context.host?.version ?? '',

@@ -15,16 +15,18 @@ import {
   statsSpans,
 } from '@conclave/protocol';
 import type { QuotaGauge } from '@conclave/state-machine';
+import type { Admission } from '../admission/admission.ts';
+import type { Task } from '../admission/scheduler.ts';
 import type { Component, Leadership, MemberContext } from '../component.ts';
 import type { Cancel, Host } from '../environment.ts';
-import type { StatsService } from '../gateway/admin-requests.ts';
-import type { Gateway } from '../gateway/gateway.ts';
-import type { Outbox } from '../gateway/outbox.ts';
 import type { LeaderRole } from '../leader/leader.ts';
 import type { Meters } from '../meters.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { Replication } from '../replication/replication.ts';
 import { contentsOf, type StateContents } from '../replication/restore.ts';
+import type { StatsService } from '../service/admin-requests.ts';
+import type { ClientLink } from '../service/client-link.ts';
+import type { RequestService } from '../service/request-service.ts';
 import { AlarmMonitor } from './alarm-monitor.ts';
 import { describeCluster } from './cluster-status.ts';
 import { Inspections } from './inspections.ts';
@@ -35,7 +37,8 @@ import { TermHistory } from './term-history.ts';
 interface StatsSources {
   readonly peers: Peers;
   readonly replication: Replication;
-  readonly gateway: Gateway;
+  readonly admission: Admission;
+  readonly service: RequestService;
   readonly leaderRole: LeaderRole;
 }
 
@@ -43,8 +46,6 @@ export type Counts = Pick<Gauges, 'connections' | 'sessions' | 'watches' | 'pend
 
 type Samples = Record<StatsSpan, MemberSample[]>;
 type ReadonlySamples = Readonly<Record<StatsSpan, readonly MemberSample[]>>;
-
-const subscribersPerTurn = 256;
 
 const spans: readonly StatsSpan[] = ['minutes', 'hours', 'day'];
 const noSamples: ReadonlySamples = { minutes: [], hours: [], day: [] };
@@ -66,7 +67,10 @@ export class Stats implements Component, StatsService {
   /** Samples that subscribers have not received yet. */
   readonly #unpublished = new Map<number, Samples>();
   readonly #alarms = new Map<number, MemberStats['alarms']>();
-  readonly #subscribers = new Set<Outbox>();
+  readonly #subscribers = new Set<ClientLink>();
+  readonly #sender: Task;
+  /** The latest update, and the subscribers that have not received it yet. */
+  #outgoing: { readonly update: Uint8Array; readonly to: ClientLink[] } = { update: new Uint8Array(), to: [] };
   #timer: Cancel | null = null;
   #leaderId: MemberId | null = null;
 
@@ -75,6 +79,7 @@ export class Stats implements Component, StatsService {
     this.#sources = sources;
     this.alarmMonitor = new AlarmMonitor(context, sources);
     this.#inspections = new Inspections(context, sources, this.alarmMonitor);
+    this.#sender = sources.admission.scheduler.background(() => this.#sendNext());
     const nowMs = context.clock.nowMs();
     this.#samplers = new Map(spans.map((span) => [span, new Sampler(span, context.meters, nowMs)]));
     sources.peers.links.on('stats', (from, { update }) => this.#handleUpdate(from, update));
@@ -123,7 +128,7 @@ export class Stats implements Component, StatsService {
   }
 
   get quotas(): QuotaGauge[] {
-    return this.#sources.gateway.quotas.gauges();
+    return this.#sources.service.quotas.gauges();
   }
 
   get contents(): StateContents {
@@ -142,13 +147,7 @@ export class Stats implements Component, StatsService {
   }
 
   get counts(): Counts {
-    const { attachments, connections, watches, writes } = this.#sources.gateway;
-    return {
-      connections: connections.size,
-      sessions: attachments.count,
-      watches: watches.count,
-      pending: writes.pendingCount,
-    };
+    return this.#sources.service.counts;
   }
 
   #collect(host: Host): void {
@@ -228,18 +227,18 @@ export class Stats implements Component, StatsService {
     }
   }
 
-  unsubscribe(subscriber: Outbox): void {
+  unsubscribe(subscriber: ClientLink): void {
     this.#subscribers.delete(subscriber);
   }
 
-  subscribe(subscriber: Outbox): void {
+  subscribe(subscriber: ClientLink): void {
     if (this.#subscribers.has(subscriber)) return;
     this.#subscribers.add(subscriber);
     const members = [...this.#samples].map(([member, samples]) => {
       const last = { minutes: samples.minutes.slice(-1), hours: samples.hours.slice(-1), day: samples.day.slice(-1) };
       return { member, ...last, alarms: this.#alarmsOf(member) };
     });
-    subscriber.add({ type: 'statsUpdate', update: encodeStatsUpdate({ members, terms: this.terms.all }) });
+    subscriber.notify({ type: 'statsUpdate', update: encodeStatsUpdate({ members, terms: this.terms.all }) });
   }
 
   #publish(): void {
@@ -248,18 +247,19 @@ export class Stats implements Component, StatsService {
         return { member, ...(this.#unpublished.get(member) ?? noSamples), alarms: this.#alarmsOf(member) };
       });
       const update = encodeStatsUpdate({ members, terms: this.terms.all });
-      this.#send(update, [...this.#subscribers]);
+      this.#outgoing = { update, to: [...this.#subscribers] };
+      this.#sender.wake();
     }
     this.#unpublished.clear();
   }
 
-  /** Sends to a few subscribers per turn. Congested ones are skipped, and can query the samples later. */
-  #send(update: Uint8Array, subscribers: readonly Outbox[]): void {
-    for (const subscriber of subscribers.slice(0, subscribersPerTurn)) {
-      if (!subscriber.isCongested && this.#subscribers.has(subscriber)) subscriber.add({ type: 'statsUpdate', update });
-    }
-    const rest = subscribers.slice(subscribersPerTurn);
-    if (rest.length > 0) this.#context.timers.soon(() => this.#send(update, rest));
+  /** Sends the update to one subscriber. A congested one is skipped, and can query the samples later. */
+  #sendNext(): boolean {
+    const link = this.#outgoing.to.pop();
+    if (link === undefined) return false;
+    const isAllowed = this.#subscribers.has(link) && link.caller.permissions.allows('cluster read');
+    if (isAllowed && link.output.hasRoom(0)) link.notify({ type: 'statsUpdate', update: this.#outgoing.update });
+    return true;
   }
 
   /** The alarms of all reachable members. */

@@ -1,8 +1,7 @@
 import { encodeEvents, type Revision, type RevisionEvents, wireLimits } from '@conclave/protocol';
 import type { Meters } from '../meters.ts';
 import { bounds } from '../settings.ts';
-import type { Watch } from './watch.ts';
-import type { WatchClient } from './watch-client.ts';
+import type { Watch, Watcher } from './watch.ts';
 import { keyOf, projectEvents, type WatchFilter } from './watch-filter.ts';
 
 /** Placeholder for events that are not encoded, because they are not sent in this turn. */
@@ -19,7 +18,7 @@ export class EventFanout {
   readonly #meters: Pick<Meters, 'events'>;
   readonly #encoded = new Map<string, Uint8Array>();
   readonly #eventCounts = new Map<Uint8Array, number>();
-  readonly #batches = new Map<WatchClient, Map<Uint8Array, number[]>>();
+  readonly #batches = new Map<Watcher, Map<Uint8Array, number[]>>();
   /** Work so far for matching, encoding and sending, in bytes. */
   #bytes = 0;
   /** Cost of matching one selector against all events. Comparing long keys takes longer. */
@@ -91,7 +90,7 @@ export class EventFanout {
         for (let offset = 0; offset < bytes.length; offset += wireLimits.maxEventFragmentBytes) {
           const fragment = bytes.subarray(offset, offset + wireLimits.maxEventFragmentBytes);
           const more = offset + fragment.length < bytes.length;
-          client.outbox.add({ type: 'watchEvents', watches, more, bytes: fragment });
+          client.send({ type: 'watchEvents', watches, more, bytes: fragment });
         }
       }
       client.notified(notified);

@@ -1,7 +1,8 @@
 import { encodeEntries, ProtocolError, type Range } from '@conclave/protocol';
 import { type HistoryPage, type Response, type StateMachine, toProtocolError } from '@conclave/state-machine';
+import type { Scheduler, Task } from '../admission/scheduler.ts';
 import type { MemberContext } from '../component.ts';
-import type { Clock, Timers } from '../environment.ts';
+import type { Clock } from '../environment.ts';
 import type { Meters } from '../meters.ts';
 import { bounds } from '../settings.ts';
 import { deferredEvents, EventFanout } from './event-fanout.ts';
@@ -17,7 +18,7 @@ export interface SyncListener {
 
 type Steps<Page> = Generator<undefined, Page, undefined>;
 
-/** A read of history or of a snapshot that did not finish within its turn. */
+/** A read of history or of a snapshot that did not finish within one step. */
 interface UnfinishedRead {
   readonly watch: Watch;
   readonly steps: Steps<HistoryPage | Response>;
@@ -34,19 +35,19 @@ interface UnfinishedRead {
 export class UnsyncedWatches {
   readonly #machine: StateMachine;
   readonly #clock: Clock;
-  readonly #timers: Timers;
+  readonly #task: Task;
   readonly #meters: Pick<Meters, 'events'>;
   readonly #listener: SyncListener;
-  /** The first watch in the set is served next. */
   readonly #waiting = new Set<Watch>();
-  #isScheduled = false;
-  #hasTime: () => boolean = () => true;
+  /** The watches that were ready when this round began, and how many of them have had their turn. */
+  #round: readonly Watch[] = [];
+  #served = 0;
   #unfinished: UnfinishedRead | null = null;
 
-  constructor({ clock, machine, meters, timers }: MemberContext, listener: SyncListener) {
+  constructor({ clock, machine, meters }: MemberContext, scheduler: Scheduler, listener: SyncListener) {
     this.#machine = machine;
     this.#clock = clock;
-    this.#timers = timers;
+    this.#task = scheduler.background(() => this.#step());
     this.#meters = meters;
     this.#listener = listener;
   }
@@ -75,82 +76,66 @@ export class UnsyncedWatches {
     this.#waiting.delete(watch);
   }
 
-  /** Schedules a pass over the watches. */
+  /** Schedules a round over the watches. */
   wake(): void {
-    if (this.#isScheduled || this.#waiting.size === 0) return;
-    this.#isScheduled = true;
-    this.#timers.soon(() => {
-      this.#isScheduled = false;
-      if (this.#syncForOneTurn()) this.wake();
-    });
+    if (this.#waiting.size > 0) this.#task.wake();
   }
 
-  /** Serves watches for one turn. Returns true if any was ready. */
-  #syncForOneTurn(): boolean {
-    const ready = [...this.#waiting].filter((watch) => this.#isReady(watch));
-    this.#prioritizeUnfinished(ready);
-    const untilMs = this.#clock.nowMs() + bounds.responseSliceMs;
-    this.#hasTime = () => this.#clock.nowMs() < untilMs;
-    let bytes = 0;
-    for (const watch of ready) {
-      if (bytes >= bounds.catchUpBytesPerTurn || (bytes > 0 && !this.#hasTime())) break;
-      // An earlier iteration may have synced this watch, ended it or used up its credit.
-      if (!this.#waiting.has(watch) || !this.#isReady(watch)) continue;
-      // Move it to the back of the queue.
-      this.#waiting.delete(watch);
-      this.#waiting.add(watch);
-      bytes += bounds.catchUpStepBytes;
-      const { client, isReplaying } = watch;
-      const earlierMs = this.#unfinished?.tookMs ?? 0;
-      const startedMs = this.#clock.nowMs();
-      try {
-        bytes += watch.phase === 'snapshot' ? this.#sendSnapshotPage(watch) : this.#readHistory(watch, ready);
-      } catch (error) {
-        this.#handleReadError(watch, error);
-      }
-      const tookMs = earlierMs + this.#clock.nowMs() - startedMs;
-      if (this.#unfinished !== null) {
-        this.#unfinished.tookMs = tookMs;
-        break;
-      }
-      if (isReplaying) client.outbox.budget.charge(tookMs);
+  /** Works on one page for one watch. Returns false if no watch is ready. */
+  #step(): boolean {
+    const watch = this.#nextWatch();
+    if (watch === null) return false;
+    const { client, isReplaying } = watch;
+    const startedMs = this.#clock.nowMs() - (this.#unfinished?.tookMs ?? 0);
+    try {
+      if (watch.phase === 'snapshot') this.#sendSnapshotPage(watch);
+      else this.#readHistory(watch);
+    } catch (error) {
+      this.#handleReadError(watch, error);
     }
-    return ready.length > 0;
+    const tookMs = this.#clock.nowMs() - startedMs;
+    if (this.#unfinished !== null) this.#unfinished.tookMs = tookMs;
+    else if (isReplaying) client.charge(tookMs);
+    return true;
+  }
+
+  #nextWatch(): Watch | null {
+    // Ignore the quota for a partly read page, which would otherwise have to be read again from its start.
+    const reading = this.#unfinished?.watch;
+    if (reading !== undefined && this.has(reading) && reading.canReceive) return reading;
+    this.#unfinished = null;
+    while (this.#served < this.#round.length) {
+      // An earlier step may have synced this watch, ended it or used up its credit.
+      const watch = this.#round[this.#served++] as Watch;
+      if (this.#isReady(watch)) return watch;
+    }
+    this.#round = [...this.#waiting].filter((watch) => this.#isReady(watch));
+    this.#served = 1;
+    return this.#round[0] ?? null;
   }
 
   #isReady(watch: Watch): boolean {
-    const { outbox } = watch.client;
-    // Ignore the quota for a partly read page, which would otherwise have to be read again from its start.
-    if (this.#unfinished?.watch === watch) return watch.credit > 0 && !outbox.isCongested;
-    return watch.canReceive && (!watch.isReplaying || outbox.budget.allows(0));
+    return this.has(watch) && watch.canReceive && !(watch.isReplaying && watch.client.isThrottled);
   }
 
-  /** Moves the watch with an unfinished read to the front. Drops that read if the watch is no longer ready. */
-  #prioritizeUnfinished(ready: Watch[]): void {
-    if (this.#unfinished === null) return;
-    const position = ready.indexOf(this.#unfinished.watch);
-    if (position < 0) this.#unfinished = null;
-    else ready.unshift(...ready.splice(position, 1));
-  }
-
-  /** Starts or resumes a read for `watch`. Returns `null` if the turn ends before the read does. */
+  /** Starts or resumes a read for `watch`. Returns `null` if it needs another step. */
   #read<Page extends HistoryPage | Response>(watch: Watch, begin: () => Steps<Page>): Page | null {
-    const steps = this.#unfinished?.watch === watch ? (this.#unfinished.steps as Steps<Page>) : begin();
+    const steps = (this.#unfinished?.steps as Steps<Page> | undefined) ?? begin();
     this.#unfinished = null;
-    do {
-      const { done, value } = steps.next();
-      if (done === true) return value;
-    } while (this.#hasTime());
+    const { done, value } = steps.next();
+    if (done === true) return value;
     this.#unfinished = { watch, steps, tookMs: 0 };
     return null;
   }
 
   /** Sends a page of history to `first`, and to all ready watches whose next revision is in that page. */
-  #readHistory(first: Watch, ready: readonly Watch[]): number {
+  #readHistory(first: Watch): void {
     const page = this.#read(first, () => this.#machine.historyInSteps(first.next, bounds.historyPageBytes));
-    if (page === null) return 0;
+    if (page === null) return;
     const { done, next, revisions } = page;
-    const group = ready.filter((watch) => watch.phase === 'behind' && watch.next >= first.next && watch.next <= next);
+    const isInPage = (watch: Watch): boolean =>
+      watch.phase === 'behind' && watch.next >= first.next && watch.next <= next;
+    const group = [...this.#waiting].filter((watch) => watch === first || (isInPage(watch) && this.#isReady(watch)));
     const byFilter = new Map<WatchFilter, Watch[]>();
     for (const watch of group) {
       const sameFilter = byFilter.get(watch.filter);
@@ -161,20 +146,20 @@ export class UnsyncedWatches {
     let [bytes, workBytes, checks, resumeAt] = [0, 0, 0, next];
     const stalled = new Set<Watch>();
     for (const revision of revisions) {
-      if (checks >= bounds.catchUpChecksPerPage || workBytes >= bounds.maxDeliveredBytes) {
+      if (checks >= bounds.maxWatchChecks || workBytes >= bounds.maxDeliveredBytes) {
         resumeAt = revision.revision;
         break;
       }
       const fanout = new EventFanout(revision, this.#meters);
       for (const [filter, watches] of byFilter) {
         checks += watches.length;
-        // Once the turn's budget is used up, the remaining watches get this revision in a later turn.
+        // Once the budget is used up, the remaining watches get this revision in a later step.
         const isOverBudget = fanout.isFull || bytes >= bounds.maxDeliveredBytes;
         const events = isOverBudget ? deferredEvents : fanout.bytesFor(filter);
         if (events === null) continue;
         for (const watch of watches) {
           if (revision.revision < watch.next || stalled.has(watch)) continue;
-          if (!watch.client.outbox.hasRoomForEvents(events.length)) watch.blockedBytes = events.length;
+          if (!watch.client.hasRoomForEvents(events.length)) watch.blockedBytes = events.length;
           if (isOverBudget || !fanout.accepts(watch) || !watch.canReceive) {
             watch.next = revision.revision;
             stalled.add(watch);
@@ -190,29 +175,24 @@ export class UnsyncedWatches {
     }
     const served = group.filter((watch) => !stalled.has(watch));
     for (const watch of served) watch.next = Math.max(watch.next, resumeAt);
-    return done && resumeAt === next ? bytes + this.#finishCatchUp(served) : bytes;
+    if (done && resumeAt === next) this.#finishCatchUp(served);
   }
 
-  /** Makes watches live, up to a limit on their selectors. Returns 0, or a turn's byte budget if some must wait. */
-  #finishCatchUp(watches: readonly Watch[]): number {
+  /** Makes watches live, up to a limit on their selectors. The others follow in later steps. */
+  #finishCatchUp(watches: readonly Watch[]): void {
     let selectors = 0;
     for (const watch of watches) {
-      if (selectors >= bounds.indexedSelectorsPerStep) return bounds.catchUpBytesPerTurn;
-      // The page may have overflowed the outbox, which closes the connection and removes the watch.
-      if (!this.#waiting.delete(watch)) continue;
+      if (selectors >= bounds.indexedSelectorsPerStep) return;
+      this.#waiting.delete(watch);
       if (watch.filter.live.size === 0) selectors += watch.filter.selectors.length;
       this.#listener.caughtUp(watch);
     }
-    return 0;
   }
 
-  #sendSnapshotPage(watch: Watch): number {
+  #sendSnapshotPage(watch: Watch): void {
     const { snapshot } = watch;
     const selector = snapshot?.ranges[snapshot.range];
-    if (snapshot === null || selector === undefined) {
-      this.#endSnapshot(watch);
-      return 0;
-    }
+    if (snapshot === null || selector === undefined) return this.#endSnapshot(watch);
     const { after, revision } = snapshot;
     const from = after === null || selector.end === null ? selector.key : keyAfter(after);
     const query: Range = {
@@ -226,13 +206,13 @@ export class UnsyncedWatches {
       modifiedSince: null,
     };
     const result = this.#read(watch, () => this.#machine.queryInSteps(query));
-    if (result === null) return 0;
+    if (result === null) return;
     if (result.type === 'error') throw toProtocolError(result);
     if (result.type !== 'range') throw new Error(`expected a range response, got ${result.type}`);
     const entries = encodeEntries(result.entries);
-    if (!watch.client.outbox.hasRoomForEvents(entries.length)) {
+    if (!watch.client.hasRoomForEvents(entries.length)) {
       watch.blockedBytes = entries.length;
-      return entries.length;
+      return;
     }
     const last = result.entries.at(-1);
     if (result.more && last !== undefined) {
@@ -241,16 +221,15 @@ export class UnsyncedWatches {
       snapshot.range++;
       snapshot.after = null;
     }
-    if (last === undefined) return 0;
-    watch.client.outbox.add({ type: 'watchSnapshot', watch: watch.id, revision, entries });
+    if (last === undefined) return;
+    watch.client.send({ type: 'watchSnapshot', watch: watch.id, revision, entries });
     watch.recordSent(entries.length, watch.next, this.#clock.nowMs());
-    return entries.length;
   }
 
   #endSnapshot(watch: Watch): void {
     const revision = watch.snapshot?.revision ?? this.#machine.revision;
     watch.snapshot = null;
-    watch.client.outbox.add({ type: 'watchSynced', watch: watch.id, revision });
+    watch.client.send({ type: 'watchSynced', watch: watch.id, revision });
     watch.next = revision + 1;
     watch.phase = 'behind';
   }

@@ -1,50 +1,49 @@
 import {
   type ClientDetails,
   type Flow,
-  type MemberMessage,
   missingForWatch,
   type ProgressRequest,
   ProtocolError,
   type Revision,
-  toErrorBody,
   type WatchCancel,
   type WatchCreate,
   type WatchCredit,
   wireLimits,
 } from '@conclave/protocol';
 import type { Caller } from '../access/caller.ts';
-import type { Budget } from '../admission/budget.ts';
+import type { QuotaAccount } from '../access/member-quotas.ts';
+import type { Admission } from '../admission/admission.ts';
 import { costMs } from '../admission/cost.ts';
-import type { QuotaAccount } from '../admission/member-quotas.ts';
-import { SharedBlocks } from '../admission/shared-blocks.ts';
+import type { Account } from '../admission/pool.ts';
+import type { Throttle } from '../admission/throttle.ts';
 import { bounds } from '../settings.ts';
-import type { Watch } from './watch.ts';
+import type { Watch, Watcher, WatchMessage } from './watch.ts';
 import type { WatchHub } from './watch-hub.ts';
 
-/** The part of a connection's outbox that watches use. */
-export interface WatchOutbox {
-  readonly budget: Budget;
-  readonly isCongested: boolean;
-  hasRoomForEvents(bytes: number): boolean;
-  add(message: MemberMessage): void;
+/** The part of a link that its watches use. */
+export interface WatchLink {
+  readonly flow: Flow;
+  readonly output: Account;
+  notify(message: WatchMessage): void;
 }
 
-/** The watches of one connection, by the IDs that the client chose. */
-export class WatchClient {
-  readonly outbox: WatchOutbox;
+/** The watches of one link, by the IDs that the client chose. */
+export class WatchClient implements Watcher {
   readonly #hub: WatchHub;
+  readonly #throttle: Throttle;
+  readonly #link: WatchLink;
   readonly #watches = new Map<number, Watch>();
-  readonly #share: SharedBlocks;
+  readonly #memory: Account;
   readonly #quota: QuotaAccount;
-  #bytes = 0;
-  /** Whether the last revision exceeded `maxUnthrottledFanOut` on this connection, which throttles live events. */
+  /** Whether the last revision exceeded `maxUnthrottledFanOut` on this link, which throttles live events. */
   #hasLargeFanout = false;
 
-  constructor(hub: WatchHub, outbox: WatchOutbox, client: Flow, quota: QuotaAccount) {
-    this.#quota = quota;
+  constructor(hub: WatchHub, { pools, throttle }: Admission, link: WatchLink, quota: QuotaAccount) {
     this.#hub = hub;
-    this.outbox = outbox;
-    this.#share = new SharedBlocks(hub.memory, client, bounds.watchBlockBytes);
+    this.#throttle = throttle;
+    this.#link = link;
+    this.#memory = pools.watches.open(link.flow);
+    this.#quota = quota;
   }
 
   /** Returns how far the watches are behind `revision`. */
@@ -55,17 +54,43 @@ export class WatchClient {
   }
 
   get isCongested(): boolean {
-    return this.outbox.isCongested || (this.#hasLargeFanout && !this.outbox.budget.allows(0));
+    return !this.#link.output.hasRoom(0) || (this.#hasLargeFanout && this.isThrottled);
   }
 
-  /** Records that one revision was sent to this many watches of the connection. */
+  get isThrottled(): boolean {
+    return this.#throttle.holds(this.#link.flow, 'requests', 0);
+  }
+
+  hasRoomForEvents(bytes: number): boolean {
+    return this.#link.output.hasRoom(bytes);
+  }
+
+  send(message: WatchMessage): void {
+    this.#link.notify(message);
+  }
+
+  charge(workMs: number): void {
+    this.#throttle.charge(this.#link.flow, 'requests', workMs);
+  }
+
   notified(watches: number): void {
     this.#hasLargeFanout = watches > bounds.maxUnthrottledFanOut;
-    if (this.#hasLargeFanout) this.outbox.budget.charge(watches * costMs.notification);
+    if (this.#hasLargeFanout) this.charge(watches * costMs.notification);
   }
 
-  /** Returns the error with which the watch was refused, or `null` if it was created. */
-  create(message: WatchCreate): ProtocolError | null {
+  /** Throws `ProtocolError` if a new watch is refused. Other calls may name a watch that has just ended. */
+  handle(call: WatchCreate | WatchCredit | WatchCancel | ProgressRequest): void {
+    if (call.type === 'watchCreate') return this.#create(call);
+    for (const id of call.type === 'progressRequest' ? call.watches : [call.watch]) {
+      const watch = this.#watches.get(id);
+      if (watch === undefined) continue;
+      if (call.type === 'watchCredit') this.#hub.credit(watch, call.bytes);
+      else if (call.type === 'watchCancel') this.#hub.end(watch, null);
+      else this.#hub.requestProgress(watch, call.revision);
+    }
+  }
+
+  #create(message: WatchCreate): void {
     if (this.#watches.has(message.watch)) {
       throw new ProtocolError('PROTOCOL', `watchCreate: watch ${message.watch} already exists`);
     }
@@ -75,46 +100,21 @@ export class WatchClient {
         `watchCreate: the limit of ${wireLimits.maxWatchesPerConnection} watches is reached`,
       );
     }
-    const refusal = this.#quota.refusal() ?? this.#checkMemory(message);
-    if (refusal !== null) {
-      this.outbox.add({ type: 'watchEnded', watch: message.watch, error: toErrorBody(refusal) });
-      return refusal;
+    const refusal = this.#quota.refusal();
+    if (refusal !== null) throw refusal;
+    if (!this.#memory.hasRoom(estimateMemory(message))) {
+      const reason = `the ${this.#watches.size} watches on this connection have used up the client's memory quota`;
+      throw new ProtocolError('OVERLOADED', reason);
     }
     const watch = this.#hub.create(this, message);
     this.#watches.set(message.watch, watch);
     this.#updateUsage(estimateMemory(watch.filter));
-    return null;
-  }
-
-  #checkMemory(message: WatchCreate): ProtocolError | null {
-    if (this.#share.hasRoom(this.#bytes + estimateMemory(message))) return null;
-    const reason = `the ${this.#watches.size} watches on this connection have used up the client's memory quota`;
-    return new ProtocolError('OVERLOADED', reason);
   }
 
   /** Accounts for watches that were added or removed. `bytes` is the change in their memory usage. */
   #updateUsage(bytes: number): void {
-    this.#bytes += bytes;
-    this.#share.use(this.#bytes);
+    this.#memory.add(bytes);
     this.#quota.use(this.#watches.size);
-  }
-
-  credit({ bytes, watch: id }: WatchCredit): void {
-    // The watch may have ended while the credit was in flight.
-    const watch = this.#watches.get(id);
-    if (watch !== undefined) this.#hub.credit(watch, bytes);
-  }
-
-  progress({ revision, watches }: ProgressRequest): void {
-    for (const id of watches) {
-      const watch = this.#watches.get(id);
-      if (watch !== undefined) this.#hub.requestProgress(watch, revision);
-    }
-  }
-
-  cancel({ watch: id }: WatchCancel): void {
-    const watch = this.#watches.get(id);
-    if (watch !== undefined) this.#hub.end(watch, null);
   }
 
   /** Ends the watches that the caller may no longer read. */
@@ -132,7 +132,7 @@ export class WatchClient {
   close(): void {
     for (const watch of this.#watches.values()) this.#hub.forget(watch);
     this.#watches.clear();
-    this.#updateUsage(-this.#bytes);
+    this.#updateUsage(-this.#memory.used);
   }
 }
 

@@ -1,7 +1,5 @@
 import type { KeyEvent, KeyRange, RevisionEvents, WatchCreate, WatchedEvents } from '@conclave/protocol';
 import { isRewrite } from '@conclave/state-machine';
-import type { Watch } from './watch.ts';
-import type { WatchClient } from './watch-client.ts';
 import { selectsAny, toLatin1 } from './watch-index.ts';
 
 /** Selects events and their fields. Equal watches share one filter, so each event is matched once for all of them. */
@@ -12,10 +10,6 @@ export class WatchFilter {
   readonly events: WatchedEvents;
   readonly keysOnly: boolean;
   readonly previous: boolean;
-  /** Number of watches that use this filter. */
-  references = 0;
-  /** The live watches with this filter, by connection. */
-  readonly live: Map<WatchClient, Set<Watch>> = new Map();
 
   constructor(name: string, selectors: readonly KeyRange[], options: WatchCreate) {
     this.name = name;

@@ -1,12 +1,27 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { compact, put, remove, txn } from '@conclave/state-machine/testing/operations.ts';
 import { key, type WatchConnection, WatchWorld } from '../../testing/watching.ts';
+import { admissionLimits } from '../admission/limits.ts';
+import type { Account } from '../admission/pool.ts';
 import { bounds } from '../settings.ts';
 import { WatchIndex } from './watch-index.ts';
 
 const singleKey = (name: string) => ({ key: key(name), end: null });
 const onlyA = { selectors: [singleKey('a')] };
+
+/** Makes the member so slow that each step of a task uses up its turn. */
+function slowDown(world: WatchWorld, context: TestContext): void {
+  context.mock.method(world.clock, 'nowMs', () => (world.nowMs += admissionLimits.turnMs));
+}
+
+/** Gives another connection of the test's client all the unsent output that the client may have. */
+function fillOutput({ admission }: WatchWorld): Account {
+  const { output } = admission.pools;
+  const account = output.open({ client: 'test', connection: 0 });
+  account.add(output.limits.total * 0.75);
+  return account;
+}
 
 test('a watch for changes skips puts of the same value, both live and from history', () => {
   const world = new WatchWorld();
@@ -37,10 +52,10 @@ test('progress is sent as soon as the revision is reached, even if no watched ke
   const client = world.client();
   client.watch(1, onlyA);
   world.do(put('b', '1'));
-  client.client.progress({ type: 'progressRequest', watches: [1, 99], revision: 0 });
+  client.client.handle({ type: 'progressRequest', watches: [1, 99], revision: 0 });
   world.settle();
   assert.deepEqual(client.transcript(1), ['progress 1']);
-  for (const revision of [3, 4, 5]) client.client.progress({ type: 'progressRequest', watches: [1], revision });
+  for (const revision of [3, 4, 5]) client.client.handle({ type: 'progressRequest', watches: [1], revision });
   world.do(put('a', '2'));
   world.settle();
   assert.deepEqual(client.transcript(1), ['progress 1', '2: a=2']);
@@ -55,10 +70,10 @@ test('an unsynced watch gets no progress until it has caught up', () => {
   for (const value of ['1', '2', '3']) world.do(put('a', value));
   const client = world.client();
   client.watch(1, { from: { at: 'revision', revision: 1 }, creditBytes: 1 });
-  client.client.progress({ type: 'progressRequest', watches: [1], revision: 0 });
+  client.client.handle({ type: 'progressRequest', watches: [1], revision: 0 });
   world.advance(1_000);
   assert.deepEqual(client.transcript(1), ['1: a=1']);
-  client.client.credit({ type: 'watchCredit', watch: 1, bytes: 10_000 });
+  client.client.handle({ type: 'watchCredit', watch: 1, bytes: 10_000 });
   world.advance(1_000);
   assert.deepEqual(client.transcript(1), ['1: a=1', '2: a=2', '3: a=3', 'progress 3']);
 });
@@ -103,12 +118,12 @@ test('a watch without credit or with a congested client does not delay other wat
   stuck.watch(1);
   other.watch(1, { creditBytes: 1 });
   other.watch(2);
-  stuck.bufferedBytes = 2 * bounds.maxClientBufferedBytes;
+  stuck.bufferedBytes = world.admission.pools.output.limits.perAccount;
   for (const value of ['1', '2', '3']) world.do(put('a', value));
   world.advance(100);
   assert.deepEqual([stuck.transcript(1), other.transcript(1), other.transcript(2).length], [[], ['1: a=1'], 3]);
   stuck.bufferedBytes = 0;
-  other.client.credit({ type: 'watchCredit', watch: 1, bytes: 1_000 });
+  other.client.handle({ type: 'watchCredit', watch: 1, bytes: 1_000 });
   world.advance(100);
   assert.deepEqual([stuck.transcript(1).length, other.transcript(1).length], [3, 3]);
 });
@@ -120,7 +135,7 @@ test('a watch that falls behind compaction is ended or resynchronized', () => {
   client.watch(2, { creditBytes: 1, onCompaction: 'resync' });
   for (const value of ['1', '2', '3', '4']) world.do(put('a', value));
   world.do(compact(4));
-  for (const watch of [1, 2]) client.client.credit({ type: 'watchCredit', watch, bytes: 1_000 });
+  for (const watch of [1, 2]) client.client.handle({ type: 'watchCredit', watch, bytes: 1_000 });
   world.settle();
   assert.deepEqual(client.transcript(1), ['1: a=1', 'ended COMPACTED']);
   assert.deepEqual(client.transcript(2), ['1: a=1', 'state 4: a=4', 'synced 4']);
@@ -136,8 +151,9 @@ test('an empty snapshot is reported as synced, and later events follow it', () =
   assert.deepEqual(client.transcript(1), ['synced 1', '2: a=1']);
 });
 
-test('a revision that exceeds the budget of one turn reaches all watches over several turns', () => {
+test('a revision that exceeds the budget of one turn reaches all watches over several turns', (context) => {
   const world = new WatchWorld();
+  slowDown(world, context);
   const clients = Array.from({ length: 20 }, () => world.client());
   for (const client of clients) client.watch(1, { creditBytes: 2_000_000 });
   world.do(put('a', 'x'.repeat(1_000_000)));
@@ -156,29 +172,25 @@ test('a revision that exceeds the budget of one turn reaches all watches over se
 test('watch memory is bounded across connections, and is freed when they close', () => {
   const world = new WatchWorld();
   const selectors = Array.from({ length: 64 }, (_, i) => ({ key: key(`${'k'.repeat(4_000)}${i}`), end: null }));
-  const isRejected = (client: WatchConnection, id: number): boolean => {
-    client.watch(id, { selectors });
-    world.settle();
-    return client.transcript(id).includes('ended OVERLOADED');
+  const fill = (client: WatchConnection) => (): void => {
+    for (let id = 1; ; id++) client.watch(id, { selectors });
   };
   const greedy = Array.from({ length: 40 }, () => world.client());
-  for (const client of greedy) for (let id = 1; !isRejected(client, id); id++);
-  const { limit, taken } = world.hub.memory;
-  assert.equal(taken <= limit, true, `${taken} of ${limit} blocks`);
+  for (const client of greedy) assert.throws(fill(client), { code: 'OVERLOADED' });
+  const { watches: pool } = world.admission.pools;
+  assert.ok(pool.used <= pool.limits.total, `${pool.used} of ${pool.limits.total} bytes`);
   const other = world.client();
-  for (let id = 1; id <= 50; id++) other.watch(id);
-  world.settle();
-  assert.deepEqual(other.transcript(50), []);
+  for (let id = 1; id <= 5; id++) other.watch(id);
   for (const { client } of greedy) client.close();
-  assert.equal(world.hub.memory.taken, 0);
-  assert.equal(isRejected(other, 51), false);
+  assert.equal(pool.used, 0);
+  other.watch(6, { selectors });
 });
 
 test('a throttled client gets live events at once, and its snapshots and old history when it has quota', (context) => {
   const world = new WatchWorld();
   const client = world.client();
   world.do(put('a', '1'));
-  const throttled = context.mock.method(client.client.outbox.budget, 'allows', () => false);
+  const throttled = context.mock.method(world.admission.throttle, 'holds', () => true);
   client.watch(1);
   client.watch(2, { from: { at: 'revision', revision: 1 } });
   client.watch(3, { from: { at: 'snapshot' } });
@@ -195,7 +207,7 @@ test('a throttled connection with very many watches of one key falls behind, and
   const world = new WatchWorld();
   const client = world.client();
   for (let id = 1; id <= bounds.maxUnthrottledFanOut + 1; id++) client.watch(id, onlyA);
-  const throttled = context.mock.method(client.client.outbox.budget, 'allows', () => false);
+  const throttled = context.mock.method(world.admission.throttle, 'holds', () => true);
   for (const value of ['1', '2', '3']) world.do(put('a', value));
   world.advance(1_000);
   assert.deepEqual(client.transcript(1), ['1: a=1']);
@@ -210,8 +222,8 @@ test('history that piled up because a client withheld credit is throttled', (con
   client.watch(1, { creditBytes: 1 });
   const revisions = bounds.maxUnthrottledRevisions + 10;
   for (let i = 0; i < revisions; i++) world.do(put('a', `${i}`));
-  const throttled = context.mock.method(client.client.outbox.budget, 'allows', () => false);
-  client.client.credit({ type: 'watchCredit', watch: 1, bytes: 1_000_000 });
+  const throttled = context.mock.method(world.admission.throttle, 'holds', () => true);
+  client.client.handle({ type: 'watchCredit', watch: 1, bytes: 1_000_000 });
   world.advance(1_000);
   assert.equal(client.transcript(1).length, 1);
   throttled.mock.restore();
@@ -227,6 +239,7 @@ test('watches with many selectors leave and rejoin the index over several turns'
     const others = Array.from({ length: 63 }, (_, i) => ({ key: key(`b/${id}/${i}`), end: null }));
     client.watch(id, { selectors: [{ key: key('a'), end: null }, ...others], creditBytes: 1 });
   }
+  slowDown(world, context);
   const mocks = (['add', 'remove'] as const).map((name) => context.mock.method(WatchIndex.prototype, name).mock);
   const updates = (): number => mocks.reduce((sum, mock) => sum + mock.callCount(), 0);
   const step = (run: () => void): void => {
@@ -236,11 +249,11 @@ test('watches with many selectors leave and rejoin the index over several turns'
   };
   const write = (): void => {
     step(() => world.do({ type: 'put', key: key('a'), value: key('v'), lease: null, returnPrevious: false }));
-    for (let turn = 0; turn < 10; turn++) step(() => world.turn());
+    for (let turn = 0; turn < 2 * ids.length; turn++) step(() => world.turn());
   };
   write();
   write();
-  for (const id of ids) client.client.credit({ type: 'watchCredit', watch: id, bytes: 1_000 });
+  for (const id of ids) client.client.handle({ type: 'watchCredit', watch: id, bytes: 1_000 });
   write();
   write();
   assert.equal(updates(), 2 * 64 * ids.length);
@@ -252,7 +265,7 @@ test('canceled watches do not accumulate in the index', (context) => {
   const { mock } = context.mock.method(WatchIndex.prototype, 'remove');
   for (let id = 1; id <= 100; id++) {
     client.watch(id, { selectors: [singleKey(`${id}`)] });
-    client.client.cancel({ type: 'watchCancel', watch: id });
+    client.client.handle({ type: 'watchCancel', watch: id });
   }
   assert.equal(mock.callCount(), 99);
 });
@@ -273,8 +286,9 @@ test('the puts of one entry share a budget for live events, and the watches catc
   for (const client of clients) assert.equal(client.transcript(1).length, 1);
 });
 
-test('a large revision reaches a bounded number of connections per turn, even if they share a filter', () => {
+test('a large revision reaches a bounded number of connections per turn, even if they share a filter', (context) => {
   const world = new WatchWorld();
+  slowDown(world, context);
   const clients = Array.from({ length: 30 }, () => world.client());
   for (const client of clients) client.watch(1);
   world.do(put('a', 'x'.repeat(1_000_000)));
@@ -301,9 +315,7 @@ test('a revision that exceeds the budget of a turn still reaches every connectio
 for (const at of ['now', 'snapshot'] as const) {
   test(`a watch from ${at} waits for room for its large events, even if its connection has nothing unsent`, () => {
     const world = new WatchWorld();
-    const { unsent } = world.flusher;
-    const [otherConnection, blocks] = [{ client: 'test', connection: 0 }, unsent.limit * 0.75];
-    unsent.take(otherConnection, blocks);
+    const otherConnection = fillOutput(world);
     const client = world.client();
     const write = (): unknown => world.do(put('a', 'x'.repeat(1_000_000)));
     if (at === 'snapshot') write();
@@ -311,7 +323,7 @@ for (const at of ['now', 'snapshot'] as const) {
     if (at === 'now') write();
     world.advance(1_000);
     assert.equal(client.messages.length, 1);
-    unsent.release(otherConnection, blocks);
+    otherConnection.close();
     world.advance(1_000);
     assert.ok(client.transcript(1).join().length > 1_000_000, 'the value was not delivered');
   });
@@ -319,8 +331,7 @@ for (const at of ['now', 'snapshot'] as const) {
 
 test('a small snapshot is sent even if its client has no room for large messages', () => {
   const world = new WatchWorld();
-  const { unsent } = world.flusher;
-  unsent.take({ client: 'test', connection: 0 }, unsent.limit * 0.75);
+  fillOutput(world);
   world.do(put('a', 'x'));
   const client = world.client();
   client.watch(1, { from: { at: 'snapshot' } });

@@ -1,6 +1,5 @@
 import type { Entry } from '@conclave/core';
 import {
-  FlowShare,
   type ProtocolError,
   type Revision,
   type RevisionEvents,
@@ -8,6 +7,7 @@ import {
   type WatchCreate,
 } from '@conclave/protocol';
 import type { Applied, StateMachine } from '@conclave/state-machine';
+import type { Scheduler, Task } from '../admission/scheduler.ts';
 import type { Component, MemberContext } from '../component.ts';
 import { copyViews } from '../copy-views.ts';
 import type { Clock, Timers } from '../environment.ts';
@@ -15,9 +15,8 @@ import type { Meters } from '../meters.ts';
 import { bounds } from '../settings.ts';
 import { deferredEvents, EventFanout } from './event-fanout.ts';
 import { UnsyncedWatches } from './unsynced-watches.ts';
-import { Watch } from './watch.ts';
-import type { WatchClient } from './watch-client.ts';
-import { filterKey, keyOf, WatchFilter } from './watch-filter.ts';
+import { SharedFilter, Watch, type Watcher } from './watch.ts';
+import { filterKey, keyOf } from './watch-filter.ts';
 import { mergeRanges, skipReserved, WatchIndex } from './watch-index.ts';
 
 /** Interval for retrying congested watches and sending periodic progress notifications. */
@@ -33,19 +32,17 @@ const maxSharedNameLength = 16_383;
  * catches up from history in `UnsyncedWatches`.
  */
 export class WatchHub implements Component {
-  /** Memory used by the watches of all clients, in blocks. */
-  readonly memory: FlowShare = new FlowShare(bounds.maxWatchBytes / bounds.watchBlockBytes);
   readonly #machine: StateMachine;
   readonly #meters: Pick<Meters, 'events'>;
   readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #watches = new Set<Watch>();
-  readonly #filters = new Map<string, WatchFilter>();
+  readonly #filters = new Map<string, SharedFilter>();
   /** The filters that have at least one live watch, and those in `#idle`. */
-  readonly #live = new WatchIndex<WatchFilter>();
+  readonly #live = new WatchIndex<SharedFilter>();
   /** Filters that have lost their last live watch. They leave the index over the next turns. */
-  readonly #idle = new Set<WatchFilter>();
-  #isPruneScheduled = false;
+  readonly #idle = new Set<SharedFilter>();
+  readonly #pruning: Task;
   readonly #unsynced: UnsyncedWatches;
   /** Watches with a pending progress request. */
   readonly #awaitingProgress = new Set<Watch>();
@@ -57,12 +54,16 @@ export class WatchHub implements Component {
   /** Work done for the current batch of entries, in bytes. The applier cannot yield within an entry. */
   #workBytes = 0;
 
-  constructor(context: MemberContext) {
+  constructor(context: MemberContext, scheduler: Scheduler) {
     this.#meters = context.meters;
     this.#machine = context.machine;
     this.#clock = context.clock;
     this.#timers = context.timers;
-    this.#unsynced = new UnsyncedWatches(context, {
+    this.#pruning = scheduler.background(() => {
+      this.#prune(1);
+      return this.#idle.size > 0;
+    });
+    this.#unsynced = new UnsyncedWatches(context, scheduler, {
       caughtUp: (watch) => this.#goLive(watch),
       failed: (watch, error) => this.end(watch, error),
     });
@@ -72,12 +73,12 @@ export class WatchHub implements Component {
     return this.#watches.size;
   }
 
-  create(client: WatchClient, options: WatchCreate): Watch {
+  create(client: Watcher, options: WatchCreate): Watch {
     const { revision } = this.#machine;
     const { from } = options;
     const watch = new Watch(client, this.#acquireFilter(options), options, revision, this.#clock.nowMs());
     this.#watches.add(watch);
-    client.outbox.add({ type: 'watchCreated', watch: watch.id, revision });
+    client.send({ type: 'watchCreated', watch: watch.id, revision });
     if (from.at === 'snapshot') this.#unsynced.beginSnapshot(watch);
     else if (watch.next > revision) this.#goLive(watch);
     else this.#unsynced.catchUp(watch);
@@ -88,7 +89,7 @@ export class WatchHub implements Component {
   end(watch: Watch, error: ProtocolError | null): void {
     if (watch.phase === 'ended') return;
     this.forget(watch);
-    watch.client.outbox.add({ type: 'watchEnded', watch: watch.id, error: error === null ? null : toErrorBody(error) });
+    watch.client.send({ type: 'watchEnded', watch: watch.id, error: error === null ? null : toErrorBody(error) });
     watch.client.ended(watch);
   }
 
@@ -135,14 +136,14 @@ export class WatchHub implements Component {
     const nowMs = this.#clock.nowMs();
     const isDeferred =
       this.#workBytes >= bounds.maxDeliveredBytes ||
-      (this.#checks >= bounds.liveChecksPerTurn && filters.size > bounds.maxUnthrottledFanOut);
+      (this.#checks >= bounds.maxWatchChecks && filters.size > bounds.maxUnthrottledFanOut);
     this.#checks += filters.size;
     for (const filter of filters) {
       // Watches that exceed this turn's budget read the revision from history later.
       const bytes = isDeferred || fanout.isFull ? deferredEvents : fanout.bytesFor(filter);
       if (bytes === null) continue;
       for (const [client, watches] of filter.live) {
-        const isCongested = client.isCongested || !client.outbox.hasRoomForEvents(bytes.length);
+        const isCongested = client.isCongested || !client.hasRoomForEvents(bytes.length);
         for (const watch of watches) {
           if (fanout.revision < watch.next) continue;
           if (isCongested || watch.credit <= 0 || isDeferred || fanout.isFull) {
@@ -159,21 +160,21 @@ export class WatchHub implements Component {
   }
 
   /** Returns the filters that select at least one key of the revision. */
-  #matchFilters({ events }: RevisionEvents): Set<WatchFilter> {
-    const filters = new Set<WatchFilter>();
-    const addFilter = (filter: WatchFilter): void => {
+  #matchFilters({ events }: RevisionEvents): Set<SharedFilter> {
+    const filters = new Set<SharedFilter>();
+    const addFilter = (filter: SharedFilter): void => {
       if (filter.live.size > 0) filters.add(filter);
     };
     this.#live.match(events.map(keyOf), addFilter);
     return filters;
   }
 
-  #acquireFilter(options: WatchCreate): WatchFilter {
+  #acquireFilter(options: WatchCreate): SharedFilter {
     const selectors = mergeRanges(options.selectors.map(skipReserved));
     const name = filterKey(selectors, options);
     let filter = this.#filters.get(name);
     if (filter === undefined) {
-      filter = new WatchFilter(name, copyViews(selectors), options);
+      filter = new SharedFilter(name, copyViews(selectors), options);
       if (name.length <= maxSharedNameLength) this.#filters.set(name, filter);
     }
     filter.references++;
@@ -202,17 +203,7 @@ export class WatchHub implements Component {
     if (watches?.size === 0) filter.live.delete(client);
     if (filter.live.size > 0) return;
     this.#idle.add(filter);
-    this.#schedulePrune();
-  }
-
-  #schedulePrune(): void {
-    if (this.#isPruneScheduled || this.#idle.size === 0) return;
-    this.#isPruneScheduled = true;
-    this.#timers.soon(() => {
-      this.#isPruneScheduled = false;
-      this.#prune(bounds.indexedSelectorsPerStep);
-      this.#schedulePrune();
-    });
+    this.#pruning.wake();
   }
 
   /** Removes idle filters from the index until at least this many selectors have left it. */
@@ -275,7 +266,7 @@ export class WatchHub implements Component {
   #sendProgress(watches: Iterable<Watch>, isDue: (watch: Watch) => boolean): void {
     const nowMs = this.#clock.nowMs();
     const { revision } = this.#machine;
-    const due = new Map<WatchClient, number[]>();
+    const due = new Map<Watcher, number[]>();
     for (const watch of watches) {
       // A watch that starts at a future revision must not get progress from before its start (etcd #20221).
       if (watch.phase !== 'live' || watch.next > revision + 1 || !isDue(watch) || watch.client.isCongested) continue;
@@ -286,7 +277,7 @@ export class WatchHub implements Component {
       if (group === undefined) due.set(watch.client, [watch.id]);
       else group.push(watch.id);
     }
-    for (const [{ outbox }, ids] of due) outbox.add({ type: 'watchProgress', watches: ids, revision });
+    for (const [client, ids] of due) client.send({ type: 'watchProgress', watches: ids, revision });
   }
 
   #completeProgressRequest(watch: Watch, revision: Revision): void {

@@ -1,7 +1,6 @@
-import { type KeyRange, type Revision, type WatchCreate, wireLimits } from '@conclave/protocol';
+import { type KeyRange, type MemberMessage, type Revision, type WatchCreate, wireLimits } from '@conclave/protocol';
 import { bounds } from '../settings.ts';
-import type { WatchClient } from './watch-client.ts';
-import type { WatchFilter } from './watch-filter.ts';
+import { WatchFilter } from './watch-filter.ts';
 
 /**
  * The source of a watch's events.
@@ -22,11 +21,34 @@ interface Snapshot {
   after: Uint8Array | null;
 }
 
+export type WatchMessage = Extract<MemberMessage, { readonly type: `watch${string}` }>;
+
+/** The link that receives the events of a watch. */
+export interface Watcher {
+  /** True while events must wait. */
+  readonly isCongested: boolean;
+  /** True while snapshots and replays must wait for the client's quota. */
+  readonly isThrottled: boolean;
+  hasRoomForEvents(bytes: number): boolean;
+  send(message: WatchMessage): void;
+  charge(costMs: number): void;
+  /** Records that one revision was sent to this many of its watches. */
+  notified(watches: number): void;
+  ended(watch: Watch): void;
+}
+
+/** A filter, and the watches that share it. */
+export class SharedFilter extends WatchFilter {
+  /** Number of watches that use this filter. */
+  references = 0;
+  readonly live: Map<Watcher, Set<Watch>> = new Map();
+}
+
 /** One watch of one client. */
 export class Watch {
   readonly id: number;
-  readonly client: WatchClient;
-  readonly filter: WatchFilter;
+  readonly client: Watcher;
+  readonly filter: SharedFilter;
   readonly progressMs: number | null;
   readonly onCompaction: WatchCreate['onCompaction'];
   /** Last revision that counts as replay. A client causes a replay by starting in the past or withholding credit. */
@@ -44,7 +66,7 @@ export class Watch {
   progressRequest: { readonly first: Revision; readonly last: Revision } | null = null;
 
   /** `revision` is the current revision of the state. */
-  constructor(client: WatchClient, filter: WatchFilter, options: WatchCreate, revision: Revision, nowMs: number) {
+  constructor(client: Watcher, filter: SharedFilter, options: WatchCreate, revision: Revision, nowMs: number) {
     this.id = options.watch;
     this.client = client;
     this.filter = filter;
@@ -62,7 +84,7 @@ export class Watch {
   }
 
   get canReceive(): boolean {
-    return this.credit > 0 && !this.client.isCongested && this.client.outbox.hasRoomForEvents(this.blockedBytes);
+    return this.credit > 0 && !this.client.isCongested && this.client.hasRoomForEvents(this.blockedBytes);
   }
 
   /** Adds credit. `revision` is the current revision of the state. */

@@ -9,9 +9,9 @@ import type { Endpoint } from '../config/options.ts';
 import type { OriginPolicy } from '../config/origin-policy.ts';
 import { routeRequest } from '../http/routes.ts';
 import type { WebFile } from '../http/web-files.ts';
+import { flowOf, portAdmission } from '../net/flow.ts';
 import { HttpPort, type PortEvents } from '../net/http-port.ts';
 import { LivenessMonitor, type LivenessOptions } from '../net/liveness.ts';
-import { RequestSlots } from '../net/request-slots.ts';
 import {
   closeWebSocket,
   failWebSocket,
@@ -21,7 +21,7 @@ import {
 } from '../net/web-socket.ts';
 import { MetricsPage } from '../telemetry/metrics.ts';
 import type { TlsAcceptor } from '../tls/tls-acceptor.ts';
-import { LargeMessages, limitInput, respondToPings, SocketReader } from './input.ts';
+import { respondToPings, SocketReader } from './input.ts';
 
 export interface ClientListenerOptions {
   /** Files of the dashboard by path, or `null` to serve a status page instead. */
@@ -44,8 +44,6 @@ export class ClientListener {
   readonly #port: HttpPort;
   readonly #sockets: WebSocketServer;
   readonly #liveness: LivenessMonitor;
-  readonly #reader = new SocketReader();
-  readonly #largeMessages = new LargeMessages();
 
   constructor(
     member: Member,
@@ -75,18 +73,15 @@ export class ClientListener {
         routes === null ? void response.writeHead(426).end() : routeRequest(routes, request, response, signal),
       upgrade: (request, transport, head) => this.#upgrade(request, transport, head),
     };
-    this.#port = new HttpPort(maxConnections, this.#sockets, log, events, tls);
-    const routes = isHostAdmin
-      ? null
-      : {
-          member,
-          policy,
-          log,
-          dashboard,
-          metrics: new MetricsPage(member),
-          slots: new RequestSlots(bounds.maxHttpRequests),
-          tasks: this.#port.tasks,
-        };
+    this.#port = new HttpPort(
+      portAdmission(member.admission, 'clients'),
+      maxConnections,
+      this.#sockets,
+      log,
+      events,
+      tls,
+    );
+    const routes = isHostAdmin ? null : { member, policy, log, dashboard, metrics: new MetricsPage(member) };
     this.#liveness = new LivenessMonitor(liveness);
   }
 
@@ -105,11 +100,11 @@ export class ClientListener {
     if (rejection !== null) return this.#port.refuseUpgrade(transport, rejection.status, rejection.reason);
     const originRejection = this.#policy.checkUpgrade(request.headers);
     this.#sockets.handleUpgrade(request, transport, head, (client) => {
-      if (originRejection === null) return this.#accept(client, transport);
+      const input = new SocketReader(this.#member.admission, client, transport);
+      if (originRejection === null) return this.#accept(client, transport, input);
       this.#port.logRefusal(transport.remoteAddress, originRejection);
       // A web page can read a WebSocket's close reason, but not the response to a rejected upgrade.
       client.on('error', () => {});
-      this.#reader.attach(client, transport);
       closeWebSocket(client, policyViolation, originRejection);
     });
   }
@@ -128,45 +123,39 @@ export class ClientListener {
     return `this member has ${this.#port.connections.establishedLimit} client connections, which is its limit`;
   }
 
-  #accept(client: WebSocket, transport: Socket): void {
+  #accept(client: WebSocket, transport: Socket, input: SocketReader): void {
     const address = transport.remoteAddress;
     const logClosing = (reason: string): void => this.#log.warn({ address, reason }, 'closing a client connection');
     client.binaryType = 'nodebuffer';
-    let handledMs = 0;
-    // This listener must run first: `LargeMessages` keeps the slot of a message if the member pauses the socket here.
     client.on('message', (data: Buffer, isBinary) => {
-      const startedMs = performance.now();
       if (isBinary) connection.receive(data);
       else {
         logClosing('the client sent a text frame');
         client.close(1003, 'binary frames only');
       }
-      handledMs += performance.now() - startedMs;
+      input.delivered();
     });
-    const input = this.#reader.attach(client, transport, (tookMs) => {
-      // The member has already charged for handling the messages, so charge only for parsing them.
-      connection.charge(tookMs - handledMs);
-      handledMs = 0;
-    });
-    const flow = this.#largeMessages.watch(client, transport, input, (): string => connection.address.client);
-    const liftLimit = limitInput(transport, bounds.maxBytesBeforeWelcome, () =>
-      failWebSocket(client, `the client sent too much before its welcome: over ${bounds.maxBytesBeforeWelcome} bytes`),
-    );
     const connection = this.#member.connectClient({
       send: (frame) => sendFrame(client, transport, frame),
       get bufferedBytes(): number {
         return client.bufferedAmount;
       },
       address,
-      port: transport.remotePort,
-      ...flow,
+      flow: flowOf(transport),
+      pause: () => input.pause(),
+      resume: () => input.resume(),
       isHostAdmin: this.#isHostAdmin,
       welcomed: () => {
-        liftLimit();
+        input.welcomed();
         if (!this.#port.connections.establish(transport)) failWebSocket(client, this.#describeLimit());
       },
-      close: () => client.close(),
+      close: () => {
+        client.close();
+        // A paused connection would never read the client's close frame.
+        input.resume();
+      },
     });
+    transport.on('drain', () => connection.drained());
     this.#liveness.watch(client, transport);
     respondToPings(client, () =>
       logClosing(`the client sent more than ${bounds.maxControlFramesPerSecond} pings or pongs per second`),

@@ -1,175 +1,135 @@
 // Limits on a client's WebSocket input before it reaches the member: parsing time, memory and control frames.
 import type { Socket } from 'node:net';
-import { clientIdentity } from '@conclave/member';
+import type { Account, Admission, Task } from '@conclave/member';
+import { wireLimits } from '@conclave/protocol';
 import type { WebSocket } from 'ws';
 import { bounds } from '../bounds.ts';
-import { eventLoop } from '../net/event-loop.ts';
-import { RequestSlots } from '../net/request-slots.ts';
-import { TaskQueue } from '../net/task-queue.ts';
+import { flowOf, openInput } from '../net/flow.ts';
 import { failWebSocket } from '../net/web-socket.ts';
-
-/** Pauses and resumes reading from one connection. Calls nest. */
-export interface FlowControl {
-  pause(): void;
-  resume(): void;
-}
-
-interface Input {
-  readonly socket: WebSocket;
-  readonly transport: Socket;
-  readonly client: string;
-  readonly onParsed: (tookMs: number) => void;
-  isQueued: boolean;
-  /** Bytes that were parsed since the WebSocket began to close. */
-  closingBytes: number;
-}
-
-/**
- * Feeds the input of clients to ws a piece at a time.
- *
- * Left alone, ws parses everything that has arrived, even after a pause. That can be ten thousand frames for each
- * connection. Here the input stays in the socket as bytes. After `inputSliceMs`, clients are served round-robin.
- */
-export class SocketReader {
-  readonly #tasks = new TaskQueue(1);
-  /** Time spent on input in this turn of the event loop, or null before the first piece. */
-  #usedMs: number | null = null;
-
-  /** Takes over the input of `socket`. `onParsed` receives the time for each piece, including `message` listeners. */
-  attach(socket: WebSocket, transport: Socket, onParsed: (tookMs: number) => void = () => {}): FlowControl {
-    const client = clientIdentity(transport.remoteAddress);
-    const input = { socket, transport, client, onParsed, isQueued: false, closingBytes: 0 };
-    // With a `readable` listener, a stream emits `data` only when `read` is called.
-    transport.on('readable', () => this.#drain(input));
-    // When the connection closes, ws would parse all remaining input at once.
-    transport.prependListener('close', () => void transport.removeAllListeners('data').read());
-    let pauses = 0;
-    return {
-      pause: () => {
-        if (pauses++ === 0) socket.pause();
-      },
-      resume: () => {
-        if (--pauses > 0) return;
-        socket.resume();
-        // The caller does not expect to receive a message during this call.
-        queueMicrotask(() => this.#drain(input));
-      },
-    };
-  }
-
-  #drain(input: Input): void {
-    if (input.isQueued) return;
-    while ((this.#usedMs ?? 0) < bounds.inputSliceMs || input.transport.readableLength <= bounds.smallInputBytes) {
-      if (!this.#parsePiece(input)) return;
-    }
-    input.isQueued = true;
-    this.#tasks.add(input.client, () => {
-      input.isQueued = false;
-      if (this.#parsePiece(input)) this.#drain(input);
-    });
-  }
-
-  /** Returns false if there is no input, or if it must not be read now. */
-  #parsePiece(input: Input): boolean {
-    const { socket, transport } = input;
-    if (socket.isPaused || transport.destroyed || input.closingBytes > bounds.maxClosingBytes) return false;
-    const startedMs = performance.now();
-    const size = transport.readableLength > bounds.inputPieceBytes ? bounds.inputPieceBytes : undefined;
-    const piece = transport.read(size) as Buffer | null;
-    if (piece === null) return false;
-    if (socket.readyState !== socket.OPEN) input.closingBytes += piece.length;
-    const tookMs = performance.now() - startedMs;
-    if (this.#usedMs === null) eventLoop.soon(() => (this.#usedMs = null));
-    this.#usedMs = (this.#usedMs ?? 0) + tookMs;
-    input.onParsed(tookMs);
-    return true;
-  }
-}
-
-/** Calls `onExcess` once if more than `maxBytes` are read before the returned function is called. */
-export function limitInput(transport: Socket, maxBytes: number, onExcess: () => void): () => void {
-  let receivedBytes = 0;
-  const lift = (): void => void transport.off('data', count);
-  const count = (data: Buffer): void => {
-    receivedBytes += data.length;
-    if (receivedBytes <= maxBytes) return;
-    lift();
-    onExcess();
-  };
-  transport.prependListener('data', count);
-  return lift;
-}
 
 /** Header and mask of a control frame from a client (RFC 6455 §5.2). */
 const controlHeaderBytes = 6;
+/** Memory of a message that waits in the member, apart from its bytes. */
+const messageOverheadBytes = 256;
 
 /**
- * Limits the memory used by large messages that are partly received or not handled yet.
+ * Feeds the input of one client to ws a piece at a time, and accounts for its memory until the member has handled it.
  *
- * A message that is larger than `smallMessageBytes` needs one of `maxLargeMessages` slots. Its connection is paused
- * until a slot is free. It has `messageTimeoutMs` to get the slot, and the same time again to arrive.
+ * Left alone, ws parses everything that has arrived, even after a pause. That can be ten thousand frames. Here the
+ * input stays in the socket as bytes. A large message is read only after room for all of it has been reserved. It has
+ * `messageTimeoutMs` to get that room, and the same time again to arrive.
  */
-export class LargeMessages {
-  readonly #slots = new RequestSlots(bounds.maxLargeMessages);
+export class SocketReader {
+  readonly #socket: WebSocket;
+  readonly #transport: Socket;
+  readonly #task: Task;
+  readonly #input: Account;
+  readonly #uploads: Account;
+  /** Parsed bytes of the message that is arriving. */
+  #partialBytes = 0;
+  /** Memory of the messages that wait in the member, or `null` unless it has paused this connection. */
+  #backlogBytes: number | null = null;
+  /** Bytes that may still be read before the welcome. */
+  #unwelcomedBytes: number = bounds.maxUnreservedBytes;
+  #closingBytes = 0;
+  #uploadTimeout: NodeJS.Timeout | undefined;
 
-  /**
-   * Tracks the messages of `socket` until it closes. Returns the flow control for the member to use. While the member
-   * keeps the socket paused, a large message retains its slot. `client` returns the identity that is charged for the
-   * slot: the address at first, and the principal after authentication.
-   */
-  watch(socket: WebSocket, transport: Socket, flow: FlowControl, client: () => string): FlowControl {
-    let receivedBytes = 0;
-    let isBacklogged = false;
-    /** Aborting it frees the slot. */
-    let slot: AbortController | null = null;
-    let timeout: NodeJS.Timeout | undefined;
-    const restartTimeout = (): void => {
-      clearTimeout(timeout);
-      const reason = `a large message did not arrive within ${bounds.messageTimeoutMs} ms`;
-      timeout = setTimeout(() => failWebSocket(socket, reason), bounds.messageTimeoutMs);
-    };
-    const releaseSlot = (): void => {
-      clearTimeout(timeout);
-      slot?.abort();
-      slot = null;
-    };
-    const onMessage = (): void => {
-      receivedBytes = 0;
-      clearTimeout(timeout);
-      if (!isBacklogged) releaseSlot();
-    };
-    const discountControlFrame = (data: Buffer): void => {
-      receivedBytes = Math.max(0, receivedBytes - data.length - controlHeaderBytes);
-    };
-    // Runs before ws reads the data, which can complete the message.
-    transport.prependListener('data', (data: Buffer) => {
-      receivedBytes += data.length;
-      if (receivedBytes <= bounds.smallMessageBytes || slot !== null) return;
-      slot = new AbortController();
-      const { signal } = slot;
-      restartTimeout();
-      flow.pause();
-      void this.#slots.take(client(), signal).then(() => {
-        if (!signal.aborted && !isBacklogged) restartTimeout();
-        flow.resume();
-      });
+  /** Takes over the input of `socket`, until it closes. */
+  constructor(admission: Admission, socket: WebSocket, transport: Socket) {
+    const flow = flowOf(transport);
+    this.#socket = socket;
+    this.#transport = transport;
+    this.#task = admission.scheduler.task(flow, 'input', () => this.#parsePiece());
+    this.#input = openInput(admission, transport, (reason) => failWebSocket(socket, reason));
+    this.#uploads = admission.pools.uploads.open(flow);
+    // With a `readable` listener, a stream emits `data` only when `read` is called.
+    transport.on('readable', () => {
+      this.#task.run(transport.readableLength);
+      this.#updateUsage();
     });
-    socket
-      .on('message', onMessage)
-      .on('close', releaseSlot)
-      .on('ping', discountControlFrame)
-      .on('pong', discountControlFrame);
-    return {
-      pause: () => {
-        isBacklogged = true;
-        flow.pause();
-      },
-      resume: () => {
-        isBacklogged = false;
-        releaseSlot();
-        flow.resume();
-      },
+    // This listener runs before ws parses the piece, which can complete the message.
+    transport.prependListener('data', (piece: Buffer) => (this.#partialBytes += piece.length));
+    transport.prependListener('close', () => this.#closed());
+    const discount = (data: Buffer): void => {
+      this.#partialBytes = Math.max(0, this.#partialBytes - data.length - controlHeaderBytes);
     };
+    socket.on('ping', discount).on('pong', discount);
+  }
+
+  welcomed(): void {
+    this.#unwelcomedBytes = Number.POSITIVE_INFINITY;
+  }
+
+  /** Call this after the member has received a message. */
+  delivered(): void {
+    clearTimeout(this.#uploadTimeout);
+    if (this.#backlogBytes === null) this.#uploads.add(-this.#uploads.used);
+    else this.#backlogBytes += Math.min(this.#partialBytes, bounds.maxUnreservedBytes) + messageOverheadBytes;
+    this.#partialBytes = 0;
+  }
+
+  pause(): void {
+    this.#backlogBytes = 0;
+    this.#socket.pause();
+  }
+
+  resume(): void {
+    this.#backlogBytes = null;
+    this.#uploads.add(-this.#uploads.used);
+    this.#continue();
+  }
+
+  #continue(): void {
+    this.#socket.resume();
+    this.#updateUsage();
+    // Reading from an empty buffer is what makes the stream fetch more, or report its end.
+    this.#task.wake(this.#transport.readableLength);
+  }
+
+  /** Returns whether there may be more to parse. */
+  #parsePiece(): boolean {
+    const [socket, transport] = [this.#socket, this.#transport];
+    if (socket.isPaused || transport.destroyed || this.#closingBytes > bounds.maxUnreservedBytes) return false;
+    const size = transport.readableLength > bounds.inputPieceBytes ? bounds.inputPieceBytes : undefined;
+    const piece = transport.read(size) as Buffer | null;
+    if (piece === null) return false;
+    // After a partial read, the stream would accept more input without emitting `readable`, and it would go uncounted.
+    transport.read(0);
+    if (socket.readyState !== socket.OPEN) this.#closingBytes += piece.length;
+    else if ((this.#unwelcomedBytes -= piece.length) < 0)
+      failWebSocket(socket, `the client sent too much before its welcome: over ${bounds.maxUnreservedBytes} bytes`);
+    else if (this.#partialBytes > bounds.maxUnreservedBytes && this.#uploads.used === 0) this.#reserveUpload();
+    this.#updateUsage();
+    return true;
+  }
+
+  #reserveUpload(): void {
+    this.#restartUploadTimeout();
+    if (this.#uploads.take(wireLimits.maxClientFrameBytes)) return;
+    this.#socket.pause();
+    this.#uploads.wait(wireLimits.maxClientFrameBytes, () => {
+      this.#restartUploadTimeout();
+      this.#continue();
+    });
+  }
+
+  #restartUploadTimeout(): void {
+    clearTimeout(this.#uploadTimeout);
+    const reason = `a large message did not arrive within ${bounds.messageTimeoutMs} ms`;
+    this.#uploadTimeout = setTimeout(() => failWebSocket(this.#socket, reason), bounds.messageTimeoutMs);
+  }
+
+  #updateUsage(): void {
+    const partialBytes = this.#uploads.used === 0 ? this.#partialBytes : 0;
+    this.#input.add(this.#transport.readableLength + partialBytes + (this.#backlogBytes ?? 0) - this.#input.used);
+  }
+
+  #closed(): void {
+    // ws would parse all remaining input at once. Without a size, `read` returns only one chunk in Node.js 26.
+    this.#transport.removeAllListeners('data').read(this.#transport.readableLength);
+    clearTimeout(this.#uploadTimeout);
+    this.#input.close();
+    this.#uploads.close();
   }
 }
 

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { findRepeatedField } from '@conclave/protocol';
 import { z } from 'zod';
+import { memoryBudgetsMib } from './memory-budget.ts';
 import { type MemberOptions, type MemberUrls, OptionError } from './options.ts';
 import { parseAllowed } from './origin-policy.ts';
 
@@ -40,6 +41,7 @@ export interface MemberConfiguration {
   readonly logLevel: (typeof logLevels)[number];
   readonly logFormat: (typeof logFormats)[number];
   readonly auditLog?: string | undefined;
+  readonly memoryBudgetMib?: number | undefined;
   readonly noThrottle: boolean;
   readonly insecure: boolean;
 }
@@ -70,6 +72,7 @@ const layerSchema = z
     logLevel: z.enum(logLevels),
     logFormat: z.enum(logFormats),
     auditLog: z.string().min(1),
+    memoryBudgetMib: z.int().min(memoryBudgetsMib.min).max(memoryBudgetsMib.max),
     noThrottle: z.boolean(),
     insecure: z.boolean(),
   })

@@ -72,6 +72,8 @@ interface RunOptions extends AllowOptions, ClientPortOptions {
   readonly electionMs?: number;
   /** Never throttle a client address that causes most of the load, such as a proxy. */
   readonly noThrottle?: boolean;
+  /** The memory that the member plans with, in MiB. The default is the container's limit. */
+  readonly memoryBudgetMib?: number | undefined;
   /** Destination for log lines. Defaults to stderr. */
   readonly log?: { write(line: string): void };
   /** File to which the member appends audit events as JSON lines. Its directory must exist. Default: none. */

@@ -1,6 +1,14 @@
 import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage } from 'node:http';
-import { type KeyValue, limits, ProtocolError, type Put, type Range, type Result } from '@conclave/protocol';
+import {
+  type Identity,
+  type KeyValue,
+  limits,
+  ProtocolError,
+  type Put,
+  type Range,
+  type Result,
+} from '@conclave/protocol';
 import {
   parseConsistency,
   parseIdempotencyKey,
@@ -11,13 +19,7 @@ import {
   parsePutBody,
   rejectConditionHeaders,
 } from './key-request.ts';
-import type { LoopbackConnection, RequestOptions } from './loopback.ts';
-
-export interface JsonResponse {
-  readonly status: number;
-  /** Returns the value to send as JSON. Building it can take milliseconds. */
-  readonly body: () => unknown;
-}
+import type { HttpLink, HttpResponse, JsonResponse } from './link.ts';
 
 /** The largest value in base64, plus the surrounding JSON. */
 const maxBodyBytes = Math.ceil((limits.maxValueBytes * 4) / 3) + 4_096;
@@ -25,90 +27,89 @@ const maxBodyBytes = Math.ceil((limits.maxValueBytes * 4) / 3) + 4_096;
 export const keysPath = '/v1/keys';
 
 /** Handles `/v1/keys/KEY` and `/v1/keys?prefix=P`, for scripts without the SDK. Rejects with ProtocolError. */
-export async function handleKeys(connection: LoopbackConnection, request: IncomingMessage): Promise<JsonResponse> {
+export async function handleKeys(link: HttpLink, request: IncomingMessage): Promise<HttpResponse> {
   const { method = '', url = '' } = request;
   const key = url.replace(/\?.*$/s, '').slice(keysPath.length + 1);
   switch (method) {
     case 'GET':
-      return key === '' ? list(connection, url) : get(connection, key, url);
+      return key === '' ? list(link, url) : get(link, key, url);
     case 'PUT':
     case 'DELETE': {
       if (key === '') throw new ProtocolError('INVALID_ARGUMENT', `the key is missing in the path ${keysPath}/KEY`);
       const bytes = parseKey(key, parseParameters(url, ['keyEncoding']));
       rejectConditionHeaders(request);
-      const write = { identity: parseIdempotencyKey(request) };
-      return method === 'PUT' ? put(connection, bytes, request, write) : remove(connection, bytes, request, write);
+      const identity = parseIdempotencyKey(request);
+      return method === 'PUT' ? put(link, bytes, request, identity) : remove(link, bytes, request, identity);
     }
     default:
       throw new ProtocolError('INVALID_ARGUMENT', `the method must be GET, PUT or DELETE, got ${method}`);
   }
 }
 
-async function list(connection: LoopbackConnection, url: string): Promise<JsonResponse> {
+async function list(link: HttpLink, url: string): Promise<HttpResponse> {
   const parameters = parseParameters(url, ['prefix', 'limit', 'consistency', 'keyEncoding']);
   const prefix = parsePrefix(parameters);
   const query = { ...range(prefix, prefixEnd(prefix)), limit: parseLimit(parameters) };
-  const result = await connection.request(query, { consistency: parseConsistency(parameters) });
-  if (result.type !== 'range') throw unexpected(result);
-  const { entries, more, revision } = result;
-  return { status: 200, body: () => ({ revision, entries: entries.map(jsonEntry), more }) };
+  return link.query(query, parseConsistency(parameters), (result) => {
+    const { entries, more, revision } = expect(result, 'range');
+    return { status: 200, body: { revision, entries: entries.map(jsonEntry), more } };
+  });
 }
 
-async function get(connection: LoopbackConnection, key: string, url: string): Promise<JsonResponse> {
+async function get(link: HttpLink, key: string, url: string): Promise<HttpResponse> {
   const parameters = parseParameters(url, ['consistency', 'keyEncoding']);
   const query = range(parseKey(key, parameters), null);
-  const result = await connection.request(query, { consistency: parseConsistency(parameters) });
-  const [entry] = result.type === 'range' ? result.entries : [];
-  if (entry === undefined) return { status: 404, body: () => ({ error: 'NOT_FOUND' }) };
-  return { status: 200, body: () => jsonEntry(entry) };
+  return link.query(query, parseConsistency(parameters), (result) => {
+    const [entry] = expect(result, 'range').entries;
+    return entry === undefined
+      ? { status: 404, body: { error: 'NOT_FOUND' } }
+      : { status: 200, body: jsonEntry(entry) };
+  });
 }
 
 async function put(
-  connection: LoopbackConnection,
+  link: HttpLink,
   key: Uint8Array,
   request: IncomingMessage,
-  options: RequestOptions,
-): Promise<JsonResponse> {
+  identity: Identity,
+): Promise<HttpResponse> {
   // A page of another origin can send this content type only after a preflight request, which is never allowed.
   if (!/^application\/json\b/i.test(request.headers['content-type'] ?? '')) {
     const got = JSON.stringify(request.headers['content-type'] ?? '');
     throw new ProtocolError('INVALID_ARGUMENT', `content-type must be application/json, got ${got}`);
   }
-  const json = await readBody(request);
-  const { ifRevision, value } = await connection.inTurn(() => parsePutBody(json));
+  const { ifRevision, value } = await link.parseBody(request, maxBodyBytes, parsePutBody);
   const operation: Put = { type: 'put', key, value, lease: null, returnPrevious: false };
-  if (ifRevision === undefined) {
-    const result = await connection.request(operation, options);
-    if (result.type !== 'put') throw unexpected(result);
-    return { status: 200, body: () => ({ revision: result.revision }) };
-  }
+  if (ifRevision === undefined) return link.mutate(operation, identity, (result) => written(expect(result, 'put')));
   const compare = { target: 'mod', key, relation: '=', operand: ifRevision } as const;
   const txn = { type: 'txn', compares: [compare], then: [operation], else: [range(key, null)] } as const;
-  const result = await connection.request(txn, options);
-  if (result.type !== 'txn') throw unexpected(result);
-  if (result.succeeded) return { status: 200, body: () => ({ revision: result.revision }) };
-  const [read] = result.results;
-  const current = read?.type === 'range' ? read.entries[0] : undefined;
-  return {
-    status: 412,
-    body: () => ({ error: 'CHANGED', current: current === undefined ? null : jsonEntry(current) }),
-  };
+  return link.mutate(txn, identity, (result) => {
+    const { results, revision, succeeded } = expect(result, 'txn');
+    if (succeeded) return written({ revision });
+    const [current] = results[0]?.type === 'range' ? results[0].entries : [];
+    return { status: 412, body: { error: 'CHANGED', current: current === undefined ? null : jsonEntry(current) } };
+  });
+}
+
+function written({ revision }: { readonly revision: number }): JsonResponse {
+  return { status: 200, body: { revision } };
 }
 
 async function remove(
-  connection: LoopbackConnection,
+  link: HttpLink,
   key: Uint8Array,
   { headers }: IncomingMessage,
-  options: RequestOptions,
-): Promise<JsonResponse> {
+  identity: Identity,
+): Promise<HttpResponse> {
   // Silently ignoring a body could turn an intended conditional delete into an unconditional one.
   if (headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0) {
     throw new ProtocolError('INVALID_ARGUMENT', 'DELETE must not have a body');
   }
   const operation = { type: 'delete', range: { key, end: null }, returnPrevious: false } as const;
-  const result = await connection.request(operation, options);
-  if (result.type !== 'delete') throw unexpected(result);
-  return { status: 200, body: () => ({ revision: result.revision, deleted: result.deleted }) };
+  return link.mutate(operation, identity, (result) => {
+    const { deleted, revision } = expect(result, 'delete');
+    return { status: 200, body: { revision, deleted } };
+  });
 }
 
 function range(key: Uint8Array, end: Uint8Array | null): Range {
@@ -132,18 +133,6 @@ function prefixEnd(prefix: Uint8Array): Uint8Array {
   return end;
 }
 
-async function readBody(request: IncomingMessage): Promise<Uint8Array> {
-  const chunks: Buffer[] = [];
-  let length = 0;
-  // Destroying the request would close the connection before the client has the error.
-  for await (const chunk of request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
-    length += chunk.length;
-    if (length > maxBodyBytes) throw new ProtocolError('TOO_LARGE', `the body must have at most ${maxBodyBytes} bytes`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks);
-}
-
 function jsonEntry({ createRevision, key, modRevision, value, version }: KeyValue): Readonly<Record<string, unknown>> {
   return {
     ...jsonBytes('key', 'keyEncoding', key),
@@ -161,6 +150,7 @@ function jsonBytes(name: string, encoding: string, bytes: Uint8Array): Readonly<
   return isUtf8(view) ? { [name]: view.toString() } : { [name]: view.toString('base64'), [encoding]: 'base64' };
 }
 
-function unexpected({ type }: Result): ProtocolError {
-  return new ProtocolError('INTERNAL', `unexpected result type ${type}`);
+function expect<Type extends Result['type']>(result: Result, type: Type): Extract<Result, { type: Type }> {
+  if (result.type !== type) throw new ProtocolError('INTERNAL', `expected a ${type} result, got ${result.type}`);
+  return result as Extract<Result, { type: Type }>;
 }

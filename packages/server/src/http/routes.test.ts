@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Member } from '@conclave/member';
 import { pino } from 'pino';
+import { clientAdmission } from '../../testing/admission.ts';
 import { ClientListener } from '../clients/client-listener.ts';
 import { OriginPolicy } from '../config/origin-policy.ts';
 
@@ -13,7 +14,7 @@ test('/readyz succeeds only if the member knows a leader and can serve from its 
     [1, lags, 503, `leader: member 1\nstate: ${lags}\n`],
   ] as const;
   for (const [leader, unready, status, text] of cases) {
-    const member = { status: { leader }, unready } as object as Member;
+    const member = { status: { leader }, unready, admission: clientAdmission() } as object as Member;
     const listener = new ClientListener(member, new OriginPolicy(() => [], {}), pino({ level: 'silent' }));
     const port = await listener.listen({ host: '127.0.0.1', port: 0 });
     const response = await fetch(`http://127.0.0.1:${port}/readyz`);

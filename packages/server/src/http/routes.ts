@@ -1,15 +1,13 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { clientIdentity, type Member } from '@conclave/member';
+import type { Member } from '@conclave/member';
 import { type ClusterStatus, type ErrorCode, ProtocolError } from '@conclave/protocol';
 import type { Logger } from 'pino';
 import type { OriginPolicy } from '../config/origin-policy.ts';
 import { fenceKeys } from '../fence-signer.ts';
-import type { RequestSlots } from '../net/request-slots.ts';
-import type { TaskQueue } from '../net/task-queue.ts';
 import type { MetricsPage } from '../telemetry/metrics.ts';
 import { bearerCredentials } from './bearer.ts';
 import { handleKeys, keysPath } from './keys.ts';
-import { LoopbackConnection } from './loopback.ts';
+import { HttpLink } from './link.ts';
 import type { WebFile } from './web-files.ts';
 
 /** Dependencies of the HTTP routes. */
@@ -20,9 +18,9 @@ export interface RouteContext {
   /** Files of the dashboard by path, or `null` to serve a status page instead. */
   readonly dashboard: ReadonlyMap<string, WebFile> | null;
   readonly metrics: MetricsPage;
-  readonly slots: RequestSlots;
-  readonly tasks: TaskQueue;
 }
+
+const jsonType = 'application/json; charset=utf-8';
 
 const statuses: Readonly<Partial<Record<ErrorCode, number>>> = {
   INVALID_ARGUMENT: 400,
@@ -44,11 +42,7 @@ const statuses: Readonly<Partial<Record<ErrorCode, number>>> = {
 const dashboardPolicy =
   "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self' ws: wss:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-/**
- * Routes an HTTP request to the health checks, the keys API, the dashboard or the metrics.
- *
- * A request takes a slot only after it is authenticated, so callers without credentials cannot occupy the slots.
- */
+/** Routes an HTTP request to the health checks, the keys API, the dashboard or the metrics. */
 export async function routeRequest(
   routes: RouteContext,
   request: IncomingMessage,
@@ -79,7 +73,7 @@ async function route(
   response: ServerResponse,
   signal: AbortSignal,
 ): Promise<void> {
-  const { dashboard, member, metrics, policy, slots } = routes;
+  const { dashboard, member, metrics, policy } = routes;
   const refuse = (status: number, reason: string): void => {
     logRefusal(routes, request, status, reason);
     sendText(response, status, reason);
@@ -90,7 +84,6 @@ async function route(
     return refuse(426, 'this WebSocket request lacks its Upgrade or Connection header: does a proxy drop them?');
   }
   const path = (request.url ?? '/').replace(/\?.*$/, '');
-  // Health checks never wait for other requests, because supervisors restart a member that does not respond to them.
   if (path === '/livez') return sendText(response, 200, 'event loop: ok');
   if (path === '/readyz') return sendReadiness(member, request, response);
   if (path === keysPath || path.startsWith(`${keysPath}/`)) return serveKeys(routes, request, response, signal);
@@ -100,7 +93,6 @@ async function route(
   if (file !== undefined) return sendFile(request, response, file);
   if (path !== '/metrics' && path !== '/') return refuse(404, `not found: ${JSON.stringify(path)}`);
   await requireClusterRead(member, request, path);
-  if (!(await slots.take(clientIdentity(request.socket.remoteAddress), signal))) return;
   if (path === '/metrics') return send(response, 200, metrics.contentType, await metrics.render());
   send(response, 200, 'text/html; charset=utf-8', renderStatusPage(member.status, member.removed));
 }
@@ -142,22 +134,17 @@ function sendFenceKeys(member: Member, response: ServerResponse): void {
 }
 
 async function serveKeys(
-  { member, slots, tasks }: RouteContext,
+  { member }: RouteContext,
   request: IncomingMessage,
   response: ServerResponse,
   signal: AbortSignal,
 ): Promise<void> {
-  const address = request.socket.remoteAddress;
-  const connection = new LoopbackConnection(member, { address, signal, tasks });
-  const principal = await connection.hello(bearerCredentials(request));
-  const client = principal === null ? clientIdentity(address) : `@${principal}`;
-  if (!(await slots.take(client, signal))) return;
-  const { body, status } = await handleKeys(connection, request);
-  await tasks.run(client, () => sendJson(response, status, body()));
+  const { body, status } = await handleKeys(await HttpLink.open(member, request, signal), request);
+  send(response, status, jsonType, body);
 }
 
 function sendJson(response: ServerResponse, status: number, body: unknown): void {
-  send(response, status, 'application/json; charset=utf-8', `${JSON.stringify(body)}\n`);
+  send(response, status, jsonType, `${JSON.stringify(body)}\n`);
 }
 
 function sendText(response: ServerResponse, status: number, body: string): void {

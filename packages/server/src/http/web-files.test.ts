@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import type { Member } from '@conclave/member';
 import { pino } from 'pino';
+import { clientAdmission } from '../../testing/admission.ts';
 import { ClientListener } from '../clients/client-listener.ts';
 import { OriginPolicy } from '../config/origin-policy.ts';
 import { readWebFiles } from './web-files.ts';
@@ -19,7 +20,8 @@ writeFileSync(join(folder, 'secret.key'), 'of no type that is served');
 test('the dashboard is served from memory, with a CSP that allows only its own files and names no member', async () => {
   const members = [{ clientUrl: 'ws://10.0.0.1:7400' }, { clientUrl: 'ws://10.0.0.2:7400' }];
   // The status also lists members whose address is unknown.
-  const member = { members, status: { members: [...members, { clientUrl: '' }] }, removed: null } as unknown as Member;
+  const status = { members: [...members, { clientUrl: '' }] };
+  const member = { members, status, removed: null, admission: clientAdmission() } as unknown as Member;
   const policy = new OriginPolicy(() => members.map(({ clientUrl }) => clientUrl), {});
   const dashboard = await readWebFiles(folder);
   const listener = new ClientListener(member, policy, pino({ level: 'silent' }), { dashboard });

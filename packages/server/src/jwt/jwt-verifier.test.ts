@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import type { Issuer } from '@conclave/protocol';
 import { SignJWT, UnsecuredJWT } from 'jose';
+import { clientAdmission } from '../../testing/admission.ts';
 import { JwtVerifier } from './jwt-verifier.ts';
 
 const first = generateKeyPairSync('ec', { namedCurve: 'P-256' });
@@ -32,15 +33,18 @@ async function sign(changes: object = {}, pair = first, header: object = {}): Pr
 
 function setUp() {
   const world = { nowMs: 0, fetches: 0, published: keySet({ first }) as string | Promise<string> | null };
-  const verifier = new JwtVerifier({
+  const { pools } = clientAdmission();
+  const environment = {
     clock: { nowMs: () => world.nowMs, wallMs: () => 0 },
     log: { warn: () => {} },
     fetchKeySet: async () => {
       world.fetches++;
       return JSON.parse((await world.published) ?? assert.fail('the provider is down'));
     },
-  });
+  };
+  const verifier = new JwtVerifier(environment, () => pools);
   return {
+    pools,
     world,
     verify: async (jwt: string | Promise<string>, issuers = [issuer], client = 'ana') =>
       verifier.verify(await jwt, issuers, client),
@@ -192,16 +196,19 @@ test('the key decides between issuers with the same iss, and replaced keys stop 
 });
 
 test('jwt-flood: another client overtakes a flood of forged JWTs, and only the flood is told to retry', async () => {
-  const { verify } = setUp();
+  const { pools, verify } = setUp();
   const [valid, forged] = [await sign(), await sign({}, second)];
   await verify(valid);
   const refusals = { UNAUTHENTICATED: 0, UNAVAILABLE: 0 };
   const count = ({ code }: { code: keyof typeof refusals }): number => refusals[code]++;
-  const flood = Array.from({ length: 1_100 }, async () => verify(forged, [issuer], 'eve').catch(count));
+  const flood = Array.from({ length: pools.jwts.limits.total }, async () =>
+    verify(forged, [issuer], 'eve').catch(count),
+  );
   await verify(valid);
   const checkedFirst = refusals.UNAUTHENTICATED;
   await Promise.all(flood);
   assert.ok(checkedFirst < refusals.UNAUTHENTICATED / 2, `${checkedFirst} forged JWTs were checked first`);
   assert.notEqual(refusals.UNAVAILABLE, 0);
   await verify(valid, [issuer], 'eve');
+  assert.deepEqual([pools.jwts.used, pools.signatures.used], [0, 0]);
 });

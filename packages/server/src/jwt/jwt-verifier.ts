@@ -1,8 +1,7 @@
 import type { KeyObject } from 'node:crypto';
-import { CredentialsError, quote, type VerifiedJwt } from '@conclave/member';
-import { type Issuer, ProtocolError } from '@conclave/protocol';
+import { type Admission, CredentialsError, quote, type VerifiedJwt } from '@conclave/member';
+import { type Issuer, noConnection, ProtocolError } from '@conclave/protocol';
 import { decodeJwt, decodeProtectedHeader, errors, type JWTPayload, jwtVerify } from 'jose';
-import { CheckQueue } from './check-queue.ts';
 import { haveSameKeys, IssuerKeys, type KeysEnvironment, loadKeySet } from './issuer-keys.ts';
 import { algorithms, selectKeys } from './key-set.ts';
 
@@ -24,9 +23,10 @@ export class JwtVerifier {
   readonly #environment: KeysEnvironment;
   /** By issuer name. */
   readonly #keys = new Map<string, IssuerKeys>();
-  readonly #checks = new CheckQueue();
+  readonly #pools: () => Pick<Admission['pools'], 'jwts' | 'signatures'>;
 
-  constructor(environment: KeysEnvironment) {
+  constructor(environment: KeysEnvironment, pools: () => Pick<Admission['pools'], 'jwts' | 'signatures'>) {
+    this.#pools = pools;
     this.#environment = environment;
   }
 
@@ -45,7 +45,7 @@ export class JwtVerifier {
         for (const key of selectKeys(await candidate[lookUp](), alg, kid)) {
           if (tried.has(key)) continue;
           tried.add(key);
-          const claims = await this.#checks.run(client, async () => this.#check(jwt, key));
+          const claims = await this.#checkInTurn(client, jwt, key);
           if (claims !== null) return { issuer: candidate.issuer.name, claims };
         }
       }
@@ -66,6 +66,22 @@ export class JwtVerifier {
     if (stored !== undefined && haveSameKeys(issuer, stored)) return;
     const { problem } = await loadKeySet(issuer, this.#environment);
     if (problem !== null) throw new Error(problem);
+  }
+
+  /** Rejects with UNAVAILABLE if the client has used up its share of the waiting checks. */
+  async #checkInTurn(client: string, jwt: string, key: KeyObject): Promise<VerifiedJwt['claims'] | null> {
+    const { jwts, signatures } = this.#pools();
+    const flow = { client, connection: noConnection };
+    const [waiting, running] = [jwts.open(flow), signatures.open(flow)];
+    try {
+      const message = `client ${client} has used up its share of the ${jwts.limits.total} JWT checks`;
+      if (!waiting.take(1)) throw new ProtocolError('UNAVAILABLE', message);
+      await running.acquire(1);
+      return await this.#check(jwt, key);
+    } finally {
+      waiting.close();
+      running.close();
+    }
   }
 
   #keysOf(issuer: Issuer, issuers: readonly Issuer[]): IssuerKeys {

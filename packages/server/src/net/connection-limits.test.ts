@@ -2,21 +2,33 @@ import assert from 'node:assert/strict';
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import { test } from 'node:test';
+import { connectionsWithin, memoryBudgets } from '@conclave/member';
 import { bounds } from '../bounds.ts';
 import { ConnectionTable, connectionLimits, descriptorLimit, ReconnectDelay } from './connection-limits.ts';
 
 test('connections leave the file descriptors that storage and links to peers need', () => {
   for (const descriptors of [200, 256, 1_024, 4_096, 16_384, 1_048_576]) {
-    const { clients, peers } = connectionLimits(descriptors);
+    const { clients, peers } = connectionLimits(descriptors, memoryBudgets.default);
     const tables = Math.min(1_000, Math.floor(descriptors / 5));
     assert.equal(clients + 2 * peers + tables + 64 <= descriptors, true, `${descriptors}`);
   }
-  assert.deepEqual(connectionLimits(256), { clients: 77, peers: 32 });
-  assert.deepEqual(connectionLimits(Number.POSITIVE_INFINITY), { clients: 12_800, peers: 256 });
+  assert.deepEqual(connectionLimits(256, memoryBudgets.default), { clients: 77, peers: 32 });
+  assert.deepEqual(connectionLimits(Number.POSITIVE_INFINITY, memoryBudgets.default), { clients: 12_800, peers: 256 });
+});
+
+test('a small memory budget lowers the limit for clients, but not for peers', () => {
+  const { clients, peers } = connectionLimits(Number.POSITIVE_INFINITY, memoryBudgets.min);
+  assert.deepEqual([clients, peers], [connectionsWithin(memoryBudgets.min), bounds.maxPeerConnections]);
+  assert.ok(clients < bounds.maxClientConnections);
+  // The warning at startup blames the open file limit, so no budget may cause it.
+  assert.ok(clients >= bounds.fewClientConnections);
 });
 
 test('a member does not start with too few file descriptors', () => {
-  assert.throws(() => connectionLimits(128), /this process may open 128 files, which is too few/);
+  assert.throws(
+    () => connectionLimits(128, memoryBudgets.default),
+    /this process may open 128 files, which is too few/,
+  );
   assert.equal(descriptorLimit() > 128, true);
 });
 
@@ -114,7 +126,7 @@ test('a closed connection is removed exactly once', () => {
 
 test('a client that reconnects in a loop waits after a burst, for a limited time, and delays no other client', () => {
   const delays = new ReconnectDelay();
-  for (let i = 0; i < bounds.shortConnectionBurst; i++) delays.closed('loop', 1, 0);
+  for (let i = 0; i < bounds.shortConnectionMs / bounds.shortConnectionIntervalMs; i++) delays.closed('loop', 1, 0);
   assert.equal(delays.delayMs('loop', 0), 0);
   for (let i = 0; i < 10_000; i++) delays.closed('loop', 1, 0);
   assert.deepEqual([delays.delayMs('loop', 0), delays.delayMs('other', 0)], [bounds.maxReconnectDelayMs, 0]);

@@ -1,6 +1,6 @@
 // Limits on TCP connections: how many there may be, which to evict, and how fast a client may reconnect.
 import type { Socket } from 'node:net';
-import { clientIdentity } from '@conclave/member';
+import { clientIdentity, connectionsWithin } from '@conclave/member';
 import { LRUCache } from 'lru-cache';
 import { bounds } from '../bounds.ts';
 import { OptionError } from '../config/options.ts';
@@ -11,12 +11,13 @@ export interface ConnectionLimits {
 }
 
 /**
- * Divides the file descriptors of this process between clients, peers, and files.
+ * Divides the file descriptors of this process between clients, peers, and files. Clients must also fit into the
+ * memory budget.
  *
  * A member that cannot open a file of its log must stop, so connections may never use the descriptors that storage
  * needs. Throws OptionError if there are too few to run a member.
  */
-export function connectionLimits(descriptors: number): ConnectionLimits {
+export function connectionLimits(descriptors: number, memoryBudgetBytes: number): ConnectionLimits {
   const peers = Math.min(bounds.maxPeerConnections, Math.floor(descriptors / 8));
   // LevelDB memory-maps its first 1,000 tables. For further tables, it keeps up to a fifth of all descriptors open.
   const tables = Math.min(bounds.maxTableDescriptors, Math.floor(descriptors / 5));
@@ -27,7 +28,7 @@ export function connectionLimits(descriptors: number): ConnectionLimits {
       `this process may open ${descriptors} files, which is too few for a member: raise the limit with ulimit -n`,
     );
   }
-  return { clients, peers };
+  return { clients: Math.min(clients, connectionsWithin(memoryBudgetBytes)), peers };
 }
 
 /**
@@ -178,12 +179,12 @@ function newest(sockets: ReadonlySet<Socket>): Socket | undefined {
  */
 export class ReconnectDelay {
   /** Monotonic time until which new connections must wait, for each client. */
-  readonly #delayedUntilMs = new LRUCache<string, number>({ max: bounds.maxDelayedClients });
+  readonly #delayedUntilMs = new LRUCache<string, number>({ max: bounds.maxClientConnections });
 
   /** Records that a connection of `client` has closed `livedMs` after it requested an upgrade. */
   closed(client: string, livedMs: number, nowMs: number): void {
     if (livedMs >= bounds.shortConnectionMs) return;
-    const earliestMs = nowMs - bounds.shortConnectionBurst * bounds.shortConnectionIntervalMs;
+    const earliestMs = nowMs - bounds.shortConnectionMs;
     const previousMs = Math.max(this.#delayedUntilMs.get(client) ?? earliestMs, earliestMs);
     const untilMs = Math.min(previousMs + bounds.shortConnectionIntervalMs, nowMs + bounds.maxReconnectDelayMs);
     this.#delayedUntilMs.set(client, untilMs);

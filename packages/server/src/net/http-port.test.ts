@@ -6,12 +6,15 @@ import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { pino } from 'pino';
 import { WebSocketServer } from 'ws';
+import { clientAdmission, until } from '../../testing/admission.ts';
 import { bounds } from '../bounds.ts';
 import { HttpPort, type PortEvents } from './http-port.ts';
 
 async function open(context: TestContext, request: PortEvents['request'], upgrade?: PortEvents['upgrade']) {
   const sockets = new WebSocketServer({ noServer: true });
-  const port = new HttpPort(100, sockets, pino({ level: 'silent' }), { request, upgrade: upgrade ?? (() => {}) });
+  const admission = clientAdmission();
+  const events = { request, upgrade: upgrade ?? (() => {}) };
+  const port = new HttpPort(admission, 100, sockets, pino({ level: 'silent' }), events);
   const number = await port.listen({ host: '127.0.0.1', port: 0 });
   context.after(async () => port.close());
   const dial = (): Socket => {
@@ -19,7 +22,7 @@ async function open(context: TestContext, request: PortEvents['request'], upgrad
     context.after(() => socket.destroy());
     return socket;
   };
-  return { dial, port };
+  return { admission, dial, port };
 }
 
 async function closed(socket: Socket): Promise<void> {
@@ -53,7 +56,7 @@ test('pipelined requests are handled one at a time, in order', async (context) =
 test('a client that pipelines too many requests is disconnected', async (context) => {
   const { dial } = await open(context, async () => {});
   const socket = dial();
-  socket.write(get('/').repeat(Math.ceil((2 * bounds.maxUnparsedBytes) / get('/').length)));
+  socket.write(get('/').repeat(Math.ceil((2 * bounds.maxUnreservedBytes) / get('/').length)));
   await closed(socket);
 });
 
@@ -103,7 +106,7 @@ for (const [what, sent] of [
     await once(socket, 'connect');
     socket.write(sent);
     if (sent.endsWith('\r\n\r\n')) await once(socket, 'data');
-    while (port.connections.sockets.length === 0) await new Promise((resolve) => setImmediate(resolve));
+    await until(() => port.connections.sockets.length > 0);
     const end = closed(socket);
     context.mock.timers.tick(bounds.headersTimeoutMs);
     await end;
@@ -143,4 +146,48 @@ test('garbage gets a 400 and is closed', async (context) => {
   const socket = dial();
   socket.write('\0\0\0\0');
   assert.match(await text(socket), /^HTTP\/1\.1 400 /);
+});
+
+test('a body that waits to be read is dropped with its connection when the input pool is overdrawn', async (context) => {
+  const { admission, dial } = await open(context, async () => {});
+  const { input } = admission.pools;
+  const socket = dial().resume();
+  socket.write(`PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: 2000000\r\n\r\n${'x'.repeat(1_000_000)}`);
+  await until(() => input.used >= bounds.maxUnreservedBytes);
+  input.open({ client: 'other', connection: 1 }).add(2 * input.limits.total);
+  await closed(socket);
+  assert.equal(input.used, 2 * input.limits.total);
+});
+
+// Node.js never emits `close` for the second response, so its signal would never abort (nodejs/node#62534).
+test('a request behind a response that closes the connection is not handled', async (context) => {
+  const handled: (string | undefined)[] = [];
+  const { dial, port } = await open(context, async ({ url }, response) => {
+    handled.push(url);
+    response.writeHead(200, { connection: 'close' }).end();
+  });
+  const socket = dial().resume();
+  socket.write(get('/first') + get('/second'));
+  await closed(socket);
+  await until(() => port.connections.sockets.length === 0);
+  assert.deepEqual(handled, ['/first']);
+});
+
+test('a body counts as input until it is read, even if it has passed the parser', async (context) => {
+  let request = null as IncomingMessage | null;
+  const { admission, dial } = await open(context, async (received) => void (request = received));
+  const { input } = admission.pools;
+  const socket = dial();
+  const bytes = bounds.maxUnreservedBytes / 2;
+  socket.write(`PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: 1000000\r\n\r\n`);
+  await until(() => request !== null);
+  socket.write(Buffer.alloc(bytes));
+  await until(() => request?.readableLength === bytes);
+  assert.equal(input.used, bytes);
+  socket.write(Buffer.alloc(bytes));
+  await until(() => request?.socket.readableLength === bytes);
+  assert.equal(input.used, 2 * bytes);
+  request?.resume();
+  socket.write('more');
+  await until(() => input.used === 0);
 });

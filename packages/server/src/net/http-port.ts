@@ -1,6 +1,6 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createNetServer, type Server as NetServer, type Socket } from 'node:net';
-import { clientIdentity } from '@conclave/member';
+import { admissionLimits, clientIdentity } from '@conclave/member';
 import { wireLimits } from '@conclave/protocol';
 import type { Logger } from 'pino';
 import type { WebSocketServer } from 'ws';
@@ -9,8 +9,8 @@ import type { Endpoint } from '../config/options.ts';
 import { handshakeRecord, type TlsAcceptor } from '../tls/tls-acceptor.ts';
 import { ConnectionTable, ReconnectDelay } from './connection-limits.ts';
 import { eventLoop } from './event-loop.ts';
+import type { PortAdmission } from './flow.ts';
 import { HttpStream } from './http-stream.ts';
-import { TaskQueue } from './task-queue.ts';
 import { rejectUpgrade } from './web-socket.ts';
 
 export interface PortEvents {
@@ -24,36 +24,38 @@ export interface PortEvents {
  * A TCP port that speaks HTTP/1.1 and WebSocket to clients that may be hostile.
  *
  * It shares a connection limit among clients and closes connections that do not finish a request in time. Requests are
- * parsed in short time slices and handled one at a time per connection.
+ * parsed by the scheduler's tasks, and handled one at a time per connection.
  */
 export class HttpPort {
   readonly connections: ConnectionTable;
-  /** Queue for expensive work on HTTP requests. */
-  readonly tasks: TaskQueue = new TaskQueue(bounds.httpShare);
+  readonly #admission: PortAdmission;
   readonly #events: PortEvents;
   readonly #log: Logger;
   readonly #listener: NetServer;
   /** Parses requests. It does not listen: `#accept` gives it connections. */
   readonly #http: Server;
-  readonly #parsing = new TaskQueue(bounds.parserShare);
   readonly #reconnects = new ReconnectDelay();
   readonly #sockets: WebSocketServer;
   readonly #tls: TlsAcceptor | null;
   #port = 0;
 
   constructor(
+    admission: PortAdmission,
     maxConnections: number,
     sockets: WebSocketServer,
     log: Logger,
     events: PortEvents,
     tls: TlsAcceptor | null = null,
   ) {
+    this.#admission = admission;
     this.#tls = tls;
     this.connections = new ConnectionTable(maxConnections);
     this.#sockets = sockets;
     this.#log = log;
     this.#events = events;
-    this.#listener = createNetServer({ allowHalfOpen: true, noDelay: true }, (socket) => this.#accept(socket));
+    // A low mark makes a paused socket buffer one chunk at most, and makes every large write end with `drain`.
+    const options = { allowHalfOpen: true, noDelay: true, highWaterMark: admissionLimits.smallBytes };
+    this.#listener = createNetServer(options, (socket) => this.#accept(socket));
     const maxHeaderSize = bounds.maxHeaderBytes + wireLimits.maxCredentialsBytes;
     this.#http = createServer({ maxHeaderSize }, (request, response) => void this.#request(request, response));
     this.#http.on('upgrade', (request: IncomingMessage, stream, head: Buffer) => {
@@ -128,11 +130,11 @@ export class HttpPort {
       this.connections.alias(transport, socket);
       this.#serve(transport);
     };
-    this.#tls.accept(socket, onReady, (reason) => this.logRefusal(remoteAddress, reason));
+    this.#tls.accept(socket, this.#admission, onReady, (reason) => this.logRefusal(remoteAddress, reason));
   }
 
   #serve(transport: Socket): void {
-    const stream = new HttpStream(transport, this.#parsing);
+    const stream = new HttpStream(transport, this.#admission);
     stream.on('error', (error: HttpError) => {
       const reason = describeHttpError(error);
       if (reason !== null) this.logRefusal(stream.remoteAddress, reason);
@@ -152,11 +154,12 @@ export class HttpPort {
   async #request(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const stream = request.socket as unknown as HttpStream;
     await stream.waitForTurn(request, response);
-    this.tasks.add(stream.client, () => void this.#handle(request, response));
+    await this.#admission.scheduler.inTurn(stream.flow, 0, async () => this.#handle(request, response));
   }
 
   async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    if (request.socket.destroyed) return;
+    // An earlier response may have ended the connection. This one would then never be sent, and never emit `close`.
+    if (!request.socket.writable) return;
     const done = new AbortController();
     response.once('close', () => done.abort());
     try {

@@ -3,8 +3,8 @@ import { randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { test } from 'node:test';
+import { clientAdmission } from '../../testing/admission.ts';
 import { HttpStream } from './http-stream.ts';
-import { TaskQueue } from './task-queue.ts';
 
 test('a large response reaches the connection one TLS record at a time', async (context) => {
   const pieces: Buffer[] = [];
@@ -15,7 +15,7 @@ test('a large response reaches the connection one TLS record at a time', async (
       setImmediate(done);
     },
   });
-  const stream = new HttpStream(transport as Socket, new TaskQueue(1));
+  const stream = new HttpStream(transport as Socket, clientAdmission());
   context.after(() => stream.destroy());
   const file = randomBytes(100_000);
   const written = new Promise((resolve) => stream.write(file, resolve));

@@ -1,9 +1,10 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
-import { clientIdentity } from '@conclave/member';
+import type { Account, Task } from '@conclave/member';
+import type { Flow } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
-import type { TaskQueue } from './task-queue.ts';
+import { flowOf, openInput, type PortAdmission } from './flow.ts';
 
 const emptyBuffer = Buffer.alloc(0);
 
@@ -15,10 +16,10 @@ const emptyBuffer = Buffer.alloc(0);
  */
 export class HttpStream extends Duplex {
   readonly remoteAddress: string | undefined;
-  readonly client: string;
+  readonly flow: Flow;
   readonly #transport: Socket;
-  /** Runs the parser. */
-  readonly #tasks: TaskQueue;
+  readonly #parsing: Task;
+  readonly #input: Account;
   /** Input not yet passed to the HTTP parser. */
   #received: Buffer = emptyBuffer;
   #hasEnded = false;
@@ -33,13 +34,14 @@ export class HttpStream extends Duplex {
   #bodyBytes = 0;
   #timeout: NodeJS.Timeout;
 
-  constructor(transport: Socket, tasks: TaskQueue) {
+  constructor(transport: Socket, admission: PortAdmission) {
     // At most one piece is on its way to the parser.
     super({ readableHighWaterMark: 1 });
     this.remoteAddress = transport.remoteAddress;
-    this.client = clientIdentity(transport.remoteAddress);
+    this.flow = flowOf(transport);
     this.#transport = transport;
-    this.#tasks = tasks;
+    this.#parsing = admission.scheduler.task(this.flow, admission.connectKind, () => this.#feedParser());
+    this.#input = openInput(admission, transport, (reason) => this.destroy(new Error(reason)));
     this.#timeout = this.#closeAfter(bounds.headersTimeoutMs);
     transport.on('data', this.#onData).on('end', this.#onEnd).on('close', this.#onClose);
   }
@@ -100,6 +102,7 @@ export class HttpStream extends Duplex {
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
     clearTimeout(this.#timeout);
+    this.#input.close();
     if (!this.#isDetached) this.#transport.destroy();
     done(error);
   }
@@ -107,7 +110,7 @@ export class HttpStream extends Duplex {
   readonly #onData = (chunk: Buffer): void => {
     if (this.writableEnded) return;
     this.#received = Buffer.concat([this.#received, chunk]);
-    if (this.#received.length >= bounds.maxUnparsedBytes) {
+    if (this.#received.length >= bounds.maxUnreservedBytes) {
       // A large body gets backpressure. This much pipelining means that the client is not reading its responses.
       if (this.#isBusy) return void this.destroy(new Error('the client sends requests without reading responses'));
       this.#transport.pause();
@@ -129,7 +132,14 @@ export class HttpStream extends Duplex {
     return this.#pendingResponses > 0 && this.#latestRequest?.complete !== false;
   }
 
+  /** A body that waits for room is in three buffers: before the parser, on its way there, and in the request. */
+  #updateUsage(): void {
+    const bytes = this.#received.length + this.readableLength + (this.#latestRequest?.readableLength ?? 0);
+    this.#input.add(bytes - this.#input.used);
+  }
+
   #advance(): void {
+    this.#updateUsage();
     if (!this.#parserWantsInput || this.#isQueued || this.destroyed) return;
     if (this.#hasEnded && (this.#isBusy || this.#received.length === 0)) {
       // Like Node.js, treat a half-close as a disconnect.
@@ -137,19 +147,21 @@ export class HttpStream extends Duplex {
       this.push(null);
     } else if (!this.#isBusy && this.#received.length > 0) {
       this.#isQueued = true;
-      this.#tasks.add(this.client, () => this.#feedParser());
+      this.#parsing.wake();
     }
   }
 
-  #feedParser(): void {
+  #feedParser(): false {
     this.#isQueued = false;
-    if (this.destroyed) return;
+    if (this.destroyed) return false;
     const piece = this.#received.subarray(0, Math.max(this.#bodyBytes, bounds.maxParsedBytes));
     this.#bodyBytes -= piece.length;
     this.#received = this.#received.subarray(piece.length);
-    if (this.#received.length < bounds.maxUnparsedBytes) this.#transport.resume();
+    if (this.#received.length < bounds.maxUnreservedBytes) this.#transport.resume();
     this.#parserWantsInput = false;
     this.push(piece);
+    this.#updateUsage();
+    return false;
   }
 
   #restartTimeout(timeoutMs: number): void {

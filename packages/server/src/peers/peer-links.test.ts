@@ -12,7 +12,6 @@ import { WebSocket, WebSocketServer } from 'ws';
 import { bounds } from '../bounds.ts';
 import { deriveClusterId } from '../config/cluster-id.ts';
 import { LivenessMonitor } from '../net/liveness.ts';
-import { TaskQueue } from '../net/task-queue.ts';
 import { type RunningMember, startMember } from '../start-member.ts';
 import { createSelfSigned } from '../tls/certificates.ts';
 import { RecordStream } from '../tls/record-stream.ts';
@@ -132,7 +131,11 @@ test('a returning peer is dialed at once, without waiting for the backoff', {
   await using running = await startOne(near, port);
   while (server.clients.size < channels.length) await once(server, 'connection');
   // With mocked timers, the backoff never expires. Neither would the wait for a TLS handshake's turn.
-  context.mock.method(TaskQueue.prototype, 'add', (_client: string, task: () => void) => setImmediate(task));
+  const { scheduler } = running.member.admission;
+  const task = scheduler.task.bind(scheduler);
+  context.mock.method(scheduler, 'task', (...[flow, , step]: Parameters<typeof task>) =>
+    task(flow, 'background', step),
+  );
   context.mock.timers.enable({ apis: ['setTimeout'] });
   for (const socket of server.clients) socket.terminate();
   const dialed: WebSocket[] = [];

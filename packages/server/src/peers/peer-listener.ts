@@ -14,6 +14,7 @@ import type { Logger } from 'pino';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { bounds } from '../bounds.ts';
 import type { Endpoint } from '../config/options.ts';
+import { portAdmission } from '../net/flow.ts';
 import { HttpPort, type PortEvents } from '../net/http-port.ts';
 import { LivenessMonitor, type LivenessOptions } from '../net/liveness.ts';
 import { closeWebSocket, failWebSocket, policyViolation, webSocketServerOptions } from '../net/web-socket.ts';
@@ -87,8 +88,15 @@ export class PeerListener {
         });
       },
     };
-    this.#tls = new TlsAcceptor(listenerOptions(certificate), { handshakeShare: bounds.peerHandshakeShare });
-    this.#port = new HttpPort(maxConnections, this.#sockets, log, events, this.#tls);
+    this.#tls = new TlsAcceptor(listenerOptions(certificate));
+    this.#port = new HttpPort(
+      portAdmission(member.admission, 'peers'),
+      maxConnections,
+      this.#sockets,
+      log,
+      events,
+      this.#tls,
+    );
   }
 
   async listen(endpoint: Endpoint): Promise<number> {

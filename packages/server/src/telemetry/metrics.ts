@@ -135,6 +135,15 @@ const metrics: Readonly<Record<string, Definition>> = {
     help: 'Time spent throttling clients that cause most of the load.',
     read: ({ stats }) => stats.meters.throttledMs / 1_000,
   },
+  conclave_pool_used_ratio: {
+    type: 'gauge',
+    help: 'Used share of each pool that clients compete for. One client fills at most three quarters.',
+    read: ({ admission }) =>
+      Object.entries(admission.pools).map(([pool, { limits, used }]) => ({
+        labels: { pool },
+        value: used / limits.total,
+      })),
+  },
   conclave_batches_total: {
     type: 'counter',
     help: 'Batches of writes that this member proposed as leader.',

@@ -2,10 +2,8 @@
 // That can be 70,000 records per connection, and key updates produce no data that a later limit could count.
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
-import { clientIdentity } from '@conclave/member';
-import { bounds } from '../bounds.ts';
-import { eventLoop } from '../net/event-loop.ts';
-import { TaskQueue } from '../net/task-queue.ts';
+import type { Account, Task } from '@conclave/member';
+import { flowOf, openInput, type PortAdmission } from '../net/flow.ts';
 
 /** A TLS record starts with its type, two version bytes and two length bytes (RFC 8446 §5.1). */
 const headerBytes = 5;
@@ -18,64 +16,57 @@ export function recordEnd(bytes: Buffer, offset: number): number | null {
   return end <= bytes.length ? end : null;
 }
 
-/** The records that all connections of a port may decrypt on arrival. Further records wait in `overflow`. */
-export class RecordBudget {
-  readonly overflow: TaskQueue = new TaskQueue(bounds.tlsOverflowShare);
-  #used = 0;
-
-  /** Counts one record. Returns false if the budget for this turn of the event loop is used up. */
-  take(): boolean {
-    if (this.#used === 0) eventLoop.soon(() => (this.#used = 0));
-    return ++this.#used <= bounds.maxTlsRecordsPerTurn;
-  }
-}
-
 /** Wraps a TCP connection and passes its input to a TLSSocket one record at a time. */
 export class RecordStream extends Duplex {
   readonly #socket: Socket;
-  readonly #client: string;
-  readonly #budget: RecordBudget;
+  readonly #task: Task;
+  readonly #input: Account;
   /** Input not yet passed on. The socket is paused while this holds a whole record. */
   #received: Buffer;
   #hasEnded = false;
   #wantsInput = false;
-  #isQueued = false;
   #isTrusted = false;
-  /** The queue of a restricted stream and the input that it may still pass on, or `null` if it is not restricted. */
-  #restriction: { readonly tasks: TaskQueue; allowedBytes: number } | null = null;
+  /** The input that the handshake may still take, or `null` once it has finished. */
+  #handshakeBytes: number | null;
 
-  /** `received` is the input that the caller has already read from the socket. */
-  constructor(socket: Socket, received: Buffer, budget: RecordBudget) {
+  /** `received` is the input that the caller has already read. A handshake above `maxHandshakeBytes` fails. */
+  constructor(socket: Socket, admission: PortAdmission, received: Buffer, maxHandshakeBytes: number) {
     super({ readableHighWaterMark: 1 });
     this.#socket = socket;
-    this.#client = clientIdentity(socket.remoteAddress);
-    this.#budget = budget;
+    // Every record of the handshake counts as connecting, because the client decides which one starts the key exchange.
+    this.#task = admission.scheduler.task(flowOf(socket), admission.connectKind, () => this.#passOn());
+    this.#input = openInput(admission, socket, (reason) => this.destroy(new Error(reason)));
+    this.#input.add(received.length);
     this.#received = received;
+    this.#handshakeBytes = maxHandshakeBytes;
     socket.on('data', (chunk: Buffer) => {
       this.#received = this.#received.length === 0 ? chunk : Buffer.concat([this.#received, chunk]);
-      this.#advance();
+      this.#input.add(chunk.length);
+      this.#advance(true);
     });
     socket.on('end', () => {
       this.#hasEnded = true;
-      this.#advance();
+      this.#advance(false);
     });
     socket.on('close', () => this.destroy());
   }
 
-  /** Queues every record, and closes the connection after `maxBytes`, until the returned function is called. */
-  restrict(tasks: TaskQueue, maxBytes: number): () => void {
-    this.#restriction = { tasks, allowedBytes: maxBytes };
-    return () => (this.#restriction = null);
+  /** Call this when the handshake has finished. */
+  secured(): void {
+    this.#handshakeBytes = null;
+    this.#task.kind = 'input';
   }
 
-  /** Passes all further input on as it arrives, without splitting it into records. */
+  /** Passes all further input on as it arrives, without splitting it into records. Clients cannot get it evicted. */
   trust(): void {
     this.#isTrusted = true;
+    this.#input.close();
   }
 
   override _read(): void {
     this.#wantsInput = true;
-    this.#advance();
+    // A record that is pushed from here is decrypted after this call, where the scheduler could not measure it.
+    this.#advance(false);
   }
 
   override _writev(chunks: { chunk: Buffer }[], done: (error?: Error | null) => void): void {
@@ -91,39 +82,45 @@ export class RecordStream extends Duplex {
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
+    this.#input.close();
     this.#socket.destroy();
     done(error);
   }
 
-  #advance(): void {
-    const end = this.#isTrusted && this.#received.length > 0 ? this.#received.length : recordEnd(this.#received, 0);
-    if (end === null) {
-      if (this.#hasEnded) this.push(null);
-      else this.#socket.resume();
-    } else if (!this.#wantsInput || this.#isQueued) this.#socket.pause();
-    else if (this.#restriction !== null) this.#enqueue(end);
-    // A connection's only record always passes, so that a flood does not delay heartbeats and single requests.
-    else if (end === this.#received.length || this.#budget.take()) this.#passOn(end);
-    else this.#enqueue(end);
+  /** The length of the next piece to pass on, or `null` if it is incomplete. */
+  get #nextBytes(): number | null {
+    return this.#isTrusted && this.#received.length > 0 ? this.#received.length : recordEnd(this.#received, 0);
   }
 
-  #enqueue(end: number): void {
-    this.#isQueued = true;
-    this.#socket.pause();
-    (this.#restriction?.tasks ?? this.#budget.overflow).add(this.#client, () => {
-      this.#isQueued = false;
-      if (!this.destroyed) this.#passOn(end);
-    });
+  #advance(mayRunInline: boolean): void {
+    if (this.#wantsInput && this.#nextBytes !== null) {
+      if (this.#isTrusted) this.#passOn();
+      else if (mayRunInline && this.#handshakeBytes === null) this.#task.run(this.#received.length);
+      else this.#task.wake(this.#received.length);
+    }
+    if (this.#nextBytes === null) this.#readMore();
+    else this.#socket.pause();
   }
 
-  #passOn(end: number): void {
-    if (this.#restriction !== null) {
-      if (end > this.#restriction.allowedBytes) return void this.destroy(new Error('the TLS handshake is too large'));
-      this.#restriction.allowedBytes -= end;
+  #readMore(): void {
+    if (this.#hasEnded) this.push(null);
+    else this.#socket.resume();
+  }
+
+  /** Returns whether another record can follow at once. */
+  #passOn(): boolean {
+    const end = this.#nextBytes;
+    if (end === null || !this.#wantsInput || this.destroyed) return false;
+    if (this.#handshakeBytes !== null && (this.#handshakeBytes -= end) < 0) {
+      this.destroy(new Error('the TLS handshake is too large'));
+      return false;
     }
     const record = this.#received.subarray(0, end);
     this.#received = end === this.#received.length ? emptyBuffer : this.#received.subarray(end);
-    this.#wantsInput = false;
-    this.push(record);
+    this.#input.add(-end);
+    this.#wantsInput = this.push(record);
+    if (this.#nextBytes !== null) return this.#wantsInput;
+    this.#readMore();
+    return false;
   }
 }

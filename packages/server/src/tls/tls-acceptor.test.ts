@@ -1,19 +1,20 @@
 import assert from 'node:assert/strict';
-import { createCipheriv, createHmac, X509Certificate } from 'node:crypto';
+import { createCipheriv, createHmac, randomBytes, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { type AddressInfo, connect as connectTcp, createServer, type Socket } from 'node:net';
 import { Duplex } from 'node:stream';
-import { text } from 'node:stream/consumers';
+import { buffer, text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { type ConnectionOptions, connect, TLSSocket } from 'node:tls';
 import { pino } from 'pino';
 import { WebSocketServer } from 'ws';
+import { clientAdmission, until } from '../../testing/admission.ts';
 import { HttpPort, type PortEvents } from '../net/http-port.ts';
-import { TaskQueue } from '../net/task-queue.ts';
 import { createAuthority, createSelfSigned, issueCertificate } from './certificates.ts';
 import { TlsAcceptor } from './tls-acceptor.ts';
 
 const host = '127.0.0.1';
+const highWaterMark = 4_096;
 const authority = await createAuthority('test', 1);
 const certificate = await issueCertificate(authority, [host], 1);
 
@@ -26,7 +27,8 @@ async function open(context: TestContext, acceptor: TlsAcceptor) {
     },
   };
   const sockets = new WebSocketServer({ noServer: true });
-  const listener: HttpPort = new HttpPort(100, sockets, pino({ level: 'silent' }), events, acceptor);
+  const admission = clientAdmission();
+  const listener: HttpPort = new HttpPort(admission, 1_000, sockets, pino({ level: 'silent' }), events, acceptor);
   const port = await listener.listen({ host, port: 0 });
   context.after(async () => listener.close());
   const dial = async (options: ConnectionOptions = {}): Promise<TLSSocket> => {
@@ -34,7 +36,7 @@ async function open(context: TestContext, acceptor: TlsAcceptor) {
     await once(socket, 'secureConnect');
     return socket;
   };
-  return { dial, listener, port };
+  return { admission, dial, listener, port };
 }
 
 async function get(socket: Socket, headers = 'Connection: close'): Promise<string> {
@@ -48,7 +50,7 @@ test('a TLS port selects HTTP/1.1, explains itself to plain text clients, and fo
   assert.equal(socket.alpnProtocol, 'http/1.1');
   assert.match(await get(socket), /served$/);
   assert.match(await get(connectTcp(port, host)), /^HTTP\/1.1 400 .*requires TLS/s);
-  while (listener.connections.sockets.length > 0) await new Promise((resolve) => setImmediate(resolve));
+  await until(() => listener.connections.sockets.length === 0);
 });
 
 test('with plaintext, one port serves both', async (context) => {
@@ -89,13 +91,15 @@ for (const [name, options] of Object.entries<ConnectionOptions>({
   'TLS 1.2': { ecdhCurve: 'P-521:P-256', maxVersion: 'TLSv1.2' },
 })) {
   test(`a slow key exchange in ${name} runs inside a task, so that its time is counted`, async (context) => {
-    const { dial } = await open(context, new TlsAcceptor({ ...certificate, ecdhCurve: 'P-521:P-256' }));
+    const { admission, dial } = await open(context, new TlsAcceptor({ ...certificate, ecdhCurve: 'P-521:P-256' }));
     let isInTask = false;
-    context.mock.method(TaskQueue.prototype, 'add', (_client: string, task: () => void) =>
-      setImmediate(() => {
-        isInTask = true;
-        task();
+    const task = admission.scheduler.task.bind(admission.scheduler);
+    context.mock.method(admission.scheduler, 'task', (...[flow, kind, step]: Parameters<typeof task>) =>
+      task(flow, kind, () => {
+        isInTask = kind === admission.connectKind;
+        const hasMore = step();
         isInTask = false;
+        return hasMore;
       }),
     );
     // OpenSSL logs a secret at the moment it derives it.
@@ -147,8 +151,8 @@ class RecordWriter {
 /** Completes a handshake. Returns the accepted side, and the client's TCP socket for crafted records. */
 async function connectRaw(context: TestContext) {
   const acceptor = new TlsAcceptor(certificate);
-  const server = createServer({ allowHalfOpen: true }, (socket) =>
-    acceptor.accept(socket, (transport) => server.emit('ready', transport), assert.fail),
+  const server = createServer({ allowHalfOpen: true, highWaterMark }, (socket) =>
+    acceptor.accept(socket, clientAdmission(), (transport) => server.emit('ready', transport), assert.fail),
   );
   await once(server.listen(0, host), 'listening');
   const raw = connectTcp((server.address() as AddressInfo).port, host).on('error', () => {});
@@ -195,4 +199,75 @@ test('a long chain of client certificates ends the connection, but a large reque
     '',
   );
   assert.match(await get(await dial({ cert, key }), `Connection: close\r\nA: ${'a'.repeat(8_000)}`), /served$/);
+});
+
+/** Returns the first record that a TLS client sends. */
+async function clientHello(): Promise<Buffer> {
+  return new Promise((write) => connect({ socket: new Duplex({ read: () => {}, write }) }));
+}
+
+test('many handshakes from one address all finish, and release what they held', async (context) => {
+  // On a busy machine, the clients in this process could miss the timeouts.
+  context.mock.timers.enable({ apis: ['setTimeout'] });
+  const { admission, dial } = await open(context, new TlsAcceptor(certificate));
+  const responses = await Promise.all(
+    Array.from({ length: 5 * admission.handshakes.limits.total }, async () => get(await dial())),
+  );
+  for (const response of responses) assert.match(response, /served$/);
+  assert.deepEqual([admission.handshakes.used, admission.pools.input.used], [0, 0]);
+});
+
+test('a handshake waits while its client has no share, and never starts if the client leaves', async (context) => {
+  const { admission, dial, listener, port } = await open(context, new TlsAcceptor(certificate));
+  const { handshakes } = admission;
+  const others = handshakes.open({ client: host, connection: 0 });
+  others.add(handshakes.limits.total);
+  const turns = context.mock.method(handshakes, 'open');
+  const leaving = connectTcp(port, host);
+  leaving.write(await clientHello());
+  const staying = dial();
+  await until(() => turns.mock.callCount() === 2);
+  leaving.end();
+  await until(() => listener.connections.sockets.length === 1);
+  assert.equal(listener.connections.sockets[0]?.bytesWritten, 0);
+  others.close();
+  assert.match(await get(await staying), /served$/);
+  assert.equal(handshakes.used, 0);
+});
+
+test("a handshake does not wait behind another client's flood", async (context) => {
+  const { admission, dial } = await open(context, new TlsAcceptor(certificate));
+  const flood = { client: '10.0.0.1', connection: 1 };
+  let isFlooding = true;
+  for (let i = 0; i < 2_000; i++) {
+    void admission.handshakes.open(flood).acquire(1);
+    admission.scheduler.task(flood, admission.connectKind, () => isFlooding).wake();
+  }
+  context.after(() => (isFlooding = false));
+  assert.match(await get(await dial()), /served$/);
+});
+
+test('a slow reader receives all records in order, and then the end', async (context) => {
+  const acceptor = new TlsAcceptor(certificate);
+  const admission = clientAdmission();
+  const server = createServer({ allowHalfOpen: true }, (socket) =>
+    acceptor.accept(socket, admission, (transport) => server.emit('ready', transport), assert.fail),
+  );
+  await once(server.listen(0, host), 'listening');
+  context.after(() => server.close());
+  const client = connect({ host, port: (server.address() as AddressInfo).port, ca: authority.cert }).resume();
+  const [accepted] = (await once(server, 'ready')) as [Socket];
+  accepted.pause();
+  const sent = randomBytes(2_000_000);
+  client.end(sent);
+  // The records that wait for the reader count as input.
+  await until(() => accepted.readableLength >= accepted.readableHighWaterMark && admission.pools.input.used > 0);
+  assert.ok(sent.equals(await buffer(accepted)));
+  assert.equal(admission.pools.input.used, 0);
+});
+
+// The member releases the output of a connection at `drain`, which only follows a write above the mark.
+test('a TLS connection has the high-water marks of its TCP socket', async (context) => {
+  const { accepted } = await connectRaw(context);
+  assert.deepEqual([accepted.readableHighWaterMark, accepted.writableHighWaterMark], [highWaterMark, highWaterMark]);
 });

@@ -1,14 +1,13 @@
 import { constants } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { createSecureContext, type SecureContext, TLSSocket, type TlsOptions } from 'node:tls';
-import { clientIdentity } from '@conclave/member';
+import type { Account } from '@conclave/member';
 import { bounds } from '../bounds.ts';
+import { flowOf, type PortAdmission, shareFlow } from '../net/flow.ts';
 import { describeNetworkError } from '../net/network-error.ts';
-import { TaskQueue } from '../net/task-queue.ts';
 import { rejectUpgrade } from '../net/web-socket.ts';
 import type { KeyedCertificate } from './certificates.ts';
-import { HandshakeGate } from './handshake-gate.ts';
-import { RecordBudget, RecordStream, recordEnd } from './record-stream.ts';
+import { RecordStream, recordEnd } from './record-stream.ts';
 
 /** The first byte of a TLS connection (RFC 8446 §5.1). */
 export const handshakeRecord = 0x16;
@@ -17,32 +16,23 @@ const tlsRequired = 'this port requires TLS: use wss:// or https://';
 interface AcceptorOptions {
   /** Also accepts connections that do not start with a TLS handshake. */
   readonly plaintext?: boolean;
-  /** Share of the event loop that handshakes may use. */
-  readonly handshakeShare?: number;
 }
 
 /**
  * Runs the TLS handshakes of one port within a share of the event loop, which also has to send heartbeats.
  *
- * A connection takes a turn at the gate only after its first record has arrived, so an idle one costs no TLS state.
- * It has `handshakeTimeoutMs` to finish, not counting the wait for its turn.
+ * A handshake starts only after its first record has arrived, so an idle connection costs no TLS state. Starts take
+ * turns with the records of running handshakes, so the more time those take, the fewer start.
+ * A connection has `handshakeTimeoutMs` to finish, not counting the wait for its turn.
  */
 export class TlsAcceptor {
   readonly #options: TlsOptions;
   readonly #allowsPlaintext: boolean;
-  readonly #handshakes: TaskQueue;
-  readonly #gate: HandshakeGate;
-  readonly #budget = new RecordBudget();
   readonly #records = new WeakMap<Socket, RecordStream>();
   #secureContext: SecureContext;
 
-  constructor(
-    options: TlsOptions,
-    { plaintext = false, handshakeShare = bounds.handshakeShare }: AcceptorOptions = {},
-  ) {
-    this.#handshakes = new TaskQueue(handshakeShare, bounds.handshakeSliceMs);
-    this.#gate = new HandshakeGate(this.#handshakes);
-    // Renegotiation would let a TLS 1.2 client run handshakes that bypass the gate.
+  constructor(options: TlsOptions, { plaintext = false }: AcceptorOptions = {}) {
+    // Renegotiation would let a TLS 1.2 client run handshakes that count as ordinary input.
     const secureOptions = (options.secureOptions ?? 0) | constants.SSL_OP_NO_RENEGOTIATION;
     this.#options = {
       minVersion: 'TLSv1.2',
@@ -64,7 +54,12 @@ export class TlsAcceptor {
    * Calls `onReady` with the socket that carries the connection's plain text, or closes the connection and calls
    * `onFailed`. A connection that sends nothing, such as a TCP health check, is closed without a call.
    */
-  accept(socket: Socket, onReady: (transport: Socket) => void, onFailed: (reason: string) => void): void {
+  accept(
+    socket: Socket,
+    admission: PortAdmission,
+    onReady: (transport: Socket) => void,
+    onFailed: (reason: string) => void,
+  ): void {
     const deadlineMs = performance.now() + bounds.handshakeTimeoutMs;
     let received = Buffer.alloc(0);
     let isSettled = false;
@@ -76,11 +71,11 @@ export class TlsAcceptor {
     const onEnd = (): void => fail('the other end left during the TLS handshake: does it trust the certificate?');
     const onTimeout = (): void => fail(`no TLS handshake within ${bounds.handshakeTimeoutMs} ms`);
     let timeout = setTimeout(onTimeout, bounds.handshakeTimeoutMs);
-    let leaveGate: (() => void) | null = null;
+    let turn: Account | null = null;
     const cleanUp = (): void => {
       socket.off('close', cleanUp).off('error', onEnd);
       clearTimeout(timeout);
-      leaveGate?.();
+      turn?.close();
     };
     const finish = (transport: Socket): void => {
       isSettled = true;
@@ -91,11 +86,12 @@ export class TlsAcceptor {
       transport.resume();
     };
     const stopReading = (): Socket => socket.off('data', onData).off('end', onEnd).pause();
-    const startHandshake = (remainingMs: number): void => {
-      if (socket.destroyed) return;
+    const startHandshake = (remainingMs: number): false => {
+      turn?.close();
+      if (socket.destroyed) return false;
       stopReading();
       timeout = setTimeout(onTimeout, remainingMs);
-      const transport = this.#wrap(socket, received).on('end', onEnd);
+      const transport = this.#wrap(socket, admission, received).on('end', onEnd);
       // Without a tls.Server, Node.js reports an invalid record only as `_tlsError`, and leaves the socket open.
       for (const event of ['error', '_tlsError']) {
         transport.on(event, (error) => {
@@ -104,6 +100,7 @@ export class TlsAcceptor {
         });
       }
       transport.once('secure', () => finish(transport.off('end', onEnd)));
+      return false;
     };
     const onData = (chunk: Buffer): void => {
       received = Buffer.concat([received, chunk]);
@@ -114,13 +111,17 @@ export class TlsAcceptor {
         onFailed(tlsRequired);
         rejectUpgrade(socket, 400, tlsRequired);
       } else if (received.length > bounds.maxClientHelloBytes) fail('the TLS handshake is too large');
-      else if (leaveGate === null && recordEnd(received, 0) !== null) {
+      else if (turn === null && recordEnd(received, 0) !== null) {
         clearTimeout(timeout);
         const remainingMs = Math.max(1, deadlineMs - performance.now());
-        leaveGate = this.#gate.enter(clientIdentity(socket.remoteAddress), () => startHandshake(remainingMs));
+        const start = admission.scheduler.task(flowOf(socket), admission.connectKind, () =>
+          startHandshake(remainingMs),
+        );
+        turn = admission.handshakes.open(start.flow);
+        void turn.acquire(1).then(() => start.wake());
       }
     };
-    // Reading continues at the gate, so that a client that gave up does not use a turn.
+    // Reading continues during the wait, so that a client that gave up does not use a turn.
     socket.on('data', onData).on('end', onEnd).on('error', onEnd).on('close', cleanUp);
   }
 
@@ -129,15 +130,15 @@ export class TlsAcceptor {
     this.#records.get(transport)?.trust();
   }
 
-  #wrap(socket: Socket, received: Buffer): TLSSocket {
-    const options = { ...this.#options, isServer: true, secureContext: this.#secureContext };
-    const records = new RecordStream(socket, received, this.#budget);
-    const transport = new TLSSocket(records, options);
-    this.#records.set(transport, records);
+  #wrap(socket: Socket, admission: PortAdmission, received: Buffer): TLSSocket {
+    const highWaterMark = socket.writableHighWaterMark;
+    const options = { ...this.#options, isServer: true, secureContext: this.#secureContext, highWaterMark };
     // OpenSSL verifies every signature in a client's chain, even an untrusted one. A long chain takes 350 ms.
     const restBytes = options.requestCert === true ? bounds.maxCertificateHandshakeBytes : bounds.maxClientHelloBytes;
-    // Every record is queued, because the client decides which one triggers the key exchange.
-    transport.once('secure', records.restrict(this.#handshakes, (recordEnd(received, 0) ?? 0) + restBytes));
+    const records = new RecordStream(socket, admission, received, (recordEnd(received, 0) ?? 0) + restBytes);
+    const transport = new TLSSocket(records, options).once('secure', () => records.secured());
+    this.#records.set(transport, records);
+    shareFlow(socket, transport);
     return Object.defineProperties(transport, {
       remoteAddress: { value: socket.remoteAddress },
       remotePort: { value: socket.remotePort },

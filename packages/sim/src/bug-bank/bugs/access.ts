@@ -18,7 +18,11 @@ const planted: readonly Bug[] = [
     what: 'a watch continues after its permission was revoked',
     seenIn: 'ZooKeeper CVE-2024-23944',
     edits: [
-      { file: 'member/src/gateway/connection.ts', find: '    this.#watches.recheck(this.access);\n', replace: '' },
+      {
+        file: 'member/src/service/links.ts',
+        find: 'else if (mayForbidWatches)',
+        replace: 'else if (mayForbidWatches && link.isClosed)',
+      },
     ],
   },
   {
@@ -27,8 +31,8 @@ const planted: readonly Bug[] = [
     seenIn: 'nats-server#5477',
     edits: [
       {
-        file: 'member/src/gateway/connection.ts',
-        find: '      this.goodbye(refusal, null);\n    } else if (mayForbidWatches)',
+        file: 'member/src/service/links.ts',
+        find: '      link.end(refusal, null);\n    } else if (mayForbidWatches)',
         replace: '    } else if (mayForbidWatches)',
       },
     ],
@@ -42,18 +46,22 @@ const planted: readonly Bug[] = [
       // A snapshot disconnects all clients, which masks the bug. Admins are still disconnected: otherwise their watches
       // would miss events, and the bug would be caught for a reason other than access.
       {
-        file: 'member/src/gateway/gateway.ts',
-        find: "      connection.goodbye(new ProtocolError('UNAVAILABLE', connection.isOpen ? reason : notReady), 0);\n    }\n",
-        replace: `      if (reason.includes('snapshot') && connection.isOpen && !connection.access.permissions.isAdmin) continue;
-      connection.goodbye(new ProtocolError('UNAVAILABLE', connection.isOpen ? reason : notReady), 0);
-    }
+        file: 'member/src/service/links.ts',
+        find: '  redirect(reason: string): void {\n    for (const link of this.all)\n',
+        replace: `  skipRules(): void {
+    this.#rules = this.#access.context.machine.rules;
   }
 
-  skipRecheck(): void {
-    this.#rules = this.context.machine.rules;
+  redirect(reason: string): void {
+    for (const link of this.all)
+      if (!reason.includes('snapshot') || link.state === 'new' || link.caller.permissions.isAdmin)
 `,
       },
-      { file: 'member/src/member.ts', find: 'this.#gateway.recheckAccess();', replace: 'this.#gateway.skipRecheck();' },
+      {
+        file: 'member/src/service/request-service.ts',
+        find: 'skipTo(index);\n    this.#links.applyRules();',
+        replace: 'skipTo(index);\n    this.#links.skipRules();',
+      },
     ],
   },
   {

@@ -1,6 +1,6 @@
 import type { Bug } from '../bug.ts';
 
-const pipeline = 'member/src/gateway/writes/write-pipeline.ts';
+const pipeline = 'member/src/service/writes/write-pipeline.ts';
 const seenIn = 'the rule that commands behave the same whether or not they share an entry';
 
 /** Bugs in log entries that hold several commands. */
@@ -38,7 +38,7 @@ export const batchBugs: readonly Bug[] = [
     level: 'whole members',
     edits: [
       {
-        file: 'member/src/gateway/writes/commit-waiters.ts',
+        file: 'member/src/service/writes/commit-waiters.ts',
         find: '--awaited.count === 0',
         replace: '--awaited.count >= 0',
       },

@@ -20,7 +20,7 @@ const planted: readonly Bug[] = [
     seenIn: 'ZooKeeper, session moved (ZOOKEEPER-710)',
     edits: [
       {
-        file: 'member/src/gateway/sessions/connection-sessions.ts',
+        file: 'member/src/service/sessions/link-sessions.ts',
         find: '    if (current === epoch) return;\n',
         replace: '    if (current === epoch || epoch >= 0) return;\n',
       },
@@ -32,9 +32,9 @@ const planted: readonly Bug[] = [
     seenIn: 'ZooKeeper, pings of a client that was moved',
     edits: [
       {
-        file: 'member/src/gateway/sessions/connection-sessions.ts',
-        find: 'leases.filter((lease) => this.#isForeignSession(lease))',
-        replace: 'leases.filter(() => false)',
+        file: 'member/src/service/sessions/session-requests.ts',
+        find: 'leases.filter(isForeign)',
+        replace: 'leases.filter((lease) => isForeign(lease) && lease < 0)',
       },
     ],
   },
@@ -196,12 +196,12 @@ const planted: readonly Bug[] = [
     budgetFactor: 3,
     edits: [
       {
-        file: 'member/src/gateway/writes/commit-waiters.ts',
+        file: 'member/src/service/writes/commit-waiters.ts',
         find: '    if (position === 0) this.#dropOverwritten(entry);\n',
         replace: '',
       },
       {
-        file: 'member/src/gateway/writes/commit-waiters.ts',
+        file: 'member/src/service/writes/commit-waiters.ts',
         find: 'mutation === undefined) return;',
         replace: 'mutation === undefined) return;\n    if (response === null) return this.#dropOverwritten(entry);',
       },

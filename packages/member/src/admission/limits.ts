@@ -1,0 +1,92 @@
+// The limits of admission control. docs/internals/overload.md explains how they work together.
+import { wireLimits } from '@conclave/protocol';
+import type { PoolLimits } from './pool.ts';
+
+export const admissionLimits = {
+  /** Time for client work in one turn of the event loop. Raft and the peer links get the time in between. */
+  turnMs: 2,
+  /** Time for which a task runs while others are waiting. */
+  quantumMs: 0.25,
+  /** Work up to this size is interactive, and each connection can always hold this much of a pool of memory. */
+  smallBytes: 8_192,
+  /** Share of the event loop for new connections on the client port. The peer port gets half as much. */
+  connectShare: 0.5,
+
+  /** Interval at which the throttle measures the event loop's lag, and at which held tasks are retried. */
+  tickMs: 10,
+  /** Interval at which the throttle adjusts its rate. A token bucket allows a burst of this length. */
+  periodMs: 100,
+  /** Time over which usage is averaged. It is also the longest pause that one expensive step can cause. */
+  usageWindowMs: 1_000,
+  /** The event loop counts as lagging if a timer is late by more than this. */
+  maxLoopLagMs: 3,
+  /** A client is not throttled if it caused a member less work than this in the usage window. */
+  unthrottledMs: 15,
+  /** Minimum rate of a throttled client, summed over all members: about 2,000 small puts or 5 MB per second. */
+  minThrottledRate: 0.1,
+  /** A throttled client is also guaranteed this multiple of the combined usage of all other clients. */
+  dominanceFactor: 2,
+  /** A connection is quiet if it has caused less work than this lately. Its small requests are not throttled. */
+  quietMs: 1,
+
+  /** What one connection may have pending. The welcome announces it. */
+  windowRequests: 4_096,
+  windowBytes: 8_388_608,
+  /** Memory of a pending request, apart from its encoded size. */
+  requestOverheadBytes: 1_024,
+} as const;
+
+/** Memory budgets in bytes: 512 MiB, 2 GiB and 4 GiB. With more, the pools could outgrow the heap of V8. */
+export const memoryBudgets = { min: 536_870_912, default: 2_147_483_648, max: 4_294_967_296 } as const;
+
+/** Memory of one connection: its socket, its TLS state and what the pools guarantee it. */
+const connectionBytes = 102_400;
+
+/** Returns how many client connections fit into a memory budget. */
+export function connectionsWithin(budgetBytes: number): number {
+  return Math.floor(budgetBytes / connectionBytes);
+}
+
+/**
+ * Returns the limits of all pools. The pools of memory take 15/32 of the budget together. The rest is for connections,
+ * the replicated state, and garbage that is not collected yet.
+ */
+export function poolLimits(budgetBytes: number): Readonly<Record<PoolName, PoolLimits>> {
+  const { requestOverheadBytes, smallBytes, windowBytes, windowRequests } = admissionLimits;
+  const memory = (share: number): PoolLimits => ({ total: budgetBytes * share, guaranteed: smallBytes });
+  const handshakes = { total: 16 };
+  return {
+    input: memory(1 / 8),
+    uploads: memory(1 / 16),
+    requests: { ...memory(1 / 32), perAccount: windowBytes + windowRequests * requestOverheadBytes },
+    output: { ...memory(1 / 8), perAccount: wireLimits.maxClientFrameBytes },
+    // A watch cannot wait for room, so each connection is guaranteed more: about 60 watches with the default budget.
+    watches: { ...memory(1 / 8), guaranteed: budgetBytes / 32_768 },
+    writes: { total: 128_000 },
+    clientHandshakes: handshakes,
+    peerHandshakes: handshakes,
+    jwts: { total: 2_048 },
+    signatures: { total: 32 },
+  };
+}
+
+export type PoolName =
+  /** Bytes that were read from sockets and not handled yet. They cannot wait, so an excess closes connections. */
+  | 'input'
+  /** Bytes that are reserved for large messages and HTTP bodies while they arrive. */
+  | 'uploads'
+  /** Bytes of pending requests. */
+  | 'requests'
+  /** Bytes of responses and events, from when they are produced until the socket has sent them. */
+  | 'output'
+  /** Bytes of watches and their selectors. */
+  | 'watches'
+  /** Estimated microseconds of work for the writes in flight. One connection gets about 1,000 small puts or 2.5 MB. */
+  | 'writes'
+  /** TLS handshakes that are about to start. They are few, so that the running ones finish in time. */
+  | 'clientHandshakes'
+  | 'peerHandshakes'
+  /** JWTs that wait for a check of their signature. A member works through them in less than a second. */
+  | 'jwts'
+  /** Signature checks in the thread pool, which also syncs the log. */
+  | 'signatures';

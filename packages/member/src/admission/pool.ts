@@ -1,0 +1,208 @@
+import { type Flow, fairShare, reservedFraction } from '@conclave/protocol';
+import type { Cancel, Timers } from '../environment.ts';
+
+export interface PoolLimits {
+  readonly total: number;
+  /** An account takes no more once it holds this much. */
+  readonly perAccount?: number;
+  /** An account can always hold this much. Such an account does not count toward the total. */
+  readonly guaranteed?: number;
+}
+
+interface Waiter {
+  readonly amount: number;
+  readonly granted: () => void;
+}
+
+/** What the accounts of one client hold. */
+interface Holding {
+  readonly client: string;
+  readonly accounts: Set<Account>;
+  used: number;
+}
+
+/** Amounts that cannot wait may take this share of the total, for all clients and for one. Beyond it, they are evicted. */
+const overdraft = { pool: 1 + reservedFraction, client: 1 - reservedFraction / 2 };
+
+/**
+ * Bounds one resource, and divides it fairly among clients and among the connections of each client.
+ *
+ * A greedy client gets half of the pool, and one greedy connection 38%. A connection that holds nothing gets its first
+ * amount until only a quarter is free, which is left for other clients. See docs/internals/overload.md.
+ */
+export class Pool {
+  readonly limits: Required<PoolLimits>;
+  readonly #timers: Pick<Timers, 'soon'>;
+  readonly #holdings = new Map<string, Holding>();
+  /** The accounts that wait for room, longest first. */
+  readonly #waiting = new Set<Account>();
+  #used = 0;
+  #isScheduled = false;
+
+  constructor(timers: Pick<Timers, 'soon'>, limits: PoolLimits) {
+    this.limits = { perAccount: Number.POSITIVE_INFINITY, guaranteed: 0, ...limits };
+    this.#timers = timers;
+  }
+
+  get used(): number {
+    return this.#used;
+  }
+
+  /**
+   * Opens an account for one connection. Pass `evict` if the account takes amounts that cannot wait for room. It is
+   * called when the pool is overdrawn and this account is the largest of the client that holds the most.
+   */
+  open(flow: Flow, evict: (() => void) | null = null): Account {
+    return new Account(this, flow, evict);
+  }
+
+  /** @internal The shares are compared without `amount`, so an amount above a share can still be taken. */
+  allows(client: string, counted: number, amount: number): boolean {
+    const { perAccount, total } = this.limits;
+    const usedAfter = this.#used + Math.min(amount, total / 2);
+    if (counted >= perAccount || usedAfter > total) return false;
+    if (counted === 0 && usedAfter <= total * (1 - reservedFraction)) return true;
+    const held = this.#holdings.get(client)?.used ?? 0;
+    const share = fairShare(total, this.#used);
+    return held < share && counted < fairShare(share, held);
+  }
+
+  /** @internal Records that `account` counts with `change` more. Returns the holding to pass with its next change. */
+  count(account: Account, previous: Holding | null, change: number): Holding | null {
+    const { client } = account.flow;
+    const holding = previous ?? this.#holdings.get(client) ?? { client, accounts: new Set(), used: 0 };
+    if (previous === null) this.#holdings.set(client, holding);
+    if (previous === null && account.evict !== null) holding.accounts.add(account);
+    holding.used += change;
+    this.#used += change;
+    if (change < 0 ? this.#waiting.size > 0 : this.#isOverdrawn(holding)) this.schedule();
+    if (account.counted > 0) return holding;
+    holding.accounts.delete(account);
+    if (holding.used === 0) this.#holdings.delete(holding.client);
+    return null;
+  }
+
+  /** @internal */
+  setWaiting(account: Account, isWaiting: boolean): void {
+    if (isWaiting) this.#waiting.add(account);
+    else this.#waiting.delete(account);
+  }
+
+  #isOverdrawn({ used }: Holding): boolean {
+    const { total } = this.limits;
+    return this.#used > total * overdraft.pool || used > total * overdraft.client;
+  }
+
+  /** @internal Evicts and grants once per turn, and never within the call that changed the usage. */
+  schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    this.#timers.soon(() => {
+      this.#isScheduled = false;
+      this.#evict();
+      for (const account of this.#waiting) account.grant();
+    });
+  }
+
+  #evict(): void {
+    for (;;) {
+      const holding = largest([...this.#holdings.values()].filter(({ accounts }) => accounts.size > 0));
+      const victim = holding !== null && this.#isOverdrawn(holding) ? largest(holding.accounts) : null;
+      if (victim === null) return;
+      victim.close();
+      victim.evict?.();
+    }
+  }
+}
+
+function largest<Item extends { readonly used: number }>(items: Iterable<Item>): Item | null {
+  let result: Item | null = null;
+  for (const item of items) if (result === null || item.used > result.used) result = item;
+  return result;
+}
+
+/** What one connection holds of a pool. */
+export class Account {
+  readonly flow: Flow;
+  readonly evict: (() => void) | null;
+  readonly #pool: Pool;
+  #holding: Holding | null = null;
+  #used = 0;
+  #waiters: readonly Waiter[] = [];
+  #isClosed = false;
+
+  /** @internal Use `Pool.open`. */
+  constructor(pool: Pool, flow: Flow, evict: (() => void) | null) {
+    this.#pool = pool;
+    this.flow = flow;
+    this.evict = evict;
+  }
+
+  get used(): number {
+    return this.#used;
+  }
+
+  /** The amount that counts toward the pool's total: 0 within the guarantee, and otherwise everything. */
+  get counted(): number {
+    return this.#used > this.#pool.limits.guaranteed ? this.#used : 0;
+  }
+
+  hasRoom(amount: number): boolean {
+    const isGuaranteed = this.#used + amount <= this.#pool.limits.guaranteed;
+    return isGuaranteed || this.#pool.allows(this.flow.client, this.counted, amount);
+  }
+
+  /** Adds `amount` if there is room. Returns whether there was. */
+  take(amount: number): boolean {
+    if (!this.hasRoom(amount)) return false;
+    this.add(amount);
+    return true;
+  }
+
+  /** Call this after `take` has failed. Takes `amount` once there is room, and then calls `granted`. */
+  wait(amount: number, granted: () => void): Cancel {
+    const waiter = { amount, granted };
+    this.#setWaiters([...this.#waiters, waiter]);
+    return () => this.#stopWaiting(waiter);
+  }
+
+  /** Resolves once `amount` is taken. Never settles if the account is closed first. */
+  async acquire(amount: number): Promise<void> {
+    if (!this.take(amount)) await new Promise<void>((resolve) => void this.wait(amount, resolve));
+  }
+
+  /** @internal */
+  grant(): void {
+    for (const waiter of this.#waiters) {
+      if (!this.#waiters.includes(waiter) || !this.take(waiter.amount)) continue;
+      this.#stopWaiting(waiter);
+      waiter.granted();
+    }
+  }
+
+  #stopWaiting(waiter: Waiter): void {
+    this.#setWaiters(this.#waiters.filter((other) => other !== waiter));
+  }
+
+  #setWaiters(waiters: readonly Waiter[]): void {
+    this.#waiters = this.#isClosed ? [] : waiters;
+    this.#pool.setWaiting(this, this.#waiters.length > 0);
+  }
+
+  /** Adds a whole number, even if there is no room for it. A negative amount releases. */
+  add(amount: number): void {
+    if (this.#isClosed) return;
+    const before = this.counted;
+    this.#used += amount;
+    const change = this.counted - before;
+    if (change !== 0) this.#holding = this.#pool.count(this, this.#holding, change);
+    else if (amount < 0 && this.#waiters.length > 0) this.#pool.schedule();
+  }
+
+  /** Releases everything and stops waiting. Later changes are ignored. */
+  close(): void {
+    this.add(-this.#used);
+    this.#isClosed = true;
+    this.#setWaiters([]);
+  }
+}

@@ -1,0 +1,140 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Flow } from '@conclave/protocol';
+import { AdmissionWorld, addOtherClient, exhaustQuota } from '../../testing/event-loop.ts';
+import { admissionLimits } from './limits.ts';
+import type { Task, TaskKind } from './scheduler.ts';
+
+const { connectShare, quantumMs, smallBytes, turnMs, usageWindowMs } = admissionLimits;
+const stepMs = quantumMs / 4;
+const largeBytes = smallBytes + 1;
+
+/** A task that has `neededMs` of work. By default it never finishes. */
+class Work {
+  readonly task: Task;
+  doneMs = 0;
+
+  constructor(world: AdmissionWorld, flow: Flow, kind: TaskKind, neededMs = Number.POSITIVE_INFINITY) {
+    this.task = world.admission.scheduler.task(flow, kind, () => {
+      if (this.doneMs >= neededMs) return false;
+      world.work(stepMs);
+      this.doneMs += stepMs;
+      return this.doneMs < neededMs;
+    });
+  }
+}
+
+function flood(world: AdmissionWorld, client: string, kind: TaskKind = 'input', bytes: number = largeBytes): Work {
+  const work = new Work(world, world.flow(client), kind);
+  work.task.wake(bytes);
+  return work;
+}
+
+function assertNear(actual: number, expected: number): void {
+  assert.ok(Math.abs(actual - expected) <= expected / 10, `expected about ${expected}, got ${actual}`);
+}
+
+test('a task runs inline until the turn has no time left, and continues in the next turns', () => {
+  const world = new AdmissionWorld();
+  const long = new Work(world, world.flow(), 'input', 3 * turnMs);
+  const late = new Work(world, world.flow(), 'input', stepMs);
+  long.task.run(largeBytes);
+  late.task.run(1);
+  assert.deepEqual([long.doneMs, late.doneMs], [turnMs, 0]);
+  world.settle();
+  assert.deepEqual([long.doneMs, late.doneMs], [3 * turnMs, stepMs]);
+});
+
+test('a turn ends on time, and serves a small task ahead of the backlogs of the same client', () => {
+  const world = new AdmissionWorld();
+  const floods = Array.from({ length: 24 }, () => flood(world, 'a'));
+  for (let turn = 0; turn < 10; turn++) {
+    const small = new Work(world, world.flow('a'), 'input', stepMs);
+    small.task.wake(1);
+    const startedMs = world.nowMs;
+    world.turn();
+    assert.equal(small.doneMs, stepMs);
+    assert.ok(world.nowMs - startedMs <= turnMs + quantumMs, `the turn took ${world.nowMs - startedMs} ms`);
+  }
+  assert.ok(floods.every(({ doneMs }) => doneMs > 0));
+});
+
+test('a client with a thousand connections gets no more time than a client with one', () => {
+  const world = new AdmissionWorld();
+  for (let i = 0; i < 1_000; i++) flood(world, 'a');
+  const other = flood(world, 'b');
+  world.advance(100);
+  assertNear(other.doneMs, 50);
+});
+
+test('classes get equal time, however many clients each has', () => {
+  const world = new AdmissionWorld();
+  for (let i = 0; i < 100; i++) flood(world, `small ${i}`, 'input', 1);
+  const others = (['input', 'requests', 'background'] as const).map((kind) => flood(world, kind, kind));
+  world.advance(400);
+  for (const { doneMs } of others) assertNear(doneMs, 100);
+});
+
+test('a class gets no credit for the time that it was idle', () => {
+  const world = new AdmissionWorld();
+  flood(world, 'a', 'input');
+  world.advance(1_000);
+  const late = flood(world, 'b', 'requests');
+  world.advance(100);
+  assertNear(late.doneMs, 50);
+});
+
+test('new connections on each port keep to their share, even on an idle member', () => {
+  const world = new AdmissionWorld();
+  const [clients, peers] = [flood(world, 'a', 'connect'), flood(world, 'a', 'peerConnect')];
+  world.advance(2_000);
+  assertNear(clients.doneMs, 2_000 * connectShare);
+  assertNear(peers.doneMs, (2_000 * connectShare) / 2);
+});
+
+test('a throttled task waits for its quota, and holds up neither other clients nor its quiet neighbors', () => {
+  const world = new AdmissionWorld();
+  const busy = world.flow('proxy');
+  exhaustQuota(world.admission, busy, 'input');
+  const flows = [busy, world.flow('proxy'), world.flow('other')];
+  const works = flows.map((flow) => new Work(world, flow, 'input', stepMs));
+  const progress = (): boolean[] => works.map(({ doneMs }) => doneMs > 0);
+  world.fillTurn();
+  for (const { task } of works) task.run(1);
+  world.advance(usageWindowMs / 2);
+  assert.deepEqual(progress(), [false, true, true]);
+  world.advance(usageWindowMs);
+  assert.deepEqual(progress(), [true, true, true]);
+});
+
+test('a task that is started from its own step runs again afterward, and never within itself', () => {
+  const world = new AdmissionWorld();
+  const calls: string[] = [];
+  const task: Task = world.admission.scheduler.task(world.flow(), 'input', () => {
+    if (calls.push('begin') === 1) task.run(1);
+    calls.push('end');
+    return false;
+  });
+  task.run(1);
+  world.settle();
+  assert.deepEqual(calls, ['begin', 'end', 'begin', 'end']);
+});
+
+test('inTurn settles with the result or the exception of its work', async () => {
+  const world = new AdmissionWorld();
+  const { scheduler } = world.admission;
+  const failing = scheduler.inTurn(world.flow(), 1, () => JSON.parse('{'));
+  const working = scheduler.inTurn(world.flow(), 1, () => 7);
+  world.settle();
+  await assert.rejects(failing, SyntaxError);
+  assert.equal(await working, 7);
+});
+
+test('a flood of short steps counts as throttled for the whole time, although each debt is soon repaid', () => {
+  const world = new AdmissionWorld();
+  addOtherClient(world.admission);
+  const work = flood(world, 'a');
+  world.advance(500);
+  assert.ok(work.doneMs < 200, `the flood got ${work.doneMs} ms`);
+  assertNear(world.context.meters.throttledMs, 500);
+});

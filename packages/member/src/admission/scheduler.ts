@@ -1,0 +1,236 @@
+import { type Flow, noConnection } from '@conclave/protocol';
+import type { Clock, Timers } from '../environment.ts';
+import { FairQueue } from './fair-queue.ts';
+import { admissionLimits } from './limits.ts';
+import { isThrottledKind, type Throttle } from './throttle.ts';
+import { TokenBucket } from './token-bucket.ts';
+
+const { connectShare, quantumMs, smallBytes, tickMs, turnMs } = admissionLimits;
+
+export type TaskKind =
+  /** Decrypting, parsing and submitting what a client has sent, and producing small responses. Throttled. */
+  | 'input'
+  /** Starting writes and producing large responses. Throttled. */
+  | 'requests'
+  /** Work that no single client pays for, such as serving the watches that have fallen behind. */
+  | 'background'
+  /** TLS handshakes and HTTP parsing. They are not throttled, because all clients of a proxy may have to reconnect. */
+  | 'connect'
+  /** The same for the peer port, so that a flood on the client port cannot keep members apart. */
+  | 'peerConnect';
+
+/** Each kind is a class. Small `input` and `requests` tasks form another, so that they do not wait behind backlogs. */
+type ClassName = TaskKind | 'interactive';
+
+/** The share of the event loop that each class may use at most. */
+const maxShares: Readonly<Record<ClassName, number>> = {
+  interactive: 1,
+  input: 1,
+  requests: 1,
+  background: 1,
+  connect: connectShare,
+  peerConnect: connectShare / 2,
+};
+
+/** Does a short piece of work, if there is any. Returns true if there is more to do at once. */
+export type Step = () => boolean;
+
+interface WorkClass {
+  readonly name: ClassName;
+  /** By client. */
+  readonly tasks: FairQueue<Task>;
+  readonly bucket: TokenBucket;
+  /** Virtual time of start-time fair queuing (Goyal et al., 1996). The class with the lowest runs next. */
+  servedMs: number;
+}
+
+/**
+ * Runs all the work that clients cause, for at most `turnMs` in each turn of the event loop.
+ *
+ * A task runs inline while the turn has time left, and otherwise it waits. The classes of waiting tasks get equal time.
+ * Within a class, clients take turns, and so do the tasks of each client. See docs/internals/overload.md.
+ */
+export class Scheduler {
+  /** @internal */
+  readonly throttle: Throttle;
+  readonly #clock: Clock;
+  readonly #timers: Timers;
+  readonly #classes: ReadonlyMap<ClassName, WorkClass>;
+  #virtualMs = 0;
+  /** Time that tasks have used since the waiting ones were last served. */
+  #usedMs = 0;
+  /** When the running task must yield, or `null` if none is running. */
+  #yieldAtMs: number | null = null;
+  #isScheduled = false;
+  #isRetryScheduled = false;
+
+  constructor(clock: Clock, timers: Timers, throttle: Throttle) {
+    this.throttle = throttle;
+    this.#clock = clock;
+    this.#timers = timers;
+    const names = Object.keys(maxShares) as ClassName[];
+    this.#classes = new Map(
+      names.map((name) => [name, { name, tasks: new FairQueue<Task>(), bucket: new TokenBucket(), servedMs: 0 }]),
+    );
+  }
+
+  /** Creates an idle task. Its work is charged to the client of `flow`. An exception in a queued step is fatal. */
+  task(flow: Flow, kind: TaskKind, step: Step): Task {
+    return new Task(this, flow, kind, step);
+  }
+
+  /** Creates an idle task for work that no single client pays for. */
+  background(step: Step): Task {
+    return new Task(this, { client: '', connection: noConnection }, 'background', step);
+  }
+
+  /** Runs `work` once, in the turn of the flow's client. `bytes` is about how much it has to read or produce. */
+  async inTurn<T>(flow: Flow, bytes: number, work: () => T): Promise<T> {
+    return new Promise((resolve) => {
+      const step = (): false => {
+        // The inner promise turns an exception into a rejection.
+        resolve(new Promise<T>((done) => done(work())));
+        return false;
+      };
+      this.task(flow, 'requests', step).wake(bytes);
+    });
+  }
+
+  /** @internal Runs the task if there is time. A task that another one starts runs as part of that one. */
+  runInline(task: Task): boolean {
+    if (this.#yieldAtMs !== null) task.runSteps(this.#hasTime);
+    else if (this.#usedMs < turnMs) this.#run(task, turnMs - this.#usedMs);
+    else return false;
+    return true;
+  }
+
+  /** @internal */
+  enqueue(task: Task, name: ClassName): void {
+    this.#classes.get(name)?.tasks.add(task.flow.client, task);
+    this.#schedule();
+  }
+
+  readonly #hasTime = (): boolean => this.#clock.nowMs() < (this.#yieldAtMs ?? 0);
+
+  /** Returns the time that the task took. */
+  #run(task: Task, maxMs: number): number {
+    const startedMs = this.#clock.nowMs();
+    this.#yieldAtMs = startedMs + maxMs;
+    try {
+      task.runSteps(this.#hasTime);
+    } finally {
+      this.#yieldAtMs = null;
+    }
+    const tookMs = this.#clock.nowMs() - startedMs;
+    if (isThrottledKind(task.kind)) this.throttle.charge(task.flow, task.kind, tookMs);
+    this.#usedMs += tookMs;
+    // A few short tasks are not worth a callback that starts the next turn.
+    if (this.#usedMs >= quantumMs) this.#schedule();
+    return tookMs;
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    this.#timers.soon(() => this.#runWaiting());
+  }
+
+  #runWaiting(): void {
+    this.#isScheduled = false;
+    this.#usedMs = 0;
+    while (this.#usedMs < turnMs) {
+      const nowMs = this.#clock.nowMs();
+      const next = this.#nextClass(nowMs);
+      const task = next?.tasks.takeOne(this.#heldClient(next)) ?? null;
+      if (next === null || task === null) return this.#retryHeld();
+      task.isQueued = false;
+      const tookMs = this.#run(task, quantumMs);
+      this.#virtualMs = next.servedMs;
+      // The measured time can include a pause of this process, which must not starve the class.
+      next.servedMs += Math.min(tookMs, turnMs);
+      if (maxShares[next.name] < 1) next.bucket.take(tookMs, maxShares[next.name], nowMs);
+    }
+  }
+
+  #nextClass(nowMs: number): WorkClass | null {
+    let next: WorkClass | null = null;
+    for (const candidate of this.#classes.values()) {
+      if (!candidate.tasks.hasOtherThan(this.#heldClient(candidate)) || candidate.bucket.isEmpty(nowMs)) continue;
+      // A class that was idle gets no credit for that time.
+      candidate.servedMs = Math.max(candidate.servedMs, this.#virtualMs);
+      if (next === null || candidate.servedMs < next.servedMs) next = candidate;
+    }
+    return next;
+  }
+
+  /** Returns the client that has used up its quota for this class, or `null`. */
+  #heldClient({ name }: WorkClass): string | null {
+    return isThrottledKind(name) ? this.throttle.heldClient(name) : null;
+  }
+
+  /** The tasks that are left wait for a token bucket. */
+  #retryHeld(): void {
+    if (this.#isRetryScheduled || [...this.#classes.values()].every(({ tasks }) => tasks.length === 0)) return;
+    this.#isRetryScheduled = true;
+    this.#timers.after(tickMs, () => {
+      this.#isRetryScheduled = false;
+      this.#schedule();
+    });
+  }
+}
+
+/** The resumable work of one kind for one connection. It is queued at most once, and needs no cleanup. */
+export class Task {
+  readonly flow: Flow;
+  /** A change takes effect when the task is next queued. */
+  kind: TaskKind;
+  /** @internal */
+  isQueued = false;
+  readonly #scheduler: Scheduler;
+  readonly #step: Step;
+  #isRunning = false;
+  #backlogBytes = 0;
+
+  /** @internal Use `Scheduler.task`. */
+  constructor(scheduler: Scheduler, flow: Flow, kind: TaskKind, step: Step) {
+    this.#scheduler = scheduler;
+    this.flow = flow;
+    this.kind = kind;
+    this.#step = step;
+  }
+
+  /** Like `wake`, but runs the task within this call if the turn has time and the client is not throttled. */
+  run(backlogBytes: number): void {
+    this.#backlogBytes = backlogBytes;
+    if (this.isQueued || this.#isRunning || !this.#scheduler.runInline(this)) this.wake();
+  }
+
+  /** Queues the task. `backlogBytes` is about how much it has to read or produce. */
+  wake(backlogBytes: number = this.#backlogBytes): void {
+    this.#backlogBytes = backlogBytes;
+    if (this.isQueued) return;
+    this.isQueued = true;
+    const { flow, kind } = this;
+    const isInteractive = isThrottledKind(kind) && backlogBytes <= smallBytes && this.#scheduler.throttle.spares(flow);
+    this.#scheduler.enqueue(this, isInteractive ? 'interactive' : kind);
+  }
+
+  /** @internal Runs steps while `hasTime` returns true, and queues the task again if work is left. */
+  runSteps(hasTime: () => boolean): void {
+    let hasMore = true;
+    this.#isRunning = true;
+    try {
+      while (hasMore && !this.#isHeld) {
+        hasMore = this.#step();
+        if (hasMore && !hasTime()) break;
+      }
+    } finally {
+      this.#isRunning = false;
+    }
+    if (hasMore) this.wake();
+  }
+
+  get #isHeld(): boolean {
+    return isThrottledKind(this.kind) && this.#scheduler.throttle.holds(this.flow, this.kind, this.#backlogBytes);
+  }
+}

@@ -1,0 +1,41 @@
+import { bounds } from '../settings.ts';
+
+/** How one connection has used this member lately, and when it may receive the next suggestion to move. */
+export class Activity {
+  /** Writes and linearizable reads in the last complete period. */
+  requests = 0;
+  #currentRequests = 0;
+  #busyPeriods = 0;
+  #suggestions = 0;
+  #dueMs = Number.NEGATIVE_INFINITY;
+
+  /** Counts a request that involves the leader: a write or a linearizable read. */
+  count(): void {
+    this.#currentRequests++;
+  }
+
+  endPeriod(): void {
+    this.requests = this.#currentRequests;
+    this.#currentRequests = 0;
+    this.#busyPeriods = this.requests >= bounds.busyRequestsPerSweep ? this.#busyPeriods + 1 : 0;
+  }
+
+  /** Whether the client keeps sending requests that involve the leader. One burst, as at startup, does not count. */
+  get isBusy(): boolean {
+    return this.#busyPeriods > 1;
+  }
+
+  isDue(nowMs: number): boolean {
+    return nowMs >= this.#dueMs;
+  }
+
+  /** Backs off, because a client that stays may be unable to reach the leader. */
+  suggested(nowMs: number): void {
+    this.#dueMs = nowMs + Math.min(bounds.moveRetryMs * 2 ** this.#suggestions++, bounds.maxMoveRetryMs);
+  }
+
+  resetBackoff(): void {
+    this.#suggestions = 0;
+    this.#dueMs = Number.NEGATIVE_INFINITY;
+  }
+}

@@ -1,0 +1,132 @@
+import { ClientFrameReader, type ClientMessage, ProtocolError } from '@conclave/protocol';
+import { admissionLimits } from '../admission/limits.ts';
+import type { Account } from '../admission/pool.ts';
+import type { Scheduler, Task } from '../admission/scheduler.ts';
+import type { ClientSocket, Clock } from '../environment.ts';
+import { bounds } from '../settings.ts';
+
+export interface InboxOptions {
+  readonly clock: Clock;
+  readonly scheduler: Scheduler;
+  readonly socket: Pick<ClientSocket, 'pause' | 'resume'>;
+  /** The connection's account for pending requests. */
+  readonly requests: Account;
+  /** Handles one message. `arrivedMs` is `null` unless it had to wait. */
+  readonly handle: (message: ClientMessage, bytes: number, arrivedMs: number | null) => void;
+  /** Receives the error if a frame is malformed or `handle` throws. No later message is handled. */
+  readonly failed: (error: unknown) => void;
+}
+
+/**
+ * Decodes the frames of one connection, a message at a time.
+ *
+ * Messages are handled on arrival, unless the turn has no time left, the client is throttled or it has too many pending
+ * requests. Then they wait here and the socket is not read, so TCP slows the sender down.
+ */
+export class Inbox {
+  readonly #options: InboxOptions;
+  readonly #task: Task;
+  readonly #frames: Uint8Array[] = [];
+  /** The frame that is being handled, and the average size of its messages. */
+  #reader: ClientFrameReader | null = null;
+  #averageBytes = 0;
+  /** A request that had no room. It holds `heldBytes` of the account once it has been granted room. */
+  #blocked: { readonly message: ClientMessage; readonly bytes: number; heldBytes: number } | null = null;
+  /** Bytes received since the inbox was last empty. */
+  #backlogBytes = 0;
+  /** Monotonic time at which the socket was paused, or `null` if it is being read. */
+  #pausedAtMs: number | null = null;
+  #isClosed = false;
+
+  constructor(options: InboxOptions) {
+    this.#options = options;
+    this.#task = options.scheduler.task(options.requests.flow, 'input', () => this.#step());
+  }
+
+  receive(frame: Uint8Array): void {
+    if (this.#isClosed) return;
+    this.#frames.push(frame);
+    this.#backlogBytes += frame.length;
+    if (this.#pausedAtMs !== null) return;
+    this.#task.run(this.#backlogBytes);
+    if (this.#isEmpty) return;
+    this.#pausedAtMs = this.#options.clock.nowMs();
+    this.#options.socket.pause();
+  }
+
+  get #isEmpty(): boolean {
+    return this.#blocked === null && this.#reader === null && this.#frames.length === 0;
+  }
+
+  #step(): boolean {
+    if (this.#isEmpty || this.#blocked?.heldBytes === 0) return false;
+    try {
+      this.#handleNext();
+    } catch (error) {
+      this.#fail(error);
+    }
+    if (!this.#isEmpty) return true;
+    this.#backlogBytes = 0;
+    if (this.#pausedAtMs === null) return false;
+    // The socket may deliver a frame within `resume`.
+    this.#pausedAtMs = null;
+    this.#options.socket.resume();
+    return false;
+  }
+
+  #handleNext(): void {
+    const { handle, requests } = this.#options;
+    if (this.#blocked !== null) {
+      const { bytes, heldBytes, message } = this.#blocked;
+      this.#blocked = null;
+      requests.add(-heldBytes);
+      return handle(message, bytes, this.#pausedAtMs);
+    }
+    const message = this.#decodeNext();
+    if (message === null) return;
+    // Padding a frame with tiny messages must not make a large operation count as small.
+    const bytes = Math.max(this.#averageBytes, 'operation' in message ? message.operation.length : 0);
+    const neededBytes = bytes + admissionLimits.requestOverheadBytes;
+    // Messages without an ID need no room. They cancel watches and grant credit, which frees memory.
+    if (requests.hasRoom(neededBytes) || !('id' in message)) return handle(message, bytes, this.#pausedAtMs);
+    const blocked = { message, bytes, heldBytes: 0 };
+    this.#blocked = blocked;
+    requests.wait(neededBytes, () => {
+      blocked.heldBytes = neededBytes;
+      this.#task.wake(this.#backlogBytes);
+    });
+  }
+
+  /** Returns `null` for a frame without messages. */
+  #decodeNext(): ClientMessage | null {
+    if (this.#reader === null) {
+      const frame = this.#frames.shift() as Uint8Array;
+      this.#reader = new ClientFrameReader(frame);
+      this.#averageBytes = Math.floor(frame.length / Math.max(1, this.#reader.length));
+    }
+    const message = this.#reader.next();
+    if (this.#reader.isAtEnd) this.#reader = null;
+    return message;
+  }
+
+  /** Fails the connection if its frames have waited too long. */
+  sweep(nowMs: number): void {
+    if (this.#pausedAtMs === null || nowMs - this.#pausedAtMs <= bounds.maxClientStallMs) return;
+    const message = `requests on this connection could not be started within ${bounds.maxClientStallMs} ms`;
+    this.#fail(new ProtocolError('OVERLOADED', message));
+  }
+
+  /** Drops all messages that were not handled. */
+  close(): void {
+    this.#isClosed = true;
+    this.#frames.length = 0;
+    this.#reader = null;
+    this.#blocked = null;
+    this.#pausedAtMs = null;
+  }
+
+  #fail(error: unknown): void {
+    this.close();
+    this.#options.failed(error);
+  }
+}

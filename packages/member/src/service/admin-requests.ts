@@ -1,0 +1,146 @@
+import type { MemberId } from '@conclave/core';
+import {
+  type BackupRead,
+  type ClusterStatus,
+  encodeStatsResult,
+  type IssuerCheck,
+  missingForMessage,
+  ProtocolError,
+  type StatsRequest,
+  type StatsResult,
+  type StatusRequest,
+  type TransferLeader,
+  wireLimits,
+} from '@conclave/protocol';
+import type { AccessControl } from '../access/access-control.ts';
+import { admissionLimits } from '../admission/limits.ts';
+import { asError, type Leadership, type MemberContext } from '../component.ts';
+import { copyViews } from '../copy-views.ts';
+import { TransferError } from '../replication/leader-transfers.ts';
+import type { Replication } from '../replication/replication.ts';
+import { Backups } from './backups.ts';
+import type { Reply } from './calls.ts';
+import type { ClientLink } from './client-link.ts';
+import type { Job } from './job.ts';
+import type { Request } from './request.ts';
+
+/** The statistics that clients can read. */
+export interface StatsService {
+  readonly status: ClusterStatus;
+  /** Evaluates an encoded `StatsQuery`. Rejects with `ProtocolError`. */
+  query(encoded: Uint8Array): Promise<StatsResult>;
+  subscribe(link: ClientLink): void;
+  unsubscribe(link: ClientLink): void;
+}
+
+/** Room for a reply of a few fields. Even such replies wait, so a client that does not read cannot pile them up. */
+const shortReplyBytes = admissionLimits.requestOverheadBytes;
+
+/** Serves the requests for status, statistics, backups, issuer checks and leadership transfers. */
+export class AdminRequests {
+  readonly #context: MemberContext;
+  readonly #transfers: Replication['transfers'];
+  readonly #access: AccessControl;
+  readonly #stats: () => StatsService;
+  readonly #backups: Backups;
+  #hasLeader = false;
+
+  constructor(context: MemberContext, replication: Replication, access: AccessControl, stats: () => StatsService) {
+    this.#context = context;
+    this.#transfers = replication.transfers;
+    this.#access = access;
+    this.#stats = stats;
+    this.#backups = new Backups(context, replication.barrier, replication.checkpointer);
+  }
+
+  ping(request: Request): Job {
+    return this.#job(request, shortReplyBytes, () => ({ type: 'pong', id: request.id, hasQuorum: this.#hasLeader }));
+  }
+
+  describeAccess(request: Request): Job {
+    const { id, link } = request;
+    return this.#job(request, shortReplyBytes, () => ({ type: 'access', id, access: link.caller.describe() }));
+  }
+
+  status(request: Request, call: StatusRequest): Job {
+    const reply = (): Reply => ({ type: 'status', id: call.id, status: this.#stats().status });
+    return { ...this.#job(request, shortReplyBytes, reply), recheck: () => recheck(request, call) };
+  }
+
+  queryStats(request: Request, message: StatsRequest): Job {
+    const call = copyViews(message);
+    const reply = async (): Promise<Reply> => {
+      const stats = await this.#stats().query(call.query);
+      // The names and addresses of other clients require `sessions read`.
+      const mustRedact = stats.about === 'member' && !request.link.caller.permissions.allows('sessions read');
+      const result = encodeStatsResult(mustRedact ? { ...stats, details: { ...stats.details, clients: [] } } : stats);
+      return { type: 'statsResponse', id: call.id, result };
+    };
+    return { ...this.#job(request, wireLimits.maxBackupChunkBytes, reply), recheck: () => recheck(request, call) };
+  }
+
+  readBackup(request: Request, call: BackupRead): Job {
+    const { chunk, id } = call;
+    const { link } = request;
+    if (chunk === 0) link.caller.audit('action', 'backupRead', ['start a backup']);
+    const reply = async (): Promise<Reply> => ({
+      type: 'backupChunk',
+      id,
+      bytes: await this.#backups.read(link, chunk),
+    });
+    return { ...this.#job(request, wireLimits.maxBackupChunkBytes, reply), recheck: () => recheck(request, call) };
+  }
+
+  transferLeader(request: Request, { id, to }: TransferLeader): Job {
+    const audit = (action: string): void => request.link.caller.audit('action', 'transferLeader', [action]);
+    return this.#job(request, 0, async () => {
+      const leaderId = await this.#transfers.request(to as MemberId | null).catch((error: unknown) => {
+        const isInvalid = error instanceof TransferError && error.reason === 'invalid-target';
+        const outcome = error instanceof TransferError ? error.outcome : 'unknown';
+        if (outcome === 'unknown') audit('attempt to transfer leadership, outcome unknown');
+        throw new ProtocolError(isInvalid ? 'INVALID_ARGUMENT' : 'UNAVAILABLE', asError(error).message, outcome);
+      });
+      audit(`transfer leadership to member ${leaderId}`);
+      return { type: 'transferred', id, leaderId };
+    });
+  }
+
+  checkIssuer(request: Request, { id, issuer }: IssuerCheck): Job {
+    return this.#job(request, 0, async () => {
+      await this.#access.checkIssuer(request.link.caller, issuer);
+      return { type: 'issuerChecked', id };
+    });
+  }
+
+  subscribeToStats(link: ClientLink, isOn: boolean): void {
+    if (isOn) this.#stats().subscribe(link);
+    else this.#stats().unsubscribe(link);
+  }
+
+  /** Returns the job that completes a request with the result of `reply`, which may reject with `ProtocolError`. */
+  #job(request: Request, responseBytes: number, reply: () => Reply | Promise<Reply>): Job {
+    const execute = (): void => {
+      const result = reply();
+      if (result instanceof Promise) request.completeWhen(result, this.#context);
+      else request.complete(result);
+    };
+    return { request, estimateResponseBytes: () => responseBytes, execute };
+  }
+
+  leadershipChanged({ leaderId }: Leadership): void {
+    this.#hasLeader = leaderId !== null;
+  }
+
+  linkClosed(link: ClientLink): void {
+    this.#backups.connectionClosed(link);
+    this.#stats().unsubscribe(link);
+  }
+
+  stop(): void {
+    this.#backups.stop();
+  }
+}
+
+function recheck({ link }: Request, call: BackupRead | StatsRequest | StatusRequest): ProtocolError | null {
+  return link.caller.recheck(missingForMessage, call);
+}

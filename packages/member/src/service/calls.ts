@@ -1,0 +1,37 @@
+// What the request service accepts and returns. These are plain objects: encoding them is up to the transport.
+import type { ClientMessage, MemberMessage, Result } from '@conclave/protocol';
+
+/**
+ * A request to the service. docs/reference/protocol.md describes each type. Its `id` is returned in the reply and shown
+ * in the log. A call without an `id` controls a stream and has no reply.
+ */
+export type Call = Exclude<ClientMessage, { readonly type: 'hello' | 'traced' }>;
+
+export type CallOf<Type extends Call['type']> = Extract<Call, { readonly type: Type }>;
+
+/** The reply to `mutate`, `query` and `sessionOpen`. */
+export interface ResultReply {
+  readonly type: 'result';
+  readonly id: number;
+  /** For a local read, the time since the leader last confirmed this member's state. Otherwise `null`. */
+  readonly stalenessMs: number | null;
+  readonly result: Result;
+}
+
+/** The one reply to a call. Any call can get the reply `error`. */
+export type Reply = Exclude<Extract<MemberMessage, { readonly id: number }>, { readonly type: 'result' }> | ResultReply;
+
+/** A message that is not a reply, such as watch events or the grant of a lock. */
+export type Notice = Exclude<MemberMessage, { readonly id: number } | { readonly type: 'welcome' | 'goodbye' }>;
+
+/** What a transport knows about a call. */
+export interface Envelope {
+  /** The memory that the call takes, which is about its encoded size. */
+  readonly bytes: number;
+  /** Monotonic time from which the deadline counts, if the call had to wait in the transport. */
+  readonly arrivedMs?: number | null;
+  /** W3C trace context. */
+  readonly traceparent?: string | null;
+  /** Receives the reply, possibly before `submit` returns. If it throws `ProtocolError`, it next gets that error. */
+  readonly respond: (reply: Reply) => void;
+}

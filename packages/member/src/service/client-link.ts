@@ -1,0 +1,147 @@
+import { type Flow, ProtocolError } from '@conclave/protocol';
+import type { Applicant } from '../access/access-control.ts';
+import { Caller, type CallerServices } from '../access/caller.ts';
+import type { MemberQuotas, QuotaAccount } from '../access/member-quotas.ts';
+import type { Admission } from '../admission/admission.ts';
+import { admissionLimits } from '../admission/limits.ts';
+import type { Account } from '../admission/pool.ts';
+import { WatchClient } from '../watch/watch-client.ts';
+import type { WatchHub } from '../watch/watch-hub.ts';
+import type { Notice } from './calls.ts';
+import type { Job } from './job.ts';
+import { JobQueue } from './job-queue.ts';
+import type { Attachments } from './sessions/attachments.ts';
+import { LinkSessions } from './sessions/link-sessions.ts';
+
+/** What a transport provides for one link. */
+export interface LinkTransport extends Omit<Applicant, 'credentials'> {
+  /** Who pays for the link. Authentication replaces `client` with the principal, also for the transport's own tasks. */
+  readonly flow: { client: string; readonly connection: number };
+  notify(notice: Notice): void;
+  /** The service has ended the link. `retryAfterMs` is `null` if it has no advice on when to try again. */
+  ended(error: ProtocolError, retryAfterMs: number | null): void;
+}
+
+export interface LinkServices {
+  readonly access: CallerServices;
+  readonly admission: Admission;
+  readonly attachments: Attachments;
+  readonly quotas: MemberQuotas;
+  readonly watches: WatchHub;
+  readonly onClosed: (link: ClientLink) => void;
+}
+
+/** One client's use of the request service, and all that it holds: a WebSocket connection, or one HTTP request. */
+export class ClientLink {
+  readonly transport: LinkTransport;
+  readonly flow: Flow;
+  readonly caller: Caller;
+  /** Pending requests. A transport that carries many should submit a call only while this account has room. */
+  readonly requests: Account;
+  /** Responses that are being produced. The transport adds the bytes that it has not sent yet. */
+  readonly output: Account;
+  readonly writes: Account;
+  readonly quota: QuotaAccount;
+  readonly sessions: LinkSessions;
+  readonly watches: WatchClient;
+  /** Unix time. */
+  readonly sinceMs: number;
+  /** The principal, or without credentials the name that the client gave. */
+  author: string | null = null;
+  state: 'new' | 'authenticated' | 'closed' = 'new';
+  pendingRequests = 0;
+  readonly #services: LinkServices;
+  /** Separate, so that small reads overtake large ones and neither waits for writes. */
+  readonly #queues: Readonly<Record<'writes' | 'small' | 'large', JobQueue>>;
+
+  constructor(services: LinkServices, transport: LinkTransport, order: number) {
+    const { access, admission, attachments, quotas } = services;
+    const { pools } = admission;
+    const { flow } = transport;
+    this.#services = services;
+    this.transport = transport;
+    this.flow = flow;
+    this.sinceMs = access.context.clock.wallMs();
+    this.caller = new Caller(access, transport.address);
+    this.requests = pools.requests.open(flow);
+    this.writes = pools.writes.open(flow);
+    this.output = pools.output.open(flow, () =>
+      this.abort(new ProtocolError('OVERLOADED', 'slow client: the member has no room for more unsent bytes')),
+    );
+    this.#queues = {
+      writes: new JobQueue(admission, flow, this),
+      // A ping must not wait for a quota that writes have used up, or the client would take this member for dead.
+      small: new JobQueue(admission, flow, this, 'input'),
+      large: new JobQueue(admission, flow, this),
+    };
+    this.quota = quotas.account('connections', this.caller);
+    this.sessions = new LinkSessions(attachments, order, (notice) => this.notify(notice));
+    this.watches = new WatchClient(services.watches, admission, this, quotas.account('watches', this.caller));
+  }
+
+  get isClosed(): boolean {
+    return this.state === 'closed';
+  }
+
+  get waitingWrites(): number {
+    return this.#queues.writes.length;
+  }
+
+  /** Executes the job once it has what it needs, which is usually within this call. */
+  admit(job: Job): void {
+    if (this.isClosed) return job.request.fail(closedError);
+    const responseBytes = job.estimateResponseBytes?.() ?? 0;
+    const isLarge = responseBytes > admissionLimits.smallBytes;
+    // A small write does not wait for a slow reader. It may be releasing a lock.
+    if (job.writeCostMs !== undefined) this.#queues.writes.add(job, isLarge ? responseBytes : 0);
+    else if (responseBytes > 0) this.#queues[isLarge ? 'large' : 'small'].add(job, responseBytes);
+    else job.execute();
+  }
+
+  /** Charges the client for accepting a call whose work the scheduler does not measure. */
+  charge(costMs: number): void {
+    this.#services.admission.throttle.charge(this.flow, 'input', costMs);
+  }
+
+  notify(notice: Notice): void {
+    if (!this.isClosed) this.transport.notify(notice);
+  }
+
+  sweep(nowMs: number): void {
+    for (const queue of Object.values(this.#queues)) queue.sweep(nowMs);
+  }
+
+  /** Like `end`, but logs the reason. */
+  abort(error: ProtocolError, retryAfterMs: number | null = null): void {
+    if (this.isClosed) return;
+    const fields = { author: this.author, address: this.transport.address, code: error.code, reason: error.message };
+    this.#services.access.context.log.warn(fields, 'closing a client connection');
+    this.end(error, retryAfterMs);
+  }
+
+  /** Closes the link, and tells the client why. */
+  end(error: ProtocolError, retryAfterMs: number | null): void {
+    if (this.isClosed) return;
+    this.close();
+    this.transport.ended(error, retryAfterMs);
+  }
+
+  /** Fails the requests that have not started. */
+  failWaiting(error: ProtocolError): void {
+    for (const queue of Object.values(this.#queues)) queue.fail(error);
+  }
+
+  /** Releases the link's resources. No reply follows. Its sessions stay alive until they expire, and can be resumed. */
+  close(): void {
+    if (this.isClosed) return;
+    this.state = 'closed';
+    this.failWaiting(closedError);
+    // Writes in flight keep their room in the log, or a client could gain more by reconnecting.
+    for (const part of [this.requests, this.output, this.watches, this.sessions]) part.close();
+    this.quota.use(0);
+    this.#services.onClosed(this);
+  }
+}
+
+/** Completes the requests of a closed link. No client receives it. */
+export const closedError: ProtocolError = new ProtocolError('UNAVAILABLE', 'the connection is closed');

@@ -1,0 +1,115 @@
+import { type Flow, ProtocolError } from '@conclave/protocol';
+import type { Admission } from '../admission/admission.ts';
+import { costMs } from '../admission/cost.ts';
+import type { Account } from '../admission/pool.ts';
+import type { Task, TaskKind } from '../admission/scheduler.ts';
+import type { Throttle } from '../admission/throttle.ts';
+import type { Cancel } from '../environment.ts';
+import type { Job } from './job.ts';
+
+/** The accounts from which the jobs of one link take what they need. */
+interface Accounts {
+  readonly output: Account;
+  readonly writes: Account;
+}
+
+interface Waiting {
+  readonly job: Job;
+  readonly responseBytes: number;
+}
+
+const microsecondsPerMs = 1_000;
+
+/**
+ * Starts the jobs of one link in order. The oldest waits for three things: its turn in the scheduler, room for its
+ * response and, if it writes, room in the log. A waiting job takes far less memory than its response would.
+ */
+export class JobQueue {
+  readonly #throttle: Throttle;
+  readonly #accounts: Accounts;
+  readonly #task: Task;
+  #waiting: Waiting[] = [];
+  #backlogBytes = 0;
+  /** Set while the oldest job waits for a pool. */
+  #stopWaiting: Cancel | null = null;
+
+  constructor({ scheduler, throttle }: Admission, flow: Flow, accounts: Accounts, kind: TaskKind = 'requests') {
+    this.#throttle = throttle;
+    this.#accounts = accounts;
+    this.#task = scheduler.task(flow, kind, () => this.#step());
+  }
+
+  get length(): number {
+    return this.#waiting.length;
+  }
+
+  add(job: Job, responseBytes: number): void {
+    this.#backlogBytes += job.request.bytes + responseBytes;
+    if (this.#waiting.push({ job, responseBytes }) === 1) this.#task.run(this.#backlogBytes);
+    else if (this.#stopWaiting === null) this.#task.wake(this.#backlogBytes);
+  }
+
+  #step(): boolean {
+    const [oldest] = this.#waiting;
+    if (oldest === undefined || this.#stopWaiting !== null) return false;
+    const { job, responseBytes } = oldest;
+    const { request, writeCostMs } = job;
+    if (request.outputBytes < responseBytes) {
+      if (!this.#accounts.output.take(responseBytes))
+        return this.#wait('output', responseBytes, () => (request.outputBytes = responseBytes));
+      request.outputBytes = responseBytes;
+    }
+    if (writeCostMs === undefined) return this.#execute(oldest);
+    this.#throttle.charge(this.#task.flow, 'requests', writeCostMs);
+    // Every member produces the response when it applies the write, so its size counts as well.
+    const writeUs = Math.ceil((writeCostMs + responseBytes * costMs.writtenByte) * microsecondsPerMs);
+    const start = (): boolean => {
+      request.writeUs = writeUs;
+      return this.#execute(oldest);
+    };
+    // The write has paid, so it starts as soon as it has room. Otherwise throttled writes could fill the pool.
+    return this.#accounts.writes.take(writeUs) ? start() : this.#wait('writes', writeUs, start);
+  }
+
+  #wait(pool: keyof Accounts, amount: number, granted: () => void): false {
+    this.#stopWaiting = this.#accounts[pool].wait(amount, () => {
+      this.#stopWaiting = null;
+      granted();
+      if (this.#waiting.length > 0) this.#task.wake(this.#backlogBytes);
+    });
+    return false;
+  }
+
+  /** Returns whether jobs are left. */
+  #execute(oldest: Waiting): boolean {
+    const { job, responseBytes } = oldest;
+    // Remove the job first, because its response can close the link, which fails all waiting jobs.
+    this.#waiting.shift();
+    if (job.execute() === true) this.#waiting.unshift(oldest);
+    else this.#backlogBytes -= job.request.bytes + responseBytes;
+    return this.#waiting.length > 0;
+  }
+
+  sweep(nowMs: number): void {
+    if (this.#waiting.length === 0) return;
+    const message = 'the request timed out behind unread responses or other requests';
+    this.fail(new ProtocolError('DEADLINE_EXCEEDED', message), nowMs);
+    for (const { job } of this.#waiting) job.onSweep?.();
+  }
+
+  /** Fails the jobs whose deadline is not after `untilMs`. */
+  fail(error: ProtocolError, untilMs: number = Number.POSITIVE_INFINITY): void {
+    const failed = this.#waiting.filter(({ job }) => job.request.deadlineMs <= untilMs);
+    if (failed.length === 0) return;
+    if (failed[0] === this.#waiting[0]) {
+      this.#stopWaiting?.();
+      this.#stopWaiting = null;
+    }
+    this.#waiting = this.#waiting.filter(({ job }) => job.request.deadlineMs > untilMs);
+    for (const { job, responseBytes } of failed) {
+      this.#backlogBytes -= job.request.bytes + responseBytes;
+      job.request.fail(error);
+    }
+    this.#task.wake(this.#backlogBytes);
+  }
+}

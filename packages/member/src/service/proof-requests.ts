@@ -1,0 +1,84 @@
+import {
+  compareBytes,
+  missingForMessage,
+  originalClusterId,
+  type ProofRequest,
+  ProtocolError,
+} from '@conclave/protocol';
+import { costMs } from '../admission/cost.ts';
+import type { MemberContext } from '../component.ts';
+import { copyViews } from '../copy-views.ts';
+import type { FenceClaims } from '../environment.ts';
+import { decodeUtf8 } from '../peers/wire.ts';
+import { bounds } from '../settings.ts';
+import type { Reply } from './calls.ts';
+import { type ClientLink, closedError } from './client-link.ts';
+import type { Job } from './job.ts';
+import type { Request } from './request.ts';
+
+/** Serves the requests for signed fences (docs/guides/fencing.md). */
+export class ProofRequests {
+  readonly #context: MemberContext;
+  /** A link has one signature in progress at a time, so links take turns. Its pending requests bound the queue. */
+  readonly #last = new WeakMap<ClientLink, Promise<unknown>>();
+
+  constructor(context: MemberContext) {
+    this.#context = context;
+  }
+
+  /** The job waits for a current state. The hold is checked when it is the request's turn to be signed. */
+  sign(request: Request, message: ProofRequest): Job {
+    const { link } = request;
+    const call = copyViews(message);
+    link.charge(costMs.jwt);
+    const execute = (): void => {
+      const sign = async (): Promise<Reply> => this.#sign(link, call);
+      const reply = Promise.resolve(this.#last.get(link)).then(sign, sign);
+      this.#last.set(link, reply);
+      request.completeWhen(reply, this.#context);
+    };
+    return { request, consistency: 'linearizable', execute };
+  }
+
+  async #sign(link: ClientLink, call: ProofRequest): Promise<Reply> {
+    const refusal = link.isClosed ? closedError : link.caller.recheck(missingForMessage, call);
+    if (refusal !== null) throw refusal;
+    const claims = this.#claimsFor(link, call);
+    return { type: 'proof', id: call.id, jwt: claims === null ? null : await this.#context.signFence(claims) };
+  }
+
+  /** Returns `null` if the hold is not active. */
+  #claimsFor(link: ClientLink, { audience, holder, name: { kind, name } }: ProofRequest): FenceClaims | null {
+    const { clock, machine, settings } = this.#context;
+    // Session IDs are not secret. Only a client that knows the session's secret can attach it.
+    if (!link.sessions.has(holder.session)) {
+      throw new ProtocolError('FENCED', `session ${holder.session} is not attached to this connection`);
+    }
+    const hold = machine.describeHold(holder);
+    if (hold === null) return null;
+    const lock = `${kind}:${decodeName(name)}`;
+    const claim = hold.claims.find((held) => held.name.kind === kind && compareBytes(held.name.name, name) === 0);
+    if (claim === undefined) throw new ProtocolError('INVALID_ARGUMENT', `${lock} is not one of the held locks`);
+    const { principal } = link.caller;
+    const iat = Math.floor(clock.wallMs() / 1_000);
+    return {
+      iss: originalClusterId(settings.clusterId),
+      aud: audience,
+      ...(principal === null ? {} : { sub: principal }),
+      lock,
+      mode: claim.mode,
+      fence: hold.fence,
+      iat,
+      exp: iat + bounds.proofLifetimeSeconds,
+    };
+  }
+}
+
+/** Replacing invalid bytes would give different locks the same claim. */
+function decodeName(name: Uint8Array): string {
+  try {
+    return decodeUtf8(name);
+  } catch {
+    throw new ProtocolError('INVALID_ARGUMENT', 'a proof requires a lock whose name is valid UTF-8');
+  }
+}

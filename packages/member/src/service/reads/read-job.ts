@@ -1,0 +1,93 @@
+import {
+  type ClientOperation,
+  type Consistency,
+  decodeOperation,
+  isReadOnly,
+  limits,
+  missingForOperation,
+  ProtocolError,
+  type Query,
+  type QueryRequest,
+  type Txn,
+} from '@conclave/protocol';
+import type { Response, StateMachine } from '@conclave/state-machine';
+import type { MemberQuotas } from '../../access/member-quotas.ts';
+import { costMs } from '../../admission/cost.ts';
+import { admissionLimits } from '../../admission/limits.ts';
+import type { MemberContext } from '../../component.ts';
+import { copyViews } from '../../copy-views.ts';
+import type { Job } from '../job.ts';
+import type { Request } from '../request.ts';
+import type { Staleness } from './staleness.ts';
+
+export interface ReadServices extends Pick<MemberContext, 'clock' | 'machine'> {
+  readonly quotas: MemberQuotas;
+  readonly staleness: Staleness;
+}
+
+/** Size of a transaction with a few steps. Decoded, a larger one can take fifty times its size, so it waits encoded. */
+const maxDecodedBytes = 128;
+
+/** Evaluates a query. A large one takes several steps, and other clients get their turn in between. */
+export class ReadJob implements Job {
+  readonly request: Request;
+  readonly consistency: Consistency;
+  readonly minRevision: number;
+  readonly #services: ReadServices;
+  #query: Query | Txn | Uint8Array;
+  #steps: ReturnType<StateMachine['queryInSteps']> | null = null;
+  /** For a local read, when the evaluation began, and the staleness of the state at that time. */
+  #began: { readonly atMs: number; readonly stalenessMs: number } | null = null;
+  #sweeps = 0;
+
+  /** Throws `ProtocolError` if the operation writes. */
+  constructor(services: ReadServices, request: Request, call: QueryRequest, query: ClientOperation) {
+    if (!isReadOnly(query))
+      throw new ProtocolError('INVALID_ARGUMENT', `operation: ${query.type} writes, so send it as a mutation`);
+    this.request = request;
+    this.consistency = call.consistency;
+    this.minRevision = call.minRevision;
+    this.#services = services;
+    this.#query = query.type === 'txn' && call.operation.length > maxDecodedBytes ? copyViews(call.operation) : query;
+    request.link.charge(costMs.read);
+  }
+
+  estimateResponseBytes(): number {
+    // One revision can release thousands of reads, so decoding them must wait for the scheduler.
+    if (this.#query instanceof Uint8Array) return limits.maxRangeBytes;
+    return this.#services.machine.estimateResponseBytes(this.#query);
+  }
+
+  execute(): boolean {
+    if (this.#steps === null) {
+      const { clock, machine, staleness } = this.#services;
+      if (this.consistency === 'local') this.#began = { atMs: clock.nowMs(), stalenessMs: staleness.boundMs() };
+      if (this.request.outputBytes <= admissionLimits.smallBytes) return this.#complete(machine.query(this.#decoded));
+      this.#steps = machine.queryInSteps(this.#decoded);
+    }
+    const { done, value } = this.#steps.next();
+    return done === true ? this.#complete(value) : true;
+  }
+
+  #complete(response: Response): false {
+    const { clock, quotas } = this.#services;
+    const began = this.#began;
+    const ageMs = began === null || this.#steps === null ? 0 : Math.ceil(clock.nowMs() - began.atMs);
+    const stalenessMs = began === null ? null : Math.min(began.stalenessMs + ageMs, Number.MAX_SAFE_INTEGER);
+    this.request.completeWith(quotas.complete(response), stalenessMs);
+    return false;
+  }
+
+  recheck(): ProtocolError | null {
+    return this.request.link.caller.recheck(missingForOperation, this.#decoded);
+  }
+
+  /** Most reads complete before their second sweep, so copying on the first would be wasted. */
+  onSweep(): void {
+    if (++this.#sweeps === 2) this.#query = copyViews(this.#query);
+  }
+
+  get #decoded(): Query | Txn {
+    return this.#query instanceof Uint8Array ? (decodeOperation(this.#query) as Txn) : this.#query;
+  }
+}

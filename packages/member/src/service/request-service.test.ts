@@ -1,0 +1,218 @@
+// The request service behind a third transport, which has neither sockets nor frames. Time is virtual.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate as turn } from 'node:timers/promises';
+import { encodeOperation, type Operation, type ProtocolError } from '@conclave/protocol';
+import { exhaustQuota } from '../../testing/event-loop.ts';
+import { bytes, get, put, someSecret } from '../../testing/raw-client.ts';
+import { watch } from '../../testing/secure-cluster.ts';
+import { virtualTime } from '../../testing/virtual-time.ts';
+import { admissionLimits } from '../admission/limits.ts';
+import type { Member } from '../member.ts';
+import { clientUrls, MemberCluster, Random, Scheduler } from '../testing/index.ts';
+import type { Call, Notice, Reply } from './calls.ts';
+import type { ClientLink } from './client-link.ts';
+
+const largeValue = 'x'.repeat(1_000_000);
+
+/** The whole transport: calls and replies are plain objects. */
+class DirectClient {
+  readonly link: ClientLink;
+  readonly notices: Notice[] = [];
+  endedWith: ProtocolError | null = null;
+  readonly #member: Member;
+
+  constructor(member: Member) {
+    this.#member = member;
+    this.link = member.service.open({
+      flow: { client: 'local', connection: 1 },
+      notify: (notice) => this.notices.push(notice),
+      ended: (error) => (this.endedWith = error),
+    });
+    member.service.authenticate(this.link, { credentials: null, author: 'direct', clusterId: null }, () => {});
+  }
+
+  /** Returns the list that receives the call's replies. */
+  send(call: Call): Reply[] {
+    const replies: Reply[] = [];
+    const size = 'operation' in call ? call.operation.length : 0;
+    this.#member.service.submit(this.link, call, { bytes: size, respond: (reply) => replies.push(reply) });
+    return replies;
+  }
+}
+
+function mutate(operation: Operation, deadlineMs: number | null = null): Call {
+  const identity = { by: 'none' } as const;
+  return { type: 'mutate', id: 1, identity, reason: null, deadlineMs, operation: encodeOperation(operation) };
+}
+
+function query(operation: Operation, consistency: 'linearizable' | 'local' = 'linearizable'): Call {
+  return { type: 'query', id: 1, consistency, minRevision: 0, deadlineMs: null, operation: encodeOperation(operation) };
+}
+
+/** Describes the replies to one call, like `put`, `pong` or `UNAVAILABLE unknown`. It is empty while the call waits. */
+function outcome(replies: readonly Reply[]): string {
+  const describe = (reply: Reply): string => {
+    if (reply.type === 'error') return `${reply.error.code} ${reply.error.outcome}`;
+    return reply.type === 'result' ? reply.result.type : reply.type;
+  };
+  return replies.map(describe).join();
+}
+
+/** A cluster of one member. */
+class World {
+  readonly #time = new Scheduler();
+  readonly cluster = new MemberCluster(
+    { ...virtualTime(this.#time), carry: () => {}, prng: (id) => new Random(id) },
+    { urls: clientUrls(1), heartbeatMs: 10, electionMs: 100 },
+  );
+
+  static async start(): Promise<World> {
+    const world = new World();
+    await world.cluster.start();
+    await world.advance(1_000);
+    return world;
+  }
+
+  get member(): Member {
+    return this.cluster.member(1) ?? assert.fail('the member is not running');
+  }
+
+  async advance(ms: number): Promise<void> {
+    const untilMs = this.#time.now + ms;
+    do await turn();
+    while (this.#time.step(untilMs));
+  }
+
+  /** Sends more large writes than the log has room for. */
+  async flood(client: DirectClient, deadlineMs: number | null = null): Promise<Reply[][]> {
+    const writes = Array.from({ length: 6 }, (_, i) => client.send(mutate(put(`${i}`, largeValue), deadlineMs)));
+    await this.advance(50);
+    return writes;
+  }
+}
+
+function assertHoldsNothing({ link }: DirectClient): void {
+  assert.deepEqual([link.pendingRequests, link.requests.used, link.output.used, link.writes.used], [0, 0, 0, 0]);
+}
+
+test('a transport without frames writes, reads and watches', async () => {
+  const world = await World.start();
+  const client = new DirectClient(world.member);
+  client.send(watch({ key: bytes('k'), end: null })(1));
+  const write = client.send(mutate(put('k', 'v')));
+  await world.advance(50);
+  const [read] = client.send(query(get('k'), 'local'));
+  assert.equal(outcome(write), 'put');
+  assert.ok(read?.type === 'result' && read.result.type === 'range');
+  assert.deepEqual(read.result.entries[0]?.value, bytes('v'));
+  assert.deepEqual(
+    client.notices.map(({ type }) => type),
+    ['watchCreated', 'watchEvents'],
+  );
+  assertHoldsNothing(client);
+});
+
+test('an invalid call gets one error, and the link stays open', async () => {
+  const world = await World.start();
+  const client = new DirectClient(world.member);
+  for (const call of [mutate(get('k')), query(put('k', 'v'))])
+    assert.equal(outcome(client.send(call)), 'INVALID_ARGUMENT not-applied');
+  assert.equal(outcome(client.send({ type: 'ping', id: 1 })), 'pong');
+  assertHoldsNothing(client);
+});
+
+for (const [event, code] of [
+  ['their deadline', 'DEADLINE_EXCEEDED'],
+  ['a stop', 'UNAVAILABLE'],
+] as const) {
+  test(`at ${event}, writes in the log fail as unknown, and writes that waited for room as not applied`, async () => {
+    const world = await World.start();
+    const client = new DirectClient(world.member);
+    const resumeDisk = world.cluster.stallDisk(1);
+    const writes = await world.flood(client, 500);
+    if (event === 'a stop') void world.member.stop();
+    await world.advance(1_000);
+    resumeDisk();
+    await world.advance(50);
+    assert.deepEqual([writes[0]!, writes.at(-1)!].map(outcome), [`${code} unknown`, `${code} not-applied`]);
+    assertHoldsNothing(client);
+  });
+}
+
+test('a closed link gets no reply, and keeps its room in the log only until its writes are applied', async () => {
+  const world = await World.start();
+  const { pools } = world.member.admission;
+  const client = new DirectClient(world.member);
+  const resumeDisk = world.cluster.stallDisk(1);
+  const writes = await world.flood(client);
+  client.link.close();
+  assert.deepEqual([pools.requests.used, pools.writes.used > 0], [0, true]);
+  resumeDisk();
+  await world.advance(50);
+  assert.deepEqual(writes.flat(), []);
+  assert.ok(world.member.service.cluster.revision < writes.length, 'the waiting writes were dropped');
+  assertHoldsNothing(client);
+});
+
+test('a client that does not read can still write, but gets no large response', async () => {
+  const world = await World.start();
+  const client = new DirectClient(world.member);
+  client.send(mutate(put('large', largeValue)));
+  await world.advance(50);
+  client.link.output.add(world.member.admission.pools.output.limits.perAccount);
+  const calls = [client.send(query(get('large'))), client.send(mutate(put('k', 'v')))];
+  await world.advance(50);
+  assert.deepEqual(calls.map(outcome), ['', 'put']);
+});
+
+test('a client whose unsent output overdraws the pool is evicted, and the others are served again', async () => {
+  const world = await World.start();
+  const { output } = world.member.admission.pools;
+  const [slow, other] = [new DirectClient(world.member), new DirectClient(world.member)];
+  other.send(mutate(put('large', largeValue)));
+  await world.advance(50);
+  slow.link.output.add(2 * output.limits.total);
+  const read = other.send(query(get('large'), 'local'));
+  assert.equal(outcome(read), '');
+  await world.advance(50);
+  assert.deepEqual([slow.endedWith?.code, other.endedWith, outcome(read)], ['OVERLOADED', null, 'range']);
+  assert.equal(output.used, 0);
+});
+
+test('the sessions of a throttled address are renewed, and can be resumed on a new link', async () => {
+  const world = await World.start();
+  const [flooding, secret] = [new DirectClient(world.member), someSecret()];
+  const opening = flooding.send({ type: 'sessionOpen', id: 1, ttlMs: 10_000, secret, metadata: {} });
+  await world.advance(50);
+  assert.ok(opening[0]?.type === 'result' && opening[0].result.type === 'sessionOpen');
+  const { session } = opening[0].result;
+  exhaustQuota(world.member.admission, flooding.link.flow, 'requests');
+  const write = flooding.send(mutate(put('k', 'v')));
+  const keepalive = flooding.send({ type: 'keepalive', id: 1, leases: [session], holds: [] });
+  await world.advance(admissionLimits.usageWindowMs / 4);
+  const fresh = new DirectClient(world.member);
+  const resume = fresh.send({ type: 'sessionResume', id: 1, sessions: [{ session, secret, epoch: 1 }] });
+  await world.advance(admissionLimits.usageWindowMs / 4);
+  assert.deepEqual([write, keepalive, resume].map(outcome), ['', 'keepaliveResponse', 'sessionsResumed']);
+  assert.ok(fresh.link.sessions.has(session));
+});
+
+// A client disconnects from a member that does not answer its ping, which leaves the outcome of its writes unknown.
+test('pings and small reads do not wait for the quota that writes have used up', async () => {
+  const world = await World.start();
+  const client = new DirectClient(world.member);
+  exhaustQuota(world.member.admission, client.link.flow, 'requests');
+  const calls = [mutate(put('k', 'v')), { type: 'ping', id: 1 } as const, query(get('k'))].map((c) => client.send(c));
+  await world.advance(admissionLimits.usageWindowMs / 2);
+  assert.deepEqual(calls.map(outcome), ['', 'pong', 'range']);
+});
+
+test('an unexpected exception stops the member, even if the job runs within the call of the transport', async () => {
+  const world = await World.start();
+  const { link } = new DirectClient(world.member);
+  const respond = (): void => assert.fail('a bug');
+  // The test cluster rethrows a fatal error.
+  assert.throws(() => world.member.service.submit(link, query(get('k'), 'local'), { bytes: 0, respond }), /a bug/);
+  assert.equal(world.member.unready, 'this member is stopping');
+});

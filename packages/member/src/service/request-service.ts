@@ -1,0 +1,321 @@
+import type { Entry, Index, MemberId } from '@conclave/core';
+import {
+  type ClientDetails,
+  type ClientOperation,
+  decodeClientOperation,
+  ProtocolError,
+  toErrorBody,
+  type Welcome,
+} from '@conclave/protocol';
+import type { Applied } from '@conclave/state-machine';
+import { AccessControl } from '../access/access-control.ts';
+import { MemberQuotas } from '../access/member-quotas.ts';
+import type { Admission } from '../admission/admission.ts';
+import type { Component, Leadership, MemberContext } from '../component.ts';
+import type { Cancel, Channel } from '../environment.ts';
+import type { Directory } from '../peers/directory.ts';
+import type { Peers } from '../peers/peers.ts';
+import type { Replication } from '../replication/replication.ts';
+import { bounds } from '../settings.ts';
+import type { WatchHub } from '../watch/watch-hub.ts';
+import { AdminRequests, type StatsService } from './admin-requests.ts';
+import { Authorizer } from './authorizer.ts';
+import type { Call, Envelope, Reply } from './calls.ts';
+import { ClientLink, type LinkServices, type LinkTransport } from './client-link.ts';
+import type { Job } from './job.ts';
+import { type Credentials, Links } from './links.ts';
+import { ProofRequests } from './proof-requests.ts';
+import { ReadJob, type ReadServices } from './reads/read-job.ts';
+import { ReadPipeline } from './reads/read-pipeline.ts';
+import { Staleness } from './reads/staleness.ts';
+import { Request } from './request.ts';
+import { recordOutcome } from './request-log.ts';
+import { RequestTrace } from './request-trace.ts';
+import { SessionRequests } from './sessions/session-requests.ts';
+import { WritePipeline } from './writes/write-pipeline.ts';
+import { WriteRequests } from './writes/write-requests.ts';
+
+/** The cluster as a client sees it. */
+export type ClusterView = Pick<Welcome, 'clusterId' | 'incarnation' | 'memberId' | 'leaderId' | 'members' | 'revision'>;
+
+interface ServiceDependencies {
+  readonly admission: Admission;
+  readonly peers: Peers;
+  readonly replication: Replication;
+  readonly watches: WatchHub;
+  readonly stats: () => StatsService;
+  /** Returns the reason why this member rejects clients, or `null`. */
+  readonly unready: () => string | null;
+}
+
+/**
+ * Serves the requests of all clients, whatever their transport.
+ *
+ * A transport calls `open` and `authenticate` for each client, `submit` for each call, and `ClientLink.close` at the
+ * end. `gateway/connection.ts` does that for WebSocket, and `http/link.ts` in the server for HTTP.
+ *
+ * Every request takes the same five steps. This is the way of a put:
+ *
+ * ```text
+ * socket ─► Inbox ─► submit ─► authorize   `Authorizer`: may the caller write this key?
+ *                              validate    `WriteRequests.mutate`: checks the put, and returns a `Job`
+ *                              admit       `JobQueue`: waits for the client's turn and for room in the log
+ *                              execute     `WritePipeline`: proposes to Raft, or forwards to the leader
+ * socket ◄─ Outbox ◄────────── respond     once this member has applied the entry
+ * ```
+ */
+export class RequestService implements Component {
+  readonly access: AccessControl;
+  readonly quotas: MemberQuotas;
+  readonly writes: WritePipeline;
+  readonly #context: MemberContext;
+  readonly #directory: Directory;
+  readonly #admission: Admission;
+  readonly #watches: WatchHub;
+  readonly #linkServices: LinkServices;
+  readonly #links: Links;
+  readonly #authorizer: Authorizer;
+  readonly #readServices: ReadServices;
+  readonly #reads: ReadPipeline;
+  readonly #writeRequests: WriteRequests;
+  readonly #sessions: SessionRequests;
+  readonly #proofs: ProofRequests;
+  readonly #admin: AdminRequests;
+  #nextLink = 1;
+  #leaderId: MemberId | null = null;
+  #sweepTimer: Cancel | null = null;
+
+  constructor(context: MemberContext, dependencies: ServiceDependencies) {
+    const { admission, peers, replication, stats, unready, watches } = dependencies;
+    const { barrier, driver, transfers } = replication;
+    this.#context = context;
+    this.#directory = peers.membership.directory;
+    this.#admission = admission;
+    this.#watches = watches;
+    this.access = new AccessControl(context, barrier);
+    this.quotas = new MemberQuotas(context);
+    this.writes = new WritePipeline(context, { driver, transfers, links: peers.links });
+    this.#authorizer = new Authorizer(this.access, (request, call) => this.#serve(request, call));
+    const staleness = new Staleness(context, barrier);
+    this.#readServices = { clock: context.clock, machine: context.machine, quotas: this.quotas, staleness };
+    this.#reads = new ReadPipeline(context, barrier);
+    this.#writeRequests = new WriteRequests(context, this.writes, this.access.policy);
+    this.#sessions = new SessionRequests(context, this.#writeRequests, peers.links, barrier);
+    this.#proofs = new ProofRequests(context);
+    this.#admin = new AdminRequests(context, replication, this.access, stats);
+    this.#links = new Links(this.access, unready, (present) => {
+      // Only a member with clients needs prompt commit notices and a recent staleness bound.
+      driver.push({ type: 'waiters', present });
+      if (present) staleness.start();
+      else staleness.stop();
+    });
+    const onClosed = (link: ClientLink): void => {
+      for (const part of [this.#links, this.writes, this.#admin]) part.linkClosed(link);
+    };
+    const { attachments } = this.#sessions;
+    this.#linkServices = { access: this.access, admission, attachments, quotas: this.quotas, watches, onClosed };
+  }
+
+  /** Opens a link for a new client. It accepts calls once `authenticate` has succeeded. */
+  open(transport: LinkTransport): ClientLink {
+    return this.#links.add(new ClientLink(this.#linkServices, transport, this.#nextLink++));
+  }
+
+  /** Calls `done` if the client is accepted, possibly within this call. Otherwise ends the link. */
+  authenticate(link: ClientLink, credentials: Credentials, done: () => void): void {
+    this.#links.authenticate(link, credentials, done);
+  }
+
+  /** Serves one call. A call with an ID gets exactly one reply, unless the link closes first. */
+  submit(link: ClientLink, call: Call, envelope: Envelope): void {
+    if (link.state === 'new') throw new Error(`${call.type} was submitted on a link that is not authenticated`);
+    if (!link.isClosed) this.#serve(new Request(this.#context, link, call, envelope, this.#respond), call);
+  }
+
+  #serve(request: Request, call: Call): void {
+    try {
+      const operation = this.#decodeOperation(request, call);
+      if (!this.#authorizer.allows(request, call, operation)) return;
+      const job = this.#validate(request, call, operation as ClientOperation);
+      if (job === null) request.complete(null);
+      else this.#admit(request, job);
+    } catch (error) {
+      if (error instanceof ProtocolError) request.fail(error);
+      else this.#context.events.failed(error);
+    }
+  }
+
+  /** An operation arrives as the bytes that go into the log, so that no member has to encode it again. */
+  #decodeOperation(request: Request, call: Call): ClientOperation | null {
+    if (call.type !== 'mutate' && call.type !== 'query') return null;
+    const operation = decodeClientOperation(call.operation);
+    const { traceparent = null } = request.envelope;
+    request.operationType = operation.type;
+    if (traceparent !== null) request.trace ??= new RequestTrace(this.#context, traceparent, operation.type);
+    return operation;
+  }
+
+  /** Returns the job for a call, or throws `ProtocolError`. A call that controls a stream takes effect at once. */
+  #validate(request: Request, call: Call, operation: ClientOperation): Job | null {
+    const { link } = request;
+    switch (call.type) {
+      case 'mutate':
+        return this.#writeRequests.mutate(request, call, operation);
+      case 'query':
+        return new ReadJob(this.#readServices, request, call, operation);
+      case 'sessionOpen':
+        return this.#sessions.open(request, call);
+      case 'sessionResume':
+        return this.#sessions.resume(request, call);
+      case 'keepalive':
+        return this.#sessions.keepalive(request, call);
+      case 'leaseTimes':
+        return this.#sessions.leaseTimes(request, call);
+      case 'proofRequest':
+        return this.#proofs.sign(request, call);
+      case 'authenticate':
+        return this.#links.renewCredentials(request, call, () => link.admit(this.#admin.describeAccess(request)));
+      case 'accessRequest':
+        return this.#admin.describeAccess(request);
+      case 'ping':
+        return this.#admin.ping(request);
+      case 'statusRequest':
+        return this.#admin.status(request, call);
+      case 'statsRequest':
+        return this.#admin.queryStats(request, call);
+      case 'backupRead':
+        return this.#admin.readBackup(request, call);
+      case 'transferLeader':
+        return this.#admin.transferLeader(request, call);
+      case 'issuerCheck':
+        return this.#admin.checkIssuer(request, call);
+      case 'statsSubscribe':
+        this.#admin.subscribeToStats(link, call.on);
+        return null;
+      case 'watchCreate':
+      case 'watchCredit':
+      case 'watchCancel':
+      case 'progressRequest':
+        link.watches.handle(call);
+        return null;
+    }
+  }
+
+  /** A read first waits for a state that is recent enough. The link then executes each job when it has room for it. */
+  #admit(request: Request, job: Job): void {
+    const { link } = request;
+    const isRead = job.consistency !== undefined;
+    if (job.recheck !== undefined) request.toRecheck = job;
+    if (isRead || job.writeCostMs !== undefined) this.#admission.throttle.requested(link.flow.client);
+    if (isRead) this.#reads.wait(link, job);
+    else link.admit(job);
+  }
+
+  readonly #respond = (request: Request, result: Reply | ProtocolError | null): void => {
+    const { callType, envelope, id, link } = request;
+    // The rules in the state that was read decide, so a linearizable read respects every acknowledged revocation.
+    const mustRecheck = !link.isClosed && link.caller.permissions !== request.permissions;
+    const outcome = (mustRecheck ? request.toRecheck?.recheck?.() : null) ?? result;
+    recordOutcome(this.#context, request, outcome);
+    if (link.isClosed || outcome === null) return;
+    if (!(outcome instanceof ProtocolError)) {
+      try {
+        envelope.respond(outcome);
+      } catch (error) {
+        if (!(error instanceof ProtocolError)) throw error;
+        request.trace = null;
+        this.#respond(request, error);
+      }
+    } else if (request.expectsReply) envelope.respond({ type: 'error', id, error: toErrorBody(outcome) });
+    else if (outcome.code === 'PROTOCOL') link.end(outcome, null);
+    else if (callType === 'watchCreate') link.notify({ type: 'watchEnded', watch: id, error: toErrorBody(outcome) });
+  };
+
+  get cluster(): ClusterView {
+    const { machine, settings } = this.#context;
+    return {
+      clusterId: settings.clusterId,
+      incarnation: machine.incarnation,
+      memberId: settings.id,
+      leaderId: this.#leaderId,
+      members: this.#directory.members.flatMap(({ clientUrl, id, name }) =>
+        clientUrl === '' ? [] : { id, name, clientUrl },
+      ),
+      revision: machine.revision,
+    };
+  }
+
+  get counts(): Record<'connections' | 'sessions' | 'watches' | 'pending', number> {
+    let pending = this.writes.pendingCount;
+    for (const link of this.#links.all) pending += link.waitingWrites;
+    const connections = this.#links.all.size;
+    return { connections, sessions: this.#sessions.attachments.count, watches: this.#watches.count, pending };
+  }
+
+  get clients(): ClientDetails[] {
+    return [...this.#links.all].map(({ author, output, pendingRequests, sessions, sinceMs, transport, watches }) => ({
+      author,
+      address: transport.address ?? null,
+      sinceMs,
+      bufferedBytes: output.used,
+      ...watches.lagBehind(this.#context.machine.revision),
+      sessions: sessions.count,
+      pending: pendingRequests,
+    }));
+  }
+
+  /** One periodic sweep enforces all deadlines, which is cheaper than a timer per request. */
+  start(): void {
+    this.#sweepTimer = this.#context.timers.after(bounds.sweepMs, () => {
+      const nowMs = this.#context.clock.nowMs();
+      for (const part of [this.writes, this.#reads, this.#links]) part.sweep(nowMs);
+      this.start();
+    });
+  }
+
+  leadershipChanged(leadership: Leadership): void {
+    this.#leaderId = leadership.leaderId;
+    for (const part of [this.writes, this.#sessions, this.#reads, this.#admin]) part.leadershipChanged(leadership);
+  }
+
+  applied(entry: Entry, result: Applied, position: number): void {
+    // The response comes first: it may attach the session that the notifications are for.
+    this.writes.waiters.applied(entry, result, position);
+    this.#sessions.attachments.notify(result.notifications);
+    if (result.action !== null && this.#leaderId === this.#context.settings.id)
+      this.access.auditor.committed(result.action);
+    this.#links.applyRules();
+  }
+
+  appliedUpTo(index: Index): void {
+    this.writes.appliedUpTo(index);
+    this.#reads.stateAdvanced();
+  }
+
+  snapshotInstalled(index: Index): void {
+    this.writes.waiters.skipTo(index);
+    this.#links.applyRules();
+  }
+
+  messagesLost(peer: MemberId, channel: Channel): void {
+    if (peer !== this.#leaderId) return;
+    this.#sessions.renewals.leaderLinkLost(channel);
+    this.writes.leaderLinkLost(channel);
+  }
+
+  /** Ends all links, so that their clients move to another member. */
+  redirectClients(reason: string): void {
+    this.#links.redirect(reason);
+  }
+
+  stop(reason: ProtocolError): void {
+    this.#sweepTimer?.();
+    // Fail pending requests before their links end, so that each client learns their exact outcome.
+    this.#readServices.staleness.stop();
+    for (const part of [this.#admin, this.writes, this.#sessions, this.#reads]) part.stop();
+    for (const link of this.#links.all) {
+      link.failWaiting(new ProtocolError('UNAVAILABLE', 'this member is stopping'));
+      link.end(reason, 0);
+    }
+  }
+}

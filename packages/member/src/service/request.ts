@@ -1,0 +1,91 @@
+import { type Identity, type Permissions, ProtocolError } from '@conclave/protocol';
+import type { Response } from '@conclave/state-machine';
+import { admissionLimits } from '../admission/limits.ts';
+import type { MemberContext } from '../component.ts';
+import { bounds } from '../settings.ts';
+import type { Call, Envelope, Reply } from './calls.ts';
+import type { ClientLink } from './client-link.ts';
+import type { Job, WaitingRequest } from './job.ts';
+import type { RequestTrace } from './request-trace.ts';
+
+/** The last step of a request. A call without an ID that succeeds has the outcome `null`. */
+type Respond = (request: Request, outcome: Reply | ProtocolError | null) => void;
+
+/**
+ * One call, from its arrival to its reply. It holds the call's share of the pools, and completing it releases them all.
+ * It does not keep the call itself, whose byte arrays are views that would keep a whole frame in memory.
+ */
+export class Request implements WaitingRequest {
+  readonly link: ClientLink;
+  readonly callType: Call['type'];
+  /** The ID of the call, or of the watch that it creates. */
+  readonly id: number;
+  readonly expectsReply: boolean;
+  readonly bytes: number;
+  readonly envelope: Envelope;
+  readonly startedMs: number;
+  /** The session that sent a write, and the write's sequence number. */
+  readonly session: Extract<Identity, { readonly by: 'session' }> | null;
+  deadlineMs: number;
+  outputBytes = 0;
+  writeUs = 0;
+  /** The type of the operation in a `mutate` or `query`, once it is decoded. */
+  operationType: string | null = null;
+  /** The permissions with which the call was authorized. */
+  permissions: Permissions | null = null;
+  /** Set for a job whose response must be checked against new permissions. */
+  toRecheck: Pick<Job, 'recheck'> | null = null;
+  trace: RequestTrace | null = null;
+  #respond: Respond | null;
+
+  constructor({ clock }: MemberContext, link: ClientLink, call: Call, envelope: Envelope, respond: Respond) {
+    this.link = link;
+    this.callType = call.type;
+    this.expectsReply = 'id' in call;
+    this.id = 'id' in call ? call.id : call.type === 'watchCreate' ? call.watch : 0;
+    this.bytes = envelope.bytes + admissionLimits.requestOverheadBytes;
+    this.envelope = envelope;
+    this.session = call.type === 'mutate' && call.identity.by === 'session' ? call.identity : null;
+    this.startedMs = clock.nowMs();
+    const timeoutMs = call.type === 'mutate' || call.type === 'query' ? call.deadlineMs : null;
+    this.deadlineMs = (envelope.arrivedMs ?? this.startedMs) + (timeoutMs ?? bounds.defaultDeadlineMs);
+    this.#respond = respond;
+    link.pendingRequests++;
+    link.requests.add(this.bytes);
+  }
+
+  /** Only the first call has an effect. */
+  complete(outcome: Reply | ProtocolError | null): void {
+    const respond = this.#respond;
+    if (respond === null) return;
+    this.#respond = null;
+    const { link } = this;
+    link.pendingRequests--;
+    link.requests.add(-this.bytes);
+    link.output.add(-this.outputBytes);
+    link.writes.add(-this.writeUs);
+    respond(this, outcome);
+  }
+
+  fail(error: ProtocolError): void {
+    this.complete(error);
+  }
+
+  /** Completes the request when `reply` settles. A rejection with anything but `ProtocolError` stops the member. */
+  completeWhen(reply: Promise<Reply>, { events }: MemberContext): void {
+    reply
+      .catch((error: unknown) => (error instanceof ProtocolError ? error : Promise.reject(error)))
+      .then((outcome) => this.complete(outcome))
+      .catch((error: unknown) => events.failed(error));
+  }
+
+  /** Completes the request with the state machine's response. */
+  completeWith(response: Response, stalenessMs: number | null = null): void {
+    const { id } = this;
+    this.complete(
+      response.type === 'error'
+        ? { type: 'error', id, error: response }
+        : { type: 'result', id, stalenessMs, result: response },
+    );
+  }
+}

@@ -1,0 +1,69 @@
+import { type Identity, type LeaseId, ProtocolError, type SessionEndCause, wireLimits } from '@conclave/protocol';
+import type { Notice } from '../calls.ts';
+import type { Attachments, SessionOwner } from './attachments.ts';
+
+/** The sessions that are attached to one link. */
+export class LinkSessions implements SessionOwner {
+  readonly order: number;
+  readonly notify: (notice: Notice) => void;
+  isClosed = false;
+  readonly #attachments: Attachments;
+  readonly #attached = new Set<LeaseId>();
+  /** Late requests of these sessions fail with `SESSION_EXPIRED` rather than `FENCED`. */
+  readonly #recentlyEnded = new Set<LeaseId>();
+
+  constructor(attachments: Attachments, order: number, notify: (notice: Notice) => void) {
+    this.#attachments = attachments;
+    this.order = order;
+    this.notify = notify;
+  }
+
+  get count(): number {
+    return this.#attached.size;
+  }
+
+  /** Returns false if the link is closed or a newer one owns the session. */
+  attach(session: LeaseId, epoch: number): boolean {
+    const isAttached = this.#attachments.attach(session, epoch, this);
+    if (isAttached) this.#attached.add(session);
+    return isAttached;
+  }
+
+  detach(session: LeaseId): void {
+    this.#attached.delete(session);
+    this.#attachments.detach(session, this);
+  }
+
+  has(session: LeaseId): boolean {
+    return this.#attachments.isAttached(session, this);
+  }
+
+  /** Throws unless the session is attached to this link with the given epoch. */
+  assertAttached({ epoch, session }: Extract<Identity, { by: 'session' }>): void {
+    const current = this.#attachments.epochOf(session, this);
+    if (current === epoch) return;
+    if (this.#recentlyEnded.has(session)) throw expiredError(session);
+    const problem = current === null ? 'is not attached to this connection' : `has epoch ${current}`;
+    throw new ProtocolError('FENCED', `session ${session} ${problem} (the request has epoch ${epoch})`);
+  }
+
+  sessionEnded(session: LeaseId, cause: SessionEndCause): void {
+    this.#attached.delete(session);
+    if (cause !== 'fenced') this.#recentlyEnded.add(session);
+    for (const oldest of this.#recentlyEnded) {
+      if (this.#recentlyEnded.size <= wireLimits.maxSessionsPerConnection) break;
+      this.#recentlyEnded.delete(oldest);
+    }
+    this.notify({ type: 'sessionEnded', session, cause });
+  }
+
+  close(): void {
+    this.isClosed = true;
+    for (const session of this.#attached) this.detach(session);
+  }
+}
+
+/** The outcome is unknown, because an earlier attempt may have been applied before the session ended. */
+export function expiredError(session: LeaseId): ProtocolError {
+  return new ProtocolError('SESSION_EXPIRED', `session ${session} has ended`, 'unknown');
+}

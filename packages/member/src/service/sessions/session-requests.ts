@@ -1,0 +1,148 @@
+import {
+  encodeOperation,
+  type Keepalive,
+  type LeaseId,
+  type LeaseTimes,
+  type Outcome,
+  ProtocolError,
+  type SessionOpenRequest,
+  type SessionResume,
+  wireLimits,
+} from '@conclave/protocol';
+import { bookkeepingSteps, costMs } from '../../admission/cost.ts';
+import type { Leadership, MemberContext } from '../../component.ts';
+import type { PeerLinks } from '../../peers/links.ts';
+import type { ReadBarrier } from '../../replication/read-barrier.ts';
+import { bounds } from '../../settings.ts';
+import type { Job } from '../job.ts';
+import type { Request } from '../request.ts';
+import type { MutationResult } from '../writes/mutation.ts';
+import { completeWrite, type WriteRequests } from '../writes/write-requests.ts';
+import { Attachments } from './attachments.ts';
+import { type KeepaliveResult, Keepalives } from './keepalives.ts';
+import { expiredError } from './link-sessions.ts';
+import { Renewals } from './renewals.ts';
+
+const anonymous = { identity: { by: 'none' }, reason: null } as const;
+
+/** Opens sessions, resumes them, and keeps them and plain leases alive. */
+export class SessionRequests {
+  readonly attachments: Attachments = new Attachments();
+  readonly renewals: Renewals;
+  readonly #context: MemberContext;
+  readonly #writes: WriteRequests;
+  readonly #keepalives: Keepalives;
+  #hasLeader = false;
+
+  constructor(context: MemberContext, writes: WriteRequests, links: PeerLinks, barrier: ReadBarrier) {
+    this.#context = context;
+    this.#writes = writes;
+    this.renewals = new Renewals(context, links);
+    this.#keepalives = new Keepalives(context, this.renewals, barrier);
+  }
+
+  open(request: Request, { metadata, secret, ttlMs }: SessionOpenRequest): Job {
+    const { flow, sessions } = request.link;
+    const limit = wireLimits.maxSessionsPerConnection;
+    if (sessions.count >= limit) {
+      const message = `this connection has ${sessions.count} sessions, the limit is ${limit}`;
+      throw new ProtocolError('LIMIT_EXCEEDED', message, 'not-applied', { limit });
+    }
+    const operation = encodeOperation({ type: 'sessionOpen', ttlMs, secretHash: this.#context.hash(secret), metadata });
+    // Opening twice with one secret yields the same session. No idempotency key is needed, so sessions can still be
+    // opened when the idempotency key table is full.
+    const write = { ...anonymous, isIdempotent: true, flow, operation };
+    return this.#writes.job(request, write, bookkeepingSteps, (result) => this.#opened(request, result));
+  }
+
+  #opened(request: Request, result: MutationResult): void {
+    if ('error' in result || result.response.type !== 'sessionOpen') return completeWrite(request, result);
+    const { session } = result.response;
+    // A retried open must not take the session from a link that has resumed it in the meantime.
+    if (this.#context.machine.session(session)?.epoch === 0) request.link.sessions.attach(session, 0);
+    if (!result.repeated) return completeWrite(request, result);
+    // The TTL has been running since the first attempt, but the client counts from this one. Renew before responding.
+    this.renewals.renew([session], (ttlsMs) => {
+      if (ttlsMs === null) request.fail(unconfirmedError('session', 'unknown'));
+      else if (ttlsMs[0] === null) request.fail(expiredError(session));
+      else completeWrite(request, result);
+    });
+  }
+
+  /**
+   * Moves sessions to this link and renews them. The new epochs go through the log, so a command with an older epoch is
+   * rejected no matter which member received it.
+   */
+  resume(request: Request, { id, sessions: claims }: SessionResume): Job {
+    if (claims.length === 0)
+      return { request, execute: () => request.complete({ type: 'sessionsResumed', id, sessions: [] }) };
+    // Fail fast, so that the client can try another member before its sessions expire.
+    if (!this.#hasLeader) throw unconfirmedError('sessions');
+    request.deadlineMs = request.startedMs + bounds.renewalTimeoutMs;
+    const { hash } = this.#context;
+    const sessions = claims.map(({ epoch, secret, session }) => ({ session, secretHash: hash(secret), epoch }));
+    // A claim is not idempotent, because each epoch can be used once. The client retries with a larger epoch.
+    const write = { ...anonymous, flow: null, operation: encodeOperation({ type: 'sessionAttach', sessions }) };
+    return this.#writes.job(request, write, claims.length, (result) => this.#claimed(request, sessions, result));
+  }
+
+  #claimed(request: Request, claims: readonly { session: LeaseId; epoch: number }[], result: MutationResult): void {
+    if ('error' in result || result.response.type !== 'sessionAttach')
+      return request.fail(unconfirmedError('sessions'));
+    const { sessions } = request.link;
+    const outcomes = result.response.sessions;
+    const granted = claims
+      .filter(({ epoch, session }, i) => (outcomes[i]?.ttlMs ?? null) !== null && sessions.attach(session, epoch))
+      .map(({ session }) => session);
+    this.renewals.renew(granted, (ttlsMs) => {
+      if (ttlsMs === null) {
+        for (const session of granted) sessions.detach(session);
+        return request.fail(unconfirmedError('sessions'));
+      }
+      const ttlBySession = new Map(granted.map((session, i) => [session, ttlsMs[i]]));
+      const ttls = claims.map(({ session }) => ({ session, ttlMs: ttlBySession.get(session) ?? null }));
+      request.complete({ type: 'sessionsResumed', id: request.id, sessions: ttls });
+    });
+  }
+
+  keepalive(request: Request, { holds, id, leases }: Keepalive): Job {
+    const { link } = request;
+    link.charge(leases.length * costMs.lease);
+    // A link that has lost a session must not renew it, or the session could outlive its new owner.
+    const isForeign = (lease: LeaseId): boolean =>
+      !link.sessions.has(lease) && this.#context.machine.session(lease) !== null;
+    const fenced = new Set(leases.filter(isForeign));
+    for (const session of fenced) link.notify({ type: 'sessionEnded', session, cause: 'fenced' });
+    const renewable = fenced.size === 0 ? leases : leases.filter((lease) => !fenced.has(lease));
+    const done = (result: KeepaliveResult | null): void => {
+      if (result === null) return request.fail(unconfirmedError('keepalive'));
+      const ttls = renewable.map((lease, i) => ({ lease, ttlMs: result.ttlsMs[i] ?? null }));
+      request.complete({ type: 'keepaliveResponse', id, leases: ttls, lost: result.lost });
+    };
+    return { request, execute: () => this.#keepalives.submit({ leases: renewable, holds, done }) };
+  }
+
+  leaseTimes(request: Request, { id, leases }: LeaseTimes): Job {
+    request.link.charge(costMs.read + leases.length * costMs.lease);
+    const done = (remainingMs: readonly (number | null)[] | null): void => {
+      if (remainingMs === null) return request.fail(unconfirmedError('read'));
+      const times = leases.map((lease, i) => ({ lease, remainingMs: remainingMs[i] ?? null }));
+      request.complete({ type: 'leaseTimesResponse', id, leases: times });
+    };
+    return { request, execute: () => this.renewals.timeToLive(leases, done) };
+  }
+
+  leadershipChanged(leadership: Leadership): void {
+    this.#hasLeader = leadership.leaderId !== null;
+    this.renewals.leadershipChanged(leadership);
+  }
+
+  stop(): void {
+    this.#keepalives.stop();
+    this.renewals.stop();
+  }
+}
+
+function unconfirmedError(subject: string, outcome: Outcome = 'not-applied'): ProtocolError {
+  return new ProtocolError('UNAVAILABLE', `no leader confirmed the ${subject}`, outcome);
+}

@@ -1,0 +1,86 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { MemberId } from '@conclave/core';
+import { leadership, stub, stubContext, stubLinks } from '../../../testing/stubs.ts';
+import type { Caller } from '../../access/caller.ts';
+import type { Clock } from '../../environment.ts';
+import { bounds } from '../../settings.ts';
+import { Mutation, type MutationResult } from './mutation.ts';
+import { WritePipeline } from './write-pipeline.ts';
+
+const bytesOfEach = 100_000;
+const count = 100;
+
+function leaderPipeline(clock: Clock, wake: () => void): WritePipeline {
+  const stamp = { clusterTimeMs: 0, wallTimeMs: 0 };
+  const context = stubContext({ clock, machine: { level: 1 } });
+  const writes = new WritePipeline(context, {
+    driver: { wake },
+    transfers: { isInProgress: false },
+    links: stubLinks(),
+  });
+  writes.leadershipChanged(leadership(1, { clock: { stamp: () => stamp }, space: { allows: () => true } }));
+  return writes;
+}
+
+/** Submits a write on a new connection. */
+function submit(
+  writes: WritePipeline,
+  bytes: number,
+  deadlineMs: number,
+  respond: (result: MutationResult) => void,
+): void {
+  const operation = new Uint8Array(bytes);
+  const intent = {
+    identity: { by: 'none' },
+    author: null,
+    reason: null,
+    flow: null,
+    rulesIndex: null,
+    operation,
+  } as const;
+  writes.submit(new Mutation(intent, { from: 'client', caller: stub<Caller>({}), link: {}, respond }, deadlineMs));
+}
+
+test('a leader limits the bytes that it proposes per turn, and schedules more turns for the rest', () => {
+  let wakes = 0;
+  const writes = leaderPipeline({ nowMs: () => 0, wallMs: () => 0 }, () => wakes++);
+  const operation = new Uint8Array(bytesOfEach);
+  const intent = {
+    identity: { by: 'none' },
+    author: null,
+    reason: null,
+    flow: null,
+    rulesIndex: null,
+    operation,
+  } as const;
+  for (let request = 0; request < count; request++) {
+    writes.handleForward(2 as MemberId, { type: 'forward', request, ...intent });
+  }
+  const turns: number[] = [];
+  for (let proposed = 0; proposed < count; ) {
+    wakes = 0;
+    const taken = writes.takeProposals(bounds.maxProposalsPerTurn);
+    const bytes = taken.reduce((sum, { data }) => sum + data.length, 0);
+    // An entry is a little larger than its operation.
+    const overhead = taken.length * 100;
+    assert.ok(bytes <= bounds.maxProposedBytesPerTurn + bytesOfEach + overhead, `${bytes} bytes in one turn`);
+    proposed += taken.length;
+    turns.push(taken.length);
+    assert.equal(wakes > 0, proposed < count, 'there is another turn as long as something waits');
+  }
+  assert.deepEqual(turns, [42, 42, 16]);
+});
+
+test('an overdue write is not proposed, even before the sweep has run', () => {
+  let nowMs = 0;
+  const writes = leaderPipeline({ nowMs: () => nowMs, wallMs: () => 0 }, () => {});
+  const responses: MutationResult[] = [];
+  for (const deadlineMs of [1_000, 3_000]) submit(writes, 100, deadlineMs, (result) => responses.push(result));
+  nowMs = 2_000;
+  assert.equal(writes.takeProposals(bounds.maxProposalsPerTurn).length, 1);
+  assert.deepEqual(
+    responses.map((result) => 'error' in result && [result.error.code, result.error.outcome]),
+    [['DEADLINE_EXCEEDED', 'not-applied']],
+  );
+});

@@ -1,0 +1,375 @@
+import type { Entry, Failure, Index, MemberId, Proposal, ProposalId, Term } from '@conclave/core';
+import {
+  commandVersion,
+  type ErrorCode,
+  encodeEntryPayload,
+  encodeOperation,
+  IdMap,
+  type Operation,
+} from '@conclave/protocol';
+import { FairQueue, type Source } from '../../admission/fair-queue.ts';
+import type { Leadership, LocalLeader, MemberContext } from '../../component.ts';
+import type { Cancel, Channel } from '../../environment.ts';
+import { channelOf, type PeerLinks } from '../../peers/links.ts';
+import type { Forward, Packed, PeerRequestId, Proposed } from '../../peers/messages.ts';
+import type { LeaderTransfers } from '../../replication/leader-transfers.ts';
+import type { RaftDriver } from '../../replication/raft-driver.ts';
+import type { ProposalSource } from '../../replication/replication.ts';
+import { bounds } from '../../settings.ts';
+import { BatchPacer } from './batch-pacer.ts';
+import { type CommitListener, CommitWaiters } from './commit-waiters.ts';
+import { packIntoEntries } from './entry-packing.ts';
+import { Forwarder } from './forwarder.ts';
+import { IdempotencyDeadline, type Intent, Mutation, type MutationResult } from './mutation.ts';
+
+interface WriteDependencies {
+  readonly driver: Pick<RaftDriver, 'wake'>;
+  readonly transfers: Pick<LeaderTransfers, 'isInProgress'>;
+  readonly links: PeerLinks;
+}
+
+const errorMessages = {
+  NO_SPACE: 'disk space is low: only reads and writes that free space are accepted',
+  OVERLOADED: 'the leader has too many uncommitted writes',
+  DEADLINE_EXCEEDED: 'the write did not complete before its deadline',
+  OUTCOME_UNKNOWN: 'contact with the leader was lost before it responded',
+  UNAVAILABLE: 'this member is stopping',
+} as const;
+
+/** The operation is a placeholder, because an internal command is built when it is proposed. */
+const internalIntent: Intent = {
+  identity: { by: 'none' },
+  author: null,
+  reason: null,
+  flow: null,
+  rulesIndex: null,
+  operation: new Uint8Array(0),
+};
+
+/**
+ * Carries each admitted write to its response.
+ *
+ * ```text
+ *             ┌─ leader: propose to Raft ──┐
+ * fair queue ─┤                            ├─► commit waiters ─► response
+ *     ▲       └─ follower: forward ────────┘         │
+ *     └──────────── retry after a leader change ─────┘
+ * ```
+ *
+ * On the leader, `BatchPacer` decides when the queue is proposed, and `packIntoEntries` turns it into log entries.
+ * Forwarded writes and the leader's internal commands leave once they are in the log.
+ */
+export class WritePipeline implements ProposalSource, CommitListener {
+  readonly waiters: CommitWaiters = new CommitWaiters(this);
+  readonly #context: MemberContext;
+  readonly #driver: WriteDependencies['driver'];
+  readonly #transfers: WriteDependencies['transfers'];
+  readonly #links: PeerLinks;
+  readonly #queue = new FairQueue<Mutation>(({ bytes }) => bytes);
+  /** Proposals of the current turn that Raft has not accepted or rejected yet. */
+  #proposing = new IdMap<readonly Mutation[]>();
+  readonly #pacer: BatchPacer;
+  readonly #forwarder: Forwarder;
+  readonly #idempotencyDeadline: IdempotencyDeadline;
+  #leaderId: MemberId | null = null;
+  #localLeader: LocalLeader | null = null;
+  #isLinkDown = false;
+  #linkRetryTimer: Cancel | null = null;
+  #nextProposalId = 1;
+  #pendingCount = 0;
+
+  constructor(context: MemberContext, { driver, links, transfers }: WriteDependencies) {
+    this.#context = context;
+    this.#driver = driver;
+    this.#transfers = transfers;
+    this.#links = links;
+    this.#pacer = new BatchPacer(context, () => driver.wake());
+    this.#forwarder = new Forwarder(links, context.clock);
+    this.#idempotencyDeadline = new IdempotencyDeadline(context.clock);
+    links.on('forward', (peer, message) => this.handleForward(peer, message));
+    links.on('proposed', (peer, message) => this.handleProposed(peer, message));
+    links.on('declined', (peer, message) => this.#handleDeclined(peer, message));
+  }
+
+  get pendingCount(): number {
+    return this.#pendingCount;
+  }
+
+  submit(mutation: Mutation): void {
+    this.#pendingCount++;
+    this.#enqueue(mutation);
+  }
+
+  /** Ensures that the write is not proposed after its idempotency key expires. Call it when the request is read. */
+  limitDeadline(mutation: Mutation): void {
+    if (mutation.intent.identity.by !== 'key') return;
+    mutation.deadlineMs = this.#idempotencyDeadline.limit(mutation.deadlineMs);
+  }
+
+  /**
+   * Queues one of the leader's internal commands. It has no response and is never forwarded.
+   *
+   * `build` runs just before the command is proposed, so it can account for all earlier proposals. It runs
+   * again on a retry, and can return `null` to drop the command.
+   */
+  proposeInternal(build: () => Operation | null): void {
+    this.submit(new Mutation(internalIntent, { from: 'leader', build }, Number.POSITIVE_INFINITY));
+  }
+
+  handleForward(peer: MemberId, { author, flow, identity, operation, reason, request, rulesIndex }: Forward): void {
+    const intent = { identity, author, reason, flow, rulesIndex, operation };
+    const deadlineMs = this.#context.clock.nowMs() + bounds.defaultDeadlineMs;
+    const mutation = new Mutation(intent, { from: 'peer', peer, request }, deadlineMs);
+    this.limitDeadline(mutation);
+    this.submit(mutation);
+  }
+
+  #enqueue(mutation: Mutation): void {
+    if (mutation.isSettled) return;
+    mutation.trace?.enter('queue');
+    this.#queue.add(sourceOf(mutation), mutation);
+    this.#driver.wake();
+  }
+
+  /** Returns this turn's proposals. A follower forwards its writes instead, and returns none. */
+  takeProposals(max: number): Proposal[] {
+    if (this.#queue.length === 0) return [];
+    if (this.#localLeader !== null) return this.#propose(this.#localLeader, max);
+    if (this.#leaderId !== null) this.#forward(this.#leaderId, max);
+    return [];
+  }
+
+  #dequeue(max: number, maxBytes: number): Mutation[] {
+    const nowMs = this.#context.clock.nowMs();
+    const batch = this.#queue.take(max, maxBytes).filter((mutation) => {
+      // After a process pause this can run before the sweep, so check the deadline here too.
+      const isOverdue = mutation.deadlineMs <= nowMs;
+      if (isOverdue) this.#reject(mutation, 'DEADLINE_EXCEEDED');
+      return !isOverdue;
+    });
+    this.#wakeIfQueued();
+    return batch;
+  }
+
+  #propose(leader: LocalLeader, max: number): Proposal[] {
+    if (this.#transfers.isInProgress || !this.#pacer.isDue(this.#queue.length, this.#queue.weight)) return [];
+    const batch = this.#dequeue(max, bounds.maxProposedBytesPerTurn).filter((mutation) =>
+      this.#prepare(leader, mutation),
+    );
+    if (batch.length === 0) return [];
+    this.#context.meters.batches.count++;
+    this.#context.meters.batches.writes += batch.length;
+    const { clusterTimeMs, wallTimeMs } = leader.clock.stamp();
+    const version = Math.min(this.#context.machine.level, commandVersion);
+    return packIntoEntries(batch).map((mutations) => {
+      const id = this.#nextProposalId++;
+      this.#proposing.set(id, mutations);
+      const commands = mutations.map(({ intent }) => intent);
+      return { id, data: encodeEntryPayload({ version, clusterTimeMs, wallTimeMs, commands }) };
+    });
+  }
+
+  /** Readies a write for the log. If it must not be proposed, ends it and returns false. */
+  #prepare(leader: LocalLeader, mutation: Mutation): boolean {
+    const { intent, origin } = mutation;
+    if (origin.from === 'leader') {
+      const operation = origin.build();
+      if (operation === null) this.#decline(mutation, 'NOT_LEADER');
+      else mutation.intent = { ...intent, operation: encodeOperation(operation) };
+      return operation !== null;
+    }
+    if (!leader.space.allows(intent.operation)) {
+      this.#reject(mutation, 'NO_SPACE');
+      return false;
+    }
+    // The client treats a completed write as a keepalive, so the leader must extend the session too.
+    if (intent.identity.by === 'session') leader.lessor.touch(intent.identity.session);
+    return true;
+  }
+
+  accepted(id: ProposalId, index: Index, term: Term): void {
+    const mutations = this.#takeProposal(id);
+    this.#pacer.proposed(index, mutations.length);
+    for (let position = 0; position < mutations.length; position++)
+      this.#appended(mutations[position]!, index, term, position);
+  }
+
+  #appended(mutation: Mutation, index: Index, term: Term, position: number): void {
+    const { origin } = mutation;
+    if (origin.from === 'client') {
+      mutation.unresolvedAttempts++;
+      return this.waiters.add(mutation, index, term, position);
+    }
+    this.#pendingCount--;
+    if (origin.from === 'peer')
+      this.#links.send(origin.peer, { type: 'proposed', request: origin.request, index, term, position });
+  }
+
+  rejected(id: ProposalId, reason: Failure['reason']): void {
+    for (const mutation of this.#takeProposal(id)) this.#notAppended(mutation, reason);
+  }
+
+  #notAppended(mutation: Mutation, reason: Failure['reason']): void {
+    const { from } = mutation.origin;
+    if (reason === 'transferring' || (reason === 'overloaded' && from === 'leader')) {
+      // Do not wake the driver: an immediate retry would be rejected again.
+      this.#queue.add(sourceOf(mutation), mutation);
+    } else if (reason === 'overloaded') this.#reject(mutation, 'OVERLOADED');
+    else if (from === 'client') this.#enqueue(mutation);
+    else this.#decline(mutation, 'NOT_LEADER');
+  }
+
+  committed(entries: readonly Entry[]): void {
+    this.waiters.traceCommit(entries);
+  }
+
+  appliedUpTo(index: Index): void {
+    this.#pacer.appliedUpTo(index, this.#queue.length);
+  }
+
+  #takeProposal(id: ProposalId): readonly Mutation[] {
+    const mutations = this.#proposing.delete(id);
+    if (mutations === undefined) throw new Error(`Raft reported on unknown proposal ${id}`);
+    return mutations;
+  }
+
+  #forward(leaderId: MemberId, max: number): void {
+    const availableBytes = this.#isLinkDown ? 0 : this.#forwarder.availableBytes(leaderId);
+    // The leader's next response wakes the driver again, and so does the next sweep.
+    if (availableBytes <= 0) return;
+    for (const mutation of this.#dequeue(max, availableBytes)) {
+      // A write travels one hop at most. The peer that sent it here retries with the real leader.
+      if (mutation.origin.from === 'client') this.#forwarder.send(leaderId, mutation);
+      else this.#decline(mutation, 'NOT_LEADER');
+    }
+  }
+
+  handleProposed(peer: MemberId, { request, index, term, position }: Proposed): void {
+    const mutation = this.#takeForwarded(peer, request);
+    if (mutation === null) return;
+    // If the entry was already applied, its response was missed. A retry gets it from the deduplication table.
+    if (index <= this.#context.machine.applied.index) this.#retry(mutation);
+    else this.waiters.add(mutation, index as Index, term as Term, position);
+  }
+
+  #handleDeclined(peer: MemberId, { request, code }: Packed<'declined'>): void {
+    const mutation = this.#takeForwarded(peer, request);
+    if (mutation === null) return;
+    mutation.unresolvedAttempts--;
+    if (code === 'NOT_LEADER') this.#retry(mutation);
+    else this.#reject(mutation, code === 'NO_SPACE' ? code : 'OVERLOADED');
+  }
+
+  #takeForwarded(peer: MemberId, request: PeerRequestId): Mutation | null {
+    if (peer !== this.#leaderId) return null;
+    const mutation = this.#forwarder.acknowledge(request);
+    if (mutation !== null) this.#wakeIfQueued();
+    return mutation;
+  }
+
+  leadershipChanged({ leaderId, local }: Leadership): void {
+    this.#leaderId = leaderId;
+    this.#localLeader = local;
+    this.#pacer.reset();
+    this.#isLinkDown = false;
+    this.#retryForwarded();
+    this.#wakeIfQueued();
+  }
+
+  /** Retries forwarded writes after one heartbeat interval. An immediate retry would spin while the link is down. */
+  leaderLinkLost(channel: Channel): void {
+    if (channel !== channelOf('forward')) return;
+    this.#isLinkDown = true;
+    this.#retryForwarded();
+    this.#linkRetryTimer ??= this.#context.timers.after(this.#context.settings.heartbeatMs, () => {
+      this.#linkRetryTimer = null;
+      this.#isLinkDown = false;
+      this.#wakeIfQueued();
+    });
+  }
+
+  overwritten(mutation: Mutation): void {
+    mutation.unresolvedAttempts--;
+    this.#enqueue(mutation);
+  }
+
+  /** This member has applied the revocation by now, so it can decide by the new rules. */
+  outdated(mutation: Mutation): void {
+    const { intent, origin } = mutation;
+    if (origin.from !== 'client') throw new Error(`a write from the ${origin.from} waited for its result`);
+    mutation.unresolvedAttempts--;
+    const refusal = origin.caller.reauthorize(intent.operation, intent.identity);
+    if (refusal !== null)
+      return this.complete(mutation, mutation.failure(refusal.code, refusal.message, refusal.details));
+    mutation.intent = { ...intent, rulesIndex: origin.caller.rulesIndex };
+    this.#enqueue(mutation);
+  }
+
+  #retryForwarded(): void {
+    for (const mutation of this.#forwarder.remove(() => true)) this.#retry(mutation);
+  }
+
+  #retry(mutation: Mutation): void {
+    if (mutation.isRetryable) this.#enqueue(mutation);
+    else this.#reject(mutation, 'OUTCOME_UNKNOWN');
+  }
+
+  #wakeIfQueued(): void {
+    if (this.#queue.length > 0) this.#driver.wake();
+  }
+
+  /** Drops the queued writes of a closed link. Writes that are already in flight continue. */
+  linkClosed(link: object): void {
+    for (const mutation of this.#queue.removeSource(link)) this.#reject(mutation, 'UNAVAILABLE');
+  }
+
+  /** Fails overdue writes, and retries forwarded writes that the leader has not acknowledged in time. */
+  sweep(nowMs: number): void {
+    this.#idempotencyDeadline.tick(nowMs);
+    for (const stage of this.#stages) {
+      const overdue = stage.remove(({ deadlineMs }) => deadlineMs <= nowMs);
+      for (const mutation of overdue) this.#reject(mutation, 'DEADLINE_EXCEEDED');
+      for (const mutation of stage.items()) mutation.onSweep();
+    }
+    for (const mutation of this.#forwarder.takeTimedOut(nowMs)) this.#retry(mutation);
+    this.#wakeIfQueued();
+  }
+
+  stop(): void {
+    this.#linkRetryTimer?.();
+    this.#pacer.reset();
+    const pending = [...this.#stages.flatMap((stage) => stage.remove(() => true)), ...this.#proposing.values().flat()];
+    this.#proposing = new IdMap();
+    // Forwarded writes are not declined. Their senders retry them when they lose the link to this member.
+    for (const mutation of pending) this.complete(mutation, mutation.failure('UNAVAILABLE', errorMessages.UNAVAILABLE));
+  }
+
+  /** The places where a write can wait between turns. */
+  get #stages(): readonly Pick<FairQueue<Mutation>, 'items' | 'remove'>[] {
+    return [this.#queue, this.#forwarder, this.waiters];
+  }
+
+  /** Sends `result` to the write's client. */
+  complete(mutation: Mutation, result: MutationResult): void {
+    if (mutation.isSettled) return;
+    this.#pendingCount--;
+    mutation.settle(result);
+  }
+
+  #reject(mutation: Mutation, code: keyof typeof errorMessages): void {
+    if (mutation.origin.from === 'client') this.complete(mutation, mutation.failure(code, errorMessages[code]));
+    else this.#decline(mutation, code);
+  }
+
+  /** Drops a forwarded write or an internal command that did not reach the log. */
+  #decline({ origin }: Mutation, code: ErrorCode): void {
+    this.#pendingCount--;
+    if (origin.from === 'peer') this.#links.send(origin.peer, { type: 'declined', request: origin.request, code });
+  }
+}
+
+/** Each link is a source of the fair queue. So is each peer, which has already interleaved its own clients. */
+function sourceOf({ origin }: Mutation): Source {
+  if (origin.from === 'client') return origin.link;
+  return origin.from === 'peer' ? origin.peer : 'leader';
+}

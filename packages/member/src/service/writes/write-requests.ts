@@ -1,0 +1,72 @@
+import { type ClientOperation, isReadOnly, type Mutate, ProtocolError } from '@conclave/protocol';
+import type { Policy } from '../../access/policy.ts';
+import { stepsOf, writeCostMs } from '../../admission/cost.ts';
+import { assertCommandEnabled, commandsOf } from '../../command-level.ts';
+import type { MemberContext } from '../../component.ts';
+import type { Job } from '../job.ts';
+import type { Request } from '../request.ts';
+import { type Intent, Mutation, type MutationResult } from './mutation.ts';
+import type { WritePipeline } from './write-pipeline.ts';
+
+/** The part of a command that depends on the call. The link supplies the rest. */
+type Write = Omit<Intent, 'author' | 'rulesIndex'>;
+
+/** Validates writes, and turns them into jobs for the write pipeline. */
+export class WriteRequests {
+  readonly #context: MemberContext;
+  readonly #pipeline: WritePipeline;
+  readonly #policy: Policy;
+
+  constructor(context: MemberContext, pipeline: WritePipeline, policy: Policy) {
+    this.#context = context;
+    this.#pipeline = pipeline;
+    this.#policy = policy;
+  }
+
+  mutate(request: Request, { identity, operation, reason }: Mutate, decoded: ClientOperation): Job {
+    const { machine, settings } = this.#context;
+    const { link } = request;
+    if (isReadOnly(decoded))
+      throw new ProtocolError('INVALID_ARGUMENT', `operation: ${decoded.type} only reads, so send it as a query`);
+    if (decoded.type === 'rulesSet') this.#policy.assertModeAllowed(decoded);
+    assertCommandEnabled(decoded.type, machine.level, commandsOf(settings));
+    if (identity.by === 'session') link.sessions.assertAttached(identity);
+    if (!machine.hasRoomForResponse(identity, decoded))
+      throw new ProtocolError('OVERLOADED', "the client's sessions have too many unacknowledged responses");
+    // A session's commands count against the client that opened it.
+    const write = { identity, reason, flow: identity.by === 'session' ? null : link.flow, operation };
+    return this.job(request, write, stepsOf(decoded), null, machine.estimateResponseBytes(decoded));
+  }
+
+  /**
+   * Returns the job that writes a command. `steps` is the result of `stepsOf`. If `onResult` is not `null`, it must
+   * complete the request.
+   */
+  job(
+    request: Request,
+    { flow, identity, isIdempotent = false, operation, reason }: Write,
+    steps: number,
+    onResult: ((result: MutationResult) => void) | null,
+    responseBytes = 0,
+  ): Job {
+    const { link } = request;
+    const { author, caller } = link;
+    const intent = { identity, author, reason, flow, rulesIndex: caller.rulesIndex, operation, isIdempotent };
+    const respond = onResult ?? ((result) => completeWrite(request, result));
+    const mutation = new Mutation(intent, { from: 'client', link, caller, respond }, request.deadlineMs);
+    mutation.trace = request.trace;
+    this.#pipeline.limitDeadline(mutation);
+    return {
+      request,
+      writeCostMs: writeCostMs(operation.length, steps),
+      estimateResponseBytes: () => responseBytes,
+      execute: () => this.#pipeline.submit(mutation),
+      onSweep: () => mutation.onSweep(),
+    };
+  }
+}
+
+export function completeWrite(request: Request, result: MutationResult): void {
+  if ('error' in result) request.fail(result.error);
+  else request.completeWith(result.response);
+}

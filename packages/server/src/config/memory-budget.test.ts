@@ -1,0 +1,43 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { memoryBudgets } from '@conclave/member';
+import { memoryBudget, memoryBudgetsMib } from './memory-budget.ts';
+
+const mib = 2 ** 20;
+const machineBytes = 4 * memoryBudgets.max;
+
+test("the budget is the container's limit, within the supported range", () => {
+  for (const [containerBytes, expected] of [
+    [512 * mib, 512 * mib],
+    [1_000_000_000, 1_000_000_000],
+    [memoryBudgets.min / 2, memoryBudgets.min],
+    [2 * memoryBudgets.max, memoryBudgets.max],
+  ])
+    assert.equal(memoryBudget({}, { machineBytes, containerBytes }), expected);
+});
+
+test('every way of reporting no limit gives the default, or the memory of a smaller machine', () => {
+  // libuv pull request 3753: cgroup v2 gives the largest unsigned number, and v1 the largest signed one in whole pages.
+  for (const containerBytes of [undefined, 0, 2 ** 64, 2 ** 63 - 4_096, 2 * machineBytes]) {
+    assert.equal(memoryBudget({}, { machineBytes, containerBytes }), memoryBudgets.default);
+    assert.equal(memoryBudget({}, { machineBytes: 512 * mib, containerBytes }), 512 * mib);
+  }
+});
+
+test('this process gets a budget in the supported range', () => {
+  const bytes = memoryBudget({});
+  assert.ok(bytes >= memoryBudgets.min && bytes <= memoryBudgets.max, `${bytes}`);
+});
+
+test("a configured budget replaces the container's limit", () => {
+  for (const memoryBudgetMib of [memoryBudgetsMib.min, memoryBudgetsMib.max])
+    assert.equal(memoryBudget({ memoryBudgetMib }, { machineBytes, containerBytes: 512 * mib }), memoryBudgetMib * mib);
+});
+
+test('the error for an invalid budget names the value and the range', () => {
+  const { max, min } = memoryBudgetsMib;
+  for (const memoryBudgetMib of [0, min - 1, max + 1, min + 0.5, Number.NaN]) {
+    const message = `the memory budget must be a whole number of MiB from ${min} to ${max}, got ${memoryBudgetMib}`;
+    assert.throws(() => memoryBudget({ memoryBudgetMib }), { message });
+  }
+});

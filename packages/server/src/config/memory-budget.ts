@@ -1,0 +1,38 @@
+import { totalmem } from 'node:os';
+import { memoryBudgets } from '@conclave/member';
+import { type MemberOptions, OptionError } from './options.ts';
+
+const bytesPerMib = 2 ** 20;
+
+/** The budgets that can be configured. */
+export const memoryBudgetsMib: { readonly min: number; readonly max: number } = {
+  min: memoryBudgets.min / bytesPerMib,
+  max: memoryBudgets.max / bytesPerMib,
+};
+
+/** The memory of the machine, and the limit of the container or systemd unit. Without a limit, Node.js reports 0. */
+interface Memory {
+  readonly machineBytes: number;
+  readonly containerBytes: number | undefined;
+}
+
+/** Returns the memory budget in bytes. Throws OptionError if the configured one is out of range. */
+export function memoryBudget(
+  { memoryBudgetMib }: Pick<MemberOptions, 'memoryBudgetMib'>,
+  { containerBytes = 0, machineBytes }: Memory = {
+    machineBytes: totalmem(),
+    containerBytes: process.constrainedMemory(),
+  },
+): number {
+  const { max, min } = memoryBudgets;
+  if (memoryBudgetMib === undefined) {
+    // Some versions of Node.js report the largest 64-bit number if there is no limit.
+    const isLimited = containerBytes > 0 && containerBytes < machineBytes;
+    const bytes = isLimited ? containerBytes : Math.min(machineBytes, memoryBudgets.default);
+    return Math.min(Math.max(bytes, min), max);
+  }
+  const bytes = memoryBudgetMib * bytesPerMib;
+  if (Number.isInteger(memoryBudgetMib) && bytes >= min && bytes <= max) return bytes;
+  const range = `${memoryBudgetsMib.min} to ${memoryBudgetsMib.max}`;
+  throw new OptionError(`the memory budget must be a whole number of MiB from ${range}, got ${memoryBudgetMib}`);
+}

@@ -1,0 +1,132 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { ServerResponse } from 'node:http';
+import { connect, type Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { after, afterEach, test } from 'node:test';
+import { admissionLimits } from '@conclave/member';
+import { limits, ProtocolError } from '@conclave/protocol';
+import { until } from '../../testing/admission.ts';
+import { memoryBudgetsMib } from '../config/memory-budget.ts';
+import { startMember } from '../start-member.ts';
+
+const directory = await mkdtemp(join(tmpdir(), 'conclave-http-link-'));
+const running = await startMember({
+  directory: join(directory, 'member'),
+  id: 1,
+  cluster: 'http',
+  members: [{ id: 1, clientUrl: 'ws://127.0.0.1:7401', peerUrl: 'ws://127.0.0.1:7501' }],
+  listen: '127.0.0.1:0',
+  listenPeer: '127.0.0.1:0',
+  memoryBudgetMib: memoryBudgetsMib.min,
+  logLevel: 'silent',
+});
+const { admission, service } = running.member;
+const { input, output, requests, uploads } = admission.pools;
+const other = { client: 'other', connection: 1 };
+const sockets: Socket[] = [];
+await until(() => running.member.status.leader !== null);
+
+afterEach(async () => {
+  for (const socket of sockets.splice(0)) socket.destroy();
+  await until(() => service.counts.connections + input.used + output.used + requests.used + uploads.used === 0);
+});
+
+after(async () => {
+  await running.stop();
+  await rm(directory, { recursive: true });
+});
+
+function send(bytes: string): Socket {
+  const socket = connect(running.clientPort, '127.0.0.1').on('error', () => {});
+  sockets.push(socket);
+  socket.write(bytes);
+  return socket;
+}
+
+function head(method: string, key: string, ...headers: string[]): string {
+  const lines = [`${method} /v1/keys/${key} HTTP/1.1`, 'Host: 127.0.0.1', 'Content-Type: application/json', ...headers];
+  return `${lines.join('\r\n')}\r\n\r\n`;
+}
+
+function put(key: string, value: string): string {
+  const body = JSON.stringify({ value });
+  return head('PUT', key, `Content-Length: ${body.length}`, 'Connection: close') + body;
+}
+
+const largeValue = 'x'.repeat(4 * admissionLimits.smallBytes);
+
+test('a large body waits for room, while small bodies, reads and health checks do not', async () => {
+  const hog = uploads.open(other);
+  hog.add(uploads.limits.total);
+  const waiting = send(put('large', largeValue));
+  await until(() => service.counts.connections === 1);
+  assert.match(await text(send(put('small', 'x'))), /^HTTP\/1.1 200 /);
+  assert.match(await text(send(head('GET', 'large', 'Connection: close'))), /^HTTP\/1.1 404 /);
+  assert.equal((await fetch(`http://127.0.0.1:${running.clientPort}/readyz`)).status, 200);
+  hog.close();
+  assert.match(await text(waiting), /^HTTP\/1.1 200 /);
+});
+
+test('a body whose connection is reset while it waits for room never takes any', async () => {
+  const hog = uploads.open(other);
+  hog.add(uploads.limits.total);
+  const socket = send(put('left', largeValue));
+  await until(() => service.counts.connections === 1);
+  socket.resetAndDestroy();
+  await until(() => service.counts.connections === 0);
+  hog.close();
+  assert.match(await text(send(head('GET', 'left', 'Connection: close'))), /^HTTP\/1.1 404 /);
+  assert.equal(uploads.used, 0);
+});
+
+test('a chunked body reserves room for the largest value, until its client leaves', async () => {
+  send(`${head('PUT', 'chunked', 'Transfer-Encoding: chunked')}1\r\n{\r\n`);
+  await until(() => uploads.used > limits.maxValueBytes);
+});
+
+test('pipelined requests get their responses in order, whether they succeed or not', async () => {
+  const requests = [head('GET', 'missing'), head('POST', 'a', 'Content-Length: 0'), head('DELETE', 'a'), put('a', 'b')];
+  const responses = await text(send(requests.join('')));
+  assert.deepEqual(responses.match(/(?<=HTTP\/1.1 )\d+/g), ['404', '400', '200', '200']);
+});
+
+test('a write whose link ends before it is submitted is reported as not applied', async () => {
+  const request = put('unsent', largeValue);
+  const socket = send(request.slice(0, -1));
+  await until(() => uploads.used > 0);
+  service.redirectClients('go elsewhere');
+  socket.write(request.slice(-1));
+  assert.match(await text(socket), /^HTTP\/1.1 503 .*"go elsewhere","outcome":"not-applied"/s);
+});
+
+test('a write whose link ends after it was submitted has an unknown outcome', async (context) => {
+  const submit = service.submit.bind(service);
+  context.mock.method(service, 'submit', (...[link, ...rest]: Parameters<typeof submit>) => {
+    submit(link, ...rest);
+    link.end(new ProtocolError('UNAUTHENTICATED', 'the token has expired'), null);
+  });
+  assert.match(await text(send(put('sent', 'x'))), /^HTTP\/1.1 401 .*"outcome":"unknown"/s);
+});
+
+test('a client that does not read its response is disconnected when the output pool is overdrawn', async (context) => {
+  // JSON needs six bytes for each of these, so the response does not fit into the kernel's buffers.
+  const value = Buffer.alloc(limits.maxValueBytes, 1).toString('base64');
+  for (const key of ['unread/1', 'unread/2']) {
+    const body = JSON.stringify({ value, encoding: 'base64' });
+    const request = head('PUT', key, `Content-Length: ${body.length}`, 'Connection: close') + body;
+    assert.match(await text(send(request)), /^HTTP\/1.1 200 /);
+  }
+  const responding = context.mock.method(ServerResponse.prototype, 'end');
+  await once(send(head('GET', '?prefix=unread/')), 'readable');
+  const { socket } = responding.mock.calls[0]?.this as ServerResponse;
+  assert.ok(output.used > 6 * limits.maxValueBytes);
+  const hog = output.open(other);
+  hog.add(2 * output.limits.total);
+  await until(() => service.counts.connections === 0);
+  hog.close();
+  assert.equal(socket?.destroyed, true);
+});

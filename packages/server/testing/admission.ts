@@ -1,0 +1,34 @@
+import { createAdmission, memoryBudgets } from '@conclave/member';
+import { pino } from 'pino';
+import { type PortAdmission, portAdmission } from '../src/net/flow.ts';
+
+// Captured here, so that a test can mock the timeouts of the server without stopping the scheduler.
+const { clearTimeout, setTimeout } = globalThis;
+
+/** Returns the admission control of a client port with the smallest memory budget. No client is ever throttled. */
+export function clientAdmission(): PortAdmission {
+  const timers = {
+    after: (delayMs: number, action: () => void) => {
+      const timer = setTimeout(action, delayMs);
+      return () => clearTimeout(timer);
+    },
+    soon: (action: () => void) => void setImmediate(action),
+  };
+  const options = {
+    clock: { nowMs: () => performance.now(), wallMs: () => Date.now() },
+    timers,
+    log: pino({ level: 'silent' }),
+    meters: { throttledMs: 0 },
+    isEnabled: false,
+    broadcast: () => {},
+  };
+  return portAdmission(createAdmission(options, memoryBudgets.min), 'clients');
+}
+
+/** Polls `condition` until it is true. Rejects after 30 seconds, even if the timers are mocked. */
+export async function until(condition: () => boolean): Promise<void> {
+  for (const endMs = performance.now() + 30_000; !condition(); ) {
+    if (performance.now() > endMs) throw new Error(`timed out waiting for ${condition}`);
+    await new Promise((resolve) => setTimeout(resolve, 1));
+  }
+}
