@@ -51,6 +51,7 @@ export type { Call, Envelope, Notice, Reply } from './service/calls.ts';
 export type { ClientLink, LinkTransport } from './service/client-link.ts';
 export type { RequestService } from './service/request-service.ts';
 export {
+  bounds as memberBounds,
   defaultLeaseCheckpointSchedule,
   type EnrollmentMethod,
   type LeaseCheckpointSchedule,

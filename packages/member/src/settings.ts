@@ -1,5 +1,5 @@
 import { defaultOptions, type MemberId, type RaftOptions } from '@conclave/core';
-import { limits } from '@conclave/protocol';
+import { limits, wireLimits } from '@conclave/protocol';
 import type { Commands } from './command-level.ts';
 
 export interface MemberAddress {
@@ -83,13 +83,15 @@ const peerTimeoutMs = 3_000;
 /** The slowest supported link. Timeouts grow by the time that data in flight needs at this rate. */
 export const minLinkBytesPerSecond = 131_072;
 
+const maxProposalsPerTurn = 1_024;
+
 /** All limits of a member. The limits of the wire and of the replicated state are in the protocol package. */
 export const bounds = {
   // Replication
 
   /** Work per turn of the Raft driver. The last proposal may exceed the byte limit. */
   maxInputsPerTurn: 4_096,
-  maxProposalsPerTurn: 1_024,
+  maxProposalsPerTurn,
   maxProposedBytesPerTurn: forwardWindowBytes,
   /** Size of a log entry that several writes share. */
   maxSharedEntryBytes: batchBytes,
@@ -117,7 +119,7 @@ export const bounds = {
 
   /** Timeout of a request that does not specify one. */
   defaultDeadlineMs: 30_000,
-  /** Time for a client to complete its handshake. */
+  /** Time for a client to complete its handshake. The server allows the same for TLS and for HTTP headers. */
   helloTimeoutMs: 5_000,
   /** Interval for checking deadlines. */
   sweepMs: 250,
@@ -146,8 +148,8 @@ export const bounds = {
   accessCatchUpMs: 1_000,
   /** Concurrent `issuerCheck` requests. Each takes a file descriptor from those reserved for storage. */
   maxIssuerChecks: 4,
-  /** Maximum number of calls per link that wait while the member catches up. */
-  maxParkedCalls: 1_024,
+  /** Calls per link that wait while the member catches up: those of one frame. */
+  maxParkedCalls: wireLimits.maxFrameMessages as number,
   /** Cached permissions, one for each set of roles. */
   maxCompiledRoleSets: 4_096,
 
@@ -157,7 +159,8 @@ export const bounds = {
   peerFrameBytes: batchBytes,
   /** Forwarded writes that the leader has not acknowledged. The last write may exceed the byte limit. */
   forwardWindowBytes,
-  forwardWindowRequests: 2_048,
+  /** Enough for the leader's next turn, while the responses from its last one are on their way. */
+  forwardWindowRequests: (2 * maxProposalsPerTurn) as number,
   /** A forwarded write is retried if the leader is silent for this long after it should have arrived. */
   forwardTimeoutMs: peerTimeoutMs,
   /** The slowest link on which forwarded writes do not time out. */
@@ -172,8 +175,8 @@ export const bounds = {
   holdCheckTimeoutMs: 100,
   /** Time for a peer to respond to an inspection. */
   inspectionTimeoutMs: peerTimeoutMs,
-  /** Time for which a member caches the details of its clients. */
-  inspectionCacheMs: 200,
+  /** Time for which a member caches statistics that are expensive to collect: its clients, and its metrics. */
+  statsCacheMs: 250,
   /** Leases per renewal message. */
   maxLeasesPerRenewal: 16_384,
 

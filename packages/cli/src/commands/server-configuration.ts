@@ -46,7 +46,10 @@ export const memberFlags: FlagTable = {
   ...sharedFlags,
   logFormat: { ...choice('FORMAT', 'json or text', ['json', 'text']), defaultHelp: 'json' },
   auditLog: text('FILE', 'append sign-ins, refusals and admin actions to this file'),
-  memoryBudgetMib: { ...integer('MIB', 'memory that buffers and connections are sized for', 512, 4_096), defaultHelp: "the container's limit" },
+  memoryBudgetMib: {
+    ...integer('MIB', 'memory that buffers and connections are sized for', 512, 4_096),
+    defaultHelp: "the container's limit",
+  },
   noThrottle: toggle('do not throttle clients that cause most of the load'),
   insecure: toggle('allow non-loopback addresses without TLS or authentication'),
 };

@@ -131,7 +131,7 @@ export class Inspections {
   #localDetails(): MemberDetails {
     const nowMs = this.#context.clock.nowMs();
     if (this.#details === null || this.#details.untilMs <= nowMs) {
-      this.#details = { untilMs: nowMs + bounds.inspectionCacheMs, details: this.#collect() };
+      this.#details = { untilMs: nowMs + bounds.statsCacheMs, details: this.#collect() };
     }
     return this.#details.details;
   }

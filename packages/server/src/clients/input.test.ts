@@ -86,7 +86,10 @@ function finishUpload({ client }: Connection): void {
 }
 
 /** Starts uploads on new connections of one client until one has to wait. */
-async function fillShare(connect: () => Promise<Connection>, prepare = async (_: Connection) => {}) {
+async function fillShare(
+  connect: () => Promise<Connection>,
+  prepare: (connection: Connection) => Promise<void> = async () => {},
+) {
   const admitted: Connection[] = [];
   for (;;) {
     const connection = await connect();

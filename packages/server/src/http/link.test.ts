@@ -89,8 +89,8 @@ test('a chunked body reserves room for the largest value, until its client leave
 });
 
 test('pipelined requests get their responses in order, whether they succeed or not', async () => {
-  const requests = [head('GET', 'missing'), head('POST', 'a', 'Content-Length: 0'), head('DELETE', 'a'), put('a', 'b')];
-  const responses = await text(send(requests.join('')));
+  const pipeline = [head('GET', 'missing'), head('POST', 'a', 'Content-Length: 0'), head('DELETE', 'a'), put('a', 'b')];
+  const responses = await text(send(pipeline.join('')));
   assert.deepEqual(responses.match(/(?<=HTTP\/1.1 )\d+/g), ['404', '400', '200', '200']);
 });
 
@@ -122,7 +122,7 @@ test('a client that does not read its response is disconnected when the output p
   }
   const responding = context.mock.method(ServerResponse.prototype, 'end');
   await once(send(head('GET', '?prefix=unread/')), 'readable');
-  const { socket } = responding.mock.calls[0]?.this as ServerResponse;
+  const { socket } = responding.mock.calls[0]!.this as ServerResponse;
   assert.ok(output.used > 6 * limits.maxValueBytes);
   const hog = output.open(other);
   hog.add(2 * output.limits.total);
