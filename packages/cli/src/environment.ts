@@ -20,6 +20,7 @@ export const serverVariables: readonly string[] = [
   'LOG_LEVEL',
   'LOG_FORMAT',
   'AUDIT_LOG',
+  'MEMORY_BUDGET_MIB',
   'NO_THROTTLE',
   'INSECURE',
 ].map(withPrefix);

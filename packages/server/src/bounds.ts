@@ -66,7 +66,7 @@ export const bounds = {
    * The listen backlog, which Linux caps at `net.core.somaxconn`. All clients of a failed member reconnect at once, and
    * a dropped SYN is only retried after 1, 3 and 7 s.
    */
-  listenBacklog: maxClientConnections,
+  listenBacklog: maxClientConnections as number,
   /** A busy member accepts one connection per interval, in bursts. A burst may exceed its limit by one turn. */
   acceptIntervalMs: 1,
   maxAcceptBurstMs: 50,
@@ -101,7 +101,7 @@ export const bounds = {
   /** Input passed to the HTTP parser at once, which limits how many pipelined requests it sees. */
   maxParsedBytes: 1_024,
   /** Output passed to a connection at once: one TLS record. */
-  outputPieceBytes: tlsRecordBytes,
+  outputPieceBytes: tlsRecordBytes as number,
 
   // Telemetry
 
