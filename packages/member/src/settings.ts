@@ -149,7 +149,7 @@ export const bounds = {
   /** Concurrent `issuerCheck` requests. Each takes a file descriptor from those reserved for storage. */
   maxIssuerChecks: 4,
   /** Calls per link that wait while the member catches up: those of one frame. */
-  maxParkedCalls: wireLimits.maxFrameMessages as number,
+  maxParkedCalls: wireLimits.maxFrameMessages,
   /** Cached permissions, one for each set of roles. */
   maxCompiledRoleSets: 4_096,
 
@@ -160,7 +160,7 @@ export const bounds = {
   /** Forwarded writes that the leader has not acknowledged. The last write may exceed the byte limit. */
   forwardWindowBytes,
   /** Enough for the leader's next turn, while the responses from its last one are on their way. */
-  forwardWindowRequests: (2 * maxProposalsPerTurn) as number,
+  forwardWindowRequests: 2 * maxProposalsPerTurn,
   /** A forwarded write is retried if the leader is silent for this long after it should have arrived. */
   forwardTimeoutMs: peerTimeoutMs,
   /** The slowest link on which forwarded writes do not time out. */

@@ -16,7 +16,7 @@ export const bounds = {
    * `forwardWindowBytes`, so a member that respects that window never drops a forwarded write. It also caps the data in
    * flight that can extend the silence timeout of any connection.
    */
-  maxPeerBufferedBytes: (4 * memberBounds.forwardWindowBytes) as number,
+  maxPeerBufferedBytes: 4 * memberBounds.forwardWindowBytes,
   /** Bytes that a peer may send before its handshake is accepted. */
   maxPeerHelloBytes: 8_192,
   /** First delay of the backoff between attempts to connect. It grows up to `peerProbeMs`. */
@@ -30,8 +30,8 @@ export const bounds = {
   peerProbeMs: 1_000,
   /** A peer counts as down after this long without a response, whether to a connection, a hello or a ping. */
   peerSilenceMs: 5_000,
-  clientPingIntervalMs: clientPingIntervalMs as number,
-  clientSilenceMs: (2 * clientPingIntervalMs) as number,
+  clientPingIntervalMs,
+  clientSilenceMs: 2 * clientPingIntervalMs,
 
   // WebSocket input
 
@@ -44,12 +44,12 @@ export const bounds = {
   /** Input that a connection may send before its welcome, after its goodbye, or as a message without reserving room. */
   maxUnreservedBytes: 65_536,
   /** Time for a large message to get room, and again to arrive completely. */
-  messageTimeoutMs: (memberBounds.maxClientStallMs / 2) as number,
+  messageTimeoutMs: memberBounds.maxClientStallMs / 2,
 
   // Connections and file descriptors
 
   /** Client TCP connections, both WebSocket and HTTP. The open file limit and the memory budget can lower this. */
-  maxClientConnections: maxClientConnections as number,
+  maxClientConnections,
   /** TCP connections from other members, which open one per channel. */
   maxPeerConnections: 256,
   /** Connections to the admin socket. They count toward `fileDescriptors`. */
@@ -66,7 +66,7 @@ export const bounds = {
    * The listen backlog, which Linux caps at `net.core.somaxconn`. All clients of a failed member reconnect at once, and
    * a dropped SYN is only retried after 1, 3 and 7 s.
    */
-  listenBacklog: maxClientConnections as number,
+  listenBacklog: maxClientConnections,
   /** A busy member accepts one connection per interval, in bursts. A burst may exceed its limit by one turn. */
   acceptIntervalMs: 1,
   maxAcceptBurstMs: 50,
@@ -78,9 +78,9 @@ export const bounds = {
 
   // TLS
 
-  handshakeTimeoutMs: memberBounds.helloTimeoutMs as number,
+  handshakeTimeoutMs: memberBounds.helloTimeoutMs,
   /** Input buffered before a handshake starts. It fits the largest TLS record. */
-  maxClientHelloBytes: (tlsRecordBytes + 1_024) as number,
+  maxClientHelloBytes: tlsRecordBytes + 1_024,
   /** The rest of a handshake with a client certificate. A member sends about 600 bytes. */
   maxCertificateHandshakeBytes: 2_048,
   certificateReloadMs: 60_000,
@@ -93,20 +93,20 @@ export const bounds = {
   // HTTP
 
   /** Time to send the headers of the next request. This also closes idle connections. */
-  headersTimeoutMs: memberBounds.helloTimeoutMs as number,
+  headersTimeoutMs: memberBounds.helloTimeoutMs,
   /** Size of the headers of one request, in addition to the largest credentials. This is the default of Node.js. */
   maxHeaderBytes: 16_384,
   /** Time to send the request body and read the whole response. */
-  requestTimeoutMs: memberBounds.maxClientStallMs as number,
+  requestTimeoutMs: memberBounds.maxClientStallMs,
   /** Input passed to the HTTP parser at once, which limits how many pipelined requests it sees. */
   maxParsedBytes: 1_024,
   /** Output passed to a connection at once: one TLS record. */
-  outputPieceBytes: tlsRecordBytes as number,
+  outputPieceBytes: tlsRecordBytes,
 
   // Telemetry
 
   /** Minimum interval between renderings of `/metrics`. */
-  metricsIntervalMs: memberBounds.statsCacheMs as number,
+  metricsIntervalMs: memberBounds.statsCacheMs,
   /** Log lines per window with the same message, with also the same cause or the same source, and with all three. */
   maxLogLines: 100,
   maxSimilarLogLines: 20,
