@@ -1,7 +1,7 @@
 /** Identifies a source of items, such as a connection. */
 export type Source = object | string | number;
 
-/** A queue that is FIFO within each source and round-robin across sources, which get equal shares by count and weight. */
+/** A queue that is FIFO for each source and round-robin across sources, which get equal shares by count and weight. */
 export class FairQueue<Item> {
   /** The first source in the map is served next. */
   readonly #sources = new Map<Source, Item[]>();

@@ -21,7 +21,7 @@ interface Holding {
   used: number;
 }
 
-/** Amounts that cannot wait may take this share of the total, for all clients and for one. Beyond it, they are evicted. */
+/** Shares of the total above which amounts that could not wait are evicted: for all clients, and for one. */
 const overdraft = { pool: 1 + reservedFraction, client: 1 - reservedFraction / 2 };
 
 /**

@@ -30,7 +30,7 @@ export interface ConnectionServices extends OutboxServices {
   readonly onClosed: (connection: ClientConnection) => void;
 }
 
-/** Adapts one socket that speaks the client protocol to the request service: frames become calls, and replies frames. */
+/** Adapts one socket to the request service: its frames become calls, and the replies become frames. */
 export class ClientConnection {
   readonly link: ClientLink;
   readonly outbox: Outbox;
