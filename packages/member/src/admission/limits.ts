@@ -62,7 +62,7 @@ export function poolLimits(budgetBytes: number): Readonly<Record<PoolName, PoolL
     output: { ...memory(1 / 8), perAccount: wireLimits.maxClientFrameBytes },
     // A watch cannot wait for room, so each connection is guaranteed more: about 60 watches with the default budget.
     watches: { ...memory(1 / 8), guaranteed: budgetBytes / 32_768 },
-    writes: { total: 128_000 },
+    writes: { total: 100_000 },
     clientHandshakes: handshakes,
     peerHandshakes: handshakes,
     jwts: { total: 2_048 },
@@ -81,7 +81,7 @@ export type PoolName =
   | 'output'
   /** Bytes of watches and their selectors. */
   | 'watches'
-  /** Estimated microseconds of work for the writes in flight. One connection gets about 1,000 small puts or 2.5 MB. */
+  /** Estimated microseconds of work for the writes in flight. One client gets about 1,000 small puts or 2.5 MB. */
   | 'writes'
   /** TLS handshakes that are about to start. They are few, so that the running ones finish in time. */
   | 'clientHandshakes'
