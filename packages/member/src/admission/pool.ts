@@ -147,6 +147,12 @@ export class Account {
     return this.#used > this.#pool.limits.guaranteed ? this.#used : 0;
   }
 
+  /** True while any single amount would fit, so a caller need not find out how much it takes. */
+  get hasAmpleRoom(): boolean {
+    const { limits, used } = this.#pool;
+    return this.#used < limits.perAccount && used < limits.total * reservedFraction;
+  }
+
   hasRoom(amount: number): boolean {
     const isGuaranteed = this.#used + amount <= this.#pool.limits.guaranteed;
     return isGuaranteed || this.#pool.allows(this.flow.client, this.counted, amount);

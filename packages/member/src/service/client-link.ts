@@ -90,6 +90,7 @@ export class ClientLink {
   /** Executes the job once it has what it needs, which is usually within this call. */
   admit(job: Job): void {
     if (this.isClosed) return job.request.fail(closedError);
+    if (job.isPointRead === true) return this.#queues.small.add(job, 0);
     const responseBytes = job.estimateResponseBytes?.() ?? 0;
     const isLarge = responseBytes > admissionLimits.smallBytes;
     // A small write does not wait for a slow reader. It may be releasing a lock.

@@ -50,11 +50,13 @@ export class JobQueue {
   }
 
   #step(): boolean {
-    const [oldest] = this.#waiting;
+    const oldest = this.#waiting[0];
     if (oldest === undefined || this.#stopWaiting !== null) return false;
-    const { job, responseBytes } = oldest;
+    const { job } = oldest;
     const { request, writeCostMs } = job;
-    if (request.outputBytes < responseBytes) {
+    const mustEstimate = job.isPointRead === true && !this.#accounts.output.hasAmpleRoom;
+    const responseBytes = mustEstimate ? (job.estimateResponseBytes?.() ?? 0) : oldest.responseBytes;
+    if (request.outputBytes === 0 && responseBytes > 0) {
       if (!this.#accounts.output.take(responseBytes))
         return this.#wait('output', responseBytes, () => (request.outputBytes = responseBytes));
       request.outputBytes = responseBytes;

@@ -20,6 +20,8 @@ export interface Job {
   readonly minRevision?: number;
   /** Set for a write: the estimated work for the cluster. */
   readonly writeCostMs?: number;
+  /** Set for a read of one key, which is fast whatever its size. Estimating it would make it 20% slower. */
+  readonly isPointRead?: boolean;
   /** Returns the size of a response that must wait until the client has room for it. */
   estimateResponseBytes?(): number;
   /** Starts the work, which completes the request at once or later. Returns true to be called again. */

@@ -33,6 +33,7 @@ export class ReadJob implements Job {
   readonly request: Request;
   readonly consistency: Consistency;
   readonly minRevision: number;
+  readonly isPointRead: boolean;
   readonly #services: ReadServices;
   #query: Query | Txn | Uint8Array;
   #steps: ReturnType<StateMachine['queryInSteps']> | null = null;
@@ -47,6 +48,7 @@ export class ReadJob implements Job {
     this.request = request;
     this.consistency = call.consistency;
     this.minRevision = call.minRevision;
+    this.isPointRead = query.type === 'range' && query.range.end === null;
     this.#services = services;
     this.#query = query.type === 'txn' && call.operation.length > maxDecodedBytes ? copyViews(call.operation) : query;
     request.link.charge(costMs.read);
