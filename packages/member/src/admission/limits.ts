@@ -29,7 +29,7 @@ export const admissionLimits = {
   /** A connection is quiet if it has caused less work than this lately. Its small requests are not throttled. */
   quietMs: 1,
 
-  /** What one connection may have pending. The welcome announces it. */
+  /** The window that the welcome announces. The member enforces only the memory that both take together. */
   windowRequests: 4_096,
   windowBytes: 8_388_608,
   /** Memory of a pending request, apart from its encoded size. */
@@ -39,7 +39,7 @@ export const admissionLimits = {
 /** Memory budgets in bytes: 512 MiB, 2 GiB and 4 GiB. With more, the pools could outgrow the heap of V8. */
 export const memoryBudgets = { min: 536_870_912, default: 2_147_483_648, max: 4_294_967_296 } as const;
 
-/** Memory of one connection: its socket, its TLS state and what the pools guarantee it. */
+/** Memory to plan for one connection: its socket, its TLS state and a few small requests. */
 const connectionBytes = 102_400;
 
 /** Returns how many client connections fit into a memory budget. */
@@ -48,8 +48,8 @@ export function connectionsWithin(budgetBytes: number): number {
 }
 
 /**
- * Returns the limits of all pools. The pools of memory take 15/32 of the budget together. The rest is for connections,
- * the replicated state, and garbage that is not collected yet.
+ * Returns the limits of all pools. The pools of memory take 15/32 of the budget together. The rest is for Node.js, idle
+ * connections, the replicated state and garbage. A flood of every kind at once, on all connections, can exceed it.
  */
 export function poolLimits(budgetBytes: number): Readonly<Record<PoolName, PoolLimits>> {
   const { requestOverheadBytes, smallBytes, windowBytes, windowRequests } = admissionLimits;

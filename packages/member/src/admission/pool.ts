@@ -5,7 +5,7 @@ export interface PoolLimits {
   readonly total: number;
   /** An account takes no more once it holds this much. */
   readonly perAccount?: number;
-  /** An account can always hold this much. Such an account does not count toward the total. */
+  /** An account can always hold this much, and counts toward the total only if it holds more. */
   readonly guaranteed?: number;
 }
 

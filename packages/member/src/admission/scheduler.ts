@@ -14,7 +14,7 @@ export type TaskKind =
   | 'requests'
   /** Work that no single client pays for, such as serving the watches that have fallen behind. */
   | 'background'
-  /** TLS handshakes and HTTP parsing. They are not throttled, because all clients of a proxy may have to reconnect. */
+  /** TLS handshakes and HTTP headers. They are not throttled, because all clients of a proxy may have to reconnect. */
   | 'connect'
   /** The same for the peer port, so that a flood on the client port cannot keep members apart. */
   | 'peerConnect';
@@ -45,7 +45,7 @@ interface WorkClass {
 }
 
 /**
- * Runs all the work that clients cause, for at most `turnMs` in each turn of the event loop.
+ * Runs the work that clients cause, for at most `turnMs` in each turn of the event loop.
  *
  * A task runs inline while the turn has time left, and otherwise it waits. The classes of waiting tasks get equal time.
  * Within a class, clients take turns, and so do the tasks of each client. See docs/internals/overload.md.

@@ -31,12 +31,12 @@ export interface LinkServices {
   readonly onClosed: (link: ClientLink) => void;
 }
 
-/** One client's use of the request service, and all that it holds: a WebSocket connection, or one HTTP request. */
+/** One WebSocket connection or HTTP request, and the resources that it holds. */
 export class ClientLink {
   readonly transport: LinkTransport;
   readonly flow: Flow;
   readonly caller: Caller;
-  /** Pending requests. A transport that carries many should submit a call only while this account has room. */
+  /** Pending requests. A transport that carries many submits a call with an ID only while this account has room. */
   readonly requests: Account;
   /** Responses that are being produced. The transport adds the bytes that it has not sent yet. */
   readonly output: Account;

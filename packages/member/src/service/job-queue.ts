@@ -69,7 +69,7 @@ export class JobQueue {
       request.writeUs = writeUs;
       return this.#execute(oldest);
     };
-    // The write has paid, so it starts as soon as it has room. Otherwise throttled writes could fill the pool.
+    // The write is already charged, so it needs no further turn. Otherwise throttled writes could fill the pool.
     return this.#accounts.writes.take(writeUs) ? start() : this.#wait('writes', writeUs, start);
   }
 

@@ -1,6 +1,6 @@
 import type { Consistency, ProtocolError } from '@conclave/protocol';
 
-/** The part of a request that the places where it waits need. */
+/** What the queues need to know about a waiting request. */
 export interface WaitingRequest {
   readonly bytes: number;
   /** Monotonic. */
@@ -20,7 +20,7 @@ export interface Job {
   readonly minRevision?: number;
   /** Set for a write: the estimated work for the cluster. */
   readonly writeCostMs?: number;
-  /** Set for a read of one key, which is fast whatever its size. Estimating it would make it 20% slower. */
+  /** Set for a read of one key. Its size is estimated only when `output` is short of room, because that costs 20%. */
   readonly isPointRead?: boolean;
   /** Returns the size of a response that must wait until the client has room for it. */
   estimateResponseBytes?(): number;

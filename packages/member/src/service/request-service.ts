@@ -54,7 +54,8 @@ interface ServiceDependencies {
  * A transport calls `open` and `authenticate` for each client, `submit` for each call, and `ClientLink.close` at the
  * end. `gateway/connection.ts` does that for WebSocket, and `http/link.ts` in the server for HTTP.
  *
- * Every request takes the same five steps. This is the way of a put:
+ * Every request takes the same five steps (`#serve`), except that a call which controls a stream has no job to admit
+ * and execute. This is the path of a put:
  *
  * ```text
  * socket ─► Inbox ─► submit ─► authorize   `Authorizer`: may the caller write this key?
