@@ -217,3 +217,9 @@ test('commands that affect the whole cluster refuse --namespace', async () => {
   for (const line of ['snapshot save file', 'compact 1', 'quota list', 'auth role list', 'session list'])
     await assertUsageError([...line.split(' '), '--namespace=a/'], /^--namespace does not apply/);
 });
+
+test('a usage error does not repeat what may be a secret', async () => {
+  await assertUsageError(['lock', 'db', 'mysql', '-pHunter2'], /unknown flag -p /);
+  await assertUsageError(['put', 'key', 'my', 'Hunter2'], /^(?!.*Hunter2).*got 3 arguments instead of 2/);
+  await assertUsageError(['put', 'key', 'value', '--reason', '-Hunter2'], /^(?!.*Hunter2).*--reason needs a value/);
+});

@@ -36,7 +36,10 @@ test('arguments after -- are positional even if they start with a dash', async (
 
 test('a flag does not swallow the next flag as its value', async () => {
   for (const value of ['--json', '-1'])
-    await assert.rejects(read(`put k v --reason ${value}`), new RegExp(`needs a value: .* write --reason=${value}$`));
+    await assert.rejects(
+      read(`put k v --reason ${value}`),
+      /needs a value: write --reason=VALUE if it starts with a dash$/,
+    );
   await assert.rejects(read('lock a --reason -- make'), /--reason needs a value$/);
   await assert.rejects(read('put k v --json=false'), /--json takes no value$/);
   assert.equal((await read('put k v --reason=--json')).flags['reason'], '--json');

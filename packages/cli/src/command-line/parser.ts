@@ -118,7 +118,7 @@ function rejectStrayDashes(line: CommandLine, words: readonly string[]): void {
     if (word.includes('=') || findFlag(line.node.flags ?? {}, word)?.placeholder === undefined) continue;
     const value = words[index + 1];
     if (value === undefined) throw new UsageError(`${word} needs a value`);
-    if (/^-./.test(value)) throw new UsageError(`${word} needs a value: if it is ${value}, write ${word}=${value}`);
+    if (/^-./.test(value)) throw new UsageError(`${word} needs a value: write ${word}=VALUE if it starts with a dash`);
   }
 }
 
@@ -150,8 +150,10 @@ async function readArguments(line: CommandLine, operands: readonly string[], chi
   if (rest.length === 0) return values;
   if (takesChild(node) && child.length === 0)
     await rejectMissingSeparator(path.join(' '), node.arguments?.slice(0, -1) ?? [], operands);
-  const hint = operands.length > rest.length ? ': are quotes missing?' : '';
-  throw new UsageError(`unexpected argument ${JSON.stringify(rest[0])}${hint} ${usage}`);
+  if (operands.length === rest.length) throw new UsageError(`unexpected argument ${JSON.stringify(rest[0])} ${usage}`);
+  // The surplus may be part of a secret value.
+  const expected = operands.length - rest.length;
+  throw new UsageError(`got ${operands.length} arguments instead of ${expected}: are quotes missing? ${usage}`);
 }
 
 function formatSubcommand({ subcommands }: Command, name: string): string {
@@ -202,7 +204,9 @@ function runCommander(commander: Commander, line: CommandLine): void {
   }
 }
 
-function unknownFlagError(line: CommandLine, word: string, suggestion: string): UsageError {
+function unknownFlagError(line: CommandLine, given: string, suggestion: string): UsageError {
+  // A short flag can have a secret attached, as in `mysql -pSECRET`.
+  const word = given.startsWith('--') ? given : given.slice(0, 2);
   const name = line.path.join(' ');
   if (findFlag(line.node.flags ?? {}, word) !== undefined)
     return new UsageError(`${word.split('=')[0]} takes no value`);
