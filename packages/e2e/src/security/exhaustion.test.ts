@@ -46,9 +46,9 @@ function countMatches(context: TestContext): () => number {
 test('padded-frame: a large request fills the window even if its frame has many tiny messages', async () => {
   const { client } = await cluster.user(grant('keys read', 'a'));
   const padding = times(100, () => ({ type: 'watchCancel', watch: 1 }) as const);
-  for (let i = 0; i < 12; i++) client.send(waitingRead([valueCompare(1_000_000)], 2_000), ...padding);
+  for (let i = 0; i < 16; i++) client.send(waitingRead([valueCompare(1_000_000)], 2_000), ...padding);
   await client.request(ping);
-  assert.equal(client.received[1]?.type, 'error', 'the member read past 12 MB of pending requests');
+  assert.equal(client.received[1]?.type, 'error', 'the member read past 16 MB of pending requests');
   client.close();
 });
 
