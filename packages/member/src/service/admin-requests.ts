@@ -76,7 +76,8 @@ export class AdminRequests {
       const result = encodeStatsResult(mustRedact ? { ...stats, details: { ...stats.details, clients: [] } } : stats);
       return { type: 'statsResponse', id: call.id, result };
     };
-    return { ...this.#job(request, wireLimits.maxBackupChunkBytes, reply), recheck: () => recheck(request, call) };
+    // The query may wait seconds for a member that is down. Reserving its full size would block all other replies.
+    return { ...this.#job(request, shortReplyBytes, reply), recheck: () => recheck(request, call) };
   }
 
   readBackup(request: Request, call: BackupRead): Job {
