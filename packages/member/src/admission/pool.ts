@@ -14,7 +14,7 @@ interface Waiter {
   readonly granted: () => void;
 }
 
-/** What the accounts of one client hold. */
+/** The combined usage of one client's accounts. */
 interface Holding {
   readonly client: string;
   readonly accounts: Set<Account>;
@@ -121,7 +121,7 @@ function largest<Item extends { readonly used: number }>(items: Iterable<Item>):
   return result;
 }
 
-/** What one connection holds of a pool. */
+/** One connection's usage of a pool. */
 export class Account {
   readonly flow: Flow;
   readonly evict: (() => void) | null;

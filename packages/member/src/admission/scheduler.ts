@@ -37,7 +37,7 @@ export type Step = () => boolean;
 
 interface WorkClass {
   readonly name: ClassName;
-  /** By client. */
+  /** Waiting tasks, with one queue per client. */
   readonly tasks: FairQueue<Task>;
   readonly bucket: TokenBucket;
   /** Virtual time of start-time fair queuing (Goyal et al., 1996). The class with the lowest runs next. */

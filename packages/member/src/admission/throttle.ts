@@ -16,7 +16,7 @@ export function isThrottledKind(kind: string): kind is ThrottledKind {
   return kind === 'input' || kind === 'requests';
 }
 
-/** What the dominant client may use. */
+/** The rate limit of the dominant client. */
 interface Quota {
   readonly client: string;
   /** Milliseconds of work per millisecond, for each bucket. */

@@ -1,4 +1,4 @@
-// What the request service accepts and returns. These are plain objects: encoding them is up to the transport.
+// The calls and replies of the request service. They are plain objects, and each transport encodes them itself.
 import type { ClientMessage, MemberMessage, Result } from '@conclave/protocol';
 
 /**
@@ -24,7 +24,7 @@ export type Reply = Exclude<Extract<MemberMessage, { readonly id: number }>, { r
 /** A message that is not a reply, such as watch events or the grant of a lock. */
 export type Notice = Exclude<MemberMessage, { readonly id: number } | { readonly type: 'welcome' | 'goodbye' }>;
 
-/** What a transport knows about a call. */
+/** The metadata and the reply callback that a transport submits with a call. */
 export interface Envelope {
   /** The memory that the call takes, which is about its encoded size. */
   readonly bytes: number;

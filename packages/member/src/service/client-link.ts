@@ -13,9 +13,9 @@ import { JobQueue } from './job-queue.ts';
 import type { Attachments } from './sessions/attachments.ts';
 import { LinkSessions } from './sessions/link-sessions.ts';
 
-/** What a transport provides for one link. */
+/** The transport's side of one link. */
 export interface LinkTransport extends Omit<Applicant, 'credentials'> {
-  /** Who pays for the link. Authentication replaces `client` with the principal, also for the transport's own tasks. */
+  /** The flow that is charged for the link. Authentication replaces `client` with the principal, in place. */
   readonly flow: { client: string; readonly connection: number };
   notify(notice: Notice): void;
   /** The service has ended the link. `retryAfterMs` is `null` if it has no advice on when to try again. */

@@ -1,11 +1,11 @@
 import type { Consistency, ProtocolError } from '@conclave/protocol';
 
-/** What the queues need to know about a waiting request. */
+/** The part of a request that the queues use. */
 export interface WaitingRequest {
   readonly bytes: number;
   /** Monotonic. */
   readonly deadlineMs: number;
-  /** What the request holds of the pools `output` and `writes`. It releases both when it completes. */
+  /** Amounts reserved in the pools `output` and `writes`. The request releases both when it completes. */
   outputBytes: number;
   writeUs: number;
   fail(error: ProtocolError): void;

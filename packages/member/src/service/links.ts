@@ -6,7 +6,7 @@ import type { ClientLink } from './client-link.ts';
 import type { Job } from './job.ts';
 import type { Request } from './request.ts';
 
-/** What a client presents when it opens a link. */
+/** The identity that a client presents when it opens a link. */
 export interface Credentials {
   /** An access token or a JWT, or `null` if the client has neither. */
   readonly credentials: string | null;
