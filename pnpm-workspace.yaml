@@ -5,6 +5,8 @@ packages:
 catalog:
   '@arethetypeswrong/core': 0.18.5
   '@biomejs/biome': 2.6.8
+  '@hyperjump/browser': 1.5.0
+  '@hyperjump/json-schema': 1.18.0
   '@noble/hashes': 2.5.0
   '@node-rs/crc32': 1.10.8
   '@opentelemetry/api': 1.10.0

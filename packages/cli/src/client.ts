@@ -1,7 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { type Client, ConclaveError, type ConclaveErrorCode, type ConnectOptions, connect } from '@conclave/client';
-import { readCaFile } from '@conclave/client/internal';
+import { readCaFile } from '@conclave/client/internal/node';
 import { type Flag, type FlagTable, given, integer, text, toggle } from './command-line/flag.ts';
 import { readCredentials } from './credentials.ts';
 import { exitCode, UsageError } from './exit.ts';

@@ -129,6 +129,18 @@ export class Condition {
   }
 }
 
+/** Resolves after `durationMs`, or as soon as one of the signals aborts. */
+export async function sleep(
+  environment: Environment,
+  durationMs: number,
+  first: AbortSignal,
+  second?: AbortSignal,
+): Promise<void> {
+  const deadline = { atMs: environment.clock.nowMs() + durationMs, signal: second };
+  // The wait rejects on timeout and on abort. Neither is an error here.
+  await new Condition(environment, 'sleep', first).until(() => false, deadline).catch(() => {});
+}
+
 /** Stands in for `Promise.withResolvers`, which Node.js 20 lacks. */
 export function createDeferred<T = void>(): { readonly promise: Promise<T>; readonly resolve: (value: T) => void } {
   let resolve!: (value: T) => void;

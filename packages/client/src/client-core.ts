@@ -57,6 +57,7 @@ export class ClientCore {
   readonly watches: Watches;
   readonly selfWaits: SelfWaitMonitor;
   readonly waitForReady: boolean;
+  readonly author: string | null;
   /** Number of running `watchStats` iterations. */
   statsSubscribers = 0;
   readonly #usesImplicitSession: boolean;
@@ -77,6 +78,7 @@ export class ClientCore {
     const environment = { ...base, timers: this.#withDeadlineChecks(base.timers) };
     this.environment = environment;
     this.waitForReady = waitForReady;
+    this.author = author;
     this.#usesImplicitSession = identity === 'session';
     this.events = new Emitter(environment.report, ['state', 'unauthenticated']);
     const source = new CredentialSource(environment, credentials, async (token) => {

@@ -8,9 +8,10 @@ import { openConfig, openConfigs } from './config/open.ts';
 import type { StandardSchema } from './config/standard-schema.ts';
 import { type Election, ElectionHandle } from './election/election.ts';
 import type { Unsubscribe } from './emitter.ts';
+import type { Environment } from './environment.ts';
 import { type Announcement, type AnnounceOptions, announce } from './keys/announcement.ts';
 import type { Entry } from './keys/entry.ts';
-import type { Key, KeySpace, Selector } from './keys/key-space.ts';
+import { type Key, KeySpace, type Selector } from './keys/key-space.ts';
 import { type Listing, type ListOptions, list } from './keys/list.ts';
 import { get, type ReadOptions, type ReadResult, type ReadSinceOptions, read } from './keys/read.ts';
 import { type TxnDone, type TxnRequest, type TxnStep, txn } from './keys/txn.ts';
@@ -67,6 +68,24 @@ export function getInternals(client: Client): Internals {
 
 export function getCore(client: Client): ClientCore {
   return getInternals(client).core;
+}
+
+/** What `@conclave/config` needs to reach keys outside a client's namespace. */
+export interface Unwrapped {
+  /** The same connection without a namespace. */
+  readonly root: Client;
+  /** The same object for all namespaces of one connection. */
+  readonly environment: Environment;
+  /** The `author` that was passed to `connect`. */
+  readonly author: string | null;
+  /** Adds the namespace to a key. */
+  readonly storedKey: (key: Key) => Uint8Array;
+}
+
+export function unwrap(client: Client): Unwrapped {
+  const { core, space } = getInternals(client);
+  const { author, environment } = core;
+  return { root: new ClientHandle(core, new KeySpace()), environment, author, storedKey: (key) => space.key(key) };
 }
 
 export class ClientHandle implements Client {
@@ -188,9 +207,10 @@ export class ClientHandle implements Client {
     schemaOrOptions?: StandardSchema<unknown, T> | ConfigSetOptions,
     options: ConfigOptions<T> = {},
   ): Promise<Config<T>> {
+    const owner = { client: this, core: this.#core, space: this.#space };
     if (typeof nameOrDocuments !== 'string')
-      return openConfigs(this.#core, this.#space, nameOrDocuments, schemaOrOptions as ConfigSetOptions | undefined);
-    return openConfig(this.#core, this.#space, nameOrDocuments, schemaOrOptions as StandardSchema<unknown, T>, options);
+      return openConfigs(owner, nameOrDocuments, schemaOrOptions as ConfigSetOptions | undefined);
+    return openConfig(owner, nameOrDocuments, schemaOrOptions as StandardSchema<unknown, T>, options);
   }
 
   namespace(prefix: Key): Client {

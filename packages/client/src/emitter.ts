@@ -3,7 +3,7 @@ import { callback, check, oneOf } from './argument.ts';
 /** Removes an event listener. */
 export type Unsubscribe = () => void;
 
-/** Calls listeners in the order they were added. An exception is reported and does not affect other listeners. */
+/** Calls listeners in the order they were added. An exception or rejection is reported, and affects no other. */
 export class Emitter<Events extends Record<string, readonly unknown[]>> {
   /** Allocated on first use, because most emitters never get a listener. */
   #listeners: Map<keyof Events, Set<(...values: never) => void>> | null = null;
@@ -23,7 +23,7 @@ export class Emitter<Events extends Record<string, readonly unknown[]>> {
     const listeners = this.#listeners.get(event) ?? new Set();
     this.#listeners.set(event, listeners);
     // The wrapper gives each registration its own identity, even if the same function is added twice.
-    const wrapper = (...values: Events[E]): void => listener(...values);
+    const wrapper = (...values: Events[E]): unknown => listener(...values);
     listeners.add(wrapper);
     return () => {
       listeners.delete(wrapper);
@@ -38,10 +38,12 @@ export class Emitter<Events extends Record<string, readonly unknown[]>> {
     if (this.#listeners === null) return;
     // Iterate over a copy, because a listener may add or remove listeners.
     for (const listener of Array.from(this.#listeners.get(event) ?? [])) {
+      const report = (error: unknown): void => this.#report(error, `a listener of '${String(event)}'`);
       try {
-        (listener as (...args: Events[E]) => void)(...values);
+        const result = (listener as (...args: Events[E]) => unknown)(...values);
+        if (result instanceof Promise) result.catch(report);
       } catch (error) {
-        this.#report(error, `a listener of '${String(event)}'`);
+        report(error);
       }
     }
   }

@@ -15,6 +15,7 @@ export type {
   ConfigSetOptions,
   ConfigUpdate,
 } from './config/config.ts';
+export type { Rollout } from './config/rollout.ts';
 export type { SchemaIssue, SchemaResult, StandardSchema } from './config/standard-schema.ts';
 export type { ConnectOptions } from './connect.ts';
 export { connect } from './connect.ts';

@@ -1,8 +1,27 @@
-// The parts of the client that this project's CLI, simulator and tests need. Node.js only, and not a stable API.
+// The parts of the client that this project's other packages need. Not a stable API.
 
 export { findRepeatedField, limits } from '@conclave/protocol';
+export {
+  array,
+  boolean,
+  callback,
+  check,
+  checkedLater,
+  checkPart,
+  object,
+  type Rule,
+  type Rules,
+  revisionNumber,
+  shortText,
+} from './argument.ts';
+export { Condition, noDeadline, onAbort, sleep, waitFor } from './call.ts';
+export { type Unwrapped, unwrap } from './client-handle.ts';
+export type { ValidDocument, Versions } from './config/cache.ts';
+export { documentKey, formatIssues, readDocument } from './config/document.ts';
+export type { Cause, RolloutGuest, RolloutHost } from './config/rollout.ts';
 export { createClient } from './connect.ts';
 export type { Cancel, Clock, Environment, OpenSocket, Random, Socket, SocketEvents, Timers } from './environment.ts';
 export { ConclaveError } from './error.ts';
+export { backoffMs } from './link/endpoints.ts';
 export { realEnvironment } from './real-environment.ts';
-export { readCaFile } from './transport.node.ts';
+export { ttlRule } from './session/session.ts';

@@ -1,7 +1,8 @@
 // Everything that a member needs from its host. The same code runs in a process, in the simulator and in a browser.
 
 import type { MemberId, Prng } from '@conclave/core';
-import type { AlarmKind, ErrorCode, Issuer } from '@conclave/protocol';
+import type { AlarmKind, ErrorCode, Issuer, Permissions, ProtocolError } from '@conclave/protocol';
+import type { ReviewSubject } from '@conclave/state-machine';
 import type { Storage } from '@conclave/storage';
 
 export interface Clock {
@@ -180,6 +181,29 @@ export interface FenceClaims {
   readonly exp: number;
 }
 
+/** A write that affects a managed configuration document, and all that its verdict may depend on. */
+export interface ReviewRequest extends Omit<ReviewSubject, 'basis'> {
+  readonly sender: {
+    /** The principal, or without credentials the name that the client gave. */
+    readonly author: string | null;
+    readonly principal: string | null;
+    readonly roles: readonly string[];
+    readonly permissions: Permissions;
+  };
+  /** Identifies the sender for fair scheduling. */
+  readonly client: string;
+  /** Returns false once the request has timed out or its client has left. */
+  readonly isWanted: () => boolean;
+}
+
+/** Advances configuration releases while this member leads. */
+export interface ReleaseController {
+  /** Called when a release may have opened or changed. */
+  wake(): void;
+  /** Called when this member stops leading. */
+  stop(): void;
+}
+
 /** The member's storage. Do not cache `state`: installing a snapshot replaces it. */
 export type Store = Pick<Storage, 'log' | 'state' | 'snapshots' | 'space' | 'restoreReserve'>;
 
@@ -201,6 +225,12 @@ export interface Environment {
   readonly verifyJwt?: (jwt: string, issuers: readonly Issuer[], client: string) => Promise<VerifiedJwt>;
   /** Rejects with the reason if the issuer has no usable key. `stored` is the issuer that it would replace. */
   readonly checkIssuer?: (issuer: Issuer, stored: Issuer | undefined) => Promise<void>;
+  /**
+   * Resolves with the refusal of a write, or with `null` if it passes. Rejects with `ProtocolError` if there is no
+   * verdict. If this function is omitted, policies cannot be stored.
+   */
+  readonly review?: (request: ReviewRequest) => Promise<ProtocolError | null>;
+  readonly releases?: ReleaseController;
   /** Receives every audit event, without a rate limit. Must not throw. */
   readonly audit?: (event: AuditEvent) => void;
   /** SHA-256. */

@@ -4,6 +4,7 @@ export type { Applicant } from './access/access-control.ts';
 export { clientIdentity } from './access/client-identity.ts';
 export { CredentialsError, quote } from './access/credentials-error.ts';
 export { type Admission, createAdmission } from './admission/admission.ts';
+export { FairQueue } from './admission/fair-queue.ts';
 export { admissionLimits, connectionsWithin, memoryBudgets } from './admission/limits.ts';
 export type { Account, Pool } from './admission/pool.ts';
 export type { Task, TaskKind } from './admission/scheduler.ts';
@@ -23,6 +24,8 @@ export {
   type PeerRoute,
   type PeerTransport,
   type ProcessUsage,
+  type ReleaseController,
+  type ReviewRequest,
   type Store,
   type Timers,
   type TracedRequest,

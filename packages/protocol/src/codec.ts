@@ -11,6 +11,7 @@ import { limits, wireLimits } from './limits.ts';
 import { RevisionEvents } from './messages/watches.ts';
 import { KeyValue } from './operations/keys.ts';
 import { type ClientOperation, isClientOperation, Operation, Result } from './operations/operation.ts';
+import { Review } from './review.ts';
 import { list } from './schema/composites.ts';
 import { decodeExact, decodePrefix, type Encoder, encodeToView, type Schema } from './schema/schema.ts';
 import { messageSlabs, SlabAllocator } from './schema/slab.ts';
@@ -94,6 +95,15 @@ export function encodeStatsUpdate(update: StatsUpdate): Uint8Array {
 
 export function decodeStatsUpdate(input: Uint8Array): StatsUpdate {
   return decode(StatsUpdate, input, 'PROTOCOL', 'stats update');
+}
+
+export function encodeReview(review: Review): Uint8Array {
+  return new Uint8Array(encode(Review, review, 'INTERNAL', 'review'));
+}
+
+/** @throws PROTOCOL */
+export function decodeReview(input: Uint8Array): Review {
+  return decode(Review, input, 'PROTOCOL', 'review');
 }
 
 /**

@@ -4,6 +4,7 @@ import { author, reason, wallTimeMs } from './fields.ts';
 import { limits } from './limits.ts';
 import { Identity } from './messages/requests.ts';
 import type { Mutation } from './operations/operation.ts';
+import { Review } from './review.ts';
 import { list, nullable, struct } from './schema/composites.ts';
 import { bytes, integer, string } from './schema/primitives.ts';
 import type { Infer } from './schema/schema.ts';
@@ -47,6 +48,8 @@ export const Command = struct({
   flow: nullable(Flow),
   /** The access rules under which `author` was authorized. `null` if the client was not authenticated. */
   rulesIndex: nullable(integer(0)),
+  /** `null` until the state machine has asked for a review. */
+  review: nullable(Review),
   /** The operation, exactly as the client encoded it. */
   operation: bytes(0, limits.maxOperationBytes),
 });

@@ -27,6 +27,7 @@ export const errorCodes = {
   DEADLOCK: { number: 20, retryable: false },
   UNAUTHENTICATED: { number: 21, retryable: false },
   PERMISSION_DENIED: { number: 22, retryable: false },
+  POLICY_VIOLATION: { number: 23, retryable: false },
 } as const;
 
 /** An error code that members can send. See docs/reference/errors.md. */
@@ -82,5 +83,6 @@ export const errorDescriptions: Readonly<Record<ErrorCode, string>> = {
   DEADLOCK: 'Waiting for the lock would cause a deadlock.',
   UNAUTHENTICATED: 'The credentials are missing, unknown, expired or revoked, or their principal is blocked.',
   PERMISSION_DENIED: 'The principal lacks a permission. The message names it.',
+  POLICY_VIOLATION: 'The write breaks the schema or the policy of a configuration document.',
   INTERNAL: 'A bug in Conclave. Please report it.',
 };

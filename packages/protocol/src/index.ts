@@ -10,6 +10,7 @@ export {
   decodeEvents,
   decodeOperation,
   decodeResult,
+  decodeReview,
   decodeStatsQuery,
   decodeStatsResult,
   decodeStatsUpdate,
@@ -18,6 +19,7 @@ export {
   encodeEvents,
   encodeOperation,
   encodeResult,
+  encodeReview,
   encodeStatsQuery,
   encodeStatsResult,
   encodeStatsUpdate,
@@ -56,6 +58,8 @@ export type * from './operations/rules.ts';
 export type * from './operations/txn.ts';
 export * from './protocol-version.ts';
 export { findRepeatedField } from './repeated-field.ts';
-export { utf8Length } from './schema/utf8.ts';
+export type { Review } from './review.ts';
+export { configKeys } from './review.ts';
+export { truncateUtf8, utf8Length } from './schema/utf8.ts';
 export type * from './stats.ts';
 export { alarmDescriptions, statsLimits, statsSpans } from './stats.ts';

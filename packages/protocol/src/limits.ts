@@ -111,6 +111,11 @@ export const limits = {
   maxPrincipalQuotas: 1_024,
   /** Changes in each list of one `quotaSet`. */
   maxQuotaChanges: 128,
+
+  /** Managed configuration documents that one command can affect. */
+  maxManagedDocuments: 32,
+  /** Size of the stored documents, policies and releases that the review of one command reads. */
+  maxReviewedBytes: 4_194_304,
 } as const;
 
 /** Limits on one client connection. They are part of the protocol version too. */

@@ -69,6 +69,7 @@ const command = {
   reason: null,
   flow: null,
   rulesIndex: null,
+  review: null,
   operation,
 } as const;
 const commands = Array.from({ length: 64 }, () => command);

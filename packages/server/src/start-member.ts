@@ -23,6 +23,7 @@ import { prepareToStop } from './graceful-stop.ts';
 import { readWebFiles, type WebFile } from './http/web-files.ts';
 import { fetchKeySet } from './jwt/fetch-key-set.ts';
 import { JwtVerifier } from './jwt/jwt-verifier.ts';
+import { ManagedConfig } from './managed-config.ts';
 import { type ConnectionLimits, connectionLimits, descriptorLimit } from './net/connection-limits.ts';
 import { eventLoop } from './net/event-loop.ts';
 import { signAsMember, verifyMemberSignature } from './peers/member-key.ts';
@@ -141,15 +142,17 @@ async function run(
   const host = new HostProcess(options.directory);
   host.alarms.set('auditLog', () => auditLog?.problem ?? null);
   const traced = createSpanRecorder(id, log);
+  const timers: Environment['timers'] = {
+    after: (delayMs, action) => {
+      const timer = setTimeout(action, delayMs);
+      return () => clearTimeout(timer);
+    },
+    soon: (action) => eventLoop.soon(action),
+  };
+  const managedConfig = new ManagedConfig({ clock, timers, log, member: () => member });
   const environment: Environment = {
     clock,
-    timers: {
-      after: (delayMs, action) => {
-        const timer = setTimeout(action, delayMs);
-        return () => clearTimeout(timer);
-      },
-      soon: (action) => eventLoop.soon(action),
-    },
+    timers,
     prng: { next: Math.random },
     log,
     transport: {
@@ -171,6 +174,8 @@ async function run(
     hmac: (secret, message) => createHmac('sha256', secret).update(message).digest(),
     verifyJwt: async (jwt, issuers, client) => jwts.verify(jwt, issuers, client),
     checkIssuer: async (issuer, stored) => jwts.checkIssuer(issuer, stored),
+    review: async (request) => managedConfig.review(request),
+    releases: managedConfig,
     audit: (event) => auditLog?.record(event),
     onFatal: (error) => {
       fatalHandling = handleFatal(error);
@@ -203,6 +208,7 @@ async function run(
   const addresses = listenAddresses(options, ownAddress(identity));
   const close = async (): Promise<void> => {
     await member.stop();
+    await managedConfig.close();
     await fatalHandling;
     await clients.close();
     links.close();

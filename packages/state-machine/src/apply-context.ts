@@ -85,6 +85,7 @@ export class ApplyContext {
 
   /** Set by operations that recognize their own duplicates, such as `sessionOpen`. */
   isDuplicate = false;
+  review: 'needed' | 'passed' | null = null;
   changes: readonly WrittenVersion[] = noChanges;
   grants = 0;
   endedHolds = 0;

@@ -8,6 +8,7 @@ import {
   type Operation,
   ProtocolError,
   type Result,
+  type Review,
   type Revision,
   type RevisionEvents,
 } from '@conclave/protocol';
@@ -21,6 +22,7 @@ import { compact } from './keys/compaction.ts';
 import { LazyEvents } from './keys/events.ts';
 import { deleteKeys, put, txn } from './keys/operations.ts';
 import { retentionApply, retentionSet } from './keys/retention.ts';
+import { checkReview } from './keys/review.ts';
 import { lockAcquire, lockConvert } from './locks/acquire.ts';
 import { proclaim } from './locks/election.ts';
 import { lockCancel, lockDelayEnd, lockRelease, lockRevoke } from './locks/release.ts';
@@ -35,10 +37,12 @@ import type { State } from './state.ts';
 
 /** The effects of one command. */
 export interface Applied {
-  /** `null` for entries without a command and for the leader's internal commands. */
+  /** `null` for entries without a command, for the leader's internal commands, and if a review is needed. */
   readonly response: Response | null;
   /** Whether the command was a duplicate, which has no effect. */
   readonly repeated: boolean;
+  /** Set if the command affects a managed document. With `needed` it had no effect, and must be sent again. */
+  readonly review: ApplyContext['review'];
   /** Store revision after the command. */
   readonly revision: Revision;
   /** `null` if no key changed. Valid only until the next command is applied, which may reuse their rows. */
@@ -95,7 +99,7 @@ export function applyCommand(state: State, entry: CommandEntry, command: Command
   if (!state.prefixQuotas.isEmpty) state.prefixQuotas.count(keysCountedPerCommand);
   const context = createContext(state, entry, command, session, sequence);
   context.principal = principalOf(command);
-  const response = execute(state, context, operation);
+  const response = execute(state, context, operation, command.review);
   const events = commitRevision(state, context);
   if (response !== null) {
     if (session !== null) cacheResponse(state, session, sequence, response);
@@ -104,6 +108,7 @@ export function applyCommand(state: State, entry: CommandEntry, command: Command
   return {
     response,
     repeated: context.isDuplicate,
+    review: context.review,
     revision: counters.revision,
     events,
     notifications: context.notifications ?? none,
@@ -140,6 +145,7 @@ function withoutEffects(state: State, response: Response | null, repeated: boole
   return {
     response,
     repeated,
+    review: null,
     revision: state.counters.revision,
     events: null,
     notifications: none,
@@ -151,11 +157,18 @@ function withoutEffects(state: State, response: Response | null, repeated: boole
 
 /**
  * Executes the operation. An invalid operation changes nothing and yields the same error response on every member.
- * Returns `null` for the leader's internal commands. Throws only on corruption or a bug.
+ * Returns `null` for the leader's internal commands and if a review is needed. Throws only on corruption or a bug.
  */
-export function execute(state: State, context: ApplyContext, bytes: Uint8Array): Response | null {
+export function execute(
+  state: State,
+  context: ApplyContext,
+  bytes: Uint8Array,
+  review: Review | null,
+): Response | null {
   try {
     const operation = decodeOperation(bytes);
+    context.review = checkReview(state, operation, review);
+    if (context.review === 'needed') return null;
     const action = auditedAction(state, context, operation);
     const result = dispatch(state, context, operation);
     if (action !== null && result !== null) recordAction(state, context, action, result);

@@ -14,6 +14,7 @@ export {
 } from './errors.ts';
 export { isRewrite } from './keys/events.ts';
 export type { HistoryPage } from './keys/history.ts';
+export type { ReviewSubject } from './keys/review.ts';
 export type { Sweep } from './keys/sweeper.ts';
 export type { Membership } from './members.ts';
 export type { CheckpointToken, ValueSource } from './mvcc/block-store.ts';

@@ -15,11 +15,12 @@ import type { AccessRules } from './access/rules.ts';
 import { type Applied, applyCommand, applyEmptyEntry, decodeEntry } from './apply.ts';
 import { flush } from './checkpoint/flush.ts';
 import type { Digest } from './encoding/digest.ts';
-import { allUserKeys } from './encoding/key-bytes.ts';
+import { allUserKeys, prefixEnd } from './encoding/key-bytes.ts';
 import type { Change } from './encoding/record.ts';
 import { type ErrorResponse, fail, invariant, toErrorResponse } from './errors.ts';
 import { type HistoryPage, historyPage, historyPageInSteps } from './keys/history.ts';
 import { isRetentionDue } from './keys/retention.ts';
+import { type ReviewSubject, reviewSubject } from './keys/review.ts';
 import type { Sweep } from './keys/sweeper.ts';
 import { describeHold, findRequest, type HoldDescription } from './locks/queries.ts';
 import { describeMembership, type Membership } from './members.ts';
@@ -208,6 +209,16 @@ export class StateMachine {
   estimateResponseBytes(operation: Operation): number {
     this.#assertHealthy();
     return estimateResponseBytes(this.#state, operation);
+  }
+
+  /** Returns what a review of the operation depends on now, or `null` if it needs none. Throws `ProtocolError`. */
+  reviewSubject(operation: Operation): ReviewSubject | null {
+    this.#assertHealthy();
+    return reviewSubject(this.#state, operation);
+  }
+
+  hasKeysWithPrefix(prefix: string): boolean {
+    return this.#state.keys.count({ low: prefix, high: prefixEnd(prefix) }) > 0;
   }
 
   /** Runs an incremental read, and restarts it if the versions it needs may have been removed. */

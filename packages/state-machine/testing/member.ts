@@ -70,6 +70,7 @@ export function commandOf(operation: Operation | Uint8Array, sender: Sender = {}
     reason: null,
     flow: null,
     rulesIndex: null,
+    review: null,
     ...sender,
     operation: operation instanceof Uint8Array ? operation : encodeOperation(operation),
   };

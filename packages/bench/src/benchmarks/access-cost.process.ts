@@ -51,7 +51,7 @@ function prepare(grantCount: number): () => void {
   const caller = new Caller(new AccessControl(context, { wait: () => {} }), undefined);
   const apply = (encoded: Uint8Array, identity: Identity = { by: 'none' }): void => {
     const { rulesIndex } = caller;
-    const commands = [{ identity, author, reason: null, flow: null, rulesIndex, operation: encoded }];
+    const commands = [{ identity, author, reason: null, flow: null, rulesIndex, review: null, operation: encoded }];
     const entry = encodeEntryPayload({ version: commandVersion, clusterTimeMs: 0, wallTimeMs: 0, commands });
     machine.apply(machine.applied.index + 1, 1, entry, ({ response }) => {
       if (response?.type === 'error') throw new Error(response.message);

@@ -11,6 +11,7 @@ import {
   type WriteOptions,
   writeRules,
 } from '../call.ts';
+import type { Client } from '../client.ts';
 import type { ClientCore } from '../client-core.ts';
 import { Emitter, type Unsubscribe } from '../emitter.ts';
 import { ConclaveError, timeoutError } from '../error.ts';
@@ -31,6 +32,7 @@ import {
 } from './cache.ts';
 import type { Config, ConfigChange, ConfigEvents, ConfigUpdate } from './config.ts';
 import { type DocumentSpec, formatIssues, readDocument, type Shape } from './document.ts';
+import type { Cause, Rollout, RolloutGuest } from './rollout.ts';
 import type { SchemaIssue } from './standard-schema.ts';
 import { updateDocuments } from './update.ts';
 
@@ -88,6 +90,9 @@ export class ConfigHandle<T> implements Config<T> {
   readonly #writer: CacheWriter | null;
   /** The value and the change that led to it. `null` until `start` has found a value. */
   #current: ConfigChange<T> | null = null;
+  /** The stable versions behind `#current`, which a rollout may have replaced with candidates. */
+  #stable: Versions = [];
+  #rollout: RolloutGuest | null = null;
   /** Why the cluster's documents are unusable. */
   #unusableError: ConclaveError | null = null;
   #cacheError: unknown;
@@ -101,7 +106,11 @@ export class ConfigHandle<T> implements Config<T> {
     this.#space = space;
     this.#shape = shape;
     this.#documents = shape.documents.map((spec) => new TrackedDocument(spec));
-    this.#events = new Emitter(core.environment.report, ['change', 'invalid', 'cacheFailed']);
+    const report = (error: unknown, where: string): void => {
+      this.#rollout?.listenerFailed(error);
+      core.environment.report(error, where);
+    };
+    this.#events = new Emitter(report, ['change', 'invalid', 'cacheFailed']);
     this.#cache = cache;
     this.#writer = cache === null ? null : new CacheWriter(cache, (error) => this.#cacheFailed(error));
     const keys = shape.documents.map(({ key }) => key);
@@ -132,6 +141,17 @@ export class ConfigHandle<T> implements Config<T> {
     // Give the caller a chance to add listeners first.
     this.#core.environment.timers.soon(() => {
       for (const emit of deferred) emit();
+    });
+  }
+
+  attach(rollout: Rollout, client: Client): void {
+    this.#rollout = rollout.attach({
+      client,
+      documents: this.#documents,
+      stable: this.#stable,
+      signal: this.signal,
+      reach: async (revision, options) => this.#mirror.waitFor(revision, options),
+      publish: (cause) => this.#publish(this.#stable, cause, cause.revision),
     });
   }
 
@@ -293,6 +313,7 @@ export class ConfigHandle<T> implements Config<T> {
       const issues = formatIssues(unusable.issues ?? []);
       this.#unusableError = new ConclaveError(code, `config ${unusable.spec.name}: ${issues}, and there is no default`);
     }
+    this.#rollout?.validated();
     this.#changed.notify();
   }
 
@@ -302,15 +323,19 @@ export class ConfigHandle<T> implements Config<T> {
     this.#core.environment.warn?.(`config ${spec.name} is invalid, so ${fallback} applies (${formatIssues(issues)})`);
   }
 
-  #publish(documents: Versions, change: MirrorChange | null): void {
+  #publish(stable: Versions, change: Omit<Cause, 'revision'> | null, minRevision = 0): void {
+    this.#stable = stable;
+    const documents = this.#rollout === null ? stable : this.#rollout.select(stable);
+    if (documents === null) return;
     const before = this.#current;
     const values = this.#shape.documents.map(({ fallback }, index) => (documents[index] ?? fallback)?.value);
     const value = this.#shape.assemble(values);
-    const revision = Math.max(...documents.map((document) => document?.revision ?? 0));
+    const revision = Math.max(minRevision, ...documents.map((document) => document?.revision ?? 0));
     const { author = null, reason = null } = change ?? {};
     const current = { value, previous: before === null ? value : before.value, revision, author, reason };
     this.#current = current;
     if (before !== null) this.#emitOrDefer(() => this.#events.emit('change', { ...current }));
+    this.#changed.notify();
   }
 
   get #lastValid(): Versions {

@@ -2,6 +2,7 @@ import type { Revision } from '@conclave/protocol';
 import type { CallOptions, WriteOptions } from '../call.ts';
 import type { Unsubscribe } from '../emitter.ts';
 import type { ConfigCache } from './cache.ts';
+import type { Rollout } from './rollout.ts';
 import type { SchemaIssue, Validates } from './standard-schema.ts';
 
 /** One of several documents that are loaded together. */
@@ -28,6 +29,11 @@ export interface ConfigSetOptions extends CallOptions {
    * uses `default` after the same time. Default: 1,000.
    */
   readonly cacheAfterMs?: number;
+  /**
+   * Takes part in rollouts: tries the candidates of releases and reports on them. Pass the result of `instance` from
+   * `@conclave/config`. Default: only stable values are delivered.
+   */
+  readonly rollout?: Rollout;
 }
 
 /** Options for `Client.config` with one document. */
@@ -84,6 +90,7 @@ export interface Config<T> extends AsyncDisposable {
    * are rewritten, so formatting and fields unknown to the schema are preserved. `value` reflects the write when the
    * call resolves, unless the timeout expired first.
    * @throws `INVALID_ARGUMENT` if the result is invalid or a change cannot be mapped to the stored JSON.
+   * @throws `POLICY_VIOLATION` if the result breaks the stored schema, or the document changes only through releases.
    * @throws `OVERLOADED` after 100 conflicts with other writers.
    */
   update(change: ConfigUpdate<T>, options?: WriteOptions): Promise<Revision>;

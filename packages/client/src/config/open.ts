@@ -9,6 +9,7 @@ import {
   type Rules,
 } from '../argument.ts';
 import { callRules, toDeadline } from '../call.ts';
+import type { Client } from '../client.ts';
 import type { ClientCore } from '../client-core.ts';
 import { ConclaveError } from '../error.ts';
 import type { KeySpace } from '../keys/key-space.ts';
@@ -16,7 +17,15 @@ import type { ConfigCache } from './cache.ts';
 import type { Config, ConfigDocument, ConfigDocuments, ConfigOptions, ConfigSetOptions } from './config.ts';
 import { ConfigHandle } from './config-handle.ts';
 import { type DocumentSpec, documentKey, type Shape, standardSchema } from './document.ts';
+import type { Rollout } from './rollout.ts';
 import type { Validates } from './standard-schema.ts';
+
+/** The client that opens a configuration, and its internals. */
+interface Owner {
+  readonly client: Client;
+  readonly core: ClientCore;
+  readonly space: KeySpace;
+}
 
 const cacheRule: Rule = {
   expected: 'an object with load() and save()',
@@ -25,7 +34,16 @@ const cacheRule: Rule = {
     return typeof candidate?.load === 'function' && typeof candidate.save === 'function';
   },
 };
-const setRules: Rules<ConfigSetOptions> = { ...callRules, cache: cacheRule, cacheAfterMs: milliseconds };
+const rolloutRule: Rule = {
+  expected: 'the result of instance()',
+  accepts: (value) => typeof (value as Partial<Rollout> | null)?.attach === 'function',
+};
+const setRules: Rules<ConfigSetOptions> = {
+  ...callRules,
+  cache: cacheRule,
+  cacheAfterMs: milliseconds,
+  rollout: rolloutRule,
+};
 const configRules: Rules<ConfigOptions<unknown>> = { ...setRules, default: checkedLater };
 /** `documentKey` checks the name. */
 const documentRules: Rules<ConfigDocument<unknown>> = {
@@ -35,8 +53,7 @@ const documentRules: Rules<ConfigDocument<unknown>> = {
 };
 
 export async function openConfig<T>(
-  core: ClientCore,
-  space: KeySpace,
+  owner: Owner,
   name: string,
   schema: Validates<T>,
   options: ConfigOptions<T>,
@@ -48,12 +65,11 @@ export async function openConfig<T>(
     assemble: ([value]) => value as T,
     split: (value) => [value],
   };
-  return open(core, space, shape, options);
+  return open(owner, shape, options);
 }
 
 export async function openConfigs<T>(
-  core: ClientCore,
-  space: KeySpace,
+  owner: Owner,
   documents: ConfigDocuments<T>,
   options: ConfigSetOptions = {},
 ): Promise<Config<T>> {
@@ -72,7 +88,7 @@ export async function openConfigs<T>(
     assemble: (values) => Object.fromEntries(fields.map(([field], index) => [field, values[index]])) as T,
     split: (value) => fields.map(([field]) => (value as Partial<T> | null)?.[field as keyof T]),
   };
-  return open(core, space, shape, options);
+  return open(owner, shape, options);
 }
 
 function toSpec({ default: value, name, schema }: ConfigDocument<unknown>): DocumentSpec {
@@ -80,16 +96,12 @@ function toSpec({ default: value, name, schema }: ConfigDocument<unknown>): Docu
   return { name, key: documentKey(name), schema, fallback: value === undefined ? null : { value } };
 }
 
-async function open<T>(
-  core: ClientCore,
-  space: KeySpace,
-  shape: Shape<T>,
-  options: ConfigSetOptions,
-): Promise<Config<T>> {
+async function open<T>({ client, core, space }: Owner, shape: Shape<T>, options: ConfigSetOptions): Promise<Config<T>> {
   const deadline = toDeadline(core.environment, options);
   const config = new ConfigHandle(core, space, shape, options.cache ?? null);
   try {
     await config.start(deadline, options.cacheAfterMs);
+    if (options.rollout !== undefined) config.attach(options.rollout, client);
     return config;
   } catch (error) {
     await config.close();

@@ -1,6 +1,6 @@
 import { callback, check, checkOptions, integer, milliseconds, oneOf, type Rules, shortText } from '../argument.ts';
 import { bounds } from '../bounds.ts';
-import { type CallOptions, callRules, onAbort } from '../call.ts';
+import { type CallOptions, callRules, onAbort, sleep } from '../call.ts';
 import type { Client } from '../client.ts';
 import { checkClient, getCore } from '../client-handle.ts';
 import { ConclaveError } from '../error.ts';
@@ -25,7 +25,6 @@ import {
   releaseQuietly,
   retryMs,
   runRules,
-  sleep,
   writeGuarded,
 } from './run.ts';
 import { findFiring, parseSchedule, type Schedule } from './schedule.ts';
@@ -349,6 +348,6 @@ class CronInstance implements CronHandle {
 
   /** Returns early if the instance stops or `signal` aborts. */
   async #sleep(durationMs: number, signal?: AbortSignal): Promise<void> {
-    await sleep(this.#client, durationMs, this.#stopping.signal, signal);
+    await sleep(getCore(this.#client).environment, durationMs, this.#stopping.signal, signal);
   }
 }

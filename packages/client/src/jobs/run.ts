@@ -1,6 +1,6 @@
 import { limits } from '@conclave/protocol';
 import { abortSignal, check, checkSize, integer, type Rules, shortText } from '../argument.ts';
-import { Condition, onAbort } from '../call.ts';
+import { onAbort, sleep } from '../call.ts';
 import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';
 import { ConclaveError, canceledError } from '../error.ts';
@@ -184,7 +184,7 @@ async function recordOutcome(client: Client, plan: RunPlan, outcome: JobOutcome)
       }
       reportedCode = error.code;
     }
-    await sleep(client, retryMs, lock.signal, signal);
+    await sleep(getCore(client).environment, retryMs, lock.signal, signal);
     if (signal?.aborted) throw canceledError(signal, label);
   }
 }
@@ -193,19 +193,6 @@ async function recordOutcome(client: Client, plan: RunPlan, outcome: JobOutcome)
 export async function writeGuarded(client: Client, lock: Lock, steps: readonly TxnStep[]): Promise<void> {
   const { ok } = await client.txn({ if: [lock.guard()], then: steps }, { timeoutMs: writeTimeoutMs });
   if (!ok) throw new ConclaveError('LOCK_LOST', `the job's lock ${lock.name} was lost`);
-}
-
-/** Returns early if either signal aborts. */
-export async function sleep(
-  client: Client,
-  durationMs: number,
-  first: AbortSignal,
-  second?: AbortSignal,
-): Promise<void> {
-  const { environment } = getCore(client);
-  const deadline = { atMs: environment.clock.nowMs() + durationMs, signal: second };
-  // The wait rejects on timeout and on abort. Neither is an error here.
-  await new Condition(environment, 'sleep', first).until(() => false, deadline).catch(() => {});
 }
 
 export function now(client: Client): Date {

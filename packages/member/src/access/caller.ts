@@ -62,6 +62,10 @@ export class Caller {
     return this.#subject.principal;
   }
 
+  get roles(): readonly string[] {
+    return this.#subject.roles;
+  }
+
   /** The name that fair shares count this caller under: its principal if it has one, and otherwise its address. */
   get shareName(): string {
     return this.principal === null ? clientIdentity(this.#address ?? undefined) : `@${this.principal}`;

@@ -34,6 +34,8 @@ export const admissionLimits = {
   windowBytes: 8_388_608,
   /** Memory of a pending request, apart from its encoded size. */
   requestOverheadBytes: 1_024,
+  /** Least that a review takes from its pool, so that at most 256 wait. */
+  minReviewBytes: 65_536,
 } as const;
 
 /** Memory budgets in bytes: 512 MiB, 2 GiB and 4 GiB. With more, the pools could outgrow the heap of V8. */
@@ -63,6 +65,7 @@ export function poolLimits(budgetBytes: number): Readonly<Record<PoolName, PoolL
     // A watch cannot wait for room, so each connection is guaranteed more: about 60 watches with the default budget.
     watches: { ...memory(1 / 8), guaranteed: budgetBytes / 32_768 },
     writes: { total: 100_000 },
+    reviews: { total: 16_777_216 },
     clientHandshakes: handshakes,
     peerHandshakes: handshakes,
     jwts: { total: 2_048 },
@@ -83,6 +86,8 @@ export type PoolName =
   | 'watches'
   /** Estimated microseconds of work for the writes in flight. One client gets about 1,000 small puts or 2.5 MB. */
   | 'writes'
+  /** Bytes of the configuration changes that are being reviewed, and of the stored values that they depend on. */
+  | 'reviews'
   /** TLS handshakes that are about to start. They are few, so that the running ones finish in time. */
   | 'clientHandshakes'
   | 'peerHandshakes'

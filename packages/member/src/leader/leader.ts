@@ -1,4 +1,5 @@
 import type { Entry, Term } from '@conclave/core';
+import { configKeys } from '@conclave/protocol';
 import type { Applied, StateMachine } from '@conclave/state-machine';
 import type { Component, LocalLeader, MemberContext } from '../component.ts';
 import type { Replication } from '../replication/replication.ts';
@@ -31,19 +32,22 @@ export class LeaderRole implements Component {
 
   /** Makes this member the leader of `term`, or steps down if `term` is `null`. */
   transition(term: Term | null): Leader | null {
-    if (this.#current?.term !== term) {
+    if ((this.#current?.term ?? null) !== term) {
       this.#current?.dispose();
+      this.#context.releases?.stop();
       this.#current = term === null ? null : new Leader(this.#context, term, this.#services);
     }
     return this.#current;
   }
 
-  applied({ term }: Entry, { deadlines }: Applied): void {
+  applied({ term }: Entry, { deadlines, review }: Applied): void {
     const isNewTerm = this.#terms.observe(term, this.#context.machine.clusterTimeMs);
     const leader = this.#current;
     if (leader?.term !== term) return;
     if (isNewTerm) leader.start(this.#terms.previousMs);
     else leader.lessor.applied(deadlines);
+    const { machine, releases } = this.#context;
+    if ((isNewTerm || review === 'passed') && machine.hasKeysWithPrefix(configKeys.release)) releases?.wake();
   }
 
   membersChanged(): void {

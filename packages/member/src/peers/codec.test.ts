@@ -127,6 +127,7 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
     reason: text,
     flow: fc.option(fc.record({ client: fc.string(), connection: fc.nat({ max: 65_535 }) })),
     rulesIndex: fc.option(fc.nat()),
+    review: fc.option(fc.record({ basis: fc.array(fc.nat()), refusal: fc.constant(null) })),
     operation: bytes,
   }),
   fc.record({

@@ -1,5 +1,12 @@
 import type { MemberId } from '@conclave/core';
-import { type Flow, type Identity, maxEntryCommands } from '@conclave/protocol';
+import {
+  decodeReview,
+  encodeReview,
+  type Flow,
+  type Identity,
+  maxEntryCommands,
+  type Review,
+} from '@conclave/protocol';
 // Unlike the main entry point, this one loads neither Node.js modules nor the native addon.
 import { Packr } from 'msgpackr/pack';
 import { asError } from '../component.ts';
@@ -49,6 +56,8 @@ function writeMessage(message: PeerMessage): void {
       writeFlow(message.flow);
       writer.boolean(message.rulesIndex !== null);
       if (message.rulesIndex !== null) writer.number(message.rulesIndex);
+      writer.boolean(message.review !== null);
+      if (message.review !== null) writer.bytes(encodeReview(message.review));
       return writer.bytes(message.operation);
     case 'proposed':
       writer.number(message.request);
@@ -110,6 +119,7 @@ function readMessage(reader: FrameReader, from: MemberId, to: MemberId): PeerMes
         reason: readOptionalString(reader),
         flow: readFlow(reader),
         rulesIndex: reader.boolean() ? reader.number() : null,
+        review: reader.boolean() ? readReview(reader) : null,
         operation: reader.bytes(),
       };
     case tags.proposed:
@@ -163,6 +173,14 @@ function readIdentity(reader: FrameReader): Identity {
 function readFlow(reader: FrameReader): Flow | null {
   const client = readOptionalString(reader);
   return client === null ? null : { client, connection: reader.number() };
+}
+
+function readReview(reader: FrameReader): Review {
+  try {
+    return decodeReview(reader.bytes());
+  } catch (error) {
+    throw new PeerProtocolError(`invalid review: ${asError(error).message}`, { cause: error });
+  }
 }
 
 function readOptionalString(reader: FrameReader): string | null {

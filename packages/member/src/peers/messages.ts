@@ -1,5 +1,5 @@
 import type { Index, MemberId, Message as RaftMessage, Term } from '@conclave/core';
-import { errorCodes, type Flow, type Identity, limits } from '@conclave/protocol';
+import { errorCodes, type Flow, type Identity, limits, type Review } from '@conclave/protocol';
 import {
   boolean,
   bytes,
@@ -27,6 +27,7 @@ export interface Forward {
   readonly flow: Flow | null;
   /** See `Command`. The leader trusts it and the author, because the sender is a member. */
   readonly rulesIndex: number | null;
+  readonly review: Review | null;
   /** The operation as the client encoded it. */
   readonly operation: Uint8Array;
 }

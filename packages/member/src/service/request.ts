@@ -63,8 +63,14 @@ export class Request implements WaitingRequest {
     link.pendingRequests--;
     link.requests.add(-this.bytes);
     link.output.add(-this.outputBytes);
-    link.writes.add(-this.writeUs);
+    this.leaveWriteWindow();
     respond(this, outcome);
+  }
+
+  /** Returns the request's room in the log to the other writes. */
+  leaveWriteWindow(): void {
+    this.link.writes.add(-this.writeUs);
+    this.writeUs = 0;
   }
 
   fail(error: ProtocolError): void {

@@ -2,7 +2,7 @@ import { type Configuration, configurationOf, emptyConfiguration, type MemberId,
 import { initMemoryStorage, MemoryDisk, openMemoryStorage, type PendingWrite } from '@conclave/storage/memory';
 import { unpack } from 'msgpackr/unpack';
 import type { Commands } from '../command-level.ts';
-import type { Clock, Environment, PeerRoute, Timers } from '../environment.ts';
+import type { Clock, Environment, PeerRoute, ReleaseController, Timers } from '../environment.ts';
 import { Member } from '../member.ts';
 import { decodeHello } from '../peers/handshake.ts';
 import { EnrollmentPendingError, PeerRefusedError } from '../peers/refusal.ts';
@@ -27,7 +27,10 @@ export interface World {
   readonly prng: (member: MemberId) => Prng;
 }
 
-type Hooks = Partial<Pick<Environment, 'audit' | 'checkIssuer' | 'hash' | 'verifyJwt'>>;
+type Hooks = Partial<Pick<Environment, 'audit' | 'checkIssuer' | 'hash' | 'review' | 'verifyJwt'>> & {
+  /** Called each time a member starts. */
+  readonly releases?: (member: () => Member) => ReleaseController;
+};
 
 /** Settings of all members. */
 export interface MemberClusterOptions
@@ -170,7 +173,7 @@ export class MemberCluster {
     const record = (fields: Readonly<Record<string, unknown>>, message: string): void => {
       this.logs.push({ by: id, fields, message });
     };
-    const { audit, checkIssuer, hash = fingerprint, verifyJwt, ...shared } = this.#settings;
+    const { audit, checkIssuer, hash = fingerprint, releases, review, verifyJwt, ...shared } = this.#settings;
     const environment: Environment = {
       clock: this.world.clock,
       timers: this.world.timers,
@@ -191,6 +194,8 @@ export class MemberCluster {
       ...(audit === undefined ? {} : { audit }),
       ...(verifyJwt === undefined ? {} : { verifyJwt }),
       ...(checkIssuer === undefined ? {} : { checkIssuer }),
+      ...(review === undefined ? {} : { review }),
+      ...(releases === undefined ? {} : { releases: releases(() => member) }),
       signFence: async (claims) => encodeURIComponent(JSON.stringify(claims)),
       ...fakeSignatures(key),
       hmac: (secret, message) => fingerprint(Uint8Array.of(...secret, ...message)),
@@ -214,7 +219,7 @@ export class MemberCluster {
       ...(commands === undefined ? {} : { commands }),
       ...shared,
     };
-    const member = await Member.open(settings, environment, storage.storeUuid);
+    const member: Member = await Member.open(settings, environment, storage.storeUuid);
     this.#members.set(id, member);
     member.start();
   }

@@ -57,6 +57,7 @@ const command: Command = {
   reason: null,
   flow: null,
   rulesIndex: null,
+  review: null,
   operation: key,
 };
 const entryOf = (...commands: Command[]): EntryPayload => ({

@@ -122,13 +122,14 @@ export function readEntryPayload(bytes: Uint8Array): EntryPayload | null {
 }
 
 function readCommand(input: Cursor): Command {
-  input.array(6);
+  input.array(7);
   return {
     identity: readIdentity(input),
     author: input.nullableText(limits.maxPrincipalBytes),
     reason: input.nullableText(limits.maxReasonBytes),
     flow: input.nil(),
     rulesIndex: input.nullableInteger(0),
+    review: input.nil(),
     operation: input.bytes(0, limits.maxOperationBytes),
   };
 }

@@ -191,6 +191,7 @@ function writeCommand(value: Command, writer: Writer): void {
   fields.reason.write(value.reason, writer);
   fields.flow.write(value.flow, writer);
   fields.rulesIndex.write(value.rulesIndex, writer);
+  fields.review.write(value.review, writer);
   fields.operation.write(value.operation, writer);
   Command.writeEnd(value, writer);
 }

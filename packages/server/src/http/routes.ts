@@ -27,6 +27,7 @@ const statuses: Readonly<Partial<Record<ErrorCode, number>>> = {
   UNAUTHENTICATED: 401,
   PERMISSION_DENIED: 403,
   TOO_LARGE: 413,
+  POLICY_VIOLATION: 422,
   NOT_FOUND: 404,
   COMPACTED: 410,
   LIMIT_EXCEEDED: 409,
@@ -53,12 +54,12 @@ export async function routeRequest(
     await route(routes, request, response, signal);
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
-    const { code, message, outcome } = error;
+    const { code, details, message, outcome } = error;
     if (code === 'UNAUTHENTICATED') response.setHeader('www-authenticate', 'Bearer');
     const status = statuses[code] ?? 500;
     // The message of an invalid request can quote the body, and values are never logged.
     logRefusal(routes, request, status, status === 400 ? 'the request is invalid' : message);
-    sendJson(response, status, { error: code, message, outcome });
+    sendJson(response, status, { error: code, message, outcome, ...(code === 'POLICY_VIOLATION' && { details }) });
   }
 }
 

@@ -2,7 +2,14 @@
 // history and a new leader continues where the old one stopped. Keys under configured prefixes have extended retention,
 // with separate limits.
 
-import type { Retention, RetentionApplyResult, RetentionSet, RetentionSetResult, Revision } from '@conclave/protocol';
+import {
+  configKeys,
+  type Retention,
+  type RetentionApplyResult,
+  type RetentionSet,
+  type RetentionSetResult,
+  type Revision,
+} from '@conclave/protocol';
 import type { ChangeTracker } from '../checkpoint/change-tracker.ts';
 import { defineTable, type StoredRecord, type Table } from '../checkpoint/table.ts';
 import type { Counters } from '../counters.ts';
@@ -82,8 +89,8 @@ export const retentionTable: Table<RetentionState> = defineTable({
   load: ({ retention }, row) => Object.assign(retention, row, { isActive: true }),
 });
 
-/** By default, the documents of `client.config` have extended retention. */
-export const defaultExtendedPrefix = 'config/';
+/** By default, the documents of `client.config`, their policies and their releases have extended retention. */
+const defaultExtendedPrefixes = [configKeys.policy, configKeys.release, configKeys.document];
 
 const auditPrefix = '\u0000a';
 
@@ -125,7 +132,7 @@ export function describeRetention({ retention }: RetentionState): Retention {
   const { ageMs, bytes, extendedAgeMs, extendedChanges, prefixes, revisions } = retention;
   const prefixTexts = retention.isActive
     ? prefixes.map(({ text }) => text).filter((text) => text !== auditPrefix)
-    : [defaultExtendedPrefix];
+    : defaultExtendedPrefixes;
   return { ageMs, revisions, bytes, extendedPrefixes: prefixTexts.map(fromLatin1), extendedAgeMs, extendedChanges };
 }
 
@@ -189,7 +196,7 @@ function activate({ counters, tracker, retention }: RetentionState): void {
   if (retention.isActive) return;
   retention.isActive = true;
   retention.extendedFrom = counters.compacted;
-  retention.prefixes = [{ text: defaultExtendedPrefix, from: counters.compacted }];
+  retention.prefixes = defaultExtendedPrefixes.map((text) => ({ text, from: counters.compacted }));
 }
 
 function setPrefixes({ counters, retention }: RetentionState, names: ReadonlySet<string>): void {

@@ -16,11 +16,13 @@ const mayImport: Readonly<Record<string, readonly string[] | typeof everything>>
   storage: ['types:core', 'trust'],
   'state-machine': ['protocol'],
   member: ['core', 'protocol', 'state-machine', 'types:storage'],
-  server: ['member', 'storage', 'protocol', 'trust'],
+  config: ['client', 'protocol'],
+  'config-server': ['client', 'config', 'member', 'protocol'],
+  server: ['config-server', 'member', 'storage', 'protocol', 'trust'],
   client: ['protocol', 'trust'],
-  cli: ['client', 'trust', 'server', 'storage'],
-  dashboard: ['client'],
-  sim: ['member', 'client', 'core', 'state-machine', 'protocol', 'storage'],
+  cli: ['client', 'config', 'config-server', 'trust', 'server', 'storage'],
+  dashboard: ['client', 'config'],
+  sim: ['member', 'client', 'config', 'config-server', 'core', 'state-machine', 'protocol', 'storage'],
   testkit: everything,
   tooling: everything,
   e2e: everything,
@@ -34,7 +36,7 @@ const entryMayImport: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Packages that run unchanged in a browser. */
-const portable = new Set(['core', 'protocol', 'state-machine', 'member', 'client']);
+const portable = new Set(['core', 'protocol', 'state-machine', 'member', 'client', 'config']);
 const nodeOnlyFiles = new Set([
   'packages/client/src/transport.node.ts',
   'packages/client/src/websocket.node.ts',

@@ -16,6 +16,7 @@ class Fixture {
       this.log.push(`${intent.author} ${'error' in result ? result.error.code : result.response.type}`),
     overwritten: ({ intent }) => this.log.push(`${intent.author} overwritten`),
     outdated: ({ intent }) => this.log.push(`${intent.author} outdated`),
+    unreviewed: ({ intent }) => this.log.push(`${intent.author} unreviewed`),
   });
 
   /** Adds the writes of one entry. `null` stands for the write of another member. */

@@ -18,6 +18,8 @@ export interface CommitListener {
   overwritten(mutation: Mutation): void;
   /** A revocation overtook this attempt, so it had no effect. */
   outdated(mutation: Mutation): void;
+  /** This attempt had no effect, because it lacks a current review. */
+  unreviewed(mutation: Mutation): void;
 }
 
 /**
@@ -52,14 +54,15 @@ export class CommitWaiters {
   }
 
   /** Completes the write that waits for the command at `position` in this entry. */
-  applied(entry: Entry, { action, repeated, response }: Applied, position: number): void {
+  applied(entry: Entry, { action, repeated, response, review }: Applied, position: number): void {
     if (position === 0) this.#dropOverwritten(entry);
     const awaited = this.#byIndex.get(entry.index)?.[0];
     const mutation = awaited?.writes[position];
     if (awaited === undefined || mutation === undefined) return;
-    if (response === null) throw new Error(`entry ${entry.index} produced no response for its waiting client`);
     awaited.writes[position] = undefined;
     if (--awaited.count === 0) this.#byIndex.delete(entry.index);
+    if (review === 'needed') return this.#listener.unreviewed(mutation);
+    if (response === null) throw new Error(`entry ${entry.index} produced no response for its waiting client`);
     this.#settle(mutation, { response, repeated }, action);
   }
 

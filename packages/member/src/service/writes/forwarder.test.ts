@@ -5,11 +5,13 @@ import { limits, type ProtocolError } from '@conclave/protocol';
 import type { Applied } from '@conclave/state-machine';
 import { leadership, stub, stubContext } from '../../../testing/stubs.ts';
 import type { Caller } from '../../access/caller.ts';
+import type { Pool } from '../../admission/pool.ts';
 import type { Channel, PeerTransport, Timers } from '../../environment.ts';
 import { decodePeerFrame } from '../../peers/codec.ts';
 import { PeerLinks } from '../../peers/links.ts';
 import type { Forward } from '../../peers/messages.ts';
 import { bounds } from '../../settings.ts';
+import type { Request } from '../request.ts';
 import { Mutation, type MutationResult } from './mutation.ts';
 import { WritePipeline } from './write-pipeline.ts';
 
@@ -65,6 +67,7 @@ class World {
       driver: { wake: () => this.#wake() },
       transfers: { isInProgress: false },
       links: this.#links,
+      reviewPool: stub<Pool>({}),
     });
     const sweep = (): void => {
       this.writes.sweep(this.nowMs);
@@ -91,9 +94,14 @@ class World {
       reason: null,
       flow: null,
       rulesIndex: null,
+      review: null,
       operation: zeros.subarray(0, bytes),
     };
-    const mutation = new Mutation(intent, { from: 'client', caller: stub<Caller>({}), link, respond }, deadlineMs);
+    const mutation = new Mutation(
+      intent,
+      { from: 'client', caller: stub<Caller>({}), request: stub<Request>({}), link, respond },
+      deadlineMs,
+    );
     this.writes.limitDeadline(mutation);
     this.writes.submit(mutation);
   }

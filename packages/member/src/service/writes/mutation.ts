@@ -14,6 +14,7 @@ export type Origin =
       /** Identifies the link, whose writes keep their order. */
       readonly link: object;
       readonly caller: Caller;
+      readonly request: { leaveWriteWindow(): void };
       readonly respond: (result: MutationResult) => void;
     }
   | { readonly from: 'peer'; readonly peer: MemberId; readonly request: PeerRequestId }

@@ -3,8 +3,10 @@ import { test } from 'node:test';
 import type { MemberId } from '@conclave/core';
 import { leadership, stub, stubContext, stubLinks } from '../../../testing/stubs.ts';
 import type { Caller } from '../../access/caller.ts';
+import type { Pool } from '../../admission/pool.ts';
 import type { Clock } from '../../environment.ts';
 import { bounds } from '../../settings.ts';
+import type { Request } from '../request.ts';
 import { Mutation, type MutationResult } from './mutation.ts';
 import { WritePipeline } from './write-pipeline.ts';
 
@@ -18,6 +20,7 @@ function leaderPipeline(clock: Clock, wake: () => void): WritePipeline {
     driver: { wake },
     transfers: { isInProgress: false },
     links: stubLinks(),
+    reviewPool: stub<Pool>({}),
   });
   writes.leadershipChanged(leadership(1, { clock: { stamp: () => stamp }, space: { allows: () => true } }));
   return writes;
@@ -37,9 +40,16 @@ function submit(
     reason: null,
     flow: null,
     rulesIndex: null,
+    review: null,
     operation,
   } as const;
-  writes.submit(new Mutation(intent, { from: 'client', caller: stub<Caller>({}), link: {}, respond }, deadlineMs));
+  writes.submit(
+    new Mutation(
+      intent,
+      { from: 'client', caller: stub<Caller>({}), request: stub<Request>({}), link: {}, respond },
+      deadlineMs,
+    ),
+  );
 }
 
 test('a leader limits the bytes that it proposes per turn, and schedules more turns for the rest', () => {
@@ -52,6 +62,7 @@ test('a leader limits the bytes that it proposes per turn, and schedules more tu
     reason: null,
     flow: null,
     rulesIndex: null,
+    review: null,
     operation,
   } as const;
   for (let request = 0; request < count; request++) {

@@ -6,8 +6,11 @@ import {
   encodeOperation,
   IdMap,
   type Operation,
+  ProtocolError,
+  type Review,
 } from '@conclave/protocol';
 import { FairQueue, type Source } from '../../admission/fair-queue.ts';
+import type { Pool } from '../../admission/pool.ts';
 import type { Leadership, LocalLeader, MemberContext } from '../../component.ts';
 import type { Cancel, Channel } from '../../environment.ts';
 import { channelOf, type PeerLinks } from '../../peers/links.ts';
@@ -20,12 +23,14 @@ import { BatchPacer } from './batch-pacer.ts';
 import { type CommitListener, CommitWaiters } from './commit-waiters.ts';
 import { packIntoEntries } from './entry-packing.ts';
 import { Forwarder } from './forwarder.ts';
-import { IdempotencyDeadline, type Intent, Mutation, type MutationResult } from './mutation.ts';
+import { IdempotencyDeadline, type Intent, Mutation, type MutationResult, type Origin } from './mutation.ts';
+import { Reviews } from './reviews.ts';
 
 interface WriteDependencies {
   readonly driver: Pick<RaftDriver, 'wake'>;
   readonly transfers: Pick<LeaderTransfers, 'isInProgress'>;
   readonly links: PeerLinks;
+  readonly reviewPool: Pool;
 }
 
 const errorMessages = {
@@ -43,6 +48,7 @@ const internalIntent: Intent = {
   reason: null,
   flow: null,
   rulesIndex: null,
+  review: null,
   operation: new Uint8Array(0),
 };
 
@@ -53,7 +59,7 @@ const internalIntent: Intent = {
  *             ┌─ leader: propose to Raft ──┐
  * fair queue ─┤                            ├─► commit waiters ─► response
  *     ▲       └─ follower: forward ────────┘         │
- *     └──────────── retry after a leader change ─────┘
+ *     └── retry after a leader change or a review ───┘
  * ```
  *
  * On the leader, `BatchPacer` decides when the queue is proposed, and `packIntoEntries` turns it into log entries.
@@ -70,6 +76,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
   #proposing = new IdMap<readonly Mutation[]>();
   readonly #pacer: BatchPacer;
   readonly #forwarder: Forwarder;
+  readonly #reviews: Reviews;
   readonly #idempotencyDeadline: IdempotencyDeadline;
   #leaderId: MemberId | null = null;
   #localLeader: LocalLeader | null = null;
@@ -78,13 +85,14 @@ export class WritePipeline implements ProposalSource, CommitListener {
   #nextProposalId = 1;
   #pendingCount = 0;
 
-  constructor(context: MemberContext, { driver, links, transfers }: WriteDependencies) {
+  constructor(context: MemberContext, { driver, links, reviewPool, transfers }: WriteDependencies) {
     this.#context = context;
     this.#driver = driver;
     this.#transfers = transfers;
     this.#links = links;
     this.#pacer = new BatchPacer(context, () => driver.wake());
     this.#forwarder = new Forwarder(links, context.clock);
+    this.#reviews = new Reviews(context, reviewPool, (mutation, outcome) => this.#reviewed(mutation, outcome));
     this.#idempotencyDeadline = new IdempotencyDeadline(context.clock);
     links.on('forward', (peer, message) => this.handleForward(peer, message));
     links.on('proposed', (peer, message) => this.handleProposed(peer, message));
@@ -116,8 +124,9 @@ export class WritePipeline implements ProposalSource, CommitListener {
     this.submit(new Mutation(internalIntent, { from: 'leader', build }, Number.POSITIVE_INFINITY));
   }
 
-  handleForward(peer: MemberId, { author, flow, identity, operation, reason, request, rulesIndex }: Forward): void {
-    const intent = { identity, author, reason, flow, rulesIndex, operation };
+  handleForward(peer: MemberId, forward: Forward): void {
+    const { author, flow, identity, operation, reason, request, review, rulesIndex } = forward;
+    const intent = { identity, author, reason, flow, rulesIndex, review, operation };
     const deadlineMs = this.#context.clock.nowMs() + bounds.defaultDeadlineMs;
     const mutation = new Mutation(intent, { from: 'peer', peer, request }, deadlineMs);
     this.limitDeadline(mutation);
@@ -295,14 +304,32 @@ export class WritePipeline implements ProposalSource, CommitListener {
 
   /** This member has applied the revocation by now, so it can decide by the new rules. */
   outdated(mutation: Mutation): void {
-    const { intent, origin } = mutation;
-    if (origin.from !== 'client') throw new Error(`a write from the ${origin.from} waited for its result`);
+    const { intent } = mutation;
+    const { caller } = clientOf(mutation);
     mutation.unresolvedAttempts--;
-    const refusal = origin.caller.reauthorize(intent.operation, intent.identity);
-    if (refusal !== null)
-      return this.complete(mutation, mutation.failure(refusal.code, refusal.message, refusal.details));
-    mutation.intent = { ...intent, rulesIndex: origin.caller.rulesIndex };
+    const refusal = caller.reauthorize(intent.operation, intent.identity);
+    if (refusal !== null) return this.#fail(mutation, refusal);
+    // The verdict of a review depends on the caller's roles too.
+    mutation.intent = { ...intent, rulesIndex: caller.rulesIndex, review: null };
     this.#enqueue(mutation);
+  }
+
+  /** A review can take seconds, during which the write must not keep others out of the log. */
+  unreviewed(mutation: Mutation): void {
+    const { caller, link, request } = clientOf(mutation);
+    mutation.unresolvedAttempts--;
+    request.leaveWriteWindow();
+    this.#reviews.add(mutation, link, caller);
+  }
+
+  #reviewed(mutation: Mutation, outcome: Review | ProtocolError | null): void {
+    if (outcome instanceof ProtocolError) return this.#fail(mutation, outcome);
+    mutation.intent = { ...mutation.intent, review: outcome };
+    this.#enqueue(mutation);
+  }
+
+  #fail(mutation: Mutation, { code, details, message }: ProtocolError): void {
+    this.complete(mutation, mutation.failure(code, message, details));
   }
 
   #retryForwarded(): void {
@@ -320,7 +347,8 @@ export class WritePipeline implements ProposalSource, CommitListener {
 
   /** Drops the queued writes of a closed link. Writes that are already in flight continue. */
   linkClosed(link: object): void {
-    for (const mutation of this.#queue.removeSource(link)) this.#reject(mutation, 'UNAVAILABLE');
+    for (const stage of [this.#queue, this.#reviews])
+      for (const mutation of stage.removeSource(link)) this.#reject(mutation, 'UNAVAILABLE');
   }
 
   /** Fails overdue writes, and retries forwarded writes that the leader has not acknowledged in time. */
@@ -346,7 +374,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
 
   /** The places where a write can wait between turns. */
   get #stages(): readonly Pick<FairQueue<Mutation>, 'items' | 'remove'>[] {
-    return [this.#queue, this.#forwarder, this.waiters];
+    return [this.#queue, this.#forwarder, this.waiters, this.#reviews];
   }
 
   /** Sends `result` to the write's client. */
@@ -366,6 +394,12 @@ export class WritePipeline implements ProposalSource, CommitListener {
     this.#pendingCount--;
     if (origin.from === 'peer') this.#links.send(origin.peer, { type: 'declined', request: origin.request, code });
   }
+}
+
+/** Only a client's write waits for its result. */
+function clientOf({ origin }: Mutation): Extract<Origin, { readonly from: 'client' }> {
+  if (origin.from === 'client') return origin;
+  throw new Error(`a write from the ${origin.from} waited for its result`);
 }
 
 /** Each link is a source of the fair queue. So is each peer, which has already interleaved its own clients. */

@@ -9,7 +9,7 @@ import { type Intent, Mutation, type MutationResult } from './mutation.ts';
 import type { WritePipeline } from './write-pipeline.ts';
 
 /** The part of a command that depends on the call. The link supplies the rest. */
-type Write = Omit<Intent, 'author' | 'rulesIndex'>;
+type Write = Omit<Intent, 'author' | 'rulesIndex' | 'review'>;
 
 /** Validates writes, and turns them into jobs for the write pipeline. */
 export class WriteRequests {
@@ -51,9 +51,18 @@ export class WriteRequests {
   ): Job {
     const { link } = request;
     const { author, caller } = link;
-    const intent = { identity, author, reason, flow, rulesIndex: caller.rulesIndex, operation, isIdempotent };
+    const intent = {
+      identity,
+      author,
+      reason,
+      flow,
+      rulesIndex: caller.rulesIndex,
+      review: null,
+      operation,
+      isIdempotent,
+    };
     const respond = onResult ?? ((result) => completeWrite(request, result));
-    const mutation = new Mutation(intent, { from: 'client', link, caller, respond }, request.deadlineMs);
+    const mutation = new Mutation(intent, { from: 'client', link, caller, request, respond }, request.deadlineMs);
     mutation.trace = request.trace;
     this.#pipeline.limitDeadline(mutation);
     return {

@@ -1,0 +1,43 @@
+// The SDK knows rollouts only as an interface, so that applications without them do not carry their code.
+import type { Revision } from '@conclave/protocol';
+import type { CallOptions } from '../call.ts';
+import type { Client } from '../client.ts';
+import type { Versions } from './cache.ts';
+import type { DocumentSpec } from './document.ts';
+import type { SchemaIssue } from './standard-schema.ts';
+
+/** Lets a `Config` try the candidates of releases. Create one with `instance` from `@conclave/config`. */
+export interface Rollout {
+  /** Called by the SDK once the `Config` has its first value. */
+  attach(host: RolloutHost): RolloutGuest;
+}
+
+/** A `Config` as its rollout sees it. */
+export interface RolloutHost {
+  readonly client: Client;
+  /** `issues` is `null` while the stored version is valid. */
+  readonly documents: readonly { readonly spec: DocumentSpec; readonly issues: readonly SchemaIssue[] | null }[];
+  readonly stable: Versions;
+  /** Aborts when the `Config` is closed. */
+  readonly signal: AbortSignal;
+  /** Resolves once the `Config` has seen all stable values up to `revision`. */
+  reach(revision: Revision, options: CallOptions): Promise<void>;
+  /** Calls `select` again. */
+  publish(cause: Cause): void;
+}
+
+/** Why a value changed. */
+export interface Cause {
+  readonly revision: Revision;
+  readonly author: string | null;
+  readonly reason: string | null;
+}
+
+/** A rollout as one `Config` sees it. */
+export interface RolloutGuest {
+  /** Returns the versions to deliver instead of the stable ones, or `null` if the application has them already. */
+  select(stable: Versions): Versions | null;
+  /** Called after stored versions were validated. */
+  validated(): void;
+  listenerFailed(error: unknown): void;
+}

@@ -1,0 +1,122 @@
+// Turns the writes of a command into the state of each affected document before and after it.
+import type { Policy, ReleaseRecord } from '@conclave/config';
+import { configKeys, policyKey, releaseKey } from '@conclave/config/internal';
+import type { ReviewRequest } from '@conclave/member';
+import { type KeyValue, limits, type Put, printable } from '@conclave/protocol';
+import { parseJson } from './json.ts';
+import { parsePolicy, parseRelease } from './record-shapes.ts';
+import { violation } from './violation.ts';
+
+/** One key. A missing value is `null`. */
+export interface Change<Value> {
+  readonly before: Value | null;
+  readonly after: Value | null;
+  readonly isWritten: boolean;
+  /** The `modRevision` before the command, or 0. */
+  readonly revision: number;
+  /** Size and lease after the command. */
+  readonly bytes: number;
+  readonly hasLease: boolean;
+}
+
+export interface DocumentChanges {
+  readonly key: string;
+  /** `before` is known only if the policy or the release is written. */
+  readonly document: Change<Uint8Array>;
+  readonly policy: Change<Policy>;
+  readonly release: Change<ReleaseRecord>;
+}
+
+const recordPrefixes = [configKeys.policy, configKeys.release];
+const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+const encoder = new TextEncoder();
+
+/** Leaves room for the longest key of an instance's report. */
+const maxDocumentKeyBytes = limits.maxKeyBytes - 256;
+
+/**
+ * Returns the affected documents by their keys. `authorize` is called for each document whose records are written,
+ * before anything about it can show in an error. Throws POLICY_VIOLATION for a malformed key or record.
+ */
+export function changesOf(
+  { stored, writes }: ReviewRequest,
+  authorize: (key: Uint8Array) => void,
+): ReadonlyMap<string, DocumentChanges> {
+  const entries = new Map(stored.map((entry) => [textOf(entry.key), entry]));
+  const written = new Map<string, Put | null>();
+  const keys = new Set<string>();
+  for (const write of writes) {
+    if (write.type === 'delete' && write.range.end !== null) {
+      const message = 'a transaction that changes managed configuration must not delete a range';
+      throw violation('range-delete', printable(write.range.key), message);
+    }
+    const bytes = write.type === 'put' ? write.key : write.range.key;
+    const key = textOf(bytes);
+    const prefix = recordPrefixes.find((item) => printable(bytes).startsWith(item));
+    if (prefix !== undefined) {
+      authorize(bytes.subarray(prefix.length));
+      keys.add(documentKeyOf(bytes.subarray(prefix.length)));
+    } else if (key !== null && entries.has(policyKey(key))) keys.add(key);
+    if (key !== null) written.set(key, write.type === 'put' ? write : null);
+  }
+  const change = <Value>(key: string, read: Read<Value>, check = read): Change<Value> =>
+    changeOf(entries.get(key) ?? null, written.get(key), read, check);
+  const describe = (key: string): DocumentChanges => ({
+    key,
+    document: change(key, (bytes) => bytes),
+    policy: change(policyKey(key), parseJson as Read<Policy>, (bytes) => parsePolicy(key, bytes)),
+    release: change(releaseKey(key), parseJson as Read<ReleaseRecord>, (bytes) => parseRelease(key, bytes)),
+  });
+  return new Map([...keys].map((key) => [key, describe(key)]));
+}
+
+type Read<Value> = (bytes: Uint8Array) => Value;
+
+/** `write` is `null` for a delete. `read` parses the stored value, which has passed a review, and `check` a new one. */
+function changeOf<Value>(
+  entry: KeyValue | null,
+  write: Put | null | undefined,
+  read: Read<Value>,
+  check: Read<Value>,
+): Change<Value> {
+  const before = entry?.value ? read(entry.value) : null;
+  const result = write === undefined ? entry : write;
+  return {
+    before,
+    after: write === undefined ? before : write && check(write.value),
+    isWritten: write !== undefined,
+    revision: entry?.modRevision ?? 0,
+    bytes: result?.value?.length ?? 0,
+    hasLease: (result?.lease ?? null) !== null,
+  };
+}
+
+function documentKeyOf(bytes: Uint8Array): string {
+  const key = textOf(bytes) ?? '';
+  const isReserved = key.startsWith('conclave/') || key.startsWith('\0');
+  if (key.includes(configKeys.document) && !key.includes('@') && !isReserved && bytes.length <= maxDocumentKeyBytes)
+    return key;
+  const expected = `UTF-8 of at most ${maxDocumentKeyBytes} bytes that contains config/, has no @ and is outside conclave/`;
+  throw violation(
+    'record',
+    printable(bytes),
+    `the key of a managed document must be ${expected}, got "${printable(bytes)}"`,
+  );
+}
+
+function textOf(bytes: Uint8Array): string | null {
+  try {
+    return decoder.decode(bytes);
+  } catch {
+    return null;
+  }
+}
+
+export function bytesOf(text: string): Uint8Array {
+  return encoder.encode(text);
+}
+
+/** Returns `null` for a missing document. */
+export function documentText(bytes: Uint8Array | null): string | null {
+  return bytes === null ? null : textOf(bytes);
+}

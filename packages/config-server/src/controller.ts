@@ -1,0 +1,163 @@
+import { type CallOptions, type Client, ConclaveError } from '@conclave/client';
+import { type Environment, sleep, unwrap } from '@conclave/client/internal';
+import { isOpen, type Release, type StoredDocument } from '@conclave/config';
+import {
+  configKeys,
+  deleteReports,
+  type Fleet,
+  type ReleaseChange,
+  readFleet,
+  readReleased,
+  readStored,
+  rolledBack,
+  toReason,
+  transition,
+} from '@conclave/config/internal';
+import type { Logger, Member, ReleaseController } from '@conclave/member';
+import { decide } from './decide.ts';
+import { connectInMemory } from './memory-socket.ts';
+
+export interface ControllerOptions extends Pick<Environment, 'clock' | 'timers' | 'random'> {
+  readonly log: Logger;
+  readonly member: () => Pick<Member, 'connectClient'>;
+}
+
+const minPauseMs = 250;
+/** A round also takes long if it waits for a disk or an election, which must not delay the next rollback for minutes. */
+const maxPauseMs = 2_000;
+/** A pause is this many times as long as its round, so that a large fleet takes about a tenth of the leader's time. */
+const pauseFactor = 9;
+
+/** Errors that a second attempt would get too. */
+const refusals: ReadonlySet<string> = new Set(['POLICY_VIOLATION', 'LIMIT_EXCEEDED', 'TOO_LARGE']);
+
+const noInstances: Fleet = { live: new Map(), reports: new Map() };
+
+/**
+ * Advances releases on the leader. It is an ordinary client, which is connected only while a release is open.
+ *
+ * It keeps no state that matters and no timers for releases. Each decision is one guarded transaction, so a leader
+ * change only pauses a rollout, and a former leader's late decision is harmless.
+ */
+export class Controller implements ReleaseController {
+  readonly #options: ControllerOptions;
+  /** The `modRevision` of each record whose release has ended, which saves reading it in every round. */
+  #ended = new Map<string, number>();
+  #running: AbortController | null = null;
+  #isWoken = false;
+
+  constructor(options: ControllerOptions) {
+    this.#options = options;
+  }
+
+  wake(): void {
+    this.#isWoken = true;
+    if (this.#running !== null) return;
+    this.#running = new AbortController();
+    void this.#run(this.#running.signal);
+  }
+
+  stop(): void {
+    this.#running?.abort();
+    this.#running = null;
+  }
+
+  async #run(signal: AbortSignal): Promise<void> {
+    const { clock } = this.#options;
+    const client = await connectInMemory(this.#options, (error) => this.#warn(error, null));
+    while (this.#isWoken && !signal.aborted) {
+      this.#isWoken = false;
+      const startedMs = clock.nowMs();
+      try {
+        if (await this.#round(client, { signal })) this.#isWoken = true;
+      } catch (error) {
+        this.#isWoken = true;
+        if (!signal.aborted) this.#warn(error, null);
+      }
+      const pauseMs = pauseFactor * (clock.nowMs() - startedMs);
+      await sleep(unwrap(client).environment, Math.min(maxPauseMs, Math.max(minPauseMs, pauseMs)), signal);
+    }
+    if (!signal.aborted) this.#running = null;
+    await client.close();
+  }
+
+  /** Returns whether any release is open. */
+  async #round(client: Client, options: CallOptions): Promise<boolean> {
+    const ended = new Map<string, number>();
+    const seen = new Set<string>();
+    for await (const { key: record, modRevision } of client.list(configKeys.release, { ...options, keysOnly: true })) {
+      const key = record.slice(configKeys.release.length);
+      if (seen.has(key)) continue;
+      const first = this.#ended.get(key) === modRevision ? null : await readStored(client, key, options);
+      if (first === null || !isOpen(first.release)) {
+        ended.set(key, first?.revisions.release ?? modRevision);
+        continue;
+      }
+      const documents = await readReleased(client, first, options);
+      for (const document of documents) seen.add(document.key);
+      await this.#advance(client, documents, options).catch((error: unknown) => {
+        options.signal?.throwIfAborted();
+        this.#warn(error, key);
+      });
+    }
+    this.#ended = ended;
+    return seen.size > 0;
+  }
+
+  async #advance(client: Client, documents: readonly StoredDocument[], options: CallOptions): Promise<void> {
+    const [{ release, revision, revisions }] = documents as [StoredDocument & { readonly release: Release }];
+    try {
+      const observed = [];
+      for (const { key, policy } of documents) {
+        const isNeeded =
+          policy?.rollout !== undefined && (policy.approval === undefined || release.approver !== undefined);
+        const fleet = isNeeded ? await readFleet(client, key, release.id ?? 0, { ...options, revision }) : noInstances;
+        observed.push({ key, policy, fleet });
+      }
+      const change = decide({ release, revision: revisions.release, documents: observed });
+      if (change === null) return;
+      if (release.state === 'proposed') for (const { key } of documents) await deleteReports(client, key, options);
+      await this.#commit(client, documents, release, change, options);
+    } catch (error) {
+      if (!ConclaveError.is(error) || !refusals.has(error.code)) throw error;
+      await this.#commit(client, documents, release, rolledBack(error.message), options);
+    }
+  }
+
+  async #commit(
+    client: Client,
+    documents: readonly StoredDocument[],
+    release: Release,
+    change: ReleaseChange,
+    options: CallOptions,
+  ): Promise<void> {
+    const reason = toReason(describe(release, change));
+    const { ok, revision } = await client.txn(transition(documents, change), { ...options, reason });
+    const fields = {
+      documents: release.documents,
+      state: change.state ?? release.state,
+      step: change.step?.index,
+      revision,
+    };
+    // The outcome is not logged, because an instance's reason may quote a value.
+    if (ok)
+      this.#options.log[change.state === 'rolled-back' ? 'warn' : 'info'](
+        fields,
+        'a configuration release has changed',
+      );
+  }
+
+  #warn(error: unknown, document: string | null): void {
+    this.#options.log.warn(
+      { error: String(error), document },
+      'cannot advance configuration releases, and will try again',
+    );
+  }
+}
+
+/** Returns the reason that the history shows. A completion is written by the leader, so it names the people. */
+function describe({ approver, author, reason }: Release, { outcome, state, step }: ReleaseChange): string {
+  if (state !== 'completed') return outcome ?? `step ${(step?.index ?? 0) + 1} of the rollout`;
+  const people = `released${author === null ? '' : ` by ${author}`}${approver === undefined ? '' : `, approved by ${approver}`}`;
+  return reason === null ? people : `${people}: ${reason}`;
+}

@@ -1,0 +1,2 @@
+export { Controller, type ControllerOptions } from './controller.ts';
+export { type Problem, review, type Validate, type Validation } from './review.ts';

@@ -1,0 +1,111 @@
+// The exact shapes of policies and releases. Everything that reads them later can rely on these checks.
+import type { Policy, ReleaseRecord } from '@conclave/config';
+import { configLimits, percentOf } from '@conclave/config/internal';
+import { limits, utf8Length } from '@conclave/protocol';
+import * as z from 'zod';
+import { parseJson, parseStrictJson } from './json.ts';
+import { violation } from './violation.ts';
+
+function text(maxBytes: number, minBytes = 0): z.ZodString {
+  const fits = (value: string): boolean => utf8Length(value) >= minBytes && utf8Length(value) <= maxBytes;
+  return z.string().refine(fits, `must be well-formed text of ${minBytes} to ${maxBytes} bytes`);
+}
+
+function integer(min: number, max: number = Number.MAX_SAFE_INTEGER): z.ZodInt {
+  return z.int(`must be an integer from ${min} to ${max}`).min(min).max(max);
+}
+
+const isSchema = (value: unknown): boolean =>
+  value === 'flagd' ||
+  typeof value === 'boolean' ||
+  (typeof value === 'object' && value !== null && !Array.isArray(value));
+
+const isStep = (step: string): boolean => /^[^=]+=/.test(step) || (percentOf(step) ?? 0) > 0;
+
+function isAscending(steps: readonly string[]): boolean {
+  const percents = steps.flatMap((step) => percentOf(step) ?? []);
+  return percents.every((percent, i) => percent > (percents[i - 1] ?? 0));
+}
+
+const step = text(configLimits.maxStepBytes).refine(
+  isStep,
+  'must be a label such as tier=canary, or a share such as 5%',
+);
+const bakeMs = integer(0, configLimits.maxBakeMs);
+const principal = text(limits.maxPrincipalBytes);
+const reason = text(limits.maxReasonBytes);
+
+const policyShape = z.strictObject({
+  schema: z.custom(isSchema, 'must be a JSON Schema or "flagd"').optional(),
+  approval: text(limits.maxRuleTextBytes, 1).optional(),
+  rollout: z
+    .strictObject({
+      steps: z
+        .array(step)
+        .max(configLimits.maxSteps, `must have at most ${configLimits.maxSteps} steps`)
+        .refine((steps) => steps.at(-1) === '100%', 'must end with 100%')
+        .refine(isAscending, 'must have increasing percentages'),
+      bakeMs,
+      maxFailedPercent: integer(0, 99),
+    })
+    .optional(),
+});
+
+const releaseShape = z.strictObject({
+  state: z.enum(['proposed', 'rolling', 'completed', 'rolled-back']),
+  documents: z.array(text(limits.maxKeyBytes, 1)).min(1).max(limits.maxManagedDocuments),
+  text: text(limits.maxValueBytes),
+  author: principal.nullable(),
+  reason: reason.nullable(),
+  approver: principal.optional(),
+  id: integer(1).optional(),
+  step: z
+    .strictObject({
+      index: integer(0, configLimits.maxSteps - 1),
+      labels: z.array(step).max(configLimits.maxSteps),
+      cutoff: integer(-1, configLimits.maxBucket),
+      bakeMs,
+      spreadMs: integer(0),
+    })
+    .optional(),
+  outcome: reason.optional(),
+});
+
+/** Throws POLICY_VIOLATION unless `bytes` is a policy. `key` is the document's. */
+export function parsePolicy(key: string, bytes: Uint8Array): Policy {
+  const { maxPolicyBytes } = configLimits;
+  if (bytes.length > maxPolicyBytes)
+    throw violation('record', key, `the policy of ${key} has ${bytes.length} bytes, the limit is ${maxPolicyBytes}`);
+  return parseRecord('policy', key, policyShape, () => parseStrictJson(bytes)) as Policy;
+}
+
+/** Throws POLICY_VIOLATION unless `bytes` is a release record. It can be large, so it is only scanned once. */
+export function parseRelease(key: string, bytes: Uint8Array): ReleaseRecord {
+  return parseRecord('release', key, releaseShape, () => parseJson(bytes)) as ReleaseRecord;
+}
+
+function parseRecord(kind: string, key: string, shape: z.ZodType, parse: () => unknown): unknown {
+  let value: unknown;
+  try {
+    value = parse();
+  } catch (error) {
+    throw violation('record', key, `the ${kind} of ${key} ${(error as Error).message}`);
+  }
+  // Zod reports every bad item of an array, which takes seconds if there are 500,000.
+  const { data, error } = shape.safeParse(withShortArrays(value));
+  const [issue] = error?.issues ?? [];
+  if (issue === undefined) return data;
+  const path = issue.path.map((part) => `/${String(part)}`).join('');
+  throw violation('record', key, `the ${kind} of ${key} is invalid${path && ` at ${path}`}: ${issue.message}`, path);
+}
+
+/** Cuts the arrays of a record down to a length that is still too long. The schema inside a policy is left alone. */
+function withShortArrays(value: unknown, depth = 0): unknown {
+  if (Array.isArray(value)) return value.slice(0, limits.maxManagedDocuments + 1);
+  if (typeof value !== 'object' || value === null || depth > 1) return value;
+  const shorten = ([name, field]: [string, unknown]): [string, unknown] => [
+    name,
+    name === 'schema' ? field : withShortArrays(field, depth + 1),
+  ];
+  return Object.fromEntries(Object.entries(value).slice(0, limits.maxManagedDocuments).map(shorten));
+}

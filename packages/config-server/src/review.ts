@@ -1,0 +1,109 @@
+// The rules for writes to managed documents, policies and releases. R1 to R6 are listed in
+// docs/internals/configuration.md.
+import { isOpen, requiresRelease, type Schema } from '@conclave/config';
+import type { ReviewRequest } from '@conclave/member';
+import { describeGrant, ProtocolError } from '@conclave/protocol';
+import { bytesOf, changesOf, type DocumentChanges } from './changes.ts';
+import { checkTransition, type Transition } from './transitions.ts';
+import { violation } from './violation.ts';
+
+/** A value to check against a schema. Without a value, only the schema is checked. Without a schema, only the JSON. */
+export interface Validation {
+  readonly schema: Schema | null;
+  readonly value: Uint8Array | null;
+}
+
+/** The result of a failed validation. */
+export interface Problem {
+  readonly in: 'schema' | 'value';
+  readonly rule: 'json' | 'schema';
+  /** A JSON Pointer. */
+  readonly path: string;
+  /** Completes a sentence whose subject is the schema or the value. It never quotes the value. */
+  readonly message: string;
+}
+
+/** Rejects with LIMIT_EXCEEDED if the validation takes too much, and with other errors if it could not be tried. */
+export type Validate = (validation: Validation, request: ReviewRequest) => Promise<Problem | null>;
+
+/** Errors that another attempt with the same state would get again. */
+const refusalCodes: ReadonlySet<string> = new Set(['POLICY_VIOLATION', 'PERMISSION_DENIED', 'LIMIT_EXCEEDED']);
+
+/** Implements `Environment.review` of a member. */
+export async function review(request: ReviewRequest, validate: Validate): Promise<ProtocolError | null> {
+  try {
+    const documents = changesOf(request, (key) => authorize(request.sender, key));
+    const checked = [...documents.values()].map((changes) => {
+      checkLifetime(changes);
+      const transition = checkTransition(changes, documents, request.sender);
+      checkPath(changes, transition);
+      return { changes, transition };
+    });
+    for (const { changes, transition } of checked)
+      await checkValue(changes, transition, async (validation) => validate(validation, request));
+    return null;
+  } catch (error) {
+    if (error instanceof ProtocolError && refusalCodes.has(error.code)) return error;
+    throw error;
+  }
+}
+
+/** R3. Otherwise a release could write a document, and a schema could probe one, for someone without access to it. */
+function authorize({ permissions, principal }: ReviewRequest['sender'], key: Uint8Array): void {
+  const range = { key, end: null };
+  for (const permission of ['keys read', 'keys write'] as const) {
+    if (permissions.allows(permission, range)) continue;
+    const message = `${principal} lacks the permission ${describeGrant({ permission, range })}, which its policy and release need too`;
+    throw new ProtocolError('PERMISSION_DENIED', message, 'not-applied', { permission });
+  }
+}
+
+/** R2. Nothing that is managed can disappear by itself. */
+function checkLifetime({ document, key, policy, release }: DocumentChanges): void {
+  const isManaged = policy.after !== null;
+  if (policy.hasLease || release.hasLease || (isManaged && document.hasLease))
+    throw violation('lease', key, `the managed document ${key} and its records must not have a lease or a session`);
+  const deletesRelease = release.isWritten && release.after === null;
+  if (deletesRelease && isOpen(release.before)) throw openRelease(key);
+  if (isManaged && (deletesRelease || (document.isWritten && document.after === null)))
+    throw violation(
+      'delete',
+      key,
+      `${key} is managed: delete it together with its policy, as \`conclave config delete\` does`,
+    );
+}
+
+/** R4 and R5. A document that requires releases changes only by one, or together with its policy. */
+function checkPath({ document, key, policy, release }: DocumentChanges, transition: Transition | null): void {
+  if ((document.isWritten || policy.isWritten) && isOpen(release.after)) throw openRelease(key);
+  if (!requiresRelease(policy.after)) return;
+  if (policy.isWritten && document.after === null)
+    throw violation('record', key, `${key} must exist before it can require approval or a rollout`);
+  if (document.isWritten && !policy.isWritten && transition !== 'complete' && transition !== 'undo')
+    throw violation(
+      'release-required',
+      key,
+      `${key} changes only through releases: propose one with \`conclave config set\``,
+    );
+}
+
+function openRelease(key: string): ProtocolError {
+  return violation('open-release', key, `${key} has an open release: wait for its end, or roll it back`);
+}
+
+/** R1. The transitions of an open release skip it, so stopping a rollout never waits for a validator. */
+async function checkValue(
+  { document, key, policy, release }: DocumentChanges,
+  transition: Transition | null,
+  validate: (validation: Validation) => Promise<Problem | null>,
+): Promise<void> {
+  const isNew = policy.isWritten || (document.isWritten && transition !== 'complete');
+  if (policy.after === null || !(isNew || transition === 'propose')) return;
+  const value = transition === 'propose' ? bytesOf(release.after?.text ?? '') : document.after;
+  const problem = await validate({ schema: policy.after.schema ?? null, value });
+  if (problem === null) return;
+  const { message, path, rule } = problem;
+  if (problem.in === 'schema') throw violation('record', key, `the schema of ${key} ${message}`, `/schema${path}`);
+  const subject = document.isWritten || transition === 'propose' ? 'new' : 'stored';
+  throw violation(rule, key, `the ${subject} value of ${key} ${message}`, path);
+}

@@ -1,0 +1,159 @@
+// R6: how a release may change, and who may change it.
+import { isOpen, type Policy, type ReleaseRecord } from '@conclave/config';
+import { releaseSettings } from '@conclave/config/internal';
+import type { ReviewRequest } from '@conclave/member';
+import { limits, type ProtocolError, utf8Length } from '@conclave/protocol';
+import { type DocumentChanges, documentText } from './changes.ts';
+import { violation } from './violation.ts';
+
+export type Transition = 'propose' | 'approve' | 'advance' | 'complete' | 'withdraw' | 'undo';
+
+type Sender = ReviewRequest['sender'];
+type Field = keyof ReleaseRecord;
+
+const fields: readonly Field[] = [
+  'state',
+  'documents',
+  'text',
+  'author',
+  'reason',
+  'approver',
+  'id',
+  'step',
+  'outcome',
+];
+
+/** The fields that each transition may change. A proposal starts from an empty record. */
+const changeable: Readonly<Record<Transition, readonly Field[]>> = {
+  propose: ['state', 'documents', 'text', 'author', 'reason'],
+  approve: ['approver'],
+  advance: ['state', 'id', 'step'],
+  complete: ['state', 'id', 'text'],
+  withdraw: ['state', 'outcome'],
+  undo: ['state', 'outcome', 'text'],
+};
+
+/** Room for the fields that a record gains after its proposal, even if every character needs an escape. */
+const recordGrowthBytes = 16_384;
+
+/** Returns the transition that the command makes, or `null` if it puts no release. Throws if it is not allowed. */
+export function checkTransition(
+  changes: DocumentChanges,
+  all: ReadonlyMap<string, DocumentChanges>,
+  sender: Sender,
+): Transition | null {
+  const { key, policy, release } = changes;
+  const { after, before } = release;
+  if (!release.isWritten || after === null) return null;
+  const transition = classify(key, before, after);
+  const changed = firstDifference(transition === 'propose' ? {} : (before ?? {}), after, changeable[transition]);
+  if (changed !== undefined) throw refusal(key, `must not set ${changed} in this transition`, `/${changed}`);
+  const siblings = siblingsOf(changes, after, all, transition);
+  if (transition === 'propose') checkProposal(changes, after, siblings, sender);
+  else if (transition === 'approve') checkApproval(key, after, policy.after, sender);
+  else if (transition === 'advance' || transition === 'complete') checkAdvance(key, after, policy.before, sender);
+  else if (after.outcome === undefined) throw refusal(key, 'needs an outcome to be rolled back', '/outcome');
+  if (transition === 'complete' || transition === 'undo') checkSwap(changes, transition);
+  return transition;
+}
+
+function classify(key: string, before: ReleaseRecord | null, after: ReleaseRecord): Transition {
+  if (isOpen(before)) {
+    if (after.state === 'rolling') return 'advance';
+    if (after.state === 'completed') return 'complete';
+    if (after.state === 'rolled-back') return 'withdraw';
+    if (before?.state === 'proposed' && before.approver === undefined && after.approver !== undefined) return 'approve';
+    throw violation('open-release', key, `${key} has an open release: wait for its end, or roll it back`);
+  }
+  if (after.state === 'proposed') return 'propose';
+  if (before?.state === 'completed' && after.state === 'rolled-back') return 'undo';
+  throw refusal(key, `cannot become ${after.state}, because it is not open`, '/state');
+}
+
+function firstDifference(
+  a: Partial<ReleaseRecord>,
+  b: Partial<ReleaseRecord>,
+  except: readonly Field[],
+): Field | undefined {
+  return fields.find((field) => !except.includes(field) && JSON.stringify(a[field]) !== JSON.stringify(b[field]));
+}
+
+/** Returns all documents of the release, after checking that their records change alike. */
+function siblingsOf(
+  { key, release }: DocumentChanges,
+  after: ReleaseRecord,
+  all: ReadonlyMap<string, DocumentChanges>,
+  transition: Transition,
+): DocumentChanges[] {
+  if (!after.documents.includes(key) || new Set(after.documents).size < after.documents.length)
+    throw refusal(key, 'must name each of its documents once', '/documents');
+  return after.documents.map((other) => {
+    const sibling = all.get(other);
+    const isAlike =
+      sibling?.release.isWritten === true &&
+      firstDifference(sibling.release.after ?? {}, after, ['text']) === undefined &&
+      (transition === 'propose' || sibling.release.revision === release.revision);
+    if (isAlike) return sibling;
+    throw refusal(key, `must change together with the release of ${other}`, '/documents');
+  });
+}
+
+function checkProposal(
+  { document, key, policy }: DocumentChanges,
+  after: ReleaseRecord,
+  siblings: readonly DocumentChanges[],
+  sender: Sender,
+): void {
+  if (policy.after === null || document.after === null)
+    throw refusal(key, 'needs a document that exists and has a policy');
+  if (after.author !== sender.author)
+    throw refusal(key, `must have the author ${JSON.stringify(sender.author)}`, '/author');
+  if (policy.after.approval !== undefined && sender.principal === null)
+    throw violation('approval', key, `${key} requires approval, so its author must have credentials`);
+  const settings = releaseSettings(policy.after);
+  const odd = siblings.find((sibling) => releaseSettings(sibling.policy.after ?? {}) !== settings);
+  if (odd !== undefined)
+    throw refusal(key, `cannot include ${odd.key}, whose approval or rollout differs`, '/documents');
+  if (key === after.documents[0]) checkSize(key, siblings);
+}
+
+/** A release that has started must be able to end. Its completion writes each candidate and each replaced value. */
+function checkSize(key: string, siblings: readonly DocumentChanges[]): void {
+  const sizes = siblings.map(({ document, release }) => {
+    const replacedBytes = utf8Length(JSON.stringify(documentText(document.before)));
+    return release.bytes + replacedBytes + recordGrowthBytes;
+  });
+  const total = sizes.reduce((sum, size) => sum + size, 0);
+  if (total <= limits.maxValueBytes) return;
+  throw refusal(key, `needs ${total} bytes for its old and new values, the limit is ${limits.maxValueBytes}`, '/text');
+}
+
+function checkApproval(key: string, after: ReleaseRecord, policy: Policy | null, { principal, roles }: Sender): void {
+  const refuse = (problem: string): ProtocolError =>
+    violation('approval', key, `cannot approve the release of ${key}: ${problem}`);
+  if (policy?.approval === undefined) throw refuse('its policy requires no approval');
+  if (principal === null) throw refuse('an approver must have credentials');
+  if (principal === after.author) throw refuse(`${principal} is its author, and a second principal must approve it`);
+  if (!roles.includes(policy.approval)) throw refuse(`${principal} lacks the role ${policy.approval}`);
+  if (after.approver !== principal) throw refuse(`the approver must be the caller, ${principal}`);
+}
+
+function checkAdvance(key: string, after: ReleaseRecord, policy: Policy | null, { principal }: Sender): void {
+  if (principal?.startsWith('host/') !== true) throw refusal(key, 'is advanced only by the leader', '/state');
+  if (after.id === undefined || (after.state === 'rolling' && after.step === undefined))
+    throw refusal(key, 'needs an id and a step to start', '/id');
+  if (policy?.approval !== undefined && after.approver === undefined)
+    throw violation('approval', key, `the release of ${key} has not been approved`);
+}
+
+function checkSwap({ document, key, release }: DocumentChanges, transition: Transition): void {
+  if (transition === 'undo' && document.revision !== release.revision)
+    throw refusal(key, 'cannot be undone, because the document has changed since');
+  const isSwapped =
+    documentText(document.after) === release.before?.text && release.after?.text === documentText(document.before);
+  if (!document.isWritten || !isSwapped) throw refusal(key, 'must swap its text with the document', '/text');
+}
+
+function refusal(key: string, problem: string, path = ''): ProtocolError {
+  return violation('transition', key, `the release of ${key} ${problem}`, path);
+}

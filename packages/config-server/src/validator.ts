@@ -1,0 +1,118 @@
+import { type ChildProcess, fork } from 'node:child_process';
+import { extname } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { FairQueue, type ReviewRequest } from '@conclave/member';
+import { ProtocolError } from '@conclave/protocol';
+import type { Problem, Validation } from './review.ts';
+
+export const validatorLimits = {
+  /** Time for one validation. A value of 1 MiB takes about two seconds on a busy machine. */
+  validationMs: 3_000,
+  startupMs: 30_000,
+  /** The process exits after this long without work. */
+  idleMs: 60_000,
+  heapMib: 256,
+} as const;
+
+interface Job {
+  readonly validation: Validation;
+  readonly isWanted: () => boolean;
+  readonly resolve: (problem: Problem | null) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/**
+ * Validates in a child process, which starts on demand and is killed if a schema takes too long. Clients take turns.
+ *
+ * A worker thread is not enough, because one that runs out of memory can abort the member (nodejs/node#47224).
+ */
+export class Validator {
+  /** The member's pool of reviews bounds it. */
+  readonly #queue = new FairQueue<Job>();
+  #child: ChildProcess | null = null;
+  #isBusy = false;
+  #idleTimer: NodeJS.Timeout | undefined;
+
+  /** Implements `Validate`. */
+  async validate(
+    validation: Validation,
+    { client, isWanted }: Pick<ReviewRequest, 'client' | 'isWanted'>,
+  ): Promise<Problem | null> {
+    return new Promise((resolve, reject) => {
+      this.#queue.add(client, { validation, isWanted, resolve, reject });
+      if (!this.#isBusy) void this.#work();
+    });
+  }
+
+  async #work(): Promise<void> {
+    this.#isBusy = true;
+    clearTimeout(this.#idleTimer);
+    for (let job = this.#queue.takeOne(null); job !== null; job = this.#queue.takeOne(null))
+      await this.#run(job).then(job.resolve, job.reject);
+    this.#isBusy = false;
+    this.#idleTimer = setTimeout(() => this.stop(), validatorLimits.idleMs).unref();
+  }
+
+  async #run({ isWanted, validation }: Job): Promise<Problem | null> {
+    const { heapMib, startupMs, validationMs } = validatorLimits;
+    if (!isWanted()) throw new ProtocolError('UNAVAILABLE', 'the request has ended');
+    if (this.#child?.connected !== true) {
+      this.#child = spawnChild();
+      const started = await this.#nextAnswer(this.#child, startupMs);
+      if (typeof started === 'string')
+        throw new ProtocolError('UNAVAILABLE', `the validator did not start: ${started}`);
+    }
+    this.#child.send(validation);
+    const answer = await this.#nextAnswer(this.#child, validationMs);
+    if (typeof answer !== 'string') return answer.problem;
+    // V8 aborts when its heap is full. Any other end is not the schema's fault.
+    if (answer !== 'timeout' && answer !== 'SIGABRT')
+      throw new ProtocolError('UNAVAILABLE', `the validator stopped: ${answer}`);
+    const limit = answer === 'timeout' ? `${validationMs} ms` : `${heapMib} MiB`;
+    throw new ProtocolError('LIMIT_EXCEEDED', `checking the value against its schema takes more than ${limit}`);
+  }
+
+  /** Resolves with the child's message. If there is none, stops the child and resolves with the reason. */
+  async #nextAnswer(child: ChildProcess, timeoutMs: number): Promise<{ readonly problem: Problem | null } | string> {
+    const answer = await new Promise<{ readonly problem: Problem | null } | string>((resolve) => {
+      const settle = (result: { readonly problem: Problem | null } | string): void => {
+        clearTimeout(timer);
+        child.off('message', settle).off('exit', onExit).off('error', onError);
+        resolve(result);
+      };
+      const onExit = (code: number | null, signal: string | null): void => settle(signal ?? `exit code ${code}`);
+      const onError = (error: Error): void => settle(error.message);
+      // After a pause of this process, an answer may be waiting behind the timer.
+      const timer = setTimeout(() => setImmediate(settle, 'timeout'), timeoutMs);
+      child.on('message', settle).on('exit', onExit).on('error', onError);
+    });
+    if (typeof answer === 'string') this.stop();
+    return answer;
+  }
+
+  /** Ends the child process. The next validation starts another. */
+  stop(): void {
+    this.#child?.kill('SIGKILL');
+    this.#child = null;
+  }
+}
+
+function spawnChild(): ChildProcess {
+  const extension = extname(import.meta.url);
+  const child = fork(fileURLToPath(new URL(`validator-child${extension}`, import.meta.url)), {
+    execArgv: [
+      // In this repository, members also run from TypeScript.
+      ...(extension === '.ts' ? ['--import', import.meta.resolve('tsx'), '--conditions=conclave-source'] : []),
+      `--max-old-space-size=${validatorLimits.heapMib}`,
+      '--disallow-code-generation-from-strings',
+    ],
+    env: {},
+    stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+    serialization: 'advanced',
+  });
+  // An error between two validations, such as a broken pipe, shows as a child that is no longer connected.
+  child.on('error', () => {});
+  child.unref();
+  child.channel?.unref();
+  return child;
+}

@@ -1,0 +1,211 @@
+// Writing documents and their policies.
+import {
+  type Client,
+  ConclaveError,
+  type Revision,
+  type TxnCompare,
+  type TxnStep,
+  type WriteOptions,
+} from '@conclave/client';
+import { whoami } from '@conclave/client/admin';
+import {
+  array,
+  boolean,
+  callback,
+  check,
+  checkedLater,
+  checkPart,
+  type Rules,
+  revisionNumber,
+  unwrap,
+} from '@conclave/client/internal';
+import { untilCommitted } from './conflicts.ts';
+import { deleteReports } from './fleet.ts';
+import {
+  isOpen,
+  type Policy,
+  policyKey,
+  type ReleaseRecord,
+  releaseKey,
+  releaseSettings,
+  requiresRelease,
+} from './records.ts';
+import { isAt, keyOf, readReleased, readStored, recordsUnchanged, type StoredDocument } from './stored-document.ts';
+import { rolledBack, transition } from './transition.ts';
+
+/** A new value for one document. */
+export interface DocumentChange {
+  /** The document is stored at `config/NAME` in the client's namespace. */
+  readonly name: string;
+  /** JSON, which is stored exactly as given. */
+  readonly text: string;
+  /** Changes nothing unless the document's `modRevision` equals this. 0 means that it must not exist. */
+  readonly ifRevision?: Revision;
+}
+
+/** Options for `setDocuments`. */
+export interface SetOptions extends WriteOptions {
+  /**
+   * For emergencies: writes at once, without approval or steps, and rolls back any open release. The schema still
+   * applies. Needs the permission to write the policies. Default: `false`.
+   */
+  readonly force?: boolean;
+}
+
+/** The result of `setDocuments`. `ok` is false if an `ifRevision` did not match. */
+export type SetResult =
+  | {
+      readonly ok: true;
+      readonly revision: Revision;
+      /** The names of the documents whose values wait in a release. All others have been written. */
+      readonly proposed: readonly string[];
+    }
+  | { readonly ok: false };
+
+interface Planned extends DocumentChange {
+  readonly stored: StoredDocument;
+}
+
+/** The conditions and writes of one transaction. */
+interface Plan {
+  readonly if: readonly TxnCompare[];
+  readonly then: readonly TxnStep[];
+  readonly proposed: readonly string[];
+}
+
+const changeRules: Rules<DocumentChange> = { name: checkedLater, text: checkedLater, ifRevision: revisionNumber };
+
+/**
+ * Writes documents in one transaction. Those whose policy requires a release are proposed instead, in one release for
+ * each group with equal `approval` and `rollout` settings.
+ * @throws `POLICY_VIOLATION` if a value breaks its schema, or a document already has an open release.
+ */
+export async function setDocuments(
+  client: Client,
+  changes: readonly DocumentChange[],
+  { force = false, ...options }: SetOptions = {},
+): Promise<SetResult> {
+  check('changes', changes, array);
+  check('force', force, boolean);
+  for (const [i, change] of changes.entries()) checkPart(`changes[${i}]`, change, changeRules);
+  const { author, root } = unwrap(client);
+  const conditions = changes.flatMap(({ ifRevision, name }) =>
+    ifRevision === undefined ? [] : isAt(keyOf(client, name), ifRevision),
+  );
+  // Trying first spares the writers of other documents the permission to read policies.
+  try {
+    const then = changes.map(({ name, text }) => ({ put: keyOf(client, name), value: text }));
+    const { ok, revision } = await root.txn({ if: conditions, then }, options);
+    return ok ? { ok, revision, proposed: [] } : { ok };
+  } catch (error) {
+    const rule = ConclaveError.is(error, 'POLICY_VIOLATION') ? error.details['rule'] : null;
+    if (rule !== 'release-required' && !(force && rule === 'open-release')) throw error;
+  }
+  const proposer = { author: (await whoami(root, options)).principal ?? author, reason: options.reason ?? null };
+  return untilCommitted<SetResult>(async () => {
+    const planned = await Promise.all(
+      changes.map(async (change) => ({
+        ...change,
+        stored: await readStored(root, keyOf(client, change.name), options),
+      })),
+    );
+    if (planned.some(({ ifRevision, stored }) => ifRevision !== undefined && ifRevision !== stored.revisions.text))
+      return { ok: false };
+    const { proposed, then, ...plan } = force
+      ? await planForced(root, planned, options)
+      : planReleases(planned, proposer);
+    const unchanged = planned.flatMap(({ stored }) => recordsUnchanged(stored));
+    const { ok, revision } = await root.txn({ if: [...conditions, ...unchanged, ...plan.if], then }, options);
+    return ok ? { ok, revision, proposed } : null;
+  });
+}
+
+function planReleases(planned: readonly Planned[], proposer: Pick<ReleaseRecord, 'author' | 'reason'>): Plan {
+  const released = planned.filter(({ stored }) => requiresRelease(stored.policy));
+  const settingsOf = ({ stored }: Planned): string => releaseSettings(stored.policy ?? {});
+  const then = planned.map((change) => {
+    const { stored, text } = change;
+    if (!released.includes(change)) return { put: stored.key, value: text };
+    const documents = released
+      .filter((other) => settingsOf(other) === settingsOf(change))
+      .map((item) => item.stored.key);
+    const record: ReleaseRecord = { state: 'proposed', documents, text, ...proposer };
+    return { put: releaseKey(stored.key), value: JSON.stringify(record) };
+  });
+  return { if: [], then, proposed: released.map(({ name }) => name) };
+}
+
+/** A transaction that also writes the policy may change the document directly. */
+async function planForced(root: Client, planned: readonly Planned[], options: WriteOptions): Promise<Plan> {
+  const open = planned.filter(({ stored }) => isOpen(stored.release));
+  const affected = await Promise.all(open.map(async ({ stored }) => readReleased(root, stored, options)));
+  const distinct = new Map(affected.flat().map((stored) => [stored.key, stored]));
+  const rollback = transition([...distinct.values()], rolledBack('replaced by a forced change'));
+  const writes = planned.flatMap(({ stored: { key, policy }, text }) => [
+    { put: key, value: text },
+    ...(requiresRelease(policy) ? [{ put: policyKey(key), value: JSON.stringify(policy) }] : []),
+  ]);
+  return { if: rollback.if, then: [...writes, ...rollback.then], proposed: [] };
+}
+
+/** Options for `updatePolicy`. */
+export interface PolicyOptions extends WriteOptions {
+  /** The value with which to create the document in the same transaction, if it does not exist. Default: none. */
+  readonly initialText?: string;
+}
+
+/**
+ * Changes the policy of a document. `change` gets the stored policy and returns the new one, with `null` for none. It
+ * runs again after a conflict with another writer.
+ * @throws `POLICY_VIOLATION` if the policy is malformed, its schema rejects the stored value, or a release is open.
+ */
+export async function updatePolicy(
+  client: Client,
+  name: string,
+  change: (policy: Policy | null) => Policy | null,
+  { initialText, ...options }: PolicyOptions = {},
+): Promise<{ readonly revision: Revision; readonly policy: Policy | null }> {
+  check('change', change, callback);
+  const { root } = unwrap(client);
+  const key = keyOf(client, name);
+  return untilCommitted(async () => {
+    const stored = await readStored(root, key, options);
+    const policy = change(stored.policy);
+    const write = policy === null ? { delete: policyKey(key) } : { put: policyKey(key), value: JSON.stringify(policy) };
+    const creates = initialText !== undefined && stored.text === null;
+    const { ok, revision } = await root.txn(
+      {
+        if: [...recordsUnchanged(stored), ...(creates ? [isAt(key, 0)] : [])],
+        then: [write, ...(creates ? [{ put: key, value: initialText }] : [])],
+      },
+      options,
+    );
+    return ok ? { revision, policy } : null;
+  });
+}
+
+/**
+ * Deletes a document with its policy, its release and the reports of its instances. `deleted` is false if none of the
+ * first three existed.
+ * @throws `POLICY_VIOLATION` if a release is open.
+ */
+export async function deleteDocument(
+  client: Client,
+  name: string,
+  options: WriteOptions = {},
+): Promise<{ readonly revision: Revision; readonly deleted: boolean }> {
+  const { root } = unwrap(client);
+  const key = keyOf(client, name);
+  const { allows } = await whoami(root, options);
+  // Without the permission for the records, only a document that is not managed can be deleted.
+  const records = [policyKey(key), releaseKey(key)];
+  const keys = records.every((record) => allows('keys write', record)) ? [key, ...records] : [key];
+  const { results, revision } = await root.txn({ then: keys.map((item) => ({ delete: item })) }, options);
+  if (results[2]?.deleted === 1) {
+    await deleteReports(root, key, options).catch((error: unknown) => {
+      // The next release of a document with this name deletes them too.
+      if (!ConclaveError.is(error, 'PERMISSION_DENIED')) throw error;
+    });
+  }
+  return { revision, deleted: results.some(({ deleted }) => deleted > 0) };
+}

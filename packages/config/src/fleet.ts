@@ -1,0 +1,122 @@
+// The instances of one document. Instances write these keys without a review, so nothing in them is trusted.
+import { type CallOptions, type Client, ConclaveError, type Entry } from '@conclave/client';
+import { unwrap } from '@conclave/client/internal';
+import {
+  configLimits,
+  instancesPrefix,
+  livePrefix,
+  type Presence,
+  type Report,
+  reportsPrefix,
+  type Step,
+  selects,
+} from './records.ts';
+import { keyOf, type ReadAt } from './stored-document.ts';
+
+/** A running process that follows a document and takes part in its rollouts. */
+export interface LiveInstance extends Presence {
+  readonly id: string;
+  /** The session that keeps its live key in place. */
+  readonly session: number;
+}
+
+/** The instances of one document at one revision, and their reports on one release, by ID. */
+export interface Fleet {
+  readonly live: ReadonlyMap<string, LiveInstance>;
+  readonly reports: ReadonlyMap<string, Report>;
+}
+
+/** How far the instances of one document are with its candidate. */
+export interface Progress {
+  /** Number of running instances. */
+  readonly live: number;
+  /** Number of instances that the steps so far select, or that have a report. */
+  readonly selected: number;
+  readonly passed: number;
+  /** The IDs of the selected instances that have neither passed nor failed yet. */
+  readonly pending: readonly string[];
+  readonly failed: readonly { readonly id: string; readonly reason: string }[];
+}
+
+/** An honest value is smaller, even if every character of its labels and its reason needs an escape. */
+const maxValueBytes = 8_192;
+const deletedPerWrite = 1_000;
+
+/** Returns the running instances of a document, in the order of their IDs. */
+export async function listInstances(client: Client, name: string, options: CallOptions = {}): Promise<LiveInstance[]> {
+  const { live } = await readFleet(unwrap(client).root, keyOf(client, name), 0, options);
+  return [...live.values()];
+}
+
+/** Throws LIMIT_EXCEEDED if the document has too many instance keys. */
+export async function readFleet(root: Client, key: string, release: number, options: ReadAt): Promise<Fleet> {
+  const { maxInstanceBytes, maxInstanceKeys } = configLimits;
+  const [liveKeys, reportKeys] = [livePrefix(key), reportsPrefix(key, release)];
+  const fleet = { live: new Map<string, LiveInstance>(), reports: new Map<string, Report>() };
+  let [count, bytes] = [0, 0];
+  for (const prefix of [liveKeys, reportKeys]) {
+    for await (const entry of root.list(prefix, options)) {
+      bytes += entry.keyBytes.length + entry.value.length;
+      if (++count > maxInstanceKeys || bytes > maxInstanceBytes) {
+        const limit = `${maxInstanceKeys} keys or ${maxInstanceBytes} bytes`;
+        throw new ConclaveError('LIMIT_EXCEEDED', `the instances of ${key} take more than ${limit}`);
+      }
+      const id = entry.key.slice(prefix.length);
+      if (prefix === reportKeys) fleet.reports.set(id, parseReport(entry));
+      else {
+        const instance = parseLive(id, entry);
+        if (instance !== null) fleet.live.set(id, instance);
+      }
+    }
+  }
+  return fleet;
+}
+
+function parseLive(id: string, entry: Entry): LiveInstance | null {
+  const { bucket, error, labels } = fieldsOf(entry);
+  if (entry.lease === null || !Number.isInteger(bucket) || typeof labels !== 'object' || labels === null) return null;
+  const presence = { bucket, labels } as Presence;
+  const isValid = presence.bucket >= 0 && presence.bucket <= configLimits.maxBucket;
+  if (!isValid || Object.values(labels).some((value) => typeof value !== 'string')) return null;
+  return { id, session: entry.lease, ...presence, ...(typeof error === 'string' && { error }) };
+}
+
+function parseReport(entry: Entry): Report {
+  const { reason, result, session } = fieldsOf(entry);
+  if ((result === 'trying' || result === 'passed') && typeof session === 'number') return { session, result };
+  return { session: 0, result: 'failed', reason: typeof reason === 'string' ? reason : 'its report is malformed' };
+}
+
+function fieldsOf(entry: Entry): Readonly<Record<string, unknown>> {
+  try {
+    return entry.value.length > maxValueBytes ? {} : { ...(entry.json() as object) };
+  } catch {
+    return {};
+  }
+}
+
+export function progressOf({ live, reports }: Fleet, step: Step): Progress {
+  const failed: { id: string; reason: string }[] = [];
+  const pending: string[] = [];
+  let passed = 0;
+  for (const [id, { reason, result, session }] of reports) {
+    // A clean exit counts too, because a failed liveness probe causes one.
+    if (result === 'failed' || live.get(id)?.session !== session)
+      failed.push({ id, reason: reason ?? 'it crashed, hung, exited or lost its connection' });
+    else if (result === 'passed') passed++;
+    else pending.push(id);
+  }
+  for (const [id, instance] of live) if (!reports.has(id) && selects(step, instance)) pending.push(id);
+  return { live: live.size, selected: passed + pending.length + failed.length, passed, pending, failed };
+}
+
+/** Deletes the reports on all releases of a document. Release IDs are digits, which sort between `0` and `:`. */
+export async function deleteReports(root: Client, key: string, options: CallOptions): Promise<void> {
+  const [from, to] = [`${instancesPrefix(key)}0`, `${instancesPrefix(key)}:`];
+  let { count: left } = await root.list({ from, to }, { ...options, countOnly: true });
+  // Counting first bounds the loop, even if an instance keeps writing.
+  for (; left > 0; left -= deletedPerWrite) {
+    const { entries } = await root.list({ from, to }, { ...options, keysOnly: true, limit: deletedPerWrite });
+    await root.txn({ then: entries.map(({ keyBytes }) => ({ delete: keyBytes })) }, options);
+  }
+}

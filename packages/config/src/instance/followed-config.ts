@@ -1,0 +1,88 @@
+import type { Revision } from '@conclave/client';
+import {
+  type Cause,
+  formatIssues,
+  type RolloutGuest,
+  type RolloutHost,
+  readDocument,
+  type ValidDocument,
+  type Versions,
+} from '@conclave/client/internal';
+import { keyOf } from '../stored-document.ts';
+
+/** Validated candidates, by the whole key of their documents. */
+export type Candidates = ReadonlyMap<string, ValidDocument>;
+
+interface Shown {
+  readonly candidates: Candidates;
+  readonly listenerFailed: (error: unknown) => void;
+}
+
+/** One `Config` of an instance. Lays the candidates that are being tried over its stable values. */
+export class FollowedConfig implements RolloutGuest {
+  readonly host: RolloutHost;
+  /** The whole keys of its documents. */
+  readonly keys: readonly string[];
+  readonly validated: () => void;
+  /** The candidates of each release that is being tried, by its ID. */
+  readonly #shown = new Map<number, Shown>();
+  #delivered: Versions;
+  #wasCandidate: readonly boolean[] = [];
+
+  constructor(host: RolloutHost, validated: () => void) {
+    this.host = host;
+    this.keys = host.documents.map(({ spec }) => keyOf(host.client, spec.name));
+    this.validated = validated;
+    this.#delivered = host.stable;
+  }
+
+  /** Returns why the application's schema rejects the stable value, or `null`. */
+  rejection(key: string): string | null {
+    const issues = this.host.documents[this.keys.indexOf(key)]?.issues ?? null;
+    return issues === null ? null : formatIssues(issues);
+  }
+
+  /** Checks the texts that concern this `Config` with the application's schemas. Throws if one is invalid. */
+  async validate(texts: ReadonlyMap<string, string>, revision: Revision): Promise<Candidates> {
+    const candidates = new Map<string, ValidDocument>();
+    for (const [index, { spec }] of this.host.documents.entries()) {
+      const key = this.keys[index] as string;
+      const text = texts.get(key);
+      if (text === undefined) continue;
+      const document = await readDocument(text, spec);
+      if (document.issues !== null) throw new Error(`${spec.name} is invalid: ${formatIssues(document.issues)}`);
+      candidates.set(key, { text, value: document.value, revision });
+    }
+    return candidates;
+  }
+
+  show(release: number, shown: Shown, cause: Cause): void {
+    this.#shown.set(release, shown);
+    this.host.publish(cause);
+  }
+
+  withdraw(release: number, cause: Cause): void {
+    if (this.#shown.delete(release) && !this.host.signal.aborted) this.host.publish(cause);
+  }
+
+  /** A document cannot change while its release is open, so a newer stable value means that the release has ended. */
+  select(stable: Versions): Versions | null {
+    const selected = stable.map((version, index) => {
+      const key = this.keys[index] as string;
+      const candidates = [...this.#shown.values()].map((shown) => shown.candidates.get(key));
+      return candidates.findLast((candidate) => (candidate?.revision ?? 0) > (version?.revision ?? 0)) ?? version;
+    });
+    // A completed release makes the candidate the stable value, which is no change for this process.
+    const isSame = selected.every((version, index) => {
+      const delivered = this.#delivered[index];
+      return version === delivered || (this.#wasCandidate[index] === true && version?.text === delivered?.text);
+    });
+    this.#delivered = selected;
+    this.#wasCandidate = selected.map((version, index) => version !== stable[index]);
+    return isSame ? null : selected;
+  }
+
+  listenerFailed(error: unknown): void {
+    for (const shown of this.#shown.values()) shown.listenerFailed(error);
+  }
+}

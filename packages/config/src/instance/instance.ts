@@ -1,0 +1,68 @@
+import type { Rollout } from '@conclave/client';
+import {
+  callback,
+  check,
+  checkPart,
+  type Environment,
+  object,
+  type Rule,
+  type Rules,
+  shortText,
+  ttlRule,
+  unwrap,
+} from '@conclave/client/internal';
+import { sha256 } from '@noble/hashes/sha2.js';
+import { configLimits } from '../records.ts';
+import { FollowedConfig } from './followed-config.ts';
+import { Participant } from './participant.ts';
+
+/** Options for `instance`. */
+export interface InstanceOptions {
+  /** Names this process, for example by its host name. Up to 128 bytes, and unique among the running processes. */
+  readonly id: string;
+  /** Labels that a step can select, as `tier=canary` selects `{ tier: 'canary' }`. Up to 512 bytes. Default: none. */
+  readonly labels?: Readonly<Record<string, string>>;
+  /**
+   * Called every second while this process runs a candidate. The candidate fails if it throws, rejects, returns `false`
+   * or takes more than 10 seconds. Default: only crashes, hangs and errors of the schema or a listener count.
+   */
+  readonly health?: () => unknown;
+  /** Milliseconds after which a crash or hang is noticed, 1,000 to 300,000. Default: 15,000. */
+  readonly ttlMs?: number;
+}
+
+const idRule = shortText(configLimits.maxInstanceIdBytes, 1);
+const labelsRule: Rule = {
+  expected: `an object of strings with at most ${configLimits.maxLabelsBytes} bytes as JSON`,
+  accepts: (labels) =>
+    object.accepts(labels) &&
+    Object.values(labels as object).every((value) => typeof value === 'string') &&
+    shortText(configLimits.maxLabelsBytes).accepts(JSON.stringify(labels)),
+};
+const instanceRules: Rules<InstanceOptions> = { id: idRule, labels: labelsRule, health: callback, ttlMs: ttlRule };
+
+/**
+ * Makes this process an instance, which tries the candidates of releases and reports on them. Pass the result as the
+ * `rollout` option of every `client.config` call in the process, for up to 32 documents.
+ *
+ * An instance always starts on the stable value. It returns to it if a candidate fails or its session expires. Problems
+ * in the background, such as a missing permission, go to the client's `onError`.
+ */
+export function instance(options: InstanceOptions): Rollout {
+  checkPart('options', options, instanceRules);
+  check('id', options.id, idRule);
+  const { health = () => {}, id, labels = {}, ttlMs = 15_000 } = options;
+  const bucket = new DataView(sha256(new TextEncoder().encode(id)).slice().buffer).getUint32(0);
+  const identity = { id, bucket, labels: { ...labels }, health, ttlMs };
+  const participants = new WeakMap<Environment, Participant>();
+  return {
+    attach: (host) => {
+      const { environment, root } = unwrap(host.client);
+      const participant = participants.get(environment) ?? new Participant(root, environment, identity);
+      participants.set(environment, participant);
+      const config = new FollowedConfig(host, () => participant.wake());
+      participant.add(config);
+      return config;
+    },
+  };
+}

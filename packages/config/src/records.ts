@@ -1,0 +1,125 @@
+// The records that belong to a document. They are JSON in ordinary keys. See docs/internals/configuration.md.
+import { configKeys } from '@conclave/protocol';
+
+/** A JSON Schema of draft 2020-12 or draft 7, or `flagd` for a document of feature flags. */
+export type Schema = Readonly<Record<string, unknown>> | boolean | 'flagd';
+
+/** The rules for changing one document. A document with a policy is *managed*, and always holds valid JSON. */
+export interface Policy {
+  readonly schema?: Schema;
+  /** The role that a second principal needs to approve a release. */
+  readonly approval?: string;
+  readonly rollout?: RolloutPolicy;
+}
+
+/** How a release reaches the instances. */
+export interface RolloutPolicy {
+  /** Up to 10 steps. Each is a label such as `tier=canary` or a share of the instances such as `5%`. Ends in `100%`. */
+  readonly steps: readonly string[];
+  /** Milliseconds for which an instance must stay healthy with a candidate before it passes. */
+  readonly bakeMs: number;
+  /** The release rolls back if more than this share of the selected instances fail, 0 to 99. */
+  readonly maxFailedPercent: number;
+}
+
+/** The settings of a rollout that the CLI and the dashboard start from. */
+export const rolloutDefaults: Omit<RolloutPolicy, 'steps'> = { bakeMs: 60_000, maxFailedPercent: 5 };
+
+/** A release is *open* while it is `proposed` or `rolling`. */
+export type ReleaseState = 'proposed' | 'rolling' | 'completed' | 'rolled-back';
+
+/** A proposal of new values, the *candidates*, for one or more documents. */
+export interface Release {
+  readonly state: ReleaseState;
+  /** The whole keys of its documents. */
+  readonly documents: readonly string[];
+  readonly author: string | null;
+  readonly reason: string | null;
+  readonly approver?: string;
+  /** Names the release in the keys of its reports. Set when it starts. */
+  readonly id?: number;
+  /** The latest step that the rollout has reached. */
+  readonly step?: Step;
+  /** Why the release was rolled back. */
+  readonly outcome?: string;
+}
+
+/** A release as it is stored, once for each of its documents. */
+export interface ReleaseRecord extends Release {
+  /** The document's candidate. After completion, the value that the candidate replaced. */
+  readonly text: string;
+}
+
+/** A step selects each instance that has one of the labels, or a bucket up to the cutoff. */
+export interface Step {
+  /** Position in `RolloutPolicy.steps`, from 0. */
+  readonly index: number;
+  readonly labels: readonly string[];
+  /** -1 selects no bucket. */
+  readonly cutoff: number;
+  readonly bakeMs: number;
+  /** Each selected instance waits for a random part of this time, which spreads their writes. */
+  readonly spreadMs: number;
+}
+
+/** The value of an instance's live key, which is attached to its session. */
+export interface Presence {
+  /** The first 32 bits of the SHA-256 of its ID, so that the same instances always go first. */
+  readonly bucket: number;
+  readonly labels: Readonly<Record<string, string>>;
+  /** Why the instance rejects the stable value. */
+  readonly error?: string;
+}
+
+/** An instance's result with a candidate. Unless it is `failed`, it holds only while `session` owns the live key. */
+export interface Report {
+  readonly session: number;
+  readonly result: 'trying' | 'passed' | 'failed';
+  readonly reason?: string;
+}
+
+export const configLimits = {
+  maxPolicyBytes: 65_536,
+  maxJsonDepth: 100,
+  maxSteps: 10,
+  maxStepBytes: 128,
+  maxBakeMs: 604_800_000,
+  maxBucket: 0xffff_ffff,
+  maxInstanceIdBytes: 128,
+  maxLabelsBytes: 512,
+  /** Live keys and reports of one document. */
+  maxInstanceKeys: 50_000,
+  maxInstanceBytes: 33_554_432,
+} as const;
+
+export const policyKey = (key: string): string => configKeys.policy + key;
+export const releaseKey = (key: string): string => configKeys.release + key;
+/** Continues with `live/ID` for a live key, and with `RELEASE/ID` for a report. */
+export const instancesPrefix = (key: string): string => `${configKeys.instances}${key}@`;
+export const livePrefix = (key: string): string => `${instancesPrefix(key)}live/`;
+export const reportsPrefix = (key: string, release: number): string => `${instancesPrefix(key)}${release}/`;
+
+/** Returns whether a release is `proposed` or `rolling`. */
+export function isOpen(release: Release | null): boolean {
+  return release?.state === 'proposed' || release?.state === 'rolling';
+}
+
+/** Returns whether a policy lets its document change only through releases. */
+export function requiresRelease(policy: Policy | null): boolean {
+  return policy?.approval !== undefined || policy?.rollout !== undefined;
+}
+
+/** Returns a string that is equal for the policies whose documents can share a release. */
+export function releaseSettings({ approval, rollout }: Policy): string {
+  return JSON.stringify([approval, rollout?.steps, rollout?.bakeMs, rollout?.maxFailedPercent]);
+}
+
+/** Returns the share that a step such as `5%` names, or `null` for a label. */
+export function percentOf(step: string): number | null {
+  return /^\d+(?:\.\d+)?%$/.test(step) ? Number.parseFloat(step) : null;
+}
+
+export function selects({ cutoff, labels }: Step, instance: Presence): boolean {
+  const hasLabel = ([name, value]: [string, string]): boolean => labels.includes(`${name}=${value}`);
+  return instance.bucket <= cutoff || (labels.length > 0 && Object.entries(instance.labels).some(hasLabel));
+}

@@ -1,0 +1,163 @@
+// Approving, rolling back and following releases.
+import { type CallOptions, type Client, ConclaveError, type Revision, type WriteOptions } from '@conclave/client';
+import { whoami } from '@conclave/client/admin';
+import { check, revisionNumber, unwrap } from '@conclave/client/internal';
+import { untilCommitted } from './conflicts.ts';
+import { type Progress, progressOf, readFleet } from './fleet.ts';
+import { isOpen, type Policy, type Release, type ReleaseRecord, type ReleaseState } from './records.ts';
+import { keyOf, readReleased, readStored, type StoredDocument } from './stored-document.ts';
+import { type ReleaseChange, rolledBack, transition } from './transition.ts';
+
+/** Options for `approveRelease`. */
+export interface ApproveOptions extends WriteOptions {
+  /** The `revision` of the `ReleaseStatus` that the approver has read. It ties the approval to those exact values. */
+  readonly ifRevision: Revision;
+}
+
+/** Options for `rollBackRelease`. */
+export interface RollbackOptions extends WriteOptions {
+  /** Changes nothing unless the release still has this `revision`. Default: rolls back the latest release. */
+  readonly ifRevision?: Revision;
+}
+
+/** The result of a change to a release. `ok` is false if `ifRevision` did not match. */
+export type ReleaseResult =
+  | {
+      readonly ok: true;
+      readonly revision: Revision;
+      /** The state of the release before the change. */
+      readonly previous: ReleaseState;
+      /** The whole keys of its documents. */
+      readonly documents: readonly string[];
+    }
+  | { readonly ok: false };
+
+/**
+ * Approves the proposed release of a document, which includes all its other documents.
+ * @throws `NOT_FOUND` if no release waits for approval.
+ * @throws `POLICY_VIOLATION` if the caller is the author, has no credentials or lacks the policy's role.
+ */
+export async function approveRelease(client: Client, name: string, options: ApproveOptions): Promise<ReleaseResult> {
+  check('ifRevision', options?.ifRevision, revisionNumber);
+  // A member refuses an approval without credentials, and says why.
+  const approver = (await whoami(client, options)).principal ?? 'nobody';
+  return changeRelease(client, name, options, ([{ key, policy, release }]) => {
+    if (release?.state === 'proposed' && release.approver === undefined && policy?.approval !== undefined)
+      return { approver };
+    throw new ConclaveError('NOT_FOUND', `${key} has no release that waits for approval`);
+  });
+}
+
+/**
+ * Withdraws the open release of a document, or undoes its completed one, in all documents of the release. It needs no
+ * approval and takes no steps.
+ * @throws `NOT_FOUND` if there is no such release, or one of its documents has changed since it completed.
+ */
+export async function rollBackRelease(
+  client: Client,
+  name: string,
+  options: RollbackOptions = {},
+): Promise<ReleaseResult> {
+  const author = (await whoami(client, options)).principal ?? unwrap(client).author;
+  const outcome = `rolled back${author === null ? '' : ` by ${author}`}${options.reason ? `: ${options.reason}` : ''}`;
+  return changeRelease(client, name, options, (documents) => {
+    const [{ key, release, revisions }] = documents;
+    if (release === null || release.state === 'rolled-back')
+      throw new ConclaveError('NOT_FOUND', `${key} has no release to roll back`);
+    const isIntact = (other: StoredDocument): boolean =>
+      other.revisions.text === revisions.release && other.revisions.release === revisions.release;
+    const changed = isOpen(release) ? undefined : documents.find((other) => !isIntact(other));
+    if (changed === undefined) return rolledBack(outcome);
+    throw new ConclaveError('NOT_FOUND', `the release cannot be undone, because ${changed.key} has changed since`);
+  });
+}
+
+/** `decide` gets the named document first. */
+async function changeRelease(
+  client: Client,
+  name: string,
+  { ifRevision, ...options }: RollbackOptions,
+  decide: (documents: readonly [StoredDocument, ...StoredDocument[]]) => ReleaseChange,
+): Promise<ReleaseResult> {
+  const { root } = unwrap(client);
+  return untilCommitted<ReleaseResult>(async () => {
+    const first = await readStored(root, keyOf(client, name), options);
+    if (first.release !== null && ifRevision !== undefined && ifRevision !== first.revisions.release)
+      return { ok: false };
+    const all = await readReleased(root, first, options);
+    const change = decide([first, ...all]);
+    const { ok, revision } = await root.txn(transition(all, change), options);
+    const { documents, state } = first.release as ReleaseRecord;
+    return ok ? { ok, revision, previous: state, documents } : null;
+  });
+}
+
+/** The latest release of a document. */
+export interface ReleaseStatus {
+  /** The revision at which the release last changed. */
+  readonly revision: Revision;
+  readonly release: Release;
+  readonly policy: Policy | null;
+  /** For a release that has ended, the documents as they were then. Empty if that revision has been compacted. */
+  readonly documents: readonly ReleasedDocument[];
+  /** What an open release waits for, such as `approval by a second principal with the role reviewer`. */
+  readonly waitingFor: string | null;
+}
+
+/** One document of a release. */
+export interface ReleasedDocument {
+  /** The whole key. */
+  readonly key: string;
+  /** The value before the release. */
+  readonly base: string;
+  readonly candidate: string;
+  /** `null` if the release has not reached a step. */
+  readonly progress: Progress | null;
+}
+
+/** Returns the latest release of a document with the progress of its instances, or `null` if it has none. */
+export async function releaseStatus(
+  client: Client,
+  name: string,
+  options: CallOptions = {},
+): Promise<ReleaseStatus | null> {
+  const { root } = unwrap(client);
+  const current = await readStored(root, keyOf(client, name), options);
+  if (current.release === null) return null;
+  const { text: _, ...release } = current.release;
+  const status = { revision: current.revisions.release, release, policy: current.policy };
+  try {
+    // Instances that stop after the end of a release must not look like its failures.
+    const first = isOpen(release)
+      ? current
+      : await readStored(root, current.key, { ...options, revision: status.revision });
+    const all = await readReleased(root, first, options);
+    const documents = await Promise.all(all.map(async (stored) => describeDocument(root, stored, options)));
+    return { ...status, policy: first.policy, documents, waitingFor: waitingFor(release, first.policy, documents) };
+  } catch (error) {
+    if (isOpen(release) || !ConclaveError.is(error, 'COMPACTED')) throw error;
+    return { ...status, documents: [], waitingFor: null };
+  }
+}
+
+async function describeDocument(root: Client, stored: StoredDocument, options: CallOptions): Promise<ReleasedDocument> {
+  const { key, revision } = stored;
+  const { id, state, step, text } = stored.release as ReleaseRecord;
+  const [base, candidate] = state === 'completed' ? [text, stored.text ?? ''] : [stored.text ?? '', text];
+  if (id === undefined || step === undefined) return { key, base, candidate, progress: null };
+  return { key, base, candidate, progress: progressOf(await readFleet(root, key, id, { ...options, revision }), step) };
+}
+
+function waitingFor(release: Release, policy: Policy | null, documents: readonly ReleasedDocument[]): string | null {
+  if (!isOpen(release)) return null;
+  if (policy?.approval !== undefined && release.approver === undefined)
+    return `approval by a second principal with the role ${policy.approval}`;
+  const step = policy?.rollout?.steps[release.step?.index ?? 0] ?? '';
+  for (const { key, progress } of documents) {
+    if (progress === null) continue;
+    const { live, pending, selected } = progress;
+    if (selected === 0) return `an instance that follows ${key}${live === 0 ? '' : ` and matches ${step}`}`;
+    if (pending.length > 0) return `${pending.length} of ${selected} instances of ${key} to pass`;
+  }
+  return 'the leader to advance the release';
+}

@@ -1,0 +1,85 @@
+import { decodeOperation, ProtocolError, type Review, toErrorBody } from '@conclave/protocol';
+import type { ReviewSubject } from '@conclave/state-machine';
+import type { Caller } from '../../access/caller.ts';
+import { admissionLimits } from '../../admission/limits.ts';
+import type { Pool } from '../../admission/pool.ts';
+import type { MemberContext } from '../../component.ts';
+import type { Mutation } from './mutation.ts';
+
+/** Receives a write with its verdict, with `null` if it no longer needs one, or with the error that ends it. */
+type Reviewed = (mutation: Mutation, outcome: Review | ProtocolError | null) => void;
+
+/**
+ * Writes for which the state machine has asked for a review. The host reviews one write of each link at a time.
+ *
+ * A refusal goes through the log as well, because another attempt of the same write may have passed on another member.
+ */
+export class Reviews {
+  readonly #context: MemberContext;
+  readonly #pool: Pool;
+  readonly #reviewed: Reviewed;
+  readonly #byLink = new Map<object, Set<Mutation>>();
+
+  constructor(context: MemberContext, pool: Pool, reviewed: Reviewed) {
+    this.#context = context;
+    this.#pool = pool;
+    this.#reviewed = reviewed;
+  }
+
+  add(mutation: Mutation, link: object, caller: Caller): void {
+    const queue = this.#byLink.get(link);
+    if (queue !== undefined) queue.add(mutation);
+    else this.#drain(link, caller, new Set([mutation])).catch((error: unknown) => this.#context.events.failed(error));
+  }
+
+  async #drain(link: object, caller: Caller, queue: Set<Mutation>): Promise<void> {
+    this.#byLink.set(link, queue);
+    for (const mutation of queue) {
+      const outcome = await this.#review(mutation, caller, () => queue.has(mutation)).catch((error: unknown) =>
+        error instanceof ProtocolError ? error : Promise.reject(error),
+      );
+      if (queue.delete(mutation)) this.#reviewed(mutation, outcome);
+    }
+    this.#byLink.delete(link);
+  }
+
+  async #review({ bytes, intent }: Mutation, caller: Caller, isWanted: () => boolean): Promise<Review | null> {
+    const { machine, review } = this.#context;
+    const subject = machine.reviewSubject(decodeOperation(intent.operation));
+    if (subject === null) return null;
+    if (review === undefined) throw new ProtocolError('INVALID_ARGUMENT', 'this cluster does not support policies');
+    const client = caller.shareName;
+    const account = this.#pool.open({ client, connection: 0 });
+    if (!account.take(Math.max(admissionLimits.minReviewBytes, bytes + storedBytes(subject))))
+      throw new ProtocolError('OVERLOADED', 'too many configuration changes wait for their review');
+    try {
+      const { permissions, principal, roles } = caller;
+      const sender = { author: intent.author, principal, roles, permissions };
+      const refusal = await review({ writes: subject.writes, stored: subject.stored, sender, client, isWanted });
+      return { basis: subject.basis, refusal: refusal === null ? null : toErrorBody(refusal) };
+    } finally {
+      account.close();
+    }
+  }
+
+  *items(): Iterable<Mutation> {
+    for (const queue of this.#byLink.values()) yield* queue;
+  }
+
+  remove(matches: (mutation: Mutation) => boolean): Mutation[] {
+    return [...this.#byLink.values()].flatMap((queue) =>
+      [...queue].filter((item) => matches(item) && queue.delete(item)),
+    );
+  }
+
+  removeSource(link: object): Mutation[] {
+    const queue = this.#byLink.get(link);
+    const removed = [...(queue ?? [])];
+    queue?.clear();
+    return removed;
+  }
+}
+
+function storedBytes({ stored }: ReviewSubject): number {
+  return stored.reduce((sum, { value }) => sum + (value?.length ?? 0), 0);
+}

@@ -1,0 +1,72 @@
+import type { Validator } from '@conclave/config-server/validator';
+import type { Clock, Environment, Logger, Member, ReleaseController, ReviewRequest, Timers } from '@conclave/member';
+import { ProtocolError } from '@conclave/protocol';
+
+interface Dependencies {
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly log: Logger;
+  readonly member: () => Member;
+}
+
+interface Loaded {
+  readonly review: NonNullable<Environment['review']>;
+  readonly controller: ReleaseController;
+  readonly validator: Validator;
+}
+
+/** Gives a member its reviews and its release controller. A cluster without policies never loads their code. */
+export class ManagedConfig implements ReleaseController {
+  readonly #dependencies: Dependencies;
+  #loading: Promise<Loaded> | null = null;
+
+  constructor(dependencies: Dependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /** Input from a client must not stop the member, so a bug here only fails the request. */
+  async review(request: ReviewRequest): Promise<ProtocolError | null> {
+    try {
+      return await (await this.#load()).review(request);
+    } catch (error) {
+      if (error instanceof ProtocolError) throw error;
+      this.#logFailure(error);
+      throw new ProtocolError('INTERNAL', 'the review of a configuration change failed: see the log of the member');
+    }
+  }
+
+  wake(): void {
+    this.#load()
+      .then(({ controller }) => controller.wake())
+      .catch((error: unknown) => this.#logFailure(error));
+  }
+
+  stop(): void {
+    this.#loading?.then(({ controller }) => controller.stop()).catch(() => {});
+  }
+
+  async close(): Promise<void> {
+    await this.#loading?.then(({ validator }) => validator.stop()).catch(() => {});
+  }
+
+  /** Not async, so that `wake` and `stop` keep their order. */
+  #load(): Promise<Loaded> {
+    this.#loading ??= load(this.#dependencies);
+    return this.#loading;
+  }
+
+  #logFailure(error: unknown): void {
+    this.#dependencies.log.error({ error: String(error) }, 'managed configuration has failed');
+  }
+}
+
+async function load(dependencies: Dependencies): Promise<Loaded> {
+  const { Controller, review } = await import('@conclave/config-server');
+  const validator = new (await import('@conclave/config-server/validator')).Validator();
+  const random = { fraction: Math.random, bytes: (length: number) => crypto.getRandomValues(new Uint8Array(length)) };
+  return {
+    review: async (request) => review(request, async (validation) => validator.validate(validation, request)),
+    controller: new Controller({ ...dependencies, random }),
+    validator,
+  };
+}
