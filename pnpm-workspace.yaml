@@ -9,6 +9,8 @@ catalog:
   '@hyperjump/json-schema': 1.18.0
   '@noble/hashes': 2.5.0
   '@node-rs/crc32': 1.10.8
+  '@openfeature/core': 1.12.0
+  '@openfeature/flagd-core': 4.0.1
   '@opentelemetry/api': 1.10.0
   '@opentelemetry/sdk-trace-base': 2.12.1
   '@peculiar/x509': 3.1.0

@@ -12,6 +12,7 @@ import {
   type Validator,
 } from '@hyperjump/json-schema/draft-2020-12';
 import { BASIC, getSchema } from '@hyperjump/json-schema/experimental';
+import { validateFlags } from './flagd.ts';
 import { parseStrictJson } from './json.ts';
 import type { Problem, Validation } from './review.ts';
 
@@ -39,6 +40,7 @@ export async function validate({ schema, value }: Validation): Promise<Problem |
     return { in: 'value', rule: 'json', path: '', message: (error as Error).message };
   }
   if (schema === null) return null;
+  if (schema === 'flagd') return json === undefined ? null : validateFlags(json);
   const uri = `https://schema.invalid/${++schemaCount}`;
   try {
     // One such schema could redefine a dialect, and thereby turn off validation for all later ones.

@@ -1,0 +1,162 @@
+// The schema `flagd`. flagd's strict parser checks the shape of a flags document, but not whether its names refer to
+// anything. It would accept rules that fail for every user, or only for those whom they match.
+import { MemoryStorage } from '@openfeature/flagd-core';
+import type { Problem } from './review.ts';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** A value in the document, and the JSON Pointer to it. */
+interface Place {
+  readonly value: unknown;
+  readonly path: string;
+}
+
+const words = (text: string): ReadonlySet<string> => new Set(text.split(' '));
+const flagFields = words('state variants defaultVariant targeting metadata description');
+const booleanOperators = words('== === != !== < <= > >= ! !! in all some none starts_with ends_with sem_ver');
+const otherOperators = words(
+  '$ref var missing missing_some if and or + - * / % min max map filter reduce merge cat substr fractional',
+);
+
+class FlagError extends Error {
+  readonly path: string;
+
+  constructor({ path }: Pick<Place, 'path'>, rule: string) {
+    super(`is not a valid flags document: ${path || 'it'} ${rule}`);
+    this.path = path;
+  }
+}
+
+/** Returns the first problem of a flags document, or `null` if there is none. */
+export function validateFlags(value: unknown): Problem | null {
+  const document = { value, path: '' };
+  const evaluators = field(document, '$evaluators');
+  try {
+    for (const evaluator of children(evaluators)) checkEvaluator(evaluator);
+    for (const flag of children(field(document, 'flags'))) checkFlag(flag, evaluators);
+    // The parser copies evaluators into the flags, and would report their problems at paths that do not exist.
+    parseStrictly({ flags: {}, $evaluators: evaluators.value });
+    parseStrictly(value);
+    return null;
+  } catch (error) {
+    if (!(error instanceof FlagError)) throw error;
+    return { in: 'value', rule: 'schema', path: error.path, message: error.message };
+  }
+}
+
+function checkEvaluator(evaluator: Place): void {
+  // flagd-core inserts an evaluator with `String.replaceAll`, which gives these sequences a meaning.
+  if (/\$[$&'`]/.test(JSON.stringify(evaluator.value)))
+    throw new FlagError(evaluator, "must not contain $$, $&, $' or $`: move this rule into the flag");
+  checkRule(evaluator, null);
+}
+
+function checkFlag(flag: Place, evaluators: Place): void {
+  if (!isObject(flag.value)) throw new FlagError(flag, 'must be an object with a state and variants');
+  // A misspelled `targeting` would give everyone the default variant.
+  const unknown = Object.keys(flag.value).find((name) => !flagFields.has(name));
+  if (unknown !== undefined)
+    throw new FlagError(field(flag, unknown), `is not a field of a flag: expected ${[...flagFields].join(', ')}`);
+  const variants = field(flag, 'variants');
+  const values = isObject(variants.value) ? children(variants) : [];
+  if (values.length === 0) throw new FlagError(variants, 'must be an object with at least one variant');
+  for (const variant of values) {
+    if (typeof variant.value === 'object' && !isObject(variant.value))
+      throw new FlagError(variant, 'must be a boolean, a number, a string or an object');
+    if (typeof variant.value !== typeof values[0]?.value)
+      throw new FlagError(variant, "must have the same type as the flag's other variants");
+  }
+  const targeting = field(flag, 'targeting');
+  checkRule(targeting, evaluators);
+  checkResults(field(flag, 'defaultVariant'), variants, evaluators);
+  checkResults(targeting, variants, evaluators);
+}
+
+/** Checks the operators and references of a rule. `evaluators` is `null` inside an evaluator. */
+function checkRule(rule: Place, evaluators: Place | null): void {
+  const [operator, second] = isObject(rule.value) ? Object.keys(rule.value) : [];
+  if (second !== undefined) throw new FlagError(rule, 'must have only one operator: combine several with "and"');
+  if (operator !== undefined && !booleanOperators.has(operator) && !otherOperators.has(operator))
+    throw new FlagError(field(rule, operator), 'is not an operator of flagd');
+  if (operator === '$ref') {
+    const reference = field(rule, operator);
+    // Implementations differ in whether they resolve it (open-feature/flagd#1875).
+    if (evaluators === null) throw new FlagError(reference, 'is not allowed: an evaluator cannot refer to another');
+    if (typeof reference.value !== 'string' || field(evaluators, reference.value).value === undefined)
+      throw new FlagError(reference, 'must name one of the $evaluators');
+  }
+  for (const child of children(rule)) checkRule(child, evaluators);
+}
+
+/** Checks that a rule chooses among the variants, as far as that is known without an evaluation context. */
+function checkResults(rule: Place, variants: Place, evaluators: Place): void {
+  const { value } = rule;
+  const has = (name: string): boolean => field(variants, name).value !== undefined;
+  if ((typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean') && !has(String(value)))
+    throw new FlagError(rule, `must name one of ${variants.path}`);
+  const [operator = ''] = isObject(value) ? Object.keys(value) : [];
+  if (booleanOperators.has(operator) && !(has('true') && has('false')))
+    throw new FlagError(rule, `yields true or false, which are not among ${variants.path}: wrap it in "if"`);
+  for (const result of resultsOf(operator, field(rule, operator), evaluators))
+    checkResults(result, variants, evaluators);
+}
+
+/** Returns the operands that an operator can yield as its result. */
+function resultsOf(operator: string, operands: Place, evaluators: Place): Place[] {
+  const list = children(operands);
+  switch (operator) {
+    case '$ref':
+      return [field(evaluators, operands.value as string)];
+    case 'if':
+      return list.filter((_, index) => index % 2 === 1 || index === list.length - 1);
+    case 'and':
+    case 'or':
+      return list.slice(-1);
+    case 'fractional':
+      return list.filter(({ value }) => Array.isArray(value)).flatMap((bucket) => children(bucket).slice(0, 1));
+    default:
+      return [];
+  }
+}
+
+/** One entry of the list that the parser puts into its message. The format is Ajv's. */
+interface ParserIssue {
+  readonly instancePath: string;
+  readonly message: string;
+  readonly params: { readonly allowedValues?: readonly string[] };
+}
+
+function parseStrictly(document: unknown): void {
+  // The parser only warns about a rule that it cannot load.
+  const refuse = (): never => {
+    throw new Error('unusable rule');
+  };
+  const logger = { debug: () => {}, info: () => {}, warn: refuse, error: refuse };
+  try {
+    new MemoryStorage(logger, { disableDynamicCodeGeneration: true }).setConfigurations(JSON.stringify(document), true);
+  } catch (error) {
+    const list = /\[.*/s.exec((error as Error).message)?.[0];
+    if (list === undefined) throw new FlagError({ path: '' }, 'cannot be loaded by flagd');
+    // Every alternative of the schema reports an issue. The deepest one belongs to the alternative that was meant.
+    const depth = ({ instancePath }: ParserIssue): number => instancePath.split('/').length;
+    const issue = (JSON.parse(list) as ParserIssue[]).reduce((a, b) => (depth(b) > depth(a) ? b : a));
+    const allowed = issue.params.allowedValues?.join(', ');
+    throw new FlagError({ path: issue.instancePath }, allowed ? `must be one of ${allowed}` : issue.message);
+  }
+}
+
+function isObject(value: unknown): value is Fields {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+/** The value is `undefined` if there is no such field. */
+function field({ path, value }: Place, name: string): Place {
+  const exists = typeof value === 'object' && value !== null && Object.hasOwn(value, name);
+  const segment = name.replaceAll('~', '~0').replaceAll('/', '~1');
+  return { value: exists ? (value as Fields)[name] : undefined, path: `${path}/${segment}` };
+}
+
+function children(parent: Place): Place[] {
+  const { value } = parent;
+  return typeof value === 'object' && value !== null ? Object.keys(value).map((name) => field(parent, name)) : [];
+}
