@@ -30,6 +30,12 @@ catalogs:
     '@openfeature/flagd-core':
       specifier: 4.0.1
       version: 4.0.1
+    '@openfeature/server-sdk':
+      specifier: 1.23.0
+      version: 1.23.0
+    '@openfeature/web-sdk':
+      specifier: 1.10.0
+      version: 1.10.0
     '@opentelemetry/api':
       specifier: 1.10.0
       version: 1.10.0
@@ -439,9 +445,15 @@ importers:
       '@conclave/client':
         specifier: workspace:*
         version: link:../client
+      '@conclave/config':
+        specifier: workspace:*
+        version: link:../config
       '@conclave/member':
         specifier: workspace:*
         version: link:../member
+      '@conclave/openfeature':
+        specifier: workspace:*
+        version: link:../openfeature
       '@conclave/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -457,6 +469,15 @@ importers:
       '@conclave/tooling':
         specifier: workspace:*
         version: link:../tooling
+      '@openfeature/core':
+        specifier: 'catalog:'
+        version: 1.12.0
+      '@openfeature/server-sdk':
+        specifier: 'catalog:'
+        version: 1.23.0(@openfeature/core@1.12.0)
+      '@openfeature/web-sdk':
+        specifier: 'catalog:'
+        version: 1.10.0(@openfeature/core@1.12.0)
       '@opentelemetry/api':
         specifier: 'catalog:'
         version: 1.10.0
@@ -545,6 +566,37 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+
+  packages/openfeature:
+    dependencies:
+      '@openfeature/flagd-core':
+        specifier: 'catalog:'
+        version: 4.0.1(@openfeature/core@1.12.0)
+    devDependencies:
+      '@conclave/client':
+        specifier: workspace:*
+        version: link:../client
+      '@conclave/config':
+        specifier: workspace:*
+        version: link:../config
+      '@conclave/config-server':
+        specifier: workspace:*
+        version: link:../config-server
+      '@openfeature/core':
+        specifier: 'catalog:'
+        version: 1.12.0
+      '@openfeature/server-sdk':
+        specifier: 'catalog:'
+        version: 1.23.0(@openfeature/core@1.12.0)
+      '@openfeature/web-sdk':
+        specifier: 'catalog:'
+        version: 1.10.0(@openfeature/core@1.12.0)
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
       typescript:
         specifier: 'catalog:'
         version: 7.1.2
@@ -1196,6 +1248,17 @@ packages:
     resolution: {integrity: sha512-+2T44903YG7exVBpCUZHggi1ey5eLzCTsZPfRYY+fmf+k7qsDs1AW90mUXCBOV93Q4P9TxKWPfPosDR0oilGQQ==}
     peerDependencies:
       '@openfeature/core': '>=1.6.0'
+
+  '@openfeature/server-sdk@1.23.0':
+    resolution: {integrity: sha512-JWeLvltJIV0AFgOfbw7hK9b9Rw/5wWq+RMhCIU9sJtAqarxr8hSPglG+JAGGhYdElAz3Qwe9W3ApWyPNkQEyqg==}
+    engines: {node: '>=20'}
+    peerDependencies:
+      '@openfeature/core': ^1.12.0
+
+  '@openfeature/web-sdk@1.10.0':
+    resolution: {integrity: sha512-qf+JmJSnaslhegNwoDDLn2Cf72P6cIobuAQPUb61MSkzJOZuVLU6f9pv/90FlLcK6UDtp6od//xZHW712rBrmg==}
+    peerDependencies:
+      '@openfeature/core': ^1.12.0
 
   '@opentelemetry/api@1.10.0':
     resolution: {integrity: sha512-lMkyes8iHrG+mk6WH7X70MdCLI2RS0FwNBY1PyQ8UemaijE2m5mv5A0Niy3HtbYTFrgkUEQjFMXmSAk2hQDuPQ==}
@@ -3420,6 +3483,14 @@ snapshots:
       json-logic-engine: 5.0.7
       object-hash: 3.0.0
       semver: 7.8.6
+
+  '@openfeature/server-sdk@1.23.0(@openfeature/core@1.12.0)':
+    dependencies:
+      '@openfeature/core': 1.12.0
+
+  '@openfeature/web-sdk@1.10.0(@openfeature/core@1.12.0)':
+    dependencies:
+      '@openfeature/core': 1.12.0
 
   '@opentelemetry/api@1.10.0': {}
 

@@ -11,6 +11,8 @@ catalog:
   '@node-rs/crc32': 1.10.8
   '@openfeature/core': 1.12.0
   '@openfeature/flagd-core': 4.0.1
+  '@openfeature/server-sdk': 1.23.0
+  '@openfeature/web-sdk': 1.10.0
   '@opentelemetry/api': 1.10.0
   '@opentelemetry/sdk-trace-base': 2.12.1
   '@peculiar/x509': 3.1.0

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { root, workspacePackages } from '@conclave/tooling/workspace';
 
 interface Manifest {
+  readonly version?: string;
   readonly private?: boolean;
   readonly packageManager?: string;
 }
@@ -13,13 +14,19 @@ export const publicPackages: readonly string[] = workspacePackages()
   .map(({ name }) => name)
   .filter((name) => manifestOf(join(root, 'packages', name)).private !== true);
 
+/** npm does not install optional peer dependencies. A user adds the ones that the application needs. */
+const optionalPeers = ['@openfeature/server-sdk', '@openfeature/web-sdk'].map(
+  (name) => `${name}@${manifestOf(join(root, 'packages/e2e/node_modules', name)).version}`,
+);
+
 /** Creates the project in `folder`. Third-party dependencies come from the registry, as they do for users. */
 export function installPacked(folder: string): void {
   const tarballs = join(folder, 'tarballs');
   run(join(root, 'node_modules/.bin/tsc'), ['-b'], root);
   const installCommand = run(process.execPath, ['packages/tooling/bin/pack.mjs', tarballs], root).trim();
   writeFileSync(join(folder, 'package.json'), JSON.stringify({ name: 'blank', private: true, type: 'module' }));
-  run('sh', ['-c', `${installCommand} --prefer-offline --ignore-scripts --no-audit --no-fund`], folder);
+  const options = '--prefer-offline --ignore-scripts --no-audit --no-fund';
+  run('sh', ['-c', `${installCommand} ${optionalPeers.join(' ')} ${options}`], folder);
 }
 
 /** Installs Jest, vitest and TypeScript 5 in `folder`. Downloads them unless pnpm has cached them. */

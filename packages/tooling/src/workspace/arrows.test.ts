@@ -18,6 +18,7 @@ const mayImport: Readonly<Record<string, readonly string[] | typeof everything>>
   member: ['core', 'protocol', 'state-machine', 'types:storage'],
   config: ['client', 'protocol'],
   'config-server': ['client', 'config', 'member', 'protocol'],
+  openfeature: ['client'],
   server: ['config-server', 'member', 'storage', 'protocol', 'trust'],
   client: ['protocol', 'trust'],
   cli: ['client', 'config', 'config-server', 'trust', 'server', 'storage'],
@@ -36,7 +37,7 @@ const entryMayImport: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Packages that run unchanged in a browser. */
-const portable = new Set(['core', 'protocol', 'state-machine', 'member', 'client', 'config']);
+const portable = new Set(['core', 'protocol', 'state-machine', 'member', 'client', 'config', 'openfeature']);
 const nodeOnlyFiles = new Set([
   'packages/client/src/transport.node.ts',
   'packages/client/src/websocket.node.ts',

@@ -1,0 +1,124 @@
+// Runs docs/guides/flags.md against a real member, and its page in Chromium.
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { gzipSync } from 'node:zlib';
+import type { Client } from '@conclave/client';
+import { listInstances, updatePolicy } from '@conclave/config';
+import { collectPageErrors, openBrowser } from '@conclave/testkit/processes/browser';
+import { Child } from '@conclave/testkit/processes/child';
+import { requires } from '@conclave/testkit/processes/requires';
+import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
+import { TestCluster } from '@conclave/testkit/processes/test-cluster';
+import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { root } from '@conclave/tooling/workspace';
+import { type BuildOptions, build, stop as stopEsbuild, transform } from 'esbuild';
+import { readNamedSamples } from '../packaging/samples.ts';
+
+const timeoutMs = 30_000;
+const maxProviderBytes = 46_000;
+
+const guide = readFileSync(join(root, 'docs/guides/flags.md'), 'utf8');
+const samples = readNamedSamples('docs/guides/flags.md');
+const block = (language: string): string => new RegExp(`\`\`\`${language}\n([^]*?)\`\`\``).exec(guide)?.[1] ?? '';
+
+let script = '';
+const site = createServer((request, response) => {
+  if (request.url === '/page.js') response.writeHead(200, { 'content-type': 'text/javascript' }).end(script);
+  else {
+    const headers = { 'content-type': 'text/html', 'content-security-policy': "script-src 'self'" };
+    response.writeHead(200, headers).end('<!doctype html><script type="module" src="/page.js"></script>');
+  }
+});
+let origin: string;
+let cluster: TestCluster;
+let client: Client;
+
+before(async () => {
+  await once(site.listen(0, '127.0.0.1'), 'listening');
+  origin = `http://127.0.0.1:${(site.address() as AddressInfo).port}`;
+  cluster = await TestCluster.start({ members: 1, allowOrigin: origin });
+  client = await cluster.connect();
+  await client.put('config/flags', block('json'));
+  await updatePolicy(client, 'flags', () => ({ schema: 'flagd' }));
+});
+
+after(async () => {
+  site.close();
+  await stopEsbuild();
+  await client.close();
+  await cluster[Symbol.asyncDispose]();
+});
+
+async function start(sample: string): Promise<Child> {
+  const { code } = await transform(samples[sample] ?? '', { loader: 'ts', target: 'es2022' });
+  const options = ['--import', 'tsx', '--conditions=conclave-source', '--input-type=module'];
+  const env = { CONCLAVE_ENDPOINTS: cluster.endpoints.join() };
+  return new Child([...options, '--eval', code], { cwd: import.meta.dirname, env });
+}
+
+async function bundle(contents: string, options: BuildOptions = {}): Promise<string> {
+  const { outputFiles } = await build({
+    stdin: { contents, loader: 'ts', resolveDir: import.meta.dirname },
+    bundle: true,
+    format: 'esm',
+    minify: true,
+    target: 'es2022',
+    conditions: ['conclave-source', 'module'],
+    ...options,
+    write: false,
+  });
+  return outputFiles[0]?.text ?? '';
+}
+
+test('the server prints what the guide says, and exits', async () => {
+  await using server = await start('checkout.ts');
+  assert.equal((await server.waitForExit(timeoutMs)).code, 0, server.output());
+  assert.equal(server.lines.map(({ text }) => `${text}\n`).join(''), block('text'));
+});
+
+test('the canary becomes an instance', async () => {
+  await using canary = await start('canary.ts');
+  await waitFor(
+    async () => (await listInstances(client, 'flags')).length === 1,
+    timeoutMs,
+    () => canary.output(),
+  );
+});
+
+test('a mistake gets the error that the guide quotes', async () => {
+  const quoted = /as in `(.+)`/.exec(guide)?.[1];
+  await assert.rejects(client.put('config/flags', block('json').replace('Variant": "off"', 'Variant": "of"')), {
+    code: 'POLICY_VIOLATION',
+    message: new RegExp(`${quoted}$`),
+  });
+});
+
+test('the web provider stays small', async (context) => {
+  const external = ['@conclave/client', '@openfeature/core', '@openfeature/web-sdk'];
+  const bytes = gzipSync(await bundle("export * from '@conclave/openfeature/web';", { external }), { level: 9 }).length;
+  context.diagnostic(`${bytes} bytes gzipped`);
+  assert.ok(bytes <= maxProviderBytes, `${bytes} bytes gzipped, the limit is ${maxProviderBytes}`);
+});
+
+test('a page without unsafe-eval evaluates rules and follows a change', { skip: requires('chromium') }, async () => {
+  const options = JSON.stringify({ endpoints: cluster.endpoints });
+  script = await bundle(samples['web/checkout.ts']?.replace('connect()', `connect(${options})`) ?? '');
+  await client.put('config/web-flags', block('json'));
+  using profile = temporaryDirectory();
+  await using browser = await openBrowser(profile.path);
+  const page = await browser.newPage();
+  const errors = await collectPageErrors(page);
+  await page.goto(origin);
+  await page.getByText('New checkout').waitFor();
+  await client.put('config/web-flags', block('json').replace('ENABLED', 'DISABLED'));
+  await page.getByText('Old checkout').waitFor();
+  // Now the rule reaches `fractional`.
+  await client.put('config/web-flags', block('json').replace('@example.com', '@other').replace('90', '0'));
+  await page.getByText('New checkout').waitFor();
+  assert.deepEqual(errors, []);
+});

@@ -1,0 +1,127 @@
+import { type Client, ConclaveError, type Config, type ConfigOptions, type ConfigSetOptions } from '@conclave/client';
+import { type Environment, sleep, unwrap } from '@conclave/client/internal';
+import {
+  AllProviderEvents,
+  type AnyProviderEvent,
+  ErrorCode,
+  type EvaluationContext,
+  type FlagValue,
+  type FlagValueType,
+  type Logger,
+  type ProviderEventEmitter,
+  type ResolutionDetails,
+} from '@openfeature/core';
+import type { FlagdCore } from '@openfeature/flagd-core';
+import { changedFlags, flagsSchema, loadFlags } from './flags.ts';
+
+/** Options for `ConclaveProvider`. It passes them to `client.config`. */
+export interface ProviderOptions extends Omit<ConfigSetOptions, 'signal'> {
+  /** A flags document to use until a valid one exists. Without a default, initialization fails until then. */
+  readonly default?: object;
+}
+
+/** The arguments with which OpenFeature asks for a flag. */
+export type Query<T> = [flagKey: string, defaultValue: T, context: EvaluationContext, logger: Logger];
+
+/** Long enough for a leader election or a reconnect to go unnoticed. */
+const staleAfterMs = 10_000;
+const staleCheckMs = 1_000;
+/** Average pause between attempts to open the document. */
+const retryMs = 3_000;
+
+/** Follows a flags document and emits OpenFeature's events. The two SDKs differ only in how they ask for a flag. */
+export abstract class BaseProvider {
+  readonly metadata: { readonly name: string } = { name: 'conclave' };
+  abstract readonly events: ProviderEventEmitter<AnyProviderEvent>;
+  readonly #client: Client;
+  readonly #environment: Environment;
+  readonly #name: string;
+  readonly #options: ConfigOptions<FlagdCore>;
+  #flags: FlagdCore | null = null;
+  #stop = new AbortController();
+  #following: Promise<void> | undefined;
+
+  /**
+   * Evaluates the flags of the document `name`. The client can be shared, and the provider never closes it.
+   * @throws `INVALID_ARGUMENT` if `default` is not a flags document.
+   */
+  constructor(client: Client, name: string, { default: document, ...options }: ProviderOptions = {}) {
+    this.#client = client;
+    this.#environment = unwrap(client).environment;
+    this.#name = name;
+    try {
+      this.#options = document === undefined ? options : { ...options, default: loadFlags(document) };
+    } catch (error) {
+      throw new ConclaveError('INVALID_ARGUMENT', `default is ${(error as Error).message}`, { cause: error });
+    }
+  }
+
+  /** Called by OpenFeature. Rejects as `client.config` does, and then keeps trying in the background. */
+  async initialize(): Promise<void> {
+    this.#stop.abort();
+    this.#stop = new AbortController();
+    const opening = this.#open(this.#stop.signal);
+    this.#following = this.#follow(opening, this.#stop.signal);
+    await opening;
+  }
+
+  /** Called by OpenFeature. Stops following the document. */
+  async onClose(): Promise<void> {
+    this.#stop.abort();
+    await this.#following;
+  }
+
+  protected resolve<T extends FlagValue>(type: FlagValueType, ...query: Query<T>): ResolutionDetails<T> {
+    if (this.#flags !== null) return this.#flags.resolve(type, ...query);
+    const errorMessage = `the flags document ${this.#name} has not been loaded`;
+    const [, value] = query;
+    return { value, reason: 'ERROR', errorCode: ErrorCode.PROVIDER_NOT_READY, errorMessage };
+  }
+
+  async #open(signal: AbortSignal): Promise<Config<FlagdCore>> {
+    return this.#client.config(this.#name, flagsSchema, { ...this.#options, signal });
+  }
+
+  /** Opens the document again whenever that fails or its updates end, as they do when a permission is revoked. */
+  async #follow(opening: Promise<Config<FlagdCore>>, signal: AbortSignal): Promise<void> {
+    // OpenFeature itself reports the outcome of the first attempt.
+    await opening.then(async (config) => this.#serve(config, signal, false)).catch(() => {});
+    while (!signal.aborted && this.#client.state !== 'closed') {
+      await this.#pause(signal);
+      const config = await this.#open(signal).catch(() => null);
+      if (config !== null) await this.#serve(config, signal, true);
+    }
+  }
+
+  /** Ends early if the client is closed, because a timer would keep the process alive. */
+  async #pause(signal: AbortSignal): Promise<void> {
+    const closed = new AbortController();
+    const unsubscribe = this.#client.on('state', (state) => state === 'closed' && closed.abort());
+    await sleep(this.#environment, retryMs * (0.5 + this.#environment.random.fraction()), signal, closed.signal);
+    unsubscribe();
+  }
+
+  /** Evaluates from `config` until it ends or the provider is closed. */
+  async #serve(config: Config<FlagdCore>, signal: AbortSignal, isRecovery: boolean): Promise<void> {
+    const adopt = (flags: FlagdCore): void => {
+      const flagsChanged = changedFlags(this.#flags, flags);
+      this.#flags = flags;
+      if (flagsChanged.length > 0) this.events.emit(AllProviderEvents.ConfigurationChanged, { flagsChanged });
+    };
+    config.on('change', ({ value }) => adopt(value));
+    if (isRecovery) {
+      adopt(config.value);
+      this.events.emit(AllProviderEvents.Ready);
+    } else {
+      this.#flags = config.value;
+    }
+    for (let wasStale = false; !config.signal.aborted; ) {
+      await sleep(this.#environment, staleCheckMs, signal, config.signal);
+      if (signal.aborted) break;
+      const isStale = config.signal.aborted || config.fromCache || config.staleMs > staleAfterMs;
+      if (isStale !== wasStale) this.events.emit(isStale ? AllProviderEvents.Stale : AllProviderEvents.Ready);
+      wasStale = isStale;
+    }
+    await config.close();
+  }
+}
