@@ -7,6 +7,7 @@ import { gzipSync } from 'node:zlib';
 import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/core';
 import { connect } from '@conclave/client';
 import { inspectLock } from '@conclave/client/admin';
+import { updatePolicy } from '@conclave/config';
 import { openBrowser } from '@conclave/testkit/processes/browser';
 import { Child } from '@conclave/testkit/processes/child';
 import { killIfRunning } from '@conclave/testkit/processes/family';
@@ -67,6 +68,14 @@ test('npx conclave dev starts a cluster, and plain JavaScript uses it', () => {
     await client.close();`;
   writeFileSync(join(project, 'plain.js'), program);
   assert.equal(run(process.execPath, ['plain.js'], project), 'true 1.0.7\n');
+});
+
+test('an installed member starts its validator, and refuses a value by its schema', async () => {
+  await using client = await connect();
+  await updatePolicy(client, 'count', () => ({ schema: { type: 'integer' } }), { initialText: '1' });
+  await assert.rejects(client.put('config/count', '"many"'), { code: 'POLICY_VIOLATION', message: /type "integer"/ });
+  await updatePolicy(client, 'features', () => ({ schema: 'flagd' }), { initialText: '{"flags":{}}' });
+  await assert.rejects(client.put('config/features', '{}'), { code: 'POLICY_VIOLATION', message: /flags document/ });
 });
 
 test('every entry point of every package can be imported and required', () => {
