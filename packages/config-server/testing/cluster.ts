@@ -1,8 +1,16 @@
+import assert from 'node:assert/strict';
 import type { Client, Config, ConnectOptions, StandardSchema } from '@conclave/client';
 import { createToken, setAccessMode, setRole } from '@conclave/client/admin';
 import { TestProcessHandle } from '@conclave/client/src/testing/test-process.ts';
 import { Timeline } from '@conclave/client/src/testing/timeline.ts';
-import { type InstanceOptions, instance, type ReleaseStatus, releaseStatus } from '@conclave/config';
+import {
+  type InstanceOptions,
+  inspectDocument,
+  instance,
+  isOpen,
+  type ReleaseStatus,
+  releaseStatus,
+} from '@conclave/config';
 import { clientUrls, MemberCluster } from '@conclave/member/testing';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { Controller } from '../src/controller.ts';
@@ -32,20 +40,32 @@ type AppOptions = InstanceOptions & {
   readonly connect?: ConnectOptions;
 };
 
-/** Three members with the real review and controller, in virtual time. */
+type ConnectAs = (principal: string, role: string, grants: readonly string[], more?: ConnectOptions) => Promise<Client>;
+
+interface ClusterOptions {
+  /** Default: 1. */
+  readonly members?: number;
+  readonly validator?: Validate;
+  /** While this returns false, every write passes. */
+  readonly isReviewing?: () => boolean;
+}
+
+/** Members with the real review and controller, in virtual time. */
 export class ConfigCluster implements AsyncDisposable {
   readonly timeline: Timeline;
   readonly members: MemberCluster;
   readonly #processes: TestProcessHandle[] = [];
+  readonly #cutOff = new Set<TestProcessHandle>();
+  #admin: Client | null = null;
 
-  static async start(validator: Validate = validate): Promise<ConfigCluster> {
-    const cluster = new ConfigCluster(validator);
+  static async start(options: ClusterOptions = {}): Promise<ConfigCluster> {
+    const cluster = new ConfigCluster(options);
     await cluster.members.start();
     await cluster.until(() => cluster.members.leader !== null);
     return cluster;
   }
 
-  private constructor(validator: Validate) {
+  private constructor({ isReviewing = () => true, members = 1, validator = validate }: ClusterOptions) {
     const fail = (error: Error): never => {
       throw error;
     };
@@ -60,19 +80,27 @@ export class ConfigCluster implements AsyncDisposable {
       void this.members.logs.push({ by: 0, fields, message });
     const log = { info: () => {}, warn: record, error: record };
     this.members = new MemberCluster(world, {
-      urls: clientUrls(3).map((url) => url.replace(/^ws:/, 'wss:')),
+      urls: clientUrls(members).map((url) => url.replace(/^ws:/, 'wss:')),
       heartbeatMs: 250,
       electionMs: 1_000,
       hash: sha256,
-      review: async (request) => review(request, validator),
+      review: async (request) => (isReviewing() ? review(request, validator) : null),
       releases: (member) => new Controller({ clock: world.clock, timers: world.timers, random, log, member }),
     });
   }
 
   process(): TestProcessHandle {
-    const process = new TestProcessHandle(this.timeline, this.members, () => false);
+    const process: TestProcessHandle = new TestProcessHandle(this.timeline, this.members, () =>
+      this.#cutOff.has(process),
+    );
     this.#processes.push(process);
     return process;
+  }
+
+  /** Silently drops all traffic of a process from now on. */
+  cutOff(process: TestProcessHandle): void {
+    this.#cutOff.add(process);
+    for (const connection of process.connections) connection.lose();
   }
 
   async connect(options: ConnectOptions = {}): Promise<Client> {
@@ -80,15 +108,30 @@ export class ConfigCluster implements AsyncDisposable {
   }
 
   /** Enforces access rules. Returns a function that connects a new principal with grants and a role of that name. */
-  async secure(): Promise<(principal: string, role: string, grants: readonly string[]) => Promise<Client>> {
-    const { token } = await createToken(await this.connect(), 'root', { roles: ['admin'] });
+  async secure(): Promise<ConnectAs> {
+    const founder = await this.connect();
+    const { token } = await createToken(founder, 'root', { roles: ['admin'] });
+    await founder.close();
     const admin = await this.connect({ credentials: token });
+    this.#admin = admin;
     await setAccessMode(admin, 'enforce');
-    return async (principal, role, grants) => {
+    return async (principal, role, grants, options) => {
       await setRole(admin, role, grants);
       const { token: credentials } = await createToken(admin, principal, { roles: [role] });
-      return this.connect({ credentials, onError: () => {} });
+      return this.connect({ credentials, onError: () => {}, ...options });
     };
+  }
+
+  /** The client of the principal `root`, once `secure` has been called. */
+  get admin(): Client {
+    return this.#admin ?? assert.fail('the cluster has no access rules');
+  }
+
+  /** Opens the document `limits` as an instance, on a client that the test has connected. */
+  async follow(client: Client, options: InstanceOptions): Promise<Config<unknown>> {
+    const config = await client.config('limits', anything, { rollout: instance({ ttlMs: 3_000, ...options }) });
+    await this.timeline.sleep(50);
+    return config;
   }
 
   /** Starts an instance of the document `limits`. Resolves once its live key exists. */
@@ -104,16 +147,16 @@ export class ConfigCluster implements AsyncDisposable {
   }
 
   async until(condition: () => boolean | Promise<boolean>): Promise<void> {
-    while (!(await condition())) await this.timeline.sleep(20);
+    while (!(await condition())) await this.timeline.sleep(100);
   }
 
   /** Waits for the latest release of a document to end. */
   async ended(client: Client, name = 'limits'): Promise<ReleaseStatus> {
     for (;;) {
-      const status = await releaseStatus(client, name);
+      const { release } = await inspectDocument(client, name);
       // Lets the instances hear of the end too.
-      await this.timeline.sleep(100);
-      if (status?.waitingFor === null) return status;
+      await this.timeline.sleep(250);
+      if (!isOpen(release)) return (await releaseStatus(client, name)) ?? assert.fail(`${name} has no release`);
     }
   }
 

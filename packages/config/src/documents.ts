@@ -22,6 +22,7 @@ import {
 import { untilCommitted } from './conflicts.ts';
 import { deleteReports } from './fleet.ts';
 import {
+  instancesPrefix,
   isOpen,
   type Policy,
   policyKey,
@@ -201,11 +202,8 @@ export async function deleteDocument(
   const records = [policyKey(key), releaseKey(key)];
   const keys = records.every((record) => allows('keys write', record)) ? [key, ...records] : [key];
   const { results, revision } = await root.txn({ then: keys.map((item) => ({ delete: item })) }, options);
-  if (results[2]?.deleted === 1) {
-    await deleteReports(root, key, options).catch((error: unknown) => {
-      // The next release of a document with this name deletes them too.
-      if (!ConclaveError.is(error, 'PERMISSION_DENIED')) throw error;
-    });
-  }
+  // Reports that stay are deleted by the next release of a document with this name.
+  const mayCleanUp = allows('keys read', instancesPrefix(key)) && allows('keys write', instancesPrefix(key));
+  if (results[2]?.deleted === 1 && mayCleanUp) await deleteReports(root, key, options);
   return { revision, deleted: results.some(({ deleted }) => deleted > 0) };
 }

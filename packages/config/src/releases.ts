@@ -39,11 +39,10 @@ export type ReleaseResult =
  */
 export async function approveRelease(client: Client, name: string, options: ApproveOptions): Promise<ReleaseResult> {
   check('ifRevision', options?.ifRevision, revisionNumber);
-  // A member refuses an approval without credentials, and says why.
-  const approver = (await whoami(client, options)).principal ?? 'nobody';
-  return changeRelease(client, name, options, ([{ key, policy, release }]) => {
+  return changeRelease(client, name, options, ([{ key, policy, release }], principal) => {
+    // A member refuses an approval without credentials, and says why.
     if (release?.state === 'proposed' && release.approver === undefined && policy?.approval !== undefined)
-      return { approver };
+      return { approver: principal ?? 'nobody' };
     throw new ConclaveError('NOT_FOUND', `${key} has no release that waits for approval`);
   });
 }
@@ -58,9 +57,9 @@ export async function rollBackRelease(
   name: string,
   options: RollbackOptions = {},
 ): Promise<ReleaseResult> {
-  const author = (await whoami(client, options)).principal ?? unwrap(client).author;
-  const outcome = `rolled back${author === null ? '' : ` by ${author}`}${options.reason ? `: ${options.reason}` : ''}`;
-  return changeRelease(client, name, options, (documents) => {
+  return changeRelease(client, name, options, (documents, principal) => {
+    const author = principal ?? unwrap(client).author;
+    const outcome = `rolled back${author === null ? '' : ` by ${author}`}${options.reason ? `: ${options.reason}` : ''}`;
     const [{ key, release, revisions }] = documents;
     if (release === null || release.state === 'rolled-back')
       throw new ConclaveError('NOT_FOUND', `${key} has no release to roll back`);
@@ -77,15 +76,16 @@ async function changeRelease(
   client: Client,
   name: string,
   { ifRevision, ...options }: RollbackOptions,
-  decide: (documents: readonly [StoredDocument, ...StoredDocument[]]) => ReleaseChange,
+  decide: (documents: readonly [StoredDocument, ...StoredDocument[]], principal: string | null) => ReleaseChange,
 ): Promise<ReleaseResult> {
   const { root } = unwrap(client);
+  const { principal } = await whoami(root, options);
   return untilCommitted<ReleaseResult>(async () => {
     const first = await readStored(root, keyOf(client, name), options);
     if (first.release !== null && ifRevision !== undefined && ifRevision !== first.revisions.release)
       return { ok: false };
     const all = await readReleased(root, first, options);
-    const change = decide([first, ...all]);
+    const change = decide([first, ...all], principal);
     const { ok, revision } = await root.txn(transition(all, change), options);
     const { documents, state } = first.release as ReleaseRecord;
     return ok ? { ok, revision, previous: state, documents } : null;

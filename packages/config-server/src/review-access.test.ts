@@ -1,0 +1,147 @@
+// Reviews under access control: the grants of each party, R3 and approval.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Client } from '@conclave/client';
+import { createToken, setPrincipal, setRole } from '@conclave/client/admin';
+import {
+  approveRelease,
+  deleteDocument,
+  inspectDocument,
+  listInstances,
+  releaseStatus,
+  rollBackRelease,
+  setDocuments,
+} from '@conclave/config';
+import { policyKey, releaseKey } from '@conclave/config/internal';
+import { anything, ConfigCluster } from '../testing/cluster.ts';
+import { manage, refused } from '../testing/documents.ts';
+import type { Validate } from './review.ts';
+import { validate } from './validate.ts';
+
+const key = 'shop/config/limits';
+const instances = `conclave/instances/${key}@*`;
+const editor = [
+  `keys read,write ${key}`,
+  `keys read,write ${releaseKey(key)}`,
+  `keys read ${policyKey(key)}`,
+  `keys read ${instances}`,
+];
+const grants = {
+  reader: [`keys read ${key}`],
+  instance: [`keys read ${key}`, `keys read ${releaseKey(key)}`, `keys read,write ${instances}`],
+  editor,
+  reviewer: editor,
+  owner: [...editor, `keys write ${policyKey(key)}`],
+} as const;
+const denied = { code: 'PERMISSION_DENIED' };
+
+/** Returns a function that connects a principal with one of the roles, in the namespace `shop/`. */
+async function secure(cluster: ConfigCluster): Promise<(name: string, role: keyof typeof grants) => Promise<Client>> {
+  const connect = await cluster.secure();
+  return async (name, role) => (await connect(name, role, grants[role])).namespace('shop/');
+}
+
+const propose = async (client: Client, text: string, force = false): Promise<unknown> =>
+  setDocuments(client, [{ name: 'limits', text }], { force, reason: 'sale' });
+
+async function approve(client: Client, ifRevision?: number): Promise<{ readonly ok: boolean }> {
+  const status = await releaseStatus(client, 'limits');
+  return approveRelease(client, 'limits', { ifRevision: ifRevision ?? status?.revision ?? 0 });
+}
+
+test('the documented grants suffice for each party, from the first policy to the deletion', async () => {
+  await using cluster = await ConfigCluster.start();
+  const as = await secure(cluster);
+  const [owner, ana, bo] = [await as('olga', 'owner'), await as('ana', 'editor'), await as('bo', 'reviewer')];
+  await manage(owner, 'limits', { approval: 'reviewer', rollout: { steps: ['100%'], bakeMs: 0, maxFailedPercent: 0 } });
+  const plain = await (await as('browser', 'reader')).config('limits', anything);
+  const web = await cluster.follow(await as('web', 'instance'), { id: 'web' });
+  assert.equal((await listInstances(ana, 'limits')).length, 1);
+  await propose(ana, '2');
+  await cluster.timeline.sleep(5_000);
+  assert.deepEqual([web.value, plain.value], [1, 1]);
+  await approve(bo);
+  const { release } = await cluster.ended(ana);
+  assert.deepEqual([release.state, release.author, release.approver], ['completed', 'ana', 'bo']);
+  assert.deepEqual([web.value, plain.value], [2, 2]);
+  await rollBackRelease(ana, 'limits');
+
+  await assert.rejects(propose(ana, '3', true), denied);
+  await refused(deleteDocument(ana, 'limits'), 'delete');
+  await propose(owner, '3', true);
+  assert.equal((await deleteDocument(owner, 'limits')).deleted, true);
+  assert.deepEqual(
+    cluster.members.logs.map(({ fields }) => fields['principal']),
+    ['ana'],
+  );
+});
+
+test('R3: the permission for a record gives no access to its document', async () => {
+  await using cluster = await ConfigCluster.start();
+  const connect = await cluster.secure();
+  await cluster.admin.put(key, '"SECRET"');
+  for (const [name, extra] of Object.entries({ none: [], read: [`keys read ${key}`], write: [`keys write ${key}`] })) {
+    const client = await connect(name, name, ['keys read,write conclave/*', ...extra]);
+    // A schema could probe the value, and neither a guess nor a malformed record may get another answer.
+    for (const value of ['{"schema":{"pattern":"^S"}}', '{"schema":{"pattern":"^X"}}', 'garbage'])
+      for (const record of [policyKey(key), releaseKey(key)]) await assert.rejects(client.put(record, value), denied);
+    await assert.rejects(client.delete(policyKey(key)), denied);
+  }
+});
+
+test('a writer needs no permission for the policy, which binds it all the same', async () => {
+  await using cluster = await ConfigCluster.start();
+  const client = (await (await cluster.secure())('job', 'job', [`keys write ${key}`])).namespace('shop/');
+  await manage(cluster.admin.namespace('shop/'), 'limits', { schema: { type: 'number' } });
+  await propose(client, '2');
+  await refused(propose(client, '""'), 'schema');
+});
+
+test('an approval takes a second principal with the role, and holds only for the values that it has read', async () => {
+  await using cluster = await ConfigCluster.start();
+  const as = await secure(cluster);
+  const [ana, bo, eve] = [await as('ana', 'reviewer'), await as('bo', 'reviewer'), await as('eve', 'editor')];
+  await manage(cluster.admin.namespace('shop/'), 'limits', { approval: 'reviewer' });
+  await propose(ana, '2');
+  await refused(approve(ana), 'approval', /ana is its author/);
+  await refused(approve(eve), 'approval', /eve lacks the role reviewer/);
+  await refused(approve(cluster.admin.namespace('shop/')), 'approval', /root lacks the role/);
+
+  const { release, revisions } = await inspectDocument(ana, 'limits');
+  const { token: credentials } = await createToken(cluster.admin, 'bo');
+  const raw = await cluster.connect({ credentials, author: 'host/1' });
+  const forge = async (fields: object): Promise<unknown> =>
+    raw.put(releaseKey(key), JSON.stringify({ ...release, ...fields }));
+  await refused(forge({ approver: 'carl' }), 'approval', /must be the caller/);
+  await refused(forge({ approver: 'bo', text: '666' }), 'transition', /text/);
+  await refused(forge({ approver: 'bo', author: 'carl' }), 'transition', /author/);
+  await refused(forge({ state: 'rolling' }), 'transition', /only by the leader/);
+
+  await rollBackRelease(ana, 'limits', { ifRevision: revisions.release });
+  await propose(ana, '666');
+  assert.equal((await approve(bo, revisions.release)).ok, false);
+  await cluster.timeline.sleep(2_000);
+  assert.equal((await ana.get('config/limits'))?.text(), '1');
+});
+
+test('a revocation during a review stops the write', async () => {
+  let meanwhile: (() => Promise<unknown>) | null = null;
+  const validator: Validate = async (validation) => {
+    const run = meanwhile;
+    meanwhile = null;
+    await run?.();
+    return validate(validation);
+  };
+  await using cluster = await ConfigCluster.start({ validator });
+  const connect = await cluster.secure();
+  await manage(cluster.admin, 'a', {});
+  await cluster.admin.put('config/b', '1');
+  const olga = await connect('olga', 'owner', ['keys read,write con*']);
+  // Only R3 needs this grant, so the verdict must not outlive the revocation.
+  meanwhile = async () => setRole(cluster.admin, 'owner', ['keys read,write conclave/*']);
+  await assert.rejects(olga.put(policyKey('config/b'), '{}'), denied);
+
+  const ana = await connect('ana', 'editor', ['keys read,write con*']);
+  meanwhile = async () => setPrincipal(cluster.admin, 'ana', []);
+  await assert.rejects(ana.put('config/a', '2'), denied);
+});
