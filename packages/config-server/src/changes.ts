@@ -3,7 +3,6 @@ import type { Policy, ReleaseRecord } from '@conclave/config';
 import { configKeys, policyKey, releaseKey } from '@conclave/config/internal';
 import type { ReviewRequest } from '@conclave/member';
 import { type KeyValue, limits, type Put, printable } from '@conclave/protocol';
-import { parseJson } from './json.ts';
 import { parsePolicy, parseRelease } from './record-shapes.ts';
 import { violation } from './violation.ts';
 
@@ -55,35 +54,37 @@ export function changesOf(
     const prefix = recordPrefixes.find((item) => printable(bytes).startsWith(item));
     if (prefix !== undefined) {
       authorize(bytes.subarray(prefix.length));
-      keys.add(documentKeyOf(bytes.subarray(prefix.length)));
+      if (write.type === 'put') checkDocumentKey(bytes.subarray(prefix.length));
+      if (key !== null) keys.add(key.slice(prefix.length));
     } else if (key !== null && entries.has(policyKey(key))) keys.add(key);
     if (key !== null) written.set(key, write.type === 'put' ? write : null);
   }
-  const change = <Value>(key: string, read: Read<Value>, check = read): Change<Value> =>
-    changeOf(entries.get(key) ?? null, written.get(key), read, check);
+  const change = <Value>(key: string, parse: Parse<Value>): Change<Value> =>
+    changeOf(entries.get(key) ?? null, written.get(key), parse);
   const describe = (key: string): DocumentChanges => ({
     key,
     document: change(key, (bytes) => bytes),
-    policy: change(policyKey(key), parseJson as Read<Policy>, (bytes) => parsePolicy(key, bytes)),
-    release: change(releaseKey(key), parseJson as Read<ReleaseRecord>, (bytes) => parseRelease(key, bytes)),
+    policy: change(policyKey(key), (bytes) => parsePolicy(key, bytes)),
+    release: change(releaseKey(key), (bytes) => parseRelease(key, bytes)),
   });
   return new Map([...keys].map((key) => [key, describe(key)]));
 }
 
-type Read<Value> = (bytes: Uint8Array) => Value;
+type Parse<Value> = (bytes: Uint8Array) => Value;
 
-/** `write` is `null` for a delete. `read` parses the stored value, which has passed a review, and `check` a new one. */
-function changeOf<Value>(
-  entry: KeyValue | null,
-  write: Put | null | undefined,
-  read: Read<Value>,
-  check: Read<Value>,
-): Change<Value> {
-  const before = entry?.value ? read(entry.value) : null;
+/** `write` is `null` for a delete, and `undefined` if the command leaves the key alone. */
+function changeOf<Value>(entry: KeyValue | null, write: Put | null | undefined, parse: Parse<Value>): Change<Value> {
+  let before: Value | null = null;
+  try {
+    if (entry?.value) before = parse(entry.value);
+  } catch (error) {
+    // A record that never had a review may be malformed. It blocks its document until it is replaced or deleted.
+    if (write === undefined) throw error;
+  }
   const result = write === undefined ? entry : write;
   return {
     before,
-    after: write === undefined ? before : write && check(write.value),
+    after: write === undefined ? before : write && parse(write.value),
     isWritten: write !== undefined,
     revision: entry?.modRevision ?? 0,
     bytes: result?.value?.length ?? 0,
@@ -91,17 +92,14 @@ function changeOf<Value>(
   };
 }
 
-function documentKeyOf(bytes: Uint8Array): string {
+function checkDocumentKey(bytes: Uint8Array): void {
   const key = textOf(bytes) ?? '';
   const isReserved = key.startsWith('conclave/') || key.startsWith('\0');
   if (key.includes(configKeys.document) && !key.includes('@') && !isReserved && bytes.length <= maxDocumentKeyBytes)
-    return key;
-  const expected = `UTF-8 of at most ${maxDocumentKeyBytes} bytes that contains config/, has no @ and is outside conclave/`;
-  throw violation(
-    'record',
-    printable(bytes),
-    `the key of a managed document must be ${expected}, got "${printable(bytes)}"`,
-  );
+    return;
+  const expected = `at most ${maxDocumentKeyBytes} bytes of UTF-8 with config/, without @ and outside conclave/`;
+  const shown = printable(bytes);
+  throw violation('record', shown, `the key of a managed document must be ${expected}, got "${shown}"`);
 }
 
 function textOf(bytes: Uint8Array): string | null {

@@ -3,28 +3,40 @@ import { findRepeatedField } from '@conclave/protocol';
 
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
-/** Matches a string, or a bracket outside of one. */
-const tokenPattern = /"[^"\\]*(?:\\.[^"\\]*)*"|[[\]{}]/g;
+const [quote, backslash, comma, openArray, closeArray, openObject, closeObject] = new TextEncoder().encode('"\\,[]{}');
 
-/** Parses JSON, ignoring a byte order mark. The message of its `SyntaxError` has a position, but no part of a value. */
-export function parseJson(bytes: Uint8Array): unknown {
+/**
+ * Parses JSON with at most `maxItems` array items and fields, ignoring a byte order mark. The message of its
+ * `SyntaxError` completes a sentence, and never quotes a value.
+ */
+export function parseJson(bytes: Uint8Array, maxItems: number = Number.POSITIVE_INFINITY): unknown {
+  checkStructure(bytes, maxItems);
   return parseText(decode(bytes));
 }
 
-/** Like `parseJson`, but refuses what programs could read differently or not at all. */
+/** Like `parseJson`, but also refuses a repeated field, which programs could read differently. */
 export function parseStrictJson(bytes: Uint8Array): unknown {
-  const text = decode(bytes);
-  const value = parseText(text);
-  const { maxJsonDepth } = configLimits;
-  let depth = 0;
-  for (const [token] of text.matchAll(tokenPattern)) {
-    if (token === ']' || token === '}') depth--;
-    else if ((token === '[' || token === '{') && ++depth > maxJsonDepth)
-      throw new SyntaxError(`has more than ${maxJsonDepth} levels of nesting`);
-  }
-  const repeated = findRepeatedField(text);
+  const value = parseJson(bytes);
+  const repeated = findRepeatedField(decode(bytes));
   if (repeated !== null) throw new SyntaxError(`has the field ${JSON.stringify(repeated)} twice`);
   return value;
+}
+
+/** Runs before `JSON.parse`, which takes far longer for a text that is all brackets than for one that is a string. */
+function checkStructure(bytes: Uint8Array, maxItems: number): void {
+  const { maxJsonDepth } = configLimits;
+  let [depth, items, isInString] = [0, 0, false];
+  for (let i = 0; i < bytes.length; i++) {
+    const byte = bytes[i];
+    if (byte === quote) isInString = !isInString;
+    else if (isInString) i += byte === backslash ? 1 : 0;
+    else if (byte === closeArray || byte === closeObject) depth--;
+    else if (byte === openArray || byte === openObject || byte === comma) {
+      if (byte !== comma && ++depth > maxJsonDepth)
+        throw new SyntaxError(`has more than ${maxJsonDepth} levels of nesting`);
+      if (++items > maxItems) throw new SyntaxError(`has more than ${maxItems} items and fields`);
+    }
+  }
 }
 
 function decode(bytes: Uint8Array): string {

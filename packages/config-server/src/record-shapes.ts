@@ -3,12 +3,17 @@ import type { Policy, ReleaseRecord } from '@conclave/config';
 import { configLimits, percentOf } from '@conclave/config/internal';
 import { limits, utf8Length } from '@conclave/protocol';
 import * as z from 'zod';
-import { parseJson, parseStrictJson } from './json.ts';
+import { parseJson } from './json.ts';
 import { violation } from './violation.ts';
 
+/** Twice what the largest valid release has. Records are parsed on the member's own event loop. */
+const maxReleaseItems = 128;
+
 function text(maxBytes: number, minBytes = 0): z.ZodString {
-  const fits = (value: string): boolean => utf8Length(value) >= minBytes && utf8Length(value) <= maxBytes;
-  return z.string().refine(fits, `must be well-formed text of ${minBytes} to ${maxBytes} bytes`);
+  const fits = (bytes: number): boolean => bytes >= minBytes && bytes <= maxBytes;
+  return z
+    .string()
+    .refine((value) => fits(utf8Length(value)), `must be well-formed text of ${minBytes} to ${maxBytes} bytes`);
 }
 
 function integer(min: number, max: number = Number.MAX_SAFE_INTEGER): z.ZodInt {
@@ -40,9 +45,11 @@ const policyShape = z.strictObject({
   approval: text(limits.maxRuleTextBytes, 1).optional(),
   rollout: z
     .strictObject({
+      // The length comes first, because Zod reports every bad item.
       steps: z
-        .array(step)
+        .array(z.unknown())
         .max(configLimits.maxSteps, `must have at most ${configLimits.maxSteps} steps`)
+        .pipe(z.array(step))
         .refine((steps) => steps.at(-1) === '100%', 'must end with 100%')
         .refine(isAscending, 'must have increasing percentages'),
       bakeMs,
@@ -76,12 +83,12 @@ export function parsePolicy(key: string, bytes: Uint8Array): Policy {
   const { maxPolicyBytes } = configLimits;
   if (bytes.length > maxPolicyBytes)
     throw violation('record', key, `the policy of ${key} has ${bytes.length} bytes, the limit is ${maxPolicyBytes}`);
-  return parseRecord('policy', key, policyShape, () => parseStrictJson(bytes)) as Policy;
+  return parseRecord('policy', key, policyShape, () => parseJson(bytes)) as Policy;
 }
 
-/** Throws POLICY_VIOLATION unless `bytes` is a release record. It can be large, so it is only scanned once. */
+/** Throws POLICY_VIOLATION unless `bytes` is a release record. */
 export function parseRelease(key: string, bytes: Uint8Array): ReleaseRecord {
-  return parseRecord('release', key, releaseShape, () => parseJson(bytes)) as ReleaseRecord;
+  return parseRecord('release', key, releaseShape, () => parseJson(bytes, maxReleaseItems)) as ReleaseRecord;
 }
 
 function parseRecord(kind: string, key: string, shape: z.ZodType, parse: () => unknown): unknown {
@@ -91,21 +98,9 @@ function parseRecord(kind: string, key: string, shape: z.ZodType, parse: () => u
   } catch (error) {
     throw violation('record', key, `the ${kind} of ${key} ${(error as Error).message}`);
   }
-  // Zod reports every bad item of an array, which takes seconds if there are 500,000.
-  const { data, error } = shape.safeParse(withShortArrays(value));
+  const { data, error } = shape.safeParse(value);
   const [issue] = error?.issues ?? [];
   if (issue === undefined) return data;
   const path = issue.path.map((part) => `/${String(part)}`).join('');
   throw violation('record', key, `the ${kind} of ${key} is invalid${path && ` at ${path}`}: ${issue.message}`, path);
-}
-
-/** Cuts the arrays of a record down to a length that is still too long. The schema inside a policy is left alone. */
-function withShortArrays(value: unknown, depth = 0): unknown {
-  if (Array.isArray(value)) return value.slice(0, limits.maxManagedDocuments + 1);
-  if (typeof value !== 'object' || value === null || depth > 1) return value;
-  const shorten = ([name, field]: [string, unknown]): [string, unknown] => [
-    name,
-    name === 'schema' ? field : withShortArrays(field, depth + 1),
-  ];
-  return Object.fromEntries(Object.entries(value).slice(0, limits.maxManagedDocuments).map(shorten));
 }

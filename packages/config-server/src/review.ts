@@ -91,13 +91,14 @@ function openRelease(key: string): ProtocolError {
   return violation('open-release', key, `${key} has an open release: wait for its end, or roll it back`);
 }
 
-/** R1. The transitions of an open release skip it, so stopping a rollout never waits for a validator. */
+/** R1. A value that this policy has accepted before skips it, so that a rollback does not wait for the validator. */
 async function checkValue(
   { document, key, policy, release }: DocumentChanges,
   transition: Transition | null,
   validate: (validation: Validation) => Promise<Problem | null>,
 ): Promise<void> {
-  const isNew = policy.isWritten || (document.isWritten && transition !== 'complete');
+  const wasAccepted = transition === 'complete' || (transition === 'undo' && policy.revision < release.revision);
+  const isNew = policy.isWritten || (document.isWritten && !wasAccepted);
   if (policy.after === null || !(isNew || transition === 'propose')) return;
   const value = transition === 'propose' ? bytesOf(release.after?.text ?? '') : document.after;
   const problem = await validate({ schema: policy.after.schema ?? null, value });

@@ -78,7 +78,10 @@ function firstDifference(
   return fields.find((field) => !except.includes(field) && JSON.stringify(a[field]) !== JSON.stringify(b[field]));
 }
 
-/** Returns all documents of the release, after checking that their records change alike. */
+/**
+ * Checks that the records of a release change alike, and returns the documents that it has compared. The first document
+ * is compared with all, and each other one with the first.
+ */
 function siblingsOf(
   { key, release }: DocumentChanges,
   after: ReleaseRecord,
@@ -87,11 +90,12 @@ function siblingsOf(
 ): DocumentChanges[] {
   if (!after.documents.includes(key) || new Set(after.documents).size < after.documents.length)
     throw refusal(key, 'must name each of its documents once', '/documents');
-  return after.documents.map((other) => {
+  const compared = key === after.documents[0] ? after.documents : after.documents.slice(0, 1);
+  return compared.map((other) => {
     const sibling = all.get(other);
     const isAlike =
       sibling?.release.isWritten === true &&
-      firstDifference(sibling.release.after ?? {}, after, ['text']) === undefined &&
+      firstDifference(sibling.release.after ?? {}, after, ['text', 'step']) === undefined &&
       (transition === 'propose' || sibling.release.revision === release.revision);
     if (isAlike) return sibling;
     throw refusal(key, `must change together with the release of ${other}`, '/documents');

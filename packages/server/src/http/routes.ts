@@ -57,8 +57,8 @@ export async function routeRequest(
     const { code, details, message, outcome } = error;
     if (code === 'UNAUTHENTICATED') response.setHeader('www-authenticate', 'Bearer');
     const status = statuses[code] ?? 500;
-    // The message of an invalid request can quote the body, and values are never logged.
-    logRefusal(routes, request, status, status === 400 ? 'the request is invalid' : message);
+    // The message of an invalid request or value can quote the body, and values are never logged.
+    logRefusal(routes, request, status, status === 400 || status === 422 ? 'the request is invalid' : message);
     sendJson(response, status, { error: code, message, outcome, ...(code === 'POLICY_VIOLATION' && { details }) });
   }
 }

@@ -101,7 +101,8 @@ function scopeOfWrites(keys: VersionStore, branch: number, writes: readonly (Put
     .flatMap(([key, writesRecord]) => [...recordPrefixes.map((prefix) => prefix + key), ...(writesRecord ? [key] : [])])
     .flatMap((key) => get(key) ?? []);
   const bytes = versions.reduce((sum, version) => sum + keys.valueBytes(version), 0);
-  if (bytes > limits.maxReviewedBytes) throw tooLarge(`needs a review of ${bytes} bytes`, limits.maxReviewedBytes);
+  // The error omits the total, because the writer may not be allowed to read these keys.
+  if (bytes > limits.maxReviewedBytes) throw tooLarge('needs a review of too many bytes', limits.maxReviewedBytes);
   return { basis: [branch, ...versions.map((version) => keys.revision(version))], writes, versions };
 }
 
