@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Client } from '@conclave/client';
-import { releaseStatus, rollBackRelease, setDocuments, updatePolicy } from '@conclave/config';
+import { setPrefixQuota } from '@conclave/client/admin';
+import { approveRelease, releaseStatus, rollBackRelease, setDocuments, updatePolicy } from '@conclave/config';
 import { type App, ConfigCluster } from '../testing/cluster.ts';
 
 const rollout = { steps: ['5%', '25%', '100%'], bakeMs: 2_000, maxFailedPercent: 5 };
@@ -74,7 +75,7 @@ test('a crash rolls back, and the restarted canary does not try the candidate ag
 });
 
 test('a rollout continues under a new leader, and the controller leaves when it ends', async () => {
-  await using cluster = await ConfigCluster.start();
+  await using cluster = await ConfigCluster.start({ members: 3 });
   const client = await manage(cluster);
   const apps = [await cluster.app({ id: 'web', ttlMs: 15_000 })];
   await propose(client, '2');
@@ -101,5 +102,64 @@ test('a step that selects no instance waits, and says why', async () => {
   );
   assert.deepEqual(other?.seen, []);
   await cluster.app({ id: 'canary', labels: { tier: 'canary' } });
+  assert.equal((await cluster.ended(client)).release.state, 'completed');
+});
+
+test('a release that waits for approval keeps the controller neither connected nor busy', async () => {
+  await using cluster = await ConfigCluster.start();
+  const ana = await (await cluster.secure())('ana', 'editor', ['keys read,write con*']);
+  await updatePolicy(ana, 'limits', () => ({ approval: 'admin' }), { initialText: '1' });
+  await propose(ana, '2');
+  await cluster.timeline.sleep(2_000);
+  const { clients = [] } = cluster.members.member(cluster.members.leader as number)?.service ?? {};
+  assert.deepEqual(
+    clients.filter(({ author }) => author?.startsWith('host/')),
+    [],
+  );
+  await approveRelease(cluster.admin, 'limits', { ifRevision: (await releaseStatus(ana, 'limits'))?.revision ?? 0 });
+  assert.equal((await cluster.ended(ana)).release.state, 'completed');
+});
+
+test('old reports are deleted whatever their keys, and garbage among the instances is ignored', async () => {
+  await using cluster = await ConfigCluster.start();
+  const client = await manage(cluster);
+  const instances = client.namespace('conclave/instances/config/limits@');
+  for (let batch = 0; batch < 2; batch++) {
+    const keys = Array.from({ length: 250 }, (_, i) => `1/${batch}-${i}-`.padEnd(4_000, 'x'));
+    await instances.txn({ then: keys.map((put) => ({ put, value: '' })) });
+  }
+  const session = await client.session();
+  const garbage = ['', 'null', '{"bucket":-1,"labels":{}}', '{"bucket":0,"labels":{"a":1}}', '{"bucket":0}'];
+  for (const [i, value] of garbage.entries()) await instances.put(`live/garbage-${i}`, value, { session });
+  await instances.put('live/unleased', '{"bucket":0,"labels":{}}');
+  await fleet(cluster, 1);
+  await propose(client, '2');
+  assert.equal((await cluster.ended(client)).release.state, 'completed');
+  assert.equal((await instances.list('1/')).count, 0);
+});
+
+test('a completion that a quota refuses rolls back with that error', async () => {
+  await using cluster = await ConfigCluster.start();
+  const client = await manage(cluster, ['100%']);
+  const [app] = await fleet(cluster, 1);
+  await setPrefixQuota(client, 'config/', { bytes: 1_000 });
+  await propose(client, JSON.stringify('x'.repeat(2_000)));
+  assert.match((await cluster.ended(client)).release.outcome ?? '', /config\/.*1000/);
+  assert.equal(app?.config.value, 1);
+});
+
+test('in a release of several documents, a step selects its share of the instances of each', async () => {
+  await using cluster = await ConfigCluster.start();
+  const client = await manage(cluster);
+  await updatePolicy(client, 'billing', () => ({ rollout }), { initialText: '1' });
+  const apps = await fleet(cluster, 10);
+  // The bucket of this ID is above those of four others.
+  const billing = await cluster.app({ id: 'billing-1', name: 'billing' });
+  await setDocuments(
+    client,
+    ['limits', 'billing'].map((name) => ({ name, text: '2' })),
+  );
+  await cluster.timeline.sleep(1_000);
+  assert.deepEqual([apps.flatMap(({ seen }) => seen), billing.seen], [[2], [2]]);
   assert.equal((await cluster.ended(client)).release.state, 'completed');
 });

@@ -14,7 +14,7 @@ import {
   transition,
 } from '@conclave/config/internal';
 import type { Logger, Member, ReleaseController } from '@conclave/member';
-import { decide } from './decide.ts';
+import { decide, type Observed } from './decide.ts';
 import { connectInMemory } from './memory-socket.ts';
 
 export interface ControllerOptions extends Pick<Environment, 'clock' | 'timers' | 'random'> {
@@ -34,15 +34,15 @@ const refusals: ReadonlySet<string> = new Set(['POLICY_VIOLATION', 'LIMIT_EXCEED
 const noInstances: Fleet = { live: new Map(), reports: new Map() };
 
 /**
- * Advances releases on the leader. It is an ordinary client, which is connected only while a release is open.
+ * Advances releases on the leader. It is an ordinary client, which is connected only while a release can advance.
  *
  * It keeps no state that matters and no timers for releases. Each decision is one guarded transaction, so a leader
  * change only pauses a rollout, and a former leader's late decision is harmless.
  */
 export class Controller implements ReleaseController {
   readonly #options: ControllerOptions;
-  /** The `modRevision` of each record whose release has ended, which saves reading it in every round. */
-  #ended = new Map<string, number>();
+  /** The `modRevision` of each record whose release has ended or waits for approval, which saves reading it again. */
+  #idle = new Map<string, number>();
   #running: AbortController | null = null;
   #isWoken = false;
 
@@ -81,43 +81,42 @@ export class Controller implements ReleaseController {
     await client.close();
   }
 
-  /** Returns whether any release is open. */
+  /** Returns whether another round is needed. An approval wakes the controller. */
   async #round(client: Client, options: CallOptions): Promise<boolean> {
-    const ended = new Map<string, number>();
-    const seen = new Set<string>();
+    const idle = new Map<string, number>();
+    const active = new Set<string>();
     for await (const { key: record, modRevision } of client.list(configKeys.release, { ...options, keysOnly: true })) {
       const key = record.slice(configKeys.release.length);
-      if (seen.has(key)) continue;
-      const first = this.#ended.get(key) === modRevision ? null : await readStored(client, key, options);
-      if (first === null || !isOpen(first.release)) {
-        ended.set(key, first?.revisions.release ?? modRevision);
-        continue;
-      }
-      const documents = await readReleased(client, first, options);
-      for (const document of documents) seen.add(document.key);
-      await this.#advance(client, documents, options).catch((error: unknown) => {
+      if (active.has(key)) continue;
+      try {
+        const first = this.#idle.get(key) === modRevision ? null : await readStored(client, key, options);
+        if (first === null || !canAdvance(first)) idle.set(key, modRevision);
+        else {
+          for (const document of first.release?.documents ?? []) active.add(document);
+          await this.#advance(client, await readReleased(client, first, options), options);
+        }
+      } catch (error) {
         options.signal?.throwIfAborted();
+        active.add(key);
         this.#warn(error, key);
-      });
+      }
     }
-    this.#ended = ended;
-    return seen.size > 0;
+    this.#idle = idle;
+    return active.size > 0;
   }
 
   async #advance(client: Client, documents: readonly StoredDocument[], options: CallOptions): Promise<void> {
-    const [{ release, revision, revisions }] = documents as [StoredDocument & { readonly release: Release }];
+    const [{ policy, release, revision, revisions }] = documents as [StoredDocument & { readonly release: Release }];
+    const id = release.id ?? revisions.release;
     try {
-      const observed = [];
-      for (const { key, policy } of documents) {
-        const isNeeded =
-          policy?.rollout !== undefined && (policy.approval === undefined || release.approver !== undefined);
-        const fleet = isNeeded ? await readFleet(client, key, release.id ?? 0, { ...options, revision }) : noInstances;
-        observed.push({ key, policy, fleet });
+      const observed: Observed[] = [];
+      for (const { key, release: record } of documents) {
+        if (release.state === 'proposed') await deleteReports(client, key, options);
+        const fleet = policy?.rollout ? await readFleet(client, key, id, { ...options, revision }) : noInstances;
+        observed.push({ key, step: record?.step, fleet });
       }
-      const change = decide({ release, revision: revisions.release, documents: observed });
-      if (change === null) return;
-      if (release.state === 'proposed') for (const { key } of documents) await deleteReports(client, key, options);
-      await this.#commit(client, documents, release, change, options);
+      const change = decide(policy?.rollout, observed);
+      if (change !== null) await this.#commit(client, documents, release, { ...change, id }, options);
     } catch (error) {
       if (!ConclaveError.is(error) || !refusals.has(error.code)) throw error;
       await this.#commit(client, documents, release, rolledBack(error.message), options);
@@ -136,7 +135,7 @@ export class Controller implements ReleaseController {
     const fields = {
       documents: release.documents,
       state: change.state ?? release.state,
-      step: change.step?.index,
+      step: change.steps?.[0]?.index,
       revision,
     };
     // The outcome is not logged, because an instance's reason may quote a value.
@@ -155,9 +154,14 @@ export class Controller implements ReleaseController {
   }
 }
 
+function canAdvance({ policy, release }: StoredDocument): boolean {
+  return isOpen(release) && (policy?.approval === undefined || release?.approver !== undefined);
+}
+
 /** Returns the reason that the history shows. A completion is written by the leader, so it names the people. */
-function describe({ approver, author, reason }: Release, { outcome, state, step }: ReleaseChange): string {
-  if (state !== 'completed') return outcome ?? `step ${(step?.index ?? 0) + 1} of the rollout`;
-  const people = `released${author === null ? '' : ` by ${author}`}${approver === undefined ? '' : `, approved by ${approver}`}`;
+function describe({ approver, author, reason }: Release, { outcome, state, steps }: ReleaseChange): string {
+  if (state !== 'completed') return outcome ?? `step ${(steps?.[0]?.index ?? 0) + 1} of the rollout`;
+  const released = author === null ? 'released' : `released by ${author}`;
+  const people = approver === undefined ? released : `${released}, approved by ${approver}`;
   return reason === null ? people : `${people}: ${reason}`;
 }

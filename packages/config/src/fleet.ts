@@ -40,7 +40,8 @@ export interface Progress {
 
 /** An honest value is smaller, even if every character of its labels and its reason needs an escape. */
 const maxValueBytes = 8_192;
-const deletedPerWrite = 1_000;
+/** This many of the longest keys fit into one transaction. */
+const deletedPerWrite = 256;
 
 /** Returns the running instances of a document, in the order of their IDs. */
 export async function listInstances(client: Client, name: string, options: CallOptions = {}): Promise<LiveInstance[]> {

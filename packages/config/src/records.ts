@@ -38,7 +38,7 @@ export interface Release {
   readonly approver?: string;
   /** Names the release in the keys of its reports. Set when it starts. */
   readonly id?: number;
-  /** The latest step that the rollout has reached. */
+  /** The latest step that the rollout has reached. Each document has its own `cutoff` and `spreadMs`. */
   readonly step?: Step;
   /** Why the release was rolled back. */
   readonly outcome?: string;

@@ -1,10 +1,13 @@
 import type { TxnCompare, TxnPut } from '@conclave/client';
 import { limits, truncateUtf8 } from '@conclave/protocol';
-import { type Release, type ReleaseRecord, releaseKey } from './records.ts';
+import { type Release, type ReleaseRecord, releaseKey, type Step } from './records.ts';
 import { recordsUnchanged, type StoredDocument } from './stored-document.ts';
 
 /** The fields of a release that change after its proposal. */
-export type ReleaseChange = Partial<Pick<Release, 'state' | 'approver' | 'id' | 'step' | 'outcome'>>;
+export interface ReleaseChange extends Partial<Pick<Release, 'state' | 'approver' | 'id' | 'outcome'>> {
+  /** The new step of each document. */
+  readonly steps?: readonly Step[];
+}
 
 export interface Transaction {
   readonly if: readonly TxnCompare[];
@@ -15,10 +18,10 @@ export interface Transaction {
  * Returns the transaction that changes a release in all its documents. Entering or leaving the state `completed` swaps
  * each record's text with its document, so a rollback needs no history.
  */
-export function transition(documents: readonly StoredDocument[], change: ReleaseChange): Transaction {
-  const then = documents.flatMap(({ key, release, text }): TxnPut[] => {
+export function transition(documents: readonly StoredDocument[], { steps, ...change }: ReleaseChange): Transaction {
+  const then = documents.flatMap(({ key, release, text }, index): TxnPut[] => {
     const before = release as ReleaseRecord;
-    const after = { ...before, ...change };
+    const after = { ...before, ...change, step: steps?.[index] ?? before.step };
     const record = { put: releaseKey(key), value: JSON.stringify(after) };
     if ((before.state === 'completed') === (after.state === 'completed')) return [record];
     return [

@@ -1,7 +1,7 @@
 import { type Client, ConclaveError, type Mirror, type MirrorView, type Session } from '@conclave/client';
 import { backoffMs, Condition, type Environment, noDeadline, onAbort, sleep } from '@conclave/client/internal';
 import { limits } from '@conclave/protocol';
-import { livePrefix, type Presence, type ReleaseRecord, releaseKey, selects } from '../records.ts';
+import { livePrefix, type Presence, type ReleaseRecord, releaseKey, type Step, selects } from '../records.ts';
 import { toReason } from '../transition.ts';
 import type { FollowedConfig } from './followed-config.ts';
 import { type Identity, type Rolling, Trial } from './trial.ts';
@@ -168,12 +168,15 @@ export class Participant {
 
   #updateTrials(keys: readonly string[], view: MirrorView, { ended, session, trials }: Term): void {
     const rolling = new Map<number, Rolling>();
+    const selected = new Set<number>();
     for (const key of keys) {
       const entry = view.get(releaseKey(key));
       const release = entry?.json() as ReleaseRecord | undefined;
       if (entry === null || release?.state !== 'rolling' || release.id === undefined) continue;
-      const { id, step } = release;
-      if (step === undefined || (!trials.has(id) && !selects(step, this.#identity))) continue;
+      const { id } = release;
+      const step = release.step as Step;
+      // An instance that one document selects tries the candidates of all.
+      if (selects(step, this.#identity)) selected.add(id);
       const texts = new Map([...(rolling.get(id)?.texts ?? []), [key, release.text]]);
       rolling.set(id, { id, step, release, texts, revision: entry.modRevision });
     }
@@ -185,7 +188,7 @@ export class Participant {
     for (const [id, release] of rolling) {
       const context = { root: this.#root, environment: this.#environment, identity: this.#identity, session, ended };
       if (trials.has(id)) trials.get(id)?.update(release);
-      else trials.set(id, new Trial({ ...context, configs: this.#configs }, release));
+      else if (selected.has(id)) trials.set(id, new Trial({ ...context, configs: this.#configs }, release));
     }
   }
 }

@@ -1,0 +1,98 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { LiveInstance, RolloutPolicy, Step } from '@conclave/config';
+import { configLimits, type Fleet } from '@conclave/config/internal';
+import { decide, type Observed } from './decide.ts';
+
+const rollout: RolloutPolicy = { steps: ['5%', '25%', '100%'], bakeMs: 1_000, maxFailedPercent: 5 };
+
+/** Instance `i` has the bucket `first + i`, and a report if `results` has a letter for it: trying, passed or failed. */
+function fleetOf(count: number, results = '', first = 0): Fleet {
+  const live = Array.from({ length: count }, (_, i): [string, LiveInstance] => [
+    `web-${i}`,
+    { id: `web-${i}`, session: 1, bucket: first + i, labels: { zone: `${i}` } },
+  ]);
+  const names = { t: 'trying', p: 'passed', f: 'failed' } as const;
+  const reports = Array.from(results, (letter, i) => {
+    const result = names[letter as keyof typeof names];
+    return [`web-${i}`, { session: 1, result, ...(result === 'failed' && { reason: 'too slow' }) }] as const;
+  });
+  return { live: new Map(live), reports: new Map(reports) };
+}
+
+function observed(fleet: Fleet, step?: Pick<Step, 'index' | 'cutoff'>, key = 'config/a'): Observed {
+  return { key, fleet, step: step && { labels: [], bakeMs: 1_000, spreadMs: 0, ...step } };
+}
+
+const last = { index: 2, cutoff: configLimits.maxBucket };
+
+test('a release without steps completes at once', () => {
+  assert.deepEqual(decide(undefined, [observed(fleetOf(0))]), { state: 'completed' });
+});
+
+test('a share is rounded up to a whole instance, and the spread grows with the newly selected ones', () => {
+  for (const [count, selected] of [
+    [1, 1],
+    [3, 1],
+    [20, 1],
+    [21, 2],
+    [10_000, 500],
+  ] as const) {
+    assert.deepEqual(decide(rollout, [observed(fleetOf(count))]), {
+      state: 'rolling',
+      steps: [{ index: 0, labels: [], cutoff: selected - 1, bakeMs: 1_000, spreadMs: 2 * selected }],
+    });
+  }
+  assert.equal(decide(rollout, [observed(fleetOf(20, 'p'), { index: 0, cutoff: 0 })])?.steps?.[0]?.spreadMs, 8);
+});
+
+test('a document with few instances does not widen the step of another', () => {
+  const change = decide(rollout, [observed(fleetOf(100)), observed(fleetOf(1, '', 90), undefined, 'config/b')]);
+  assert.deepEqual(
+    change?.steps?.map(({ cutoff }) => cutoff),
+    [4, 90],
+  );
+});
+
+test('a step never deselects: labels accumulate, and the cutoff only rises', () => {
+  const mixed = { ...rollout, steps: ['zone=9', '10%', 'zone=8', '20%', '100%'] };
+  const next = (index: number, cutoff: number): unknown => {
+    const step = decide(mixed, [observed(fleetOf(10, 'pppppp'), { index, cutoff })])?.steps?.[0];
+    return [step?.labels, step?.cutoff];
+  };
+  assert.deepEqual(next(0, -1), [['zone=9'], 0]);
+  assert.deepEqual(next(1, 0), [['zone=9', 'zone=8'], 0]);
+  assert.deepEqual(next(2, 5), [['zone=9', 'zone=8'], 5]);
+  assert.deepEqual(next(3, 5), [['zone=9', 'zone=8'], configLimits.maxBucket]);
+});
+
+test('maxFailedPercent bounds both the failed instances and those that a step does not wait for', () => {
+  const outcome = (results: string): unknown => decide(rollout, [observed(fleetOf(20, results), last)]);
+  const passed = 'p'.repeat(18);
+  for (const rest of ['pp', 'pf', 'pt', 'p']) assert.deepEqual(outcome(passed + rest), { state: 'completed' }, rest);
+  for (const rest of ['ft', 'tt', 'f', '']) assert.equal(outcome(passed + rest), null, rest);
+  assert.deepEqual(outcome('ff'), {
+    state: 'rolled-back',
+    outcome: '2 of 20 instances of config/a failed, such as web-0: too slow',
+  });
+});
+
+test('a report counts as failed once its session has lost the live key, even after it passed', () => {
+  const { live, reports } = fleetOf(1, 'p');
+  const restarted = new Map([...live].map(([id, instance]) => [id, { ...instance, session: 2 }]));
+  for (const now of [new Map(), restarted])
+    assert.match(decide(rollout, [observed({ live: now, reports }, last)])?.outcome ?? '', /crashed/);
+});
+
+test('every document must pass, and one is enough to fail', () => {
+  const both = (results: string, count = 1): unknown =>
+    decide(rollout, [observed(fleetOf(20, 'p'.repeat(20)), last), observed(fleetOf(count, results), last)])?.state;
+  assert.deepEqual([both('p'), both('t'), both('f'), both('', 0)], ['completed', undefined, 'rolled-back', undefined]);
+});
+
+test('a step without instances waits, and picks another canary when one appears', () => {
+  assert.equal(decide(rollout, [observed(fleetOf(0), last)]), null);
+  assert.equal(decide(rollout, [observed(fleetOf(0), { index: 0, cutoff: 3 })]), null);
+  const step = decide(rollout, [observed(fleetOf(2, '', 7), { index: 0, cutoff: 3 })])?.steps?.[0];
+  assert.deepEqual([step?.index, step?.cutoff], [0, 7]);
+});
