@@ -1,4 +1,4 @@
-import type { Revision } from '@conclave/client';
+import { type CallOptions, ConclaveError, type Revision } from '@conclave/client';
 import {
   type Cause,
   formatIssues,
@@ -56,13 +56,25 @@ export class FollowedConfig implements RolloutGuest {
     return candidates;
   }
 
+  /** Resolves once the `Config` has seen all stable values up to `revision`, or has stopped. */
+  async reach(revision: Revision, options: CallOptions): Promise<void> {
+    await this.host.reach(revision, options).catch((error: unknown) => {
+      if (!this.host.signal.aborted) throw error;
+    });
+  }
+
   show(release: number, shown: Shown, cause: Cause): void {
     this.#shown.set(release, shown);
-    this.host.publish(cause);
+    this.#publish(cause);
   }
 
   withdraw(release: number, cause: Cause): void {
-    if (this.#shown.delete(release) && !this.host.signal.aborted) this.host.publish(cause);
+    if (this.#shown.delete(release)) this.#publish(cause);
+  }
+
+  /** A closed `Config` is silent. One that an error has stopped still returns to its stable values. */
+  #publish(cause: Cause): void {
+    if (!ConclaveError.is(this.host.signal.reason, 'CANCELLED')) this.host.publish(cause);
   }
 
   /** A document cannot change while its release is open, so a newer stable value means that the release has ended. */

@@ -129,7 +129,8 @@ export class Trial {
     if (joining.length === 0) return;
     const options = { signal: this.#over.signal, timeoutMs: Number.POSITIVE_INFINITY };
     // The candidates must not overtake a stable value, and must not join documents that are older than the release.
-    await Promise.all(joining.map(async ({ host }) => host.reach(releaseRevision, options)));
+    await Promise.all(joining.map(async (config) => config.reach(releaseRevision, options)));
+    const reportedBefore = this.#reported.size;
     if (!(await this.#reportTrying([...texts.keys()], releaseRevision))) return;
     const revision = this.#startRevision;
     const validated = await this.#call('the schema failed', async () =>
@@ -141,7 +142,8 @@ export class Trial {
       this.#adopted.add(config);
       config.show(id, { candidates, listenerFailed }, { revision, author: release.author, reason: release.reason });
     }
-    this.#bakedAtMs = environment.clock.nowMs() + step.bakeMs;
+    // Another `Config` of the same documents does not restart the bake time, or frequent ones would never let it end.
+    if (this.#reported.size > reportedBefore) this.#bakedAtMs = environment.clock.nowMs() + step.bakeMs;
   }
 
   /**
@@ -221,7 +223,7 @@ export class Trial {
     if (revision !== null && this.#failure === null) {
       // If the release has completed, the application must not fall back to the old value in between.
       const options = { signal: this.#context.ended.signal, timeoutMs: callTimeoutMs };
-      await Promise.allSettled([...this.#adopted].map(async ({ host }) => host.reach(revision, options)));
+      await Promise.allSettled([...this.#adopted].map(async (config) => config.reach(revision, options)));
     }
     const reason = this.#failure ?? (revision === null ? 'the session has ended' : 'the release was rolled back');
     const cause = { revision: revision ?? this.#startRevision, author: null, reason };
