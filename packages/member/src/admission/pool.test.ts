@@ -20,8 +20,15 @@ test('a greedy connection gets 38%, its client three quarters, and the rest is l
   const alone = pool.open(world.flow('a'));
   assert.equal(Math.round(fill(alone, 1) / 10), 38);
   for (let i = 0; i < 1_000; i++) fill(pool.open(world.flow('a')), 1);
-  assert.equal(pool.used, 750);
+  assert.equal(pool.used, 749);
   assert.ok(fill(pool.open(world.flow('b')), 1) > 10);
+});
+
+test('a small first amount passes a flood of large ones from the same client', () => {
+  const world = new AdmissionWorld();
+  const pool = new Pool(world.timers, { total: 1_000 });
+  for (let i = 0; i < 1_000; i++) pool.open(world.flow('a')).take(10);
+  assert.equal(pool.open(world.flow('a')).take(3), true);
 });
 
 test('an amount that is larger than the pool is granted once the pool is empty', () => {

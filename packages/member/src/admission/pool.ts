@@ -61,7 +61,8 @@ export class Pool {
     const { perAccount, total } = this.limits;
     const usedAfter = this.#used + Math.min(amount, total / 2);
     if (counted >= perAccount || usedAfter > total) return false;
-    if (counted === 0 && usedAfter <= total * (1 - reservedFraction)) return true;
+    // A first amount leaves a gap of its own size, through which smaller ones pass a flood of large ones.
+    if (counted === 0 && usedAfter + amount <= total * (1 - reservedFraction)) return true;
     const held = this.#holdings.get(client)?.used ?? 0;
     const share = fairShare(total, this.#used);
     return held < share && counted < fairShare(share, held);

@@ -46,6 +46,11 @@ export class ReadBarrier {
     return this.#confirmedMs;
   }
 
+  /** Identifies the round that a call to `wait` would join, or is `null` if it would start one. */
+  get openRound(): object | null {
+    return this.#openRound;
+  }
+
   /** Calls `done(true)` when the barrier is passed, or `done(false)` if leadership could not be confirmed. */
   wait(done: BarrierCallback): void {
     if (this.#isStopped) return done(false);

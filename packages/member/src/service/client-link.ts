@@ -89,14 +89,33 @@ export class ClientLink {
 
   /** Executes the job once it has what it needs, which is usually within this call. */
   admit(job: Job): void {
-    if (this.isClosed) return job.request.fail(closedError);
-    if (job.isPointRead === true) return this.#queues.small.add(job, 0);
-    const responseBytes = job.estimateResponseBytes?.() ?? 0;
+    this.#enqueue(job)?.start();
+  }
+
+  /** Like `admit`, but the reads take one turn of the scheduler together. */
+  admitReads(jobs: readonly Job[]): void {
+    for (const job of jobs) this.#enqueue(job);
+    this.#queues.small.start();
+    this.#queues.large.start();
+  }
+
+  /** Returns the job's queue, or `null` if it needs none. */
+  #enqueue(job: Job): JobQueue | null {
+    if (this.isClosed) {
+      job.request.fail(closedError);
+      return null;
+    }
+    const responseBytes = job.isPointRead === true ? 0 : (job.estimateResponseBytes?.() ?? 0);
+    const isWrite = job.writeCostMs !== undefined;
+    if (responseBytes === 0 && !isWrite && job.isPointRead !== true) {
+      job.execute();
+      return null;
+    }
     const isLarge = responseBytes > admissionLimits.smallBytes;
+    const queue = isWrite ? this.#queues.writes : isLarge ? this.#queues.large : this.#queues.small;
     // A small write does not wait for a slow reader. It may be releasing a lock.
-    if (job.writeCostMs !== undefined) this.#queues.writes.add(job, isLarge ? responseBytes : 0);
-    else if (responseBytes > 0) this.#queues[isLarge ? 'large' : 'small'].add(job, responseBytes);
-    else job.execute();
+    queue.add(job, isWrite && !isLarge ? 0 : responseBytes);
+    return queue;
   }
 
   /** Charges the client for accepting a call whose work the scheduler does not measure. */

@@ -57,6 +57,7 @@ class Link {
     const request = new TestRequest(this, bytes);
     const execute = (): void => void (request.state = 'started');
     this.queue.add({ request, writeCostMs: writeCostMs(bytes, steps), execute }, responseBytes);
+    this.queue.start();
     return request;
   }
 
@@ -69,6 +70,7 @@ class Link {
       return steps > 0;
     };
     this.queue.add({ request, execute }, responseBytes);
+    this.queue.start();
     return request;
   }
 
@@ -232,6 +234,7 @@ test('a job whose response closes the link is not failed with the jobs behind it
   world.fillTurn();
   const closing = new TestRequest(link, 100);
   link.queue.add({ request: closing, execute: () => link.queue.fail(new ProtocolError('UNAVAILABLE', 'closed')) }, 100);
+  link.queue.start();
   const behind = link.read(100);
   world.settle();
   assert.deepEqual([closing.state, behind.state, link.queue.length], ['waiting', 'UNAVAILABLE', 0]);

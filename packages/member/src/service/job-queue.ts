@@ -43,10 +43,14 @@ export class JobQueue {
     return this.#waiting.length;
   }
 
+  /** Call `start` after the last job. */
   add(job: Job, responseBytes: number): void {
     this.#backlogBytes += job.request.bytes + responseBytes;
-    if (this.#waiting.push({ job, responseBytes }) === 1) this.#task.run(this.#backlogBytes);
-    else if (this.#stopWaiting === null) this.#task.wake(this.#backlogBytes);
+    this.#waiting.push({ job, responseBytes });
+  }
+
+  start(): void {
+    if (this.#waiting.length > 0 && this.#stopWaiting === null) this.#task.run(this.#backlogBytes);
   }
 
   #step(): boolean {

@@ -1,13 +1,16 @@
-import { IdMap, ProtocolError } from '@conclave/protocol';
+import { ProtocolError } from '@conclave/protocol';
 import type { Leadership, MemberContext } from '../../component.ts';
 import type { ReadBarrier } from '../../replication/read-barrier.ts';
 import { type ClientLink, closedError } from '../client-link.ts';
 import type { Job } from '../job.ts';
 
-interface PendingRead {
-  readonly id: number;
+/** Consecutive reads of one link that wait for the same state. */
+interface Batch {
   readonly link: ClientLink;
-  readonly job: Job;
+  readonly minRevision: number;
+  jobs: Job[];
+  /** The round of the barrier that it last joined. */
+  round: object | null;
 }
 
 /**
@@ -18,11 +21,11 @@ interface PendingRead {
 export class ReadPipeline {
   readonly #context: MemberContext;
   readonly #barrier: ReadBarrier;
-  readonly #pending = new IdMap<PendingRead>();
-  /** Reads without a confirmed barrier. They are retried when a leader is elected, and on each sweep. */
-  #unconfirmed: PendingRead[] = [];
-  #awaitingRevision: PendingRead[] = [];
-  #nextId = 1;
+  readonly #pending = new Set<Batch>();
+  /** Batches without a confirmed barrier. They are retried when a leader is elected, and on each sweep. */
+  #unconfirmed: Batch[] = [];
+  #awaitingRevision: Batch[] = [];
+  #latest: Batch | null = null;
   #hasLeader = false;
 
   constructor(context: MemberContext, barrier: ReadBarrier) {
@@ -31,25 +34,34 @@ export class ReadPipeline {
   }
 
   wait(link: ClientLink, job: Job): void {
-    const read = { id: this.#nextId++, link, job };
-    this.#pending.set(read.id, read);
-    if (job.consistency === 'local') this.#release(read);
-    else this.#confirm(read);
+    const { consistency, minRevision = 0 } = job;
+    const latest = this.#latest;
+    // A read may join only a round that has not started, or it could miss a newer write.
+    const isOpen = latest !== null && latest.round !== null && latest.round === this.#barrier.openRound;
+    if (isOpen && consistency !== 'local' && latest.link === link && latest.minRevision === minRevision) {
+      latest.jobs.push(job);
+      return;
+    }
+    const batch = { link, minRevision, jobs: [job], round: null };
+    this.#pending.add(batch);
+    if (consistency === 'local') this.#release(batch);
+    else this.#confirm(batch);
   }
 
-  #confirm(read: PendingRead): void {
-    if (!this.#hasLeader) this.#unconfirmed.push(read);
-    else this.#barrier.wait((confirmed) => (confirmed ? this.#release(read) : void this.#unconfirmed.push(read)));
+  #confirm(batch: Batch): void {
+    if (!this.#hasLeader) return void this.#unconfirmed.push(batch);
+    this.#barrier.wait((confirmed) => (confirmed ? this.#release(batch) : void this.#unconfirmed.push(batch)));
+    batch.round = this.#barrier.openRound;
+    this.#latest = batch;
   }
 
-  #release(read: PendingRead): void {
-    const { id, job, link } = read;
-    if (this.#context.machine.revision < (job.minRevision ?? 0)) this.#awaitingRevision.push(read);
-    else if (this.#pending.delete(id) !== undefined) link.admit(job);
+  #release(batch: Batch): void {
+    if (this.#context.machine.revision < batch.minRevision) this.#awaitingRevision.push(batch);
+    else if (this.#pending.delete(batch)) batch.link.admitReads(batch.jobs);
   }
 
   stateAdvanced(): void {
-    if (this.#awaitingRevision.length > 0) for (const read of this.#awaitingRevision.splice(0)) this.#release(read);
+    if (this.#awaitingRevision.length > 0) for (const batch of this.#awaitingRevision.splice(0)) this.#release(batch);
   }
 
   leadershipChanged({ leaderId }: Leadership): void {
@@ -58,16 +70,22 @@ export class ReadPipeline {
   }
 
   #retryUnconfirmed(): void {
-    if (this.#hasLeader) for (const read of this.#unconfirmed.splice(0)) this.#confirm(read);
+    if (this.#hasLeader) for (const batch of this.#unconfirmed.splice(0)) this.#confirm(batch);
   }
 
   /** Fails overdue reads, drops those of closed links, and retries the unconfirmed ones. */
   sweep(nowMs: number): void {
-    for (const { id, job, link } of this.#pending.values()) {
-      if (!link.isClosed && job.request.deadlineMs > nowMs) job.onSweep?.();
-      else if (this.#pending.delete(id) !== undefined) job.request.fail(link.isClosed ? closedError : this.#timedOut());
+    this.#latest = null;
+    for (const batch of this.#pending) {
+      const { jobs, link } = batch;
+      const isDue = ({ request }: Job): boolean => link.isClosed || request.deadlineMs <= nowMs;
+      const due = jobs.filter(isDue);
+      batch.jobs = jobs.filter((job) => !isDue(job));
+      if (batch.jobs.length === 0) this.#pending.delete(batch);
+      for (const job of batch.jobs) job.onSweep?.();
+      for (const { request } of due) request.fail(link.isClosed ? closedError : this.#timedOut());
     }
-    const isPending = ({ id }: PendingRead): boolean => this.#pending.get(id) !== undefined;
+    const isPending = (batch: Batch): boolean => this.#pending.has(batch);
     this.#unconfirmed = this.#unconfirmed.filter(isPending);
     this.#awaitingRevision = this.#awaitingRevision.filter(isPending);
     this.#retryUnconfirmed();
@@ -80,7 +98,8 @@ export class ReadPipeline {
 
   stop(): void {
     const error = new ProtocolError('UNAVAILABLE', 'this member is stopping');
-    for (const { id, job } of this.#pending.values())
-      if (this.#pending.delete(id) !== undefined) job.request.fail(error);
+    const jobs = [...this.#pending].flatMap((batch) => batch.jobs);
+    this.#pending.clear();
+    for (const { request } of jobs) request.fail(error);
   }
 }
