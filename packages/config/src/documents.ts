@@ -99,7 +99,9 @@ export async function setDocuments(
     const { ok, revision } = await root.txn({ if: conditions, then }, options);
     return ok ? { ok, revision, proposed: [] } : { ok };
   } catch (error) {
-    const rule = ConclaveError.is(error, 'POLICY_VIOLATION') ? error.details['rule'] : null;
+    if (!ConclaveError.is(error, 'POLICY_VIOLATION')) throw error;
+    // A refusal that is replayed after a failover names no rule. Going on gets a complete one.
+    const { rule = 'release-required' } = error.details;
     if (rule !== 'release-required' && !(force && rule === 'open-release')) throw error;
   }
   const proposer = { author: (await whoami(root, options)).principal ?? author, reason: options.reason ?? null };

@@ -26,7 +26,14 @@ const put: Put = { type: 'put', key: bytes('k'), value: bytes('v'), lease: null,
 const txn: Txn = { type: 'txn', compares: [], then: [], else: [] };
 
 function entryOf(operation: Operation, reason: string | null = null): EntryPayload {
-  const sender = { identity: { by: 'none' }, author: null, reason, flow: null, rulesIndex: null } as const;
+  const sender = {
+    identity: { by: 'none' },
+    author: null,
+    reason,
+    flow: null,
+    rulesIndex: null,
+    review: null,
+  } as const;
   return {
     version: 1,
     clusterTimeMs: 1,

@@ -3,7 +3,7 @@
 // with its own golden files.
 //
 // History (version, schema hash, changes):
-// 1 bd2f7f1d0edfb641 Initial version.
+// 1 67da95f46027cebd Initial version.
 import { ProtocolError } from './error.ts';
 
 export const protocolVersion = 1;

@@ -108,7 +108,7 @@ test('nothing is compacted before the first retention command, and the defaults 
   assert.equal(member.machine.compacted, 0);
   const { retention } = historyOf(member, null);
   const { extendedPrefixes, ...numbers } = retention;
-  assert.deepEqual(extendedPrefixes.map(text), ['config/']);
+  assert.deepEqual(extendedPrefixes.map(text), ['conclave/policy/', 'conclave/release/', 'config/']);
   assert.deepEqual(numbers, {
     ageMs: 86_400_000,
     revisions: 500_000,
