@@ -198,7 +198,7 @@ export class Account {
 
   /** Adds a whole number, even if there is no room for it. A negative amount releases. */
   add(amount: number): void {
-    if (this.#isClosed) return;
+    if (amount === 0 || this.#isClosed) return;
     const before = this.counted;
     this.#used += amount;
     const change = this.counted - before;
