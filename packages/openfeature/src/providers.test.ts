@@ -23,7 +23,7 @@ let domains = 0;
 
 before(async () => {
   cluster = await ConfigCluster.start();
-  admin = await cluster.connect();
+  admin = await cluster.connect({ onError: () => {} });
 });
 afterEach(async () => OpenFeature.clearProviders());
 after(async () => cluster[Symbol.asyncDispose]());
@@ -159,8 +159,8 @@ test('a default applies until the document exists, and must be valid', async () 
 test('without a member, flags are stale or come from the cache, and they catch up afterward', async () => {
   let saved: string | null = null;
   const cache: ConfigCache = { load: async () => saved, save: async (text) => void (saved = text) };
-  await store('outage', { sale: on });
   const client = await cluster.connect({ onError: () => {} });
+  await client.put('config/outage', JSON.stringify({ flags: { sale: on } }));
   const running = start(client, 'outage', { cache });
   await running.ready;
   for (const id of cluster.members.ids) await cluster.members.kill(id);
