@@ -57,6 +57,40 @@ test('the value stays the same object if the cluster confirms the cached version
   assert.equal(limits.value, value);
 });
 
+test('members that restart do not replace the cached value with an older one', async (context) => {
+  const harness = await Harness.start(context);
+  const { client: writer } = await harness.client();
+  await writer.put('config/limits', '{"perSecond":4}');
+  const { revision } = await writer.put('config/limits', '{"perSecond":5}');
+  // The members do not know that the last write is committed until they have elected a leader again.
+  for (const id of harness.cluster.ids) await harness.cluster.kill(id);
+  const { client } = await harness.client({ waitForReady: false });
+  const cache = new MemoryCache();
+  cache.text = saved('{"perSecond":5}', 0, revision);
+  await using limits = await client.config('limits', limitsSchema, { cache, cacheAfterMs: 1 });
+  const seen: unknown[] = [];
+  limits.on('change', ({ value }) => seen.push(value));
+  limits.on('invalid', (issues) => seen.push(issues));
+  for (const id of harness.cluster.ids) await harness.cluster.restart(id);
+  await until(() => !limits.fromCache);
+  assert.deepEqual([limits.value.perSecond, seen], [5, []]);
+});
+
+test('a cluster that was restored to a revision before the cache still overrides it', async (context) => {
+  const harness = await Harness.start(context);
+  const { client, network } = await harness.client();
+  await client.put('config/limits', '{"perSecond":4}');
+  network.cutOff();
+  const cache = new MemoryCache();
+  cache.text = saved('{"perSecond":5}', 0, 1_000);
+  await using limits = await client.config('limits', limitsSchema, { cache, cacheAfterMs: 1 });
+  assert.ok(limits.fromCache);
+  network.down.clear();
+  network.current?.cut();
+  await until(() => !limits.fromCache);
+  assert.equal(limits.value.perSecond, 4);
+});
+
 test('a valid document in the cluster overrides the cache, and an invalid one does not', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();

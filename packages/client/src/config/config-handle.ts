@@ -291,6 +291,7 @@ export class ConfigHandle<T> implements Config<T> {
   }
 
   async #validate(view: View, change: MirrorChange | null): Promise<void> {
+    if (this.fromCache && view.revision < this.revision && (await this.#isSuperseded(view))) return;
     let isNew = this.#current === null;
     for (const document of this.#documents) {
       if (!(await document.update(view.get(document.spec.key)))) continue;
@@ -315,6 +316,19 @@ export class ConfigHandle<T> implements Config<T> {
     }
     this.#rollout?.validated();
     this.#changed.notify();
+  }
+
+  /**
+   * Returns whether a document has been written since `view`. A view that is older than the cache comes from a member
+   * that lags, or from a cluster that was restored from a backup. Only the latter may replace the cached value.
+   */
+  async #isSuperseded({ revision }: View): Promise<boolean> {
+    for (const { spec } of this.#documents) {
+      const options = { timeoutMs: Infinity, signal: this.signal };
+      const latest = await read(this.#core, this.#space, spec.key, options).catch(() => null);
+      if ((latest?.entry?.modRevision ?? 0) > revision) return true;
+    }
+    return false;
   }
 
   #warnIfUnobserved({ spec, valid }: TrackedDocument, issues: readonly SchemaIssue[]): void {
