@@ -182,6 +182,9 @@ importers:
       '@conclave/client':
         specifier: workspace:*
         version: link:packages/client
+      '@conclave/config':
+        specifier: workspace:*
+        version: link:packages/config
       '@redis/client':
         specifier: 'catalog:'
         version: 6.3.1(@opentelemetry/api@1.10.0)
@@ -270,6 +273,9 @@ importers:
       '@conclave/config':
         specifier: workspace:*
         version: link:../config
+      '@conclave/config-server':
+        specifier: workspace:*
+        version: link:../config-server
       '@conclave/dashboard':
         specifier: workspace:*
         version: link:../dashboard

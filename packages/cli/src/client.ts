@@ -163,6 +163,7 @@ const exitCodeByError: Readonly<Partial<Record<ConclaveErrorCode, number>>> = {
   NOT_FOUND: exitCode.negative,
   COMPACTED: exitCode.negative,
   FUTURE_REVISION: exitCode.negative,
+  POLICY_VIOLATION: exitCode.negative,
   TOO_LARGE: exitCode.limitExceeded,
   LIMIT_EXCEEDED: exitCode.limitExceeded,
   OVERLOADED: exitCode.limitExceeded,

@@ -19,7 +19,7 @@ export const exitCode = {
 
 export const exitDescriptions: Readonly<Record<keyof typeof exitCode, string>> = {
   ok: 'Success',
-  negative: 'Negative result: not found, condition failed, lock not acquired or data corrupt',
+  negative: 'Negative result: not found, condition failed, policy violated, lock not acquired or data corrupt',
   usage: 'Invalid usage',
   unavailable: 'Unavailable: no connection, no leader or timed out',
   outcomeUnknown: 'Outcome unknown: the write may have been applied',

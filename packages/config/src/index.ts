@@ -30,5 +30,6 @@ export {
   type RollbackOptions,
   releaseStatus,
   rollBackRelease,
+  type StatusOptions,
 } from './releases.ts';
 export { inspectDocument, type StoredDocument } from './stored-document.ts';

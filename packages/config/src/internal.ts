@@ -3,5 +3,5 @@
 export { configKeys } from '@conclave/protocol';
 export { deleteReports, type Fleet, progressOf, readFleet } from './fleet.ts';
 export { configLimits, percentOf, policyKey, releaseKey, releaseSettings, selects } from './records.ts';
-export { readReleased, readStored } from './stored-document.ts';
+export { isAt, keyOf, readReleased, readStored, recordsUnchanged } from './stored-document.ts';
 export { type ReleaseChange, rolledBack, toReason, transition } from './transition.ts';

@@ -115,11 +115,17 @@ export interface ReleasedDocument {
   readonly progress: Progress | null;
 }
 
+/** Options for `releaseStatus`. */
+export interface StatusOptions extends CallOptions {
+  /** Returns the status as it was at this revision. Default: the current one. */
+  readonly revision?: Revision;
+}
+
 /** Returns the latest release of a document with the progress of its instances, or `null` if it has none. */
 export async function releaseStatus(
   client: Client,
   name: string,
-  options: CallOptions = {},
+  options: StatusOptions = {},
 ): Promise<ReleaseStatus | null> {
   const { root } = unwrap(client);
   const current = await readStored(root, keyOf(client, name), options);

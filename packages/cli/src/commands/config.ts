@@ -1,9 +1,33 @@
 import type { Command } from '../command-line/command.ts';
-import { diff, history, rollback } from './config/history.ts';
-import { get, set } from './config/values.ts';
+import { apply } from './config/apply.ts';
+import { edit } from './config/edit.ts';
+import { diff, history } from './config/history.ts';
+import { exportDocuments, list } from './config/listing.ts';
+import { policy, schema } from './config/policies.ts';
+import { approve, status } from './config/releases.ts';
+import { rollback } from './config/rollback.ts';
+import { get, remove, set } from './config/values.ts';
 
 export const config: Command = {
-  summary: 'Read, write or roll back a configuration document.',
-  details: ['Exits with 1 if the document is not found, or if set or rollback conflicts with another write.'],
-  subcommands: { get, set, history, diff, rollback },
+  summary: 'Change configuration documents, with schemas, approval and rollouts.',
+  details: [
+    'Exits with 1 if the document is not found, its policy refuses the change, or another write came first.',
+    'See docs/guides/releases.md.',
+  ],
+  subcommands: {
+    list,
+    get,
+    set,
+    edit,
+    delete: remove,
+    history,
+    diff,
+    rollback,
+    schema,
+    policy,
+    status,
+    approve,
+    export: exportDocuments,
+    apply,
+  },
 };

@@ -1,10 +1,9 @@
 // Subcommands that show or change how the access rules are applied.
 
-import { createInterface } from 'node:readline';
 import { getAccessRules, perform, setAccessMode, whoami } from '@conclave/client/admin';
 import { clientFlags, reason, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
-import { toggle } from '../../command-line/flag.ts';
+import { confirm, yes } from '../../confirm.ts';
 import { UsageError } from '../../exit.ts';
 import { printTable, report } from '../../output.ts';
 import { describeAdminCredentials, memberRows } from './admins.ts';
@@ -65,7 +64,7 @@ function relax(mode: 'observe' | 'off', summary: string): Command {
 
 export const enforce: Command = command({
   summary: 'Refuse everything that no role grants.',
-  flags: { yes: { ...toggle('do not prompt for confirmation'), short: '-y' }, ...revocationFlags },
+  flags: { yes, ...revocationFlags },
   async run(flags) {
     if (flags.json && !flags.yes) throw new UsageError('enforce --json requires --yes');
     await revokeAccess(flags, async ({ call, client }) => {
@@ -87,10 +86,3 @@ export const enforce: Command = command({
     });
   },
 });
-
-async function confirm(question: string): Promise<boolean> {
-  if (!process.stdin.isTTY) return false;
-  process.stderr.write(`${question} [y/N] `);
-  for await (const answer of createInterface({ input: process.stdin })) return /^y(?:es)?$/i.test(answer.trim());
-  return false;
-}

@@ -1,4 +1,5 @@
 import type { Difference } from '@conclave/client/history';
+import { printLine } from '../../output.ts';
 
 /** Leaves out the parsed values if they are nested too deeply for `JSON.stringify`. The Text fields remain. */
 export function jsonDifference(difference: Difference): object {
@@ -8,6 +9,11 @@ export function jsonDifference(difference: Difference): object {
   } catch {
     return { ...difference, previous: undefined, value: undefined };
   }
+}
+
+export function printDifferences(differences: readonly Difference[], indent = ''): void {
+  for (const difference of differences) printLine(indent + formatDifference(difference));
+  if (differences.length === 0) printLine(`${indent}no changes in content`);
 }
 
 export function formatDifference(difference: Difference): string {

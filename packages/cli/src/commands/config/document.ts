@@ -1,8 +1,13 @@
 // What all `config` commands share.
-import { documentKey } from '@conclave/client/internal';
+import type { Selector } from '@conclave/client';
+import { whoami } from '@conclave/client/admin';
+import { findRepeatedField, unwrap } from '@conclave/client/internal';
+import { configKeys } from '@conclave/config/internal';
 import { type ClientFlags, type Connection, clientFlags, withClient } from '../../client.ts';
 import type { FlagTable } from '../../command-line/flag.ts';
+import { NegativeResult, UsageError } from '../../exit.ts';
 import { type NamespaceFlags, namespace } from '../../namespace.ts';
+import { formatError, quoteForShell } from '../../output.ts';
 import { checkStoredName } from '../../stored-name.ts';
 
 export interface DocumentFlags extends ClientFlags {
@@ -18,12 +23,38 @@ export async function withDocument<T>(
   work: (connection: Connection) => Promise<T>,
 ): Promise<T> {
   return withClient(flags, async (connection) => {
-    await checkStoredName(flags, connection, name, documentKey);
+    await checkStoredName(flags, connection, name, (rest) => configKeys.document + rest);
     return work(connection);
   });
 }
 
-/** Formats a command for the user to run next, in the same namespace. */
-export function formatCommand(flags: NamespaceFlags, words: string): string {
-  return `conclave ${words}${flags.namespace === undefined ? '' : ` --namespace ${flags.namespace}`}`;
+/** Formats a `config` command for the user to run next, in the same namespace. */
+export function formatCommand(flags: NamespaceFlags, ...words: readonly (string | number)[]): string {
+  const scope = flags.namespace === undefined ? [] : ['--namespace', flags.namespace];
+  return ['conclave', 'config', ...words, ...scope].map((word) => quoteForShell(`${word}`)).join(' ');
+}
+
+export function notFound(flags: NamespaceFlags, name: string): NegativeResult {
+  return new NegativeResult(`document ${name} not found (see \`${formatCommand(flags, 'list')}\`)`);
+}
+
+/** Returns whether the principal may read these records. Trying it out would put a refusal into the audit log. */
+export async function mayRead({ call, client }: Connection, records: readonly Selector[]): Promise<boolean> {
+  const { allows } = await whoami(unwrap(client).root, call);
+  return records.every((selector) => allows('keys read', selector));
+}
+
+/** Checks the syntax, and returns the exact text too, because JavaScript rounds long numbers. */
+export function parseJson(label: string, bytes: Uint8Array, hint = ''): { text: string; value: unknown } {
+  let text: string;
+  let value: unknown;
+  try {
+    text = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
+    value = JSON.parse(text.replace(/^\uFEFF/, ''));
+  } catch (error) {
+    throw new UsageError(`${label} is not valid JSON: ${formatError(error)}${hint}`);
+  }
+  const repeated = findRepeatedField(text);
+  if (repeated !== null) throw new UsageError(`${label} has the field ${JSON.stringify(repeated)} twice`);
+  return { text, value };
 }

@@ -1,18 +1,8 @@
-import { configDiff, configHistory, type KeyRevision, rollbackConfig } from '@conclave/client/history';
-import { reason } from '../../client.ts';
+import { configDiff, configHistory, type KeyRevision } from '@conclave/client/history';
 import { type Command, command } from '../../command-line/command.ts';
-import { given, integer, required, withDefault } from '../../command-line/flag.ts';
-import { exitCode, NegativeResult } from '../../exit.ts';
-import {
-  type Cell,
-  formatValue,
-  jsonValue,
-  printError,
-  printJson,
-  printLine,
-  printTable,
-  report,
-} from '../../output.ts';
+import { given, integer, withDefault } from '../../command-line/flag.ts';
+import { exitCode } from '../../exit.ts';
+import { type Cell, formatValue, jsonValue, printError, printJson, printLine, printTable } from '../../output.ts';
 import { formatDifference, jsonDifference } from './differences.ts';
 import { documentFlags, withDocument } from './document.ts';
 
@@ -60,27 +50,6 @@ export const diff: Command = command({
     if (flags.json) return printJson({ name, ...result, differences: result.differences.map(jsonDifference) });
     printError(`config ${name}: from ${result.from ?? '(none)'} to ${result.to ?? '(none)'}`);
     for (const difference of result.differences) printLine(formatDifference(difference));
-  },
-});
-
-export const rollback: Command = command({
-  summary: 'Write an earlier value as a new revision.',
-  json: '{name,revision,restored,changed}',
-  arguments: ['NAME'],
-  flags: { to: required(integer('N', 'target revision', 1)), reason, ...documentFlags },
-  async run(flags, name) {
-    const result = await withDocument(flags, name, async ({ call, client }) =>
-      rollbackConfig(client, name, { ...call, to: flags.to }),
-    );
-    if (!result.ok) {
-      const change = result.current === null ? 'deleted' : `modified at revision ${result.current.modRevision}`;
-      throw new NegativeResult(`${name} was not rolled back: it was ${change} by another client`);
-    }
-    const { changed, restored, revision } = result;
-    const line = changed
-      ? `${name} rolled back to revision ${restored} (new revision ${revision})`
-      : `${name} already matches revision ${restored}`;
-    report(flags, { name, revision, restored, changed }, line);
   },
 });
 

@@ -1,15 +1,17 @@
 import { buffer } from 'node:stream/consumers';
-import { configDiff } from '@conclave/client/history';
-import { documentKey, findRepeatedField } from '@conclave/client/internal';
+import { configDiff, differences } from '@conclave/client/history';
+import { documentKey } from '@conclave/client/internal';
+import { type DocumentChange, deleteDocument, releaseStatus, setDocuments } from '@conclave/config';
 import { type Connection, reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
-import { given, integer } from '../../command-line/flag.ts';
-import { NegativeResult, UsageError } from '../../exit.ts';
-import type { NamespaceFlags } from '../../namespace.ts';
+import { type Flag, given, integer, toggle } from '../../command-line/flag.ts';
+import { NegativeResult } from '../../exit.ts';
 import { formatError, jsonValue, printError, printJson, printLine, printValue, report } from '../../output.ts';
-import { notWritten } from '../keys.ts';
-import { formatDifference } from './differences.ts';
-import { documentFlags, formatCommand, withDocument } from './document.ts';
+import { printDifferences } from './differences.ts';
+import { type DocumentFlags, documentFlags, formatCommand, notFound, parseJson, withDocument } from './document.ts';
+import { printNextSteps } from './release-status.ts';
+
+export const force: Flag<boolean> = toggle('skip approval and rollout, and roll back any open release');
 
 export const get: Command = command({
   summary: 'Print the document.',
@@ -18,8 +20,7 @@ export const get: Command = command({
   flags: documentFlags,
   async run(flags, name) {
     const entry = await withDocument(flags, name, async ({ call, client }) => client.get(documentKey(name), call));
-    if (entry === null)
-      throw new NegativeResult(`document ${name} not found (see \`${formatCommand(flags, 'list config/')}\`)`);
+    if (entry === null) throw notFound(flags, name);
     const { modRevision: revision, value, version } = entry;
     if (flags.json) printJson({ name, revision, version, ...jsonValue(value) });
     else printValue(value);
@@ -27,57 +28,83 @@ export const get: Command = command({
 });
 
 export const set: Command = command({
-  summary: 'Replace the document and print the changes.',
-  details: ['Put JSON in single quotes, or pass - to read stdin. This command does not check your schema.'],
-  json: '{revision}',
+  summary: 'Replace the document, or propose a release if its policy requires one.',
+  details: [
+    'Put JSON in single quotes, or pass - to read stdin. --force is for emergencies. It needs the permission to write',
+    'the policy, and the schema still applies.',
+  ],
+  json: '{revision,proposed}',
   arguments: ['NAME', 'JSON'],
   flags: {
     ifRevision: integer('N', 'write only if the document is at revision N (0: only if absent)', 0),
+    force,
     reason,
     ...documentFlags,
   },
   async run(flags, name, source) {
-    // Store the text as given, because JavaScript rounds long numbers.
-    const document = await readDocument(source);
-    await withDocument(flags, name, async ({ call, client }) => {
-      const result = await client.put(documentKey(name), document, {
-        ...call,
-        ...given({ ifRevision: flags.ifRevision }),
-      });
-      if (!result.ok) throw notWritten(documentKey(name), result);
-      const { revision } = result;
-      report(flags, { revision }, `wrote ${name} at revision ${revision}`);
-      if (!flags.json) await printChanges(flags, { call, client }, name, revision);
+    const { text } =
+      source === '-'
+        ? parseJson('the document', await buffer(process.stdin))
+        : parseJson('the document', Buffer.from(source), `. In a shell, put it in single quotes: '{"enabled":true}'`);
+    await withDocument(flags, name, async (connection) => {
+      const written = await write(flags, connection, { name, text, ...given({ ifRevision: flags.ifRevision }) });
+      await reportWrite(flags, connection, name, written);
     });
   },
 });
 
-async function readDocument(source: string): Promise<string> {
-  const bytes = source === '-' ? await buffer(process.stdin) : Buffer.from(source);
-  let document: string;
-  try {
-    document = new TextDecoder('utf-8', { fatal: true }).decode(bytes);
-    JSON.parse(document);
-  } catch (error) {
-    const hint = source === '-' ? '' : `. In a shell, put it in single quotes: '{"enabled":true}'`;
-    throw new UsageError(`the document is not valid JSON: ${formatError(error)}${hint}`);
-  }
-  const repeated = findRepeatedField(document);
-  if (repeated !== null) throw new UsageError(`the document has the field ${JSON.stringify(repeated)} twice`);
-  return document;
+export const remove: Command = command({
+  summary: 'Delete the document with its policy and its release.',
+  json: '{name,revision}',
+  arguments: ['NAME'],
+  flags: { reason, ...documentFlags },
+  async run(flags, name) {
+    const { deleted, revision } = await withDocument(flags, name, async ({ call, client }) =>
+      deleteDocument(client, name, call),
+    );
+    if (!deleted) throw notFound(flags, name);
+    report(flags, { name, revision }, `deleted ${name} at revision ${revision}`);
+  },
+});
+
+interface Written {
+  readonly revision: number;
+  /** Whether the value waits in a release. */
+  readonly proposed: boolean;
 }
 
-async function printChanges(
-  flags: NamespaceFlags,
+/** Writes or proposes a value. */
+export async function write(
+  flags: { readonly force: boolean },
+  { call, client }: Connection,
+  change: DocumentChange,
+): Promise<Written> {
+  const result = await setDocuments(client, [change], { ...call, force: flags.force });
+  if (result.ok) return { revision: result.revision, proposed: result.proposed.length > 0 };
+  const cause = change.ifRevision === 0 ? 'it exists already' : `it is not at revision ${change.ifRevision}`;
+  throw new NegativeResult(`${change.name} was not written: ${cause}`);
+}
+
+/** Prints what a write has changed, and what to do next. */
+export async function reportWrite(
+  flags: DocumentFlags,
   { call, client }: Connection,
   name: string,
-  to: number,
+  written: Written,
 ): Promise<void> {
+  const { proposed, revision } = written;
+  report(flags, written, `${proposed ? 'proposed' : 'wrote'} ${name} at revision ${revision}`);
+  if (flags.json) return;
   try {
-    const { differences, from } = await configDiff(client, name, { ...call, to });
-    for (const difference of differences) printLine(formatDifference(difference));
-    if (differences.length === 0) printLine('no changes');
-    else if (from !== null) printLine(`to undo: ${formatCommand(flags, `config rollback ${name} --to ${from}`)}`);
+    const status = proposed ? await releaseStatus(client, name, { ...call, revision }) : null;
+    if (status !== null) {
+      for (const { base, candidate } of status.documents) printDifferences(differences(base, candidate));
+      return printNextSteps(flags, name, status);
+    }
+    const diff = await configDiff(client, name, { ...call, to: revision });
+    printDifferences(diff.differences);
+    if (diff.from !== null && diff.differences.length > 0)
+      printLine(`to undo: ${formatCommand(flags, 'rollback', name, '--to', diff.from)}`);
   } catch (error) {
     // The write succeeded, even if this principal may not read the document.
     printError(`conclave config: cannot show the changes: ${formatError(error)}`);

@@ -1,0 +1,143 @@
+import { unwrap } from '@conclave/client/internal';
+import { type DocumentChange, type ReleaseStatus, releaseStatus, setDocuments } from '@conclave/config';
+import { isAt, policyKey, recordsUnchanged } from '@conclave/config/internal';
+import { type Connection, reason, withClient } from '../../client.ts';
+import { type Command, command } from '../../command-line/command.ts';
+import { toggle } from '../../command-line/flag.ts';
+import { exitCode, NegativeResult } from '../../exit.ts';
+import { formatCount, printJson, printLine } from '../../output.ts';
+import { jsonDifference, printDifferences } from './differences.ts';
+import { type Folder, fileOf } from './directory.ts';
+import { type DocumentFlags, documentFlags, mayRead } from './document.ts';
+import { documentsPrefix } from './listing.ts';
+import type { Action, Change, Plan } from './plan.ts';
+import { followRelease, jsonRelease, printNextSteps, printRelease } from './release-status.ts';
+
+const headings: Readonly<Record<Action, string>> = {
+  create: 'create',
+  migrate: 'write, together with its policy,',
+  write: 'write',
+  propose: 'propose',
+  follow: 'already proposed:',
+};
+
+export const apply: Command = command({
+  summary: 'Make the documents and policies of the namespace match a directory.',
+  details: [
+    'DIR has the layout that `config export` writes. The command checks every file and prints a plan first. It then',
+    'writes new documents and changed policies one by one. Last, one transaction writes or proposes the changed values.',
+    'It deletes nothing, and is safe to run again after an interruption.',
+  ],
+  json: '{changes:[{name,action,differences,policyDifferences}],missing,releases}, with releases as in `config status`',
+  arguments: ['DIR'],
+  flags: {
+    dryRun: toggle('print the plan and change nothing'),
+    wait: {
+      ...toggle('wait for the end of the releases, and exit with 1 if one is rolled back'),
+      conflicts: ['dryRun'],
+    },
+    reason,
+    ...documentFlags,
+  },
+  async run(flags, directory) {
+    const { makePlan } = await import('./plan.ts');
+    return withClient(flags, async (connection) => {
+      const { changes, names } = await makePlan(connection, directory);
+      const missing = await findMissing(flags, connection, directory, names);
+      if (!flags.json) printPlan(changes, missing);
+      const proposals = flags.dryRun ? [] : await carryOut(connection, changes);
+      const count = changes.filter(({ value }) => value?.action !== 'follow').length;
+      const summary = `${flags.dryRun ? 'would change' : 'changed'} ${formatCount(count, 'document')}`;
+      if (!flags.json) printLine(count === 0 ? 'no changes' : summary);
+      const releases = await showReleases(flags, connection, proposals);
+      if (flags.json) printJson({ changes: changes.map(jsonChange), missing, releases: releases.map(jsonRelease) });
+      return releases.some(({ release }) => release.state === 'rolled-back') ? exitCode.negative : exitCode.ok;
+    });
+  },
+});
+
+/** A document whose value was in an open release at `revision`. */
+interface Proposal {
+  readonly name: string;
+  readonly revision: number;
+}
+
+async function carryOut({ call, client }: Connection, changes: readonly Change[]): Promise<Proposal[]> {
+  const proposals: Proposal[] = [];
+  const last: DocumentChange[] = [];
+  for (const { name, policy, stored, value } of changes) {
+    const { key, revision, revisions } = stored;
+    const then = policy === null ? [] : [{ put: policyKey(key), value: policy.text }];
+    if (value?.action === 'create' || value?.action === 'migrate') then.push({ put: key, value: value.text });
+    else if (value?.action === 'follow') proposals.push({ name, revision });
+    else if (value !== null) last.push({ name, text: value.text, ifRevision: revisions.text });
+    if (then.length === 0) continue;
+    const request = { if: [...recordsUnchanged(stored), isAt(key, revisions.text)], then };
+    if (!(await unwrap(client).root.txn(request, call)).ok) throw outdated(name);
+  }
+  if (last.length === 0) return proposals;
+  const result = await setDocuments(client, last, call);
+  if (!result.ok) throw outdated('a document');
+  return [...proposals, ...result.proposed.map((name) => ({ name, revision: result.revision }))];
+}
+
+function outdated(name: string): NegativeResult {
+  return new NegativeResult(`${name} has changed since the plan, so the rest was not applied: run the command again`);
+}
+
+/** Shows each release once, however many documents it has. */
+async function showReleases(
+  flags: DocumentFlags & { readonly wait: boolean },
+  connection: Connection,
+  proposals: readonly Proposal[],
+): Promise<ReleaseStatus[]> {
+  const open = new Map<string, Proposal & { readonly status: ReleaseStatus }>();
+  for (const { name, revision } of proposals) {
+    const status = await releaseStatus(connection.client, name, { ...connection.call, revision });
+    if (status === null || open.has(status.release.documents.join())) continue;
+    open.set(status.release.documents.join(), { name, revision, status });
+    if (!flags.json) printNextSteps(flags, name, status);
+  }
+  if (!flags.wait) return [...open.values()].map(({ status }) => status);
+  const ended = await Promise.all(
+    [...open.values()].map(async ({ name, revision }) => followRelease(connection, name, revision)),
+  );
+  if (!flags.json) for (const status of ended) printRelease(status);
+  return ended;
+}
+
+/** Returns the files that an export would add, as far as the principal may list them. */
+async function findMissing(
+  flags: DocumentFlags,
+  connection: Connection,
+  directory: string,
+  names: Plan['names'],
+): Promise<string[]> {
+  const missingIn = async (folder: Folder, prefix: string): Promise<string[]> => {
+    if (!(await mayRead(connection, [{ prefix }]))) return [];
+    const { entries } = await unwrap(connection.client).root.list(prefix, { ...connection.call, keysOnly: true });
+    const stored = entries.map(({ key }) => key.slice(prefix.length));
+    return stored.filter((name) => !names[folder].has(name)).map((name) => fileOf(directory, folder, name));
+  };
+  const prefix = documentsPrefix(flags);
+  return [...(await missingIn('documents', prefix)), ...(await missingIn('policies', policyKey(prefix)))];
+}
+
+function printPlan(changes: readonly Change[], missing: readonly string[]): void {
+  for (const { name, policy, value } of changes) {
+    if (policy !== null) {
+      printLine(`write the policy of ${name}`);
+      printDifferences(policy.differences, '  ');
+    }
+    if (value !== null) {
+      printLine(`${headings[value.action]} ${name}`);
+      printDifferences(value.differences, '  ');
+    }
+  }
+  for (const path of missing) printLine(`only in the cluster, where it stays: ${path}`);
+}
+
+function jsonChange({ name, policy, value }: Change): object {
+  const [differences, policyDifferences] = [value, policy].map((part) => part?.differences.map(jsonDifference) ?? null);
+  return { name, action: value?.action ?? null, differences, policyDifferences };
+}

@@ -1,0 +1,117 @@
+// Compares a directory with the cluster, and reviews the changes as a member would. Only `apply` loads this file,
+// because the validator takes long to load.
+import { readFile } from 'node:fs/promises';
+import { type Difference, differences } from '@conclave/client/history';
+import { limits } from '@conclave/client/internal';
+import { inspectDocument, isOpen, type Policy, requiresRelease, type StoredDocument } from '@conclave/config';
+import { parsePolicy } from '@conclave/config-server';
+import { validate } from '@conclave/config-server/validate';
+import type { Connection } from '../../client.ts';
+import { NegativeResult, UsageError } from '../../exit.ts';
+import { formatError, printError, warnOnce } from '../../output.ts';
+import { type Folder, fileOf, namesIn } from './directory.ts';
+import { parseJson } from './document.ts';
+
+/**
+ * How a value gets into the cluster. `create` and `migrate` write it in one transaction with its new policy, if it has
+ * one. `write` and `propose` are part of the final transaction. `follow` is for a value that is already proposed.
+ */
+export type Action = 'create' | 'migrate' | 'write' | 'propose' | 'follow';
+
+/** What `apply` does to one document. A part is `null` if it stays as it is. */
+export interface Change {
+  readonly name: string;
+  readonly stored: StoredDocument;
+  readonly policy: { readonly text: string; readonly differences: readonly Difference[] } | null;
+  readonly value: {
+    readonly action: Action;
+    readonly text: string;
+    readonly differences: readonly Difference[];
+  } | null;
+}
+
+export interface Plan {
+  readonly changes: readonly Change[];
+  readonly names: Readonly<Record<Folder, ReadonlySet<string>>>;
+}
+
+/** Prints the problems of all files, and throws if there are any. */
+export async function makePlan({ call, client }: Connection, directory: string): Promise<Plan> {
+  const [documents, policies] = [await namesIn(directory, 'documents'), await namesIn(directory, 'policies')];
+  if (documents === null && policies === null)
+    throw new UsageError(`${directory} has no folder named documents or policies, as \`config export\` writes them`);
+  const names = { documents: new Set(documents), policies: new Set(policies) };
+  const changes: Change[] = [];
+  const problems: string[] = [];
+  for (const name of new Set([...names.documents, ...names.policies])) {
+    const stored = await inspectDocument(client, name, call);
+    const read = async (folder: Folder): Promise<ReturnType<typeof parseJson> | null> => {
+      const path = fileOf(directory, folder, name);
+      return names[folder].has(name) ? parseJson(path, await readFile(path)) : null;
+    };
+    try {
+      const [document, file] = [await read('documents'), await read('policies')];
+      const policy = file && parsePolicy(stored.key, Buffer.from(JSON.stringify(file.value)));
+      const change = await planDocument(name, stored, policy ?? stored.policy, document?.text ?? stored.text);
+      if (change.policy !== null || change.value !== null) changes.push(change);
+    } catch (error) {
+      problems.push(`${name}: ${formatError(error)}`);
+    }
+  }
+  const managed = changes.filter((change) => isFinal(change) && (change.policy ?? change.stored.policy) !== null);
+  if (managed.length > limits.maxManagedDocuments)
+    problems.push(`${managed.length} managed documents change at once, the limit is ${limits.maxManagedDocuments}`);
+  for (const problem of problems) printError(problem);
+  if (problems.length > 0) throw new NegativeResult(`${directory} cannot be applied, so nothing changed`);
+  return { changes, names };
+}
+
+/** Returns whether the value is part of the final transaction. */
+function isFinal({ value }: Change): boolean {
+  return value?.action === 'write' || value?.action === 'propose';
+}
+
+/** `policy` and `text` are what the document should end up with. */
+async function planDocument(
+  name: string,
+  stored: StoredDocument,
+  policy: Policy | null,
+  text: string | null,
+): Promise<Change> {
+  const policyText = JSON.stringify(policy);
+  const policyDifferences = policy === null ? [] : differences(JSON.stringify(stored.policy ?? {}), policyText);
+  const changesPolicy = policy !== null && (stored.policy === null || policyDifferences.length > 0);
+  const changesValue = text !== null && text !== stored.text;
+  const isProposed = isOpen(stored.release) && stored.release?.text === text;
+  if (isOpen(stored.release) && (changesPolicy || !isProposed)) {
+    if (changesPolicy || changesValue) throw new Error('another release is open: wait for its end, or roll it back');
+    warnOnce(`${name} has an open release with a value that is not in the directory`);
+  }
+  if (text === null && requiresRelease(policy)) throw new Error('its policy requires releases, so it needs a document');
+  const problem = policy !== null && (changesPolicy || changesValue) ? await findProblem(policy, text) : null;
+  if (problem !== null) throw new Error(problem);
+  const change = { name, stored, policy: changesPolicy ? { text: policyText, differences: policyDifferences } : null };
+  if (!changesValue) return { ...change, value: null };
+  if (stored.release?.state === 'rolled-back' && stored.release.text === text)
+    warnOnce(`the last release of ${name} had this same value, and was rolled back: ${stored.release.outcome}`);
+  const action = isProposed ? 'follow' : await chooseAction(stored, changesPolicy ? policy : null);
+  return { ...change, value: { action, text, differences: differences(stored.text, text) } };
+}
+
+/** `policy` is `null` if it does not change. */
+async function chooseAction(stored: StoredDocument, policy: Policy | null): Promise<Action> {
+  if (stored.text === null) return 'create';
+  const problem = policy === null ? null : await findProblem(policy, stored.text);
+  if (problem === null) return requiresRelease(policy ?? stored.policy) ? 'propose' : 'write';
+  // Writing the value together with the policy would skip its approval and rollout.
+  if (!requiresRelease(stored.policy) || !requiresRelease(policy)) return 'migrate';
+  throw new Error(
+    `the new schema must also accept the current value, which stays until the release completes, but ${problem}. ` +
+      'Apply a schema that accepts both values first',
+  );
+}
+
+async function findProblem({ schema }: Policy, text: string | null): Promise<string | null> {
+  const problem = await validate({ schema: schema ?? null, value: text === null ? null : Buffer.from(text) });
+  return problem && `the ${problem.in} ${problem.message}`;
+}

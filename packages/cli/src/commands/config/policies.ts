@@ -1,0 +1,120 @@
+import { readFile } from 'node:fs/promises';
+import { buffer } from 'node:stream/consumers';
+import { inspectDocument, type Policy, rolloutDefaults, type Schema, updatePolicy } from '@conclave/config';
+import { configLimits } from '@conclave/config/internal';
+import { reason } from '../../client.ts';
+import { type Command, command } from '../../command-line/command.ts';
+import { given, integer, parsed, text, toggle } from '../../command-line/flag.ts';
+import { NegativeResult, UsageError } from '../../exit.ts';
+import { type Cell, formatError, printJson, printLine, report } from '../../output.ts';
+import { type DocumentFlags, documentFlags, parseJson, withDocument } from './document.ts';
+
+export const schema: Command = command({
+  summary: 'Print or store the JSON Schema that every value of the document must match.',
+  details: ['FILE has a schema of draft 2020-12 or draft 7, which must accept the stored value. Pass - to read stdin.'],
+  json: '{name,schema,revision?}',
+  arguments: ['NAME', '[FILE]'],
+  flags: {
+    flagd: toggle("require feature flags in flagd's format"),
+    clear: { ...toggle('remove the schema'), conflicts: ['flagd'] },
+    reason,
+    ...documentFlags,
+  },
+  async run(flags, name, file) {
+    if (file !== undefined && (flags.flagd || flags.clear))
+      throw new UsageError(`FILE cannot be combined with ${flags.clear ? '--clear' : '--flagd'}`);
+    const wanted = file === undefined ? (flags.flagd ? 'flagd' : undefined) : await readSchema(file);
+    if (wanted === undefined && !flags.clear) return printSchema(flags, name);
+    const { revision } = await changePolicy(flags, name, ({ schema: _, ...others }) => ({
+      ...given({ schema: wanted }),
+      ...others,
+    }));
+    const line = `${flags.clear ? 'removed' : 'stored'} the schema of ${name} at revision ${revision}`;
+    report(flags, { name, schema: wanted ?? null, revision }, line);
+  },
+});
+
+export const policy: Command = command({
+  summary: 'Print or change how the document is approved and rolled out.',
+  details: [
+    'A step is a label such as tier=canary, or a share of the instances such as 5%. The last step is 100%.',
+    'Settings that you leave out stay as they are, unless you pass --clear.',
+  ],
+  json: '{name,policy:{schema?,approval?,rollout?:{steps,bakeMs,maxFailedPercent}},revision?}',
+  arguments: ['NAME'],
+  flags: {
+    approval: text('ROLE', 'require approval by a second principal with this role'),
+    steps: parsed('A,B', 'roll out in these steps', (_label, steps) => steps.split(',').map((step) => step.trim())),
+    bakeMs: {
+      ...integer('MS', 'how long an instance must stay healthy to pass', 0, configLimits.maxBakeMs),
+      defaultHelp: `${rolloutDefaults.bakeMs}`,
+    },
+    maxFailedPercent: {
+      ...integer('N', 'roll back if more than N percent of the selected instances fail', 0, 99),
+      defaultHelp: `${rolloutDefaults.maxFailedPercent}`,
+    },
+    clear: toggle('remove the approval and the rollout, but keep the schema'),
+    reason,
+    ...documentFlags,
+  },
+  async run(flags, name) {
+    const { approval, bakeMs, clear, maxFailedPercent, steps } = flags;
+    const settings = given({ steps, bakeMs, maxFailedPercent });
+    const changesRollout = Object.keys(settings).length > 0;
+    if (!changesRollout && approval === undefined && !clear) {
+      const stored = await readPolicy(flags, name);
+      if (stored === null) throw new NegativeResult(`${name} has no policy`);
+      return report(flags, { name, policy: stored }, policyRows(stored));
+    }
+    const result = await changePolicy(flags, name, (stored) => {
+      const kept: Policy = { ...(clear ? given({ schema: stored.schema }) : stored), ...given({ approval }) };
+      if (!changesRollout) return kept;
+      const rollout = { steps: [], ...rolloutDefaults, ...kept.rollout, ...settings };
+      if (rollout.steps.length === 0) throw new UsageError(`${name} has no rollout yet, so --steps is required`);
+      return { ...kept, rollout };
+    });
+    report(flags, { name, ...result }, policyRows(result.policy ?? {}));
+  },
+});
+
+async function readSchema(file: string): Promise<Schema> {
+  const bytes = await (file === '-' ? buffer(process.stdin) : readFile(file)).catch((error: unknown) => {
+    throw new UsageError(`cannot read the schema: ${formatError(error)}`);
+  });
+  // The member checks the rest.
+  return parseJson('the schema', bytes).value as Schema;
+}
+
+async function printSchema(flags: DocumentFlags, name: string): Promise<void> {
+  const stored = (await readPolicy(flags, name))?.schema;
+  if (stored === undefined) throw new NegativeResult(`${name} has no schema`);
+  if (flags.json) printJson({ name, schema: stored });
+  else for (const line of JSON.stringify(stored, null, 2).split('\n')) printLine(line);
+}
+
+async function readPolicy(flags: DocumentFlags, name: string): Promise<Policy | null> {
+  return withDocument(flags, name, async ({ call, client }) => (await inspectDocument(client, name, call)).policy);
+}
+
+/** Removes the policy together with its last setting. */
+async function changePolicy(
+  flags: DocumentFlags,
+  name: string,
+  change: (stored: Policy) => Policy,
+): ReturnType<typeof updatePolicy> {
+  const changeOrRemove = (stored: Policy | null): Policy | null => {
+    const changed = change(stored ?? {});
+    return Object.keys(changed).length === 0 ? null : changed;
+  };
+  return withDocument(flags, name, async ({ call, client }) => updatePolicy(client, name, changeOrRemove, call));
+}
+
+function policyRows({ approval, rollout, schema: stored }: Policy): Cell[][] {
+  return [
+    ['schema', stored === undefined ? 'none' : stored === 'flagd' ? stored : 'JSON Schema'],
+    ['approval', approval === undefined ? 'none' : `a second principal with the role ${approval}`],
+    ['steps', rollout?.steps.join(',') ?? 'none'],
+    ...(rollout === undefined ? [] : [['bake time', `${rollout.bakeMs} ms`]]),
+    ...(rollout === undefined ? [] : [['max failed', `${rollout.maxFailedPercent}%`]]),
+  ];
+}

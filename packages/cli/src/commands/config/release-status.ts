@@ -1,0 +1,96 @@
+// Showing and following a release. Instances choose their IDs and reasons, so all text goes through `output.ts`.
+import { differences } from '@conclave/client/history';
+import { unwrap } from '@conclave/client/internal';
+import { isOpen, type ReleaseStatus, releaseStatus } from '@conclave/config';
+import { keyOf, releaseKey } from '@conclave/config/internal';
+import type { Connection } from '../../client.ts';
+import { NegativeResult } from '../../exit.ts';
+import type { NamespaceFlags } from '../../namespace.ts';
+import { type Cell, printError, printLine, printTable } from '../../output.ts';
+import { jsonDifference, printDifferences } from './differences.ts';
+import { formatCommand } from './document.ts';
+
+const progressMs = 500;
+const maxListedInstances = 10;
+
+/**
+ * Waits for the end of the release that the document had at `revision`, and prints its progress to stderr. The watch
+ * delivers every change of the record, so a newer release cannot hide that end.
+ */
+export async function followRelease({ client }: Connection, name: string, revision: number): Promise<ReleaseStatus> {
+  let printed = '';
+  const check = async (at: number): Promise<ReleaseStatus | null> => {
+    // Like the watch, a read outlasts any outage.
+    const status = await releaseStatus(client, name, { revision: at, timeoutMs: Infinity });
+    if (status === null) throw new NegativeResult(`${name} had no release at revision ${at}`);
+    if (!isOpen(status.release)) return status;
+    const line = `${name}: ${formatState(status)}, waiting for ${status.waitingFor}`;
+    if (line !== printed) printError(line);
+    printed = line;
+    return null;
+  };
+  const ended = await check(revision);
+  if (ended !== null) return ended;
+  const options = { from: revision + 1, keysOnly: true, progressMs } as const;
+  for await (const batch of unwrap(client).root.watch(releaseKey(keyOf(client, name)), options)) {
+    const status = await check(batch.revision);
+    if (status !== null) return status;
+  }
+  throw new Error(`the watch on the release of ${name} has ended`);
+}
+
+export function awaitsApproval({ policy, release }: ReleaseStatus): boolean {
+  return isOpen(release) && policy?.approval !== undefined && release.approver === undefined;
+}
+
+export function printNextSteps(flags: NamespaceFlags, name: string, status: ReleaseStatus): void {
+  const { policy, revision } = status;
+  if (awaitsApproval(status)) {
+    const approve = formatCommand(flags, 'approve', name, '--if-revision', revision);
+    printLine(`to approve, as a second principal with the role ${policy?.approval}: ${approve}`);
+  }
+  printLine(`to follow: ${formatCommand(flags, 'status', name, '--wait', '--revision', revision)}`);
+}
+
+/** Prints the release with every difference in each of its documents, because an approver relies on them. */
+export function printRelease(status: ReleaseStatus): void {
+  const { approver, author, outcome, reason } = status.release;
+  const facts = { release: formatState(status), revision: status.revision, author, reason, approver, outcome };
+  const rows = Object.entries({ ...facts, 'waiting for': status.waitingFor });
+  printTable(rows.flatMap(([label, value]) => (value === undefined || value === null ? [] : [[label, value]])));
+  for (const { base, candidate, key, progress } of status.documents) {
+    printLine('');
+    printLine(key);
+    printDifferences(differences(base, candidate), '  ');
+    if (progress === null) continue;
+    const { failed, live, passed, pending, selected } = progress;
+    printLine(`  instances: ${live} running, ${selected} selected, ${passed} passed, ${failed.length} failed`);
+    printInstances(
+      'failed',
+      failed.map((instance) => [instance.id, instance.reason]),
+    );
+    if (isOpen(status.release))
+      printInstances(
+        'pending',
+        pending.map((id) => [id]),
+      );
+  }
+}
+
+export function printInstances(label: string, rows: readonly (readonly Cell[])[]): void {
+  printTable(rows.slice(0, maxListedInstances).map((row) => [`  ${label}`, ...row]));
+  if (rows.length > maxListedInstances) printLine(`  and ${rows.length - maxListedInstances} more, which --json lists`);
+}
+
+export function jsonRelease({ documents, release, revision, waitingFor }: ReleaseStatus): object {
+  const described = documents.map(({ base, candidate, key, progress }) => {
+    return { key, differences: differences(base, candidate).map(jsonDifference), progress };
+  });
+  return { ...release, revision, waitingFor, documents: described };
+}
+
+function formatState({ policy, release: { state, step } }: ReleaseStatus): string {
+  const steps = policy?.rollout?.steps;
+  if (state === 'completed' || step === undefined || steps === undefined) return state;
+  return `${state} at step ${step.index + 1} of ${steps.length} (${steps[step.index]})`;
+}

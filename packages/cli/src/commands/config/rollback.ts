@@ -1,0 +1,92 @@
+import { ConclaveError } from '@conclave/client';
+import { configHistory, rollbackConfig } from '@conclave/client/history';
+import { documentKey } from '@conclave/client/internal';
+import { inspectDocument, isOpen, requiresRelease, rollBackRelease } from '@conclave/config';
+import { keyOf, policyKey, releaseKey } from '@conclave/config/internal';
+import { type Connection, reason } from '../../client.ts';
+import { type Command, command } from '../../command-line/command.ts';
+import { integer } from '../../command-line/flag.ts';
+import { NegativeResult, UsageError } from '../../exit.ts';
+import { report } from '../../output.ts';
+import { type DocumentFlags, documentFlags, formatCommand, mayRead, parseJson, withDocument } from './document.ts';
+import { force, reportWrite, write } from './values.ts';
+
+export const rollback: Command = command({
+  summary: 'Undo the latest change of the document.',
+  details: [
+    'If the document requires releases, this withdraws the open one or undoes the completed one, at once and in all of',
+    'its documents. Otherwise it restores the previous value, so a second rollback undoes the first.',
+    'With --to, it acts like `config set` with the value of that revision.',
+  ],
+  json: [
+    '{name,revision,previous,documents} for a release, {name,revision,restored,changed} for a value,',
+    'or that of `config set` if the value is proposed or forced',
+  ].join('\n'),
+  arguments: ['NAME'],
+  flags: { to: integer('N', 'restore the value of revision N', 1), force, reason, ...documentFlags },
+  async run(flags, name) {
+    const { to } = flags;
+    if (flags.force && to === undefined) throw new UsageError('--force requires --to N');
+    await withDocument(flags, name, async (connection) => {
+      if (to === undefined && (await usesReleases(connection, name))) return undoRelease(flags, connection, name);
+      if (!flags.force && (await restore(flags, connection, name, to ?? (await previousRevision(connection, name)))))
+        return;
+      // The policy was hidden from this principal, so this fails and names the missing permission.
+      if (to === undefined) return undoRelease(flags, connection, name);
+      const { call, client } = connection;
+      const old = await client.get(documentKey(name), { ...call, revision: to });
+      if (old === null) throw new NegativeResult(`${name} did not exist at revision ${to}`);
+      const { text } = parseJson(`the value of revision ${to}`, old.value);
+      const explained = { client, call: { reason: `rollback to revision ${old.modRevision}`, ...call } };
+      await reportWrite(flags, connection, name, await write(flags, explained, { name, text }));
+    });
+  },
+});
+
+/** Returns `false` if the principal may not read the policy. */
+async function usesReleases(connection: Connection, name: string): Promise<boolean> {
+  const { call, client } = connection;
+  const key = keyOf(client, name);
+  if (!(await mayRead(connection, [policyKey(key), releaseKey(key)]))) return false;
+  const { policy, release } = await inspectDocument(client, name, call);
+  return requiresRelease(policy) || isOpen(release);
+}
+
+async function undoRelease(flags: DocumentFlags, { call, client }: Connection, name: string): Promise<void> {
+  const result = await rollBackRelease(client, name, call).catch((error: unknown) => {
+    if (!ConclaveError.is(error, 'NOT_FOUND')) throw error;
+    throw new NegativeResult(
+      `${error.message}. Pass --to with a revision of \`${formatCommand(flags, 'history', name)}\``,
+    );
+  });
+  if (!result.ok) throw new NegativeResult(`${name} was not rolled back: its release has changed`);
+  const { documents, previous, revision } = result;
+  const line = `rolled back the ${previous} release of ${documents.join(', ')} at revision ${revision}`;
+  report(flags, { name, revision, previous, documents }, line);
+}
+
+async function previousRevision({ call, client }: Connection, name: string): Promise<number> {
+  const [latest, earlier] = (await configHistory(client, name, { ...call, limit: 2 })).revisions;
+  if (latest === undefined || earlier === undefined) throw new NegativeResult(`${name} has no earlier value`);
+  // The earlier value may be readable here even if its own revision has been compacted.
+  return latest.revision - 1;
+}
+
+/** Writes the value of a revision directly. Returns `false` if the document changes only through releases. */
+async function restore(flags: DocumentFlags, { call, client }: Connection, name: string, to: number): Promise<boolean> {
+  const result = await rollbackConfig(client, name, { ...call, to }).catch((error: unknown) => {
+    if (ConclaveError.is(error, 'POLICY_VIOLATION') && error.details['rule'] === 'release-required') return null;
+    throw error;
+  });
+  if (result === null) return false;
+  if (!result.ok) {
+    const change = result.current === null ? 'deleted' : `modified at revision ${result.current.modRevision}`;
+    throw new NegativeResult(`${name} was not rolled back: it was ${change} by another client`);
+  }
+  const { changed, restored, revision } = result;
+  const line = changed
+    ? `${name} rolled back to revision ${restored} (new revision ${revision})`
+    : `${name} already matches revision ${restored}`;
+  report(flags, { name, revision, restored, changed }, line);
+  return true;
+}

@@ -1,0 +1,165 @@
+// `config export`, `config apply` and `config status --wait`, without access control.
+import assert from 'node:assert/strict';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { after, test } from 'node:test';
+import { inspectDocument, instance, type Policy, rollBackRelease, setDocuments, updatePolicy } from '@conclave/config';
+import { type CommandResult, conclave, readOutput, runConclave } from '@conclave/testkit/processes/conclave-program';
+import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
+import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
+import { z } from 'zod';
+
+const cwd = temporaryDirectory().path;
+const cluster = await TestCluster.start();
+const client = await cluster.connect();
+after(async () => {
+  await client.close();
+  await cluster[Symbol.asyncDispose]();
+});
+
+const rollout = { steps: ['100%'], bakeMs: 0, maxFailedPercent: 0 };
+
+async function run(line: string, code = 0, { environment } = cluster): Promise<CommandResult> {
+  const result = await runConclave(['config', ...line.split(' ')], { cwd, env: environment });
+  assert.equal(result.code, code, `${line}: ${result.stdout}\n${result.stderr}`);
+  return result;
+}
+
+/** Applies the directory that has the name of its namespace. */
+async function apply(name: string, code = 0, flags = ''): Promise<CommandResult> {
+  return run(`apply ${name} --namespace ${name}/${flags}`, code);
+}
+
+function writeFiles(directory: string, files: Readonly<Record<string, string | Policy>>): void {
+  for (const [name, content] of Object.entries(files)) {
+    const path = join(cwd, directory, name);
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, typeof content === 'string' ? content : JSON.stringify(content));
+  }
+}
+
+async function currentRevision(): Promise<number> {
+  return (await client.read('any')).revision;
+}
+
+test('export, a new cluster and apply give equal documents and policies, and then no changes', async () => {
+  const exact = '\uFEFF{\r\n "id": 9007199254740993, "__proto__": 1.50, "é": "😀"\r\n}';
+  const documents = { exact, a: '1', 'a/b': '2', 'a b:c': '3', 'x.json': '4', ['__proto__']: '5' };
+  const policies = { exact: { schema: { type: 'object' }, approval: 'r', rollout }, a: {}, unborn: { schema: true } };
+  for (const [name, text] of Object.entries(documents)) await client.put(`config/${name}`, text);
+  for (const [name, policy] of Object.entries(policies)) await updatePolicy(client, name, () => policy);
+  await client.put('elsewhere/config/a', '6');
+  await run('export copy');
+  assert.equal(readFileSync(join(cwd, 'copy/documents/exact.json'), 'utf8'), exact);
+
+  await using second = await TestCluster.start({ members: 1 });
+  await using other = await second.connect();
+  assert.match((await run('apply copy --dry-run', 0, second)).stdout, /would change 7 documents$/);
+  assert.equal((await other.list({ all: true })).count, 0);
+  await run('apply copy', 0, second);
+  const { entries, revision } = await other.list({ all: true });
+  const original = [...(await client.list('conclave/policy/')).entries, ...(await client.list('config/')).entries];
+  assert.deepEqual(
+    entries.map((entry) => [entry.key, entry.text()]),
+    original.map((entry) => [entry.key, entry.text()]),
+  );
+  // The order of a policy's fields does not matter.
+  writeFiles('copy', { 'policies/exact.json': { rollout, approval: 'r', schema: { type: 'object' } } });
+  assert.deepEqual(await run('apply copy', 0, second), { code: 0, stdout: 'no changes', stderr: '' });
+  assert.equal((await other.read('any')).revision, revision);
+});
+
+test('export refuses names that are unsafe as paths before it writes anything', async () => {
+  for (const [i, names] of [['../../escaped'], ['folder/'], ['a', 'a.json/b'], ['Twin', 'twin']].entries()) {
+    for (const name of ['0', ...names]) await client.put(`unsafe${i}/config/${name}`, '1');
+    assert.match((await run(`export unsafe --namespace unsafe${i}/`, 1)).stderr, /nothing was exported: the name "/);
+  }
+  assert.equal(existsSync(join(cwd, 'unsafe')), false);
+});
+
+test('export and apply delete nothing, and name what only one side has', async () => {
+  await client.put('sides/config/stored', '1');
+  writeFiles('sides', { 'documents/filed.json': '2', 'documents/.gitkeep': '', 'documents/typo.jsn': '3' });
+  const { stderr, stdout } = await apply('sides', 0, ' --dry-run --json');
+  assert.deepEqual(JSON.parse(stdout).missing, ['sides/documents/stored.json']);
+  assert.match(stderr, /^.*typo\.jsn is ignored.*$/);
+  assert.match((await run('export sides --namespace sides/')).stderr, /filed\.json is not in the cluster/);
+  assert.equal(existsSync(join(cwd, 'sides/documents/filed.json')), true);
+  assert.match((await run('apply sides/documents', 2)).stderr, /has no folder named documents or policies/);
+});
+
+test('apply lists the problems of all files, and then writes nothing', async () => {
+  writeFiles('broken', {
+    'documents/fine.json': '1',
+    'documents/syntax.json': '{',
+    'documents/typed.json': '{"n":"1"}',
+    'policies/typed.json': { schema: { properties: { n: { type: 'number' } } } },
+    'policies/misspelled.json': '{"aproval":"r"}',
+    'policies/orphan.json': { rollout },
+  });
+  const before = await currentRevision();
+  const { stderr } = await apply('broken', 1);
+  assert.match(
+    stderr,
+    /^syntax: .*syntax\.json is not valid JSON.*\ntyped: .* at \/n.*\nmisspelled: .*aproval.*\norphan: /,
+  );
+  assert.equal(await currentRevision(), before);
+});
+
+test('a schema and a value change together, unless that would skip a release', async () => {
+  const version = (type: string, text: string, settings: Policy): void =>
+    writeFiles('both', { 'documents/d.json': text, 'policies/d.json': { schema: { type }, ...settings } });
+  version('number', '1', {});
+  await apply('both');
+  version('string', '"1"', { rollout });
+  await apply('both');
+  version('boolean', 'true', { rollout });
+  assert.match((await apply('both', 1)).stderr, /Apply a schema that accepts both values first/);
+  assert.equal((await client.get('both/config/d'))?.text(), '"1"');
+});
+
+test('apply proposes once, follows its release on a second run, and respects another release', async () => {
+  const team = client.namespace('team/');
+  const values = (text: string): void => writeFiles('team', { 'documents/a.json': text, 'documents/b.json': text });
+  writeFiles('team', { 'policies/a.json': { rollout }, 'policies/b.json': { rollout } });
+  values('1');
+  await apply('team');
+  values('2');
+  await apply('team');
+  assert.deepEqual((await inspectDocument(team, 'a')).release?.documents, ['team/config/a', 'team/config/b']);
+  values('3');
+  assert.match((await apply('team', 1)).stderr, /^a: another release is open/);
+  values('2');
+  await using waiting = conclave(['config', 'apply', 'team', '--namespace', 'team/', '--wait'], {
+    cwd,
+    env: cluster.environment,
+  });
+  await waiting.line(/waiting for an instance/, waitTimeoutMs);
+  await rollBackRelease(team, 'b');
+  assert.equal((await waiting.waitForExit(waitTimeoutMs)).code, 1);
+  assert.match(readOutput(waiting, 'stdout'), /^already proposed: a\n[^]*no changes/);
+  assert.match((await apply('team', 0, ' --dry-run')).stderr, /had this same value, and was rolled back/);
+});
+
+test('status --wait outlasts a lost quorum, and reports its own release although a newer one has completed', async () => {
+  const app = client.namespace('wait/');
+  await app.put('config/d', '1');
+  await updatePolicy(app, 'd', () => ({ rollout }));
+  await setDocuments(app, [{ name: 'd', text: '2' }]);
+  const words = ['config', 'status', 'd', '--wait', '--json', '--namespace', 'wait/'];
+  await using waiting = conclave(words, { env: cluster.environment });
+  await waiting.line(/waiting for an instance/, waitTimeoutMs);
+  const stopped = [await cluster.leader(), ...(await cluster.followers()).slice(1)];
+  await cluster.kill(...stopped);
+  for (const id of stopped) cluster.run(id);
+  await cluster.leader();
+  {
+    using _paused = waiting.pause();
+    await rollBackRelease(app, 'd', { reason: 'too slow' });
+    await using _config = await app.config('d', z.number(), { rollout: instance({ id: 'one' }) });
+    await setDocuments(app, [{ name: 'd', text: '3' }]);
+    await run('status d --wait --namespace wait/');
+  }
+  assert.equal((await waiting.waitForExit(waitTimeoutMs)).code, 1, waiting.output());
+  assert.equal(JSON.parse(readOutput(waiting, 'stdout')).release.outcome, 'rolled back by test: too slow');
+});
