@@ -8,10 +8,10 @@ import { commandLineFile, commandLinePage } from './command-line.ts';
 import { missingHoverText } from './hover-text.ts';
 import { declarationsOf, type EntryName, entries, fileOf, folder, pageOf } from './reference.ts';
 
-before(() => execFileSync(join(root, 'node_modules/.bin/tsc'), ['-b', 'packages/client'], { cwd: root }));
+before(() => execFileSync(join(root, 'node_modules/.bin/tsc'), ['-b', 'packages/config'], { cwd: root }));
 
 for (const entry of Object.keys(entries) as EntryName[]) {
-  test(`docs/reference/sdk matches the exports of the client entry point ${entry}`, () => {
+  test(`docs/reference/sdk matches the exports of the entry point ${entry}`, () => {
     const page = readFileSync(fileOf(entry), 'utf8');
     assert.equal(page, pageOf(entry), 'the API has changed. If that is intended, run npm run reference');
   });
@@ -28,10 +28,10 @@ test('every public entry of the client has its page, and no page is left over', 
   const notForUsers = new Set(['./package.json', './internal', './*.ts']);
   const offered = Object.keys(exports).filter((path) => !notForUsers.has(path));
   assert.deepEqual(
-    offered.map((path) => (path === '.' ? 'index' : path.slice(2))).toSorted(),
+    ['config', ...offered.map((path) => (path === '.' ? 'index' : path.slice(2)))].toSorted(),
     Object.keys(entries).toSorted(),
   );
-  assert.equal(readdirSync(folder).length, offered.length);
+  assert.equal(readdirSync(folder).length, Object.keys(entries).length);
 });
 
 test('docs/reference/cli.md matches the help of every command', async () => {

@@ -3,9 +3,9 @@ import { expandInferredType } from '@conclave/protocol/testing/definitions.ts';
 import { root } from '../workspace/packages.ts';
 import { type Declaration, exportsOf } from './declarations.ts';
 
-export type EntryName = 'admin' | 'file-cache' | 'history' | 'index' | 'jobs' | 'testing';
+export type EntryName = 'admin' | 'config' | 'file-cache' | 'history' | 'index' | 'jobs' | 'testing';
 
-/** Introduction of each reference page, by entry point of `@conclave/client`. */
+/** Introduction of each reference page, by entry point of `@conclave/client`. `config` is a package of its own. */
 export const entries: Readonly<Record<EntryName, string>> = {
   index: 'The main entry point of the SDK.',
   jobs: 'One-time and scheduled [jobs](../../guides/jobs.md).',
@@ -13,6 +13,7 @@ export const entries: Readonly<Record<EntryName, string>> = {
   testing: 'An in-memory cluster for [testing your code](../../guides/testing-your-code.md).',
   'file-cache': 'A file cache for [configuration documents](../../guides/configuration.md). Node.js only.',
   admin: 'Cluster administration and monitoring.',
+  config: '[Schemas, approval and rollouts](../../guides/releases.md) for configuration documents.',
 };
 
 export const folder: string = join(root, 'docs/reference/sdk');
@@ -22,6 +23,7 @@ export function fileOf(entry: EntryName): string {
 }
 
 export function declarationsOf(entry: EntryName): readonly Declaration[] {
+  if (entry === 'config') return exportsOf(join(root, 'packages/config/dist/index.d.ts'));
   const path = entry === 'index' ? 'index' : entry === 'testing' ? 'testing/index' : entry;
   return exportsOf(join(root, 'packages/client/dist', `${path}.d.ts`));
 }
@@ -29,7 +31,7 @@ export function declarationsOf(entry: EntryName): readonly Declaration[] {
 /** Renders the reference page of an entry point as Markdown. */
 export function pageOf(entry: EntryName): string {
   const declarations = declarationsOf(entry);
-  const name = entry === 'index' ? '@conclave/client' : `@conclave/client/${entry}`;
+  const name = `@conclave/${entry === 'index' ? 'client' : entry === 'config' ? entry : `client/${entry}`}`;
   const note = 'Generated from the type declarations by `npm run reference`.';
   // Functions and classes come first, then `Client`, then the other types.
   const rank = (declaration: Declaration): number => (declaration.isValue ? 0 : declaration.name === 'Client' ? 1 : 2);
