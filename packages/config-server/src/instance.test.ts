@@ -194,6 +194,19 @@ test('an instance adopts all candidates of a release or none', async () => {
   assert.deepEqual([both, picky], [[{ limits: 3, other: 3 }], [3]]);
 });
 
+test('forcing one document of a release withdraws all its candidates in one event', async () => {
+  await using fixture = await setUp();
+  const { client, cluster, propose } = fixture;
+  const documents = { limits: { name: 'limits', schema: anything }, other: { name: 'other', schema: anything } };
+  const config = await (await cluster.connect()).config(documents, { rollout: instance({ id: 'web' }) });
+  await propose('2', 'limits', 'other');
+  await cluster.until(() => config.value.other === 2);
+  const seen = record(config);
+  await setDocuments(client, [{ name: 'limits', text: '3' }], { force: true });
+  await cluster.ended(client);
+  assert.deepEqual(seen, [{ limits: 3, other: 1 }]);
+});
+
 test('releases of different documents are tried side by side', async () => {
   await using fixture = await setUp();
   const { client, cluster, outcome, propose } = fixture;

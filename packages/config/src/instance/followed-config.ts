@@ -77,13 +77,16 @@ export class FollowedConfig implements RolloutGuest {
     if (!ConclaveError.is(this.host.signal.reason, 'CANCELLED')) this.host.publish(cause);
   }
 
-  /** A document cannot change while its release is open, so a newer stable value means that the release has ended. */
+  /**
+   * A document cannot change while its release is open, so one newer stable value means that the release has ended.
+   * That voids all its candidates, even if the trial has not heard of the end yet.
+   */
   select(stable: Versions): Versions | null {
-    const selected = stable.map((version, index) => {
-      const key = this.keys[index] as string;
-      const candidates = [...this.#shown.values()].map((shown) => shown.candidates.get(key));
-      return candidates.findLast((candidate) => (candidate?.revision ?? 0) > (version?.revision ?? 0)) ?? version;
-    });
+    const isCurrent = ([key, { revision }]: [string, ValidDocument]): boolean =>
+      revision > (stable[this.keys.indexOf(key)]?.revision ?? 0);
+    const releases = [...this.#shown.values()].map(({ candidates }) => [...candidates]);
+    const current = new Map(releases.filter((candidates) => candidates.every(isCurrent)).flat());
+    const selected = stable.map((version, index) => current.get(this.keys[index] as string) ?? version);
     // A completed release makes the candidate the stable value, which is no change for this process.
     const isSame = selected.every((version, index) => {
       const delivered = this.#delivered[index];
