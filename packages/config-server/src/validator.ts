@@ -1,4 +1,5 @@
-import { type ChildProcess, fork } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { FairQueue, type ReviewRequest } from '@conclave/member';
@@ -99,13 +100,17 @@ export class Validator {
 
 function spawnChild(): ChildProcess {
   const extension = extname(import.meta.url);
-  const child = fork(fileURLToPath(new URL(`validator-child${extension}`, import.meta.url)), {
-    execArgv: [
-      // In this repository, members also run from TypeScript.
-      ...(extension === '.ts' ? ['--import', import.meta.resolve('tsx'), '--conditions=conclave-source'] : []),
-      `--max-old-space-size=${validatorLimits.heapMib}`,
-      '--disallow-code-generation-from-strings',
-    ],
+  const [program, ...args] = [
+    // V8 aborts when its heap is full, so each hostile write would leave a core dump. Node.js cannot set that limit.
+    ...(existsSync('/bin/sh') ? ['/bin/sh', '-c', 'ulimit -c 0; exec "$0" "$@"'] : []),
+    process.execPath,
+    // In this repository, members also run from TypeScript.
+    ...(extension === '.ts' ? ['--import', import.meta.resolve('tsx'), '--conditions=conclave-source'] : []),
+    `--max-old-space-size=${validatorLimits.heapMib}`,
+    '--disallow-code-generation-from-strings',
+    fileURLToPath(new URL(`validator-child${extension}`, import.meta.url)),
+  ] as const;
+  const child = spawn(program, args, {
     env: {},
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     serialization: 'advanced',

@@ -1,0 +1,107 @@
+// Hostile schemas against a real member and its validator process.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { after, before, test } from 'node:test';
+import { type Client, connect } from '@conclave/client';
+import { createToken } from '@conclave/client/admin';
+import { rollBackRelease, type Schema, setDocuments, updatePolicy } from '@conclave/config';
+import { isRunning } from '@conclave/testkit/processes/family';
+import { requires } from '@conclave/testkit/processes/requires';
+import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
+import { waitFor } from '@conclave/testkit/processes/wait-for';
+
+const options = { timeout: 120_000, skip: requires('linux') };
+
+/** Each level doubles the work. */
+const levels = Array.from({ length: 60 }, (_, i) => ({ allOf: [1, 2].map(() => ({ $ref: `#/$defs/${i + 1}` })) }));
+
+/** A schema, and a value for which it takes forever or fills the heap with errors. */
+const attacks: Readonly<Record<string, readonly [Schema, unknown]>> = {
+  pattern: [{ pattern: '^(a+)+$' }, `${'a'.repeat(60)}!`],
+  references: [{ $ref: '#/$defs/0', $defs: { ...[...levels, true] } }, 1],
+  memory: [{ items: { allOf: Array.from({ length: 50 }, () => false) } }, Array.from({ length: 50_000 }, () => 0)],
+};
+
+let cluster: TestCluster;
+let client: Client;
+let attackerToken: string;
+
+before(async () => {
+  cluster = await TestCluster.start({ members: 1 });
+  client = await cluster.connect();
+  ({ token: attackerToken } = await createToken(client, 'mallory', { roles: ['admin'] }));
+  for (const [name, [schema]] of Object.entries(attacks)) await updatePolicy(client, name, () => ({ schema }));
+  await updatePolicy(client, 'limits', () => ({ schema: { type: 'number' } }));
+});
+
+after(async () => {
+  await client.close();
+  await cluster[Symbol.asyncDispose]();
+});
+
+async function attack(attacker: Client, name: string): Promise<unknown> {
+  return attacker.put(`config/${name}`, JSON.stringify(attacks[name]?.[1]), { timeoutMs: options.timeout });
+}
+
+async function assertValidates(): Promise<void> {
+  await assert.rejects(client.put('config/limits', '"many"'), { code: 'POLICY_VIOLATION' });
+}
+
+function validatorPid(): number {
+  const { pid } = cluster.member(1);
+  return Number.parseInt(readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8'), 10);
+}
+
+test('hostile schemas hold up neither other keys nor a rollback, and clients take turns', options, async () => {
+  const rollout = { steps: ['100%'], bakeMs: 0, maxFailedPercent: 0 };
+  await updatePolicy(client, 'open', () => ({ rollout }), { initialText: '1' });
+  await setDocuments(client, [{ name: 'open', text: '2' }]);
+  const pid = validatorPid();
+  const connecting = Array.from({ length: 20 }, async () =>
+    connect({ endpoints: cluster.endpoints, credentials: attackerToken }),
+  );
+  const attackers = await Promise.all(connecting);
+  const errors: unknown[] = [];
+  for (const [i, attacker] of attackers.entries())
+    attack(attacker, i % 2 === 0 ? 'pattern' : 'references').catch((error: unknown) => void errors.push(error));
+  // Writes of one connection enter the log in order, so each attack waits for its review after this.
+  await Promise.all(attackers.map(async (attacker) => attacker.put('plain', '')));
+
+  await client.put('plain', '');
+  await rollBackRelease(client, 'open');
+  assert.deepEqual(errors, []);
+  await client.put('config/limits', '1');
+  assert.ok(errors.length >= 1 && errors.length <= 2, `the write has waited for ${errors.length} of 20 validations`);
+  assert.match(String(errors[0]), /takes more than 3000 ms/);
+  assert.equal(isRunning(pid), false);
+  await Promise.all(attackers.map(async (attacker) => attacker.close()));
+  await assertValidates();
+});
+
+test('a full heap ends only the validator, which leaves no core dump', options, async () => {
+  await assertValidates();
+  assert.match(readFileSync(`/proc/${validatorPid()}/limits`, 'utf8'), /Max core file size +0 +0 /);
+  // On a busy machine, the time runs out first.
+  await assert.rejects(attack(client, 'memory'), { code: 'LIMIT_EXCEEDED', message: /256 MiB|3000 ms/ });
+  await assertValidates();
+});
+
+test('a busy validator does not outlive a member that is killed', options, async () => {
+  await assertValidates();
+  const pid = validatorPid();
+  await using attacker = await cluster.connect();
+  attack(attacker, 'pattern').catch(() => {});
+  const cpuTicks = (): number => Number(readFileSync(`/proc/${pid}/stat`, 'utf8').split(' ')[13]);
+  const idleTicks = cpuTicks();
+  await waitFor(
+    () => cpuTicks() > idleTicks + 10,
+    waitTimeoutMs,
+    () => 'the validator is idle',
+  );
+  process.kill(cluster.member(1).pid, 'SIGKILL');
+  await waitFor(
+    () => !isRunning(pid),
+    waitTimeoutMs,
+    () => 'the validator still runs',
+  );
+});

@@ -1,0 +1,54 @@
+import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import type { StandardSchema } from '@conclave/client';
+import { instance, releaseStatus, rollBackRelease, setDocuments, updatePolicy } from '@conclave/config';
+import { runConclave } from '@conclave/testkit/processes/conclave-program';
+import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
+import { waitFor } from '@conclave/testkit/processes/wait-for';
+
+const anything: StandardSchema<unknown, unknown> = {
+  '~standard': { version: 1, vendor: 'test', validate: (value) => ({ value }) },
+};
+
+async function succeed(...args: readonly string[]): Promise<void> {
+  const { code, stderr } = await runConclave(args);
+  assert.equal(code, 0, stderr);
+}
+
+test('a restore rolls back the release that was rolling, and keeps policies and instances working', async () => {
+  await using cluster = await TestCluster.start({ members: 1 });
+  await using client = await cluster.connect();
+  const rollout = { steps: ['100%'], bakeMs: 600_000, maxFailedPercent: 0 };
+  await updatePolicy(client, 'limits', () => ({ schema: { type: 'number' }, rollout }), { initialText: '1' });
+  const config = await client.config('limits', anything, { rollout: instance({ id: 'web' }) });
+  const shows = async (value: number): Promise<boolean> =>
+    waitFor(
+      () => config.value === value,
+      waitTimeoutMs,
+      () => `the instance has ${String(config.value)}`,
+    );
+  await setDocuments(client, [{ name: 'limits', text: '2' }]);
+  await shows(2);
+
+  const [file, data] = [join(cluster.directory.path, 'backup'), cluster.directoryOf(1)];
+  await succeed('snapshot', 'save', file, '--data', data);
+  // Neither the controller nor the validator keeps a member from stopping.
+  cluster.member(1).signal('SIGTERM');
+  assert.equal((await cluster.member(1).waitForExit(waitTimeoutMs)).code, 0);
+  rmSync(data, { recursive: true });
+  const member = ['--id', '1', '--cluster', cluster.name, '--member', `1=${cluster.urlsOf(1).join(',')}`];
+  await succeed('snapshot', 'restore', file, '--data', data, ...member);
+  cluster.run(1);
+  await shows(1);
+
+  await using operator = await cluster.connect();
+  const outcome = async (): Promise<string | undefined> => (await releaseStatus(operator, 'limits'))?.release.outcome;
+  assert.match(await waitFor(outcome, waitTimeoutMs, () => 'the release is open'), /lost its connection/);
+  await assert.rejects(setDocuments(operator, [{ name: 'limits', text: '"many"' }]), { code: 'POLICY_VIOLATION' });
+  await setDocuments(operator, [{ name: 'limits', text: '3' }]);
+  await shows(3);
+  await rollBackRelease(operator, 'limits');
+  await shows(1);
+});
