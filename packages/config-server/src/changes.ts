@@ -37,10 +37,10 @@ const maxDocumentKeyBytes = limits.maxKeyBytes - 256;
  * Returns the affected documents by their keys. `authorize` is called for each document whose records are written,
  * before anything about it can show in an error. Throws POLICY_VIOLATION for a malformed key or record.
  */
-export function changesOf(
-  { stored, writes }: ReviewRequest,
+export async function changesOf(
+  { inTurn, stored, writes }: ReviewRequest,
   authorize: (key: Uint8Array) => void,
-): ReadonlyMap<string, DocumentChanges> {
+): Promise<ReadonlyMap<string, DocumentChanges>> {
   const entries = new Map(stored.map((entry) => [textOf(entry.key), entry]));
   const written = new Map<string, Put | null>();
   const keys = new Set<string>();
@@ -67,7 +67,10 @@ export function changesOf(
     policy: change(policyKey(key), (bytes) => parsePolicy(key, bytes)),
     release: change(releaseKey(key), (bytes) => parseRelease(key, bytes)),
   });
-  return new Map([...keys].map((key) => [key, describe(key)]));
+  const documents = new Map<string, DocumentChanges>();
+  // A small write can make the member parse megabytes of stored records.
+  for (const key of keys) documents.set(key, await inTurn(() => describe(key)));
+  return documents;
 }
 
 type Parse<Value> = (bytes: Uint8Array) => Value;

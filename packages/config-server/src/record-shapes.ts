@@ -6,7 +6,9 @@ import * as z from 'zod';
 import { parseJson } from './json.ts';
 import { violation } from './violation.ts';
 
-/** Twice what the largest valid release has. Records are parsed on the member's own event loop. */
+// The member parses records itself, and each item costs it far more time and memory than a character of a string.
+const maxPolicyItems = 10_000;
+/** Twice what the largest valid release has. */
 const maxReleaseItems = 128;
 
 function text(maxBytes: number, minBytes = 0): z.ZodString {
@@ -83,7 +85,7 @@ export function parsePolicy(key: string, bytes: Uint8Array): Policy {
   const { maxPolicyBytes } = configLimits;
   if (bytes.length > maxPolicyBytes)
     throw violation('record', key, `the policy of ${key} has ${bytes.length} bytes, the limit is ${maxPolicyBytes}`);
-  return parseRecord('policy', key, policyShape, () => parseJson(bytes)) as Policy;
+  return parseRecord('policy', key, policyShape, () => parseJson(bytes, maxPolicyItems)) as Policy;
 }
 
 /** Throws POLICY_VIOLATION unless `bytes` is a release record. */

@@ -4,10 +4,10 @@ import { test } from 'node:test';
 import { connectedMember } from '@conclave/client/admin';
 import { rollBackRelease, setDocuments } from '@conclave/config';
 import { policyKey, releaseKey } from '@conclave/config/internal';
-import { ProtocolError } from '@conclave/protocol';
+import { Permissions, ProtocolError } from '@conclave/protocol';
 import { ConfigCluster } from '../testing/cluster.ts';
 import { manage, refused } from '../testing/documents.ts';
-import type { Validate } from './review.ts';
+import { review, type Validate } from './review.ts';
 import { validate } from './validate.ts';
 
 /** Holds the validations of one value until `open` is called. */
@@ -164,4 +164,21 @@ test('a validator that is unavailable lets no write pass, and the client tries a
   await manage(client, 'a', {});
   failures = 3;
   await refused(client.put('config/a', 'text'), 'json');
+});
+
+test('a review parses the records of each document in a turn of its own', async () => {
+  const encode = (text: string): Uint8Array => new TextEncoder().encode(text);
+  const writes = ['a', 'b', 'c'].map((name) => {
+    const key = encode(policyKey(`config/${name}`));
+    return { type: 'put', key, value: encode('{}'), lease: null, returnPrevious: false } as const;
+  });
+  const permissions = new Permissions([{ permission: 'admin', range: null }]);
+  const sender = { author: null, principal: null, roles: [], permissions };
+  let turns = 0;
+  const inTurn = async <Result>(work: () => Result): Promise<Result> => {
+    turns++;
+    return work();
+  };
+  assert.equal(await review({ writes, stored: [], sender, client: '', isWanted: () => true, inTurn }, validate), null);
+  assert.ok(turns >= writes.length, `${turns} turns`);
 });

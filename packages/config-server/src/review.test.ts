@@ -112,7 +112,8 @@ test('R2: records match their types exactly', async () => {
     [withSteps(), /must end with 100%/],
     [withSteps('0%', '100%'), /at \/rollout\/steps\/0: must be a label/],
     [withSteps('101%', '100%'), /increasing/],
-    [{ rollout: { ...rollout, steps: Array.from({ length: 30_000 }, () => 1) } }, /at most 10 steps/],
+    [{ rollout: { ...rollout, steps: Array.from({ length: 9_000 }, () => 1) } }, /at most 10 steps/],
+    [{ schema: { enum: Array.from({ length: 10_000 }, () => 1) } }, /more than 10000 items/],
     [{ rollout: { ...rollout, maxFailedPercent: 100 } }, /at \/rollout\/maxFailedPercent: .* 0 to 99/],
   ];
   for (const [policy, message] of policies) await refused(write(putPolicy('config/a', policy)), 'record', message);

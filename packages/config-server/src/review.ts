@@ -32,13 +32,14 @@ const refusalCodes: ReadonlySet<string> = new Set(['POLICY_VIOLATION', 'PERMISSI
 /** Implements `Environment.review` of a member. */
 export async function review(request: ReviewRequest, validate: Validate): Promise<ProtocolError | null> {
   try {
-    const documents = changesOf(request, (key) => authorize(request.sender, key));
-    const checked = [...documents.values()].map((changes) => {
+    const documents = await changesOf(request, (key) => authorize(request.sender, key));
+    const check = (changes: DocumentChanges): { changes: DocumentChanges; transition: Transition | null } => {
       checkLifetime(changes);
       const transition = checkTransition(changes, documents, request.sender);
       checkPath(changes, transition);
       return { changes, transition };
-    });
+    };
+    const checked = await request.inTurn(() => [...documents.values()].map(check));
     for (const { changes, transition } of checked)
       await checkValue(changes, transition, async (validation) => validate(validation, request));
     return null;

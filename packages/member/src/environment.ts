@@ -194,6 +194,8 @@ export interface ReviewRequest extends Omit<ReviewSubject, 'basis'> {
   readonly client: string;
   /** Returns false once the request has timed out or its client has left. */
   readonly isWanted: () => boolean;
+  /** Runs a short piece of the review when it is the sender's turn to use the event loop. */
+  readonly inTurn: <Result>(work: () => Result) => Promise<Result>;
 }
 
 /** Advances configuration releases while this member leads. */

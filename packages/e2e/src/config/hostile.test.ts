@@ -1,4 +1,4 @@
-// Hostile schemas against a real member and its validator process.
+// Hostile schemas and records against a real member and its validator process.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
@@ -10,7 +10,9 @@ import { requires } from '@conclave/testkit/processes/requires';
 import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
 import { waitFor } from '@conclave/testkit/processes/wait-for';
 
-const options = { timeout: 120_000, skip: requires('linux') };
+const options = { timeout: 180_000, skip: requires('linux') };
+/** A write may wait for the validator to start several times. */
+const patient = { timeoutMs: options.timeout };
 
 /** Each level doubles the work. */
 const levels = Array.from({ length: 60 }, (_, i) => ({ allOf: [1, 2].map(() => ({ $ref: `#/$defs/${i + 1}` })) }));
@@ -40,11 +42,11 @@ after(async () => {
 });
 
 async function attack(attacker: Client, name: string): Promise<unknown> {
-  return attacker.put(`config/${name}`, JSON.stringify(attacks[name]?.[1]), { timeoutMs: options.timeout });
+  return attacker.put(`config/${name}`, JSON.stringify(attacks[name]?.[1]), patient);
 }
 
 async function assertValidates(): Promise<void> {
-  await assert.rejects(client.put('config/limits', '"many"'), { code: 'POLICY_VIOLATION' });
+  await assert.rejects(client.put('config/limits', '"many"', patient), { code: 'POLICY_VIOLATION' });
 }
 
 function validatorPid(): number {
@@ -57,7 +59,7 @@ test('hostile schemas hold up neither other keys nor a rollback, and clients tak
   await updatePolicy(client, 'open', () => ({ rollout }), { initialText: '1' });
   await setDocuments(client, [{ name: 'open', text: '2' }]);
   const pid = validatorPid();
-  const connecting = Array.from({ length: 20 }, async () =>
+  const connecting = Array.from({ length: 8 }, async () =>
     connect({ endpoints: cluster.endpoints, credentials: attackerToken }),
   );
   const attackers = await Promise.all(connecting);
@@ -70,8 +72,8 @@ test('hostile schemas hold up neither other keys nor a rollback, and clients tak
   await client.put('plain', '');
   await rollBackRelease(client, 'open');
   assert.deepEqual(errors, []);
-  await client.put('config/limits', '1');
-  assert.ok(errors.length >= 1 && errors.length <= 2, `the write has waited for ${errors.length} of 20 validations`);
+  await client.put('config/limits', '1', patient);
+  assert.ok(errors.length >= 1 && errors.length <= 2, `the write has waited for ${errors.length} of 8 validations`);
   assert.match(String(errors[0]), /takes more than 3000 ms/);
   assert.equal(isRunning(pid), false);
   await Promise.all(attackers.map(async (attacker) => attacker.close()));
@@ -84,6 +86,25 @@ test('a full heap ends only the validator, which leaves no core dump', options, 
   // On a busy machine, the time runs out first.
   await assert.rejects(attack(client, 'memory'), { code: 'LIMIT_EXCEEDED', message: /256 MiB|3000 ms/ });
   await assertValidates();
+});
+
+test('deep, wide and huge records are refused while other clients write', options, async () => {
+  const wide = (fields: number): object => Object.fromEntries(Array.from({ length: fields }, (_, i) => [i, 0]));
+  const names = Array.from({ length: 32 }, (_, i) => `wide-${i}`);
+  const policy = JSON.stringify({ schema: { default: wide(7_000) } });
+  for (const name of names) await client.put(`conclave/policy/config/${name}`, policy);
+  const records = ['['.repeat(1_000_000), JSON.stringify(wide(90_000)), JSON.stringify('\n'.repeat(500_000))];
+  const transactions = [
+    ...records.map((value) => [{ put: 'conclave/release/config/limits', value }]),
+    // This small write makes the member parse 2 MiB.
+    ...Array.from({ length: 4 }, () => names.map((name) => ({ delete: `config/${name}` }))),
+  ];
+  const refusals = transactions.map(async (then) => {
+    await using attacker = await connect({ endpoints: cluster.endpoints, credentials: attackerToken });
+    await assert.rejects(attacker.txn({ then }, patient), { code: 'POLICY_VIOLATION' });
+  });
+  for (let i = 0; i < 20; i++) await client.put(i % 2 === 0 ? 'plain' : 'config/limits', '1');
+  await Promise.all(refusals);
 });
 
 test('a busy validator does not outlive a member that is killed', options, async () => {

@@ -22,7 +22,7 @@ test('a restore rolls back the release that was rolling, and keeps policies and 
   await using client = await cluster.connect();
   const rollout = { steps: ['100%'], bakeMs: 600_000, maxFailedPercent: 0 };
   await updatePolicy(client, 'limits', () => ({ schema: { type: 'number' }, rollout }), { initialText: '1' });
-  const config = await client.config('limits', anything, { rollout: instance({ id: 'web' }) });
+  const config = await client.config('limits', anything, { rollout: instance({ id: 'web', ttlMs: 5_000 }) });
   const shows = async (value: number): Promise<boolean> =>
     waitFor(
       () => config.value === value,

@@ -95,8 +95,7 @@ export class RequestService implements Component {
     this.#watches = watches;
     this.access = new AccessControl(context, barrier);
     this.quotas = new MemberQuotas(context);
-    const reviewPool = admission.pools.reviews;
-    this.writes = new WritePipeline(context, { driver, transfers, links: peers.links, reviewPool });
+    this.writes = new WritePipeline(context, { driver, transfers, links: peers.links, admission });
     this.#authorizer = new Authorizer(this.access, (request, call) => this.#serve(request, call));
     const staleness = new Staleness(context, barrier);
     this.#readServices = { clock: context.clock, machine: context.machine, quotas: this.quotas, staleness };

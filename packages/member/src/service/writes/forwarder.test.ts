@@ -5,7 +5,7 @@ import { limits, type ProtocolError } from '@conclave/protocol';
 import type { Applied } from '@conclave/state-machine';
 import { leadership, stub, stubContext } from '../../../testing/stubs.ts';
 import type { Caller } from '../../access/caller.ts';
-import type { Pool } from '../../admission/pool.ts';
+import type { Admission } from '../../admission/admission.ts';
 import type { Channel, PeerTransport, Timers } from '../../environment.ts';
 import { decodePeerFrame } from '../../peers/codec.ts';
 import { PeerLinks } from '../../peers/links.ts';
@@ -67,7 +67,7 @@ class World {
       driver: { wake: () => this.#wake() },
       transfers: { isInProgress: false },
       links: this.#links,
-      reviewPool: stub<Pool>({}),
+      admission: stub<Admission>({}),
     });
     const sweep = (): void => {
       this.writes.sweep(this.nowMs);

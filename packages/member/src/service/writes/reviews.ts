@@ -1,8 +1,8 @@
-import { decodeOperation, ProtocolError, type Review, toErrorBody } from '@conclave/protocol';
+import { decodeOperation, noConnection, ProtocolError, type Review, toErrorBody } from '@conclave/protocol';
 import type { ReviewSubject } from '@conclave/state-machine';
 import type { Caller } from '../../access/caller.ts';
+import type { Admission } from '../../admission/admission.ts';
 import { admissionLimits } from '../../admission/limits.ts';
-import type { Pool } from '../../admission/pool.ts';
 import type { MemberContext } from '../../component.ts';
 import type { Mutation } from './mutation.ts';
 
@@ -16,13 +16,13 @@ type Reviewed = (mutation: Mutation, outcome: Review | ProtocolError | null) => 
  */
 export class Reviews {
   readonly #context: MemberContext;
-  readonly #pool: Pool;
+  readonly #admission: Admission;
   readonly #reviewed: Reviewed;
   readonly #byLink = new Map<object, Set<Mutation>>();
 
-  constructor(context: MemberContext, pool: Pool, reviewed: Reviewed) {
+  constructor(context: MemberContext, admission: Admission, reviewed: Reviewed) {
     this.#context = context;
-    this.#pool = pool;
+    this.#admission = admission;
     this.#reviewed = reviewed;
   }
 
@@ -49,14 +49,19 @@ export class Reviews {
     if (subject === null) return null;
     if (review === undefined) throw new ProtocolError('INVALID_ARGUMENT', 'this cluster does not support policies');
     const client = caller.shareName;
-    const account = this.#pool.open({ client, connection: 0 });
-    if (!account.take(Math.max(admissionLimits.minReviewBytes, bytes + storedBytes(subject))))
+    const { pools, scheduler } = this.#admission;
+    const flow = { client, connection: noConnection };
+    const account = pools.reviews.open(flow);
+    const heldBytes = bytes + storedBytes(subject);
+    if (!account.take(Math.max(admissionLimits.minReviewBytes, heldBytes)))
       throw new ProtocolError('OVERLOADED', 'too many configuration changes wait for their review');
     try {
       const { permissions, principal, roles } = caller;
       const sender = { author: intent.author, principal, roles, permissions };
-      const refusal = await review({ writes: subject.writes, stored: subject.stored, sender, client, isWanted });
-      return { basis: subject.basis, refusal: refusal === null ? null : toErrorBody(refusal) };
+      const inTurn = async <Result>(work: () => Result): Promise<Result> => scheduler.inTurn(flow, heldBytes, work);
+      const { basis, ...changes } = subject;
+      const refusal = await review({ ...changes, sender, client, isWanted, inTurn });
+      return { basis, refusal: refusal === null ? null : toErrorBody(refusal) };
     } finally {
       account.close();
     }

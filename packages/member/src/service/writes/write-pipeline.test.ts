@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { MemberId } from '@conclave/core';
 import { leadership, stub, stubContext, stubLinks } from '../../../testing/stubs.ts';
 import type { Caller } from '../../access/caller.ts';
-import type { Pool } from '../../admission/pool.ts';
+import type { Admission } from '../../admission/admission.ts';
 import type { Clock } from '../../environment.ts';
 import { bounds } from '../../settings.ts';
 import type { Request } from '../request.ts';
@@ -20,7 +20,7 @@ function leaderPipeline(clock: Clock, wake: () => void): WritePipeline {
     driver: { wake },
     transfers: { isInProgress: false },
     links: stubLinks(),
-    reviewPool: stub<Pool>({}),
+    admission: stub<Admission>({}),
   });
   writes.leadershipChanged(leadership(1, { clock: { stamp: () => stamp }, space: { allows: () => true } }));
   return writes;

@@ -9,8 +9,8 @@ import {
   ProtocolError,
   type Review,
 } from '@conclave/protocol';
+import type { Admission } from '../../admission/admission.ts';
 import { FairQueue, type Source } from '../../admission/fair-queue.ts';
-import type { Pool } from '../../admission/pool.ts';
 import type { Leadership, LocalLeader, MemberContext } from '../../component.ts';
 import type { Cancel, Channel } from '../../environment.ts';
 import { channelOf, type PeerLinks } from '../../peers/links.ts';
@@ -30,7 +30,7 @@ interface WriteDependencies {
   readonly driver: Pick<RaftDriver, 'wake'>;
   readonly transfers: Pick<LeaderTransfers, 'isInProgress'>;
   readonly links: PeerLinks;
-  readonly reviewPool: Pool;
+  readonly admission: Admission;
 }
 
 const errorMessages = {
@@ -85,14 +85,14 @@ export class WritePipeline implements ProposalSource, CommitListener {
   #nextProposalId = 1;
   #pendingCount = 0;
 
-  constructor(context: MemberContext, { driver, links, reviewPool, transfers }: WriteDependencies) {
+  constructor(context: MemberContext, { admission, driver, links, transfers }: WriteDependencies) {
     this.#context = context;
     this.#driver = driver;
     this.#transfers = transfers;
     this.#links = links;
     this.#pacer = new BatchPacer(context, () => driver.wake());
     this.#forwarder = new Forwarder(links, context.clock);
-    this.#reviews = new Reviews(context, reviewPool, (mutation, outcome) => this.#reviewed(mutation, outcome));
+    this.#reviews = new Reviews(context, admission, (mutation, outcome) => this.#reviewed(mutation, outcome));
     this.#idempotencyDeadline = new IdempotencyDeadline(context.clock);
     links.on('forward', (peer, message) => this.handleForward(peer, message));
     links.on('proposed', (peer, message) => this.handleProposed(peer, message));
