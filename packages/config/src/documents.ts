@@ -157,6 +157,12 @@ export interface PolicyOptions extends WriteOptions {
   readonly initialText?: string;
 }
 
+/** The result of `updatePolicy`. */
+export interface PolicyResult {
+  readonly revision: Revision;
+  readonly policy: Policy | null;
+}
+
 /**
  * Changes the policy of a document. `change` gets the stored policy and returns the new one, with `null` for none. It
  * runs again after a conflict with another writer.
@@ -167,7 +173,7 @@ export async function updatePolicy(
   name: string,
   change: (policy: Policy | null) => Policy | null,
   { initialText, ...options }: PolicyOptions = {},
-): Promise<{ readonly revision: Revision; readonly policy: Policy | null }> {
+): Promise<PolicyResult> {
   check('change', change, callback);
   const { root } = unwrap(client);
   const key = keyOf(client, name);
@@ -187,16 +193,18 @@ export async function updatePolicy(
   });
 }
 
+/** The result of `deleteDocument`. */
+export interface DeleteResult {
+  readonly revision: Revision;
+  readonly deleted: boolean;
+}
+
 /**
  * Deletes a document with its policy, its release and the reports of its instances. `deleted` is false if none of the
  * first three existed.
  * @throws `POLICY_VIOLATION` if a release is open.
  */
-export async function deleteDocument(
-  client: Client,
-  name: string,
-  options: WriteOptions = {},
-): Promise<{ readonly revision: Revision; readonly deleted: boolean }> {
+export async function deleteDocument(client: Client, name: string, options: WriteOptions = {}): Promise<DeleteResult> {
   const { root } = unwrap(client);
   const key = keyOf(client, name);
   const { allows } = await whoami(root, options);

@@ -1,7 +1,9 @@
 export {
+  type DeleteResult,
   type DocumentChange,
   deleteDocument,
   type PolicyOptions,
+  type PolicyResult,
   type SetOptions,
   type SetResult,
   setDocuments,

@@ -6,9 +6,11 @@ export type Schema = Readonly<Record<string, unknown>> | boolean | 'flagd';
 
 /** The rules for changing one document. A document with a policy is *managed*, and always holds valid JSON. */
 export interface Policy {
+  /** Every value must match it. */
   readonly schema?: Schema;
   /** The role that a second principal needs to approve a release. */
   readonly approval?: string;
+  /** Without it, a release completes as soon as it has any approval that it needs. */
   readonly rollout?: RolloutPolicy;
 }
 
@@ -35,6 +37,7 @@ export interface Release {
   readonly documents: readonly string[];
   readonly author: string | null;
   readonly reason: string | null;
+  /** The principal that approved it. */
   readonly approver?: string;
   /** Names the release in the keys of its reports. Set when it starts. */
   readonly id?: number;

@@ -116,7 +116,7 @@ test('config uses the standard exit codes for missing documents, usage errors an
       code('history', 'none'),
       code('diff', 'none'),
       code('rollback', 'none', '--to', '1'),
-      code('rollback', 'codes'),
+      code('rollback', 'codes', '--force'),
       code('forget', 'codes'),
       code('diff', 'codes', '--from', 'x'),
     ]),

@@ -1,6 +1,6 @@
 // The `config` commands under access control. guide.test.ts covers their ordinary use.
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import type { ConclaveError } from '@conclave/client';
@@ -105,6 +105,7 @@ test('a value that violates the schema is refused through the SDK, a transaction
 test('schema and policy change only their own settings, and the last --clear removes the policy', async () => {
   await shop.put('config/settings', '{"n":1}');
   writeFileSync(join(cwd, 'schema.json'), JSON.stringify(schema));
+  assert.match((await run('schema settings --flagd', 1)).stderr, /the stored value of shop\/config\/settings/);
   await run('schema settings schema.json');
   assert.match((await run('policy settings --bake-ms 5', 2)).stderr, /--steps is required/);
   assert.match((await run('policy settings --steps 5%', 1)).stderr, /\/rollout\/steps: must end with 100%/);
@@ -175,6 +176,17 @@ test('a principal without grants under conclave/ can use documents that require 
   assert.match((await run('list', 0, asApplication)).stdout, /^own +\d+ +- +-$/m);
   await updatePolicy(shop, 'own', () => ({ approval: 'reviewer' }));
   assert.match((await run('rollback own', 7, asApplication)).stderr, /lacks the permission keys read on "conclave\//);
+});
+
+test('a dry run needs only the grants to read the documents in the directory', async () => {
+  await manage('planned', { schema, approval: 'reviewer' });
+  mkdirSync(join(cwd, 'plan/documents'), { recursive: true });
+  writeFileSync(join(cwd, 'plan/documents/planned.json'), '{"n":2}');
+  const grants = ['', 'conclave/policy/', 'conclave/release/'].map(
+    (prefix) => `keys read ${prefix}shop/config/planned`,
+  );
+  const { stdout } = await run('apply plan --dry-run', 0, await signIn('planner', ...grants));
+  assert.equal(stdout, 'propose planned\n  ~ /n  1 → 2\nwould change 1 document');
 });
 
 test('status escapes what instances report, and lists those that reject the stable value', async (context) => {

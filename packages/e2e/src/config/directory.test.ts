@@ -7,6 +7,7 @@ import { inspectDocument, instance, type Policy, rollBackRelease, setDocuments, 
 import { type CommandResult, conclave, readOutput, runConclave } from '@conclave/testkit/processes/conclave-program';
 import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
 import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
+import { waitFor } from '@conclave/testkit/processes/wait-for';
 import { z } from 'zod';
 
 const cwd = temporaryDirectory().path;
@@ -104,6 +105,30 @@ test('apply lists the problems of all files, and then writes nothing', async () 
     /^syntax: .*syntax\.json is not valid JSON.*\ntyped: .* at \/n.*\nmisspelled: .*aproval.*\norphan: /,
   );
   assert.equal(await currentRevision(), before);
+});
+
+test('apply finishes its work when it runs again after a kill', async () => {
+  const names = Array.from({ length: 40 }, (_, i) => `d${i}`);
+  for (const name of names)
+    writeFiles('killed', { [`documents/${name}.json`]: '1', [`policies/${name}.json`]: { rollout } });
+  const counts = async (): Promise<number[]> => {
+    const { count, revision } = await client.list('killed/config/');
+    return [count, (await client.list('conclave/policy/killed/', { revision })).count];
+  };
+  await using first = conclave(['config', 'apply', 'killed', '--namespace', 'killed/'], {
+    cwd,
+    env: cluster.environment,
+  });
+  await waitFor(
+    async () => client.get('killed/config/d0'),
+    waitTimeoutMs,
+    () => first.output(),
+  );
+  await first.kill();
+  const [documents, policies] = await counts();
+  assert.equal(documents, policies, 'a document was created without its policy');
+  await apply('killed');
+  assert.deepEqual(await counts(), [names.length, names.length]);
 });
 
 test('a schema and a value change together, unless that would skip a release', async () => {

@@ -25,7 +25,7 @@ test('every public entry of the client has its page, and no page is left over', 
   const { exports } = JSON.parse(readFileSync(join(root, 'packages/client/package.json'), 'utf8')) as {
     readonly exports: object;
   };
-  const notForUsers = new Set(['./package.json', './internal', './*.ts']);
+  const notForUsers = new Set(['./package.json', './internal', './internal/node', './*.ts']);
   const offered = Object.keys(exports).filter((path) => !notForUsers.has(path));
   assert.deepEqual(
     ['config', ...offered.map((path) => (path === '.' ? 'index' : path.slice(2)))].toSorted(),

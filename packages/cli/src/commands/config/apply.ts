@@ -25,8 +25,8 @@ export const apply: Command = command({
   summary: 'Make the documents and policies of the namespace match a directory.',
   details: [
     'DIR has the layout that `config export` writes. The command checks every file and prints a plan first. It then',
-    'writes new documents and changed policies one by one. Last, one transaction writes or proposes the changed values.',
-    'It deletes nothing, and is safe to run again after an interruption.',
+    'writes new documents and changed policies one by one. Last, one transaction writes or proposes the changed',
+    'values. It deletes nothing, and is safe to run again after an interruption.',
   ],
   json: '{changes:[{name,action,differences,policyDifferences}],missing,releases}, with releases as in `config status`',
   arguments: ['DIR'],

@@ -19,7 +19,7 @@ import { force, reportWrite, write } from './values.ts';
 export const edit: Command = command({
   summary: 'Change the document in an editor, and then act like `config set`.',
   details: [
-    'The editor is $VISUAL, $EDITOR or vi. It must not exit before you are done, so use `code --wait` instead of `code`.',
+    'The editor is $VISUAL, $EDITOR or vi. It must not exit before you are done, so use `code --wait`, not `code`.',
     'To cancel, save an empty file. If the change is refused, the file is kept.',
   ],
   json: '{revision,proposed}, where revision is null if nothing changed',

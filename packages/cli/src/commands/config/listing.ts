@@ -2,7 +2,7 @@
 import { dirname, join } from 'node:path';
 import type { Entry } from '@conclave/client';
 import { unwrap } from '@conclave/client/internal';
-import type { Policy, Release } from '@conclave/config';
+import type { Release } from '@conclave/config';
 import { configKeys, policyKey, releaseKey } from '@conclave/config/internal';
 import { makeDirectory, openOutputFile } from '@conclave/trust/files';
 import { type Connection, withClient } from '../../client.ts';
@@ -14,36 +14,24 @@ import { documentFlags, mayRead } from './document.ts';
 
 export const list: Command = command({
   summary: 'List the documents with the settings of their policies and the states of their releases.',
-  json: '{documents:[{name,revision,policy,release}]}',
+  json: '{documents:[{name,revision,policy,release}]}, where policy has the names of the settings',
   flags: documentFlags,
   async run(flags) {
     const prefix = documentsPrefix(flags);
     const records = [policyKey(prefix), releaseKey(prefix)];
     const [stored, policies, releases] = await withClient(flags, async (connection) => {
-      const isAllowed = await mayRead(
-        connection,
-        records.map((record) => ({ prefix: record })),
-      );
+      const selectors = records.map((record) => ({ prefix: record }));
+      const isAllowed = await mayRead(connection, selectors);
       if (!isAllowed) warnOnce(`policies and releases are left out, because you may not read ${records.join(' and ')}`);
       return readByName(connection, prefix, ...(isAllowed ? records : []));
     });
-    const documents = [...new Set([...stored.keys(), ...(policies?.keys() ?? [])])].toSorted().map((name) => {
-      const policy = policies?.get(name)?.json() as Policy | undefined;
-      const release = releases?.get(name)?.json() as Release | undefined;
-      const revision = stored.get(name)?.modRevision ?? null;
-      return {
-        name,
-        revision,
-        policy: policy === undefined ? null : Object.keys(policy),
-        release: release?.state ?? null,
-      };
-    });
-    const rows = documents.map(({ name, policy, release, revision }) => [
+    const documents = [...new Set([...stored.keys(), ...(policies?.keys() ?? [])])].toSorted().map((name) => ({
       name,
-      revision,
-      policy?.join() ?? null,
-      release,
-    ]);
+      revision: stored.get(name)?.modRevision ?? null,
+      policy: Object.keys(policies?.get(name)?.json() ?? {}),
+      release: (releases?.get(name)?.json() as Release | undefined)?.state ?? null,
+    }));
+    const rows = documents.map((row) => [row.name, row.revision, row.policy.join() || null, row.release]);
     report(flags, { documents }, [['NAME', 'REVISION', 'POLICY', 'RELEASE'], ...rows]);
   },
 });
@@ -63,23 +51,9 @@ export const exportDocuments: Command = command({
       readByName(connection, prefix, policyKey(prefix)),
     );
     checkNames(new Set([...documents.keys(), ...policies.keys()]));
-    const files: Record<Folder | 'stale', string[]> = { documents: [], policies: [], stale: [] };
-    for (const [folder, entries] of [
-      ['documents', documents],
-      ['policies', policies],
-    ] as const) {
-      await makeDirectory(join(directory, folder));
-      for (const [name, entry] of entries) {
-        const path = fileOf(directory, folder, name);
-        await save(
-          path,
-          folder === 'documents' ? entry.value : Buffer.from(`${JSON.stringify(entry.json(), null, 2)}\n`),
-        );
-        files[folder].push(path);
-      }
-      for (const name of (await namesIn(directory, folder)) ?? [])
-        if (!entries.has(name)) files.stale.push(fileOf(directory, folder, name));
-    }
+    const values = await saveFolder(directory, 'documents', documents, ({ value }) => value);
+    const records = await saveFolder(directory, 'policies', policies, indentJson);
+    const files = { documents: values.saved, policies: records.saved, stale: [...values.stale, ...records.stale] };
     for (const path of files.stale)
       warnOnce(`${path} is not in the cluster: delete it, or \`config apply\` creates it`);
     report(flags, files, `exported ${formatCount(documents.size + policies.size, 'file')} to ${directory}`);
@@ -106,9 +80,25 @@ async function readByName<Prefixes extends string[]>(
   return lists as never;
 }
 
-async function save(path: string, bytes: Uint8Array): Promise<void> {
-  await makeDirectory(dirname(path));
-  await using file = await openOutputFile(path);
-  await file.write(bytes);
-  await file.commit();
+/** Returns the files that it wrote, and the others in the folder. */
+async function saveFolder(
+  directory: string,
+  folder: Folder,
+  entries: ReadonlyMap<string, Entry>,
+  encode: (entry: Entry) => Uint8Array,
+): Promise<Record<'saved' | 'stale', string[]>> {
+  const pathOf = (name: string): string => fileOf(directory, folder, name);
+  await makeDirectory(join(directory, folder));
+  for (const [name, entry] of entries) {
+    await makeDirectory(dirname(pathOf(name)));
+    await using file = await openOutputFile(pathOf(name));
+    await file.write(encode(entry));
+    await file.commit();
+  }
+  const stale = (await namesIn(directory, folder))?.filter((name) => !entries.has(name)) ?? [];
+  return { saved: [...entries.keys()].map(pathOf), stale: stale.map(pathOf) };
+}
+
+function indentJson(entry: Entry): Uint8Array {
+  return Buffer.from(`${JSON.stringify(entry.json(), null, 2)}\n`);
 }

@@ -1,6 +1,13 @@
 import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
-import { inspectDocument, type Policy, rolloutDefaults, type Schema, updatePolicy } from '@conclave/config';
+import {
+  inspectDocument,
+  type Policy,
+  type PolicyResult,
+  rolloutDefaults,
+  type Schema,
+  updatePolicy,
+} from '@conclave/config';
 import { configLimits } from '@conclave/config/internal';
 import { reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
@@ -25,10 +32,7 @@ export const schema: Command = command({
       throw new UsageError(`FILE cannot be combined with ${flags.clear ? '--clear' : '--flagd'}`);
     const wanted = file === undefined ? (flags.flagd ? 'flagd' : undefined) : await readSchema(file);
     if (wanted === undefined && !flags.clear) return printSchema(flags, name);
-    const { revision } = await changePolicy(flags, name, ({ schema: _, ...others }) => ({
-      ...given({ schema: wanted }),
-      ...others,
-    }));
+    const { revision } = await changePolicy(flags, name, (stored) => given({ ...stored, schema: wanted }));
     const line = `${flags.clear ? 'removed' : 'stored'} the schema of ${name} at revision ${revision}`;
     report(flags, { name, schema: wanted ?? null, revision }, line);
   },
@@ -101,7 +105,7 @@ async function changePolicy(
   flags: DocumentFlags,
   name: string,
   change: (stored: Policy) => Policy,
-): ReturnType<typeof updatePolicy> {
+): Promise<PolicyResult> {
   const changeOrRemove = (stored: Policy | null): Policy | null => {
     const changed = change(stored ?? {});
     return Object.keys(changed).length === 0 ? null : changed;

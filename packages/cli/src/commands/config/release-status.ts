@@ -11,6 +11,9 @@ import { jsonDifference, printDifferences } from './differences.ts';
 import { formatCommand } from './document.ts';
 
 const progressMs = 500;
+/** A pause is this many times as long as the read before it, so that following a large fleet costs a member little. */
+const pauseFactor = 4;
+const maxPauseMs = 10_000;
 const maxListedInstances = 10;
 
 /**
@@ -32,9 +35,13 @@ export async function followRelease({ client }: Connection, name: string, revisi
   const ended = await check(revision);
   if (ended !== null) return ended;
   const options = { from: revision + 1, keysOnly: true, progressMs } as const;
+  let nextReadMs = 0;
   for await (const batch of unwrap(client).root.watch(releaseKey(keyOf(client, name)), options)) {
+    const startedMs = performance.now();
+    if (batch.type === 'progress' && startedMs < nextReadMs) continue;
     const status = await check(batch.revision);
     if (status !== null) return status;
+    nextReadMs = performance.now() + Math.min(maxPauseMs, pauseFactor * (performance.now() - startedMs));
   }
   throw new Error(`the watch on the release of ${name} has ended`);
 }
