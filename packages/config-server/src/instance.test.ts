@@ -324,6 +324,28 @@ test('closing the last Config or the client during a trial leaves no key, sessio
   }
 });
 
+test('a Config that opens from its cache while the client closes reports no error', async () => {
+  await using fixture = await setUp();
+  const { cluster } = fixture;
+  const errors: unknown[] = [];
+  const client = await cluster.connect({ onError: (error) => void errors.push(error) });
+  let saved: string | null = null;
+  const cache: ConfigCache = { load: async () => saved, save: async (text) => void (saved = text) };
+  await (await client.config('limits', anything, { cache })).close();
+  // Closing waits for this session.
+  await client.session();
+  let closing: Promise<void> | undefined;
+  // The first call validates the cached value, and the second the stored one.
+  let calls = 0;
+  const slow = schemaOf(async () => {
+    await cluster.timeline.sleep(100 * ++calls);
+    closing ??= client.close();
+  });
+  await client.config('limits', slow, { cache, cacheAfterMs: 0, rollout: instance({ id: 'web' }) });
+  await closing;
+  assert.deepEqual(errors, []);
+});
+
 test('an instance refuses options and documents beyond its limits', async () => {
   const invalid = [{}, { id: '' }, { id: 'x'.repeat(129) }, { id: 'a', ttlMs: 1 }, { id: 'a', helth: never }];
   const labels = [{ a: 1 }, { a: 'x'.repeat(512) }, ['a']].map((value) => ({ id: 'a', labels: value }));

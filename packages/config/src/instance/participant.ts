@@ -84,7 +84,8 @@ export class Participant {
     let reported: string | null = null;
     while (!stopped.aborted) {
       const error: unknown = await this.#participate(stopped).catch((thrown: unknown) => thrown);
-      if (stopped.aborted || this.#root.state === 'closed') return;
+      // The state changes only once the client has finished closing.
+      if (stopped.aborted || this.#root.state === 'closed' || ConclaveError.is(error, 'CLIENT_CLOSED')) return;
       const isRoutine = ConclaveError.is(error) && routineErrors.has(error.code);
       if (!isRoutine && String(error) !== reported) {
         reported = String(error);
