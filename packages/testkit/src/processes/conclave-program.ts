@@ -5,7 +5,19 @@ import { join } from 'node:path';
 import { Child, type ChildOptions } from './child.ts';
 
 const packages = join(import.meta.dirname, '../../..');
-const runtimePackages = ['trust', 'protocol', 'core', 'state-machine', 'storage', 'member', 'server', 'client', 'cli'];
+const runtimePackages = [
+  'trust',
+  'protocol',
+  'core',
+  'state-machine',
+  'storage',
+  'member',
+  'server',
+  'client',
+  'config',
+  'config-server',
+  'cli',
+];
 
 const built = join(packages, 'cli/bin/conclave.js');
 const source = join(packages, 'cli/src/main.ts');
