@@ -1,11 +1,10 @@
 // Runs schemas, which may be hostile. A member calls this only in a child process (`validator.ts`).
 import { removeUriSchemePlugin } from '@hyperjump/browser';
-// oxlint-disable-next-line import/no-unassigned-import -- registers the dialect
-import '@hyperjump/json-schema/draft-07';
+// Each module registers its dialect. A bare import would stay in our declarations, and the library's do not compile.
+import { registerSchema } from '@hyperjump/json-schema/draft-07';
 import {
   validate as compile,
   InvalidSchemaError,
-  registerSchema,
   type SchemaObject,
   setMetaSchemaOutputFormat,
   unregisterSchema,
@@ -30,7 +29,7 @@ setMetaSchemaOutputFormat(BASIC);
 let schemaCount = 0;
 
 // The library keeps the validator of a metaschema forever, so it must not compile one while a hostile schema is loaded.
-for (const $schema of dialects) await validate({ schema: { $schema }, value: null });
+const metaschemasCompiled = Promise.all(dialects.map(async ($schema) => runSchema({ $schema }, undefined)));
 
 /** Returns the first problem, or `null` if there is none. Never rejects. Its time and memory have no bound. */
 export async function validate({ schema, value }: Validation): Promise<Problem | null> {
@@ -45,6 +44,11 @@ export async function validate({ schema, value }: Validation): Promise<Problem |
   if (contains(json, (part) => part === Number.POSITIVE_INFINITY || part === Number.NEGATIVE_INFINITY))
     return { in: 'value', rule: 'json', path: '', message: `has a number beyond ±${Number.MAX_VALUE}` };
   if (schema === 'flagd') return json === undefined ? null : validateFlags(json);
+  await metaschemasCompiled;
+  return runSchema(schema, json);
+}
+
+async function runSchema(schema: object | boolean, json: Json | undefined): Promise<Problem | null> {
   const uri = `https://schema.invalid/${++schemaCount}`;
   try {
     // One such schema could redefine a dialect, and thereby turn off validation for all later ones.

@@ -11,4 +11,5 @@ process.on(
   'message',
   (validation: Validation) => void validate(validation).then((problem) => process.send?.({ problem })),
 );
-process.send?.({ problem: null });
+// The first validation waits for the metaschemas, which must not count against the time limit of a write.
+process.send?.({ problem: await validate({ schema: {}, value: null }) });
