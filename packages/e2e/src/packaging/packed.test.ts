@@ -87,21 +87,25 @@ test('every entry point of every package can be imported and required', () => {
   run(process.execPath, ['--eval', `for (const entry of ${JSON.stringify(entries)}) require(entry);`], project);
 });
 
-/** Writes the code samples of the docs into the project. A first line such as `// name.ts` sets the file name. */
+/**
+ * Writes the code samples of the docs into the project, and returns the files of those that use the SDK. Each page gets
+ * a folder, in which a first line such as `// name.ts` sets the file name.
+ */
 function writeSamples(): string[] {
   const pages = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' }).filter(
     (name) => name.endsWith('.md') && !name.startsWith('reference/sdk/'),
   );
-  return ['README.md', 'packages/client/README.md', ...pages.map((name) => `docs/${name}`)].flatMap((page, i) => {
+  const readmes = ['README.md', 'packages/client/README.md', 'packages/openfeature/README.md'];
+  return [...readmes, ...pages.map((name) => `docs/${name}`)].flatMap((page) => {
     const blocks = [
       ...readFileSync(join(root, page), 'utf8').matchAll(/```ts\n(?:\/\/ (?<file>\S+\.ts)\n)?(?<code>[^]*?)```/g),
     ];
     return blocks.flatMap(({ groups }, block) => {
-      const { code = '', file = `example-${i}-${block}.ts` } = groups ?? {};
-      if (!code.includes("from '@conclave/client")) return [];
-      mkdirSync(dirname(join(project, file)), { recursive: true });
-      writeFileSync(join(project, file), code);
-      return [file];
+      const { code = '', file = `example-${block}.ts` } = groups ?? {};
+      const path = join(project, 'samples', page, file);
+      mkdirSync(dirname(path), { recursive: true });
+      writeFileSync(path, code);
+      return code.includes("from '@conclave/client") ? [path] : [];
     });
   });
 }
