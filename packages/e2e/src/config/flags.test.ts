@@ -8,9 +8,10 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import type { Client } from '@conclave/client';
-import { listInstances, updatePolicy } from '@conclave/config';
+import { listInstances } from '@conclave/config';
 import { collectPageErrors, openBrowser } from '@conclave/testkit/processes/browser';
 import { Child } from '@conclave/testkit/processes/child';
+import { runConclave } from '@conclave/testkit/processes/conclave-program';
 import { requires } from '@conclave/testkit/processes/requires';
 import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
 import { TestCluster } from '@conclave/testkit/processes/test-cluster';
@@ -37,14 +38,22 @@ const site = createServer((request, response) => {
 let origin: string;
 let cluster: TestCluster;
 let client: Client;
+let env: Readonly<Record<string, string>>;
 
 before(async () => {
   await once(site.listen(0, '127.0.0.1'), 'listening');
   origin = `http://127.0.0.1:${(site.address() as AddressInfo).port}`;
   cluster = await TestCluster.start({ members: 1, allowOrigin: origin });
   client = await cluster.connect();
-  await client.put('config/flags', block('json'));
-  await updatePolicy(client, 'flags', () => ({ schema: 'flagd' }));
+  env = { CONCLAVE_ENDPOINTS: cluster.endpoints.join() };
+  for (const command of block('sh').trim().split('\n')) {
+    const args = command.replace('conclave ', '').replace('"$(cat flags.json)"', 'FILE').split(' ');
+    const { code, stderr } = await runConclave(
+      args.map((arg) => (arg === 'FILE' ? block('json') : arg)),
+      { env },
+    );
+    assert.equal(code, 0, stderr);
+  }
 });
 
 after(async () => {
@@ -57,7 +66,6 @@ after(async () => {
 async function start(sample: string): Promise<Child> {
   const { code } = await transform(samples[sample] ?? '', { loader: 'ts', target: 'es2022' });
   const options = ['--import', 'tsx', '--conditions=conclave-source', '--input-type=module'];
-  const env = { CONCLAVE_ENDPOINTS: cluster.endpoints.join() };
   return new Child([...options, '--eval', code], { cwd: import.meta.dirname, env });
 }
 
