@@ -688,6 +688,12 @@ importers:
       '@conclave/client':
         specifier: workspace:*
         version: link:../client
+      '@conclave/config':
+        specifier: workspace:*
+        version: link:../config
+      '@conclave/config-server':
+        specifier: workspace:*
+        version: link:../config-server
       '@conclave/core':
         specifier: workspace:*
         version: link:../core

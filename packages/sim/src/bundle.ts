@@ -12,6 +12,8 @@ export async function bundleWorker(): Promise<URL> {
     format: 'esm',
     target: 'node20',
     conditions: ['conclave-source'],
+    // Some dependencies are CommonJS modules that require Node's own.
+    banner: { js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);" },
     sourcemap: true,
     logLevel: 'error',
   });

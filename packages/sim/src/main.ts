@@ -4,9 +4,9 @@ import { availableParallelism } from 'node:os';
 import { runBankCommand } from './bug-bank/command.ts';
 import { bundleWorker } from './bundle.ts';
 import { parseArguments } from './command-line.ts';
-import { rulesSettingsFor } from './members/access/settings.ts';
+import { modeSettings } from './members/modes.ts';
 import { simulateMembers } from './members/run.ts';
-import { memberSettingsFor, steadySettings } from './members/settings.ts';
+import { steadySettings } from './members/settings.ts';
 import { simulate } from './run.ts';
 import { settingsFor } from './swarm.ts';
 import { type Level, levelOf, type Outcome, type SeedRange } from './worker.ts';
@@ -22,6 +22,7 @@ const usage = `usage: npm run sim -- [options]
   --core        Simulate the Raft core alone (default: four seeds out of five)
   --whole       Simulate whole members and clients (default: every fifth seed)
   --rules       Like --whole, with access rules that change (default: a quarter of those seeds)
+  --config      Like --whole, with configuration releases and instances (default: another quarter)
   --steady      Measure the simulator's speed with a fixed load and no faults
 
   --bug-bank    Plant known bugs and check that the simulator finds them
@@ -38,7 +39,7 @@ const workerFlags = [
   '--enable-source-maps',
 ];
 
-const levelNames = { core: 'core alone', whole: 'whole members', rules: 'changing rules' };
+const levelNames = { core: 'core alone', whole: 'whole members', rules: 'changing rules', config: 'configuration' };
 
 type RunOptions = Pick<SeedRange, 'members' | 'faultPhaseMs' | 'level' | 'steady'>;
 
@@ -56,6 +57,7 @@ async function main(): Promise<void> {
       core: { type: 'boolean', default: false },
       whole: { type: 'boolean', default: false },
       rules: { type: 'boolean', default: false },
+      config: { type: 'boolean', default: false },
       steady: { type: 'boolean', default: false },
       'bug-bank': { type: 'boolean', default: false },
       bug: { type: 'string', multiple: true, default: [] },
@@ -74,8 +76,8 @@ async function main(): Promise<void> {
   }
   const members = values.members === undefined ? null : parseInteger('members', values.members);
   const { steady } = values;
-  const withoutRules = values.whole === values.core ? 'mixed' : values.whole ? 'whole' : 'core';
-  const level: Level = steady ? 'whole' : values.rules ? 'rules' : withoutRules;
+  const plain = values.whole === values.core ? 'mixed' : values.whole ? 'whole' : 'core';
+  const level: Level = steady ? 'whole' : values.rules ? 'rules' : values.config ? 'config' : plain;
   const options: RunOptions = {
     members,
     faultPhaseMs: parseInteger('seconds', values.seconds ?? '60') * 1_000,
@@ -101,9 +103,9 @@ async function replay(
   trace: boolean,
 ): Promise<void> {
   const print = trace ? (line: string): void => console.log(line) : null;
-  if (levelOf(seed, level) !== 'core') {
-    const derive = levelOf(seed, level) === 'rules' ? rulesSettingsFor : memberSettingsFor;
-    const settings = steady ? steadySettings(faultPhaseMs) : derive(seed, members, faultPhaseMs);
+  const mode = levelOf(seed, level);
+  if (mode !== 'core') {
+    const settings = steady ? steadySettings(faultPhaseMs) : modeSettings[mode](seed, members, faultPhaseMs);
     console.log(JSON.stringify(settings, null, 2));
     console.log(JSON.stringify(await simulateMembers(seed, settings, print), null, 2));
     return;

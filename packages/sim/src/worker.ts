@@ -1,11 +1,12 @@
 // A worker process that runs its share of the seeds for main.ts.
-import { rulesSettingsFor } from './members/access/settings.ts';
-import { type MemberRunReport, simulateMembers } from './members/run.ts';
-import { memberSettingsFor, steadySettings } from './members/settings.ts';
+import { type MemberMode, modeSettings } from './members/modes.ts';
+import type { MemberRunReport } from './members/report.ts';
+import { simulateMembers } from './members/run.ts';
+import { steadySettings } from './members/settings.ts';
 import { type RunReport, simulate } from './run.ts';
 import { settingsFor } from './swarm.ts';
 
-export type Level = 'core' | 'whole' | 'rules' | 'mixed';
+export type Level = 'core' | MemberMode | 'mixed';
 
 /** Every `step`-th seed from `first` to `last`. */
 export interface SeedRange {
@@ -26,12 +27,13 @@ export type Outcome = { readonly seed: number; readonly cpuMs: number } & (
 
 /** Every fifth seed runs whole members, which gives both levels about the same CPU time. */
 const wholeEvery = 5;
-/** A quarter of those also change the access rules. */
-const rulesEvery = 20;
+/** A quarter of those change the access rules, and another quarter have managed configuration. */
+const modeEvery = 20;
 
 export function levelOf(seed: number, level: Level): Exclude<Level, 'mixed'> {
   if (level !== 'mixed') return level;
-  if (seed % rulesEvery === 0) return 'rules';
+  if (seed % modeEvery === 0) return 'rules';
+  if (seed % modeEvery === modeEvery / 2) return 'config';
   return seed % wholeEvery === 0 ? 'whole' : 'core';
 }
 
@@ -58,7 +60,7 @@ async function run(
   { members, level, faultPhaseMs, steady }: SeedRange,
 ): Promise<RunReport | MemberRunReport> {
   if (steady) return simulateMembers(seed, steadySettings(faultPhaseMs));
-  if (levelOf(seed, level) === 'rules') return simulateMembers(seed, rulesSettingsFor(seed, members, faultPhaseMs));
-  if (levelOf(seed, level) === 'whole') return simulateMembers(seed, memberSettingsFor(seed, members, faultPhaseMs));
+  const mode = levelOf(seed, level);
+  if (mode !== 'core') return simulateMembers(seed, modeSettings[mode](seed, members, faultPhaseMs));
   return simulate(seed, settingsFor(seed, members, faultPhaseMs));
 }

@@ -30,7 +30,7 @@ export interface Bug {
   /** Multiplies the search budget for a bug that rarely shows. Defaults to 1. */
   readonly budgetFactor?: number;
   /** The simulation level. Defaults to core alone. */
-  readonly level?: 'whole members' | 'changing rules';
+  readonly level?: 'whole members' | 'changing rules' | 'configuration';
 }
 
 /** The patched source has changed, and the patch must be updated. */

@@ -1,6 +1,6 @@
 // The worker process that runs inside a patched copy of the sources and searches for failing seeds.
 import { setImmediate as turn } from 'node:timers/promises';
-import { rulesSettingsFor } from '../members/access/settings.ts';
+import { modeSettings } from '../members/modes.ts';
 import { simulateMembers } from '../members/run.ts';
 import { type MemberRunSettings, memberSettingsFor } from '../members/settings.ts';
 import { simulate } from '../run.ts';
@@ -26,6 +26,8 @@ const preconditions: Readonly<Record<Precondition, (seed: number, faultPhaseMs: 
       members >= 3 && !operator.leaseReads && electionMs >= 400 && staleLeaderEveryMs < Number.POSITIVE_INFINITY,
   ),
 };
+
+const modes = { 'whole members': 'whole', 'changing rules': 'rules', configuration: 'config' } as const;
 
 const task = JSON.parse(process.argv[2] ?? '') as SearchPlan | Replay;
 // Exit if the parent process dies.
@@ -83,8 +85,7 @@ async function attempt(options: Attempt): Promise<{ readonly by: string; readonl
 
 async function run({ level, faultPhaseMs, seed }: Attempt, print: ((line: string) => void) | null): Promise<object> {
   if (level === undefined) return simulate(seed, settingsFor(seed, null, faultPhaseMs), print);
-  if (level === 'changing rules') return simulateMembers(seed, rulesSettingsFor(seed, null, faultPhaseMs), print);
-  return simulateMembers(seed, memberSettingsFor(seed, null, faultPhaseMs), print);
+  return simulateMembers(seed, modeSettings[modes[level]](seed, null, faultPhaseMs), print);
 }
 
 /** Returns the name of the violated invariant. Rethrows other errors, which indicate a broken patch. */

@@ -36,6 +36,9 @@ export interface ClientWorld {
   readonly fail: (error: unknown) => void;
 }
 
+/** An error that an application throws on purpose, and that the SDK may therefore report. */
+export class ApplicationError extends Error {}
+
 const wallBaseMs = 1_700_000_000_000;
 const maxStallMs = 4_000;
 /** Mean delay between a trigger and its pause. */
@@ -160,6 +163,7 @@ export class ClientProcess {
         };
       },
       report: (error, where) => {
+        if (error instanceof ApplicationError) return;
         // Long outages are part of the simulation.
         if (!where.startsWith('reconnecting')) this.#fail(`${where}: ${String(error)}`);
       },
@@ -267,6 +271,11 @@ export class ClientProcess {
   kill(): void {
     this.process.kill();
     for (const socket of this.#sockets) socket.close();
+  }
+
+  /** Drops all further traffic on the open connections. */
+  loseConnections(): void {
+    for (const socket of this.#sockets) if (socket.isOpen) socket.lose();
   }
 
   onHostCrash(host: MemberHost): void {

@@ -14,6 +14,7 @@ import { initMemoryStorage, MemoryDisk, openMemoryStorage, type PendingWrite } f
 import type { Clock } from '../clock.ts';
 import type { Trace } from '../trace.ts';
 import { Violation } from '../violation.ts';
+import { configHooks } from './config/member-hooks.ts';
 import type { Microtasks } from './microtasks.ts';
 import type { Oracle } from './oracle.ts';
 import type { MemberRunSettings } from './settings.ts';
@@ -191,7 +192,13 @@ export class MemberHost {
     this.#entries = tail < first ? [] : [...(await storage.log.read(first, tail, Number.POSITIVE_INFINITY))];
     this.#reportedIndex = storage.state.checkpointed?.position.index ?? 0;
     const store = this.#wrapStorage(storage);
-    return Member.open(this.#settings, this.#environment(store), storage.storeUuid);
+    const environment = this.#environment(store);
+    const { config } = this.#world.settings;
+    const { clock, log, timers } = environment;
+    const hooks =
+      config && configHooks(config, this.#random.fork('config'), { clock, timers, log, member: () => member });
+    const member: Member = await Member.open(this.#settings, { ...environment, ...hooks }, storage.storeUuid);
+    return member;
   }
 
   crash(): void {
@@ -236,6 +243,8 @@ export class MemberHost {
       this.#deferred[kind].push(action);
       return;
     }
+    // Reviews and the controller create promises anywhere in a turn.
+    if (this.#world.settings.config !== undefined) this.#world.microtasks.touch();
     action();
     this.#reportApplied();
   }

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
-import { rulesSettingsFor } from './access/settings.ts';
-import { type MemberRunReport, simulateMembers } from './run.ts';
-import { memberSettingsFor } from './settings.ts';
+import { type MemberMode, modeSettings } from './modes.ts';
+import type { MemberRunReport } from './report.ts';
+import { simulateMembers } from './run.ts';
 
 const seconds = 8;
 
@@ -18,12 +18,11 @@ const fewSeeds = process.env['CONCLAVE_TEST_SOAK'] ? 18 : 6;
 const manySeeds = 60;
 const seedsPerCommit = process.env['CONCLAVE_TEST_SOAK'] ? 10 : 3;
 
-async function run(seed: number, level: 'whole' | 'rules' = 'whole'): Promise<MemberRunReport> {
-  const settingsFor = level === 'rules' ? rulesSettingsFor : memberSettingsFor;
+async function run(seed: number, mode: MemberMode = 'whole'): Promise<MemberRunReport> {
   try {
-    return await simulateMembers(seed, settingsFor(seed, null, seconds * 1_000));
+    return await simulateMembers(seed, modeSettings[mode](seed, null, seconds * 1_000));
   } catch (error) {
-    throw new Error(`npm run sim -- --${level} --seed ${seed} --seconds ${seconds} --trace`, { cause: error });
+    throw new Error(`npm run sim -- --${mode} --seed ${seed} --seconds ${seconds} --trace`, { cause: error });
   }
 }
 
@@ -52,13 +51,24 @@ test('changing rules: every invariant holds, and every race with a rule change o
   assert.deepEqual(missing, []);
 });
 
-test('changing rules: the same seed produces the same trace and counters', async () => {
-  assert.deepEqual(await run(7, 'rules'), await run(7, 'rules'));
+test('configuration: every invariant holds, and reviews and releases take every path', async () => {
+  const { config } = await run(1, 'config');
+  let missing = Object.keys(config).filter((name) => config[name] === 0);
+  for (let seed = 2; seed <= fewSeeds / 3 || (missing.length > 0 && seed <= manySeeds); seed++) {
+    const report = await run(seed, 'config');
+    missing = missing.filter((name) => report.config[name] === 0);
+  }
+  assert.deepEqual(missing, []);
+});
+
+test('changing rules and configuration: the same seed produces the same trace and counters', async () => {
+  for (const mode of ['rules', 'config'] as const) assert.deepEqual(await run(7, mode), await run(7, mode));
 });
 
 test('seeds of this commit: every invariant holds, and the cluster heals', async () => {
   const first = seedOfCommit();
   for (let seed = first; seed < first + seedsPerCommit; seed++) await run(seed);
+  await run(first, 'config');
 });
 
 test('the same seed produces the same trace, and another seed a different one', async () => {

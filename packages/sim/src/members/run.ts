@@ -2,15 +2,16 @@ import { type Configuration, configurationOf, emptyConfiguration, type MemberId,
 import type { EnrollmentMethod, MemberAddress } from '@conclave/member';
 import { Random, Scheduler, VirtualProcess } from '@conclave/member/testing';
 import { Clock } from '../clock.ts';
-import { type FaultCounts, Nemesis } from '../nemesis.ts';
+import { Nemesis } from '../nemesis.ts';
 import { Trace } from '../trace.ts';
 import { assertInvariant, Violation } from '../violation.ts';
 import { root } from './access/rules-admin.ts';
 import { AccessSimulation } from './access/simulation.ts';
-import { type CallCounts, Calls } from './calls.ts';
-import { type CheckCounts, Checkers } from './checkers.ts';
-import { ClientProcess } from './client-process.ts';
+import { Calls } from './calls.ts';
+import { Checkers } from './checkers.ts';
+import { type ClientAccess, ClientProcess } from './client-process.ts';
 import type { SocketWorld } from './client-socket.ts';
+import { ConfigSimulation } from './config/simulation.ts';
 import { Holders } from './holders.ts';
 import { MemberHost } from './host.ts';
 import { LockAdmin } from './lock-admin.ts';
@@ -19,36 +20,12 @@ import type { MemberObserver } from './observer.ts';
 import { type Joiner, MemberOperator } from './operator.ts';
 import { Oracle } from './oracle.ts';
 import { PeerNetwork } from './peer-network.ts';
-import { countReaders, type Reader, type ReaderCounts, startReaders } from './readers.ts';
+import { countReaders, type Reader, startReaders } from './readers.ts';
+import { countDisks, describeHost, type MemberRunReport } from './report.ts';
 import { RogueClient, type RogueCounts } from './rogue-client.ts';
 import type { MemberRunSettings } from './settings.ts';
 import { StaleLeader } from './stale-leader.ts';
 import { Workload } from './workload.ts';
-
-export interface MemberRunReport {
-  readonly hash: string;
-  readonly simulatedMs: number;
-  readonly events: number;
-  readonly entries: number;
-  readonly terms: number;
-  readonly faults: FaultCounts & StaleLeader['counts'];
-  readonly network: PeerNetwork['counts'];
-  readonly operator: MemberOperator['counts'];
-  readonly disk: MemberHost['counts'];
-  readonly rogues: RogueCounts;
-  readonly access: AccessSimulation['counts'];
-  readonly load: CallCounts & Holders['counts'] & LockAdmin['counts'] & Workload['counts'];
-  readonly seen: CheckCounts &
-    ReaderCounts & {
-      readonly connections: number;
-      readonly sessions: number;
-      readonly sessionsLost: number;
-      /** Checkpoints of members that were compared with the history. */
-      readonly compared: number;
-      readonly sharedEntries: number;
-      readonly lingers: number;
-    };
-}
 
 /** Recovery may take this many election timeouts, plus `healingClientsMs` for client timeouts and TTLs. */
 const healingElections = 60;
@@ -109,6 +86,7 @@ class MemberRun {
   readonly #operator: MemberOperator;
   readonly #clientRandom: Random;
   readonly #access: AccessSimulation | undefined;
+  readonly #config: ConfigSimulation | undefined;
   #clientCount = 0;
   #areFaultsStopped = false;
   readonly #rogues: RogueClient[] = [];
@@ -182,6 +160,12 @@ class MemberRun {
       const io = { scheduler, process: this.#createProcess(access), sockets: this.#socketWorld(access) };
       const world = { ...cluster, ...io, oracle: this.#oracle, locks: history, observers: this.#observers };
       this.#access = new AccessSimulation(settings.access, access, world);
+    }
+    if (settings.config !== undefined) {
+      const config = random.fork('config');
+      const io = { scheduler, process: this.#createProcess(config), sockets: this.#socketWorld(config) };
+      const world = { ...io, hosts: this.#hosts, observers: this.#observers, createClient: this.#createClient };
+      this.#config = new ConfigSimulation(settings.config, config, world);
     }
     for (let count = 0; count < settings.clients.count; count++) this.#addClient();
     for (let id = 1; id <= settings.rogues.count; id++) this.#addRogue(id, random.fork(`rogue ${id}`));
@@ -259,6 +243,7 @@ class MemberRun {
     if (host.isUp) return;
     if (host.isFounder && !this.#hosts.some(({ isFounding }) => isFounding)) host.dropFoundingSecret();
     for (const client of this.#clients) client.onHostCrash(host);
+    this.#config?.onHostCrash(host);
     // Restart a process that exited, as a supervisor would.
     const { incarnation } = host;
     this.#scheduler.after(this.#settings.faults.maxDownMs, () => {
@@ -270,22 +255,26 @@ class MemberRun {
     return new Clock(this.#scheduler, random.between(1 - drift, 1 + drift), random.between(0, 1e6));
   }
 
-  #addClient(): void {
+  readonly #createClient = (name: string, random: Random, access: ClientAccess | null): ClientProcess => {
     const { clients, clientBreakEveryMs, faults } = this.#settings;
-    const scheduler = this.#scheduler;
-    const name = `c${++this.#clientCount}`;
-    const random = this.#clientRandom.fork(name);
     const clock = this.#createClock(random, faults.clockDrift);
-    const client = new ClientProcess(name, random.pick(clients.ttlsMs), clock, random, {
-      scheduler,
+    return new ClientProcess(name, random.pick(clients.ttlsMs), clock, random, {
+      scheduler: this.#scheduler,
       microtasks: this.#microtasks,
       sockets: this.#socketWorld(random),
       hosts: this.#hosts,
-      access: this.#access?.nextClient() ?? null,
+      access,
       breakEveryMs: clientBreakEveryMs,
       targetedPauses: clients.targetedPauses,
       fail: (error) => this.fail(error),
     });
+  };
+
+  #addClient(): void {
+    const { clients } = this.#settings;
+    const name = `c${++this.#clientCount}`;
+    const random = this.#clientRandom.fork(name);
+    const client = this.#createClient(name, random, this.#access?.nextClient() ?? this.#config?.accessOf(root) ?? null);
     this.#clients.push(client);
     const { revision } = this.#oracle;
     if (!client.isRestricted)
@@ -350,6 +339,7 @@ class MemberRun {
     this.#nemesis.stop();
     this.#staleLeader.stop();
     this.#access?.stopFaults();
+    this.#config?.stopFaults();
     for (const client of this.#clients) client.becomeReliable();
     for (const reader of this.#readers) reader.finish();
     for (const rogue of this.#rogues) rogue.stop();
@@ -365,6 +355,9 @@ class MemberRun {
       });
     }
     this.#runUntilSettled('liveness', '', () => (this.#access?.tryFinish() ?? true) && waiting.size === 0);
+    const config = this.#config;
+    if (config !== undefined) this.#runUntilSettled(config.endingRollouts.name, '', () => config.isSettled);
+    config?.stop();
     for (const observer of this.#observers) observer.onEnd?.(this.#oracle, this.#hosts);
   }
 
@@ -438,17 +431,13 @@ class MemberRun {
   }
 
   #describeUnsettled(): string {
-    const members = this.#hosts.map(({ id, isUp, member }) => {
-      if (member === null) return `${id} ${isUp ? 'starting' : 'down'}`;
-      const { applied, committed, leader, role, term } = member.raft;
-      return `${id} ${role} term ${term} leader ${leader} committed ${committed} applied ${applied} pending ${member.stats.counts.pending}`;
-    });
     const clients = this.#clients.map(
       ({ name, pending, intents }) => `${name} has ${pending} calls, ${intents} intents`,
     );
     const { history, watches } = this.#checkers;
     return [
-      ...members,
+      ...(this.#config?.endingRollouts.unfinished ?? []),
+      ...this.#hosts.map(describeHost),
       `history ends at ${this.#oracle.index}`,
       ...clients,
       `watches complete: ${watches.isComplete}`,
@@ -457,8 +446,6 @@ class MemberRun {
   }
 
   report(): MemberRunReport {
-    const sum = (select: (host: MemberHost) => number): number =>
-      this.#hosts.reduce((total, host) => total + select(host), 0);
     return {
       hash: this.#trace.hash,
       simulatedMs: this.#scheduler.now,
@@ -468,16 +455,10 @@ class MemberRun {
       faults: { ...this.#nemesis.counts, ...this.#staleLeader.counts },
       network: this.#network.counts,
       operator: this.#operator.counts,
-      disk: {
-        writes: sum(({ counts }) => counts.writes),
-        stalls: sum(({ counts }) => counts.stalls),
-        failed: sum(({ counts }) => counts.failed),
-        fatal: sum(({ counts }) => counts.fatal),
-        exports: sum(({ counts }) => counts.exports),
-        installed: sum(({ counts }) => counts.installed),
-      },
+      disk: countDisks(this.#hosts),
       rogues: this.#rogueCounts,
       access: this.#access?.counts ?? {},
+      config: this.#config?.counts ?? {},
       load: { ...this.#calls.counts, ...this.#holders.counts, ...this.#lockAdmin.counts, ...this.#workload.counts },
       seen: {
         ...this.#checkers.counts,
@@ -485,7 +466,7 @@ class MemberRun {
         ...countReaders(this.#readers),
         compared: this.#oracle.compared,
         sharedEntries: this.#oracle.sharedEntries,
-        lingers: sum(({ lingers }) => lingers),
+        lingers: this.#hosts.reduce((sum, { lingers }) => sum + lingers, 0),
       },
     };
   }

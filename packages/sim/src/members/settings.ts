@@ -3,6 +3,7 @@ import { Random } from '@conclave/member/testing';
 import { type DiskSettings, type FaultSettings, leaderFaults } from '../swarm.ts';
 import type { AccessSettings } from './access/settings.ts';
 import type { TargetedPauses } from './client-process.ts';
+import type { ConfigSettings } from './config/settings.ts';
 import type { RogueSettings } from './rogue-client.ts';
 
 /**
@@ -40,6 +41,8 @@ export interface MemberRunSettings {
   readonly rogues: RogueSettings;
   /** Absent if the run uses no credentials and no access rules. */
   readonly access?: AccessSettings;
+  /** Absent if the run has no managed configuration. */
+  readonly config?: ConfigSettings;
   /** Simulated time during which faults are injected. */
   readonly faultPhaseMs: number;
 }

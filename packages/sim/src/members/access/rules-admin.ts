@@ -151,7 +151,7 @@ export class RulesAdmin {
   }
 }
 
-function setRoles(name: string, names: readonly string[]): RuleChange {
+export function setRoles(name: string, names: readonly string[]): RuleChange {
   return { type: 'principalSet', principal: { name, roles: names } };
 }
 
@@ -159,7 +159,7 @@ function setBlocked(principal: string, blocked: boolean): RuleChange {
   return { type: 'blockSet', principal, blocked };
 }
 
-function addToken(id: string, principal: string): RuleChange {
+export function addToken(id: string, principal: string): RuleChange {
   const hash = createHash('sha256').update(id).digest();
   return { type: 'tokenAdd', id, principal, hash, note: '', expiresAtMs: null };
 }

@@ -1,0 +1,75 @@
+import type { AppliedCommand } from '../oracle.ts';
+import { type ConfigHistory, isOpen, type LoggedRevision, namesOf } from './history.ts';
+import type { ConfigObserver, Texts, Witness } from './observer.ts';
+
+const counterNames = [
+  'reviewsPassed',
+  'reviewsRefused',
+  /** Verdicts that were no longer current when their write was applied. */
+  'reviewsOutdated',
+  /** Writes that carried a verdict and were duplicates. */
+  'reviewsRepeated',
+  'proposals',
+  'approvals',
+  /** Steps after the first. */
+  'steps',
+  'completions',
+  /** Completions of releases with several documents. */
+  'jointCompletions',
+  /** Rollbacks by the controller. */
+  'rollbacks',
+  /** Rollbacks of open releases by people, including those that come with a forced value. */
+  'withdrawals',
+  /** Rollbacks of completed releases. */
+  'undos',
+  /** Values that changed together with a policy that requires releases. */
+  'forced',
+  'candidatesShown',
+  'cacheStarts',
+  'applicationRestarts',
+  'applicationPauses',
+] as const;
+
+type Counter = (typeof counterNames)[number];
+
+/** Counts how often a run reaches each path. A zero means that the invariants were not exercised there. */
+export class ConfigCounts implements ConfigObserver {
+  readonly name = 'configuration counts';
+  readonly counts = Object.fromEntries(counterNames.map((name) => [name, 0])) as Record<Counter, number>;
+  readonly #history: ConfigHistory;
+
+  constructor(history: ConfigHistory) {
+    this.#history = history;
+  }
+
+  onApply({ applied: { repeated, response, review }, command }: AppliedCommand): void {
+    const verdict = command?.review ?? null;
+    if (verdict === null) return;
+    if (repeated) this.counts.reviewsRepeated++;
+    else if (review === 'needed') this.counts.reviewsOutdated++;
+    else if (review === 'passed') this.counts.reviewsPassed++;
+    else if (response?.type === 'error' && response.code === verdict.refusal?.code) this.counts.reviewsRefused++;
+  }
+
+  onRevision({ documents, principal }: LoggedRevision): void {
+    const { counts } = this;
+    for (const { after, before, name, writes } of documents) {
+      if (writes.text && writes.policy && (before.policy?.approval ?? before.policy?.rollout) !== undefined)
+        counts.forced += Number(after.text !== null);
+      const { record } = after;
+      // Count each release at its first document.
+      if (!writes.record || record === null || namesOf(record)[0] !== name) continue;
+      if (record.state === 'proposed') counts[isOpen(before.record) ? 'approvals' : 'proposals']++;
+      if (record.state === 'rolling' && record.step?.index !== (before.record?.step?.index ?? 0)) counts.steps++;
+      if (record.state === 'completed') counts.completions++;
+      if (record.state === 'completed' && record.documents.length > 1) counts.jointCompletions++;
+      if (record.state !== 'rolled-back') continue;
+      if (isOpen(before.record)) counts[principal?.startsWith('host/') === true ? 'rollbacks' : 'withdrawals']++;
+      else counts.undos++;
+    }
+  }
+
+  onShown(_witness: Witness, texts: Texts): void {
+    if ([...texts.values()].some((text) => !this.#history.wasStable(text))) this.counts.candidatesShown++;
+  }
+}

@@ -1,0 +1,59 @@
+import type { Step } from '@conclave/config';
+import { assertInvariant } from '../../../violation.ts';
+import { type ConfigHistory, isSelected, type LoggedRevision, reportsPrefix } from '../history.ts';
+import type { ConfigObserver, Texts, Witness } from '../observer.ts';
+
+/** An instance receives a candidate only if a step selects it and its report is committed, and only once per ID. */
+export class ReportedTrials implements ConfigObserver {
+  readonly name = 'candidates follow reports';
+  readonly #history: ConfigHistory;
+  /** Every key that has existed. A slow instance may receive a candidate after its report was deleted. */
+  readonly #written = new Set<string>();
+  /** The steps of each release, by its ID. Each document has its own, and any of them selects for all. */
+  readonly #steps = new Map<number, Step[]>();
+  /** The process that received the candidate, by the key of its report. */
+  readonly #receivers = new Map<string, Witness>();
+  readonly #adopted = new Set<string>();
+
+  constructor(history: ConfigHistory) {
+    this.#history = history;
+  }
+
+  onRevision({ documents, keys }: LoggedRevision): void {
+    for (const { after } of documents) {
+      const { id, step } = after.record ?? {};
+      if (id !== undefined && step !== undefined) this.#steps.set(id, [...(this.#steps.get(id) ?? []), step]);
+    }
+    for (const key of keys) this.#written.add(key);
+  }
+
+  onValidate(witness: Witness, text: string): void {
+    this.#check(witness, text);
+  }
+
+  onShown(witness: Witness, texts: Texts, previous: Texts | null): void {
+    for (const [name, text] of texts) {
+      const report = text === previous?.get(name) ? null : this.#check(witness, text);
+      if (report === null) continue;
+      assertInvariant(!this.#adopted.has(report), this.name, () => `${witness.name} switched to ${text} again`);
+      this.#adopted.add(report);
+    }
+  }
+
+  /** Returns the key of the report, or `null` unless an instance has received a candidate. */
+  #check(witness: Witness, text: string): string | null {
+    const { instance, name } = witness;
+    const candidate = this.#history.candidate(text);
+    if (instance === null || candidate === undefined || this.#history.wasStable(text)) return null;
+    const { id = 0 } = candidate.record;
+    const report = reportsPrefix(candidate.name, id) + instance.id;
+    const check = (condition: boolean, problem: string): void =>
+      assertInvariant(condition, this.name, () => `${name} received ${text} ${problem}`);
+    check(this.#steps.get(id)?.some((step) => isSelected(step, instance)) === true, 'without being selected');
+    check(this.#written.has(report), `before ${report} was committed`);
+    const first = this.#receivers.get(report) ?? witness;
+    check(first === witness, `after ${first.name}, which had the same ID`);
+    this.#receivers.set(report, witness);
+    return report;
+  }
+}

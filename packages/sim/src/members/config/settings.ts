@@ -1,0 +1,74 @@
+import { Random } from '@conclave/member/testing';
+import { type MemberRunSettings, memberSettingsFor } from '../settings.ts';
+
+/** Each `…EveryMs` field is a mean interval, or Infinity to disable the event. */
+export interface ConfigSettings {
+  /** The names of the documents. */
+  readonly documents: readonly string[];
+  /** Without enforcement, one editor has no credentials and claims the name of an approver. */
+  readonly isEnforced: boolean;
+  /** Mean duration of a validation. A slow one lets other writes outdate its verdict. */
+  readonly meanValidationMs: number;
+  /** Fraction of validations that hit the time limit, so that two attempts of one write can get different verdicts. */
+  readonly killedValidationShare: number;
+  /** Fraction of reviewed writes whose connection is lost as they are applied, so that the SDK sends them again. */
+  readonly lostResponseShare: number;
+  /** Interval between the actions of each person. */
+  readonly actEveryMs: number;
+  /** Fraction of values that harm some or all applications. */
+  readonly harmfulShare: number;
+  readonly instances: number;
+  readonly instanceTtlMs: number;
+  /** Interval between the crashes, exits and pauses of each application. */
+  readonly applicationFaultEveryMs: number;
+}
+
+/** Returns the settings of a whole-member run with managed configuration. */
+export function configSettingsFor(seed: number, members: number | null, faultPhaseMs: number): MemberRunSettings {
+  const random = new Random(seed).fork('config settings');
+  const settings = memberSettingsFor(seed, members ?? random.pick([1, 1, 3, 3, 3, 3, 3, 5]), faultPhaseMs);
+  const { clients, faults, operator, rogues } = settings;
+  return {
+    ...settings,
+    // Heartbeats and lease checkpoints would otherwise be most of a run's events.
+    heartbeatMs: 100,
+    electionMs: 400,
+    leaseCheckpoints: { ...settings.leaseCheckpoints, aboveTtlMs: Number.POSITIVE_INFINITY },
+    // A rollout takes many commits in a row, so long or constant outages would leave no time for any.
+    faults: {
+      ...faults,
+      leaderEveryMs: 2 * faults.leaderEveryMs,
+      maxDownMs: Math.min(faults.maxDownMs, 500),
+      maxPauseMs: Math.min(faults.maxPauseMs, 1_000),
+      maxPartitionMs: Math.min(faults.maxPartitionMs, 1_500),
+    },
+    staleLeaderEveryMs: 3 * settings.staleLeaderEveryMs,
+    operator: { ...operator, changeEveryMs: 5 * operator.changeEveryMs, transferEveryMs: 3 * operator.transferEveryMs },
+    keptLog: { ...settings.keptLog, entries: random.pick([1, 20, 65_536]) },
+    // One ordinary client remains, which watches keys, compacts the history and operates the cluster.
+    clients: {
+      ...clients,
+      count: 1,
+      operationsPerSecond: 3,
+      intentShare: 0,
+      burstShare: 0,
+      compactShare: 3 * clients.compactShare,
+      maxValueBytes: 24,
+      ttlsMs: [5_000],
+      targetedPauses: { afterSendShare: 0, afterWelcomeShare: 0 },
+    },
+    rogues: { ...rogues, count: 0 },
+    config: {
+      documents: ['a', 'b', 'c'].slice(0, random.pick([1, 2, 2, 3])),
+      isEnforced: random.chance(0.6),
+      meanValidationMs: random.pick([1, 20, 100]),
+      killedValidationShare: random.pick([0, 0.05]),
+      lostResponseShare: random.pick([0, 0.03, 0.15]),
+      actEveryMs: random.pick([200, 400]),
+      harmfulShare: random.pick([0, 0.2, 0.5]),
+      instances: random.integer(1, 6),
+      instanceTtlMs: random.pick([1_000, 2_000, 3_000]),
+      applicationFaultEveryMs: random.pick([3_000, 10_000, Number.POSITIVE_INFINITY]),
+    },
+  };
+}
