@@ -32,6 +32,19 @@ test('the samples and clients of every member are available through any member',
   assert.equal(terms[0]?.cause, 'started');
 });
 
+test('queries about a member that is down do not block other replies on the connection', async (context) => {
+  const harness = await Harness.start(context);
+  const { client } = await harness.client();
+  await client.put('k', 'v');
+  const down = harness.cluster.ids.find((id) => id !== harness.cluster.leader) ?? 0;
+  await harness.cluster.kill(down);
+  // Replies of the largest size to this many queries would exceed the connection's output limit.
+  const queries = Array.from({ length: 32 }, async () => assert.rejects(inspectMember(client, { member: down })));
+  // The timeout is in virtual time, and shorter than a query waits for the other member.
+  assert.equal((await client.get('k', { timeoutMs: 500 }))?.text(), 'v');
+  await Promise.all(queries);
+});
+
 test('low disk space raises an alarm that clears when space returns', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client({ identity: 'idempotency-key' });

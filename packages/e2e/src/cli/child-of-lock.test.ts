@@ -132,9 +132,13 @@ test('if the command cannot be signaled, lock warns and keeps the lock while the
 });
 
 test('killing the lock process also kills the command and its children', { timeout }, async () => {
-  const script = 'sh -c "echo pid \\$\\$; trap : TERM; while :; do sleep 0.05; done" & wait';
+  const child = 'trap \\"echo ignored\\" TERM; echo pid \\$\\$; while :; do sleep 0.05; done';
+  const script = `trap : TERM; sh -c "${child}" & wait; wait`;
   await using holder = lock('killed', ['--ttl-ms', `${longTtlMs}`], script);
   const pid = await readPid(holder);
+  // The command can start before the watchdog knows of it. A signal is forwarded only after that.
+  holder.signal('SIGTERM');
+  await holder.line(/^ignored$/, waitTimeoutMs);
   await holder.kill();
   await waitFor(
     () => !isRunning(pid),
