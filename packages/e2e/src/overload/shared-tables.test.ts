@@ -46,7 +46,6 @@ for (const attack of ['idempotency-keys', 'lock-requests']) {
       const lockFailures = await passLock(cluster).catch((error: unknown) => [`lock that is held: ${String(error)}`]);
       return [...failed, ...failures, ...lockFailures];
     });
-    console.log(`${attack}: ${JSON.stringify(attacker.counts)}`);
     assert.deepEqual(result, []);
   });
 }

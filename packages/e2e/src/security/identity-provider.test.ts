@@ -24,7 +24,7 @@ import { limits } from '@conclave/protocol';
 import { issueCertificate } from '@conclave/server';
 import { runConclave } from '@conclave/testkit/processes/conclave-program';
 import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
-import OidcProvider from 'oidc-provider';
+import OidcProvider, { type Adapter } from 'oidc-provider';
 
 const cluster = await SecureCluster.start({ members: 3 });
 const { admin, ca } = cluster;
@@ -42,6 +42,8 @@ const groups = Array.from({ length: 500 }, () => randomUUID());
 const rsa = generateKeyPairSync('rsa', { modulusLength: 2_048 }).privateKey.export({ format: 'jwk' });
 const ec = generateKeyPairSync('ec', { namedCurve: 'P-384' }).privateKey.export({ format: 'jwk' });
 const provider = new OidcProvider(issuer, {
+  // Its tokens are JWTs, so the provider stores nothing. The default adapter prints a warning.
+  adapter: () => ({ find: async () => undefined }) as unknown as Adapter,
   jwks: { keys: [rsa, ec] },
   cookies: { keys: ['unused'] },
   ttl: { ClientCredentials: 600 },
