@@ -285,6 +285,7 @@ export class TestCluster implements AsyncDisposable {
       },
       waitTimeoutMs,
       () => `no leader\n${this.output()}`,
+      probeIntervalMs,
     );
   }
 
@@ -305,6 +306,7 @@ export class TestCluster implements AsyncDisposable {
       async () => this.isReady(id),
       waitTimeoutMs,
       () => `member ${id} is not ready\n${this.output()}`,
+      probeIntervalMs,
     );
   }
 
@@ -355,6 +357,8 @@ export class TestCluster implements AsyncDisposable {
 }
 
 const probeTimeoutMs = 1_000;
+/** A probe takes about 2 ms of CPU time per member, which starting members compete for. */
+const probeIntervalMs = 50;
 
 async function startClientProxy(targetPort: number): Promise<Proxy> {
   return Proxy.start({ targetPort, identifyCaller: identifyClient });

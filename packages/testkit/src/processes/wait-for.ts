@@ -1,7 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
-const pollMs = 10;
-
 /**
  * Polls `condition` and returns its first result that is not false, null or undefined. On timeout, the error includes
  * the result of `describe`.
@@ -10,6 +8,7 @@ export async function waitFor<T>(
   condition: () => T | Promise<T>,
   timeoutMs: number,
   describe: () => string,
+  pollMs = 10,
 ): Promise<Exclude<T, false | null | undefined>> {
   const deadline = performance.now() + timeoutMs;
   for (;;) {
