@@ -9,7 +9,7 @@ import { isMainThread } from 'node:worker_threads';
 const quietMs = 25;
 
 // Worker threads and programs that a test starts may inherit the flag that loads this.
-const isTestFile = isMainThread && /\.test\.m?ts$/.test(process.argv[1] ?? '');
+const isTestFile = isMainThread && /\.test\.m?ts(\.mjs)?$/.test(process.argv[1] ?? '');
 if (isTestFile && process.env.NODE_TEST_CONTEXT !== undefined) {
   const { familyOfTestFile, startFamily } = await import('@conclave/testkit/processes/family');
   // Lets the runner attribute a leftover process to this file.

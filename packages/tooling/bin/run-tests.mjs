@@ -8,14 +8,13 @@
 // The run fails if a test fails, a file has no tests, a test leaves a process running, or Node.js prints a warning.
 // With CONCLAVE_TEST_REQUIRE=all, which CI sets, a skipped test also fails the run. CONCLAVE_TEST_SOAK=1 makes the
 // tests that sweep seeds or random cases run their long version.
-//
-// Test processes inherit the Node.js flags of this process, which is how they load TypeScript sources.
-import { mkdtempSync, readdirSync } from 'node:fs';
+import { mkdtempSync, readdirSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { isAbsolute, join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import { guard, guardDirectory } from '@conclave/testkit/processes/guardian';
 import { bundleCommand } from './bundled-command.mjs';
+import { bundleTests } from './bundled-tests.mjs';
 import { inSharedProcesses } from './shared-processes.mjs';
 import { isSlow } from './slow-tests.mjs';
 import { inStartOrder } from './start-order.mjs';
@@ -39,20 +38,26 @@ const { positionals, values } = parseArgs({
 const timeoutMs = Number(values['file-seconds'] ?? defaultFileSeconds) * 1_000;
 const parts = positionals.filter((argument) => !isAbsolute(argument));
 const explicitFiles = positionals.filter((argument) => isAbsolute(argument));
-const matchedFiles = readdirSync(join(root, 'packages'))
-  .flatMap((name) => ['src', 'testing'].flatMap((folder) => findTestFiles(join(root, 'packages', name, folder))))
-  .filter((file) => isSelected(relative(root, file)));
+const sources = readdirSync(join(root, 'packages')).flatMap((name) =>
+  ['src', 'testing'].flatMap((folder) => listFiles(join(root, 'packages', name, folder))),
+);
+const matchedFiles = sources.filter((file) => file.endsWith('.test.ts') && isSelected(relative(root, file)));
 
 /** The test processes and all their descendants. They are killed when this process ends, even by kill -9. */
 const { family } = guard();
-const directory = mkdtempSync(join(tmpdir(), 'conclave-tests-'));
+const directory = realpathSync(mkdtempSync(join(tmpdir(), 'conclave-tests-')));
 guardDirectory(directory);
 
 const started = performance.now();
 // A soak run takes the time to test the files that are published.
 if (!isSoak && matchedFiles.some((file) => isSlow(relative(root, file))))
   process.env.CONCLAVE_TEST_PROGRAM = await bundleCommand(root);
-const runs = [...inSharedProcesses(matchedFiles, root, directory), ...explicitFiles.map(createSoloRun)];
+const bundledRuns = await bundleTests(inSharedProcesses(matchedFiles, root, directory), {
+  programs: sources.filter((file) => file.endsWith('.process.ts')),
+  root,
+  folder: join(directory, 'bundles'),
+});
+const runs = [...bundledRuns, ...explicitFiles.map(createSoloRun)];
 const firstOutcomes = await runTestProcesses(inStartOrder(runs), { family, timeoutMs });
 report(await retryFailed(firstOutcomes));
 
@@ -65,7 +70,8 @@ function createSoloRun(file) {
 }
 
 /**
- * Retries each failed file once, alone. The new outcomes replace the first ones, so no test is counted twice.
+ * Retries each failed file once, alone and from source. The new outcomes replace the first ones, so no test is counted
+ * twice.
  *
  * @param {Outcome[]} outcomes
  * @returns {Promise<{ outcomes: Outcome[], flaky: Outcome[] }>} `flaky` has the failures that did not occur again.
@@ -144,10 +150,9 @@ function printSlowest(outcomes) {
   for (const [file, ms] of slowest) console.log(`${(ms / 1000).toFixed(1).padStart(7)} s  ${relative(root, file)}`);
 }
 
-function findTestFiles(folder) {
+function listFiles(folder) {
   try {
     return readdirSync(folder, { recursive: true })
-      .filter((name) => name.endsWith('.test.ts'))
       .map((name) => join(folder, name))
       .toSorted();
   } catch (error) {

@@ -4,6 +4,7 @@ import { dirname } from 'node:path';
 /** Parts of the paths of files that take much longer than the others. The runner prints candidates after each run. */
 const longFiles = [
   'overload/requests',
+  'overload/transport',
   'faults/runner',
   'operations/membership',
   'cli/lock-commands',

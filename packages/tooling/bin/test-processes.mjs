@@ -15,7 +15,7 @@ import { mapOnSpareCpu } from './spare-cpu.mjs';
 
 /**
  * @typedef {object} TestRun One test process.
- * @property {string} file The file that the process runs.
+ * @property {string} file The file that the process runs, which may be a bundle (bundled-tests.mjs).
  * @property {string[]} testFiles The test files in it: several if they share the process (shared-processes.mjs).
  *
  * @typedef {object} Outcome
@@ -34,9 +34,11 @@ const maxNamesPrinted = 5;
 /** Node.js starts each warning with the pid. */
 const nodeWarning = /^\(node:\d+\) .*/gm;
 
+// Test processes inherit these flags. They get the preloads below instead of those of the runner.
+process.execArgv = process.execArgv.filter((flag, i, flags) => flag !== '--import' && flags[i - 1] !== '--import');
 // V8 starts with a small young generation. A large one saves 15 to 30% of the CPU time of short tests.
-process.execArgv.push('--min-semi-space-size=32', '--max-semi-space-size=32');
-for (const preload of ['expected-warnings.mjs', 'end-of-file.mjs'])
+process.execArgv.push('--min-semi-space-size=32', '--max-semi-space-size=32', '--enable-source-maps');
+for (const preload of ['expected-warnings.mjs', 'preload.mjs'])
   process.execArgv.push('--import', new URL(preload, import.meta.url).href);
 
 /**

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
 import { Child } from '@conclave/testkit/processes/child';
+import { scriptArguments } from '@conclave/testkit/processes/script';
 import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
 import { waitFor } from '@conclave/testkit/processes/wait-for';
 import { root } from '@conclave/tooling/workspace';
@@ -40,11 +41,8 @@ async function startPausedHolder(
   const store = await startStore(kind);
   const account = await openAccount(kind, store.location);
   const file = join(import.meta.dirname, 'writer.process.ts');
-  const args = [file, kind, store.location, `${ttlMs}`, fencing, place];
-  const late = new Child(['--import', 'tsx', '--conditions=conclave-source', ...args], {
-    cwd: root,
-    env: cluster.environment,
-  });
+  const args = [...scriptArguments(file), kind, store.location, `${ttlMs}`, fencing, place];
+  const late = new Child(args, { cwd: root, env: cluster.environment });
   const dispose = async (): Promise<void> => {
     await late[Symbol.asyncDispose]();
     await account[Symbol.asyncDispose]();

@@ -1,6 +1,7 @@
-import { type ChildProcess, fork } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
+import { scriptArguments } from '../processes/script.ts';
 import type { MemberPorts } from './attack.ts';
 
 /** Message that starts an attack in the attacker process. */
@@ -32,7 +33,8 @@ export class Attacker implements Disposable {
   }
 
   static async start(): Promise<Attacker> {
-    const attacker = new Attacker(fork(join(import.meta.dirname, 'attacker.process.ts')));
+    const args = scriptArguments(join(import.meta.dirname, 'attacker.process.ts'));
+    const attacker = new Attacker(spawn(process.execPath, args, { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] }));
     await attacker.#until(() => attacker.#report !== null);
     return attacker;
   }

@@ -3,6 +3,7 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Child, type ChildOptions } from './child.ts';
+import { scriptArguments } from './script.ts';
 
 const packages = join(import.meta.dirname, '../../..');
 const runtimePackages = [
@@ -68,7 +69,7 @@ export function readOutput(child: Child, stream: 'stdout' | 'stderr'): string {
 function chooseProgram(): readonly string[] {
   const bundled = process.env['CONCLAVE_TEST_PROGRAM'];
   if (bundled !== undefined) return [bundled];
-  return isBuilt() ? [built] : ['--import', import.meta.resolve('tsx'), '--conditions=conclave-source', source];
+  return isBuilt() ? [built] : scriptArguments(source);
 }
 
 /**

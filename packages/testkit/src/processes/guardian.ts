@@ -5,6 +5,7 @@ import { Socket } from 'node:net';
 import { join } from 'node:path';
 import type { Writable } from 'node:stream';
 import { describeProcess, environmentWithoutFamily, findProcesses, startFamily } from './family.ts';
+import { scriptArguments } from './script.ts';
 
 interface Guardian {
   /** Family of all processes started after the guardian. */
@@ -33,7 +34,7 @@ export function releaseDirectory(path: string): void {
 function startGuardian(): Guardian {
   const family = startFamily();
   const program = join(import.meta.dirname, 'guardian.process.ts');
-  const child = spawn(process.execPath, ['--import', import.meta.resolve('tsx'), program, family], {
+  const child = spawn(process.execPath, [...scriptArguments(program), family], {
     detached: true,
     stdio: ['pipe', 'ignore', 'inherit'],
     // The guardian must survive if this process is killed with its family.

@@ -8,6 +8,7 @@ import type { HistoryRecord, OperationRecord } from '../history/record.ts';
 import { HistoryRecorder } from '../history/recorder.ts';
 import { Child, type ChildOptions } from '../processes/child.ts';
 import type { Direction } from '../processes/proxy.ts';
+import { scriptArguments } from '../processes/script.ts';
 import { temporaryDirectory } from '../processes/temporary-directory.ts';
 import { type TestCluster, waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
@@ -34,7 +35,7 @@ export class Contest implements AsyncDisposable {
   readonly #cluster: TestCluster;
   readonly #options: ContestOptions;
   readonly #directory = temporaryDirectory();
-  readonly #resource = new Child([...process.execArgv, join(import.meta.dirname, 'fenced-resource.process.ts')]);
+  readonly #resource = new Child(scriptArguments(join(import.meta.dirname, 'fenced-resource.process.ts')));
   readonly #workers: Worker[] = [];
   readonly #pausedFences = new Set<number>();
   #resourceUrl = '';

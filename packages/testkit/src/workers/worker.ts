@@ -4,6 +4,7 @@ import { readHistory } from '../history/reader.ts';
 import type { HistoryRecord } from '../history/record.ts';
 import { monotonicNs } from '../history/recorder.ts';
 import { Child, type ChildOptions } from '../processes/child.ts';
+import { scriptArguments } from '../processes/script.ts';
 import { waitTimeoutMs } from '../processes/test-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 
@@ -33,7 +34,7 @@ export class Worker {
     this.name = config.name;
     this.#historyPath = config.historyPath;
     const program = join(import.meta.dirname, 'worker.process.ts');
-    this.child = new Child([...process.execArgv, program, JSON.stringify(config)], { env });
+    this.child = new Child([...scriptArguments(program), JSON.stringify(config)], { env });
   }
 
   /** Fences of all grants so far, in order. */

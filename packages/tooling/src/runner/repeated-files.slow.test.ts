@@ -116,6 +116,21 @@ test('other', () => {});`,
   assert.equal(code, 1);
 });
 
+test('a bundled test knows its source file, its failure points there, and it is retried from source', {
+  timeout,
+}, async () => {
+  const { code, lines } = await runFiles({
+    [`${separate}/a.test.ts`]: `
+test('location', () => {
+  assert.match(import.meta.filename, /src.a.test.ts$/);
+  assert.equal(process.argv[1], import.meta.filename, 'it is bundled');
+});`,
+  });
+  assert.match(lines.join('\n'), /it is bundled[^]*\/cli\/src\/a\.test\.ts:12:/);
+  assert.equal(lines.at(-1), '1 passed, 0 failed, 0 skipped');
+  assert.equal(code, 0);
+});
+
 test('a file that shared its process is retried alone', { timeout }, async () => {
   const { code, lines, loaded } = await runFiles({
     [`${shared}/a.test.ts`]: `globalThis.disturbed = true;\ntest('disturbs', () => {});`,

@@ -8,6 +8,7 @@ import { type Client, connect } from '@conclave/client';
 import { monotonicNs } from '../../history/recorder.ts';
 import { Random } from '../../history/testing/random.ts';
 import { Child } from '../../processes/child.ts';
+import { scriptArguments } from '../../processes/script.ts';
 import type { Findings } from '../checks.ts';
 import type { Workload, WorkloadContext } from '../workload.ts';
 import {
@@ -135,7 +136,7 @@ class Subscriber implements AsyncDisposable {
 
   constructor(logPath: string, endpoints: readonly string[]) {
     const program = join(import.meta.dirname, 'config-subscriber.process.ts');
-    this.child = new Child([...process.execArgv, program, documentName, logPath, ...endpoints]);
+    this.child = new Child([...scriptArguments(program), documentName, logPath, ...endpoints]);
     this.#logPath = logPath;
   }
 
