@@ -8,7 +8,7 @@ import type { MetricsPage } from '../telemetry/metrics.ts';
 import { bearerCredentials } from './bearer.ts';
 import { handleKeys, keysPath } from './keys.ts';
 import { HttpLink } from './link.ts';
-import type { WebFile } from './web-files.ts';
+import { encodings, type WebFile } from './web-files.ts';
 
 /** Dependencies of the HTTP routes. */
 export interface RouteContext {
@@ -171,8 +171,8 @@ function commonHeaders({ req }: ServerResponse): Readonly<Record<string, string>
   };
 }
 
-function sendFile(request: IncomingMessage, response: ServerResponse, file: WebFile): void {
-  const { bytes, etag, gzipped, isImmutable, type } = file;
+async function sendFile(request: IncomingMessage, response: ServerResponse, file: WebFile): Promise<void> {
+  const { bytes, compressed, etag, isImmutable, type } = file;
   const headers = {
     'content-type': type,
     'cache-control': isImmutable ? 'public, max-age=31536000, immutable' : 'no-cache',
@@ -185,10 +185,14 @@ function sendFile(request: IncomingMessage, response: ServerResponse, file: WebF
     response.writeHead(304, headers).end();
     return;
   }
-  const acceptsGzip = /\bgzip\b/.test(String(request.headers['accept-encoding']));
-  const body = acceptsGzip ? gzipped : bytes;
-  const encoding = acceptsGzip ? { 'content-encoding': 'gzip' } : {};
-  response.writeHead(200, { ...headers, ...encoding, 'content-length': body.length });
+  const accepted = String(request.headers['accept-encoding']).split(/[\s,;]+/);
+  const encoding = encodings.find((name) => accepted.includes(name));
+  const body = encoding === undefined ? bytes : await compressed(encoding);
+  response.writeHead(200, {
+    ...headers,
+    ...(encoding && { 'content-encoding': encoding }),
+    'content-length': body.length,
+  });
   response.end(request.method === 'HEAD' ? undefined : body);
 }
 

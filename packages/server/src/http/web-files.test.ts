@@ -39,6 +39,10 @@ test('the dashboard is served from memory, with a CSP that allows only its own f
     const again = await fetch(url, { headers: { 'if-none-match': page.headers.get('etag') ?? '' } });
     assert.equal(again.status, 304);
 
+    const brotli = await fetch(url, { headers: { 'accept-encoding': 'gzip, deflate, br' } });
+    assert.equal(brotli.headers.get('content-encoding'), 'br');
+    assert.equal(await brotli.text(), '<!doctype html><title>it</title>');
+
     const script = await fetch(`${url}/assets/main-a1b2.js`, { headers: { 'accept-encoding': 'identity' } });
     assert.equal(await script.text(), 'export {};');
     assert.equal(script.headers.get('content-type'), 'text/javascript; charset=utf-8');
