@@ -5,8 +5,14 @@ packages:
 catalog:
   '@arethetypeswrong/core': 0.18.5
   '@biomejs/biome': 2.6.8
+  '@codemirror/commands': 6.11.2
+  '@codemirror/lang-json': 6.0.2
+  '@codemirror/language': 6.13.1
+  '@codemirror/state': 6.7.6
+  '@codemirror/view': 6.44.3
   '@hyperjump/browser': 1.5.0
   '@hyperjump/json-schema': 1.18.0
+  '@lezer/highlight': 1.2.5
   '@noble/hashes': 2.5.0
   '@node-rs/crc32': 1.10.8
   '@openfeature/core': 1.12.0

@@ -32,8 +32,7 @@ export default defineConfig({
   build: {
     target: 'es2022',
     cssTarget: ['chrome123', 'firefox120', 'safari17.5'],
-    // Use a single bundle. Lazy chunks would fail to load once the member that served the page is down.
-    rolldownOptions: { output: { codeSplitting: false } },
+    // Only the editor is a lazy chunk. Such a chunk fails to load once the member that served the page is down.
     modulePreload: false,
     assetsInlineLimit: 0,
   },

@@ -18,6 +18,7 @@ export { Condition, noDeadline, onAbort, sleep, waitFor } from './call.ts';
 export { type Unwrapped, unwrap } from './client-handle.ts';
 export type { ValidDocument, Versions } from './config/cache.ts';
 export { documentKey, formatIssues, readDocument } from './config/document.ts';
+export { childrenOf, compactText, type JsonNode, locateJson, textOf } from './config/json-text.ts';
 export type { Cause, RolloutGuest, RolloutHost } from './config/rollout.ts';
 export { createClient } from './connect.ts';
 export type { Cancel, Clock, Environment, OpenSocket, Random, Socket, SocketEvents, Timers } from './environment.ts';

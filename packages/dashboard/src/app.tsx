@@ -16,6 +16,7 @@ import { AccessPage } from './pages/access/access-page.tsx';
 import { AlarmsPage } from './pages/alarms/alarms-page.tsx';
 import { ClientsPage } from './pages/clients/clients-page.tsx';
 import { ClusterPage } from './pages/cluster/cluster-page.tsx';
+import { ConfigPage } from './pages/config/config-page.tsx';
 import { EventsPage } from './pages/events/events-page.tsx';
 import { JobsPage } from './pages/jobs/jobs-page.tsx';
 import { KeysPage } from './pages/keys/keys-page.tsx';
@@ -29,6 +30,7 @@ const views: Readonly<Record<PageName, () => JSX.Element>> = {
   cluster: ClusterPage,
   load: LoadPage,
   keys: KeysPage,
+  config: ConfigPage,
   locks: LocksPage,
   jobs: JobsPage,
   services: ServicesPage,

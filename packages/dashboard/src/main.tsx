@@ -7,6 +7,7 @@ import './auth/auth.css';
 import './pages/access/access.css';
 import './pages/alarms/alarms.css';
 import './pages/cluster/cluster.css';
+import './pages/config/config.css';
 import './pages/events/events.css';
 import './pages/jobs/jobs.css';
 import './pages/keys/keys.css';

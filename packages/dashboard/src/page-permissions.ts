@@ -16,6 +16,7 @@ export const pagePermissions: Readonly<Record<PageName, PagePermission>> = {
   cluster,
   load: cluster,
   keys,
+  config: keys,
   locks: {
     needs: 'locks read',
     isMet: ({ listedLockKinds, readSessions, unlistedLockKinds }) =>

@@ -4,7 +4,8 @@ import { type ReadonlySignal, signal } from '@preact/signals';
 export const pages = {
   cluster: ['Cluster', 'Cluster'],
   load: ['Load', 'Load'],
-  keys: ['Keys', 'Keys & configuration'],
+  keys: ['Keys', 'Keys'],
+  config: ['Config', 'Configuration'],
   locks: ['Locks', 'Locks, elections & sessions'],
   jobs: ['Jobs', 'Jobs'],
   services: ['Services', 'Services'],

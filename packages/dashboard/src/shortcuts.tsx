@@ -4,7 +4,7 @@ import { Modal } from './design/dialog.tsx';
 import { offeredPages } from './page-permissions.ts';
 import { navigate, pages } from './router.ts';
 
-const pageKeys = '1234567890';
+const pageKeys = '1234567890-';
 
 /** Handles the global keyboard shortcuts and shows their help. They are inactive inside form fields and dialogs. */
 export function Shortcuts(): JSX.Element | null {
@@ -12,7 +12,8 @@ export function Shortcuts(): JSX.Element | null {
   useEffect(() => {
     const handleKeyDown = (event: KeyboardEvent): void => {
       const { altKey, ctrlKey, key, metaKey, target } = event;
-      const isTyping = target instanceof HTMLElement && target.matches('input, textarea, select, dialog *');
+      const isTyping =
+        target instanceof HTMLElement && target.matches('input, textarea, select, .code-editor, dialog *');
       if (altKey || ctrlKey || metaKey || isTyping) return;
       const page = offeredPages.value.find((_, index) => pageKeys[index] === key);
       if (page !== undefined) navigate(page);

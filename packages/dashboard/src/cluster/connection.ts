@@ -38,6 +38,11 @@ export const client: Client = await connect({
   waitForReady: false,
 });
 
+/** Returns the client for a namespace, where `''` is the top level. */
+export function clientIn(namespace: string): Client {
+  return namespace === '' ? client : client.namespace(namespace);
+}
+
 const current = signal<Connection>({ state: client.state, member: null, sinceMs: Date.now() });
 client.on('state', (state) => {
   current.value = { state, member: connectedMember(client), sinceMs: Date.now() };

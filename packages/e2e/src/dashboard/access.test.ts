@@ -152,7 +152,7 @@ test('a role with a prefix sees and edits only its own keys, and the page follow
   const grants = ['keys read,write shop/', 'keys read config/shop', 'locks hold shop/'];
   await using tab = await openTab(await cluster.tokenFor('shop', ...grants));
   const { page } = tab;
-  assert.equal(await offeredPages(page), 'Keys Locks Jobs Events');
+  assert.equal(await offeredPages(page), 'Keys Config Locks Jobs Events');
   await expectText(page, '3 keys · showing only the keys that you may read');
   await page.getByLabel('Search keys').fill('config');
   await expectText(page, '1 found in 3 keys');
@@ -160,6 +160,9 @@ test('a role with a prefix sees and edits only its own keys, and the page follow
   assert.equal(await button(page, /^(Edit|Delete|New key)$/).count(), 0);
   await visit(page, 'keys?key=config/secret', noAccess);
   await checkAppearance(page, 'no-access');
+  await visit(page, 'config?key=config/shop', 'Modified at');
+  await expectText(page.getByRole('region', { name: 'Documents' }), 'config/shop');
+  await visit(page, 'config?key=config/shop&show=release', 'keys read conclave/policy/config/shop');
   await visit(page, 'jobs?show=once', 'Succeeded');
   await visit(page, 'events', 'shop/banner');
   await expectText(page, 'config/shop');

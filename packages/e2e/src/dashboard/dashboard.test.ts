@@ -10,7 +10,7 @@ import { type TemporaryDirectory, temporaryDirectory } from '@conclave/testkit/p
 import { TestCluster } from '@conclave/testkit/processes/test-cluster';
 import { waitFor } from '@conclave/testkit/processes/wait-for';
 import type { BrowserContext, Locator, Page } from 'playwright-core';
-import { buildDashboard, checkAppearance, desktop, expectText, phone, saveScreenshot } from './harness.ts';
+import { buildDashboard, checkAppearance, desktop, editorText, expectText, phone, saveScreenshot } from './harness.ts';
 
 const skip = requires('chromium');
 const options = { skip, timeout: 180_000 };
@@ -191,7 +191,7 @@ test('Keys: an edit preserves long numbers, line endings, binary data and the le
     await expectText(panel, 'Modified at');
     await button('Edit').click();
     const value = page.getByLabel('New value');
-    await value.fill(change(await value.inputValue()));
+    await value.fill(change(await editorText(value)));
     await saveScreenshot(page, `edit-${key.replace(/.*\//, '')}`);
     await button('Save').click();
     await expectText(panel, 'by dashboard');

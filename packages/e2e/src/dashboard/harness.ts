@@ -24,7 +24,7 @@ export async function buildDashboard(): Promise<string> {
 function isBuilt(): boolean {
   const built = join(folder, 'dist/index.html');
   if (!existsSync(built)) return false;
-  const sources = ['dashboard', 'client', 'protocol'].map((name) => join(root, 'packages', name, 'src'));
+  const sources = ['dashboard', 'client', 'config', 'protocol'].map((name) => join(root, 'packages', name, 'src'));
   if (sources.some((source) => latestMtime(source) > statSync(built).mtimeMs)) return false;
   // A concurrent build may not have written all assets yet.
   const parts = readFileSync(built, 'utf8').matchAll(/"\.\/(assets\/[^"]+)"/g);
@@ -54,6 +54,12 @@ export async function saveScreenshot(page: Page, name: string): Promise<void> {
 
 export async function expectText(where: Page | Locator, text: string | RegExp): Promise<void> {
   await where.getByText(text).first().waitFor();
+}
+
+/** Returns the text of a CodeMirror editor whose lines are all in view. */
+export async function editorText(editor: Locator): Promise<string> {
+  await editor.waitFor();
+  return (await editor.locator('.cm-line').allTextContents()).join('\n');
 }
 
 /** Submits the sign-in form. */

@@ -2,7 +2,7 @@ import { inspectLock } from '@conclave/client/admin';
 import { cronRuns, inspectCron, inspectOnce } from '@conclave/client/jobs';
 import { useRef } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
-import { client } from '../../cluster/connection.ts';
+import { client, clientIn } from '../../cluster/connection.ts';
 import { type QueryResult, useQuery } from '../../cluster/polling.ts';
 import { type LivePagedList, usePagedList } from '../../cluster/use-paged-list.ts';
 import { useLocksWhere } from '../locks/queries.ts';
@@ -50,7 +50,7 @@ async function fetchRecord(
   previous: Job | null,
   signal: AbortSignal,
 ): Promise<Omit<Job, 'instances'> | null> {
-  const scoped = namespace === '' ? client : client.namespace(namespace);
+  const scoped = clientIn(namespace);
   if (kind === 'once') {
     const run = await inspectOnce(scoped, name, { signal });
     if (run === null) return null;

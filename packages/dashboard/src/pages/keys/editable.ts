@@ -3,7 +3,7 @@ import { decodeText, toHex } from './value.ts';
 
 export type Notation = 'text' | 'hex';
 
-/** A value prepared for editing in a textarea. */
+/** A value prepared for editing as text. */
 export interface Editable {
   readonly notation: Notation;
   readonly text: string;
@@ -26,7 +26,7 @@ export function toEditable(original: Uint8Array): Editable {
 export function toEditableAs(original: Uint8Array, notation: Notation): Editable | null {
   if (notation === 'hex') return { notation, original, text: hexLines(original) };
   const text = decodeText(original);
-  // A text area turns every line ending into a line feed.
+  // The editor turns every line ending into a line feed.
   return text === null ? null : { notation, original, text: text.replaceAll(/\r\n?/g, '\n') };
 }
 
@@ -38,7 +38,7 @@ function hexLines(value: Uint8Array): string {
 }
 
 /**
- * Returns the bytes to store, restoring the original byte order mark and line endings that a textarea drops.
+ * Returns the bytes to store, restoring the original byte order mark and line endings that the editor drops.
  * @throws A user-facing error for invalid hexadecimal input.
  */
 export function toBytes({ notation, original, text }: Editable): Uint8Array<ArrayBuffer> {

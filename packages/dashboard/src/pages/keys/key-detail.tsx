@@ -8,6 +8,7 @@ import { SessionLink } from '../../cluster/sessions.tsx';
 import { BackLink, Segments } from '../../design/controls.tsx';
 import { Empty, notify } from '../../design/feedback.tsx';
 import { formatBytes, formatCount } from '../../design/format.ts';
+import { drafts, startDraft } from './drafts.ts';
 import { KeyEditor } from './key-editor.tsx';
 import { KeyHistory } from './key-history.tsx';
 import { parseKey } from './key-name.ts';
@@ -19,7 +20,7 @@ type Tab = 'value' | 'history';
 export function KeyDetail({ back, name }: { readonly name: string; readonly back: string }): JSX.Element {
   const live = useEntry(name);
   const [tab, setTab] = useState<Tab>('value');
-  const [isEditing, setEditing] = useState(false);
+  const isEditing = live !== undefined && drafts.value.has(name);
   const [isDeleting, setDeleting] = useState(false);
   const entry = live?.entry ?? null;
   return (
@@ -35,7 +36,7 @@ export function KeyDetail({ back, name }: { readonly name: string; readonly back
               type="button"
               class="button"
               disabled={live === undefined || isEditing}
-              onClick={() => setEditing(true)}
+              onClick={() => startDraft(name, entry)}
             >
               {entry === null ? 'Create' : 'Edit'}
             </button>
@@ -49,7 +50,7 @@ export function KeyDetail({ back, name }: { readonly name: string; readonly back
       </header>
       <div class="body stack">
         {isEditing ? (
-          <KeyEditor name={name} entry={entry} onClose={() => setEditing(false)} />
+          <KeyEditor name={name} entry={entry} />
         ) : (
           <>
             <Segments label="Section" options={{ value: 'Value', history: 'History' }} value={tab} onChange={setTab} />
@@ -65,7 +66,7 @@ export function KeyDetail({ back, name }: { readonly name: string; readonly back
 /** Longer values are truncated until the user expands them, because rendering a megabyte is slow. */
 const previewLength = 65_536;
 
-function Value({ live }: { readonly live: LiveEntry | undefined }): JSX.Element {
+export function Value({ live }: { readonly live: LiveEntry | undefined }): JSX.Element {
   const [selected, setSelected] = useState<View | null>(null);
   const [isExpanded, setExpanded] = useState(false);
   if (live === undefined) return <p class="muted">Loading…</p>;

@@ -1,34 +1,43 @@
 import type { Entry } from '@conclave/client';
+import { configKeys } from '@conclave/config/internal';
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
+import { CodeEditor } from '../../design/code-editor.tsx';
 import { Field, ReasonField, Segments, toReasonOption } from '../../design/controls.tsx';
-import { Callout, Failure, notify } from '../../design/feedback.tsx';
-import { formatCount, formatError } from '../../design/format.ts';
+import { Callout, Failure } from '../../design/feedback.tsx';
+import { formatError } from '../../design/format.ts';
 import { useSubmit } from '../../design/use-submit.ts';
 import { Diff } from './diff.tsx';
-import { type Editable, type Notation, toBytes, toEditable, toEditableAs } from './editable.ts';
-import { replaceValue } from './queries.ts';
+import { type Draft, drafts, setDraft } from './drafts.ts';
+import { type Editable, type Notation, toBytes, toEditableAs } from './editable.ts';
+import { locateRefusal } from './refusal.ts';
+import { useSaving } from './saving.tsx';
 import { detectView, prettyJson, validateJson } from './value.ts';
 
 export interface KeyEditorProps {
   readonly name: string;
   /** The live entry, which can change while the user types. `null` if the key does not exist. */
   readonly entry: Entry | null;
-  readonly onClose: () => void;
 }
 
-/** Keys under this prefix are `client.config` documents and must be valid JSON. */
-const configPrefix = 'config/';
+/** Edits the key's draft, and saves it with compare-and-swap against the revision the user has seen. */
+export function KeyEditor({ entry, name }: KeyEditorProps): JSX.Element | null {
+  const draft = drafts.value.get(name);
+  return draft === undefined ? null : <DraftForm name={name} entry={entry} draft={draft} />;
+}
 
-/** Edits a value and saves it with compare-and-swap against the revision the user has seen. */
-export function KeyEditor({ entry, name, onClose }: KeyEditorProps): JSX.Element {
-  const [base, setBase] = useState(entry);
-  const [editable, setEditable] = useState(() => toEditable(entry?.value ?? new Uint8Array(0)));
-  const [reason, setReason] = useState('');
+function DraftForm({ draft, entry, name }: KeyEditorProps & { readonly draft: Draft }): JSX.Element {
+  const { base, editable, reason } = draft;
+  const update = (change: Partial<Draft>): void => setDraft(name, { ...draft, ...change });
+  const setEditable = (next: Editable): void => update({ editable: next });
+  const { action, isManaged, notice, save } = useSaving(name, 'Save');
+  const [submittedText, setSubmittedText] = useState<string | null>(null);
   const [refusedNotation, setRefusedNotation] = useState<Notation | null>(null);
   const { notation, text } = editable;
   const { hexError, value } = tryEncode(editable);
-  const mustBeJson = name.startsWith(configPrefix) || (base !== null && detectView(base.value) === 'json');
+  const isPolicy = name.startsWith(configKeys.policy);
+  const wasJson = base !== null && detectView(base.value) === 'json';
+  const mustBeJson = isPolicy || isManaged || wasJson || name.startsWith(configKeys.document);
   const jsonError = mustBeJson && value !== null ? validateJson(value) : null;
   const pretty = mustBeJson && notation === 'text' && value !== null ? prettyJson(value) : null;
   const indented = pretty === null ? text : `${pretty}${text.endsWith('\n') ? '\n' : ''}`;
@@ -40,24 +49,32 @@ export function KeyEditor({ entry, name, onClose }: KeyEditorProps): JSX.Element
   };
   const { error, isBusy, submit } = useSubmit(async () => {
     setRefusedNotation(null);
-    const revision = await replaceValue(name, base, toBytes(editable), toReasonOption(reason));
-    notify(`Saved ${name} at revision ${formatCount(revision)}.`);
-    onClose();
+    setSubmittedText(text);
+    await save(base, toBytes(editable), toReasonOption(reason));
+    setDraft(name, null);
   });
+  const label = base === null ? 'Value' : 'New value';
+  const isJson = mustBeJson && notation === 'text';
+  const refusal = useMemo(
+    () => (isJson && jsonError === null && text === submittedText ? locateRefusal(error, text, isPolicy) : null),
+    [error, text],
+  );
   return (
     <form class="stack" onSubmit={submit}>
       <Field
-        label={base === null ? 'Value' : 'New value'}
+        isGroup
+        label={label}
         hint={notation === 'hex' ? 'Two hexadecimal digits per byte' : mustBeJson ? 'JSON' : undefined}
       >
-        <textarea
-          class="textarea"
-          spellcheck={false}
-          value={text}
-          aria-invalid={hexError !== null || jsonError !== null}
-          onInput={({ currentTarget }) => setEditable({ ...editable, text: currentTarget.value })}
+        <CodeEditor
+          label={label}
+          text={text}
+          isJson={isJson}
+          problem={isJson && jsonError !== null ? 'syntax' : refusal}
+          onInput={(next) => setEditable({ ...editable, text: next })}
         />
       </Field>
+      <Failure error={refusedNotation === null ? error : `This value cannot be edited as ${refusedNotation}.`} />
       <div class="toolbar">
         <Segments label="Edit as" options={{ text: 'Text', hex: 'Hex' }} value={notation} onChange={editAs} />
         {indented === text ? null : (
@@ -74,18 +91,18 @@ export function KeyEditor({ entry, name, onClose }: KeyEditorProps): JSX.Element
             <strong>The key was changed while you were editing.</strong> Saving would make these changes to it:
           </p>
           <Diff before={entry?.value ?? null} after={value} />
-          <button type="button" class="button" onClick={() => setBase(entry)}>
+          <button type="button" class="button" onClick={() => update({ base: entry })}>
             Overwrite with my value
           </button>
         </Callout>
       ) : null}
-      <ReasonField value={reason} onInput={setReason} />
-      <Failure error={refusedNotation === null ? error : `This value cannot be edited as ${refusedNotation}.`} />
+      {notice}
+      <ReasonField value={reason} onInput={(next) => update({ reason: next })} />
       <div class="toolbar">
         <button class="button primary" disabled={isBusy || value === null || jsonError !== null || isOutdated}>
-          Save
+          {action}
         </button>
-        <button type="button" class="button" onClick={onClose}>
+        <button type="button" class="button" onClick={() => setDraft(name, null)}>
           Cancel
         </button>
       </div>

@@ -1,16 +1,15 @@
-import type { Entry, WriteOptions } from '@conclave/client';
+import type { Entry } from '@conclave/client';
 import { type KeyRevision, keyHistory } from '@conclave/client/history';
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
-import { ChangeDialog } from '../../change-dialog.tsx';
 import { client } from '../../cluster/connection.ts';
-import { Failure, notify } from '../../design/feedback.tsx';
+import { Failure } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
 import { Ago } from '../../design/time.tsx';
 import { Diff } from './diff.tsx';
 import { parseKey } from './key-name.ts';
-import { replaceValue } from './queries.ts';
+import { SaveDialog } from './saving.tsx';
 
 interface HistoryPage {
   readonly revisions: readonly KeyRevision[];
@@ -88,36 +87,18 @@ export function KeyHistory({ entry, name }: { readonly name: string; readonly en
         <p class="muted">History before revision {formatCount(loaded.compacted)} has been compacted.</p>
       )}
       {restoring === null ? null : (
-        <Restore name={name} entry={entry} to={restoring} onClose={() => setRestoring(null)} />
+        <SaveDialog
+          title="Restore this value?"
+          action="Restore"
+          name={name}
+          entry={entry}
+          value={restoring.entry?.value ?? new Uint8Array(0)}
+          defaultReason={`Rollback to revision ${restoring.revision}`}
+          onClose={() => setRestoring(null)}
+        >
+          <p>This writes a new revision. The current value stays in the history.</p>
+        </SaveDialog>
       )}
     </div>
-  );
-}
-
-interface RestoreProps {
-  readonly name: string;
-  readonly entry: Entry | null;
-  readonly to: KeyRevision;
-  readonly onClose: () => void;
-}
-
-/** Writes an earlier value as a new revision. */
-function Restore({ entry, name, onClose, to }: RestoreProps): JSX.Element {
-  const value = to.entry?.value ?? new Uint8Array(0);
-  const restore = async (options: WriteOptions): Promise<void> => {
-    await replaceValue(name, entry, value, options);
-    notify(`Restored ${name} to revision ${to.revision}.`);
-  };
-  return (
-    <ChangeDialog
-      title="Restore this value?"
-      action="Restore"
-      onClose={onClose}
-      defaultReason={`Rollback to revision ${to.revision}`}
-      change={restore}
-    >
-      <p>This writes a new revision. The current value stays in the history.</p>
-      <Diff before={entry?.value ?? null} after={value} />
-    </ChangeDialog>
   );
 }

@@ -23,7 +23,7 @@ export function KeysPage(): JSX.Element {
   return (
     <>
       <div class="page-head">
-        <h1>Keys & configuration</h1>
+        <h1>Keys</h1>
         <div class="toolbar side">
           <a class="button" href={hrefTo('events', { prefix })}>
             <Icon name="events" />

@@ -1,4 +1,4 @@
-import type { Entry, KeyEntry, WatchBatch, WriteOptions } from '@conclave/client';
+import type { Entry, KeyEntry, WatchBatch } from '@conclave/client';
 import { keyHistory } from '@conclave/client/history';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
@@ -14,27 +14,32 @@ export interface LiveEntry {
   /** The author of the latest change, or `null` if unknown. */
   readonly author: string | null;
   readonly reason: string | null;
+  readonly wallTimeMs: number | null;
 }
 
-/** Watches one key. Returns `undefined` until its initial value arrives. `name` must not change between renders. */
-export function useEntry(name: string): LiveEntry | undefined {
+/**
+ * Watches one key. Returns `undefined` until its initial value arrives, and forever if `name` is `null` or the user may
+ * not read it. `name` must not change between renders.
+ */
+export function useEntry(name: string | null): LiveEntry | undefined {
   const [live, setLive] = useState<LiveEntry>();
   useEffect(() => {
+    if (name === null || !may.peek().readKey(name)) return undefined;
     const addAuthor = async (initial: LiveEntry): Promise<void> => {
       const [last] = (await keyHistory(client, parseKey(name), { limit: 1 })).revisions;
       if (last === undefined || last.entry?.modRevision !== initial.entry?.modRevision) return;
-      setLive((shown) => (shown === initial ? { ...initial, author: last.author, reason: last.reason } : shown));
+      setLive((shown) => (shown === initial ? last : shown));
     };
     const handleBatch = (batch: WatchBatch): void => {
       if (batch.type === 'snapshot') {
-        const initial = { entry: batch.entries[0] ?? null, author: null, reason: null };
+        const initial = { entry: batch.entries[0] ?? null, author: null, reason: null, wallTimeMs: null };
         setLive(initial);
         // The value is useful without its author.
         addAuthor(initial).catch(() => {});
       } else if (batch.type === 'events') {
         const last = batch.events.at(-1);
         const entry = last?.type === 'put' ? last.entry : null;
-        setLive({ entry, author: batch.author, reason: batch.reason });
+        setLive({ entry, author: batch.author, reason: batch.reason, wallTimeMs: batch.wallTimeMs });
       }
     };
     const run = client.watch(parseKey(name), handleBatch, { initial: 'snapshot', onCompacted: 'resync' });
@@ -43,19 +48,6 @@ export function useEntry(name: string): LiveEntry | undefined {
     return () => void run.close();
   }, []);
   return live;
-}
-
-/** Writes a value unless the key has changed since `base`, and keeps its lease. Returns the new revision. */
-export async function replaceValue(
-  name: string,
-  base: Entry | null,
-  value: Uint8Array,
-  options: WriteOptions,
-): Promise<number> {
-  const lease = base === null || base.lease === null ? {} : { lease: base.lease };
-  const result = await client.put(parseKey(name), value, { ...options, ...lease, ifRevision: base?.modRevision ?? 0 });
-  if (!result.ok) throw new Error('The key was just changed by another client. Nothing was written.');
-  return result.revision;
 }
 
 /** Counts the readable keys under a prefix. */
@@ -71,7 +63,7 @@ export async function countKeys(prefix: string, signal: AbortSignal): Promise<{ 
 }
 
 /** Reads the keys under a prefix range by range, because a member refuses a read that includes any forbidden key. */
-function readableKeys(prefix: string): ReadKeys {
+export function readableKeys(prefix: string): ReadKeys {
   return async (start, limit) => {
     const entries: KeyEntry[] = [];
     for (const range of may.peek().readableRanges(prefix)) {

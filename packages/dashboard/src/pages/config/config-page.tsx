@@ -1,0 +1,93 @@
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { NoPermission } from '../../auth/no-permission.tsx';
+import { may } from '../../auth/user.ts';
+import { maxMatches, useScan } from '../../cluster/polling.ts';
+import { SearchBox } from '../../design/controls.tsx';
+import { Empty, Failure } from '../../design/feedback.tsx';
+import { formatCount } from '../../design/format.ts';
+import { Ago } from '../../design/time.tsx';
+import { hrefTo, route } from '../../router.ts';
+import { documentAt } from './document.ts';
+import { DocumentDetail } from './document-detail.tsx';
+import { documentLister, type LatestChange } from './listing.ts';
+import { StateBadge } from './release.tsx';
+
+export function ConfigPage(): JSX.Element {
+  const document = documentAt(route.value.query['key'] ?? '');
+  return (
+    <>
+      <div class="page-head">
+        <h1>Configuration</h1>
+      </div>
+      <div class={document === null ? 'stack' : 'split has-selection'}>
+        <DocumentList selected={document?.key ?? null} />
+        {document === null ? null : may.value.readKey(document.key) ? (
+          <DocumentDetail key={document.key} document={document} />
+        ) : (
+          <NoPermission needs={`keys read ${document.key}`} />
+        )}
+      </div>
+    </>
+  );
+}
+
+const isOpen = ({ state }: LatestChange): boolean => state === 'proposed' || state === 'rolling';
+
+function DocumentList({ selected }: { readonly selected: string | null }): JSX.Element {
+  const [listDocuments] = useState(documentLister);
+  const [searchText, setSearchText] = useState('');
+  const { error, found, isDone } = useScan('documents', listDocuments, () => true);
+  const shown = found
+    .filter(({ document }) => document.key.toLowerCase().includes(searchText.toLowerCase()))
+    .toSorted((a, b) => Number(isOpen(b)) - Number(isOpen(a)));
+  return (
+    <section class="panel choices" aria-label="Documents">
+      <header>
+        <SearchBox label="Search documents" onSearch={setSearchText} />
+      </header>
+      <Failure error={error} />
+      {shown.length > 0 ? (
+        <ul class="documents">
+          {shown.map((change) => (
+            <DocumentRow key={change.document.key} change={change} isSelected={change.document.key === selected} />
+          ))}
+        </ul>
+      ) : isDone ? (
+        <Empty title="No documents found">
+          Create one with <code>conclave config set</code>, or as <code>config/NAME</code> on the Keys page.
+        </Empty>
+      ) : (
+        <Empty title="Loading…" />
+      )}
+      <footer class="list-footer muted">
+        Open releases come first, then the latest changes.
+        {found.length < maxMatches ? null : ` Only the latest ${formatCount(maxMatches)} documents are listed.`}
+      </footer>
+    </section>
+  );
+}
+
+function DocumentRow({
+  change,
+  isSelected,
+}: {
+  readonly change: LatestChange;
+  readonly isSelected: boolean;
+}): JSX.Element {
+  const { author, document, reason, state, wallTimeMs } = change;
+  const show = state === null || state === 'completed' ? null : 'release';
+  return (
+    <li>
+      <a href={hrefTo('config', { key: document.key, show })} aria-current={isSelected ? 'true' : undefined}>
+        <strong class="mono">{document.key}</strong>
+        <span>{state === null ? null : <StateBadge state={state} />}</span>
+        <span class="truncate">
+          {author ?? 'unknown'}
+          <span class="muted">{reason === null ? null : `: ${reason}`}</span>
+        </span>
+        <span class="muted">{wallTimeMs === null ? null : <Ago timeMs={wallTimeMs} />}</span>
+      </a>
+    </li>
+  );
+}

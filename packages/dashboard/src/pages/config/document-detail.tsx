@@ -1,0 +1,141 @@
+import { isOpen, type Policy, type Release } from '@conclave/config';
+import type { JSX } from 'preact';
+import { NoPermission } from '../../auth/no-permission.tsx';
+import { may } from '../../auth/user.ts';
+import { BackLink, Segments } from '../../design/controls.tsx';
+import { Callout, Empty } from '../../design/feedback.tsx';
+import { formatDuration } from '../../design/format.ts';
+import { hrefTo, navigate, route } from '../../router.ts';
+import { drafts, startDraft } from '../keys/drafts.ts';
+import { Value } from '../keys/key-detail.tsx';
+import { KeyEditor } from '../keys/key-editor.tsx';
+import { KeyHistory } from '../keys/key-history.tsx';
+import { type LiveEntry, useEntry } from '../keys/queries.ts';
+import type { Document } from './document.ts';
+import { FlagTable } from './flag-table.tsx';
+import { RejectingInstances } from './instances.tsx';
+import { LatestRelease } from './release.tsx';
+
+const sections = { value: 'Value', release: 'Release', policy: 'Policy', history: 'History' } as const;
+
+type Section = keyof typeof sections;
+
+export function DocumentDetail({ document }: { readonly document: Document }): JSX.Element {
+  const { key } = document;
+  const [value, policyRecord, releaseRecord] = [useEntry(key), useEntry(document.policy), useEntry(document.release)];
+  const entry = value?.entry ?? null;
+  const policy = (policyRecord?.entry?.json() as Policy | undefined) ?? null;
+  const { show = '' } = route.value.query;
+  const section = Object.hasOwn(sections, show) ? (show as Section) : 'value';
+  const content = (): JSX.Element => {
+    const missing = missingGrant(document, section, policy);
+    if (missing !== undefined) return <NoPermission needs={`keys read ${missing}`} />;
+    if (value === undefined) return <p class="muted">Loading…</p>;
+    if (section === 'history') return <KeyHistory name={key} entry={entry} />;
+    if (section === 'policy') return <PolicyView name={document.policy} live={policyRecord} />;
+    if (section === 'release') return <LatestRelease document={document} entry={entry} record={releaseRecord} />;
+    if (drafts.value.has(key)) return <KeyEditor name={key} entry={entry} />;
+    return policy?.schema === 'flagd' && entry !== null ? (
+      <FlagTable name={key} entry={entry} />
+    ) : (
+      <Value live={value} />
+    );
+  };
+  const edited = section === 'policy' ? { name: document.policy, live: policyRecord } : { name: key, live: value };
+  const edit = (): void => {
+    startDraft(edited.name, edited.live?.entry ?? null);
+    if (section !== 'policy') navigate('config', { key });
+  };
+  return (
+    <section class="panel" aria-labelledby="document">
+      <header>
+        <BackLink href={hrefTo('config')} />
+        <h2 id="document" class="mono key-title">
+          {key}
+        </h2>
+        {may.value.writeKey(key) && may.value.writeKey(edited.name) ? (
+          <button
+            type="button"
+            class="button"
+            disabled={edited.live === undefined || drafts.value.has(edited.name)}
+            onClick={edit}
+          >
+            {section === 'policy' ? 'Edit policy' : 'Edit'}
+          </button>
+        ) : (
+          <span class="badge">Read-only</span>
+        )}
+      </header>
+      <div class="body stack">
+        <Segments
+          label="Section"
+          options={sections}
+          value={section}
+          onChange={(next) => navigate('config', { key, show: next })}
+        />
+        {section !== 'release' && isOpen((releaseRecord?.entry?.json() ?? null) as Release | null) ? (
+          <Callout tone="warn">A release is open. The document keeps its stable value until that completes.</Callout>
+        ) : null}
+        {may.value.readPrefix(document.instances) ? <RejectingInstances document={document} /> : null}
+        {content()}
+      </div>
+    </section>
+  );
+}
+
+/** Returns the keys that a section needs and the user may not read, as a grant spells them. */
+function missingGrant(document: Document, section: Section, policy: Policy | null): string | undefined {
+  if (section !== 'policy' && section !== 'release') return undefined;
+  if (!may.value.readKey(document.policy)) return document.policy;
+  if (section === 'policy') return undefined;
+  if (!may.value.readKey(document.release)) return document.release;
+  return policy?.rollout === undefined || may.value.readPrefix(document.instances)
+    ? undefined
+    : `${document.instances}*`;
+}
+
+const examplePolicy = `{
+  "schema": { "type": "object" },
+  "approval": "reviewer",
+  "rollout": { "steps": ["tier=canary", "25%", "100%"], "bakeMs": 60000, "maxFailedPercent": 5 }
+}`;
+
+/** A policy is edited as the JSON that `conclave config export` writes. */
+function PolicyView({ live, name }: { readonly name: string; readonly live: LiveEntry | undefined }): JSX.Element {
+  if (live === undefined) return <p class="muted">Loading…</p>;
+  const { entry } = live;
+  if (drafts.value.has(name)) {
+    return (
+      <>
+        <p class="muted">
+          Each of these three fields is optional. For feature flags, the schema is <code>"flagd"</code>.
+        </p>
+        <pre class="muted">{examplePolicy}</pre>
+        <KeyEditor name={name} entry={entry} />
+      </>
+    );
+  }
+  if (entry === null) return <Empty title="No policy">Any value can be stored, and reaches all readers at once.</Empty>;
+  const { approval, rollout, schema } = entry.json() as Policy;
+  return (
+    <>
+      <dl class="facts">
+        <dt>Schema</dt>
+        <dd>{schema === undefined ? 'any JSON' : schema === 'flagd' ? 'feature flags for flagd' : 'JSON Schema'}</dd>
+        <dt>Approval</dt>
+        <dd>{approval === undefined ? 'not required' : `by a second principal with the role ${approval}`}</dd>
+        <dt>Rollout</dt>
+        <dd>
+          {rollout === undefined ? 'to all instances at once' : rollout.steps.join(', then ')}
+          {rollout === undefined ? null : (
+            <p class="muted">
+              An instance passes after {formatDuration(rollout.bakeMs)}. The release rolls back if more than{' '}
+              {rollout.maxFailedPercent}% fail.
+            </p>
+          )}
+        </dd>
+      </dl>
+      <Value live={live} />
+    </>
+  );
+}

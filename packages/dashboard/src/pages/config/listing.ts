@@ -1,0 +1,105 @@
+import type { KeyEntry } from '@conclave/client';
+import { type KeyRevision, keyHistory } from '@conclave/client/history';
+import type { Release, ReleaseState } from '@conclave/config';
+import { configKeys } from '@conclave/config/internal';
+import { may } from '../../auth/user.ts';
+import { client } from '../../cluster/connection.ts';
+import { FolderListing } from '../keys/folder-listing.ts';
+import { formatKey, parseKey } from '../keys/key-name.ts';
+import { countKeys, readableKeys } from '../keys/queries.ts';
+import { type Document, documentAt } from './document.ts';
+
+/** The latest change to a document or its release. */
+export interface LatestChange extends Omit<KeyRevision, 'entry'> {
+  readonly document: Document;
+  /** The state of the release, or `null` if the change was not part of one. */
+  readonly state: ReleaseState | null;
+}
+
+/** The number of top-level keys and folders that are tried as namespaces, and the page size for finding them. */
+const maxTopLevelNames = 200;
+const topLevelPageSize = 50;
+const maxKeysPerRange = 10_000;
+const maxParallelReads = 50;
+
+/** Returns a function that lists the readable documents, newest change first. It rereads only those that changed. */
+export function documentLister(): (signal: AbortSignal) => AsyncGenerator<LatestChange, void, void> {
+  let folders: readonly string[] | undefined;
+  let known = new Map<string, LatestChange>();
+  return async function* listDocuments(signal) {
+    folders ??= await findFolders(signal);
+    const revisions = await listRevisions(folders, signal);
+    const newest = [...revisions].toSorted(([, a], [, b]) => b - a);
+    const previous = known;
+    known = new Map();
+    while (newest.length > 0) {
+      const reads = newest.splice(0, maxParallelReads).map(async ([key, revision]) => {
+        const cached = previous.get(key);
+        return cached?.revision === revision ? cached : readLatestChange(key, signal);
+      });
+      for (const change of (await Promise.all(reads)).filter((item) => item !== null)) {
+        known.set(change.document.key, change);
+        yield change;
+      }
+    }
+  };
+}
+
+/** Returns the namespaces with documents that the top-level folders and the user's grants reveal. */
+async function findFolders(signal: AbortSignal): Promise<string[]> {
+  const top = new FolderListing(new Uint8Array(0), async (from) => readableKeys('')(from, topLevelPageSize));
+  await top.readTo(maxTopLevelNames);
+  const granted = may.peek().readableRanges('');
+  const starts = [...top.rows.map(({ start }) => start), ...granted.map(({ from }) => from)];
+  const names = new Set(starts.map((start) => formatKey(start).replace(/config\/.*$/, '')));
+  const counted = [...names].map(async (name) => {
+    const { count } = await countKeys(name + configKeys.document, signal);
+    return count > 0 ? [name] : [];
+  });
+  return (await Promise.all(counted)).flat();
+}
+
+/** Returns the key of each document with the latest revision of its value and its release. */
+async function listRevisions(folders: readonly string[], signal: AbortSignal): Promise<Map<string, number>> {
+  const list = async (prefix: string): Promise<KeyEntry[]> => {
+    const options = { keysOnly: true, limit: maxKeysPerRange, signal } as const;
+    const ranges = may.peek().readableRanges(prefix);
+    return (await Promise.all(ranges.map(async (range) => client.list(range, options)))).flatMap(
+      (page) => page.entries,
+    );
+  };
+  const listRecords = async (prefix: string): Promise<Map<string, number>> =>
+    new Map(
+      (await list(prefix)).map((entry) => [formatKey(entry.keyBytes.subarray(prefix.length)), entry.modRevision]),
+    );
+  const [policies, releases] = await Promise.all([listRecords(configKeys.policy), listRecords(configKeys.release)]);
+  const managed = [...policies.keys()].flatMap((key) => documentAt(key)?.namespace ?? []);
+  const namespaces = [...new Set(['', ...folders, ...managed])];
+  const documents = await Promise.all(namespaces.map(async (namespace) => list(namespace + configKeys.document)));
+  return new Map(
+    documents.flat().map(({ keyBytes, modRevision }) => {
+      const key = formatKey(keyBytes);
+      return [key, Math.max(modRevision, releases.get(key) ?? 0)];
+    }),
+  );
+}
+
+async function readLatestChange(key: string, signal: AbortSignal): Promise<LatestChange | null> {
+  const document = documentAt(key);
+  if (document === null) return null;
+  const readLatest = async (name: string): Promise<KeyRevision | undefined> =>
+    may.peek().readKey(name)
+      ? (await keyHistory(client, parseKey(name), { limit: 1, signal })).revisions[0]
+      : undefined;
+  const [value, record] = await Promise.all([readLatest(key), readLatest(document.release)]);
+  if (value === undefined) return null;
+  const { entry: _, ...written } = value;
+  if (record === undefined || record.entry === null || record.revision < value.revision)
+    return { ...written, document, state: null };
+  const { author, outcome, reason, state } = record.entry.json() as Release;
+  // Whoever undid a completed release or forced a value is the author of the change.
+  if (state === 'rolled-back' && record.revision === value.revision) return { ...written, document, state };
+  // The leader writes most records, so the history would name it instead of the person.
+  const { revision, wallTimeMs } = record;
+  return { document, state, revision, wallTimeMs, author, reason: outcome ?? reason };
+}

@@ -1,0 +1,215 @@
+import type { Entry, WriteOptions } from '@conclave/client';
+import {
+  approveRelease,
+  isOpen,
+  type ReleasedDocument,
+  type ReleaseState,
+  type ReleaseStatus,
+  releaseStatus,
+  rollBackRelease,
+} from '@conclave/config';
+import type { JSX } from 'preact';
+import { useMemo, useRef, useState } from 'preact/hooks';
+import { may, user } from '../../auth/user.ts';
+import { ChangeDialog } from '../../change-dialog.tsx';
+import { client, clientIn } from '../../cluster/connection.ts';
+import { type QueryResult, useQuery } from '../../cluster/polling.ts';
+import { Callout, Empty, Failure, notify } from '../../design/feedback.tsx';
+import { Icon } from '../../design/icon.tsx';
+import { Ago } from '../../design/time.tsx';
+import { navigate } from '../../router.ts';
+import { Diff } from '../keys/diff.tsx';
+import { drafts, startDraft } from '../keys/drafts.ts';
+import { parseKey } from '../keys/key-name.ts';
+import type { LiveEntry } from '../keys/queries.ts';
+import type { Document } from './document.ts';
+import { InstanceProgress } from './instances.tsx';
+
+const badges: Readonly<Record<ReleaseState, readonly [tone: string, label: string]>> = {
+  proposed: ['warn', 'Proposed'],
+  rolling: ['accent', 'Rolling out'],
+  completed: ['good', 'Completed'],
+  'rolled-back': ['bad', 'Rolled back'],
+};
+
+const encoder = new TextEncoder();
+
+export function StateBadge({ state }: { readonly state: ReleaseState }): JSX.Element {
+  const [tone, label] = badges[state];
+  return <span class={`badge ${tone}`}>{label}</span>;
+}
+
+/** A release that has ended is read only once, because its reports can take megabytes. */
+function useReleaseStatus({ key, name, namespace, release }: Document): QueryResult<ReleaseStatus | null> {
+  const last = useRef<ReleaseStatus | null>(null);
+  return useQuery(key, async (signal) => {
+    const known = last.current;
+    if (known !== null && !isOpen(known.release)) {
+      const record = await client.get(parseKey(release), { ifModifiedSince: known.revision, signal });
+      if (record === 'unchanged') return known;
+    }
+    last.current = await releaseStatus(clientIn(namespace), name, { signal });
+    return last.current;
+  });
+}
+
+export interface LatestReleaseProps {
+  readonly document: Document;
+  /** The stable value. */
+  readonly entry: Entry | null;
+  readonly record: LiveEntry | undefined;
+}
+
+export function LatestRelease({ document, entry, record }: LatestReleaseProps): JSX.Element {
+  const { error, value: status } = useReleaseStatus(document);
+  if (status === undefined) return error === null ? <p class="muted">Loading…</p> : <Failure error={error} />;
+  if (status === null) return <Empty title="No releases">A policy with approval or steps makes each change one.</Empty>;
+  const { documents, release, waitingFor } = status;
+  const changedMs = record?.wallTimeMs ?? null;
+  return (
+    <>
+      <Failure error={error} />
+      <div class="toolbar">
+        <output>
+          <StateBadge state={release.state} />
+        </output>
+        <span class="muted release-time">{changedMs === null ? null : <Ago timeMs={changedMs} />}</span>
+        {may.value.writeKey(document.key) && may.value.writeKey(document.release) ? (
+          <Actions document={document} entry={entry} status={status} />
+        ) : null}
+      </div>
+      {release.outcome === undefined ? null : <Callout tone="warn">{release.outcome}</Callout>}
+      {waitingFor === null ? null : <Callout tone="plain">Waiting for {waitingFor}.</Callout>}
+      <dl class="facts">
+        <dt>Proposed by</dt>
+        <dd>
+          {release.author ?? 'unknown'}
+          {release.reason === null ? null : `: ${release.reason}`}
+        </dd>
+        {release.approver === undefined ? null : (
+          <>
+            <dt>Approved by</dt>
+            <dd>{release.approver}</dd>
+          </>
+        )}
+      </dl>
+      <Steps status={status} />
+      {documents.map((item) => (
+        <div key={item.key} class="stack">
+          <Change item={item} />
+          {item.progress === null ? null : <InstanceProgress progress={item.progress} />}
+        </div>
+      ))}
+      {documents.length > 0 ? null : <p class="muted">The values and reports of this release have been compacted.</p>}
+    </>
+  );
+}
+
+function Steps({ status: { policy, release } }: { readonly status: ReleaseStatus }): JSX.Element | null {
+  if (policy?.rollout === undefined) return null;
+  const reached = release.state === 'completed' ? Number.POSITIVE_INFINITY : (release.step?.index ?? -1);
+  return (
+    <ol class="toolbar" aria-label="Steps">
+      {policy.rollout.steps.map((step, index) => {
+        const tone = index < reached ? 'good' : index === reached ? badges[release.state][0] : '';
+        return (
+          <li key={index} class={`badge ${tone}`} aria-current={index === reached ? 'step' : undefined}>
+            {index > reached ? null : <Icon name={index < reached ? 'done' : isOpen(release) ? 'play' : 'close'} />}
+            {step}
+          </li>
+        );
+      })}
+    </ol>
+  );
+}
+
+function Change({ isUndo = false, item }: { readonly item: ReleasedDocument; readonly isUndo?: boolean }): JSX.Element {
+  const [before, after] = isUndo ? [item.candidate, item.base] : [item.base, item.candidate];
+  // The status is polled every second, and comparing large values is slow.
+  const diff = useMemo(() => <Diff before={encoder.encode(before)} after={encoder.encode(after)} />, [before, after]);
+  return (
+    <>
+      <h3 class="mono">{item.key}</h3>
+      {diff}
+    </>
+  );
+}
+
+interface ActionsProps extends Omit<LatestReleaseProps, 'record'> {
+  readonly status: ReleaseStatus;
+}
+
+function Actions({ document: { key, name, namespace }, entry, status }: ActionsProps): JSX.Element {
+  /** The release as it was when the user chose to approve it. A newer proposal must not take its place unnoticed. */
+  const [approving, setApproving] = useState<ReleaseStatus | null>(null);
+  const [isRollingBack, setRollingBack] = useState(false);
+  const { documents, policy, release, revision } = status;
+  const { principal = null, roles = [] } = user.value ?? {};
+  const isApprover = principal !== null && principal !== release.author && roles.includes(policy?.approval ?? '');
+  const canRollBack = isOpen(release) || (release.state === 'completed' && entry?.modRevision === revision);
+  const candidate = documents.find((item) => item.key === key)?.candidate;
+  // Starting from the candidate would silently undo a later change to the document.
+  const canRevise = release.state === 'rolled-back' && candidate !== undefined && (entry?.modRevision ?? 0) < revision;
+  const approve = async (options: WriteOptions): Promise<void> => {
+    const { ok } = await approveRelease(clientIn(namespace), name, {
+      ...options,
+      ifRevision: approving?.revision ?? 0,
+    });
+    if (!ok) throw new Error('The release has changed, so nothing was approved. Cancel, and review it again.');
+    notify(`Approved the release of ${key}.`);
+  };
+  const rollBack = async (options: WriteOptions): Promise<void> => {
+    const { ok } = await rollBackRelease(clientIn(namespace), name, { ...options, ifRevision: revision });
+    if (!ok) throw new Error('The release has just changed, so nothing was rolled back. Check it, and try again.');
+    notify(`Rolled back the release of ${key}.`);
+  };
+  const revise = (): void => {
+    if (!drafts.value.has(key)) startDraft(key, entry, encoder.encode(candidate));
+    navigate('config', { key });
+  };
+  return (
+    <>
+      {isApprover && release.state === 'proposed' && release.approver === undefined ? (
+        <button type="button" class="button primary" onClick={() => setApproving(status)}>
+          Approve
+        </button>
+      ) : null}
+      {canRollBack ? (
+        <button type="button" class="button" onClick={() => setRollingBack(true)}>
+          Roll back
+        </button>
+      ) : null}
+      {canRevise ? (
+        <button type="button" class="button" onClick={revise}>
+          Revise
+        </button>
+      ) : null}
+      {approving === null ? null : (
+        <ChangeDialog
+          title="Approve this release?"
+          action="Approve"
+          onClose={() => setApproving(null)}
+          change={approve}
+        >
+          {approving.documents.map((item) => (
+            <Change key={item.key} item={item} />
+          ))}
+        </ChangeDialog>
+      )}
+      {isRollingBack ? (
+        <ChangeDialog
+          title="Roll back this release?"
+          action="Roll back"
+          danger
+          onClose={() => setRollingBack(false)}
+          change={rollBack}
+        >
+          <p>Every instance that has the new values returns to the old ones at once, without approval or steps.</p>
+          {documents.map((item) => (
+            <Change key={item.key} item={item} isUndo />
+          ))}
+        </ChangeDialog>
+      ) : null}
+    </>
+  );
+}

@@ -1,0 +1,105 @@
+import { ConclaveError, type Entry, type WriteOptions } from '@conclave/client';
+import { type Policy, requiresRelease, type SetResult, setDocuments } from '@conclave/config';
+import type { ComponentChildren, JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { may } from '../../auth/user.ts';
+import { ChangeDialog, type ChangeDialogProps } from '../../change-dialog.tsx';
+import { client, clientIn } from '../../cluster/connection.ts';
+import { Callout, notify } from '../../design/feedback.tsx';
+import { formatCount } from '../../design/format.ts';
+import { navigate } from '../../router.ts';
+import { documentAt } from '../config/document.ts';
+import { Diff } from './diff.tsx';
+import { parseKey } from './key-name.ts';
+import { useEntry } from './queries.ts';
+
+export interface Saving {
+  readonly isManaged: boolean;
+  /** The label of the button that saves. */
+  readonly action: string;
+  /** Says that saving proposes a release, and lets an owner skip it. */
+  readonly notice: ComponentChildren;
+  /** Replaces `base` with `value`, or proposes to. Throws if the key has changed since `base`. */
+  readonly save: (base: Entry | null, value: Uint8Array, options: WriteOptions) => Promise<void>;
+}
+
+/** Saves values as `conclave config set` does. `verb` names the action where the key needs no release. */
+export function useSaving(name: string, verb: string): Saving {
+  const policyName = documentAt(name)?.policy ?? null;
+  const policy = (useEntry(policyName)?.entry?.json() as Policy | undefined) ?? null;
+  const [isChecked, setChecked] = useState(false);
+  const needsRelease = requiresRelease(policy);
+  const force = needsRelease && isChecked;
+  const save: Saving['save'] = async (base, value, options) => {
+    const result = await write(name, base, value, options, force);
+    if (!result.ok) throw new Error('The key was just changed by another client. Nothing was written.');
+    const isProposed = result.proposed.length > 0;
+    notify(
+      isProposed ? `Proposed a release of ${name}.` : `Saved ${name} at revision ${formatCount(result.revision)}.`,
+    );
+    if (isProposed) navigate('config', { key: name, show: 'release' });
+  };
+  const notice = needsRelease && (
+    <Callout tone={force ? 'warn' : 'plain'}>
+      <p>{force ? 'Every instance gets this value at once.' : describeRelease(policy ?? {})}</p>
+      {policyName !== null && may.value.writeKey(policyName) ? (
+        <label class="check force">
+          <input type="checkbox" checked={force} onChange={() => setChecked(!force)} />
+          Emergency: skip approval and steps, and roll back any open release
+        </label>
+      ) : null}
+    </Callout>
+  );
+  return { isManaged: policy !== null, action: force ? 'Force now' : needsRelease ? 'Propose' : verb, notice, save };
+}
+
+function describeRelease({ approval, rollout }: Policy): string {
+  const parts = [
+    approval === undefined ? [] : `needs approval by the role ${approval}`,
+    rollout === undefined ? [] : `rolls out to ${rollout.steps.join(', then ')}`,
+  ];
+  return `This proposes a release, which ${parts.flat().join(' and ')}.`;
+}
+
+/** Tries a plain put first, which keeps the lease and accepts any bytes. */
+async function write(
+  name: string,
+  base: Entry | null,
+  value: Uint8Array,
+  options: WriteOptions,
+  force: boolean,
+): Promise<SetResult> {
+  const document = documentAt(name);
+  const ifRevision = base?.modRevision ?? 0;
+  try {
+    const lease = base === null || base.lease === null ? {} : { lease: base.lease };
+    const result = await client.put(parseKey(name), value, { ...options, ...lease, ifRevision });
+    return result.ok ? { ok: true, revision: result.revision, proposed: [] } : result;
+  } catch (error) {
+    const rule = ConclaveError.is(error, 'POLICY_VIOLATION') ? error.details['rule'] : null;
+    if (document === null || (rule !== 'release-required' && rule !== 'open-release')) throw error;
+    const text = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(value);
+    return setDocuments(clientIn(document.namespace), [{ name: document.name, text, ifRevision }], {
+      ...options,
+      force,
+    });
+  }
+}
+
+export interface SaveDialogProps extends Omit<ChangeDialogProps, 'change'> {
+  readonly name: string;
+  readonly entry: Entry | null;
+  readonly value: Uint8Array;
+}
+
+/** Shows how `value` differs from the entry, and saves it once the user confirms. */
+export function SaveDialog({ children, entry, name, value, ...dialog }: SaveDialogProps): JSX.Element {
+  const { action, notice, save } = useSaving(name, dialog.action);
+  return (
+    <ChangeDialog {...dialog} action={action} change={async (options) => save(entry, value, options)}>
+      {children}
+      <Diff before={entry?.value ?? null} after={value} />
+      {notice}
+    </ChangeDialog>
+  );
+}

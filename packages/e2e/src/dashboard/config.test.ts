@@ -1,0 +1,313 @@
+// The Configuration page. The tests share one member and a tab for each person, and depend on running in order.
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import type { Client } from '@conclave/client';
+import {
+  inspectDocument,
+  instance,
+  listInstances,
+  rollBackRelease,
+  setDocuments,
+  updatePolicy,
+} from '@conclave/config';
+import { collectPageErrors, openBrowser } from '@conclave/testkit/processes/browser';
+import { requires } from '@conclave/testkit/processes/requires';
+import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
+import { waitFor } from '@conclave/testkit/processes/wait-for';
+import type { BrowserContext, Locator, Page } from 'playwright-core';
+import {
+  buildDashboard,
+  checkAppearance,
+  desktop,
+  editorText,
+  expectText,
+  phone,
+  saveScreenshot,
+  submitToken,
+} from './harness.ts';
+
+const skip = requires('chromium');
+const options = { skip, timeout: 180_000 };
+const waitTimeoutMs = 60_000;
+
+const key = 'shop/config/limits';
+const limits = (perSecond: number | string): string =>
+  `{\n  "account": 9007199254740993,\n  "perSecond": ${perSecond},\n  "burst": 1.50\n}\n`;
+/** The editor shows line feeds, and must store what the document had. */
+const stored = (perSecond: number): string => limits(perSecond).replaceAll('\n', '\r\n');
+const schema = { properties: { perSecond: { type: 'integer' } } };
+
+let cluster: SecureCluster;
+let browser: BrowserContext;
+let url: string;
+let shop: Client;
+/** Owns the namespace `shop/`, and can read nothing else. */
+let alice: Page;
+/** Has the role `reviewer`, which covers one document and cannot write its policy. */
+let reviewer: Page;
+/** The uncaught errors of each tab, and the responses that name a missing permission. */
+const problems: string[][] = [];
+
+before(async () => {
+  if (skip !== false) return;
+  cluster = await SecureCluster.start({ member: { dashboard: await buildDashboard() } });
+  browser = await openBrowser(join(cluster.directory.path, 'profile'), ['--ignore-certificate-errors']);
+  url = `https://127.0.0.1:${cluster.member(1).clientPort}/`;
+  shop = cluster.admin.namespace('shop/');
+  await cluster.admin.put('config/logging', '{"level":"info"}', { reason: 'less noise' });
+  await cluster.admin.put('search/config/ranking', '{"freshness":0.4}', { reason: 'prefer newer results' });
+  await cluster.admin.put('search/config/synonyms', '{}', { reason: 'reset after the reindex' });
+  await updatePolicy(shop, 'limits', () => ({ schema }), { initialText: stored(10) });
+  const owned = ['shop/', 'conclave/policy/shop/', 'conclave/release/shop/', 'conclave/instances/shop/'];
+  alice = await openTab(await cluster.tokenFor('alice', ...owned.map((prefix) => `keys read,write ${prefix}`)));
+  const writes = [key, `conclave/release/${key}`].map((name) => `keys read,write ${name}`);
+  const reads = [`keys read conclave/policy/${key}`, `keys read conclave/instances/${key}@*`];
+  reviewer = await openTab(await cluster.tokenFor('reviewer', ...writes, ...reads));
+});
+
+after(async () => {
+  await browser?.close();
+  await cluster?.[Symbol.asyncDispose]();
+});
+
+async function openTab(token: string): Promise<Page> {
+  const page = await browser.newPage();
+  page.setDefaultTimeout(waitTimeoutMs);
+  await page.setViewportSize(desktop);
+  const errors = await collectPageErrors(page);
+  problems.push(errors);
+  page.on('websocket', (socket) =>
+    socket.on('framereceived', ({ payload }) => {
+      if (payload.includes('permission')) errors.push(payload.toString());
+    }),
+  );
+  await page.goto(`${url}#/config`);
+  await submitToken(page, token);
+  await rows(page).first().waitFor();
+  return page;
+}
+
+function rows(page: Page): Locator {
+  return page.getByRole('region', { name: 'Documents' }).getByRole('link');
+}
+
+function button(where: Page | Locator, name: string | RegExp): Locator {
+  return where.getByRole('button', { name, exact: typeof name === 'string' });
+}
+
+async function confirm(page: Page, action: string): Promise<void> {
+  await button(page.getByRole('dialog'), action).click();
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+}
+
+async function expectState(page: Page, state: string): Promise<void> {
+  await expectText(page.getByRole('status'), state);
+}
+
+async function textOf(name: string): Promise<string | null> {
+  return (await inspectDocument(shop, name)).text;
+}
+
+function schemaOf<Validate>(validate: Validate): { '~standard': { version: 1; vendor: string; validate: Validate } } {
+  return { '~standard': { version: 1, vendor: 'test', validate } };
+}
+
+async function propose(perSecond: number, reason: string): Promise<void> {
+  await alice.getByLabel('New value').fill(limits(perSecond));
+  await alice.getByLabel('Reason').fill(reason);
+  await button(alice, 'Propose').click();
+  await expectState(alice, 'Proposed');
+}
+
+test('an edit survives a syntax error, a refusal, another page and a concurrent change', options, async () => {
+  await rows(alice).click();
+  await button(alice, 'Edit').click();
+  const editor = alice.getByLabel('New value');
+  await editor.fill(limits('oops'));
+  await expectText(alice.locator('.problem-line'), 'oops');
+  await editor.fill(limits('"many"'));
+  await button(alice, 'Save').click();
+  await expectText(alice.getByRole('alert'), /at \/perSecond: expected type "integer"/);
+  assert.equal(await alice.locator('.problem').innerText(), '"many"');
+  assert.equal(await textOf('limits'), stored(10));
+  await checkAppearance(alice, 'config-refused');
+
+  await alice.getByRole('link', { name: 'Events' }).click();
+  await shop.put('config/limits', stored(11));
+  await alice.goBack();
+  await expectText(alice, 'The key was changed while you were editing.');
+  assert.equal(await editorText(editor), limits('"many"'));
+  await button(alice, 'Overwrite with my value').click();
+  // The digits are also shortcuts to other pages. Tab must lead out of the editor.
+  await editor.focus();
+  for (const stroke of ['Control+Home', 'ArrowDown', 'ArrowDown', 'End', 'ArrowLeft']) await editor.press(stroke);
+  for (const _ of '"many"') await editor.press('Backspace');
+  await editor.pressSequentially('12');
+  await editor.press('Tab');
+  assert.equal(await alice.locator('button:focus').innerText(), 'Text');
+  await alice.getByLabel('Reason').fill('a little more');
+  await alice.keyboard.press('Enter');
+  await expectText(rows(alice), 'alice: a little more');
+  assert.equal(await textOf('limits'), stored(12));
+});
+
+test('an owner edits the policy, and sees where it is wrong', options, async () => {
+  await button(alice, 'Policy').click();
+  await button(alice, 'Edit policy').click();
+  const save = async (steps: readonly string[]): Promise<void> => {
+    const policy = { schema, approval: 'reviewer', rollout: { steps, bakeMs: 0, maxFailedPercent: 5 } };
+    await alice.getByLabel('New value').fill(JSON.stringify(policy, null, 2));
+    await button(alice, 'Save').click();
+  };
+  await save(['canary', '100%']);
+  await expectText(alice.locator('.problem-line'), '"canary"');
+  await save(['tier=canary', '50%', '100%']);
+  await expectText(alice, 'by a second principal with the role reviewer');
+  await checkAppearance(alice, 'config-policy');
+});
+
+test('an approval applies only to the release that was shown', options, async () => {
+  await button(alice, 'Value').click();
+  await button(alice, 'Edit').click();
+  await propose(50, 'a first try');
+  assert.equal(await button(alice, 'Approve').count(), 0);
+  await reviewer.setViewportSize(phone);
+  await rows(reviewer).filter({ hasText: 'Proposed' }).click();
+  await button(reviewer, 'Approve').click();
+  await rollBackRelease(shop, 'limits');
+  await setDocuments(shop, [{ name: 'limits', text: stored(666) }]);
+  await expectText(reviewer, '"perSecond": 666');
+  const dialog = reviewer.getByRole('dialog');
+  await expectText(dialog, '"perSecond": 50');
+  await button(dialog, 'Approve').click();
+  await expectText(dialog, 'nothing was approved');
+  await confirm(reviewer, 'Cancel');
+  await button(reviewer, 'Roll back').click();
+  await confirm(reviewer, 'Roll back');
+  await expectText(alice, 'rolled back by reviewer');
+});
+
+test('a phone approves a rollout, follows it until it fails or completes, and undoes it', options, async () => {
+  const validate = (value: unknown): { value: { perSecond: number } } => ({ value: value as { perSecond: number } });
+  for (let i = 1; i <= 8; i++) {
+    const tier = i <= 2 ? 'canary' : 'main';
+    const health = (): void => {
+      if (tier === 'main' && config.value.perSecond > 100) throw new Error('error rate is 14%, limit is 1%');
+    };
+    const rollout = instance({ id: `api-${i}`, labels: { tier }, health });
+    const config = await shop.config('limits', schemaOf(validate), { rollout });
+  }
+  // This canary never reports, which holds the rollout at its first step.
+  const presence = JSON.stringify({ bucket: 0, labels: { tier: 'canary' } });
+  const slow = await cluster.admin.announce(`conclave/instances/${key}@live/slow`, presence);
+  await waitFor(
+    async () => (await listInstances(shop, 'limits')).length === 9,
+    waitTimeoutMs,
+    () => 'the instances did not appear',
+  );
+  const approve = async (): Promise<void> => {
+    await button(reviewer, 'Approve').click();
+    await confirm(reviewer, 'Approve');
+  };
+  await button(alice, 'Edit').click();
+  await propose(500, 'summer sale');
+  await approve();
+  await expectText(reviewer, '2 passed · 1 pending · 6 not selected');
+  await expectText(reviewer.getByRole('listitem'), 'slow pending');
+  await saveScreenshot(reviewer, 'config-rolling-phone');
+  await slow.close();
+  await expectState(reviewer, 'Rolled back');
+  await expectText(reviewer.getByRole('listitem'), 'error rate is 14%');
+  const admin = await openTab(cluster.adminToken);
+  await rows(admin).filter({ hasText: 'Rolled back' }).click();
+  await expectState(admin, 'Rolled back');
+  await checkAppearance(admin, 'config-rolled-back');
+  await admin.close();
+
+  await button(alice, 'Revise').click();
+  assert.equal(await editorText(alice.getByLabel('New value')), limits(500));
+  await propose(100, 'a smaller sale');
+  await approve();
+  await expectState(reviewer, 'Completed');
+  assert.equal(await textOf('limits'), stored(100));
+  await button(reviewer, 'Roll back').click();
+  await confirm(reviewer, 'Roll back');
+  assert.equal(await textOf('limits'), stored(12));
+});
+
+test('a restore proposes a release, which then tops the list of all namespaces', options, async () => {
+  await button(reviewer, 'History').click();
+  await button(reviewer, /released by alice, approved by reviewer: a smaller sale/).click();
+  await button(reviewer, 'Restore this revision').click();
+  await expectText(reviewer, 'This proposes a release');
+  assert.equal(await reviewer.getByLabel('Emergency').count(), 0);
+  await confirm(reviewer, 'Propose');
+  await expectState(reviewer, 'Proposed');
+
+  await cluster.admin.put('config/logging', '{"level":"debug"}', { reason: 'incident 4711' });
+  const admin = await openTab(cluster.adminToken);
+  assert.deepEqual(await rows(admin).locator('strong').allInnerTexts(), [
+    key,
+    'config/logging',
+    'search/config/synonyms',
+    'search/config/ranking',
+  ]);
+  await expectText(rows(admin).nth(1), 'root: incident 4711');
+  await checkAppearance(admin, 'config');
+
+  // The member that served the page may be down by the time the editor is needed.
+  await admin.route(/codemirror/, async (route) => route.fulfill({ contentType: 'text/javascript', body: 'throw 1' }));
+  await rows(admin).nth(1).click();
+  await button(admin, 'Edit').click();
+  await admin.locator('textarea').fill('{"level":"warn"}');
+  await button(admin, 'Save').click();
+  await expectText(admin, 'Saved config/logging');
+  await admin.close();
+});
+
+test('an instance that rejects the stable value is shown with its reason', options, async () => {
+  await shop.put('config/pool', '1');
+  const validate = (value: unknown) => (value === 1 ? { value } : { issues: [{ message: 'the pool is too large' }] });
+  const rollout = instance({ id: 'worker-1' });
+  await using pool = await shop.config('pool', schemaOf(validate), { rollout });
+  pool.on('invalid', () => {});
+  await shop.put('config/pool', '2');
+  await rows(alice).filter({ hasText: 'pool' }).click();
+  await expectText(alice.getByRole('listitem'), /worker-1 .*the pool is too large/);
+});
+
+test('a phone switches a flag, directly, by a release and by force', options, async () => {
+  const variants = '"variants": {"on": true, "off": false}';
+  const flags = `{"flags": {\r
+    "new-checkout": {"state": "ENABLED", ${variants}, "defaultVariant": "on"},\r
+    "beta": {"state": "ENABLED", ${variants}, "defaultVariant": "off", "targeting": {"if": [true, "on"]}},\r
+    "page-size": {"state": "ENABLED", "variants": {"all": 9007199254740993}, "defaultVariant": "all"}\r
+  }}`;
+  await updatePolicy(shop, 'flags', () => ({ schema: 'flagd' }), { initialText: flags });
+  await rows(alice).filter({ hasText: 'flags' }).click();
+  await expectText(alice, 'all: 9007199254740993');
+  await checkAppearance(alice, 'config-flags');
+  await alice.setViewportSize(phone);
+  await button(alice, 'Switch: new-checkout').click();
+  await alice.getByLabel('disabled').check();
+  await expectText(alice, 'Disabled does not mean off.');
+  await alice.getByLabel('off: false').check();
+  await confirm(alice, 'Switch');
+  const switched = flags.replace('"defaultVariant": "on"', '"defaultVariant": "off"');
+  assert.equal(await textOf('flags'), switched);
+
+  await updatePolicy(shop, 'flags', (policy) => ({ ...policy, approval: 'reviewer' }));
+  await button(alice, 'Switch: beta').click();
+  await confirm(alice, 'Propose');
+  await expectState(alice, 'Proposed');
+  assert.equal(await textOf('flags'), switched);
+  await button(alice, 'Value').click();
+  await button(alice, 'Switch: beta').click();
+  await alice.getByLabel('Emergency').check();
+  await checkAppearance(alice, 'config-force');
+  await confirm(alice, 'Force now');
+  const { release, text } = await inspectDocument(shop, 'flags');
+  assert.deepEqual([release?.state, text], ['rolled-back', switched.replace('{"if": [true, "on"]}', '{}')]);
+  assert.deepEqual(problems.flat(), []);
+});
