@@ -26,8 +26,8 @@ export const serverVariables: readonly string[] = [
 ].map(withPrefix);
 
 const clientVariables = ['ENDPOINTS', 'CA', 'TOKEN', 'TOKEN_FILE', 'NAMESPACE'].map(withPrefix);
-/** `lock`, `elect` and `once` set these for their COMMAND. */
-const childVariables = ['LOCK', 'ELECTION', 'ONCE', 'FENCE', 'ATTEMPT'].map(withPrefix);
+/** `lock`, `elect`, `once` and `config render` set these for the commands that they run. */
+const childVariables = ['LOCK', 'ELECTION', 'ONCE', 'FENCE', 'ATTEMPT', 'FILE'].map(withPrefix);
 const knownVariables = new Set([...serverVariables, ...clientVariables, ...childVariables]);
 
 /** Kubernetes sets ports and hosts for a Service named `conclave…`. Test harnesses use `CONCLAVE_TEST_…`. */

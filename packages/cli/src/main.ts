@@ -27,7 +27,7 @@ async function main(words: readonly string[]): Promise<number> {
     }
     for (const warning of environmentWarnings(process.env)) warnOnce(warning);
     // Keeps data and backups private. A child command would inherit the mask, so it keeps the caller's.
-    if (!takesChild(line.node)) process.umask(0o077);
+    if (!takesChild(line.node) && !line.node.keepsUmask) process.umask(0o077);
     const { run } = await parse(line);
     return (await run()) ?? exitCode.ok;
   } catch (error) {

@@ -18,6 +18,8 @@ export interface Command<Values = Record<string, unknown>, Arguments extends rea
   /** The only argument that may be empty. Other empty arguments are usually unset variables. */
   readonly mayBeEmpty?: Arguments[number];
   readonly flags?: FlagTable<Values>;
+  /** Keeps the caller's umask for the programs that the command runs. `[-- COMMAND…]` implies this. */
+  readonly keepsUmask?: true;
   readonly subcommands?: Readonly<Record<string, Command>>;
   readonly defaultSubcommand?: string;
   /** Runs the command. It may return an exit code, which defaults to 0. */

@@ -5,6 +5,7 @@ import { diff, history } from './config/history.ts';
 import { exportDocuments, list } from './config/listing.ts';
 import { policy, schema } from './config/policies.ts';
 import { approve, status } from './config/releases.ts';
+import { render } from './config/render.ts';
 import { rollback } from './config/rollback.ts';
 import { get, remove, set } from './config/values.ts';
 
@@ -29,5 +30,6 @@ export const config: Command = {
     approve,
     export: exportDocuments,
     apply,
+    render,
   },
 };

@@ -16,8 +16,11 @@ export interface OutputFile extends AsyncDisposable {
   /** Whether the content can be read back. `false` for pipes, devices and descriptors. */
   readonly isPlainFile: boolean;
   write(bytes: Uint8Array): Promise<void>;
-  /** Makes the written data durable and visible at the path. */
-  commit(): Promise<void>;
+  /**
+   * Makes the written data durable and visible at the path. A plain file is replaced only once `beforeReplace` has
+   * resolved. It gets the path of the finished temporary file.
+   */
+  commit(beforeReplace?: (temporary: string) => Promise<void>): Promise<void>;
   /** Closes the file. Without a `commit`, a plain file at the path stays as it was. */
   [Symbol.asyncDispose](): Promise<void>;
 }
@@ -90,12 +93,13 @@ class Replacement implements OutputFile {
     await this.#file.writeFile(bytes);
   }
 
-  async commit(): Promise<void> {
+  async commit(beforeReplace?: (temporary: string) => Promise<void>): Promise<void> {
     const { path, stats } = this.#destination;
     if (stats !== null) await this.#keepOwner(stats);
     await this.#file.chmod(stats === null ? this.#mode : stats.mode & 0o777);
     await this.#file.sync();
     await this.#file.close();
+    await beforeReplace?.(this.#temporary.path);
     try {
       await rename(this.#temporary.path, path);
     } catch (error) {

@@ -1,0 +1,40 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { setTimeout as delay } from 'node:timers/promises';
+import { NegativeResult } from '../../exit.ts';
+import { type NamespaceFlags, namespaceEnvironment } from '../../namespace.ts';
+
+/** The shell commands of `config render`. */
+export type Hooks = Readonly<Record<'check' | 'reload' | 'health', string | undefined>> & NamespaceFlags;
+
+/** As long as an instance waits for its health check. */
+const timeoutMs = 10_000;
+/** A failure quotes the end of the output, which has to fit into the reason of a report. */
+const maxOutputLength = 400;
+/** A daemon that the command has started keeps the pipes open, so the wait for their end is short. */
+const drainMs = 200;
+
+/** Runs a hook, if it is set, with `file` in `$CONCLAVE_FILE`. Rejects unless it exits with 0 in time. */
+export async function runHook(hooks: Hooks, name: 'check' | 'reload' | 'health', file: string): Promise<void> {
+  const script = hooks[name];
+  if (script === undefined) return;
+  const env = { ...process.env, ...namespaceEnvironment(hooks), CONCLAVE_FILE: file };
+  // In its own process group, it can be killed with its children, and Ctrl-C does not cut a reload short.
+  const child = spawn(script, { shell: true, detached: true, stdio: ['ignore', 'pipe', 'pipe'], env });
+  await once(child, 'spawn');
+  let output = '';
+  for (const stream of [child.stdout, child.stderr])
+    stream.setEncoding('utf8').on('data', (text: string) => (output = (output + text).slice(-maxOutputLength)));
+  const closed = once(child, 'close');
+  const signal = AbortSignal.timeout(timeoutMs);
+  const problem = await once(child, 'exit', { signal }).then(
+    ([code, killedBy]) => (code === 0 ? null : `exited with ${code ?? killedBy}`),
+    () => {
+      process.kill(-(child.pid as number), 'SIGKILL');
+      return `took more than ${timeoutMs} ms`;
+    },
+  );
+  if (problem === null) return;
+  await Promise.race([closed, delay(drainMs)]);
+  throw new NegativeResult([`--${name} ${problem}`, output.replaceAll(/\s+/g, ' ').trim()].filter(Boolean).join(': '));
+}

@@ -1,0 +1,78 @@
+import { once } from 'node:events';
+import { hostname } from 'node:os';
+import type { StandardSchema } from '@conclave/client';
+import { documentKey } from '@conclave/client/internal';
+import { type Command, command } from '../../command-line/command.ts';
+import { integer, parsed, repeatable, text, toggle, withDefault } from '../../command-line/flag.ts';
+import { NegativeResult, UsageError } from '../../exit.ts';
+import { formatError, printError, printOrSkip } from '../../output.ts';
+import { interruption } from '../../signals.ts';
+import { documentFlags, notFound, withDocument } from './document.ts';
+import { runHook } from './hooks.ts';
+import { RenderedFile } from './rendered-file.ts';
+import { Renderer, type Version } from './renderer.ts';
+
+const anyJson: StandardSchema = { '~standard': { version: 1, vendor: 'conclave', validate: (value) => ({ value }) } };
+
+export const render: Command = command({
+  summary: 'Keep a file equal to the document, and take part in rollouts.',
+  details: [
+    'A document that is a JSON string is written as its text, and any other as it is stored.',
+    'Each CMD runs in a shell, gets the path of the file in $CONCLAVE_FILE, and must exit with 0 within 10 seconds.',
+    'If one fails, FILE keeps or gets back its last good content.',
+  ],
+  json: '{name,file,revision,candidate,changed}, one line for each value',
+  arguments: ['NAME', 'FILE'],
+  keepsUmask: true,
+  flags: {
+    check: text('CMD', 'test a temporary file before it replaces FILE'),
+    reload: text('CMD', 'make the program read FILE again'),
+    health: text('CMD', 'test the program every second while it runs a candidate'),
+    id: { ...text('ID', 'unique name of this instance'), defaultHelp: 'the host name' },
+    label: repeatable(parsed('NAME=VALUE', 'label that a rollout step can select', parseLabel)),
+    ttlMs: withDefault(integer('MS', 'time after which a crash of this process is noticed', 1_000, 300_000), 15_000),
+    once: { ...toggle('write the stable value and exit'), conflicts: ['health', 'id', 'label', 'ttlMs'] },
+    ...documentFlags,
+  },
+  async run(flags, name, path) {
+    const file = new RenderedFile(path, flags);
+    const install = async ({ isCandidate, revision, text: stored, value }: Version): Promise<void> => {
+      const changed = await file.install(typeof value === 'string' ? value : stored, isCandidate);
+      const what = `${isCandidate ? 'a candidate' : 'the stable value'} of ${name} (revision ${revision})`;
+      const data = { name, file: path, revision, candidate: isCandidate, changed };
+      printOrSkip(flags.json ? JSON.stringify(data) : `${path} ${changed ? 'now' : 'already'} has ${what}`);
+    };
+    const { id = hostname(), label, ttlMs } = flags;
+    const health = async (): Promise<void> => runHook(flags, 'health', path);
+    const renderer = new Renderer({ id, labels: Object.fromEntries(label), ttlMs, health }, install);
+    // A crash may have left a candidate in the file, and that candidate may be why the cluster is unreachable.
+    await file.restore().catch((error: unknown) => {
+      if (!(error instanceof NegativeResult)) throw error;
+      printError(`conclave config: ${formatError(error)}`);
+    });
+    await withDocument(flags, name, async ({ call, client }) => {
+      if (flags.once) {
+        const entry = await client.get(documentKey(name), call);
+        if (entry === null) throw notFound(flags, name);
+        const stored = Buffer.from(entry.value).toString();
+        return install({ text: stored, value: entry.json(), revision: entry.modRevision, isCandidate: false });
+      }
+      try {
+        await using config = await client.config(name, anyJson, { ...call, rollout: renderer });
+        config.on('invalid', ([issue]) => printError(`conclave config: ${path} stays as it is: ${issue?.message}`));
+        await Promise.race([interruption(), config.signal].map(async (signal) => once(signal, 'abort')));
+        config.signal.throwIfAborted();
+      } finally {
+        await renderer.stop();
+        // Nothing would withdraw a candidate once this process is gone.
+        await file.restore();
+      }
+    });
+  },
+});
+
+function parseLabel(flag: string, label: string): readonly [string, string] {
+  const separator = label.indexOf('=');
+  if (separator < 1) throw new UsageError(`${flag} must be NAME=VALUE, got ${JSON.stringify(label)}`);
+  return [label.slice(0, separator), label.slice(separator + 1)];
+}

@@ -1,0 +1,302 @@
+import assert from 'node:assert/strict';
+import * as fs from 'node:fs';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import {
+  listInstances,
+  type Release,
+  releaseStatus,
+  rollBackRelease,
+  setDocuments,
+  updatePolicy,
+} from '@conclave/config';
+import { Child } from '@conclave/testkit/processes/child';
+import { type CommandResult, conclave, runConclave } from '@conclave/testkit/processes/conclave-program';
+import { requires } from '@conclave/testkit/processes/requires';
+import { SmallDisk } from '@conclave/testkit/processes/small-disk';
+import { stablePorts } from '@conclave/testkit/processes/stable-ports';
+import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
+import { waitFor } from '@conclave/testkit/processes/wait-for';
+
+const cluster = await TestCluster.start({ members: 1 });
+const client = await cluster.connect();
+after(async () => {
+  await client.close();
+  await cluster[Symbol.asyncDispose]();
+});
+
+const forever = 600_000;
+/** Appends the file to `loaded`, which thus lists the values that the program has run with. */
+const logReload = 'cat "$CONCLAVE_FILE" >> loaded';
+
+/** A directory in which `render` keeps the file `app.conf` equal to a document of the same name as the directory. */
+class Host {
+  readonly name: string;
+  readonly directory: string;
+
+  constructor(name: string, directory = join(cluster.directory.path, name)) {
+    this.name = name;
+    this.directory = directory;
+    fs.mkdirSync(directory, { recursive: true });
+  }
+
+  start(...flags: readonly string[]): Child {
+    return conclave(['config', 'render', this.name, 'app.conf', ...flags], this.#options);
+  }
+
+  async once(...flags: readonly string[]): Promise<CommandResult> {
+    return runConclave(['config', 'render', this.name, 'app.conf', '--once', ...flags], this.#options);
+  }
+
+  path(file = 'app.conf'): string {
+    return join(this.directory, file);
+  }
+
+  read(file?: string): string | null {
+    return fs.existsSync(this.path(file)) ? fs.readFileSync(this.path(file), 'utf8') : null;
+  }
+
+  async until(file: string, content: string): Promise<void> {
+    await waitFor(
+      () => this.read(file) === content,
+      waitTimeoutMs,
+      () => `${file} has ${this.read(file)}`,
+    );
+  }
+
+  get hiddenFiles(): string[] {
+    return fs.readdirSync(this.directory).filter((name) => name.startsWith('.'));
+  }
+
+  get #options(): { readonly cwd: string; readonly env: Readonly<Record<string, string>> } {
+    return { cwd: this.directory, env: cluster.environment };
+  }
+}
+
+async function set(name: string, value: unknown): Promise<void> {
+  await setDocuments(client, [{ name, text: JSON.stringify(value) }]);
+}
+
+async function manage(name: string, value: unknown, bakeMs: number, steps = ['100%']): Promise<void> {
+  const policy = { rollout: { steps, bakeMs, maxFailedPercent: 0 } };
+  await updatePolicy(client, name, () => policy, { initialText: JSON.stringify(value) });
+}
+
+async function until(description: string, condition: () => unknown): Promise<void> {
+  await waitFor(condition, waitTimeoutMs, () => description);
+}
+
+async function ended(name: string): Promise<Release> {
+  const status = async (): Promise<Release | null> => {
+    const current = await releaseStatus(client, name);
+    return current?.waitingFor === null ? current.release : null;
+  };
+  return waitFor(status, waitTimeoutMs, () => `the release of ${name} is still open`);
+}
+
+const stable = `daemon off; pid nginx.pid; events {}
+http {
+  access_log off;
+  client_body_temp_path tmp; proxy_temp_path tmp; fastcgi_temp_path tmp; uwsgi_temp_path tmp; scgi_temp_path tmp;
+  server { include listen.conf; return 200 one; }
+}`;
+
+/** Only a master process can reload. It erases the environment by which testkit finds it, so it dies with this one. */
+async function startNginx(host: Host): Promise<Child> {
+  const args = ['--pdeathsig', 'TERM', 'nginx', '-p', '.', '-e', 'stderr', '-c', 'app.conf'];
+  const nginx = new Child(args, { program: 'setpriv', cwd: host.directory });
+  await until('nginx did not start', () => host.read('nginx.pid') !== null);
+  return nginx;
+}
+
+const skip = requires('nginx', 'curl', 'setpriv');
+
+test('a broken value fails nginx -t on the canary and reaches no other host', { skip }, async () => {
+  const ports = await stablePorts(3);
+  const hosts = ports.map((port, index) => {
+    const host = new Host('proxy', join(cluster.directory.path, `web-${index}`));
+    // nginx finds this file only if the temporary file is in the same directory.
+    fs.writeFileSync(host.path('listen.conf'), `listen 127.0.0.1:${port};`);
+    return host;
+  });
+  const serves = async (text: string): Promise<void> => {
+    for (const port of ports) {
+      const response = async (): Promise<Response> =>
+        fetch(`http://127.0.0.1:${port}`, { headers: { connection: 'close' } });
+      await until(`port ${port} does not serve ${text}`, async () => (await (await response()).text()) === text);
+    }
+  };
+  const children: Child[] = [];
+  try {
+    for (const host of hosts) {
+      fs.writeFileSync(host.path(), stable);
+      children.push(await startNginx(host));
+    }
+    await manage('proxy', stable, 100, ['tier=canary', '100%']);
+    for (const [index, host] of hosts.entries()) {
+      const nginx = 'nginx -p . -e stderr -c "$CONCLAVE_FILE"';
+      const flags = ['--check', `printf x >> checks; ${nginx} -t`, '--reload', `${nginx} -s reload`];
+      flags.push('--health', `curl -fsS --noproxy '*' http://127.0.0.1:${ports[index]}`, '--id', `web-${index}`);
+      children.push(host.start(...flags, ...(index === 0 ? ['--label', 'tier=canary'] : [])));
+    }
+    await until('instances are missing', async () => (await listInstances(client, 'proxy')).length === 3);
+
+    await set('proxy', stable.replace('return', 'retrun'));
+    assert.match((await ended('proxy')).outcome ?? '', /web-0: .*--check exited with 1: .*unknown directive "retrun"/);
+    assert.deepEqual(
+      hosts.map((host) => [host.read('checks'), host.read()]),
+      [
+        ['x', stable],
+        [null, stable],
+        [null, stable],
+      ],
+    );
+    await serves('one');
+
+    // This value passes `nginx -t`, so only the health check can catch it.
+    await set('proxy', stable.replace('200 one', '503 down'));
+    assert.match((await ended('proxy')).outcome ?? '', /web-0: .*--health exited with 22: .*503/);
+    assert.deepEqual(
+      hosts.map((host) => host.read('checks')),
+      ['xx', null, null],
+    );
+    await serves('one');
+
+    await set('proxy', stable.replace('200 one', '200 two'));
+    assert.equal((await ended('proxy')).state, 'completed');
+    await serves('two');
+    await until('a backup is left', () => hosts.every((host) => host.hiddenFiles.length === 0));
+    assert.deepEqual(
+      hosts.map((host) => host.read('checks')),
+      ['xxx', 'x', 'x'],
+    );
+  } finally {
+    for (const child of children) await child.kill();
+  }
+});
+
+test('--once writes the exact text through a link, keeps mode and owner, and reloads only after a change', async () => {
+  const host = new Host('exact');
+  const text = '\ufeff{ "id": 12345678901234567890 }\r\n';
+  const { revision } = await client.put('shop/config/exact', text);
+  fs.writeFileSync(host.path('target'), 'old', { mode: 0o640 });
+  if (process.getuid?.() === 0) fs.chownSync(host.path('target'), 1234, 1234);
+  fs.symlinkSync('target', host.path());
+  const before = fs.statSync(host.path());
+  const flags = ['--namespace', 'shop/', '--json', '--reload', 'echo "$CONCLAVE_NAMESPACE $(umask)" >> loaded'];
+  for (const changed of [true, false]) {
+    const { code, stderr, stdout } = await host.once(...flags);
+    assert.deepEqual([code, stderr], [0, '']);
+    assert.deepEqual(JSON.parse(stdout), { name: 'exact', file: 'app.conf', revision, candidate: false, changed });
+  }
+  const { gid, mode, uid } = fs.statSync(host.path());
+  assert.deepEqual([host.read('target'), mode, uid, gid], [text, before.mode, before.uid, before.gid]);
+  assert.equal(host.read('loaded'), `shop/ ${process.umask().toString(8).padStart(4, '0')}\n`);
+  assert.deepEqual(host.hiddenFiles, []);
+});
+
+test('--once fails without touching the file if the document is missing or the check fails', async () => {
+  const host = new Host('refused');
+  fs.writeFileSync(host.path(), 'old');
+  const missing = await host.once();
+  assert.equal(missing.code, 1);
+  assert.match(missing.stderr, /document refused not found/);
+  await set('refused', 'new');
+  const { code, stderr } = await host.once('--check', 'cat "$CONCLAVE_FILE"; exit 9', '--reload', logReload);
+  assert.deepEqual([code, stderr], [1, 'conclave config: --check exited with 9: new']);
+  assert.deepEqual([host.read(), host.read('loaded'), host.hiddenFiles], ['old', null, []]);
+});
+
+test('a failed reload restores the old file, shows in the live key and is tried again', async () => {
+  const host = new Host('retried');
+  fs.writeFileSync(host.path(), 'a');
+  await set('retried', 'b');
+  // The background process keeps the output open, as a daemon would.
+  await using _render = host.start('--reload', `${logReload}; sleep 600 & test -e fixed || grep -q a app.conf`);
+  const error = async (): Promise<string | undefined> => (await listInstances(client, 'retried'))[0]?.error;
+  await until('no error', async () => (await error()) === '--reload exited with 1');
+  assert.match(host.read('loaded') ?? '', /^ba/);
+  fs.writeFileSync(host.path('fixed'), '');
+  await until('the error stays', async () => (await error()) === undefined);
+  assert.deepEqual([host.read(), host.hiddenFiles], ['b', []]);
+});
+
+test('reloads take turns and skip old values, and a deleted or malformed document changes nothing', async () => {
+  const host = new Host('busy');
+  await set('busy', 'a');
+  await using render = host.start(
+    '--reload',
+    `${logReload}; until test -e go; do sleep 0.02; done; printf . >> loaded`,
+  );
+  await host.until('loaded', 'a');
+  for (const value of ['b', 'c', 'd']) await set('busy', value);
+  await client.put('config/busy', '{');
+  await client.delete('config/busy');
+  await render.line(/app.conf stays as it is: there is no document/, waitTimeoutMs);
+  fs.writeFileSync(host.path('go'), '');
+  await host.until('loaded', 'a.d.');
+  assert.equal(host.read(), 'd');
+});
+
+test('a reload that hangs fails the candidate before any health check, and is killed', async () => {
+  const host = new Host('hung');
+  await manage('hung', 'a', 0);
+  await using render = host.start(
+    '--reload',
+    `${logReload}; grep -q a app.conf || sleep 600`,
+    '--health',
+    'touch probed',
+  );
+  await host.until('loaded', 'a');
+  await set('hung', 'b');
+  assert.equal((await ended('hung')).state, 'rolled-back');
+  await host.until('loaded', 'aba');
+  await render.line(/--reload took more than 10000 ms/, waitTimeoutMs);
+  await until('the command still runs', () => render.runningPids.length === 1);
+  assert.deepEqual([host.read(), host.read('probed')], ['a', null]);
+});
+
+test('SIGTERM withdraws a candidate, and so does a start without the cluster after SIGKILL', async () => {
+  const host = new Host('stopped');
+  await manage('stopped', 'a', forever);
+  await using terminated = host.start('--reload', logReload);
+  await host.until('loaded', 'a');
+  await set('stopped', 'b');
+  await host.until('loaded', 'ab');
+  terminated.signal('SIGTERM');
+  assert.equal((await terminated.waitForExit(waitTimeoutMs)).code, 0);
+  assert.deepEqual([host.read(), host.read('loaded'), host.hiddenFiles], ['a', 'aba', []]);
+  assert.equal((await ended('stopped')).state, 'rolled-back');
+
+  await using killed = host.start('--reload', logReload);
+  await set('stopped', 'c');
+  await host.until('loaded', 'abac');
+  await killed.kill();
+  await using restarted = host.start('--reload', logReload, '--endpoints', 'ws://127.0.0.1:1');
+  assert.equal((await restarted.waitForExit(waitTimeoutMs)).code, 3);
+  assert.deepEqual([host.read(), host.read('loaded'), host.hiddenFiles], ['a', 'abaca', []]);
+});
+
+test('on a full disk, a rollback still works and a new value waits for space', {
+  skip: requires('root'),
+}, async (t) => {
+  const mounted = SmallDisk.mount(join(cluster.directory.path, 'small'));
+  if (typeof mounted === 'string') return t.skip(mounted);
+  using disk = mounted;
+  const host = new Host('full', disk.path);
+  await manage('full', 'a', forever);
+  await using render = host.start();
+  await host.until('app.conf', 'a');
+  await set('full', 'b');
+  await render.line(/now has a candidate/, waitTimeoutMs);
+  disk.fill();
+  await rollBackRelease(client, 'full');
+  await host.until('app.conf', 'a');
+
+  const large = 'c'.repeat(100_000);
+  await setDocuments(client, [{ name: 'full', text: JSON.stringify(large) }], { force: true });
+  await render.line(/ENOSPC/, waitTimeoutMs);
+  assert.equal(host.read(), 'a');
+  disk.free();
+  await host.until('app.conf', large);
+});
