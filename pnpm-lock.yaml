@@ -254,6 +254,9 @@ importers:
       '@conclave/client':
         specifier: workspace:*
         version: link:../client
+      '@conclave/config':
+        specifier: workspace:*
+        version: link:../config
       '@conclave/protocol':
         specifier: workspace:*
         version: link:../protocol

@@ -9,9 +9,11 @@ import { formatFanOutScaling, measureFanOutScaling } from './benchmarks/fan-out.
 import { formatHostile, measureHostile } from './benchmarks/hostile.ts';
 import { formatListing, measureListing } from './benchmarks/listing.ts';
 import { formatMoves, measureMoves } from './benchmarks/moves.ts';
+import { formatPutCost, measurePutCost } from './benchmarks/put-cost.ts';
 import { formatRestart, measureRestart } from './benchmarks/restart.ts';
 import { formatRevisions, measureRevisions } from './benchmarks/revisions.ts';
 import { formatRolling, measureRolling } from './benchmarks/rolling.ts';
+import { formatRollout, measureRollout } from './benchmarks/rollout.ts';
 import { formatScaling, measureScaling } from './benchmarks/scaling.ts';
 import { formatSecurity, measureSecurity } from './benchmarks/security.ts';
 import { formatSessions, measureSessions } from './benchmarks/sessions.ts';
@@ -42,6 +44,8 @@ const usage = `usage: npm run bench -- spine [--seconds N] [--directory DIR] [--
        npm run bench -- security [--connections N] [--seconds N] [--directory DIR] [--json]
        npm run bench -- moves [--connections N] [--directory DIR] [--json]
        npm run bench -- hostile [--only TEXT,...] [--same-address] [--seconds N] [--directory DIR] [--json]
+       npm run bench -- rollout [--connections N] [--sessions N] [--rounds N] [--ttl-ms MS] [--directory DIR] [--json]
+       npm run bench -- put-cost --baseline DIR [--rounds N] [--seconds N] [--json]
        npm run bench:etcd -- [--quick] [--only TEXT] [--directory DIR] [--json]`;
 
 /** A git-ignored directory on the same disk as the working copy. */
@@ -166,6 +170,21 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
     const seconds = parseSeconds(flagValue ?? '5');
     return toOutcome(await measureHostile({ directory, only, sameAddress, progress, seconds }), formatHostile);
   },
+  rollout: async (values) => {
+    const { directory } = values;
+    const clients = parseInteger('connections', values.connections ?? '1000', 1, 10_000);
+    const instances = parseInteger('sessions', values.sessions, 1, maxSessions);
+    const rounds = parseInteger('rounds', values.rounds, 1, 1_000);
+    const ttlMs = parseInteger('ttl-ms', values['ttl-ms'], 1_000, 300_000);
+    return toOutcome(await measureRollout({ directory, progress, clients, instances, rounds, ttlMs }), formatRollout);
+  },
+  'put-cost': async (values) => {
+    const { baseline } = values;
+    if (baseline === undefined) throw new CannotRunError(`--baseline is required\n${usage}`);
+    const rounds = parseInteger('rounds', values.rounds, 2, 1_000);
+    const seconds = parseSeconds(values.seconds ?? '4');
+    return toOutcome(await measurePutCost({ baseline, progress, rounds, seconds }), formatPutCost);
+  },
   etcd: async ({ directory, only, quick }) => {
     const comparison = await compareWithEtcd({ directory, progress, quick, only });
     // Put the rows first in the JSON output.
@@ -204,6 +223,7 @@ interface Flags {
     readonly rounds: string;
     readonly 'ttl-ms': string;
     readonly directory: string;
+    readonly baseline?: string;
     readonly 'same-address': boolean;
     readonly quick: boolean;
     readonly only: string;
@@ -228,6 +248,7 @@ function parseFlags(): Flags {
         rounds: { type: 'string', default: '20' },
         'ttl-ms': { type: 'string', default: '10000' },
         directory: { type: 'string', default: defaultDirectory },
+        baseline: { type: 'string' },
         'same-address': { type: 'boolean', default: false },
         quick: { type: 'boolean', default: false },
         only: { type: 'string', default: '' },
