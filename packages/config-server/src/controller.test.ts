@@ -163,3 +163,12 @@ test('in a release of several documents, a step selects its share of the instanc
   assert.deepEqual([apps.flatMap(({ seen }) => seen), billing.seen], [[2], [2]]);
   assert.equal((await cluster.ended(client)).release.state, 'completed');
 });
+
+test('instance keys beyond the limit roll a release back', async () => {
+  await using cluster = await ConfigCluster.start();
+  const client = await manage(cluster);
+  for (let i = 0; i < 33; i++)
+    await client.put(`conclave/instances/config/limits@live/${i}`, new Uint8Array(1_048_576));
+  await propose(client, '2');
+  assert.match((await cluster.ended(client)).release.outcome ?? '', /more than 50000 keys or 33554432 bytes$/);
+});
