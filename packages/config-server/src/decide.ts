@@ -60,6 +60,6 @@ function stepAt(index: number, { bakeMs, steps }: RolloutPolicy, { fleet, step: 
 /** Going by rank gives even three instances a canary. */
 function cutoffOf({ live }: Fleet, percent: number): number {
   if (percent === 100) return configLimits.maxBucket;
-  const buckets = Uint32Array.from(live.values(), ({ bucket }) => bucket).sort();
+  const buckets = Uint32Array.from(live.values(), ({ bucket }) => bucket).toSorted();
   return buckets[Math.ceil((percent * buckets.length) / 100) - 1] ?? -1;
 }

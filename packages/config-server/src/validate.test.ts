@@ -11,9 +11,12 @@ const draft7 = 'http://json-schema.org/draft-07/schema#';
 const draft2020 = 'https://json-schema.org/draft/2020-12/schema';
 
 /** A schema as text can have a field named `__proto__`. */
-async function check(schema: Schema | string | null, value: string | Uint8Array | null): Promise<Problem | null> {
+async function check(
+  schema: object | boolean | string | null,
+  value: string | Uint8Array | null,
+): Promise<Problem | null> {
   return validate({
-    schema: typeof schema === 'string' ? (JSON.parse(schema) as Schema) : schema,
+    schema: (typeof schema === 'string' ? JSON.parse(schema) : schema) as Schema | null,
     value: typeof value === 'string' ? new TextEncoder().encode(value) : value,
   });
 }

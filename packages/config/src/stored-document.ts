@@ -58,8 +58,8 @@ export async function readStored(root: Client, key: string, options: ReadAt): Pr
     revision,
     text: document?.text() ?? null,
     // Members have reviewed both records.
-    policy: (policy?.json() ?? null) as Policy | null,
-    release: (release?.json() ?? null) as ReleaseRecord | null,
+    policy: policy === null ? null : (policy.json() as Policy),
+    release: release === null ? null : (release.json() as ReleaseRecord),
     revisions: {
       text: document?.modRevision ?? 0,
       policy: policy?.modRevision ?? 0,

@@ -1,7 +1,6 @@
 // The SDK knows rollouts only as an interface, so that applications without them do not carry their code.
 import type { Revision } from '@conclave/protocol';
 import type { CallOptions } from '../call.ts';
-import type { Client } from '../client.ts';
 import type { Versions } from './cache.ts';
 import type { DocumentSpec } from './document.ts';
 import type { SchemaIssue } from './standard-schema.ts';
@@ -14,11 +13,12 @@ export interface Rollout {
 
 /** A `Config` as its rollout sees it. */
 export interface RolloutHost {
-  readonly client: Client;
+  /** The `Client` that opened it. That type depends on this one. */
+  readonly client: object;
   /** `issues` is `null` while the stored version is valid. */
   readonly documents: readonly { readonly spec: DocumentSpec; readonly issues: readonly SchemaIssue[] | null }[];
   readonly stable: Versions;
-  /** Aborts when the `Config` is closed. */
+  /** Aborts when the `Config` is closed, or stops updating. */
   readonly signal: AbortSignal;
   /** Resolves once the `Config` has seen all stable values up to `revision`. */
   reach(revision: Revision, options: CallOptions): Promise<void>;

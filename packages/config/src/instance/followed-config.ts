@@ -1,4 +1,4 @@
-import { type CallOptions, ConclaveError, type Revision } from '@conclave/client';
+import { type CallOptions, type Client, ConclaveError, type Revision } from '@conclave/client';
 import {
   type Cause,
   formatIssues,
@@ -31,7 +31,7 @@ export class FollowedConfig implements RolloutGuest {
 
   constructor(host: RolloutHost, validated: () => void) {
     this.host = host;
-    this.keys = host.documents.map(({ spec }) => keyOf(host.client, spec.name));
+    this.keys = host.documents.map(({ spec }) => keyOf(host.client as Client, spec.name));
     this.validated = validated;
     this.#delivered = host.stable;
   }

@@ -1,4 +1,4 @@
-import type { Rollout } from '@conclave/client';
+import type { Client, Rollout } from '@conclave/client';
 import {
   callback,
   check,
@@ -57,7 +57,7 @@ export function instance(options: InstanceOptions): Rollout {
   const participants = new WeakMap<Environment, Participant>();
   return {
     attach: (host) => {
-      const { environment, root } = unwrap(host.client);
+      const { environment, root } = unwrap(host.client as Client);
       const participant = participants.get(environment) ?? new Participant(root, environment, identity);
       participants.set(environment, participant);
       const config = new FollowedConfig(host, () => participant.wake());

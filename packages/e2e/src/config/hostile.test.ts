@@ -20,7 +20,7 @@ const levels = Array.from({ length: 60 }, (_, i) => ({ allOf: [1, 2].map(() => (
 /** A schema, and a value for which it takes forever or fills the heap with errors. */
 const attacks: Readonly<Record<string, readonly [Schema, unknown]>> = {
   pattern: [{ pattern: '^(a+)+$' }, `${'a'.repeat(60)}!`],
-  references: [{ $ref: '#/$defs/0', $defs: { ...[...levels, true] } }, 1],
+  references: [{ $ref: '#/$defs/0', $defs: Object.fromEntries([...levels, true].entries()) }, 1],
   memory: [{ items: { allOf: Array.from({ length: 50 }, () => false) } }, Array.from({ length: 50_000 }, () => 0)],
 };
 
