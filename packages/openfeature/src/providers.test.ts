@@ -124,7 +124,7 @@ test('a change names the flags that were changed, removed or added, also through
 test('an invalid or deleted document leaves the flags as they were, with a warning', async () => {
   const warnings: string[] = [];
   await store('broken', { sale: on });
-  const app = start(await cluster.connect({ onWarning: (warning) => void warnings.push(String(warning)) }), 'broken');
+  const app = start(await cluster.connect({ onWarning: (warning) => void warnings.push(warning) }), 'broken');
   await app.ready;
   await store('broken', { sale: { ...off, state: 'off' } });
   await store('broken', { sale: { ...off, defaultVariant: 'none' } });
