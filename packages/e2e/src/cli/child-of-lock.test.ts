@@ -26,7 +26,7 @@ before(async () => {
   directory = temporaryDirectory();
   // One test runs its command as another user.
   chmodSync(directory.path, 0o755);
-  cluster = await TestCluster.start();
+  cluster = await TestCluster.start({ members: 1 });
   client = await cluster.connect();
   endpoints = ['--endpoints', cluster.endpoints.join(',')];
 });

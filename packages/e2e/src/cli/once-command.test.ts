@@ -14,7 +14,7 @@ let cluster: TestCluster;
 let endpoints: readonly string[] = [];
 
 before(async () => {
-  cluster = await TestCluster.start();
+  cluster = await TestCluster.start({ members: 1 });
   endpoints = ['--endpoints', cluster.endpoints.join(',')];
 });
 

@@ -19,7 +19,7 @@ async function killDuringReport(cluster: TestCluster): Promise<string> {
 }
 
 test('every firing is reported once, and another instance repeats an interrupted one', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await TestCluster.start({ members: 1 });
   await using client = await cluster.connect();
   await using bob = program('scheduled-report.ts', ['bob'], cluster.environment);
   await bob.line(/^bob filed/, waitTimeoutMs);

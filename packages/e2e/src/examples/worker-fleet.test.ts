@@ -21,7 +21,7 @@ interface Line {
 test('one worker is active, and another takes over with a larger fence when it is killed or paused', async () => {
   await using ledger = program('fenced-ledger.ts', ['0']);
   const ledgerUrl = await waitForOutput(ledger, /the ledger is at (\S+)/);
-  await using cluster = await TestCluster.start();
+  await using cluster = await TestCluster.start({ members: 1 });
   const env = { ...cluster.environment, LEDGER_URL: ledgerUrl };
   const start = (name: string): Worker => ({ name, process: program('worker-fleet.ts', [name], env) });
   await using ada = start('ada').process;

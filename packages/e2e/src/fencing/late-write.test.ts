@@ -18,7 +18,7 @@ const ttlMs = 1_000;
 let cluster: TestCluster;
 let client: Client;
 before(async () => {
-  cluster = await TestCluster.start();
+  cluster = await TestCluster.start({ members: 1 });
   client = await cluster.connect();
 });
 after(async () => {
