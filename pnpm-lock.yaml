@@ -200,9 +200,6 @@ importers:
       '@conclave/client':
         specifier: workspace:*
         version: link:packages/client
-      '@conclave/config':
-        specifier: workspace:*
-        version: link:packages/config
       '@redis/client':
         specifier: 'catalog:'
         version: 6.3.1(@opentelemetry/api@1.10.0)

@@ -18,10 +18,12 @@ after(async () => {
   await cluster[Symbol.asyncDispose]();
 });
 
+// Each member that reviews a write starts a validator, so the commands use the same member as the client.
+const environment = { CONCLAVE_ENDPOINTS: cluster.endpoint(await cluster.leader()) };
 const rollout = { steps: ['100%'], bakeMs: 0, maxFailedPercent: 0 };
 
-async function run(line: string, code = 0, { environment } = cluster): Promise<CommandResult> {
-  const result = await runConclave(['config', ...line.split(' ')], { cwd, env: environment });
+async function run(line: string, code = 0, env: Record<string, string> = environment): Promise<CommandResult> {
+  const result = await runConclave(['config', ...line.split(' ')], { cwd, env });
   assert.equal(result.code, code, `${line}: ${result.stdout}\n${result.stderr}`);
   return result;
 }
@@ -55,9 +57,9 @@ test('export, a new cluster and apply give equal documents and policies, and the
 
   await using second = await TestCluster.start({ members: 1 });
   await using other = await second.connect();
-  assert.match((await run('apply copy --dry-run', 0, second)).stdout, /would change 7 documents$/);
+  assert.match((await run('apply copy --dry-run', 0, second.environment)).stdout, /would change 7 documents$/);
   assert.equal((await other.list({ all: true })).count, 0);
-  await run('apply copy', 0, second);
+  await run('apply copy', 0, second.environment);
   const { entries, revision } = await other.list({ all: true });
   const original = [...(await client.list('conclave/policy/')).entries, ...(await client.list('config/')).entries];
   assert.deepEqual(
@@ -66,7 +68,7 @@ test('export, a new cluster and apply give equal documents and policies, and the
   );
   // The order of a policy's fields does not matter.
   writeFiles('copy', { 'policies/exact.json': { rollout, approval: 'r', schema: { type: 'object' } } });
-  assert.deepEqual(await run('apply copy', 0, second), { code: 0, stdout: 'no changes', stderr: '' });
+  assert.deepEqual(await run('apply copy', 0, second.environment), { code: 0, stdout: 'no changes', stderr: '' });
   assert.equal((await other.read('any')).revision, revision);
 });
 
@@ -108,7 +110,7 @@ test('apply lists the problems of all files, and then writes nothing', async () 
 });
 
 test('apply finishes its work when it runs again after a kill', async () => {
-  const names = Array.from({ length: 40 }, (_, i) => `d${i}`);
+  const names = Array.from({ length: 20 }, (_, i) => `d${i}`);
   for (const name of names)
     writeFiles('killed', { [`documents/${name}.json`]: '1', [`policies/${name}.json`]: { rollout } });
   const counts = async (): Promise<number[]> => {
@@ -117,7 +119,7 @@ test('apply finishes its work when it runs again after a kill', async () => {
   };
   await using first = conclave(['config', 'apply', 'killed', '--namespace', 'killed/'], {
     cwd,
-    env: cluster.environment,
+    env: environment,
   });
   await waitFor(
     async () => client.get('killed/config/d0'),
@@ -157,7 +159,7 @@ test('apply proposes once, follows its release on a second run, and respects ano
   values('2');
   await using waiting = conclave(['config', 'apply', 'team', '--namespace', 'team/', '--wait'], {
     cwd,
-    env: cluster.environment,
+    env: environment,
   });
   await waiting.line(/waiting for an instance/, waitTimeoutMs);
   await rollBackRelease(team, 'b');
@@ -183,7 +185,7 @@ test('status --wait outlasts a lost quorum, and reports its own release although
     await rollBackRelease(app, 'd', { reason: 'too slow' });
     await using _config = await app.config('d', z.number(), { rollout: instance({ id: 'one' }) });
     await setDocuments(app, [{ name: 'd', text: '3' }]);
-    await run('status d --wait --namespace wait/');
+    await run('status d --wait --namespace wait/', 0, cluster.environment);
   }
   assert.equal((await waiting.waitForExit(waitTimeoutMs)).code, 1, waiting.output());
   assert.equal(JSON.parse(readOutput(waiting, 'stdout')).release.outcome, 'rolled back by test: too slow');

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { listInstances } from '@conclave/config';
@@ -28,7 +28,9 @@ function normalize(line: string): string {
 
 test('every command in docs/guides/releases.md works and prints what the guide shows', async (context) => {
   const cwd = temporaryDirectory().path;
-  symlinkSync(join(root, 'node_modules'), join(cwd, 'node_modules'));
+  mkdirSync(join(cwd, 'node_modules'));
+  symlinkSync(join(root, 'packages'), join(cwd, 'node_modules/@conclave'));
+  symlinkSync(join(root, 'node_modules/zod'), join(cwd, 'node_modules/zod'));
   writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }');
   const guide = readFileSync(join(root, 'docs/guides/releases.md'), 'utf8');
   const printed: string[] = [];

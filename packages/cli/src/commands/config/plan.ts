@@ -79,8 +79,8 @@ async function planDocument(
   text: string | null,
 ): Promise<Change> {
   const policyText = JSON.stringify(policy);
-  const policyDifferences = policy === null ? [] : differences(JSON.stringify(stored.policy ?? {}), policyText);
-  const changesPolicy = policy !== null && (stored.policy === null || policyDifferences.length > 0);
+  const policyDifferences = policy ? differences(stored.policy && JSON.stringify(stored.policy), policyText) : [];
+  const changesPolicy = policyDifferences.length > 0;
   const changesValue = text !== null && text !== stored.text;
   const isProposed = isOpen(stored.release) && stored.release?.text === text;
   if (isOpen(stored.release) && (changesPolicy || !isProposed)) {
