@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { deletePrincipal } from '@conclave/client/admin';
 import {
   listInstances,
   type Release,
@@ -13,6 +14,7 @@ import {
 import { Child } from '@conclave/testkit/processes/child';
 import { type CommandResult, conclave, runConclave } from '@conclave/testkit/processes/conclave-program';
 import { requires } from '@conclave/testkit/processes/requires';
+import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
 import { SmallDisk } from '@conclave/testkit/processes/small-disk';
 import { stablePorts } from '@conclave/testkit/processes/stable-ports';
 import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
@@ -299,4 +301,22 @@ test('on a full disk, a rollback still works and a new value waits for space', {
   assert.equal(host.read(), 'a');
   disk.free();
   await host.until('app.conf', large);
+});
+
+test('the grants of an instance are enough, and losing them withdraws the candidate', async () => {
+  await using secure = await SecureCluster.start();
+  const host = new Host('guarded');
+  const grants = ['keys read config/guarded', 'keys read conclave/release/config/guarded'];
+  const token = await secure.tokenFor('web', ...grants, 'keys read,write conclave/instances/config/guarded@*');
+  fs.writeFileSync(host.path('token'), token, { mode: 0o600 });
+  const rollout = { steps: ['100%'], bakeMs: forever, maxFailedPercent: 0 };
+  await updatePolicy(secure.admin, 'guarded', () => ({ rollout }), { initialText: '"a"' });
+  const { CONCLAVE_CA: ca, CONCLAVE_ENDPOINTS: endpoints } = secure.environment;
+  await using render = host.start('--reload', logReload, '--endpoints', endpoints, '--ca', ca, '--token-file', 'token');
+  await host.until('loaded', 'a');
+  await setDocuments(secure.admin, [{ name: 'guarded', text: '"b"' }]);
+  await host.until('loaded', 'ab');
+  await deletePrincipal(secure.admin, 'web');
+  assert.equal((await render.waitForExit(waitTimeoutMs)).code, 7, render.output());
+  assert.deepEqual([host.read(), host.read('loaded')], ['a', 'aba']);
 });
