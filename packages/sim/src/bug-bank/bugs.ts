@@ -1,6 +1,7 @@
 import type { Bug } from './bug.ts';
 import { accessBugs } from './bugs/access.ts';
 import { batchBugs } from './bugs/batches.ts';
+import { configBugs } from './bugs/config.ts';
 import { durabilityBugs } from './bugs/durability.ts';
 import { electionBugs } from './bugs/elections.ts';
 import { lockBugs } from './bugs/locks.ts';
@@ -21,4 +22,5 @@ export const bugs: readonly Bug[] = [
   ...batchBugs,
   ...lockBugs,
   ...accessBugs,
+  ...configBugs,
 ];
