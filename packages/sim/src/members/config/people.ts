@@ -66,14 +66,14 @@ export class People implements MemberObserver {
       [6, async (call) => this.#changePolicy(call)],
       [4, async (call) => this.#set(call, false)],
       [2, async (call) => this.#changeRole(call)],
-      [1, async (call) => this.#set(call, true)],
+      [3, async (call) => this.#set(call, true)],
       [1, async (call) => this.#deleteRange(call)],
       [1, async (call) => this.#remove(call)],
     ]);
     const editorActions = this.#mix([
       [16, async (call) => this.#set(call, false)],
       [16, async (call) => this.#approve(call)],
-      [5, async (call) => this.#forge(call)],
+      [8, async (call) => this.#forge(call)],
       [2, async (call) => this.#writeDirectly(call)],
       [1, async (call) => this.#putWithLease(call)],
       [1, async (call) => this.#deleteRange(call)],
@@ -179,8 +179,9 @@ export class People implements MemberObserver {
 
   async #set({ name, options, sdk }: Call, force: boolean): Promise<boolean> {
     const { history, random, settings, values } = this.#world;
-    // Most people wait for an open release, which keeps refusals from taking most of the run's time.
-    if (!force && isOpen(history.document(name).record) && random.chance(0.8)) return false;
+    const { record } = history.document(name);
+    // Most ordinary writes wait for an open release, and most forced ones interrupt a rollout.
+    if ((force ? record?.state !== 'rolling' : isOpen(record)) && random.chance(0.8)) return false;
     const names = settings.documents.filter((other) => other === name || random.chance(force ? 0.2 : 0.6));
     const changes = names.map((other) => ({ name: other, text: values.any() }));
     return (await setDocuments(sdk, changes, { ...options, force })).ok;
@@ -207,6 +208,8 @@ export class People implements MemberObserver {
   }
 
   async #forge({ client, name, options, sdk }: Call): Promise<boolean> {
+    const { history, random } = this.#world;
+    if (history.document(name).record?.state === 'rolled-back' && random.chance(0.7)) return false;
     return this.#transact(sdk, forgeTransition(client.name, name, this.#world), options);
   }
 
