@@ -43,8 +43,8 @@ interface Run {
 let runs = 0;
 
 /** Every scenario must end with all instances on the stable value. A soak test runs each with and without kills. */
-function scenario(title: string, body: (run: Run) => Promise<void>, modes: readonly boolean[] = [false]): void {
-  for (const kills of process.env['CONCLAVE_TEST_SOAK'] ? [false, true] : modes) {
+function scenario(title: string, body: (run: Run) => Promise<void>, usual = { kills: false }): void {
+  for (const kills of process.env['CONCLAVE_TEST_SOAK'] ? [false, true] : [usual.kills]) {
     test(kills ? `${title}, while the CLI and the leader are killed at every step` : title, async () => {
       await manage();
       const operators = new Operators({ cluster, client, fleet, tokens }, kills);
@@ -146,7 +146,7 @@ scenario(
     assert.deepEqual(fleet.receivers(name), fleet.ids);
     operators.assertKilledAt('proposal', 'approval', ...steps, 'completed', 'rollback');
   },
-  [false, true],
+  { kills: true },
 );
 
 scenario(
@@ -161,7 +161,7 @@ scenario(
     );
     operators.assertKilledAt('proposal', 'approval', ...steps, 'rolled-back');
   },
-  [false, true],
+  { kills: true },
 );
 
 test('consul-template#727: a prefix delete is refused', async () => {
