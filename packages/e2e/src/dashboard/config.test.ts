@@ -23,6 +23,7 @@ import {
   editorText,
   expectText,
   phone,
+  replaceText,
   saveScreenshot,
   submitToken,
 } from './harness.ts';
@@ -114,7 +115,7 @@ function schemaOf<Validate>(validate: Validate): { '~standard': { version: 1; ve
 }
 
 async function propose(perSecond: number, reason: string): Promise<void> {
-  await alice.getByLabel('New value').fill(limits(perSecond));
+  await replaceText(alice.getByLabel('New value'), limits(perSecond));
   await alice.getByLabel('Reason').fill(reason);
   await button(alice, 'Propose').click();
   await expectState(alice, 'Proposed');
@@ -124,9 +125,9 @@ test('an edit survives a syntax error, a refusal, another page and a concurrent 
   await rows(alice).click();
   await button(alice, 'Edit').click();
   const editor = alice.getByLabel('New value');
-  await editor.fill(limits('oops'));
+  await replaceText(editor, limits('oops'));
   await expectText(alice.locator('.problem-line'), 'oops');
-  await editor.fill(limits('"many"'));
+  await replaceText(editor, limits('"many"'));
   await button(alice, 'Save').click();
   await expectText(alice.getByRole('alert'), /at \/perSecond: expected type "integer"/);
   assert.equal(await alice.locator('.problem').innerText(), '"many"');
@@ -157,7 +158,7 @@ test('an owner edits the policy, and sees where it is wrong', options, async () 
   await button(alice, 'Edit policy').click();
   const save = async (steps: readonly string[]): Promise<void> => {
     const policy = { schema, approval: 'reviewer', rollout: { steps, bakeMs: 0, maxFailedPercent: 5 } };
-    await alice.getByLabel('New value').fill(JSON.stringify(policy, null, 2));
+    await replaceText(alice.getByLabel('New value'), JSON.stringify(policy, null, 2));
     await button(alice, 'Save').click();
   };
   await save(['canary', '100%']);

@@ -10,7 +10,16 @@ import { type TemporaryDirectory, temporaryDirectory } from '@conclave/testkit/p
 import { TestCluster } from '@conclave/testkit/processes/test-cluster';
 import { waitFor } from '@conclave/testkit/processes/wait-for';
 import type { BrowserContext, Locator, Page } from 'playwright-core';
-import { buildDashboard, checkAppearance, desktop, editorText, expectText, phone, saveScreenshot } from './harness.ts';
+import {
+  buildDashboard,
+  checkAppearance,
+  desktop,
+  editorText,
+  expectText,
+  phone,
+  replaceText,
+  saveScreenshot,
+} from './harness.ts';
 
 const skip = requires('chromium');
 const options = { skip, timeout: 180_000 };
@@ -158,10 +167,10 @@ test('Keys: edits a document, detects a conflict and restores an old revision', 
 
   await button('Edit').click();
   const value = page.getByLabel('New value');
-  await value.fill('{"max":');
+  await replaceText(value, '{"max":');
   await expectText(panel, /This is not valid JSON/);
   assert.equal(await button('Save').isDisabled(), true);
-  await value.fill('{"max":30}');
+  await replaceText(value, '{"max":30}');
   await client.put(key, '{"max":25}');
   await expectText(panel, 'The key was changed while you were editing.');
   assert.equal(await button('Save').isDisabled(), true);
@@ -191,7 +200,7 @@ test('Keys: an edit preserves long numbers, line endings, binary data and the le
     await expectText(panel, 'Modified at');
     await button('Edit').click();
     const value = page.getByLabel('New value');
-    await value.fill(change(await editorText(value)));
+    await replaceText(value, change(await editorText(value)));
     await saveScreenshot(page, `edit-${key.replace(/.*\//, '')}`);
     await button('Save').click();
     await expectText(panel, 'by dashboard');

@@ -62,6 +62,16 @@ export async function editorText(editor: Locator): Promise<string> {
   return (await editor.locator('.cm-line').allTextContents()).join('\n');
 }
 
+/**
+ * Replaces the text of a CodeMirror editor. `fill` would type over several lines, and Chromium then tries to add a
+ * `style` attribute. The Content-Security-Policy blocks that without harm, but the page reports an error.
+ */
+export async function replaceText(editor: Locator, text: string): Promise<void> {
+  await editor.press('ControlOrMeta+a');
+  await editor.press('Backspace');
+  await editor.page().keyboard.insertText(text);
+}
+
 /** Submits the sign-in form. */
 export async function submitToken(page: Page, token: string): Promise<void> {
   await page.getByLabel('Access token').fill(token);
