@@ -23,10 +23,12 @@ export interface ControllerOptions extends Pick<Environment, 'clock' | 'timers' 
 }
 
 const minPauseMs = 250;
-/** A round also takes long if it waits for a disk or an election, which must not delay the next rollback for minutes. */
 const maxPauseMs = 2_000;
-/** A pause is this many times as long as its round, so that a large fleet takes about a tenth of the leader's time. */
-const pauseFactor = 9;
+/**
+ * About nine times what reading a key costs, so that a large fleet takes a tenth of the leader's time. The duration of a
+ * round would be a poor measure, because it includes waiting for the disk and for other clients.
+ */
+const pauseMsPerKey = 0.1;
 
 /** Errors that a second attempt would get too. */
 const refusals: ReadonlySet<string> = new Set(['POLICY_VIOLATION', 'LIMIT_EXCEEDED', 'TOO_LARGE']);
@@ -45,6 +47,8 @@ export class Controller implements ReleaseController {
   #idle = new Map<string, number>();
   #running: AbortController | null = null;
   #isWoken = false;
+  /** Records and instance keys that the current round has read. */
+  #keysRead = 0;
 
   constructor(options: ControllerOptions) {
     this.#options = options;
@@ -63,18 +67,17 @@ export class Controller implements ReleaseController {
   }
 
   async #run(signal: AbortSignal): Promise<void> {
-    const { clock } = this.#options;
     const client = await connectInMemory(this.#options, (error) => this.#warn(error, null));
     while (this.#isWoken && !signal.aborted) {
       this.#isWoken = false;
-      const startedMs = clock.nowMs();
+      this.#keysRead = 0;
       try {
         if (await this.#round(client, { signal })) this.#isWoken = true;
       } catch (error) {
         this.#isWoken = true;
         if (!signal.aborted) this.#warn(error, null);
       }
-      const pauseMs = pauseFactor * (clock.nowMs() - startedMs);
+      const pauseMs = pauseMsPerKey * this.#keysRead;
       await sleep(unwrap(client).environment, Math.min(maxPauseMs, Math.max(minPauseMs, pauseMs)), signal);
     }
     if (!signal.aborted) this.#running = null;
@@ -86,6 +89,7 @@ export class Controller implements ReleaseController {
     const idle = new Map<string, number>();
     const active = new Set<string>();
     for await (const { key: record, modRevision } of client.list(configKeys.release, { ...options, keysOnly: true })) {
+      this.#keysRead++;
       const key = record.slice(configKeys.release.length);
       if (active.has(key)) continue;
       try {
@@ -113,6 +117,7 @@ export class Controller implements ReleaseController {
       for (const { key, release: record } of documents) {
         if (release.state === 'proposed') await deleteReports(client, key, options);
         const fleet = policy?.rollout ? await readFleet(client, key, id, { ...options, revision }) : noInstances;
+        this.#keysRead += fleet.live.size + fleet.reports.size;
         observed.push({ key, step: record?.step, fleet });
       }
       const change = decide(policy?.rollout, observed);

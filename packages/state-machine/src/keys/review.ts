@@ -70,7 +70,9 @@ function mayNeedReview(operation: Operation): operation is Put | Delete {
 }
 
 function mayBeManaged(key: Uint8Array): boolean {
-  for (let offset = 0; offset + marker.length <= key.length; offset++) if (hasAt(key, offset, marker)) return true;
+  const first = marker[0];
+  const last = key.length - marker.length;
+  for (let offset = 0; offset <= last; offset++) if (key[offset] === first && hasAt(key, offset, marker)) return true;
   return hasAt(key, 0, recordRoot);
 }
 
