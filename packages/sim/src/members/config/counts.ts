@@ -1,5 +1,6 @@
 import type { AppliedCommand } from '../oracle.ts';
 import { type ConfigHistory, isOpen, type LoggedRevision, namesOf } from './history.ts';
+import { callPrefix } from './invariants/reviewed-writes.ts';
 import type { ConfigObserver, Texts, Witness } from './observer.ts';
 
 const counterNames = [
@@ -7,8 +8,8 @@ const counterNames = [
   'reviewsRefused',
   /** Verdicts that were no longer current when their write was applied. */
   'reviewsOutdated',
-  /** Writes that carried a verdict and were duplicates. */
-  'reviewsRepeated',
+  /** Duplicates of people's writes, which got the original response. */
+  'writesRepeated',
   'proposals',
   'approvals',
   /** Steps after the first. */
@@ -43,10 +44,10 @@ export class ConfigCounts implements ConfigObserver {
   }
 
   onApply({ applied: { repeated, response, review }, command }: AppliedCommand): void {
+    if (repeated && command?.reason?.startsWith(callPrefix) === true) this.counts.writesRepeated++;
     const verdict = command?.review ?? null;
-    if (verdict === null) return;
-    if (repeated) this.counts.reviewsRepeated++;
-    else if (review === 'needed') this.counts.reviewsOutdated++;
+    if (verdict === null || repeated) return;
+    if (review === 'needed') this.counts.reviewsOutdated++;
     else if (review === 'passed') this.counts.reviewsPassed++;
     else if (response?.type === 'error' && response.code === verdict.refusal?.code) this.counts.reviewsRefused++;
   }
