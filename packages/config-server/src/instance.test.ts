@@ -220,6 +220,18 @@ test('releases of different documents are tried side by side', async () => {
   assert.deepEqual([await outcome(), seen], ['completed', [{ limits: 2, other: 1 }]]);
 });
 
+test('releases that one transaction has proposed are tried separately, although they share an ID', async () => {
+  await using fixture = await setUp();
+  const { client, cluster, outcome, propose } = fixture;
+  await manage(client, 'other', { rollout: { ...rollout, bakeMs: 60_000 } });
+  const documents = { limits: { name: 'limits', schema: anything }, other: { name: 'other', schema: anything } };
+  const config = await (await cluster.connect()).config(documents, { rollout: instance({ id: 'web' }) });
+  await propose('2', 'limits', 'other');
+  await cluster.until(() => config.value.limits === 2 && config.value.other === 2);
+  await rollBackRelease(client, 'other');
+  assert.deepEqual([await outcome(), config.value], ['completed', { limits: 2, other: 1 }]);
+});
+
 test('a Config that opens during a trial starts on the stable value and joins it', async () => {
   await using fixture = await setUp();
   const { cluster, outcome, propose } = fixture;

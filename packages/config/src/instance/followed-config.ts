@@ -24,8 +24,8 @@ export class FollowedConfig implements RolloutGuest {
   /** The whole keys of its documents. */
   readonly keys: readonly string[];
   readonly validated: () => void;
-  /** The candidates of each release that is being tried, by its ID. */
-  readonly #shown = new Map<number, Shown>();
+  /** The candidates of each release that is being tried, by its `Rolling.name`. */
+  readonly #shown = new Map<string, Shown>();
   #delivered: Versions;
   #wasCandidate: readonly boolean[] = [];
 
@@ -63,12 +63,12 @@ export class FollowedConfig implements RolloutGuest {
     });
   }
 
-  show(release: number, shown: Shown, cause: Cause): void {
+  show(release: string, shown: Shown, cause: Cause): void {
     this.#shown.set(release, shown);
     this.#publish(cause);
   }
 
-  withdraw(release: number, cause: Cause): void {
+  withdraw(release: string, cause: Cause): void {
     if (this.#shown.delete(release)) this.#publish(cause);
   }
 

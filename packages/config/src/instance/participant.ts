@@ -16,8 +16,8 @@ interface Term {
   readonly ended: AbortController;
   /** The documents whose live key this session has written. */
   readonly claimed: Set<string>;
-  /** By release ID. A trial that is over stays until its release ends, so that it is not repeated. */
-  readonly trials: Map<number, Trial>;
+  /** By `Rolling.name`. A trial that is over stays until its release ends, so that it is not repeated. */
+  readonly trials: Map<string, Trial>;
 }
 
 /**
@@ -168,28 +168,29 @@ export class Participant {
   }
 
   #updateTrials(keys: readonly string[], view: MirrorView, { ended, session, trials }: Term): void {
-    const rolling = new Map<number, Rolling>();
-    const selected = new Set<number>();
+    const rolling = new Map<string, Rolling>();
+    const selected = new Set<string>();
     for (const key of keys) {
       const entry = view.get(releaseKey(key));
       const release = entry?.json() as ReleaseRecord | undefined;
       if (entry === null || release?.state !== 'rolling' || release.id === undefined) continue;
-      const { id } = release;
+      const { documents, id } = release;
+      const name = `${id} ${documents[0]}`;
       const step = release.step as Step;
       // An instance that one document selects tries the candidates of all.
-      if (selects(step, this.#identity)) selected.add(id);
-      const texts = new Map([...(rolling.get(id)?.texts ?? []), [key, release.text]]);
-      rolling.set(id, { id, step, release, texts, revision: entry.modRevision });
+      if (selects(step, this.#identity)) selected.add(name);
+      const texts = new Map([...(rolling.get(name)?.texts ?? []), [key, release.text]]);
+      rolling.set(name, { name, id, step, release, texts, revision: entry.modRevision });
     }
-    for (const [id, trial] of trials) {
-      if (rolling.has(id)) continue;
-      trials.delete(id);
+    for (const [name, trial] of trials) {
+      if (rolling.has(name)) continue;
+      trials.delete(name);
       trial.end(view.revision);
     }
-    for (const [id, release] of rolling) {
+    for (const [name, release] of rolling) {
       const context = { root: this.#root, environment: this.#environment, identity: this.#identity, session, ended };
-      if (trials.has(id)) trials.get(id)?.update(release);
-      else if (selected.has(id)) trials.set(id, new Trial({ ...context, configs: this.#configs }, release));
+      if (trials.has(name)) trials.get(name)?.update(release);
+      else if (selected.has(name)) trials.set(name, new Trial({ ...context, configs: this.#configs }, release));
     }
   }
 }

@@ -21,6 +21,8 @@ export interface Identity extends Presence {
 
 /** A release that selects this instance. */
 export interface Rolling {
+  /** The ID and the first document. The ID alone is the same for all releases that one transaction has proposed. */
+  readonly name: string;
   readonly id: number;
   readonly step: Step;
   readonly release: Release;
@@ -122,7 +124,7 @@ export class Trial {
   /** Gives the candidates to every `Config` that lacks them, or to none. */
   async #adopt(): Promise<void> {
     const { configs, environment } = this.#context;
-    const { id, release, revision: releaseRevision, step, texts } = this.#rolling;
+    const { name, release, revision: releaseRevision, step, texts } = this.#rolling;
     const joining = [...configs].filter(
       (config) => !this.#adopted.has(config) && config.keys.some((key) => texts.has(key)),
     );
@@ -140,7 +142,7 @@ export class Trial {
     const listenerFailed = (error: unknown): void => this.#fail(`a listener failed: ${messageOf(error)}`);
     for (const { candidates, config } of validated) {
       this.#adopted.add(config);
-      config.show(id, { candidates, listenerFailed }, { revision, author: release.author, reason: release.reason });
+      config.show(name, { candidates, listenerFailed }, { revision, author: release.author, reason: release.reason });
     }
     // Another `Config` of the same documents does not restart the bake time, or frequent ones would never let it end.
     if (this.#reported.size > reportedBefore) this.#bakedAtMs = environment.clock.nowMs() + step.bakeMs;
@@ -227,7 +229,7 @@ export class Trial {
     }
     const reason = this.#failure ?? (revision === null ? 'the session has ended' : 'the release was rolled back');
     const cause = { revision: revision ?? this.#startRevision, author: null, reason };
-    for (const config of this.#adopted) config.withdraw(this.#rolling.id, cause);
+    for (const config of this.#adopted) config.withdraw(this.#rolling.name, cause);
   }
 }
 

@@ -1,4 +1,4 @@
-import type { Step } from '@conclave/config';
+import type { Release, Step } from '@conclave/config';
 import { assertInvariant } from '../../../violation.ts';
 import { type ConfigHistory, isSelected, type LoggedRevision, reportsPrefix } from '../history.ts';
 import type { ConfigObserver, Texts, Witness } from '../observer.ts';
@@ -9,8 +9,8 @@ export class ReportedTrials implements ConfigObserver {
   readonly #history: ConfigHistory;
   /** Every key that has existed. A slow instance may receive a candidate after its report was deleted. */
   readonly #written = new Set<string>();
-  /** The steps of each release, by its ID. Each document has its own, and any of them selects for all. */
-  readonly #steps = new Map<number, Step[]>();
+  /** The steps of each release, by its ID and documents. Each document has its own, and any selects for all. */
+  readonly #steps = new Map<string, Step[]>();
   /** The process that received the candidate, by the key of its report. */
   readonly #receivers = new Map<string, Witness>();
   readonly #adopted = new Set<string>();
@@ -21,8 +21,9 @@ export class ReportedTrials implements ConfigObserver {
 
   onRevision({ documents, keys }: LoggedRevision): void {
     for (const { after } of documents) {
-      const { id, step } = after.record ?? {};
-      if (id !== undefined && step !== undefined) this.#steps.set(id, [...(this.#steps.get(id) ?? []), step]);
+      if (after.record?.step === undefined) continue;
+      const release = nameOf(after.record);
+      this.#steps.set(release, [...(this.#steps.get(release) ?? []), after.record.step]);
     }
     for (const key of keys) this.#written.add(key);
   }
@@ -49,11 +50,19 @@ export class ReportedTrials implements ConfigObserver {
     const report = reportsPrefix(candidate.name, id) + instance.id;
     const check = (condition: boolean, problem: string): void =>
       assertInvariant(condition, this.name, () => `${name} received ${text} ${problem}`);
-    check(this.#steps.get(id)?.some((step) => isSelected(step, instance)) === true, 'without being selected');
+    check(
+      this.#steps.get(nameOf(candidate.record))?.some((step) => isSelected(step, instance)) === true,
+      'without being selected',
+    );
     check(this.#written.has(report), `before ${report} was committed`);
     const first = this.#receivers.get(report) ?? witness;
     check(first === witness, `after ${first.name}, which had the same ID`);
     this.#receivers.set(report, witness);
     return report;
   }
+}
+
+/** The releases that one transaction proposes have the same ID. */
+function nameOf({ documents, id }: Release): string {
+  return `${id} ${documents.join()}`;
 }
