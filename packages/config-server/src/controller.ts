@@ -25,8 +25,8 @@ export interface ControllerOptions extends Pick<Environment, 'clock' | 'timers' 
 const minPauseMs = 250;
 const maxPauseMs = 2_000;
 /**
- * About nine times what reading a key costs, so that a large fleet takes a tenth of the leader's time. The duration of a
- * round would be a poor measure, because it includes waiting for the disk and for other clients.
+ * About nine times what reading a key costs, so that a large fleet takes a tenth of the leader's time. The duration of
+ * a round would be a poor measure, because it includes waiting for the disk and for other clients.
  */
 const pauseMsPerKey = 0.1;
 
