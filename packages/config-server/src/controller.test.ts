@@ -2,7 +2,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Client } from '@conclave/client';
 import { setPrefixQuota } from '@conclave/client/admin';
-import { approveRelease, releaseStatus, rollBackRelease, setDocuments, updatePolicy } from '@conclave/config';
+import {
+  approveRelease,
+  deleteDocument,
+  releaseStatus,
+  rollBackRelease,
+  setDocuments,
+  updatePolicy,
+} from '@conclave/config';
 import { type App, ConfigCluster } from '../testing/cluster.ts';
 
 const rollout = { steps: ['5%', '25%', '100%'], bakeMs: 2_000, maxFailedPercent: 5 };
@@ -171,4 +178,17 @@ test('instance keys beyond the limit roll a release back', async () => {
     await client.put(`conclave/instances/config/limits@live/${i}`, new Uint8Array(1_048_576));
   await propose(client, '2');
   assert.match((await cluster.ended(client)).release.outcome ?? '', /more than 50000 keys or 33554432 bytes$/);
+});
+
+test('a delete that has taken effect succeeds, even if deleting the reports is cut short', async () => {
+  await using cluster = await ConfigCluster.start();
+  const client = await manage(cluster);
+  await propose(client, '2');
+  await rollBackRelease(client, 'limits');
+  const reports = client.namespace('conclave/instances/config/limits@1/');
+  await reports.txn({ then: Array.from({ length: 600 }, (_, i) => ({ put: `web-${i}`, value: '' })) });
+  const interrupted = new AbortController();
+  await using mirror = await reports.mirror({ prefix: 'web-' });
+  mirror.on('change', () => interrupted.abort());
+  assert.equal((await deleteDocument(client, 'limits', { signal: interrupted.signal })).deleted, true);
 });

@@ -214,6 +214,7 @@ export async function deleteDocument(client: Client, name: string, options: Writ
   const { results, revision } = await root.txn({ then: keys.map((item) => ({ delete: item })) }, options);
   // Reports that stay are deleted by the next release of a document with this name.
   const mayCleanUp = allows('keys read', instancesPrefix(key)) && allows('keys write', instancesPrefix(key));
-  if (results[2]?.deleted === 1 && mayCleanUp) await deleteReports(root, key, options);
+  // An error would tell the caller that nothing was deleted.
+  if (results[2]?.deleted === 1 && mayCleanUp) await deleteReports(root, key, options).catch(() => {});
   return { revision, deleted: results.some(({ deleted }) => deleted > 0) };
 }
