@@ -49,6 +49,8 @@ export class ReadPipeline {
   }
 
   #confirm(batch: Batch): void {
+    // Its reads may have timed out during the last round. A read that joined it now would never be answered.
+    if (!this.#pending.has(batch)) return;
     if (!this.#hasLeader) return void this.#unconfirmed.push(batch);
     this.#barrier.wait((confirmed) => (confirmed ? this.#release(batch) : void this.#unconfirmed.push(batch)));
     batch.round = this.#barrier.openRound;
