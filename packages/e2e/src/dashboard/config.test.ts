@@ -168,7 +168,7 @@ test('an owner edits the policy, and sees where it is wrong', options, async () 
   await checkAppearance(alice, 'config-policy');
 });
 
-test('an approval applies only to the release that was shown', options, async () => {
+test('an approval or a rollback applies only to the release that was shown', options, async () => {
   await button(alice, 'Value').click();
   await button(alice, 'Edit').click();
   await propose(50, 'a first try');
@@ -183,6 +183,15 @@ test('an approval applies only to the release that was shown', options, async ()
   await expectText(dialog, '"perSecond": 50');
   await button(dialog, 'Approve').click();
   await expectText(dialog, 'nothing was approved');
+  await confirm(reviewer, 'Cancel');
+  await button(reviewer, 'Roll back').click();
+  await rollBackRelease(shop, 'limits');
+  // The padding makes the value too large for a line diff.
+  await setDocuments(shop, [{ name: 'limits', text: stored(777) + ' '.repeat(300_000) }]);
+  await expectText(reviewer, '/perSecond: 777');
+  await expectText(dialog, '"perSecond": 666');
+  await button(dialog, 'Roll back').click();
+  await expectText(dialog, 'nothing was rolled back');
   await confirm(reviewer, 'Cancel');
   await button(reviewer, 'Roll back').click();
   await confirm(reviewer, 'Roll back');

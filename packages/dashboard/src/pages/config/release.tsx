@@ -142,7 +142,8 @@ interface ActionsProps extends Omit<LatestReleaseProps, 'record'> {
 function Actions({ document: { key, name, namespace }, entry, status }: ActionsProps): JSX.Element {
   /** The release as it was when the user chose to approve it. A newer proposal must not take its place unnoticed. */
   const [approving, setApproving] = useState<ReleaseStatus | null>(null);
-  const [isRollingBack, setRollingBack] = useState(false);
+  /** The same for a rollback, which compares the values, because each step changes the release's revision. */
+  const [undoing, setUndoing] = useState<readonly ReleasedDocument[] | null>(null);
   const { documents, policy, release, revision } = status;
   const { principal = null, roles = [] } = user.value ?? {};
   const isApprover = principal !== null && principal !== release.author && roles.includes(policy?.approval ?? '');
@@ -159,6 +160,8 @@ function Actions({ document: { key, name, namespace }, entry, status }: ActionsP
     notify(`Approved the release of ${key}.`);
   };
   const rollBack = async (options: WriteOptions): Promise<void> => {
+    if (valuesOf(undoing ?? []) !== valuesOf(documents))
+      throw new Error('Another release has replaced this one, so nothing was rolled back. Cancel, and review it.');
     const { ok } = await rollBackRelease(clientIn(namespace), name, { ...options, ifRevision: revision });
     if (!ok) throw new Error('The release has just changed, so nothing was rolled back. Check it, and try again.');
     notify(`Rolled back the release of ${key}.`);
@@ -175,7 +178,7 @@ function Actions({ document: { key, name, namespace }, entry, status }: ActionsP
         </button>
       ) : null}
       {canRollBack ? (
-        <button type="button" class="button" onClick={() => setRollingBack(true)}>
+        <button type="button" class="button" onClick={() => setUndoing(documents)}>
           Roll back
         </button>
       ) : null}
@@ -196,20 +199,24 @@ function Actions({ document: { key, name, namespace }, entry, status }: ActionsP
           ))}
         </ChangeDialog>
       )}
-      {isRollingBack ? (
+      {undoing === null ? null : (
         <ChangeDialog
           title="Roll back this release?"
           action="Roll back"
           danger
-          onClose={() => setRollingBack(false)}
+          onClose={() => setUndoing(null)}
           change={rollBack}
         >
           <p>Every instance that has the new values returns to the old ones at once, without approval or steps.</p>
-          {documents.map((item) => (
+          {undoing.map((item) => (
             <Change key={item.key} item={item} isUndo />
           ))}
         </ChangeDialog>
-      ) : null}
+      )}
     </>
   );
+}
+
+function valuesOf(documents: readonly ReleasedDocument[]): string {
+  return JSON.stringify(documents.map(({ base, candidate, key }) => [key, base, candidate]));
 }

@@ -1,10 +1,11 @@
 import { diffLines } from 'diff';
 import type { JSX } from 'preact';
+import { changedFields, type Row } from './changed-fields.ts';
 import { detectView, formatValue, prettyJson } from './value.ts';
 
 /** Unchanged lines shown around each change. */
 const contextLines = 2;
-/** Diffing larger values would freeze the page. */
+/** A line diff of larger values would freeze the page. */
 const maxBytes = 262_144;
 
 export interface DiffProps {
@@ -13,21 +14,10 @@ export interface DiffProps {
   readonly after: Uint8Array | null;
 }
 
-/** Shows a line diff. JSON is pretty-printed first, so formatting changes are ignored. */
+/** Shows a line diff. JSON is pretty-printed first, so formatting changes are ignored. Large JSON goes by field. */
 export function Diff({ after, before }: DiffProps): JSX.Element {
-  if ((before?.length ?? 0) + (after?.length ?? 0) > maxBytes) {
-    return <p class="muted">The values are too large to compare.</p>;
-  }
-  const changes = diffLines(toDiffText(before), toDiffText(after), { timeout: 500 });
-  if (changes === undefined) return <p class="muted">The values differ too much to compare.</p>;
-  const rows = changes.flatMap(({ added, removed, value }, index) => {
-    const kind = added ? 'added' : removed ? 'removed' : 'same';
-    const lines = value.replace(/\n$/, '').split('\n');
-    const isFirst = index === 0;
-    const isLast = index === changes.length - 1;
-    const shown = kind === 'same' ? collapse(lines, isFirst, isLast) : lines;
-    return shown.map((line) => ({ kind: line === null ? 'gap' : kind, line: line ?? '⋯' }));
-  });
+  const rows = changedLines(before, after) ?? changedFields(before, after);
+  if (rows === null) return <p class="muted">The values are too large or differ too much to compare.</p>;
   if (rows.every(({ kind }) => kind === 'same' || kind === 'gap')) {
     return <p class="muted">{isEqual(before, after) ? 'No difference.' : 'Only the formatting is different.'}</p>;
   }
@@ -43,6 +33,21 @@ export function Diff({ after, before }: DiffProps): JSX.Element {
       ))}
     </pre>
   );
+}
+
+/** Returns `null` if the comparison would take too long. */
+function changedLines(before: Uint8Array | null, after: Uint8Array | null): Row[] | null {
+  if ((before?.length ?? 0) + (after?.length ?? 0) > maxBytes) return null;
+  const changes = diffLines(toDiffText(before), toDiffText(after), { timeout: 500 });
+  if (changes === undefined) return null;
+  return changes.flatMap(({ added, removed, value }, index) => {
+    const kind = added ? 'added' : removed ? 'removed' : 'same';
+    const lines = value.replace(/\n$/, '').split('\n');
+    const isFirst = index === 0;
+    const isLast = index === changes.length - 1;
+    const shown = kind === 'same' ? collapse(lines, isFirst, isLast) : lines;
+    return shown.map((line): Row => ({ kind: line === null ? 'gap' : kind, line: line ?? '⋯' }));
+  });
 }
 
 /** Collapses a run of unchanged lines. `null` marks the omitted part. */
