@@ -61,6 +61,9 @@ export async function makePlan({ call, client }: Connection, directory: string):
   const managed = changes.filter((change) => isFinal(change) && (change.policy ?? change.stored.policy) !== null);
   if (managed.length > limits.maxManagedDocuments)
     problems.push(`${managed.length} managed documents change at once, the limit is ${limits.maxManagedDocuments}`);
+  const bytes = changes.filter(isFinal).reduce((sum, { value }) => sum + Buffer.byteLength(value?.text ?? ''), 0);
+  if (bytes > limits.maxOperationBytes)
+    problems.push(`${bytes} bytes of values change at once, the limit is ${limits.maxOperationBytes}`);
   for (const problem of problems) printError(problem);
   if (problems.length > 0) throw new NegativeResult(`${directory} cannot be applied, so nothing changed`);
   return { changes, names };
@@ -82,6 +85,8 @@ async function planDocument(
   const policyDifferences = policy ? differences(stored.policy && JSON.stringify(stored.policy), policyText) : [];
   const changesPolicy = policyDifferences.length > 0;
   const changesValue = text !== null && text !== stored.text;
+  const bytes = Buffer.byteLength(text ?? '');
+  if (bytes > limits.maxValueBytes) throw new Error(`it has ${bytes} bytes, the limit is ${limits.maxValueBytes}`);
   const isProposed = isOpen(stored.release) && stored.release?.text === text;
   if (isOpen(stored.release) && (changesPolicy || !isProposed)) {
     if (changesPolicy || changesValue) throw new Error('another release is open: wait for its end, or roll it back');
