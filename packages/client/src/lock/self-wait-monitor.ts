@@ -95,7 +95,7 @@ function lockId({ name }: LockClaim): string {
   return `${name.kind} ${toLatin1(name.name)}`;
 }
 
-const publicMethod = /\b(?:Client|Election)Handle\./;
+const publicMethod = /\b_?(?:Client|Election)Handle\./;
 
 /** Returns the stack from the caller of the SDK on, or the whole stack if a minifier has renamed the SDK's classes. */
 function applicationFrames({ stack = '' }: Error): string[] {

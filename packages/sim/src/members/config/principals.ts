@@ -23,7 +23,7 @@ interface World {
   readonly access: AccessHistory;
 }
 
-/** Keeps sending the initial rules as a host administrator until they are committed. A token is its principal's name. */
+/** Sends the initial rules as a host administrator until they are committed. A token is its principal's name. */
 export function createPrincipals(isEnforced: boolean, world: World, previous: WireClient | null = null): void {
   const { access, hosts, process, random, sockets } = world;
   if (access.current.principals.has(root)) return previous?.socket.close();
