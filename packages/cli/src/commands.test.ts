@@ -75,6 +75,7 @@ test('a command without -- is a usage error that shows the corrected line', asyn
 
 test('config rejects invalid JSON, and flags that the subcommand would ignore', async () => {
   await assertUsageError(['config', 'set', 'flags', '{beta:true}'], /not valid JSON.*single quotes/);
+  await assertUsageError(['config', 'set', 'flags', 'flags.json'], /To read a file, use - < FILE/);
   await assertUsageError(['config', 'set', 'flags'], /usage: conclave config set NAME JSON/);
   await assertUsageError(
     ['config', 'rollback', 'flags', '--to', '1', '--if-revision', '2'],

@@ -197,6 +197,14 @@ test('--once writes the exact text through a link, keeps mode and owner, and rel
   assert.deepEqual(host.hiddenFiles, []);
 });
 
+test('--once names a missing directory', async () => {
+  await set('homeless', 'new');
+  const args = ['config', 'render', 'homeless', 'missing/app.conf', '--once'];
+  const { code, stderr } = await runConclave(args, { cwd: cluster.directory.path, env: cluster.environment });
+  assert.equal(code, 2);
+  assert.match(stderr, /cannot write missing\/app\.conf: the directory .*missing does not exist/);
+});
+
 test('--once fails without touching the file if the document is missing or the check fails', async () => {
   const host = new Host('refused');
   fs.writeFileSync(host.path(), 'old');

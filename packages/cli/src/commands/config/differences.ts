@@ -12,14 +12,35 @@ export function jsonDifference(difference: Difference): object {
 }
 
 export function printDifferences(differences: readonly Difference[], indent = ''): void {
-  for (const difference of differences) printLine(indent + formatDifference(difference));
+  for (const line of differences.flatMap(formatDifference)) printLine(indent + line);
   if (differences.length === 0) printLine(`${indent}no changes in content`);
 }
 
-export function formatDifference(difference: Difference): string {
+/** Returns the lines that describe a difference. */
+export function formatDifference(difference: Difference): string[] {
   const path = difference.path === '' ? '(all)' : difference.path;
   // Print the stored text, because JavaScript rounds long numbers.
-  if (difference.op === 'add') return `+ ${path}  ${difference.valueText}`;
-  if (difference.op === 'remove') return `- ${path}  ${difference.previousText}`;
-  return `~ ${path}  ${difference.previousText} → ${difference.valueText}`;
+  if (difference.op === 'add') return [`+ ${path}  ${difference.valueText}`];
+  if (difference.op === 'remove') return [`- ${path}  ${difference.previousText}`];
+  const { previous, value } = difference;
+  if (isMultiline(previous) && isMultiline(value) && previous !== value) return formatTextChange(path, previous, value);
+  return [`~ ${path}  ${difference.previousText} → ${difference.valueText}`];
+}
+
+function isMultiline(value: unknown): value is string {
+  return typeof value === 'string' && value.trimEnd().includes('\n');
+}
+
+/** Shows both texts from the first changed line to the last. The quotes make changes in white space visible. */
+function formatTextChange(path: string, previous: string, value: string): string[] {
+  const before = previous.split('\n');
+  const after = value.split('\n');
+  const shorter = Math.min(before.length, after.length);
+  let head = 0;
+  while (head < shorter && before[head] === after[head]) head++;
+  let tail = 0;
+  while (head + tail < shorter && before.at(-1 - tail) === after.at(-1 - tail)) tail++;
+  const changed = (sign: string, lines: readonly string[]): string[] =>
+    lines.slice(head, lines.length - tail).map((line) => `  ${sign} ${JSON.stringify(line)}`);
+  return [`~ ${path}  at line ${head + 1}`, ...changed('-', before), ...changed('+', after)];
 }

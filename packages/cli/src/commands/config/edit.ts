@@ -83,6 +83,6 @@ async function runEditor(file: string): Promise<void> {
 }
 
 async function confirmChanges(base: string | null, text: string): Promise<void> {
-  for (const difference of differences(base, text)) printError(formatDifference(difference));
+  for (const line of differences(base, text).flatMap(formatDifference)) printError(line);
   if (!(await confirm('Save these changes?'))) throw new UsageError('not confirmed, so nothing changed');
 }

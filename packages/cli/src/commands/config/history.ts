@@ -49,7 +49,7 @@ export const diff: Command = command({
     );
     if (flags.json) return printJson({ name, ...result, differences: result.differences.map(jsonDifference) });
     printError(`config ${name}: from ${result.from ?? '(none)'} to ${result.to ?? '(none)'}`);
-    for (const difference of result.differences) printLine(formatDifference(difference));
+    for (const line of result.differences.flatMap(formatDifference)) printLine(line);
   },
 });
 

@@ -50,7 +50,10 @@ export class RenderedFile {
   }
 
   async #replace(path: string, backup: string, content: string): Promise<void> {
-    await using file = await openOutputFile(path);
+    await using file = await openOutputFile(path).catch((error: NodeJS.ErrnoException) => {
+      if (error.code !== 'ENOENT') throw error;
+      throw new UsageError(`cannot write ${this.#name}: the directory ${dirname(path)} does not exist`);
+    });
     await file.write(Buffer.from(content));
     await file.commit(async (temporary) => {
       await runHook(this.#hooks, 'check', temporary);

@@ -42,10 +42,11 @@ export const set: Command = command({
     ...documentFlags,
   },
   async run(flags, name, source) {
+    const hint = `. In a shell, put it in single quotes: '{"enabled":true}'. To read a file, use - < FILE`;
     const { text } =
       source === '-'
         ? parseJson('the document', await buffer(process.stdin))
-        : parseJson('the document', Buffer.from(source), `. In a shell, put it in single quotes: '{"enabled":true}'`);
+        : parseJson('the document', Buffer.from(source), hint);
     await withDocument(flags, name, async (connection) => {
       const written = await write(flags, connection, { name, text, ...given({ ifRevision: flags.ifRevision }) });
       await reportWrite(flags, connection, name, written);

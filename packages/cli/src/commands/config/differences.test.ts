@@ -1,0 +1,19 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { formatDifference } from './differences.ts';
+
+function format(previous: string, value: string): string[] {
+  const texts = { previousText: JSON.stringify(previous), valueText: JSON.stringify(value) };
+  return formatDifference({ op: 'replace', path: '', previous, value, ...texts });
+}
+
+test('a change in a text of several lines leaves out the equal lines before and after it', () => {
+  assert.deepEqual(format('a\nb\nc\n', 'a\nb \nc\n'), ['~ (all)  at line 2', '  - "b"', '  + "b "']);
+  assert.deepEqual(format('a\na\n', 'a\na\na\n'), ['~ (all)  at line 3', '  + "a"']);
+  assert.deepEqual(format('a\nb\nc', 'b\nc'), ['~ (all)  at line 1', '  - "a"']);
+  assert.deepEqual(format('a\nb', 'a\nb\n'), ['~ (all)  at line 3', '  + ""']);
+});
+
+test('a change in a text of one line takes one line', () => {
+  assert.deepEqual(format('a\n', 'b\n'), ['~ (all)  "a\\n" → "b\\n"']);
+});
