@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Index, ReadId } from '@conclave/core';
 import type { Leadership, MemberContext } from '../../component.ts';
-import type { RaftInbox } from '../../replication/raft-driver.ts';
 import { ReadBarrier } from '../../replication/read-barrier.ts';
 import type { ClientLink } from '../client-link.ts';
 import type { Job } from '../job.ts';
@@ -17,7 +16,7 @@ class Reads {
 
   constructor() {
     const context = { clock: { nowMs: () => 0 }, machine: { applied: { index: 0 }, revision: 0 } } as MemberContext;
-    this.barrier = new ReadBarrier(context, { push: () => {} } as unknown as RaftInbox);
+    this.barrier = new ReadBarrier(context, { push: () => {} });
     this.pipeline = new ReadPipeline(context, this.barrier);
     this.elect();
   }
