@@ -70,7 +70,7 @@ export function getCore(client: Client): ClientCore {
   return getInternals(client).core;
 }
 
-/** What `@conclave/config` needs to reach keys outside a client's namespace. */
+/** The internals with which `@conclave/config` reaches keys outside a client's namespace. */
 export interface Unwrapped {
   /** The same connection without a namespace. */
   readonly root: Client;

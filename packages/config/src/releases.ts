@@ -100,7 +100,7 @@ export interface ReleaseStatus {
   readonly policy: Policy | null;
   /** For a release that has ended, the documents as they were then. Empty if that revision has been compacted. */
   readonly documents: readonly ReleasedDocument[];
-  /** What an open release waits for, such as `approval by a second principal with the role reviewer`. */
+  /** The condition that an open release waits for, such as an approval. */
   readonly waitingFor: string | null;
 }
 

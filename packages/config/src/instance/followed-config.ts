@@ -79,7 +79,7 @@ export class FollowedConfig implements RolloutGuest {
 
   /**
    * A document cannot change while its release is open, so one newer stable value means that the release has ended.
-   * That voids all its candidates, even if the trial has not heard of the end yet.
+   * That voids all its candidates, even if the trial has not seen the end yet.
    */
   select(stable: Versions): Versions | null {
     const isCurrent = ([key, { revision }]: [string, ValidDocument]): boolean =>

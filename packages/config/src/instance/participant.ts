@@ -9,7 +9,7 @@ import { type Identity, type Rolling, Trial } from './trial.ts';
 /** Errors that an outage or a restore causes. They are retried without being reported. */
 const routineErrors: ReadonlySet<string> = new Set(['SESSION_EXPIRED', 'OUTCOME_UNKNOWN', 'COMPACTED', 'CANCELLED']);
 
-/** What belongs to one session of the instance. */
+/** The state of the instance during one session. */
 interface Term {
   readonly session: Session;
   /** Aborts when the session ends, or with an error that must end it. */
@@ -122,7 +122,7 @@ export class Participant {
     const options = { signal, timeoutMs: Number.POSITIVE_INFINITY };
     const mirrored = keys.flatMap((key) => [releaseKey(key), this.#liveKey(key)]);
     await using mirror = await this.#root.mirror(mirrored, options);
-    // Trials must hear of a rollback at once, even while this loop waits for a write.
+    // Trials must learn of a rollback at once, even while this loop waits for a write.
     mirror.on('change', () => {
       this.#updateTrials(keys, mirror.view(), term);
       this.wake();

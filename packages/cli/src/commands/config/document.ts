@@ -1,4 +1,4 @@
-// What all `config` commands share.
+// The flags and helpers that all `config` commands share.
 import type { Selector } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
 import { findRepeatedField, unwrap } from '@conclave/client/internal';

@@ -18,7 +18,7 @@ import { parseJson } from './document.ts';
  */
 export type Action = 'create' | 'migrate' | 'write' | 'propose' | 'follow';
 
-/** What `apply` does to one document. A part is `null` if it stays as it is. */
+/** The changes that `apply` makes to one document. A part is `null` if it stays as it is. */
 export interface Change {
   readonly name: string;
   readonly stored: StoredDocument;

@@ -97,7 +97,7 @@ async function readLatestChange(key: string, signal: AbortSignal): Promise<Lates
   if (record === undefined || record.entry === null || record.revision < value.revision)
     return { ...written, document, state: null };
   const { author, outcome, reason, state } = record.entry.json() as Release;
-  // Whoever undid a completed release or forced a value is the author of the change.
+  // After an undo or a forced value, the author of the change is the principal who made it.
   if (state === 'rolled-back' && record.revision === value.revision) return { ...written, document, state };
   // The leader writes most records, so the history would name it instead of the person.
   const { revision, wallTimeMs } = record;
