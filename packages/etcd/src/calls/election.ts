@@ -7,6 +7,7 @@ import { toKeyValue } from './key-value.ts';
 import { fromEtcdLease } from './lease-id.ts';
 import {
   acquire,
+  findHolder,
   isCreatedAt,
   type LockRequest,
   leave,
@@ -14,7 +15,6 @@ import {
   oneKey,
   queueOf,
   read,
-  scan,
 } from './lock-queue.ts';
 
 interface LeaderKey extends LockRequest {
@@ -65,7 +65,8 @@ export const proclaim: UnaryHandler<ResignRequest & { value: Uint8Array }, Respo
 
 export const resign: UnaryHandler<ResignRequest, Response> = async (call, request) => {
   if (!request.leader) throw missingLeader;
-  return { header: call.header(await leave(call, request.leader.key, Math.max(request.leader.rev, 0))) };
+  const { key, rev } = request.leader;
+  return { header: call.header(await leave(call, key, [isCreatedAt(key, Math.max(rev, 0))])) };
 };
 
 export const leader: UnaryHandler<LeaderRequest, Response> = async (call, { name }) => {
@@ -96,11 +97,8 @@ async function follow(call: Call, queue: KeyRange, responses: Responses<Response
 }
 
 async function readLeader(call: Call, queue: KeyRange): Promise<Leadership> {
-  let first = null as Entry | null;
-  const revision = await scan(call, queue, (entry) => {
-    if (first === null || entry.createRevision < first.createRevision) first = entry;
-  });
-  if (first === null) return { entry: null, revision };
-  const { entries } = await call.query(read(oneKey(first.key), revision, false), 'local');
+  const { holder, revision } = await findHolder(call, queue);
+  if (holder === null) return { entry: null, revision };
+  const { entries } = await call.query(read(oneKey(holder.key), revision, false), 'local');
   return { entry: entries[0]!, revision };
 }

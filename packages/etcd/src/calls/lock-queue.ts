@@ -37,12 +37,10 @@ interface Holder {
 }
 
 interface Place {
-  own: KeyValue | null;
-  ahead: KeyValue | null;
-  /** The create revision of the holder. */
-  firstRevision: Revision;
+  readonly own: KeyValue | null;
+  readonly ahead: KeyValue | null;
   /** The revision that was read. */
-  revision: Revision;
+  readonly revision: Revision;
 }
 
 /** TTL of the lease that a request without one gets, as in etcd. Nobody renews it. */
@@ -79,7 +77,7 @@ export function read(range: KeyRange, revision: Revision | null, keysOnly: boole
 }
 
 /** Visits the keys of a queue in key order, without their values. Returns the revision that it read. */
-export async function scan(call: Call, queue: KeyRange, visit: (entry: KeyValue) => void): Promise<Revision> {
+async function scan(call: Call, queue: KeyRange, visit: (entry: KeyValue) => void): Promise<Revision> {
   let page = await call.query(read(queue, null, true), 'linearizable');
   const { revision } = page;
   for (;;) {
@@ -111,9 +109,8 @@ export function nextChange(
   }).finally(() => watch?.cancel());
 }
 
-/** Removes a key from the queue, unless it has been deleted since `createRevision`. Returns the current revision. */
-export async function leave(call: Call, key: Uint8Array, createRevision: Revision | null): Promise<Revision> {
-  const compares = createRevision === null ? [] : [isCreatedAt(key, createRevision)];
+/** Removes a key from the queue if the compares hold. Returns the current revision. */
+export async function leave(call: Call, key: Uint8Array, compares: readonly Compare[]): Promise<Revision> {
   const then = [{ type: 'delete', range: oneKey(key), returnPrevious: false }] as const;
   return (await call.mutate({ type: 'txn', compares, then, else: [] })).revision;
 }
@@ -132,12 +129,14 @@ export async function acquire(call: Call, request: LockRequest, value: Uint8Arra
   const key = append(request.name, `/${lease.toString(16)}`);
 
   // The caller may hold the lock already. Canceling a second request must not release it.
-  const before = await locate(call, queue, key, Number.POSITIVE_INFINITY);
-  const isHolder = before.own !== null && before.own.createRevision === before.firstRevision;
-  let createRevision = before.own?.createRevision ?? null;
+  const { holder } = await findHolder(call, queue);
+  const heldSince = holder !== null && compareBytes(holder.key, key) === 0 ? holder.createRevision : 0;
+  const isNotHeld: Compare = { target: 'create', key, relation: '>', operand: heldSince };
+  let createRevision: Revision | null = null;
   const giveUp = (): void => {
+    const compares = createRevision === null ? [isNotHeld] : [isNotHeld, isCreatedAt(key, createRevision)];
     // If this fails too, the key stays until its lease ends.
-    if (!isHolder) leave(call, key, createRevision).catch(() => {});
+    leave(call, key, compares).catch(() => {});
   };
   call.onAbort(giveUp);
   try {
@@ -156,16 +155,28 @@ export async function acquire(call: Call, request: LockRequest, value: Uint8Arra
   }
 }
 
+/** Returns the contender with the lowest create revision, without its value, and the revision that was read. */
+export async function findHolder(
+  call: Call,
+  queue: KeyRange,
+): Promise<{ holder: KeyValue | null; revision: Revision }> {
+  let holder: KeyValue | null = null;
+  const revision = await scan(call, queue, (entry) => {
+    if (holder === null || entry.createRevision < holder.createRevision) holder = entry;
+  });
+  return { holder, revision };
+}
+
 /** Finds the contender with this key, and the last one that was created before `createRevision`. */
 async function locate(call: Call, queue: KeyRange, key: Uint8Array, createRevision: Revision): Promise<Place> {
-  const place: Place = { own: null, ahead: null, firstRevision: Number.POSITIVE_INFINITY, revision: 0 };
-  place.revision = await scan(call, queue, (entry) => {
+  let own: KeyValue | null = null;
+  let ahead: KeyValue | null = null;
+  const revision = await scan(call, queue, (entry) => {
     const created = entry.createRevision;
-    place.firstRevision = Math.min(place.firstRevision, created);
-    if (compareBytes(entry.key, key) === 0) place.own = entry;
-    else if (created < createRevision && created > (place.ahead?.createRevision ?? 0)) place.ahead = entry;
+    if (compareBytes(entry.key, key) === 0) own = entry;
+    else if (created < createRevision && created > (ahead?.createRevision ?? 0)) ahead = entry;
   });
-  return place;
+  return { own, ahead, revision };
 }
 
 /** Returns the create revision of the key. */

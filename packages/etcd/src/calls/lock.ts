@@ -13,5 +13,5 @@ export const lock: UnaryHandler<LockRequest, { header: ResponseHeader; key: Uint
 
 export const unlock: UnaryHandler<{ key: Uint8Array }, { header: ResponseHeader }> = async (call, { key }) => {
   if (key.length === 0) throw emptyKey;
-  return { header: call.header(await leave(call, key, null)) };
+  return { header: call.header(await leave(call, key, [])) };
 };

@@ -1,10 +1,12 @@
 // Races that a test cannot cause on demand in a real member. A scripted member stands in for it.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type ClientOperation, type KeyValue, ProtocolError } from '@conclave/protocol';
+import { type ClientOperation, type KeyValue, ProtocolError, type Txn } from '@conclave/protocol';
 import type { Call } from '../call.ts';
 import { messageType } from '../schema/codec.ts';
 import { errors } from '../status.ts';
+import { toEtcdLease } from './lease-id.ts';
+import { lock } from './lock.ts';
 import { range } from './range.ts';
 import { txn } from './txn.ts';
 import { put } from './write.ts';
@@ -77,4 +79,52 @@ test('an optimistic write with an unknown outcome is not repeated', async () => 
   const unknown = new ProtocolError('UNAVAILABLE', 'the leader changed', 'unknown');
   const touch = request('PutRequest', { key, ignore_value: true });
   await assert.rejects(put(callWith([snapshot, page, unknown]), touch), unknown);
+});
+
+/** Requests the lock `a` with lease 1, whose key is `own`. `sent` collects its writes. */
+function contend(script: (own: Uint8Array) => object[]) {
+  const cluster = { clusterId: 'cluster', incarnation: 1 } as Call['cluster'];
+  const lease = toEtcdLease(cluster, 1);
+  const scripted = callWith(script(Buffer.from(`a/${lease.toString(16)}`)));
+  const sent: Txn[] = [];
+  let onAbort = (): void => {};
+  let onWatch = (): void => {};
+  const waiting = new Promise<void>((resolve) => (onWatch = resolve));
+  const call: Call = {
+    ...scripted,
+    cluster,
+    mutate: (mutation) => {
+      sent.push(mutation as Txn);
+      return scripted.mutate(mutation);
+    },
+    watch: () => {
+      onWatch();
+      return { grant: () => {}, cancel: () => {} };
+    },
+    onAbort: (listener) => (onAbort = listener),
+  };
+  return { response: lock(call, { name: key, lease }), waiting, sent, cancel: () => onAbort() };
+}
+
+const queue = (...entries: KeyValue[]): object => ({ ...page, entries, count: entries.length });
+
+test('a canceled waiter leaves the queue, even if its lease held the lock when the request arrived', async () => {
+  const { cancel, sent, waiting } = contend((own) => {
+    const other = { ...entry, createRevision: 3 };
+    // An unlock deletes the key after the first read, so the request creates it again.
+    return [queue({ ...entry, key: own }, other), written, queue({ ...entry, key: own, createRevision: 6 }, other)];
+  });
+  await waiting;
+  cancel();
+  assert.equal(sent.at(-1)?.then[0]?.type, 'delete');
+});
+
+test("a refused lock request does not remove the key of its lease's earlier request", async () => {
+  const refused = new ProtocolError('OVERLOADED', 'no room');
+  const { response, sent } = contend((own) => [queue(entry, { ...entry, key: own, createRevision: 3 }), refused]);
+  await assert.rejects(response, refused);
+  assert.deepEqual(
+    sent.map(({ then }) => then[0]?.type),
+    ['put'],
+  );
 });
