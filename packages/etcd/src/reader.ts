@@ -53,10 +53,10 @@ export class EtcdReader implements Disposable {
 
   /** Returns the keys that start with `prefix`, as of the current revision. */
   async snapshot(prefix: string): Promise<EtcdSnapshot> {
-    const end = Buffer.from(prefix === '' ? '\0' : prefix);
+    const key = Buffer.from(prefix === '' ? '\0' : prefix);
+    const range = { key, range_end: Buffer.from(key) };
     // No byte of UTF-8 is 0xff.
-    if (prefix !== '') end[end.length - 1]! += 1;
-    const range = { key: Buffer.from(prefix === '' ? '\0' : prefix), range_end: end };
+    if (prefix !== '') range.range_end[key.length - 1]! += 1;
     const { count, header } = await this.#call<RangeResponse>('KV/Range', { ...range, count_only: true });
     return { revision: Number(header.revision), count: Number(count), entries: this.#read(range, header.revision) };
   }
@@ -85,14 +85,15 @@ export class EtcdReader implements Disposable {
 
   async #call<Response>(name: string, request: object): Promise<Response> {
     const { user } = this.#options;
-    if (user !== null && this.#token === undefined)
-      this.#token = (await this.#send<{ token: string }>('Auth/Authenticate', user)).token;
+    if (user === null) return this.#send(name, request);
+    const signIn = async (): Promise<string> => (await this.#send<{ token: string }>('Auth/Authenticate', user)).token;
+    this.#token ??= await signIn();
     try {
       return await this.#send(name, request, this.#token);
     } catch (error) {
-      if (user === null || !(error instanceof StatusError) || error.code !== codes.unauthenticated) throw error;
+      if (!(error instanceof StatusError) || error.code !== codes.unauthenticated) throw error;
       // A long import outlives its token.
-      this.#token = (await this.#send<{ token: string }>('Auth/Authenticate', user)).token;
+      this.#token = await signIn();
       return this.#send(name, request, this.#token);
     }
   }

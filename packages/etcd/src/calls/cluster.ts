@@ -1,7 +1,6 @@
 // The calls that describe the cluster. Members, users and backups are managed with `conclave` instead.
 import type { ClusterStatus } from '@conclave/protocol';
 import type { UnaryHandler } from '../call.ts';
-import type { ResponseHeader } from '../schema/messages.ts';
 import { codes, errors, StatusError } from '../status.ts';
 
 /** Clients choose features by this version. Below 3.5.13, Kubernetes does not serve consistent lists from its cache. */
@@ -9,31 +8,6 @@ export const etcdVersion = '3.5.21';
 
 const alarmActions = { get: 0, activate: 1, deactivate: 2 } as const;
 const alarmTypes = { none: 0, noSpace: 1 } as const;
-
-interface Response {
-  readonly header: ResponseHeader;
-}
-
-interface Member {
-  readonly ID: number;
-  readonly name: string;
-  readonly peerURLs: readonly string[];
-  readonly clientURLs: readonly string[];
-  /** Clients that synchronize their endpoints skip learners. */
-  readonly isLearner: boolean;
-}
-
-interface StatusResponse extends Response {
-  readonly version: string;
-  readonly dbSize: number;
-  readonly dbSizeInUse: number;
-  readonly leader: number;
-  readonly raftIndex: number;
-  readonly raftAppliedIndex: number;
-  readonly raftTerm: number;
-  readonly errors: readonly string[];
-  readonly isLearner: boolean;
-}
 
 interface AlarmRequest {
   readonly action: number;
@@ -45,7 +19,7 @@ interface Alarm {
   readonly alarm: number;
 }
 
-export const memberList: UnaryHandler<unknown, Response & { readonly members: readonly Member[] }> = async (call) => ({
+export const memberList: UnaryHandler<unknown, object> = async (call) => ({
   // etcd reports no revision here.
   header: call.header(0),
   members: call.cluster.members.map(({ clientUrl, id, name, peerUrl, state }) => ({
@@ -53,11 +27,12 @@ export const memberList: UnaryHandler<unknown, Response & { readonly members: re
     name,
     peerURLs: [toHttp(peerUrl)],
     clientURLs: [toHttp(clientUrl)],
+    // Clients that synchronize their endpoints skip learners.
     isLearner: state === 'learner' || state === 'joining',
   })),
 });
 
-export const status: UnaryHandler<unknown, StatusResponse> = async (call) => {
+export const status: UnaryHandler<unknown, object> = async (call) => {
   const { stateBytes, status: cluster } = await call.control('statusRequest', {});
   const self = cluster.members.find(({ id }) => id === call.cluster.memberId);
   const problems = alarmsOf(cluster).map(({ memberID }) => `memberID:${memberID} alarm:NOSPACE `);
@@ -75,10 +50,7 @@ export const status: UnaryHandler<unknown, StatusResponse> = async (call) => {
   };
 };
 
-export const alarm: UnaryHandler<AlarmRequest, Response & { readonly alarms: readonly Alarm[] }> = async (
-  call,
-  request,
-) => {
+export const alarm: UnaryHandler<AlarmRequest, object> = async (call, request) => {
   const active = alarmsOf((await call.control('statusRequest', {})).status);
   const alarms = active.filter((each) => request.alarm === alarmTypes.none || request.alarm === each.alarm);
   // Scripts disarm alarms as a precaution, so that succeeds if there is none.
@@ -89,9 +61,9 @@ export const alarm: UnaryHandler<AlarmRequest, Response & { readonly alarms: rea
 };
 
 /** Does nothing, because LevelDB reclaims space by itself. */
-export const defragment: UnaryHandler<unknown, Response> = async (call) => ({ header: call.header() });
+export const defragment: UnaryHandler<unknown, object> = async (call) => ({ header: call.header() });
 
-export const authStatus: UnaryHandler<unknown, Response & { readonly enabled: boolean }> = async (call) => ({
+export const authStatus: UnaryHandler<unknown, object> = async (call) => ({
   header: call.header(),
   enabled: call.cluster.accessMode === 'enforce',
 });

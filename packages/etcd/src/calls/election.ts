@@ -1,21 +1,11 @@
 // The Election service. The leader is the holder of a lock, and its key has a value.
 import type { KeyValue as Entry, KeyRange, Revision } from '@conclave/protocol';
 import type { Call, Responses, StreamHandler, UnaryHandler } from '../call.ts';
-import type { KeyValue, ResponseHeader } from '../schema/messages.ts';
 import { codes, StatusError } from '../status.ts';
-import { toKeyValue } from './key-value.ts';
+import { oneKey, toKeyValue } from './keys.ts';
 import { fromEtcdLease } from './lease-id.ts';
-import {
-  acquire,
-  findHolder,
-  isCreatedAt,
-  type LockRequest,
-  leave,
-  nextChange,
-  oneKey,
-  queueOf,
-  read,
-} from './lock-queue.ts';
+import { acquire, findHolder, isCreatedAt, type LockRequest, leave, nextChange, queueOf } from './lock-queue.ts';
+import { selectAll } from './range.ts';
 
 interface LeaderKey extends LockRequest {
   readonly key: Uint8Array;
@@ -31,12 +21,6 @@ interface ResignRequest {
   readonly leader?: LeaderKey | null;
 }
 
-interface Response {
-  readonly header: ResponseHeader;
-  readonly leader?: LeaderKey;
-  readonly kv?: KeyValue;
-}
-
 /** The leader's key as of a revision. */
 interface Leadership {
   readonly entry: Entry | null;
@@ -47,12 +31,12 @@ const notLeader = new StatusError(codes.unknown, 'election: not leader');
 const noLeader = new StatusError(codes.unknown, 'election: no leader');
 const missingLeader = new StatusError(codes.unknown, '"leader" field must be provided');
 
-export const campaign: UnaryHandler<LockRequest & { value: Uint8Array }, Response> = async (call, request) => {
+export const campaign: UnaryHandler<LockRequest & { value: Uint8Array }, object> = async (call, request) => {
   const { createRevision, key, lease, revision } = await acquire(call, request, request.value);
   return { header: call.header(revision), leader: { name: request.name, key, rev: createRevision, lease } };
 };
 
-export const proclaim: UnaryHandler<ResignRequest & { value: Uint8Array }, Response> = async (call, request) => {
+export const proclaim: UnaryHandler<ResignRequest & { value: Uint8Array }, object> = async (call, request) => {
   if (!request.leader) throw missingLeader;
   const { key, rev } = request.leader;
   const lease = fromEtcdLease(call.cluster, request.leader.lease);
@@ -63,26 +47,26 @@ export const proclaim: UnaryHandler<ResignRequest & { value: Uint8Array }, Respo
   return { header: call.header(revision) };
 };
 
-export const resign: UnaryHandler<ResignRequest, Response> = async (call, request) => {
+export const resign: UnaryHandler<ResignRequest, object> = async (call, request) => {
   if (!request.leader) throw missingLeader;
   const { key, rev } = request.leader;
   return { header: call.header(await leave(call, key, [isCreatedAt(key, Math.max(rev, 0))])) };
 };
 
-export const leader: UnaryHandler<LeaderRequest, Response> = async (call, { name }) => {
+export const leader: UnaryHandler<LeaderRequest, object> = async (call, { name }) => {
   const { entry, revision } = await readLeader(call, queueOf(name));
   if (entry === null) throw noLeader;
   return { header: call.header(revision), kv: toKeyValue(call, entry) };
 };
 
-export const observe: StreamHandler<LeaderRequest, Response> = (call, responses) => ({
+export const observe: StreamHandler<LeaderRequest, object> = (call, responses) => ({
   // The promise holds back further requests, of which there should be none.
   receive: ({ name }) => follow(call, queueOf(name), responses).catch((error: unknown) => responses.end(error)),
   end: () => {},
 });
 
 /** Sends each value of each leader. Like etcd, it may skip a leader whose term ends before it has been read. */
-async function follow(call: Call, queue: KeyRange, responses: Responses<Response>): Promise<never> {
+async function follow(call: Call, queue: KeyRange, responses: Responses<object>): Promise<never> {
   let { entry, revision } = await readLeader(call, queue);
   for (;;) {
     if (entry !== null) {
@@ -99,6 +83,6 @@ async function follow(call: Call, queue: KeyRange, responses: Responses<Response
 async function readLeader(call: Call, queue: KeyRange): Promise<Leadership> {
   const { holder, revision } = await findHolder(call, queue);
   if (holder === null) return { entry: null, revision };
-  const { entries } = await call.query(read(oneKey(holder.key), revision, false), 'local');
+  const { entries } = await call.query(selectAll(oneKey(holder.key), revision, 'values'), 'local');
   return { entry: entries[0]!, revision };
 }

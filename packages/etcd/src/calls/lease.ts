@@ -1,31 +1,13 @@
-// The Lease service.
+// The Lease service. etcd's TTLs are in seconds.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isReservedKey, type LeaseId, limits, ProtocolError, wireLimits } from '@conclave/protocol';
 import type { Call, Requests, Responses, StreamHandler, UnaryHandler } from '../call.ts';
 import { etcdLimits } from '../limits.ts';
-import type { ResponseHeader } from '../schema/messages.ts';
 import { codes, errors, StatusError } from '../status.ts';
 import { fromEtcdLease, toEtcdLease } from './lease-id.ts';
 
 interface LeaseRequest {
   readonly ID: number;
-}
-
-interface LeaseResponse {
-  readonly header: ResponseHeader;
-  readonly ID: number;
-  /** In seconds. */
-  readonly TTL: number;
-}
-
-interface TimeToLiveResponse extends LeaseResponse {
-  readonly grantedTTL?: number;
-  readonly keys?: readonly Uint8Array[];
-}
-
-interface LeasesResponse {
-  readonly header: ResponseHeader;
-  readonly leases: readonly LeaseRequest[];
 }
 
 const retryIntervalMs = 100;
@@ -37,14 +19,14 @@ const chosenId = new StatusError(codes.unimplemented, 'Conclave chooses lease ID
 
 const toSeconds = (ms: number): number => Math.floor(ms / 1_000);
 
-export const leaseGrant: UnaryHandler<LeaseRequest & { TTL: number }, LeaseResponse> = async (call, { ID, TTL }) => {
+export const leaseGrant: UnaryHandler<LeaseRequest & { TTL: number }, object> = async (call, { ID, TTL }) => {
   if (TTL * 1_000 > limits.maxLeaseTtlMs) throw errors.leaseTtlTooLarge;
   if (ID !== 0) throw chosenId;
   const { lease, ttlMs } = await call.mutate({ type: 'leaseGrant', ttlMs: Math.max(TTL * 1_000, limits.minTtlMs) });
   return { header: call.header(), ID: toEtcdLease(call.cluster, lease), TTL: toSeconds(ttlMs) };
 };
 
-export const leaseRevoke: UnaryHandler<LeaseRequest, { header: ResponseHeader }> = async (call, { ID }) => {
+export const leaseRevoke: UnaryHandler<LeaseRequest, object> = async (call, { ID }) => {
   const lease = fromEtcdLease(call.cluster, ID);
   if (lease === null) throw errors.leaseNotFound;
   const { existed, revision } = await call.mutate({ type: 'leaseRevoke', lease });
@@ -52,12 +34,9 @@ export const leaseRevoke: UnaryHandler<LeaseRequest, { header: ResponseHeader }>
   return { header: call.header(revision) };
 };
 
-export const leaseTimeToLive: UnaryHandler<LeaseRequest & { keys: boolean }, TimeToLiveResponse> = async (
-  call,
-  request,
-) => {
+export const leaseTimeToLive: UnaryHandler<LeaseRequest & { keys: boolean }, object> = async (call, request) => {
   const { ID } = request;
-  const missing = (): LeaseResponse => ({ header: call.header(), ID, TTL: -1 });
+  const missing = (): object => ({ header: call.header(), ID, TTL: -1 });
   const id = fromEtcdLease(call.cluster, ID);
   if (id === null) return missing();
   const { lease } = await call.query({ type: 'lease', lease: id }, 'linearizable');
@@ -81,8 +60,8 @@ async function listKeys(call: Call, lease: LeaseId): Promise<Uint8Array[]> {
   return keys.filter((key) => !isReservedKey(key));
 }
 
-export const leaseLeases: UnaryHandler<object, LeasesResponse> = async (call) => {
-  const leases: LeaseRequest[] = [];
+export const leaseLeases: UnaryHandler<object, object> = async (call) => {
+  const leases: { ID: number }[] = [];
   for (let after = 0, more = true; more; ) {
     const page = await call.query({ type: 'leases', after, limit: 0 }, after === 0 ? 'linearizable' : 'local');
     call.reserve(page.leases.length * entryBytes);
@@ -95,19 +74,19 @@ export const leaseLeases: UnaryHandler<object, LeasesResponse> = async (call) =>
   return { header: call.header(), leases };
 };
 
-export const leaseKeepAlive: StreamHandler<LeaseRequest, LeaseResponse> = (call, responses) =>
+export const leaseKeepAlive: StreamHandler<LeaseRequest, object> = (call, responses) =>
   new KeepAliveStream(call, responses);
 
 /** Responds in the order of the requests. Those that arrive during a renewal share the next one. */
 class KeepAliveStream implements Requests<LeaseRequest> {
   readonly #call: Call;
-  readonly #responses: Responses<LeaseResponse>;
+  readonly #responses: Responses<object>;
   readonly #control: Call['control'];
   readonly #waiting: number[] = [];
   /** Resolves once all requests have a response, or the stream has failed. */
   #renewing: Promise<void> = Promise.resolve();
 
-  constructor(call: Call, responses: Responses<LeaseResponse>) {
+  constructor(call: Call, responses: Responses<object>) {
     this.#call = call;
     this.#responses = responses;
     this.#control = withRetries(call);

@@ -4,23 +4,21 @@
 // contender watches the key just ahead of it, so a release wakes one of them.
 import {
   type Compare,
-  compareBytes,
   decodeEvents,
   fromErrorBody,
   type KeyRange,
   type KeyValue,
   type LeaseId,
   type Put,
-  type Range,
   type Revision,
   type RevisionEvents,
   type WatchedEvents,
 } from '@conclave/protocol';
 import type { Call, MemberWatch } from '../call.ts';
 import { codes, errors, StatusError, toStatus } from '../status.ts';
-import { successor } from './key-range.ts';
-import { noBytes, toKeyRange } from './key-value.ts';
+import { noBytes, oneKey, toKeyRange } from './keys.ts';
 import { fromEtcdLease, toEtcdLease } from './lease-id.ts';
+import { readPages, selectAll } from './range.ts';
 
 export interface LockRequest {
   readonly name: Uint8Array;
@@ -50,8 +48,6 @@ const sessionExpired = new StatusError(codes.unknown, 'mutex: session is expired
 /** etcd's Lock and Election services pass on the text of an error, but not its code. */
 const leaseNotFound = new StatusError(codes.unknown, errors.leaseNotFound.message);
 
-export const oneKey = (key: Uint8Array): KeyRange => ({ key, end: null });
-
 export const isCreatedAt = (key: Uint8Array, operand: Revision): Compare => ({
   target: 'create',
   key,
@@ -63,29 +59,12 @@ const append = (name: Uint8Array, suffix: string): Uint8Array => Buffer.concat([
 
 export const queueOf = (name: Uint8Array): KeyRange => toKeyRange(append(name, '/'), append(name, '0'));
 
-export function read(range: KeyRange, revision: Revision | null, keysOnly: boolean): Range {
-  return {
-    type: 'range',
-    range,
-    revision,
-    limit: 0,
-    order: 'ascending',
-    keysOnly,
-    countOnly: false,
-    modifiedSince: null,
-  };
-}
-
 /** Visits the keys of a queue in key order, without their values. Returns the revision that it read. */
 async function scan(call: Call, queue: KeyRange, visit: (entry: KeyValue) => void): Promise<Revision> {
-  let page = await call.query(read(queue, null, true), 'linearizable');
-  const { revision } = page;
-  for (;;) {
-    for (const entry of page.entries) visit(entry);
-    if (!page.more) return revision;
-    const key = successor(page.entries.at(-1)!.key);
-    page = await call.query(read({ key, end: queue.end }, revision, true), 'local');
-  }
+  const query = selectAll(queue, null, 'keys');
+  const first = await call.query(query, 'linearizable');
+  for await (const { entries } of readPages(call, query, first)) for (const entry of entries) visit(entry);
+  return first.revision;
 }
 
 /** Waits for the first matching revision after `after`. Returns `null` if it may have been compacted. */
@@ -130,7 +109,7 @@ export async function acquire(call: Call, request: LockRequest, value: Uint8Arra
 
   // The caller may hold the lock already. Canceling a second request must not release it.
   const { holder } = await findHolder(call, queue);
-  const heldSince = holder !== null && compareBytes(holder.key, key) === 0 ? holder.createRevision : 0;
+  const heldSince = holder !== null && Buffer.compare(holder.key, key) === 0 ? holder.createRevision : 0;
   const isNotHeld: Compare = { target: 'create', key, relation: '>', operand: heldSince };
   let createRevision: Revision | null = null;
   const giveUp = (): void => {
@@ -173,7 +152,7 @@ async function locate(call: Call, queue: KeyRange, key: Uint8Array, createRevisi
   let ahead: KeyValue | null = null;
   const revision = await scan(call, queue, (entry) => {
     const created = entry.createRevision;
-    if (compareBytes(entry.key, key) === 0) own = entry;
+    if (Buffer.compare(entry.key, key) === 0) own = entry;
     else if (created < createRevision && created > (ahead?.createRevision ?? 0)) ahead = entry;
   });
   return { own, ahead, revision };
@@ -186,11 +165,11 @@ async function join(call: Call, key: Uint8Array, lease: LeaseId, value: Uint8Arr
     type: 'txn',
     compares: [isCreatedAt(key, 0)],
     then: [put],
-    else: [read(oneKey(key), null, value === null)],
+    else: [selectAll(oneKey(key), null, value === null ? 'keys' : 'values')],
   });
   const existing = results[0]?.type === 'range' ? results[0].entries[0] : undefined;
   if (existing === undefined) return revision;
-  if (value !== null && compareBytes(value, existing.value!) !== 0)
+  if (value !== null && Buffer.compare(value, existing.value!) !== 0)
     await call.mutate({ type: 'txn', compares: [isCreatedAt(key, existing.createRevision)], then: [put], else: [] });
   return existing.createRevision;
 }

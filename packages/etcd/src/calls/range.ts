@@ -1,11 +1,18 @@
 // The Range call. The member returns pages in key order, so the adapter joins, filters and sorts them.
-import { type KeyValue as Entry, limits, ProtocolError, type Range, type RangeResult } from '@conclave/protocol';
+import {
+  type KeyValue as Entry,
+  type KeyRange,
+  limits,
+  ProtocolError,
+  type Range,
+  type RangeResult,
+  type Revision,
+} from '@conclave/protocol';
 import type { Call, Encoded, UnaryHandler } from '../call.ts';
 import { messageType } from '../schema/codec.ts';
 import { type OperationHeader, type RangeRequest, type RangeResponse, sortOrders, sortTargets } from '../schema/kv.ts';
 import { errors } from '../status.ts';
-import { successor } from './key-range.ts';
-import { noBytes, toKeyRange, toKeyValue } from './key-value.ts';
+import { noBytes, successor, toKeyRange, toKeyValue } from './keys.ts';
 
 /** A response with more entries waits for the client's turn to be encoded. */
 const maxImmediateEntries = 64;
@@ -59,6 +66,21 @@ export function toRangeQuery(request: RangeRequest): Range {
     order: request.sort_order === sortOrders.descend ? 'descending' : 'ascending',
     keysOnly: request.keys_only && !(needsSorting(request) && request.sort_target === sortTargets.value),
     countOnly: request.count_only,
+    modifiedSince: null,
+  };
+}
+
+/** Returns a query for a whole range in key order. `revision` is `null` for the latest one. */
+export function selectAll(keys: KeyRange, revision: Revision | null, fields: 'keys' | 'values'): Range {
+  const keysOnly = fields === 'keys';
+  return {
+    type: 'range',
+    range: keys,
+    revision,
+    limit: 0,
+    order: 'ascending',
+    keysOnly,
+    countOnly: false,
     modifiedSince: null,
   };
 }

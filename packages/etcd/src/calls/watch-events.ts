@@ -3,7 +3,7 @@ import { decodeEvents, type KeyEvent, type Revision, type WatchEvents } from '@c
 import type { Call, Encoded } from '../call.ts';
 import { messageType } from '../schema/codec.ts';
 import type { KeyValue, ResponseHeader } from '../schema/messages.ts';
-import { toKeyValue } from './key-value.ts';
+import { toKeyValue } from './keys.ts';
 
 export interface WatchResponse {
   readonly header?: ResponseHeader;

@@ -1,15 +1,8 @@
 // The Watch service. Each etcd watch is one watch of the member, which also decides when a slow reader falls behind.
-import {
-  compareBytes,
-  type ErrorBody,
-  fromErrorBody,
-  type Revision,
-  type WatchEvents,
-  wireLimits,
-} from '@conclave/protocol';
-import type { Call, MemberWatch, Requests, Responses, StreamHandler, WatchNotice } from '../call.ts';
+import { type ErrorBody, fromErrorBody, type Revision, type WatchEvents, wireLimits } from '@conclave/protocol';
+import type { Call, Encoded, MemberWatch, Requests, Responses, StreamHandler, WatchNotice } from '../call.ts';
 import { codes, errors, toStatus } from '../status.ts';
-import { noBytes, toKeyRange } from './key-value.ts';
+import { noBytes, toKeyRange } from './keys.ts';
 import { encodeFields, transcodeEvents, type WatchResponse } from './watch-events.ts';
 
 interface WatchRequest {
@@ -137,7 +130,7 @@ class WatchStream implements Requests<WatchRequest> {
   #findProblem({ key, range_end: end, start_revision, watch_id }: WatchCreateRequest): string | null {
     if (start_revision < 0) return errors.compacted.message;
     const hasEnd = end.length > 1 || (end.length === 1 && end[0] !== 0);
-    if (hasEnd && compareBytes(key, end) >= 0) return 'mvcc: watcher range is empty';
+    if (hasEnd && Buffer.compare(key, end) >= 0) return 'mvcc: watcher range is empty';
     const isDuplicate = watch_id !== automaticId && this.#watches.has(watch_id);
     return isDuplicate ? 'mvcc: duplicate watch ID provided on the WatchStream' : null;
   }
@@ -176,18 +169,19 @@ class WatchStream implements Requests<WatchRequest> {
   #addEvents(target: Watch, notice: WatchEvents): void {
     const { fragments, revision } = transcodeEvents(this.#call, notice);
     const { length } = notice.bytes;
-    if (this.#batchBytes + length > maxBatchBytes) this.#flush();
-    this.#batchBytes += length;
+    const isFragmented = target.allowsFragments && fragments.length > 1;
+    if (isFragmented || this.#batchBytes + length > maxBatchBytes) this.#flush();
     target.usedBytes += length;
+    if (isFragmented) return this.#sendFragments(target, revision, fragments);
+    this.#batchBytes += length;
+    target.events.push(...fragments);
     target.revision = revision;
     // These events report more progress than an earlier notice did.
     target.progress = null;
     this.#addToBatch(target);
-    if (!target.allowsFragments || fragments.length === 1) {
-      target.events.push(...fragments);
-      return;
-    }
-    this.#flush();
+  }
+
+  #sendFragments(target: Watch, revision: Revision, fragments: Encoded): void {
     const header = encodeFields({ header: this.#call.header(revision) });
     for (const part of fragments.slice(0, -1)) this.#responses.send([header, target.idField, fragmentField, part]);
     this.#sendEvents(target, header, fragments.slice(-1));
@@ -219,7 +213,7 @@ class WatchStream implements Requests<WatchRequest> {
     this.#sendProgress(batch.filter(({ progress }) => progress !== null));
   }
 
-  #sendEvents(target: Watch, header: Uint8Array, events: readonly Uint8Array[]): void {
+  #sendEvents(target: Watch, header: Uint8Array, events: Encoded): void {
     const response = [header, target.idField, ...events];
     const { usedBytes } = target;
     if (usedBytes < creditBytes / 2) return this.#responses.send(response);

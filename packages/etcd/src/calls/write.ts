@@ -2,7 +2,6 @@
 import type { UnaryHandler } from '../call.ts';
 import type {
   CompactionRequest,
-  CompactionResponse,
   DeleteRangeRequest,
   DeleteRangeResponse,
   PutRequest,
@@ -32,7 +31,7 @@ export const deleteRange: UnaryHandler<DeleteRangeRequest, DeleteRangeResponse> 
 };
 
 /** `physical` needs no work, because clients cannot observe when a member removes compacted versions. */
-export const compact: UnaryHandler<CompactionRequest, CompactionResponse> = async (call, { revision }) => {
+export const compact: UnaryHandler<CompactionRequest, object> = async (call, { revision }) => {
   if (revision < 0) throw errors.compacted;
   const result = await call.mutate({ type: 'compact', revision: Math.max(revision, 1), keepExtended: true });
   if (!result.changed) throw errors.compacted;

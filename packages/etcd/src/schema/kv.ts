@@ -101,7 +101,3 @@ export interface TxnResponse {
 export interface CompactionRequest {
   readonly revision: number;
 }
-
-export interface CompactionResponse {
-  readonly header: ResponseHeader;
-}

@@ -23,8 +23,7 @@ import type {
   RequestOp,
 } from '../../schema/kv.ts';
 import { errors, toStatus } from '../../status.ts';
-import { overlaps, subtract } from '../key-range.ts';
-import { toKeyRange, toKeyValue } from '../key-value.ts';
+import { oneKey, overlaps, subtract, toKeyRange, toKeyValue } from '../keys.ts';
 import { fromEtcdLease } from '../lease-id.ts';
 import {
   encodeRange,
@@ -96,7 +95,7 @@ export class Branch {
   /** Returns the ranges in which the steps from `start` to before `end` changed a key. */
   #changes(results: TxnResult['results'], start: number, end: number): KeyRange[] {
     const steps = this.steps.slice(start, end).filter((_, i) => isChange(results[start + i]!));
-    return steps.map((step) => (step.type === 'put' ? { key: step.key, end: null } : step.range));
+    return steps.map((step) => (step.type === 'put' ? oneKey(step.key) : step.range));
   }
 }
 

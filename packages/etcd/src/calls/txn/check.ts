@@ -2,8 +2,7 @@
 import type { KeyRange } from '@conclave/protocol';
 import type { DeleteRangeRequest, PutRequest, RequestOp, TxnRequest } from '../../schema/kv.ts';
 import { errors } from '../../status.ts';
-import { contains } from '../key-range.ts';
-import { toKeyRange } from '../key-value.ts';
+import { contains, oneKey, toKeyRange } from '../keys.ts';
 import { checkRange } from '../range.ts';
 import { checkCompare } from './compare.ts';
 
@@ -62,7 +61,7 @@ function checkOverlaps(branch: readonly RequestOp[]): Write[] {
 }
 
 function writesOf({ request_delete_range: deletion, request_put: put, request_txn: txn }: RequestOp): Write[] {
-  if (put) return [{ range: { key: put.key, end: null }, isPut: true }];
+  if (put) return [{ range: oneKey(put.key), isPut: true }];
   if (deletion) return [{ range: toKeyRange(deletion.key, deletion.range_end), isPut: false }];
   // Only one of the two branches runs, so they may overlap.
   return txn ? [...checkOverlaps(txn.success), ...checkOverlaps(txn.failure)] : [];

@@ -3,7 +3,7 @@ import type { Compare as Condition, KeyValue as Entry, Relation } from '@conclav
 import type { Call } from '../../call.ts';
 import type { Compare } from '../../schema/kv.ts';
 import { codes, errors, StatusError } from '../../status.ts';
-import { noBytes, toKeyRange, toKeyValue } from '../key-value.ts';
+import { noBytes, toKeyRange, toKeyValue } from '../keys.ts';
 import { fromEtcdLease } from '../lease-id.ts';
 
 /** Both lists are in the order of etcd's enums. */

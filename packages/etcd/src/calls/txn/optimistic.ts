@@ -7,26 +7,28 @@ import {
   type Compare as Condition,
   type Consistency,
   type KeyValue as Entry,
-  type KeyRange,
   limits,
-  type Range,
   type Revision,
 } from '@conclave/protocol';
 import type { Call } from '../../call.ts';
 import type { Compare, PutRequest, RangeRequest, RequestOp, TxnRequest } from '../../schema/kv.ts';
 import { errors } from '../../status.ts';
-import { noBytes, toKeyRange, toKeyValue } from '../key-value.ts';
-import { encodeRange, isCompacted, readPages, toRangeQuery } from '../range.ts';
+import { noBytes, oneKey, toKeyRange, toKeyValue } from '../keys.ts';
+import { encodeRange, isCompacted, readPages, selectAll, toRangeQuery } from '../range.ts';
 import { Branch, operationBytes, send, toPut } from './branch.ts';
 import { satisfies, type Target, targetOf } from './compare.ts';
 import { type Response, toRangeOp, toTxnOp, toTxnResponse } from './response.ts';
 
 const maxAttempts = 16;
 
-export interface Outcome {
+/** The result of the flat transaction. */
+interface FlatOutcome {
   readonly revision: Revision;
-  readonly succeeded: boolean;
   readonly responses: readonly Response[];
+}
+
+interface Outcome extends FlatOutcome {
+  readonly succeeded: boolean;
 }
 
 /** The chosen branch of a transaction. Each step is a nested transaction, or an index in `Attempt.#operations`. */
@@ -70,7 +72,7 @@ class Attempt {
     return flat && { revision: flat.revision, succeeded: path.succeeded, responses: nest(path, flat.responses) };
   }
 
-  async #read(): Promise<Omit<Outcome, 'succeeded'>> {
+  async #read(): Promise<FlatOutcome> {
     const revision = this.#snapshot;
     const responses: Response[] = [];
     for (const { request_range } of this.#operations) {
@@ -81,18 +83,13 @@ class Attempt {
     return { revision, responses };
   }
 
-  async #commit(): Promise<Omit<Outcome, 'succeeded'> | null> {
+  async #commit(): Promise<FlatOutcome | null> {
     const call = this.#call;
     if (this.#guards.length > limits.maxTxnCompares) throw errors.tooManyOperations;
-    const branch = await call.inTurn(
-      this.#operations.length * operationBytes,
-      () => new Branch(call, this.#operations),
-    );
-    const result = await send(
-      call,
-      { type: 'txn', compares: this.#guards, then: branch.steps, else: [] },
-      'linearizable',
-    );
+    const operations = this.#operations;
+    const branch = await call.inTurn(operations.length * operationBytes, () => new Branch(call, operations));
+    const txn = { type: 'txn', compares: this.#guards, then: branch.steps, else: [] } as const;
+    const result = await send(call, txn, 'linearizable');
     return result.succeeded ? { revision: result.revision, responses: await branch.respond(result) } : null;
   }
 
@@ -116,13 +113,18 @@ class Attempt {
     const range = toKeyRange(compare.key, compare.range_end);
     const target = targetOf(compare);
     if (range.end === null) return satisfies(call, compare, await this.#get(range.key, [target]));
+    const query = selectAll(range, this.#snapshot, target === 'value' ? 'values' : 'keys');
     const guardCount = this.#guards.length;
     let count = 0;
-    for await (const { entries } of readPages(call, this.#query(range, target === 'value'))) {
+    for await (const { entries } of readPages(call, query)) {
       const counterexample = entries.find((entry) => !satisfies(call, compare, entry));
-      if (counterexample !== undefined) this.#guards.length = guardCount;
-      for (const entry of counterexample ? [counterexample] : entries) this.#guard(entry.key, entry, 'mod');
-      if (counterexample !== undefined) return false;
+      if (counterexample !== undefined) {
+        // The compare stays false while this one key is unchanged, so the others need no guards.
+        this.#guards.length = guardCount;
+        this.#guard(counterexample.key, counterexample, 'mod');
+        return false;
+      }
+      for (const entry of entries) this.#guard(entry.key, entry, 'mod');
       count += entries.length;
     }
     // If every known key is unchanged and their number is the same, no key has been added.
@@ -147,7 +149,7 @@ class Attempt {
   async #checkRevision({ key, range_end, revision }: RangeRequest): Promise<void> {
     if (revision <= 0) return;
     if (revision > this.#snapshot) throw errors.futureRevision;
-    const query = { ...this.#query(toKeyRange(key, range_end), false), revision, countOnly: true };
+    const query = { ...selectAll(toKeyRange(key, range_end), revision, 'keys'), countOnly: true };
     await this.#call.query(query, 'local').catch((error: unknown) => {
       throw isCompacted(error) ? errors.compacted : error;
     });
@@ -155,7 +157,8 @@ class Attempt {
 
   /** Reads one key, and requires that the given attributes of it stay the same. */
   async #get(key: Uint8Array, targets: readonly Target[]): Promise<Entry | undefined> {
-    const { entries } = await this.#call.query(this.#query({ key, end: null }, targets.includes('value')), 'local');
+    const query = selectAll(oneKey(key), this.#snapshot, targets.includes('value') ? 'values' : 'keys');
+    const { entries } = await this.#call.query(query, 'local');
     for (const target of targets) this.#guard(key, entries[0], target === 'value' ? 'mod' : target);
     return entries[0];
   }
@@ -165,11 +168,6 @@ class Attempt {
     if (this.#guards.length > limits.maxTxnCompares) return;
     const fields = { version: 'version', create: 'createRevision', mod: 'modRevision', lease: 'lease' } as const;
     this.#guards.push({ target, key, relation: '=', operand: entry?.[fields[target]] ?? 0 });
-  }
-
-  #query(range: KeyRange, withValues: boolean): Range {
-    const defaults = { limit: 0, order: 'ascending', countOnly: false, modifiedSince: null } as const;
-    return { type: 'range', range, revision: this.#snapshot, keysOnly: !withValues, ...defaults };
   }
 }
 
