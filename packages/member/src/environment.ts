@@ -29,6 +29,8 @@ export interface Host {
   readonly runtime: string;
   /** Called about once a second. */
   usage(): ProcessUsage;
+  /** Recent size of the log and of the state on disk, or `null` if unknown. */
+  readonly sizes: { readonly logBytes: number | null; readonly stateBytes: number | null };
   /** Checks for problems of the process, called once a second. Each returns the alarm's detail, or `null`. */
   readonly alarms?: ReadonlyMap<AlarmKind, () => string | null>;
 }
@@ -37,9 +39,6 @@ export interface ProcessUsage {
   /** Longest event loop delay since the previous call. */
   readonly loopLagMs: number;
   readonly memoryBytes: number;
-  /** Size of the log and of the state on disk, or `null` if unknown. */
-  readonly logBytes: number | null;
-  readonly stateBytes: number | null;
 }
 
 /**

@@ -141,6 +141,7 @@ async function run(
   const auditLog = options.auditLog === undefined ? null : await AuditLog.open(options.auditLog, id, clock);
   const jwts = new JwtVerifier({ clock, fetchKeySet, log }, () => member.admission.pools);
   const host = new HostProcess(options.directory);
+  await host.measureSizes();
   host.alarms.set('auditLog', () => auditLog?.problem ?? null);
   const timers: Environment['timers'] = {
     after: (delayMs, action) => {

@@ -103,7 +103,10 @@ function normalize(output: string): string {
     .replaceAll(/(?:127\.0\.0\.1|localhost):\d+/g, 'ADDRESS')
     .replace(/remaining\(5\d\ds\)|remaining\(600s\)/, 'remaining(TTL)')
     .replace(/^\w+, started, [\w-]+,/, 'ID, started, NAME,')
-    .replace(/, \w+, 3\.\d+\.\d+, [\d.]+ \w?B, (\w+, \w+), [1-9]\d*, [1-9]\d*, [1-9]\d*,/, ', ID, VERSION, SIZE, $1,')
+    .replace(
+      /, \w+, 3\.\d+\.\d+, [1-9][\d.]* \w?B, (\w+, \w+), [1-9]\d*, [1-9]\d*, [1-9]\d*,/,
+      ', ID, VERSION, SIZE, $1,',
+    )
     .replace(/took = .*/, 'took = TIME');
 }
 

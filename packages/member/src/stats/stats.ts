@@ -135,15 +135,9 @@ export class Stats implements Component, StatsService {
     return contentsOf(this.#context.machine);
   }
 
-  /** Disk usage as of the last sample. */
   get disk(): Pick<MemberSample, 'freeBytes' | 'logBytes' | 'stateBytes'> {
-    return (
-      this.#samples.get(this.#context.settings.id)?.minutes.at(-1) ?? {
-        freeBytes: null,
-        logBytes: null,
-        stateBytes: null,
-      }
-    );
+    const sizes = this.#context.host?.sizes ?? { logBytes: null, stateBytes: null };
+    return { ...sizes, freeBytes: this.#sources.replication.disk.freeBytes };
   }
 
   get counts(): Counts {
@@ -167,13 +161,8 @@ export class Stats implements Component, StatsService {
   }
 
   #sample(host: Host, nowMs: number, wallMs: number): Samples {
-    const { loopLagMs, ...usage } = host.usage();
-    const gauges = {
-      ...usage,
-      isLeader: this.#sources.leaderRole.current !== null,
-      ...this.counts,
-      freeBytes: this.#sources.replication.disk.freeBytes,
-    };
+    const { loopLagMs, memoryBytes } = host.usage();
+    const gauges = { memoryBytes, isLeader: this.#sources.leaderRole.current !== null, ...this.counts, ...this.disk };
     const lagUs = Math.round(loopLagMs * 1_000);
     const take = (span: StatsSpan): MemberSample[] =>
       this.#samplers.get(span)?.take(nowMs, wallMs, gauges, lagUs) ?? [];

@@ -198,7 +198,8 @@ export class MemberCluster {
       host: {
         version: 'test',
         runtime: 'memory',
-        usage: () => ({ loopLagMs: 0, memoryBytes: 1, logBytes: null, stateBytes: null }),
+        usage: () => ({ loopLagMs: 0, memoryBytes: 1 }),
+        sizes: { logBytes: null, stateBytes: null },
       },
       hash,
       ...(audit === undefined ? {} : { audit }),

@@ -20,7 +20,7 @@ export class HostProcess implements Host {
   readonly runtime: string = `Node.js ${process.versions.node}`;
   readonly #directory: string;
   readonly #delay: IntervalHistogram = monitorEventLoopDelay({ resolution: bounds.loopSampleMs });
-  #sizes: Pick<ProcessUsage, 'logBytes' | 'stateBytes'> = { logBytes: null, stateBytes: null };
+  sizes: Host['sizes'] = { logBytes: null, stateBytes: null };
   readonly alarms: Map<AlarmKind, () => string | null> = new Map();
   #measuredAtMs = Number.NEGATIVE_INFINITY;
 
@@ -33,26 +33,22 @@ export class HostProcess implements Host {
     // Node's measurement includes the sampling interval.
     const lateMs = this.#delay.count === 0 ? 0 : this.#delay.max / nanosecondsPerMs - bounds.loopSampleMs;
     this.#delay.reset();
-    this.#measure();
-    return { loopLagMs: Math.max(0, lateMs), memoryBytes: process.memoryUsage.rss(), ...this.#sizes };
+    if (performance.now() - this.#measuredAtMs >= bounds.diskUsageIntervalMs) void this.measureSizes();
+    return { loopLagMs: Math.max(0, lateMs), memoryBytes: process.memoryUsage.rss() };
   }
 
   stop(): void {
     this.#delay.disable();
   }
 
-  #measure(): void {
-    if (performance.now() - this.#measuredAtMs < bounds.diskUsageIntervalMs) return;
+  async measureSizes(): Promise<void> {
     this.#measuredAtMs = performance.now();
-    diskUsage(this.#directory).then(
-      (sizes) => (this.#sizes = sizes),
-      // Keep the last known sizes. A failing disk is detected by the log's writes.
-      () => undefined,
-    );
+    // After an error, keep the last known sizes. A failing disk is detected by the log's writes.
+    this.sizes = await diskUsage(this.#directory).catch(() => this.sizes);
   }
 }
 
-async function diskUsage(directory: string): Promise<Pick<ProcessUsage, 'logBytes' | 'stateBytes'>> {
+async function diskUsage(directory: string): Promise<Host['sizes']> {
   let stateBytes = 0;
   for (const name of (await readdir(directory)).filter(isStateName)) {
     stateBytes += await directorySize(join(directory, name));
