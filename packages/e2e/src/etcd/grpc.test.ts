@@ -197,6 +197,8 @@ test('without --etcd, a member tells gRPC clients so, and loads neither protobuf
   const etcd = new Etcd3({ hosts: cluster.endpoint(1).replace('ws', 'http') });
   t.after(() => etcd.close());
   await assert.rejects(etcd.get('key').string(), /12 UNIMPLEMENTED: .* start it with --etcd/);
+  const json = await fetch(`${cluster.endpoint(1).replace('ws', 'http')}/v3/kv/put`, { method: 'POST', body: '{}' });
+  assert.match(await json.text(), /start it with --etcd/);
   // A method of HTTP/1.1 can start like the preface.
   const socket = connectTcp(Number(new URL(cluster.endpoint(1)).port), '127.0.0.1');
   t.after(() => socket.destroy());

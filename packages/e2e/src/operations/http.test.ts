@@ -12,6 +12,7 @@ import { root } from '@conclave/tooling/workspace';
 const directory = temporaryDirectory();
 let member: RunningMember;
 let origin: string;
+let firstMetrics: string;
 
 before(async () => {
   const url = 'ws://127.0.0.1:1';
@@ -25,6 +26,7 @@ before(async () => {
     logLevel: 'silent',
   });
   origin = `http://127.0.0.1:${member.clientPort}`;
+  firstMetrics = await fetchMetrics();
   await waitFor(
     async () => (await fetch(`${origin}/readyz`)).ok || null,
     10_000,
@@ -116,6 +118,12 @@ test('a request with a missing or ambiguous key is rejected', async () => {
   assert.equal((await request('/v1/keys/stays')).status, 200);
 });
 
+test('a write to a path without /v1 is told where the paths are listed', async () => {
+  const response = await fetch(`${origin}/keys/a`, { method: 'PUT' });
+  assert.equal(response.status, 404);
+  assert.match(await response.text(), /\/v1\/openapi\.json/);
+});
+
 test('an oversized body is rejected with an error that states the limit', async () => {
   const { body, status } = await request('/v1/keys/large', 'PUT', { value: 'x'.repeat(4_000_000) });
   assert.deepEqual([status, body['error']], [413, 'TOO_LARGE']);
@@ -183,6 +191,10 @@ async function fetchMetrics(): Promise<string> {
   return (await fetch(`${origin}/metrics`)).text();
 }
 
+test('a member knows the size of its state as soon as it has started', () => {
+  assert.match(firstMetrics, /^conclave_state_size_bytes [1-9]/m);
+});
+
 test('metrics report writes, syncs, leadership and free disk space', async () => {
   const read = async (name: string): Promise<number> =>
     Number(new RegExp(`^${name} (\\S+)$`, 'm').exec(await fetchMetrics())?.[1]);
@@ -192,7 +204,7 @@ test('metrics report writes, syncs, leadership and free disk space', async () =>
   assert.equal(await read('conclave_write_duration_seconds_bucket{le="[+]Inf"}'), earlier + 5);
   assert.equal((await read('conclave_log_sync_duration_seconds_count')) > 5, true);
   assert.equal(await read('conclave_is_leader'), 1);
-  // Free space is sampled once per second, so there may be no sample yet.
+  // Free space is measured in the background, so it may not be known yet.
   await waitFor(
     async () => (await read('conclave_disk_free_bytes')) > 0 || null,
     5_000,

@@ -8,7 +8,7 @@ import { type WebSocket, WebSocketServer } from 'ws';
 import { bounds } from '../bounds.ts';
 import type { Endpoint } from '../config/options.ts';
 import type { OriginPolicy } from '../config/origin-policy.ts';
-import { routeRequest } from '../http/routes.ts';
+import { etcdDisabled, routeRequest } from '../http/routes.ts';
 import type { WebFile } from '../http/web-files.ts';
 import { flowOf, portAdmission } from '../net/flow.ts';
 import { GrpcStream } from '../net/grpc-stream.ts';
@@ -44,8 +44,6 @@ export const clientLiveness: LivenessOptions = {
   pingIntervalMs: bounds.clientPingIntervalMs,
   silenceMs: bounds.clientSilenceMs,
 };
-
-const etcdDisabled = 'this Conclave member does not serve the etcd API: start it with --etcd';
 
 /** The port for clients and browsers: WebSocket for the protocol, gRPC for the etcd API, and HTTP for the rest. */
 export class ClientListener {

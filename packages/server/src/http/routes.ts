@@ -20,6 +20,8 @@ export interface RouteContext {
   serveEtcd(path: string, request: IncomingMessage, response: ServerResponse): boolean;
 }
 
+export const etcdDisabled = 'this Conclave member does not serve the etcd API: start it with --etcd';
+
 const jsonType = 'application/json; charset=utf-8';
 
 const statuses: Readonly<Partial<Record<ErrorCode, number>>> = {
@@ -63,7 +65,8 @@ export async function routeRequest(
     const status = statuses[code] ?? 500;
     // The message of an invalid request or value can quote the body, and values are never logged.
     logRefusal(routes, request, status, status === 400 || status === 422 ? 'the request is invalid' : message);
-    sendJson(response, status, { error: code, message, outcome, ...(code === 'POLICY_VIOLATION' && { details }) });
+    const body = { error: code, message, outcome, ...(code === 'POLICY_VIOLATION' && { details }) };
+    send(response, status, jsonType, `${JSON.stringify(body)}\n`);
   }
 }
 
@@ -90,14 +93,17 @@ async function route(
   }
   const path = (request.url ?? '/').replace(/\?.*$/, '');
   if (routes.serveEtcd(path, request, response)) return;
+  if (/^\/(?:v3(?:alpha|beta)?\/|version$)/.test(path)) return refuse(404, etcdDisabled);
   if (path === '/livez') return sendText(response, 200, 'event loop: ok');
   if (path === '/readyz') return sendReadiness(member, request, response);
   if (path.startsWith('/v1/') && path !== '/v1/fence-keys') return sendApiResponse(member, request, response, signal);
+  const file = dashboard?.get(path);
+  if (file === undefined && !['/', '/metrics', '/v1/fence-keys'].includes(path)) {
+    return refuse(404, `not found: ${JSON.stringify(path)}. /v1/openapi.json lists the paths of the HTTP API`);
+  }
   if (request.method !== 'GET' && request.method !== 'HEAD') return refuse(405, 'only GET and HEAD are allowed');
   if (path === '/v1/fence-keys') return sendFenceKeys(member, response);
-  const file = dashboard?.get(path);
   if (file !== undefined) return sendFile(request, response, file);
-  if (path !== '/metrics' && path !== '/') return refuse(404, `not found: ${JSON.stringify(path)}`);
   await requireClusterRead(member, request, path);
   if (path === '/metrics') return send(response, 200, metrics.contentType, await metrics.render());
   send(response, 200, 'text/html; charset=utf-8', renderStatusPage(member.status, member.removed));
@@ -149,10 +155,6 @@ async function sendApiResponse(
   const { serveApi } = await import('./api.ts');
   const result = await serveApi(member, request, response, signal);
   if (result !== null) send(response, result.status, jsonType, result.body);
-}
-
-function sendJson(response: ServerResponse, status: number, body: unknown): void {
-  send(response, status, jsonType, `${JSON.stringify(body)}\n`);
 }
 
 function sendText(response: ServerResponse, status: number, body: string): void {
