@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import type { ConclaveError } from '@conclave/client';
+import { perform } from '@conclave/client/admin';
 import { inspectDocument, instance, listInstances, type Policy, setDocuments, updatePolicy } from '@conclave/config';
 import { Child } from '@conclave/testkit/processes/child';
 import { type CommandResult, conclaveArguments, runConclave } from '@conclave/testkit/processes/conclave-program';
@@ -93,12 +94,13 @@ test('a value that violates the schema is refused through the SDK, a transaction
   for (const line of [`set strict ${bad}`, `set strict ${bad} --force`])
     assert.match((await run(line, 1)).stderr, /^(?!.*secret).* at \/n: expected type "number" \(POLICY_VIOLATION\)$/);
   assert.equal((await runConclave(['put', 'config/strict', bad], { env: environment })).code, 1);
-  const response = await cluster.request(`/v1/keys/${key}`, {
-    method: 'PUT',
-    token: cluster.adminToken,
-    json: { value: bad },
-  });
+  const put = async (body: object) =>
+    cluster.request(`/v1/keys/${key}`, { method: 'PUT', token: cluster.adminToken, json: body });
+  const response = await put({ value: bad });
   assert.deepEqual([response.status, JSON.parse(response.body).details], [422, details]);
+  assert.equal((await put({ value: bad, ttlMs: 654_321 })).status, 422);
+  const { leases } = await perform(cluster.admin, { type: 'leases', after: 0, limit: 100 });
+  assert.ok(!leases.some(({ ttlMs }) => ttlMs === 654_321), 'the refused write has left its lease behind');
   assert.deepEqual([await valueOf('strict'), await shop.get('other')], ['{"n":1}', null]);
 });
 

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { after, test } from 'node:test';
 import { connect } from 'node:tls';
+import { perform, setRole } from '@conclave/client/admin';
 import { keyHistory } from '@conclave/client/history';
 import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
 
@@ -32,6 +33,21 @@ test("http-gateway: an HTTP request has exactly its caller's permissions", async
   assert.match((await cluster.request('/v1/keys/secret', { token: cluster.adminToken })).body, /"hidden"/);
   assert.equal((await cluster.request('/v1/keys/payments/1', { ...put, token })).status, 200);
   assert.match(JSON.stringify(await keyHistory(cluster.admin, 'payments/1')), /"author":"billing"/);
+});
+
+test('http-gateway: a denied write with a TTL revokes its lease, unless an earlier attempt has used it', async () => {
+  const writer = await cluster.tokenFor('cache', 'keys write cache/');
+  const write = async (key: string): Promise<number | undefined> => {
+    const json = { value: 'a', ttlMs: 600_000 };
+    const options = { method: 'PUT', json, token: writer, headers: { 'idempotency-key': key } };
+    return (await cluster.request(`/v1/keys/${key}`, options)).status;
+  };
+  assert.deepEqual([await write('secret'), await write('secret'), await write('cache/a')], [403, 403, 200]);
+  await setRole(cluster.admin, 'cache', ['keys write elsewhere/']);
+  assert.equal(await write('cache/a'), 403);
+  const { leases } = await perform(cluster.admin, { type: 'leases', after: 0, limit: 100 });
+  const keysPerLease = leases.filter(({ owner }) => owner === 'cache').map(({ keys }) => keys);
+  assert.deepEqual(keysPerLease, [1]);
 });
 
 test('http-gateway: credentials count only in a single bearer header', async () => {

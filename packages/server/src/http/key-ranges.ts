@@ -1,8 +1,8 @@
 import type { KeyRange, Range } from '@conclave/protocol';
 
-export function readRange(range: KeyRange, limit = 0): Range {
+export function readRange(range: KeyRange, limit = 0, revision: number | null = null): Range {
   const options = { order: 'ascending', keysOnly: false, countOnly: false, modifiedSince: null } as const;
-  return { type: 'range', range, revision: null, limit, ...options };
+  return { type: 'range', range, revision, limit, ...options };
 }
 
 /** Returns the range of the keys that start with `prefix`. An empty end means that it is unbounded. */

@@ -1,5 +1,13 @@
 import { createHash } from 'node:crypto';
-import { type Compare, type Identity, type LeaseId, limits, type Put } from '@conclave/protocol';
+import {
+  type Compare,
+  type ErrorCode,
+  type Identity,
+  type LeaseId,
+  limits,
+  ProtocolError,
+  type Put,
+} from '@conclave/protocol';
 import * as z from 'zod';
 import {
   Entry,
@@ -14,7 +22,7 @@ import {
   text,
 } from './fields.ts';
 import { prefixRange, readRange } from './key-ranges.ts';
-import type { HttpLink } from './link.ts';
+import type { HttpLink, HttpResponse } from './link.ts';
 import { invalid, toBytes } from './request.ts';
 import { route } from './route.ts';
 import { longPoll, readKey } from './watch.ts';
@@ -41,6 +49,9 @@ const writeOptions = {
 
 const lockLost = { error: 'LOCK_LOST', message: 'the lock is not held with this fence' } as const;
 
+/** The revision of a list, and the part of its last key that follows the prefix, in base64url. */
+const cursor = z.string('the "next" of an earlier response').regex(/^[1-9]\d{0,15}\.[\w-]*$/);
+
 const list = route({
   operationId: 'listKeys',
   method: 'GET',
@@ -49,17 +60,26 @@ const list = route({
   query: z.object({
     prefix: z.string('a string, which is empty for all keys'),
     limit: integer(1, limits.maxRangeEntries).optional().describe('By default, as many as fit in one response.'),
+    cursor: cursor.optional().describe('The `next` of the previous page. All pages show the same revision.'),
     consistency,
     keyEncoding,
   }),
   responses: {
-    200: z.object({ revision, entries: z.array(Entry), more: z.boolean() }).describe('`more` if entries were omitted.'),
+    200: z
+      .object({ revision, entries: z.array(Entry), next: cursor.nullable() })
+      .describe('`next` is null on the last page.'),
   },
   async handle({ link, query, respond }) {
-    const read = readRange(prefixRange(toBytes('prefix', query.prefix, query.keyEncoding)), query.limit);
-    return link.query(read, query.consistency, (result) =>
-      respond(200, { revision: result.revision, entries: result.entries.map(jsonEntry), more: result.more }),
-    );
+    const prefix = toBytes('prefix', query.prefix, query.keyEncoding);
+    const [at, suffix] = query.cursor?.split('.') ?? [];
+    // Appending a zero byte yields the smallest key after the last one.
+    const key = suffix === undefined ? prefix : Buffer.concat([prefix, Buffer.from(suffix, 'base64url'), Buffer.of(0)]);
+    const read = readRange({ ...prefixRange(prefix), key }, query.limit, at === undefined ? null : Number(at));
+    return link.query(read, query.consistency, ({ entries, more, revision: listed }) => {
+      const last = Buffer.from(entries.at(-1)?.key.subarray(prefix.length) ?? []);
+      const next = more ? `${listed}.${last.toString('base64url')}` : null;
+      return respond(200, { revision: listed, entries: entries.map(jsonEntry), next });
+    });
   },
 });
 
@@ -114,7 +134,7 @@ const put = route({
     if (ifRevision !== undefined) compares.push({ target: 'mod', key, relation: '=', operand: ifRevision });
     const reads = ifRevision === undefined ? [] : [readRange({ key, end: null })];
     const operation = compares.length === 0 ? write : ({ type: 'txn', compares, then: [write], else: reads } as const);
-    const response = await link.mutate(operation, { identity, reason }, (result) => {
+    const response = link.mutate(operation, { identity, reason }, (result) => {
       if (result.type === 'put' || result.succeeded) return respond(200, { revision: result.revision });
       const [entry] = result.results[0]?.type === 'range' ? result.results[0].entries : [];
       const modRevision = entry?.modRevision ?? 0;
@@ -122,7 +142,7 @@ const put = route({
       const message = `the key has revision ${modRevision}, not ${ifRevision}`;
       return respond(412, { error: 'CHANGED', message, current: entry === undefined ? null : jsonEntry(entry) });
     });
-    if (response.status === 412 && ttlMs !== undefined && lease !== null) await revokeLease(link, lease);
+    if (ttlMs !== undefined && lease !== null && (await isRefused(response))) await revokeIfUnused(link, lease);
     return response;
   },
 });
@@ -171,8 +191,29 @@ async function grantLease(link: HttpLink, ttlMs: number, write: Identity): Promi
   return link.mutate({ type: 'leaseGrant', ttlMs }, { identity, reason: null }, ({ lease }) => lease);
 }
 
-/** Polling with `ifRevision` would otherwise use up the quota of sessions. If this fails, the lease expires. */
-async function revokeLease(link: HttpLink, lease: LeaseId): Promise<void> {
-  const sender = { identity: { by: 'none' }, reason: null } as const;
-  await link.mutate({ type: 'leaseRevoke', lease }, sender, () => {}).catch(() => {});
+/** Any other error invites a retry, which needs the lease if it has the same `Idempotency-Key`. */
+const finalErrors = new Set<ErrorCode>([
+  'INVALID_ARGUMENT',
+  'TOO_LARGE',
+  'LIMIT_EXCEEDED',
+  'PERMISSION_DENIED',
+  'POLICY_VIOLATION',
+]);
+
+async function isRefused(write: Promise<HttpResponse>): Promise<boolean> {
+  return write.then(
+    ({ status }) => status === 412,
+    (error: unknown) => error instanceof ProtocolError && finalErrors.has(error.code),
+  );
+}
+
+/** Refused writes would otherwise use up the quota of sessions. */
+async function revokeIfUnused(link: HttpLink, lease: LeaseId): Promise<void> {
+  try {
+    // An earlier request with the same `Idempotency-Key` may have written a key with this lease.
+    if (await link.query({ type: 'lease', lease }, 'linearizable', (result) => result.lease?.keys !== 0)) return;
+    await link.mutate({ type: 'leaseRevoke', lease }, { identity: { by: 'none' }, reason: null }, () => {});
+  } catch {
+    // The lease expires instead. The client needs the response to its write, not this error.
+  }
 }
