@@ -6,6 +6,7 @@ Usage: python3 conclave_lock.py http://127.0.0.1:7401 http://127.0.0.1:7402 http
 import contextlib
 import http.client
 import json
+import math
 import os
 import sys
 import threading
@@ -37,9 +38,12 @@ class Conclave:
         """Tries the members in turn. Returns the response, and the time at which the successful attempt was sent."""
         deadline = now() + 30 if deadline is None else deadline
         data = None if body is None else json.dumps(body).encode()
+        # All attempts share one key, so a write is applied once even if a response is lost.
+        headers = {**self.headers, "Idempotency-Key": os.urandom(16).hex(), **(headers or {})}
+        failure = "no time was left"
         while (sent := now()) < deadline:
             urls = self.urls
-            request = urllib.request.Request(urls[0] + path, data, {**self.headers, **(headers or {})}, method=method)
+            request = urllib.request.Request(urls[0] + path, data, headers, method=method)
             try:
                 try:
                     with urllib.request.urlopen(request, timeout=attempt_s) as response:
@@ -49,19 +53,23 @@ class Conclave:
                         is_json = error.headers.get_content_type() == "application/json"
                         refusal = json.load(error) if is_json else {"error": error.code, "message": error.read()}
                         raise Refused(refusal["error"], refusal["message"]) from None
-            except (OSError, http.client.HTTPException, ValueError):
-                pass  # The response was lost.
+                    raise
+            except (OSError, http.client.HTTPException, ValueError) as error:
+                failure = f"{urls[0]}: {error}"
             self.urls = urls[1:] + urls[:1]
             time.sleep(0.05)
-        raise TimeoutError(f"no member answered {method} {path}")
+        raise TimeoutError(f"no member answered {method} {path} ({failure})")
 
     @contextlib.contextmanager
     def lock(self, name, ttl_s=15.0, wait_s=60.0, mode="exclusive"):
-        """Holds a lock in a session of its own. Raises TimeoutError if it is not granted within about `wait_s`."""
+        """Holds a lock in a session of its own. Raises TimeoutError if it is not granted within about `wait_s`.
+
+        With `wait_s=0`, it tries once. However short `wait_s` is, each request gets one TTL to reach a member.
+        """
         deadline = now() + wait_s
         labels = {"program": os.path.basename(sys.argv[0]), "pid": str(os.getpid())}
         body = {"ttlMs": round(ttl_s * 1000), "metadata": labels}
-        session, _ = self.call("POST", "/v1/session", body, attempt_s=ttl_s / 3, deadline=deadline)
+        session, _ = self.call("POST", "/v1/session", body, attempt_s=ttl_s / 3, deadline=max(deadline, now() + ttl_s))
         lock = Lock(self, name, session)
         try:
             lock._acquire(mode, deadline)
@@ -97,17 +105,20 @@ class Lock:
     def _acquire(self, mode, deadline):
         # Each repetition keeps the place in the queue and renews the session.
         path = "/v1/locks/" + urllib.parse.quote(self.name, safe="")
-        body = {"sequence": 1, "mode": mode, "waitMs": round(self._ttl_s * 1000 / 5)}
-        while not self.is_held:
-            if now() >= deadline:
-                raise TimeoutError(f"lock {self.name} was not granted in time")
+        while True:
+            wait_s = max(0, min(self._ttl_s / 5, deadline - now()))
+            body = {"sequence": 1, "mode": mode, "waitMs": math.ceil(wait_s * 1000)}
             try:
-                granted, sent = self._call("PUT", path, body, deadline)
+                granted, sent = self._call("PUT", path, body, max(deadline, now() + self._ttl_s))
                 self.fence = granted["fence"]
                 self._confirm(sent)
             except Refused as refusal:
-                if refusal.code != "QUEUED":
+                if refusal.code not in ("QUEUED", "LOCKED"):
                     raise
+            if self.is_held:
+                return
+            if now() >= deadline:
+                raise TimeoutError(f"lock {self.name} was not granted in time")
 
     def _keep_alive(self):
         try:
@@ -129,6 +140,8 @@ class Lock:
 
 
 if __name__ == "__main__":
+    if len(sys.argv) < 2:
+        sys.exit(__doc__)
     conclave = Conclave(sys.argv[1:], os.environ.get("CONCLAVE_TOKEN"))
     with conclave.lock("invoices") as lock:
         for invoice in range(1, 4):
@@ -136,5 +149,5 @@ if __name__ == "__main__":
                 sys.exit("lost the lock")
             # The guard rejects the write if this process pauses here and loses the lock.
             write = {"value": "sent", "lock": lock.name, "fence": lock.fence}
-            conclave.call("PUT", f"/v1/keys/invoices/{invoice}", write, {"Idempotency-Key": os.urandom(16).hex()})
+            conclave.call("PUT", f"/v1/keys/invoices/{invoice}", write)
             print(f"sent invoice {invoice} with fence {lock.fence}")

@@ -63,6 +63,11 @@ async function next(stream: AsyncGenerator<ServerEvent, void>, event: string): P
   }
 }
 
+async function run(program: string, ...args: string[]): Promise<string> {
+  const options = { env: { ...process.env, ...pythonEnvironment }, timeout: waitTimeoutMs };
+  return (await promisify(execFile)(program, args, options)).stdout;
+}
+
 const waitMs = waitTimeoutMs;
 
 test('the document is valid OpenAPI 3.1', async () => {
@@ -171,6 +176,23 @@ test('a refused write with a TTL leaves no lease behind', async () => {
   assert.equal((await api.request('PUT', url('keys/refused'), { body: { value: 'a', lease: id + 1 } })).status, 404);
 });
 
+test('the pages of a list show one revision, whatever the bytes and lengths of its keys', async () => {
+  const suffixes = [[], [0], [0, 0], Array<number>(4_094).fill(1), [0xff], [0xff, 0xff]];
+  const keys = suffixes.map((suffix) => Buffer.from([...Buffer.from('p/'), ...suffix]));
+  await client.txn({ then: [...keys, 'p0'].map((put) => ({ put, value: 'old' })) });
+  const page = async (more = '') => api.request('GET', url(`keys?prefix=p/&limit=1${more}`));
+  const pages = [(await page()).body];
+  await client.txn({ then: [...keys, 'p/new'].map((put) => ({ put, value: 'new' })) });
+  while (pages.at(-1).next !== null) pages.push((await page(`&cursor=${pages.at(-1).next}`)).body);
+  assert.deepEqual(
+    pages.map(({ entries: [entry], revision }) => [Buffer.from(entry.key, entry.keyEncoding), entry.value, revision]),
+    keys.map((key) => [key, 'old', pages[0].revision]),
+  );
+  assert.match((await page('&cursor=p/a')).body.message, /^cursor must be the "next" of an earlier response/);
+  await perform(client, { type: 'compact', revision: (await page()).body.revision, keepExtended: false });
+  assert.equal((await page(`&cursor=${pages[0].next}`)).status, 410);
+});
+
 test('a long poll returns the next leader of an election', async () => {
   assert.equal((await api.request('GET', url('elections/e'))).status, 404);
   const polled = api.request('GET', url(`elections/e?seenRevision=0&waitMs=${waitMs}`));
@@ -231,12 +253,36 @@ test("the guide's code runs behind its nginx configuration", {
     directory.path,
     `server { listen 127.0.0.1:${port}; ${code('nginx', origin(1))} }`,
   );
-  const options = { env: { ...process.env, ...pythonEnvironment }, timeout: waitTimeoutMs };
-  const run = async (program: string, ...args: string[]) => (await promisify(execFile)(program, args, options)).stdout;
   assert.match(await run('sh', '-ec', code('sh', proxy)), /"was":"held".*"key":"invoices\/last".*event: synced\n$/s);
   await run('python3', '-c', code('python', proxy));
   assert.equal((await api.request('GET', url('keys/reports/state'))).body.value, 'done');
   assert.match(await run('python3', join(examples, 'conclave_lock.py'), proxy), /sent invoice 3 with fence \d+/);
+});
+
+test('Python tries a lock once, and applies a write once if its response is lost', {
+  skip: requires('python'),
+}, async () => {
+  const program = `
+import sys, urllib.request
+from conclave_lock import Conclave
+conclave = Conclave(sys.argv[1:])
+with conclave.lock("once", wait_s=0):
+    for wait_s in 0, 0.05:
+        try:
+            with conclave.lock("once", wait_s=wait_s):
+                print("held twice")
+        except TimeoutError as error:
+            print(error)
+urlopen = urllib.request.urlopen
+def lose_response(*args, **options):
+    urllib.request.urlopen = urlopen
+    urlopen(*args, **options)
+    raise OSError("lost")
+urllib.request.urlopen = lose_response
+conclave.call("PUT", "/v1/keys/once", {"value": "a"})
+print("version", conclave.call("GET", "/v1/keys/once")[0]["version"])`;
+  const output = await run('python3', '-c', program, origin(1));
+  assert.equal(output, `${'lock once was not granted in time\n'.repeat(2)}version 1\n`);
 });
 
 test('Python keeps its lock through a failover, and gives it up without a quorum', {
