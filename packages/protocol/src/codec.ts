@@ -82,13 +82,13 @@ export function decodeReview(input: Uint8Array): Review {
 }
 
 /**
- * Returns whether a command may share its log entry with others, which is true for the puts of sessions.
+ * Returns whether a command may share its log entry with others, which is true for puts without an idempotency key.
  *
  * Other commands can take long to apply, or need a log index of their own: the index orders lock requests, idempotency
  * keys and changes to the access rules.
  */
 export function canShareEntry({ identity, operation }: Command): boolean {
-  return identity.by === 'session' && isPut(operation);
+  return identity.by !== 'key' && isPut(operation);
 }
 
 /** Log entries stay in memory much longer than messages, and must not retain the responses encoded in between. */

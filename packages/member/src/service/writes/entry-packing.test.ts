@@ -23,14 +23,14 @@ function entrySizes(...batch: Mutation[]): number[] {
   return entries.map(({ length }) => length);
 }
 
-test('only the puts of sessions share an entry', () => {
+test('only puts without an idempotency key share an entry', () => {
   const others = [
     write({ type: 'compact', revision: 1, keepExtended: false }),
     write({ type: 'txn', compares: [], then: [], else: [] }),
     write(put('k', 'v'), { by: 'key', key: bytes('once') }),
-    write(put('k', 'v'), { by: 'none' }),
   ];
   for (const other of others) assert.deepEqual(entrySizes(...puts(2), other, other, ...puts(3)), [2, 1, 1, 3]);
+  assert.deepEqual(entrySizes(...puts(2), write(put('k', 'v'), { by: 'none' })), [3]);
 });
 
 test('an entry is limited in commands and bytes', () => {
