@@ -39,6 +39,8 @@ const workloads: readonly Workload[] = [
 const starts = 'start';
 
 const valueBytes = 256;
+/** V8 needs this long to optimize the code of a workload. */
+const jitSeconds = 10;
 const runSizes = {
   quick: { rounds: 2, startRounds: 3, seconds: 2, warmupSeconds: 1, keys: 4_000, valueBytes },
   full: { rounds: 5, startRounds: 15, seconds: 5, warmupSeconds: 2, keys: 100_000, valueBytes },
@@ -105,9 +107,8 @@ async function measureWorkloads(
     const targets = { etcd, Conclave: ours, floor: work === 'watch' ? firstOfFloor : floor };
     const runs: Record<System, RunResult[]> = { etcd: [], Conclave: [], floor: [] };
     const run = async (system: System): Promise<RunResult> => generator.measure(targets[system], work, size, flags);
-    // V8 takes seconds to optimize the code, which is longer than the warm-up of a run.
-    await run('Conclave');
-    await run('floor');
+    for (const system of ['Conclave', 'floor'] as const)
+      await generator.measure(targets[system], work, { ...size, seconds: jitSeconds }, flags);
     for (let round = 0; round < size.rounds; round++) {
       for (const system of systems) runs[system].push(await run(system));
     }
