@@ -1,5 +1,5 @@
 import type { Account } from '@conclave/member';
-import { IdMap, type ProtocolError } from '@conclave/protocol';
+import type { ProtocolError } from '@conclave/protocol';
 import type { Host } from './host.ts';
 import { etcdLimits } from './limits.ts';
 import { Link, type LinkEvents, type Origin } from './link.ts';
@@ -19,8 +19,6 @@ export interface Peer extends Origin {
 
 /** A call as its connection sees it. */
 export interface ConnectionCall {
-  /** From `Connection.nextCallId`. */
-  readonly id: number;
   /** `null` for `Authenticate` until its request has arrived. */
   link: Link | null;
   /** Its link is authenticated. */
@@ -39,12 +37,11 @@ export class Connection implements LinkEvents {
   readonly peer: Peer;
   readonly memory: Account;
   readonly #onReleased: () => void;
-  readonly #calls = new IdMap<ConnectionCall>();
+  readonly #calls = new Set<ConnectionCall>();
   /** The link of each token, oldest first. */
   readonly #links = new Map<string | null, Link>();
   /** The links whose credentials are being verified. */
   readonly #unverified = new Set<Link>();
-  #lastCallId = 0;
   #isWelcomed = false;
   #isClosed = false;
 
@@ -55,20 +52,16 @@ export class Connection implements LinkEvents {
     this.#onReleased = onReleased;
   }
 
-  nextCallId(): number {
-    return ++this.#lastCallId;
-  }
-
   /** Returns whether there is room for a call that takes `bytes`. If so, it counts until `release`. */
   admit(call: ConnectionCall, bytes: number, hasCredentials: boolean): boolean {
     const limit = this.#isWelcomed || hasCredentials ? maxCallsPerConnection : maxUnauthenticated;
     if (this.#isClosed || this.#calls.size >= limit || !this.memory.take(bytes)) return false;
-    this.#calls.set(call.id, call);
+    this.#calls.add(call);
     return true;
   }
 
   release(call: ConnectionCall, bytes: number): void {
-    if (this.#calls.delete(call.id) === undefined) return;
+    if (!this.#calls.delete(call)) return;
     this.memory.add(-bytes);
     if (this.#isClosed) this.#closeIfIdle();
   }
@@ -127,11 +120,11 @@ export class Connection implements LinkEvents {
   }
 
   #callsOf(link: Link): ConnectionCall[] {
-    return this.#calls.values().filter((call) => call.link === link);
+    return [...this.#calls].filter((call) => call.link === link);
   }
 
   sweep(nowMs: number, isLeaderless: boolean): void {
-    for (const call of this.#calls.values()) call.sweep(nowMs, isLeaderless);
+    for (const call of this.#calls) call.sweep(nowMs, isLeaderless);
   }
 
   /** Call this when the client is gone. The transport must also close each of its calls. */

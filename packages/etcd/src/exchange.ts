@@ -42,7 +42,6 @@ const internalError = new StatusError(codes.internal, "internal error: see the m
 
 /** Runs one call from its metadata to its status, for any transport. */
 export class Exchange implements ConnectionCall, CallOwner, Turn {
-  readonly id: number;
   readonly deadlineMs: number;
   link: Link | null = null;
   readonly #connection: Connection;
@@ -68,7 +67,6 @@ export class Exchange implements ConnectionCall, CallOwner, Turn {
   #outputWaitMs = 0;
 
   constructor(connection: Connection, method: Method, metadata: Metadata, wire: Wire) {
-    this.id = connection.nextCallId();
     this.deadlineMs = metadata.timeoutMs === null ? Number.POSITIVE_INFINITY : performance.now() + metadata.timeoutMs;
     this.#connection = connection;
     this.#method = method;

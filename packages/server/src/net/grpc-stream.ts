@@ -88,18 +88,9 @@ export class GrpcStream extends Duplex implements GrpcSocket {
 
   override _read(): void {}
 
-  /**
-   * `node:http2` sends the trailers of a response one turn of the event loop after its body. Holding small output back
-   * until then halves the system calls on both sides, and delays no result.
-   */
-  override _writev(chunks: { chunk: Buffer }[], done: () => void): void {
-    const transport = this.#transport;
-    if (transport.writableCorked === 0) {
-      transport.cork();
-      setImmediate(() => setImmediate(() => transport.uncork()));
-    }
-    if (transport.write(Buffer.concat(chunks.map(({ chunk }) => chunk)))) done();
-    else transport.once('drain', done);
+  /** `node:http2` passes the header and the payload of each frame separately. */
+  override _writev(chunks: { chunk: Buffer }[], done: (error?: Error | null) => void): void {
+    this.#transport.write(Buffer.concat(chunks.map(({ chunk }) => chunk)), done);
   }
 
   /**
