@@ -2,8 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Child } from '@conclave/testkit/processes/child';
-import { conclaveArguments, readOutput } from '@conclave/testkit/processes/conclave-program';
+import { conclaveScript, readOutput } from '@conclave/testkit/processes/conclave-program';
 import type { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
 import { waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
 import { root } from '@conclave/tooling/workspace';
@@ -18,8 +17,7 @@ export function codeBlocks(heading: string): string[] {
 
 /** Runs a script that may use the command `conclave`, and returns its output. */
 export async function runScript(script: string, env: Readonly<Record<string, string>> = {}): Promise<string> {
-  const command = [process.execPath, ...conclaveArguments([])].map((word) => `'${word}'`).join(' ');
-  await using shell = new Child(['-ec', `conclave() { ${command} "$@"; }\n${script}`], { program: 'bash', env });
+  await using shell = conclaveScript(script, { program: 'bash', env });
   assert.equal((await shell.waitForExit(waitTimeoutMs)).code, 0, shell.output());
   return readOutput(shell, 'stdout');
 }

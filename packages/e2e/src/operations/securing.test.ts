@@ -4,8 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { type Client, connect } from '@conclave/client';
 import { type FoundingOptions, type RunningMember, startMember } from '@conclave/server';
-import { Child } from '@conclave/testkit/processes/child';
-import { conclaveArguments } from '@conclave/testkit/processes/conclave-program';
+import { conclaveScript } from '@conclave/testkit/processes/conclave-program';
 import { requires } from '@conclave/testkit/processes/requires';
 import { stablePorts } from '@conclave/testkit/processes/stable-ports';
 import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
@@ -72,14 +71,14 @@ test('docs/operations/securing-a-running-cluster.md fails no request and loses n
   };
 
   const blocks = shellBlocks('securing-a-running-cluster.md');
-  const prelude = [`conclave() { ${[process.execPath, ...conclaveArguments([])].join(' ')} "$@"; }`];
+  const prelude: string[] = [];
   const runNextBlock = async (): Promise<void> => {
     const block = (blocks.shift() ?? 'false')
       .replaceAll(/10\.0\.0\.(\d):7400/g, (_, id) => address(Number(id)))
       .replaceAll('10.0.0.', '127.0.0.')
       .replace('/var/lib/conclave/member', 'member-1')
       .replace('auth enforce', 'auth enforce --yes');
-    await using shell = new Child(['-ec', [...prelude, block].join('\n')], { program: 'sh', cwd: directory.path });
+    await using shell = conclaveScript([...prelude, block].join('\n'), { cwd: directory.path });
     assert.equal((await shell.waitForExit(2 * waitTimeoutMs)).code, 0, shell.output());
     prelude.push(...block.split('\n').filter((line) => line.startsWith('export ')));
   };

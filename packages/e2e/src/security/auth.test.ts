@@ -6,7 +6,7 @@ import { connect } from '@conclave/client';
 import { createToken, getAccessRules, inspectLock, revokeToken } from '@conclave/client/admin';
 import { adminSocketPath, restoreMember, startMember } from '@conclave/server';
 import { Child } from '@conclave/testkit/processes/child';
-import { conclave, conclaveArguments, readOutput, runConclave } from '@conclave/testkit/processes/conclave-program';
+import { conclave, conclaveScript, readOutput, runConclave } from '@conclave/testkit/processes/conclave-program';
 import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
 import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
 import { waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
@@ -143,7 +143,6 @@ test('every command and program in docs/operations/quotas.md and docs/operations
     // The providers are unreachable here, so their keys are stored. identity-provider.test.ts covers fetching.
     .replaceAll(/--(?:keys-url|keys-ca|bearer-file) \S+/g, '')
     .replaceAll(/issuer set (?!web)\w+/g, '$& --keys provider.crt');
-  const program = [process.execPath, ...conclaveArguments([])].map((word) => `'${word}'`).join(' ');
   const defaults = "```ts\nawait (await (await import('@conclave/client')).connect()).close();```";
   for (const [, language, code = ''] of (defaults + page).matchAll(/```(sh|ts)\n([^]*?)```/g)) {
     if (language === 'ts') writeFileSync(join(cwd, 'example.mts'), code);
@@ -153,7 +152,7 @@ test('every command and program in docs/operations/quotas.md and docs/operations
             cwd,
             env,
           })
-        : new Child(['-ec', `conclave() { ${program} "$@"; }\n${code}`], { cwd, env, program: 'sh' });
+        : conclaveScript(code, { cwd, env });
     assert.equal((await child.waitForExit(waitTimeoutMs)).code, 0, `${code}\n${readOutput(child, 'stderr')}`);
   }
   assert.equal(statSync(join(cwd, 'billing.token')).mode & 0o777, 0o600);

@@ -46,6 +46,12 @@ export function conclaveWithFileLimit(
   return new Child(['-c', script, 'sh', ...command], { ...options, program: 'sh' });
 }
 
+/** Starts a script that may use the command `conclave`, and that stops at its first failure. */
+export function conclaveScript(script: string, options: ChildOptions = {}): Child {
+  const command = [process.execPath, ...programArguments].map((word) => `'${word}'`).join(' ');
+  return new Child(['-ec', `conclave() { ${command} "$@"; }\n${script}`], { program: 'sh', ...options });
+}
+
 export interface CommandResult {
   readonly code: number | null;
   readonly stdout: string;
