@@ -7,7 +7,7 @@ import { waitFor } from '@conclave/testkit/processes/wait-for';
 const retryMs = 200;
 
 export interface KubeObject {
-  readonly metadata: { readonly name: string };
+  readonly metadata: { readonly name: string; readonly resourceVersion: string };
   readonly spec?: Readonly<Record<string, unknown>>;
   readonly data?: Readonly<Record<string, string>>;
 }

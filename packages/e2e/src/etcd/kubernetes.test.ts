@@ -1,4 +1,5 @@
-// Runs the control plane of Kubernetes on three members, as docs/etcd.md describes, and kills each while it leads.
+// Moves the control plane of Kubernetes from etcd to three members, as docs/etcd.md describes, and kills each member
+// while it leads.
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -9,6 +10,8 @@ import { type Client, connect } from '@conclave/client';
 import { createToken, setAccessMode, transferLeader } from '@conclave/client/admin';
 import { adminSocketPath } from '@conclave/server';
 import { Child } from '@conclave/testkit/processes/child';
+import { runConclave } from '@conclave/testkit/processes/conclave-program';
+import { startEtcd } from '@conclave/testkit/processes/etcd-server';
 import { startKubeApiserver } from '@conclave/testkit/processes/kube-apiserver';
 import { OpensslPki } from '@conclave/testkit/processes/openssl-pki';
 import { requires } from '@conclave/testkit/processes/requires';
@@ -17,6 +20,7 @@ import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-clu
 import { waitFor } from '@conclave/testkit/processes/wait-for';
 import { codeBlocks, runScript } from './documented-setup.ts';
 import { eventually, KubeClient, type KubeObject } from './kube-client.ts';
+import { advanceRevision, checkMoved, populate } from './kubernetes-move.ts';
 
 const core = '/api/v1/namespaces/default';
 const widgets = '/apis/example.com/v1/namespaces/default/widgets';
@@ -27,8 +31,8 @@ const writeIntervalMs = 50;
 
 const namesOf = (objects: readonly KubeObject[]): string[] => objects.map(({ metadata }) => metadata.name);
 
-test('Kubernetes keeps working while each member is killed as the leader', {
-  skip: requires('openssl', 'kube-apiserver', 'kube-controller-manager'),
+test('Kubernetes moves from etcd, and keeps working while each member is killed as the leader', {
+  skip: requires('etcd', 'openssl', 'kube-apiserver', 'kube-controller-manager'),
   timeout: 290_000,
 }, async (context) => {
   using directory = temporaryDirectory();
@@ -45,10 +49,15 @@ test('Kubernetes keeps working while each member is killed as the leader', {
       CONCLAVE_PLAINTEXT: 'true',
     },
   });
+  await using etcd = await startEtcd();
+  const [objects] = await Promise.all([populate(etcd.url), advanceRevision(cluster)]);
   const credentials = await enforceAccess(cluster);
   await using admin = await connect({ endpoints: cluster.endpoints, credentials, timeoutMs: waitTimeoutMs });
   const [setup = ''] = codeBlocks('Kubernetes');
-  await runScript(setup, { ...cluster.environment, CONCLAVE_TOKEN: credentials });
+  const env = { ...cluster.environment, CONCLAVE_TOKEN: credentials };
+  await runScript(setup, env);
+  const { code, stderr } = await runConclave(['import-etcd', '--from', etcd.url, '--prefix', '/registry/'], { env });
+  assert.deepEqual([code, stderr], [0, '']);
 
   await using server = await startKubeApiserver({
     storeEndpoints: cluster.endpoints.map((url) => url.replace('ws:', 'https:')),
@@ -63,6 +72,8 @@ test('Kubernetes keeps working while each member is killed as the leader', {
     ],
   });
   const kube = new KubeClient(server);
+  await context.test('the API server serves the same objects', async () => checkMoved(kube, admin, objects));
+
   const startControllers = (): Child =>
     new Child(
       [`--kubeconfig=${server.kubeconfig}`, '--controllers=deployment,replicaset,serviceaccount', '--secure-port=0'],
@@ -73,7 +84,6 @@ test('Kubernetes keeps working while each member is killed as the leader', {
   await first.line(/successfully acquired lease/i, 2 * waitTimeoutMs);
   const firstHolder = await holder();
   await using second = startControllers();
-  await kube.create('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', widgetDefinition);
 
   const start = (await kube.list(`${core}/configmaps`)).metadata.resourceVersion;
   await using writer = startWriter(kube);
@@ -88,6 +98,12 @@ test('Kubernetes keeps working while each member is killed as the leader', {
     });
   }
 
+  await context.test('the controller manager has kept its lease', async () => {
+    assert.deepEqual([await holder(), first.end], [firstHolder, undefined], first.output());
+  });
+  // Its lease runs out during the next checks.
+  await first.kill();
+
   await context.test('the watch of the API server has missed no event', async () => {
     const written = await writer.stop();
     // The server replays its cache. Had it lost its own watch and listed again, `start` would be too old.
@@ -100,16 +116,14 @@ test('Kubernetes keeps working while each member is killed as the leader', {
     assert.deepEqual(namesOf(await kube.listInPages(`${core}/configmaps`, 25)), written.toSorted());
   });
 
-  await context.test('the controller manager has kept its lease, and the other takes over when it dies', async () => {
-    assert.deepEqual([await holder(), first.end], [firstHolder, undefined], first.output());
-    await first.kill();
-    await second.line(/successfully acquired lease/i, 2 * waitTimeoutMs);
-    await checkControllers(kube, 'successor');
-  });
-
   await context.test('the API server compacts', async () => {
     const path = `${core}/events?resourceVersion=${start}&resourceVersionMatch=Exact`;
     await eventually(async () => assert.equal((await server.request('GET', path)).status, 410));
+  });
+
+  await context.test('the other controller manager takes over', async () => {
+    await second.line(/successfully acquired lease/i, 2 * waitTimeoutMs);
+    await checkControllers(kube, 'successor');
   });
 
   await context.test('the documented role allows everything that the API server does', async () => {
@@ -232,13 +246,3 @@ async function checkControllers(kube: KubeClient, name: string): Promise<void> {
     assert.equal((await kube.list(`${core}/pods?labelSelector=app=${name}`)).items.length, 2),
   );
 }
-
-const widgetDefinition = {
-  metadata: { name: 'widgets.example.com' },
-  spec: {
-    group: 'example.com',
-    scope: 'Namespaced',
-    names: { kind: 'Widget', plural: 'widgets' },
-    versions: [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object' } } }],
-  },
-};
