@@ -11,6 +11,7 @@ import { kvStep, scenarioOf } from './differential/kv-arbitraries.ts';
 import { kvScenarios } from './differential/kv-scenarios.ts';
 import { Pair } from './differential/pair.ts';
 import { streamScenario, streamScenarios } from './differential/stream-scenarios.ts';
+import { gateway, locksOverGrpc, locksOverJson } from './differential/transcripts.ts';
 
 const numRuns = process.env['CONCLAVE_TEST_SOAK'] ? 1_000 : 30;
 
@@ -20,6 +21,11 @@ describe('etcd and Conclave', { skip: requires('etcd'), timeout: 1_200_000 }, ()
     pair = await Pair.start();
   });
   after(async () => pair[Symbol.asyncDispose]());
+
+  // These come first, while both servers have the same revisions.
+  test('agree on the JSON gateway', async () => pair.compareTranscripts(gateway));
+  test('agree on locks and elections over gRPC', async () => pair.compareTranscripts(locksOverGrpc));
+  test('agree on locks and elections over JSON', async () => pair.compareTranscripts(locksOverJson));
 
   for (const [name, scenario] of Object.entries({ ...kvScenarios, ...streamScenarios })) {
     test(`agree: ${name}`, async () => assert.equal((await pair.compare(scenario))?.entry, undefined));

@@ -6,6 +6,8 @@ import { grpcMessage } from '@conclave/testkit/attacks/grpc-frames';
 import { waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
 import { waitFor } from '@conclave/testkit/processes/wait-for';
 
+const prefixBytes = 5;
+
 export const paths = {
   range: '/etcdserverpb.KV/Range',
   put: '/etcdserverpb.KV/Put',
@@ -13,6 +15,7 @@ export const paths = {
   watch: '/etcdserverpb.Watch/Watch',
   keepAlive: '/etcdserverpb.Lease/LeaseKeepAlive',
   authenticate: '/etcdserverpb.Auth/Authenticate',
+  authStatus: '/etcdserverpb.Auth/AuthStatus',
   lock: '/v3lockpb.Lock/Lock',
 } as const;
 
@@ -42,6 +45,25 @@ export class GrpcCall {
   /** All responses so far, with their prefixes. */
   get received(): Buffer {
     return Buffer.concat(this.#chunks);
+  }
+
+  /** Each response so far, without the header that all of etcd's responses start with. */
+  get bodies(): Buffer[] {
+    const bodies: Buffer[] = [];
+    for (let rest = this.received; rest.length >= prefixBytes; ) {
+      const end = prefixBytes + rest.readUInt32BE(1);
+      if (rest.length < end) break;
+      const message = rest.subarray(prefixBytes, end);
+      bodies.push(message.subarray(2 + message[1]!));
+      rest = rest.subarray(end);
+    }
+    return bodies;
+  }
+
+  /** Sends the last request. */
+  end(message: Buffer): this {
+    this.stream.end(grpcMessage(message));
+    return this;
   }
 
   send(message: Buffer): this {
@@ -74,9 +96,7 @@ export class GrpcClient implements Disposable {
 
   /** Sends one request, and returns the status. */
   async call(path: string, message: Buffer, metadata: OutgoingHttpHeaders = {}): Promise<string> {
-    const call = this.start(path, metadata);
-    call.stream.end(grpcMessage(message));
-    return call.status;
+    return this.start(path, metadata).end(message).status;
   }
 
   /** Resolves when the member has parsed everything that was written before. */

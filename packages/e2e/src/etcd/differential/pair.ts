@@ -6,6 +6,7 @@ import { TestCluster } from '@conclave/testkit/processes/test-cluster';
 import { type Difference, differences } from './differences.ts';
 import { Server } from './server.ts';
 import { perform, type Step } from './steps.ts';
+import type { Transcript } from './transcripts.ts';
 
 export class Pair implements AsyncDisposable {
   /** How many steps were compared, how many of them failed on both sides, and how many differed as documented. */
@@ -46,6 +47,16 @@ export class Pair implements AsyncDisposable {
       return difference;
     }
     return undefined;
+  }
+
+  /** Throws unless both servers give the same transcript. */
+  async compareTranscripts(transcript: Transcript): Promise<void> {
+    const [etcd, conclave] = this.#servers as [Server, Server];
+    // Only etcd lets the client choose the ID.
+    const { ID } = await conclave.client.leaseClient.leaseGrant({ TTL: 600 });
+    await etcd.client.leaseClient.leaseGrant({ TTL: 600, ID });
+    for (const { leases } of this.#servers) leases.push(ID);
+    assert.deepEqual(await transcript(conclave.url, Number(ID)), await transcript(etcd.url, Number(ID)));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

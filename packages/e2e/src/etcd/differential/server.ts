@@ -20,16 +20,16 @@ const once = { execute: async (send: () => unknown) => send() } as never;
 const faultHandling = { global: once, host: () => once };
 
 export class Server implements Disposable {
+  readonly url: string;
   readonly client: Etcd3;
   /** The IDs of the leases that the current scenario was granted. */
   readonly leases: string[] = [];
-  readonly #url: string;
   #watches: Watches | null = null;
   #revisionOffset = 0;
 
   constructor(url: string, token?: string) {
     const auth = token === undefined ? {} : { auth: { username: 'test', password: token } };
-    this.#url = url;
+    this.url = url;
     this.client = new Etcd3({
       hosts: url,
       ...auth,
@@ -40,7 +40,7 @@ export class Server implements Disposable {
 
   /** The watch stream of the current scenario. */
   get watches(): Watches {
-    return (this.#watches ??= new Watches(this.#url));
+    return (this.#watches ??= new Watches(this.url));
   }
 
   /** Prepares the server for the next scenario. */
