@@ -143,6 +143,23 @@ describe('client certificates', { skip: requires('openssl') }, () => {
     }
   });
 
+  test('a forged signature on the peer port does not stop the member', async () => {
+    // That port has no CA, but OpenSSL checks the signatures within a chain.
+    const forged = pki.client('/CN=peer', pki.authority('clients', null), {
+      extensions: ['authorityKeyIdentifier=none'],
+    });
+    const options = { ...chain(forged, authority), port: cluster.member(1).peerPort, rejectUnauthorized: false };
+    for (let i = 0; i < 10; i++) {
+      const socket = dial({ ...options, ALPNProtocols: ['http/1.1'] }).on('error', () => {});
+      // Each write is a record.
+      socket.once('secureConnect', () => {
+        for (const part of ['GET / HTTP/1.1\r\n', 'host: a\r\n', 'connection: close\r\n', '\r\n']) socket.write(part);
+      });
+      await new Promise((resolve) => socket.resume().once('close', resolve));
+      assert.equal(await putWith(valid), 'cert:app');
+    }
+  });
+
   test('a token takes precedence, even if it or the certificate is invalid', async () => {
     assert.equal(await putWith(valid, { token: cluster.adminToken }), 'root');
     assert.equal(await putWith(valid, { token: 'wrong' }), 'etcdserver: invalid auth token');

@@ -5,6 +5,7 @@ import { connect as connectTcp } from 'node:net';
 import { after, before, test } from 'node:test';
 import { connect as connectTls } from 'node:tls';
 import { createToken, revokeToken } from '@conclave/client/admin';
+import { DiskMonitor } from '@conclave/member/src/replication/disk-monitor.ts';
 import { issueCertificate } from '@conclave/server';
 import { frameTypes, grpcMessage, preface, protobuf } from '@conclave/testkit/attacks/grpc-frames';
 import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
@@ -123,7 +124,7 @@ test('each call is refused without its permission, and without credentials', asy
     'v3electionpb.Election/Observe': key,
     'v3electionpb.Election/Resign': protobuf({ 1: leader }),
   };
-  const open = ['Lease/LeaseGrant', 'Cluster/MemberList', 'Maintenance/Defragment'].map(
+  const open = ['Lease/LeaseGrant', 'Cluster/MemberList', 'Maintenance/Defragment', 'Auth/AuthStatus'].map(
     (name) => `etcdserverpb.${name}`,
   );
   using client = dial(await secure.tokenFor('outsider', 'keys read,write elsewhere/'));
@@ -135,6 +136,27 @@ test('each call is refused without its permission, and without credentials', asy
   assert.match(watch.received.toString(), /etcdserver: permission denied/);
   for (const name of [...Object.keys(guarded), ...open, 'etcdserverpb.Watch/Watch'])
     assert.equal(await anonymous.call(`/${name}`, key), '3 etcdserver: user name is empty', name);
+});
+
+test('AuthStatus reports that access rules are enforced', async () => {
+  using client = dial(secure.adminToken);
+  const call = client.start(paths.authStatus).end(protobuf({}));
+  assert.deepEqual([await call.status, call.bodies], ['OK', [protobuf({ 2: 1 })]]);
+});
+
+test('a low disk raises NOSPACE, which ends only when the disk has room again', async (t) => {
+  const etcd = signIn(secure.adminToken);
+  t.after(() => etcd.close());
+  using client = dial(secure.adminToken);
+  const alarms = async (action: 'Get' | 'Deactivate') => (await etcd.maintenance.alarm({ action })).alarms;
+  const isLow = t.mock.getter(DiskMonitor.prototype, 'isLow', () => true);
+  await until(async () => (await client.call(paths.put, key)) === '8 etcdserver: mvcc: database space exceeded');
+  await until(async () => (await alarms('Get')).length > 0);
+  assert.deepEqual(await alarms('Get'), [{ memberID: '1', alarm: 'Nospace' }]);
+  assert.deepEqual((await etcd.maintenance.status()).errors, ['memberID:1 alarm:NOSPACE ']);
+  await assert.rejects(alarms('Deactivate'), /12 UNIMPLEMENTED: .* when the disk has room again/);
+  isLow.mock.restore();
+  await until(async () => (await client.call(paths.put, key)) === 'OK' && (await alarms('Get')).length === 0);
 });
 
 test('a malformed call gets a status that says what is wrong', async () => {
@@ -212,6 +234,8 @@ test('a member without a leader fails the calls that need one', async () => {
   using isolated = new GrpcClient(cluster.endpoint(1));
   const status = await isolated.call(paths.authenticate, protobuf({ 2: 'any' }));
   assert.equal(status, '9 etcdserver: authentication is not enabled');
+  const authStatus = isolated.start(paths.authStatus).end(protobuf({}));
+  assert.deepEqual([await authStatus.status, authStatus.bodies], ['OK', [protobuf({})]]);
   const patient = await isolated.start(paths.watch).send(watchKey).responded();
   const impatient = await isolated.start(paths.watch, { hasleader: 'true' }).send(watchKey).responded();
   await cluster.kill(2);
@@ -220,6 +244,8 @@ test('a member without a leader fails the calls that need one', async () => {
   assert.match(await isolated.call(paths.range, key, { 'grpc-timeout': '100m' }), /^1?4 /);
   assert.equal(await isolated.call(paths.range, protobuf({ 1: 'key', 7: 1 })), 'OK', 'a serializable read');
   assert.equal(patient.outcome, null);
+  const health = await fetch(`${cluster.endpoint(1).replace('ws', 'http')}/health`);
+  assert.deepEqual([health.status, await health.json()], [503, { health: 'false' }]);
 });
 
 // This test stops the shared member, so it comes last.

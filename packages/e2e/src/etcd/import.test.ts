@@ -135,6 +135,8 @@ describe('import-etcd', { skip: requires('etcd', 'openssl') }, () => {
     'leased was deleted in etcd or written in Conclave': async (prefix) => etcd.delete().key(`${prefix}leased`),
     'm49 was deleted in etcd or written in Conclave': async (prefix) => etcd.delete().key(`${prefix}m49`),
     'm10 was written in Conclave': async (prefix) => client.put(`${prefix}m10`, 'new'),
+    // Only its lease changes.
+    'leased was written in Conclave': async (prefix) => client.put(`${prefix}leased`, 'value'),
     'leased was deleted in Conclave': async (prefix) => client.delete(`${prefix}leased`),
   };
   for (const [index, [message, change]] of Object.entries(changes).entries()) {

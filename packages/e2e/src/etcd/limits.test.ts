@@ -1,6 +1,7 @@
 // One hostile client for each limit of the etcd API. The member runs in this process, so the tests can see its pools
 // and advance its timeouts. `overload/transport.test.ts` shows that floods of these clients do not hurt others.
 import assert from 'node:assert/strict';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { constants } from 'node:http2';
@@ -8,6 +9,8 @@ import { request } from 'node:https';
 import { json } from 'node:stream/consumers';
 import { after, afterEach, before, mock, test } from 'node:test';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { type Member, memberBounds } from '@conclave/member';
 import { ProtocolError } from '@conclave/protocol';
 import {
@@ -25,6 +28,9 @@ import {
 } from '@conclave/testkit/attacks/grpc-frames';
 import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
 import { type GrpcCall, GrpcClient, paths, until } from './grpc-client.ts';
+
+setFlagsFromString('--expose-gc');
+const collect = runInNewContext('gc') as () => void;
 
 const mebibyte = 1_048_576;
 const key = protobuf({ 1: 'key' });
@@ -176,6 +182,20 @@ test('a JSON observer outlasts the timeout for requests', async () => {
   response.on('error', () => {}).destroy();
 });
 
+test("the JSON calls that wait for other clients are exempt from the port's timeout", async (t) => {
+  const exempt: string[] = [];
+  const spy = (event: unknown): void => {
+    const { socket, request: received } = event as { socket: { keepOpen(): void }; request: IncomingMessage };
+    t.mock.method(socket, 'keepOpen', () => void exempt.push(received.url!));
+  };
+  subscribe('http.server.request.start', spy);
+  t.after(() => unsubscribe('http.server.request.start', spy));
+  const waiting = ['/v3/watch', '/v3/lock/lock', '/v3/election/campaign', '/v3/election/observe'];
+  // Each request is malformed, so it gets a response at once.
+  for (const path of [...waiting, '/v3/kv/range', '/v3/lock/unlock']) await json(await post(path, []));
+  assert.deepEqual(exempt, waiting);
+});
+
 test('small requests cannot decode into huge ones', async () => {
   using client = dial();
   assert.equal(await client.call(paths.txn, wideTransaction()), '3 etcdserver: too many operations in txn request');
@@ -192,6 +212,22 @@ test('unfinished requests get only a fair share of memory, and others are still 
   using other = dial(cluster.adminToken);
   assert.equal(await other.call(paths.put, protobuf({ 1: 'key', 2: 'x'.repeat(mebibyte) })), 'OK');
   await cluster.admin.delete('key');
+});
+
+test('an open watch does not keep its request in memory', async () => {
+  const bufferBytes = (): number => {
+    // The second collection waits until the buffers of the first are freed.
+    for (let i = 0; i < 2; i++) collect();
+    return process.memoryUsage().arrayBuffers;
+  };
+  const padded = protobuf({ 1: key, 100: Buffer.alloc(mebibyte) });
+  const count = 32;
+  const baseline = bufferBytes();
+  using client = dial();
+  const call = client.start(paths.watch);
+  for (let i = 0; i < count; i++) await once(call.send(padded).stream, 'data');
+  assert.equal(cluster.member(1).member.service.counts.watches, count);
+  await until(() => bufferBytes() - baseline < (count / 4) * mebibyte);
 });
 
 test('a connection without credentials has 16 calls', async () => {
