@@ -6,7 +6,9 @@ import { formatCompaction, measureCompaction } from './benchmarks/compaction.ts'
 import { formatContention, measureContention } from './benchmarks/contend.ts';
 import { formatDistance, measureDistance } from './benchmarks/distance.ts';
 import { formatFanOutScaling, measureFanOutScaling } from './benchmarks/fan-out.ts';
+import { formatFleet, measureFleet } from './benchmarks/fleet.ts';
 import { formatHostile, measureHostile } from './benchmarks/hostile.ts';
+import { formatLeaks, measureLeaks } from './benchmarks/leaks.ts';
 import { formatListing, measureListing } from './benchmarks/listing.ts';
 import { formatMoves, measureMoves } from './benchmarks/moves.ts';
 import { formatPutCost, measurePutCost } from './benchmarks/put-cost.ts';
@@ -31,7 +33,9 @@ const usage = `usage: npm run bench -- spine [--seconds N] [--directory DIR] [--
        npm run bench -- compaction [--keys N] [--seconds N] [--directory DIR] [--json]
        npm run bench -- sessions [--connections N] [--sessions N] [--ttl-ms MS] [--seconds N] [--directory DIR] [--json]
        npm run bench -- contend [--clients N] [--seconds N] [--directory DIR] [--json]
-       npm run bench -- soak [--operations N] [--directory DIR] [--json]
+       npm run bench -- leaks [--operations N] [--directory DIR] [--json]
+       npm run bench -- soak [--minutes N] [--rate PUTS] [--directory DIR] [--json] [--save]
+       npm run bench -- fleet [--clients N] [--on-leader] [--directory DIR] [--json] [--save]
        npm run bench -- watchers [--connections N] [--watches N] [--rate PUTS] [--seconds N] [--directory DIR] [--json]
        npm run bench -- rolling [--rate PUTS] [--directory DIR] [--json]
        npm run bench -- transfer [--rounds N] [--directory DIR] [--json]
@@ -43,20 +47,23 @@ const usage = `usage: npm run bench -- spine [--seconds N] [--directory DIR] [--
        npm run bench -- restart [--keys N] [--directory DIR] [--json]
        npm run bench -- revisions [--seconds N] [--directory DIR] [--json]
        npm run bench -- fan-out [--seconds N] [--directory DIR] [--json]
-       npm run bench -- security [--connections N] [--seconds N] [--directory DIR] [--json]
+       npm run bench -- security [--seconds N] [--directory DIR] [--json]
        npm run bench -- moves [--connections N] [--directory DIR] [--json]
        npm run bench -- hostile [--only TEXT,...] [--same-address] [--seconds N] [--directory DIR] [--json]
        npm run bench -- rollout [--connections N] [--sessions N] [--rounds N] [--ttl-ms MS] [--directory DIR] [--json]
        npm run bench -- put-cost --baseline DIR [--rounds N] [--seconds N] [--json]
        npm run bench -- startup [--rounds N] [--directory DIR] [--json]
-       npm run bench -- etcd-api [--quick] [--only TEXT] [--directory DIR] [--json]
-       npm run bench:etcd -- [--quick] [--only TEXT] [--directory DIR] [--json]`;
+       npm run bench -- etcd-api [--quick] [--only TEXT] [--etcd PATH] [--directory DIR] [--json]
+       npm run bench:etcd -- [--quick] [--only TEXT] [--etcd PATH] [--directory DIR] [--json] [--save]
+       npm run bench -- charts`;
 
 /** A git-ignored directory on the same disk as the working copy. */
 const defaultDirectory = join(import.meta.dirname, '../../../node_modules/.cache/conclave-bench');
 
 /** Each session may need its own connection, and thus a file descriptor. */
 const maxSessions = 15_000;
+
+const fleetSizes = [1_000, 3_000, 10_000];
 
 const progress = (text: string): void => console.error(text);
 
@@ -97,13 +104,23 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
   },
   contend: async (values) => {
     const { directory } = values;
-    const clients = parseInteger('clients', values.clients, 2, 1_000);
+    const clients = parseInteger('clients', values.clients ?? '50', 2, 1_000);
     const seconds = parseSeconds(values.seconds ?? '10');
     return toOutcome(await measureContention({ directory, progress, seconds, clients }), formatContention);
   },
-  soak: async ({ directory, operations: flagValue = '1000000' }) => {
+  fleet: async ({ clients, directory, 'on-leader': onLeader }) => {
+    const sizes = clients === undefined ? fleetSizes : [parseInteger('clients', clients, 12, 12_000)];
+    return toOutcome(await measureFleet({ directory, progress, sizes, onLeader }), formatFleet);
+  },
+  soak: async (values) => {
+    const { directory } = values;
+    const minutes = parseInteger('minutes', values.minutes, 1, 10_080);
+    const rate = parseInteger('rate', values.rate, 5, 100_000);
+    return toOutcome(await measureSoak({ directory, progress, minutes, rate }), formatSoak);
+  },
+  leaks: async ({ directory, operations: flagValue = '1000000' }) => {
     const operations = parseInteger('operations', flagValue, 1_000, 100_000_000);
-    return toOutcome(await measureSoak({ directory, progress, operations }), formatSoak);
+    return toOutcome(await measureLeaks({ directory, progress, operations }), formatLeaks);
   },
   watchers: async (values) => {
     const { directory } = values;
@@ -161,9 +178,8 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
   },
   security: async (values) => {
     const { directory } = values;
-    const connections = parseInteger('connections', values.connections ?? '3000', 1, 10_000);
     const seconds = parseSeconds(values.seconds ?? '2.5');
-    return toOutcome(await measureSecurity({ directory, progress, seconds, connections }), formatSecurity);
+    return toOutcome(await measureSecurity({ directory, progress, seconds }), formatSecurity);
   },
   moves: async (values) => {
     const { directory } = values;
@@ -193,10 +209,10 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
     const rounds = parseInteger('rounds', flagValue, 1, 1_000);
     return toOutcome(await measureStartup({ directory, rounds }), formatStartup);
   },
-  'etcd-api': async ({ directory, only, quick }) =>
-    toOutcome(await measureEtcdApi({ directory, progress, quick, only }), formatEtcdApi),
-  etcd: async ({ directory, only, quick }) => {
-    const comparison = await compareWithEtcd({ directory, progress, quick, only });
+  'etcd-api': async ({ directory, etcd, only, quick }) =>
+    toOutcome(await measureEtcdApi({ directory, progress, quick, only, etcd }), formatEtcdApi),
+  etcd: async ({ directory, etcd, only, quick }) => {
+    const comparison = await compareWithEtcd({ directory, progress, quick, only, etcd });
     // Put the rows first in the JSON output.
     const { rows, ...others } = comparison;
     return { report: { rows, ...others }, text: formatComparison(comparison), isMet: rows.every(({ met }) => met) };
@@ -226,7 +242,8 @@ interface Flags {
     readonly keys: string;
     readonly connections?: string;
     readonly sessions: string;
-    readonly clients: string;
+    readonly clients?: string;
+    readonly minutes: string;
     readonly operations?: string;
     readonly watches: string;
     readonly rate: string;
@@ -235,6 +252,9 @@ interface Flags {
     readonly directory: string;
     readonly baseline?: string;
     readonly 'same-address': boolean;
+    readonly 'on-leader': boolean;
+    readonly etcd: string;
+    readonly save: boolean;
     readonly quick: boolean;
     readonly only: string;
     readonly json: boolean;
@@ -251,7 +271,8 @@ function parseFlags(): Flags {
         keys: { type: 'string', default: '1000000' },
         connections: { type: 'string' },
         sessions: { type: 'string', default: '10000' },
-        clients: { type: 'string', default: '50' },
+        clients: { type: 'string' },
+        minutes: { type: 'string', default: '60' },
         operations: { type: 'string' },
         watches: { type: 'string', default: '100' },
         rate: { type: 'string', default: '2000' },
@@ -260,6 +281,9 @@ function parseFlags(): Flags {
         directory: { type: 'string', default: defaultDirectory },
         baseline: { type: 'string' },
         'same-address': { type: 'boolean', default: false },
+        'on-leader': { type: 'boolean', default: false },
+        etcd: { type: 'string', default: '/usr/bin/etcd' },
+        save: { type: 'boolean', default: false },
         quick: { type: 'boolean', default: false },
         only: { type: 'string', default: '' },
         json: { type: 'boolean', default: false },
@@ -287,5 +311,6 @@ try {
   process.exitCode = await main();
 } catch (error) {
   console.error(error instanceof CannotRunError ? error.message : error);
-  process.exitCode = 2;
+  // This also kills the members of a cluster that failed to start.
+  process.exit(2);
 }

@@ -3,7 +3,7 @@ import { type Client, connect, type Session } from '@conclave/client';
 import { perform } from '@conclave/client/admin';
 import { DevCluster } from '../harness/dev-cluster.ts';
 import { formatNumber, formatTable, formatVerdict } from '../harness/format.ts';
-import { measureFor, type RunResult, warmUp } from '../harness/load.ts';
+import { measureFor, type RunResult, type RunSize, warmUp } from '../harness/load.ts';
 import { RunDirectory } from '../harness/machine.ts';
 import { percentile } from '../harness/statistics.ts';
 
@@ -154,7 +154,7 @@ class Handovers {
     this.#stopping = true;
   }
 
-  async contend({ client, session }: Contender, whileHeld: () => Promise<void> = async () => {}): Promise<void> {
+  async contend({ client, session }: Contender, whileHeld: () => Promise<void>): Promise<void> {
     while (!this.#stopping) {
       const lock = await client.lock(lockName, { session });
       const heldMs = performance.now();
@@ -166,18 +166,15 @@ class Handovers {
   }
 }
 
-/** Measures handover latency when each holder releases immediately. */
+/** Measures handover latency when each holder keeps the lock for `holdMs`. */
 export async function measureHandovers(
   cluster: DevCluster,
-  {
-    clients,
-    seconds,
-    warmupSeconds,
-  }: { readonly clients: number; readonly seconds: number; readonly warmupSeconds: number },
+  { clients, holdMs, seconds, warmupSeconds }: RunSize & { readonly clients: number; readonly holdMs: number },
 ): Promise<RunResult> {
   const contenders = await openContenders(cluster, clients);
   const handovers = new Handovers();
-  const contending = Promise.all(contenders.map(async (contender) => handovers.contend(contender)));
+  const hold = async (): Promise<void> => (holdMs === 0 ? undefined : sleep(holdMs));
+  const contending = Promise.all(contenders.map(async (contender) => handovers.contend(contender, hold)));
   const measuring = (async () => {
     await sleep(warmupSeconds * 1_000);
     handovers.timesMs = [];

@@ -1,120 +1,112 @@
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
-import { type Client, connect } from '@conclave/client';
-import { DevCluster } from '../harness/dev-cluster.ts';
-import { formatNumber, formatTable, formatVerdict } from '../harness/format.ts';
+// Checks that the members' memory and disk use level off under steady churn, with default settings.
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { formatMarkdownTable, formatNumber, formatVerdict } from '../harness/format.ts';
 import { RunDirectory } from '../harness/machine.ts';
+import { readMemory } from '../harness/process-usage.ts';
+import { startWithAccessRules } from '../harness/secure-cluster.ts';
+import { sum } from '../harness/statistics.ts';
+import { Churn } from './soak-churn.ts';
 
-const rounds = 10;
-/** Heap growth during the first rounds is warm-up, not a leak. */
-const warmupRounds = 2;
-/** Leaking a single promise per operation would exceed this tenfold. */
-const maxBytesPerOperation = 2;
-const outstanding = 256;
-const keys = 1_000;
+/** How much the mean of the last third may differ from that of the middle third. */
+const tolerance = 0.05;
+const sampleCount = 360;
+const mib = 2 ** 20;
 
 export interface SoakOptions {
-  readonly operations: number;
+  readonly minutes: number;
+  /** Writes of keys per second. */
+  readonly rate: number;
   readonly directory: string;
   readonly progress: (text: string) => void;
 }
 
+/** One resource of one member, sampled at equal intervals. */
+export interface Series {
+  readonly resource: 'resident memory' | 'anonymous memory' | 'disk';
+  readonly member: number;
+  readonly mib: readonly number[];
+}
+
 export interface SoakReport {
-  readonly operations: number;
-  readonly seconds: number;
-  /** Heap size after each round and a full garbage collection. */
-  readonly heapMiB: readonly number[];
-  readonly bytesPerOperation: number;
-  readonly unhandledRejections: number;
-  /** Timers and sockets that `close()` failed to release. */
-  readonly leftBehind: readonly string[];
+  readonly minutes: number;
+  /** Completed operations by kind. */
+  readonly operations: Readonly<Record<string, number>>;
+  /** Failed operations by error message. */
+  readonly errors: Readonly<Record<string, number>>;
+  readonly series: readonly Series[];
   readonly met: boolean;
 }
 
-/** Runs a mix of operations on one client and checks for leaks. */
-export async function measureSoak({ directory, operations, progress }: SoakOptions): Promise<SoakReport> {
+export async function measureSoak({ directory, minutes, progress, rate }: SoakOptions): Promise<SoakReport> {
   using runDirectory = new RunDirectory(directory);
-  await using cluster = await DevCluster.start(runDirectory.path);
-  let unhandledRejections = 0;
-  const countRejection = (): void => void unhandledRejections++;
-  process.on('unhandledRejection', countRejection);
-  const before = process.getActiveResourcesInfo();
-  const client = await connect({ endpoints: cluster.endpoints });
-  const { signal } = new AbortController();
-  const heap: number[] = [];
-  const startMs = performance.now();
-  for (let round = 0; round < rounds; round++) {
-    let remaining = Math.ceil(operations / rounds);
-    const worker = async (workerId: number): Promise<void> => {
-      while (remaining-- > 0) await operate(client, workerId, remaining, signal);
-    };
-    await Promise.all(Array.from({ length: outstanding }, async (_, i) => worker(i)));
-    heap.push(await measureHeap());
-    progress(
-      `${Math.round(((round + 1) / rounds) * operations)} operations, ${formatNumber((heap.at(-1) ?? 0) / 2 ** 20)} MiB`,
-    );
+  const grants = ['keys read,write soak/', 'locks hold soak/'];
+  await using secure = await startWithAccessRules('soak', runDirectory.path, grants);
+  const { access, cluster } = secure;
+  const gauges = cluster.ids.flatMap((member) => {
+    const gauge = (resource: Series['resource'], read: () => number) => ({ resource, member, read });
+    return [
+      gauge('resident memory', () => readMemory(cluster.pidOf(member)).residentBytes),
+      gauge('anonymous memory', () => readMemory(cluster.pidOf(member)).anonymousBytes),
+      gauge('disk', () => directoryBytes(cluster.directoryOf(member))),
+    ];
+  });
+  const samples: number[][] = [];
+  await using churn = await Churn.start(access, rate);
+  const startedMs = performance.now();
+  while (samples.length < sampleCount) {
+    await sleep(startedMs + ((samples.length + 1) * minutes * 60_000) / sampleCount - performance.now());
+    const sample = gauges.map(({ read }) => Math.round(read() / mib));
+    if (samples.push(sample) % 12 === 0) progress(`${samples.length} of ${sampleCount}: ${sample.join(' ')} MiB`);
   }
-  const seconds = (performance.now() - startMs) / 1_000;
-  await client.close();
-  await measureHeap();
-  process.off('unhandledRejection', countRejection);
-  const leftBehind = process.getActiveResourcesInfo();
-  for (const resource of before) if (leftBehind.includes(resource)) leftBehind.splice(leftBehind.indexOf(resource), 1);
-  const grownBytes = (heap.at(-1) ?? 0) - (heap[warmupRounds - 1] ?? 0);
-  const bytesPerOperation = grownBytes / (operations * (1 - warmupRounds / rounds));
-  return {
-    operations,
-    seconds,
-    heapMiB: heap.map((bytes) => bytes / 2 ** 20),
-    bytesPerOperation,
-    unhandledRejections,
-    leftBehind,
-    met: bytesPerOperation <= maxBytesPerOperation && unhandledRejections === 0 && leftBehind.length === 0,
-  };
+  const series = gauges.map(({ member, resource }, index) => ({
+    resource,
+    member,
+    mib: samples.map((sample) => sample[index] as number),
+  }));
+  const { errors, operations } = churn;
+  return { minutes, operations, errors, series, met: series.every(isLevel) && Object.keys(errors).length === 0 };
 }
 
-/** Expensive operations run less often, so that each kind takes a similar share of the time. */
-async function operate(client: Client, worker: number, iteration: number, signal: AbortSignal): Promise<void> {
-  const key = `soak/${iteration % keys}`;
-  const kind = iteration % 100;
-  if (kind < 50) await client.get(key, { signal });
-  else if (kind < 80) await client.put(key, `${iteration}`, { signal });
-  else if (kind < 90) await client.put(key, `${iteration}`, { ifRevision: 1 });
-  else if (kind < 94) await client.txn({ then: [{ put: key, value: 'v' }, { get: key }] });
-  else if (kind < 96) await client.withLock(`soak/${worker}`, async (lock) => lock.assertHeld(), { signal });
-  // Exercise cancellation and timeouts too.
-  else if (kind < 98) await client.get(key, { signal: AbortSignal.abort() }).catch(() => {});
-  else if (kind < 99) await client.put(key, 'late', { timeoutMs: 1 }).catch(() => {});
-  else {
-    const watcher = client.watch({ prefix: 'soak/1' }, { initial: 'snapshot' });
-    await watcher.next();
-    await watcher.close();
-  }
+/** Skips files that LevelDB deletes meanwhile. */
+function directoryBytes(directory: string): number {
+  const names = readdirSync(directory, { recursive: true, encoding: 'utf8' });
+  return sum(names.map((name) => statSync(join(directory, name), { throwIfNoEntry: false })?.size ?? 0));
 }
 
-/** Collects twice, because objects finalized by the first collection are freed by the second. */
-async function measureHeap(): Promise<number> {
-  setFlagsFromString('--expose-gc');
-  const collect = runInNewContext('gc') as () => void;
-  for (let pass = 0; pass < 2; pass++) {
-    await new Promise((resolve) => setImmediate(resolve));
-    collect();
-  }
-  return process.memoryUsage().heapUsed;
+function thirdsOf({ mib: values }: Series): number[][] {
+  return [0, 1, 2].map((third) => values.slice((third * values.length) / 3, ((third + 1) * values.length) / 3));
 }
 
-export function formatSoak(report: SoakReport): string {
-  const { bytesPerOperation, heapMiB, leftBehind, operations, seconds, unhandledRejections } = report;
+function growthOf(series: Series): number {
+  const [, middle = [], last = []] = thirdsOf(series);
+  return sum(last) / sum(middle) - 1;
+}
+
+function isLevel(series: Series): boolean {
+  return Math.abs(growthOf(series)) <= tolerance;
+}
+
+/** Formats the report as Markdown for docs/operations/performance.md. */
+export function formatSoak({ errors, minutes, operations, series }: SoakReport): string {
+  const rows = series
+    .toSorted((a, b) => b.resource.localeCompare(a.resource))
+    .map((one) => [
+      one.resource,
+      `${one.member}`,
+      ...thirdsOf(one).map((third) => `${formatNumber(sum(third) / third.length)} (${Math.max(...third)})`),
+      `${formatNumber(100 * growthOf(one))}%`,
+      formatVerdict(isLevel(one)),
+    ]);
+  const list = (counts: SoakReport['errors']): string =>
+    Object.entries(counts)
+      .map(([name, count]) => `${count.toLocaleString('en-US')} ${name}`)
+      .join(', ');
   return [
-    `${operations} operations of one client in ${Math.round(seconds)} s`,
+    formatMarkdownTable(['mean (peak), MiB', 'member', 'first third', 'middle third', 'last third', 'change', ''], rows),
     '',
-    formatTable(
-      ['after', 'heap MiB'],
-      heapMiB.map((mib, i) => [`${((i + 1) * 100) / rounds}%`, formatNumber(mib)]),
-    ),
-    '',
-    `${formatNumber(bytesPerOperation)} bytes retained per operation, at most ${maxBytesPerOperation}: ${formatVerdict(bytesPerOperation <= maxBytesPerOperation)}`,
-    `${unhandledRejections} unhandled rejections: ${formatVerdict(unhandledRejections === 0)}`,
-    `left behind by close(): ${leftBehind.join(', ') || 'nothing'}: ${formatVerdict(leftBehind.length === 0)}`,
+    `- in ${minutes} minutes: ${list(operations)}`,
+    `- errors: ${list(errors) || 'none'}`,
   ].join('\n');
 }

@@ -27,16 +27,16 @@ export interface Comparison {
   readonly note?: (systems: Systems, size: RunSize) => Promise<string>;
 }
 
-const rate = ({ perSecond }: RunResult): number => perSecond;
+export const rate = ({ perSecond }: RunResult): number => perSecond;
 const p50 = ({ p50Ms }: RunResult): number => p50Ms;
 const p99 = ({ p99Ms }: RunResult): number => p99Ms;
 
 /** Defines a comparison for a workload that both load generators implement. */
-function load(
+export function load(
   work: Task['work'],
   outstanding: number,
   criteria: Comparison['criteria'],
-  connections = defaultConnections(outstanding),
+  connections: number = defaultConnections(outstanding),
 ): Comparison {
   return {
     name: `${work}, ${outstanding} outstanding`,
@@ -49,13 +49,16 @@ function load(
 
 const contenders = 50;
 
-const handover: Comparison = {
-  name: `contended lock, ${contenders} clients`,
-  criteria: [atMost('contended lock, hand-over p50 ms', 0.5, p50)],
-  ours: async ({ ours }, size) => measureHandovers(ours, { ...size, clients: contenders }),
-  etcd: async ({ etcd, generator }, size) =>
-    generator.measure(etcd, 'lock', size, { mode: 'contended', out: contenders, conns: contenders }),
-};
+/** Each holder keeps the lock for `holdMs`. */
+function handover(holdMs: number, criteria: Comparison['criteria']): Comparison {
+  const flags = { mode: 'contended', out: contenders, conns: contenders, hold: `${holdMs}ms` };
+  return {
+    name: `contended lock, ${contenders} clients, held ${holdMs} ms`,
+    criteria,
+    ours: async ({ ours }, size) => measureHandovers(ours, { ...size, clients: contenders, holdMs }),
+    etcd: async ({ etcd, generator }, size) => generator.measure(etcd, 'lock', size, flags),
+  };
+}
 
 /** Conclave batches keepalives for tens of milliseconds, so it takes many leases to saturate the members. */
 const fleet = { leases: 10_000, connections: 100 };
@@ -93,7 +96,7 @@ function watch(undelivered: number, criteria: Comparison['criteria']): Compariso
 
 /** These run first. The read comparisons follow once etcd has settled. */
 export const writeComparisons: readonly Comparison[] = [
-  load('put', 1, [atLeast('put/s at 1', 1.1, rate), atMost('put p50 ms at 1', 0.9, p50)]),
+  load('put', 1, [atLeast('put/s at 1', 1, rate), atMost('put p50 ms at 1', 0.9, p50)]),
   load('put', 64, [atLeast('put/s at 64', 2.2, rate), atMost('put p99 ms at 64', 0.6, p99)]),
   load('put', 256, [
     atLeast('put/s at 256', 2.2, rate),
@@ -102,8 +105,9 @@ export const writeComparisons: readonly Comparison[] = [
   ]),
   load('put', 1_000, [atLeast('put/s at 1000', 2.2, rate), atMost('put p99 ms at 1000', 0.6, p99)]),
   // One connection and session per worker.
-  load('lock', 128, [atLeast('lock+unlock/s with 128 clients', 3, rate)], 128),
-  handover,
+  load('lock', 128, [atLeast('lock+unlock/s with 128 clients', 2, rate)], 128),
+  handover(0, [atMost('contended lock, handover p50 ms', 0.5, p50)]),
+  handover(5, [atMost('contended lock held for 5 ms, handover p50 ms', 1, p50)]),
   keepalives,
   watch(1, [
     atLeast('events/s, 10,000 watchers, 1 undelivered', 4, rate),

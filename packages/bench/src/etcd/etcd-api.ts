@@ -11,7 +11,7 @@ import { RunningProcess } from '../harness/running-process.ts';
 import { sum } from '../harness/statistics.ts';
 import { EtcdCluster, etcdVersion } from './etcd-cluster.ts';
 import { EtcdLoad, type Flags, type GrpcTarget } from './etcd-load.ts';
-import { medianResult } from './loads.ts';
+import { jitSeconds, medianResult } from './loads.ts';
 import { type MemberStart, measureMemberStarts } from './member-start.ts';
 import { checkPackages, type SideBySideOptions } from './side-by-side.ts';
 
@@ -39,8 +39,6 @@ const workloads: readonly Workload[] = [
 const starts = 'start';
 
 const valueBytes = 256;
-/** V8 needs this long to optimize the code of a workload. */
-const jitSeconds = 10;
 const runSizes = {
   quick: { rounds: 2, startRounds: 3, seconds: 2, warmupSeconds: 1, keys: 4_000, valueBytes },
   full: { rounds: 5, startRounds: 15, seconds: 5, warmupSeconds: 2, keys: 100_000, valueBytes },
@@ -65,18 +63,19 @@ export interface EtcdApiReport {
 }
 
 /** @throws CannotRunError if a prerequisite is missing or `only` matches nothing. */
-export async function measureEtcdApi({ directory, only, progress, quick }: SideBySideOptions): Promise<EtcdApiReport> {
+export async function measureEtcdApi(options: SideBySideOptions): Promise<EtcdApiReport> {
+  const { directory, etcd, only, quick } = options;
   const names = [...workloads.map(({ name }) => name), starts];
   if (!names.some((name) => name.includes(only)))
     throw new CannotRunError(`--only ${only} matches none of: ${names.join('; ')}`);
-  checkPackages();
+  checkPackages(etcd);
   using runDirectory = new RunDirectory(directory);
   const { fileSystem, path } = runDirectory;
   const size = quick ? runSizes.quick : runSizes.full;
   const selected = workloads.filter(({ name }) => name.includes(only));
-  const measurements = selected.length === 0 ? [] : await measureWorkloads(selected, path, size, progress);
+  const measurements = selected.length === 0 ? [] : await measureWorkloads(selected, path, size, options);
   return {
-    etcdVersion: await etcdVersion(),
+    etcdVersion: await etcdVersion(etcd),
     fileSystem,
     measurements,
     starts: starts.includes(only) ? await measureMemberStarts(path, size.startRounds) : null,
@@ -88,11 +87,11 @@ async function measureWorkloads(
   selected: readonly Workload[],
   directory: string,
   size: RunSize & { readonly rounds: number },
-  progress: SideBySideOptions['progress'],
+  { etcd: command, progress }: SideBySideOptions,
 ): Promise<Measurement[]> {
   progress('building the load generator and starting the servers');
   const generator = await EtcdLoad.build();
-  await using etcd = await EtcdCluster.start(directory, { peerTls: true });
+  await using etcd = await EtcdCluster.start(command, directory, { peerTls: true });
   await using cluster = await DevCluster.start(directory, { flags: ['--etcd'] });
   await using floor = await startFloor(directory, cluster.pids.length);
   const ours = { endpoints: cluster.endpoints.map((url) => new URL(url).host), pids: cluster.pids };

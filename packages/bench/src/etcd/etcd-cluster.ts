@@ -5,7 +5,6 @@ import type { Timing } from '../harness/dev-cluster.ts';
 import { freePorts } from '../harness/machine.ts';
 import { RunningProcess, runCommand } from '../harness/running-process.ts';
 
-const command = '/usr/bin/etcd';
 const memberCount = 3;
 const host = '127.0.0.1';
 const readyTimeoutMs = 20_000;
@@ -35,26 +34,27 @@ interface Member {
 }
 
 /** Returns a line such as `etcd Version: 3.4.23`. */
-export async function etcdVersion(): Promise<string> {
+export async function etcdVersion(command: string): Promise<string> {
   const [line = ''] = (await runCommand(command, ['--version'])).split('\n');
   return line;
 }
 
-/** Three members of Debian's etcd with its defaults, on free ports. */
+/** Three members of etcd with its defaults, on free ports. */
 export class EtcdCluster implements AsyncDisposable {
   readonly #members: readonly Member[];
 
-  static async start(directory: string, options: EtcdOptions = {}): Promise<EtcdCluster> {
+  /** `command` is the path of the etcd binary. */
+  static async start(command: string, directory: string, options: EtcdOptions = {}): Promise<EtcdCluster> {
     for (let attempt = 1; ; attempt++) {
       try {
-        return await EtcdCluster.#startOnce(join(directory, `etcd-start-${attempt}`), options);
+        return await EtcdCluster.#startOnce(command, join(directory, `etcd-start-${attempt}`), options);
       } catch (error) {
         if (attempt === maxStarts) throw error;
       }
     }
   }
 
-  static async #startOnce(directory: string, { peerTls = false, timing }: EtcdOptions): Promise<EtcdCluster> {
+  static async #startOnce(command: string, directory: string, { peerTls = false, timing }: EtcdOptions): Promise<EtcdCluster> {
     await mkdir(directory, { recursive: true });
     const ports = await freePorts(2 * memberCount);
     const clientUrl = (index: number): string => `http://${host}:${ports[index]}`;

@@ -19,18 +19,20 @@ const afterKillMs = 3_500;
 
 export interface FailoverOptions {
   readonly directory: string;
+  readonly etcd: string;
   readonly generator: EtcdLoad;
   readonly rounds: number;
   readonly progress: (text: string) => void;
 }
 
 /** Measures write downtime after the leader is killed, on a new cluster for each round. */
-export async function compareFailovers({ directory, generator, rounds, progress }: FailoverOptions): Promise<Row[]> {
+export async function compareFailovers(options: FailoverOptions): Promise<Row[]> {
+  const { directory, progress, rounds } = options;
   const ours: number[] = [];
   const etcd: number[] = [];
   for (let round = 1; round <= rounds; round++) {
     progress(`kill -9 of the leader, ${round} of ${rounds}`);
-    etcd.push(await measureEtcd(join(directory, `failover-etcd-${round}`), generator));
+    etcd.push(await measureEtcd(join(directory, `failover-etcd-${round}`), options));
     ours.push(await measureConclave(join(directory, `failover-${round}`)));
   }
   return evaluate(
@@ -63,8 +65,8 @@ async function measureConclave(directory: string): Promise<number> {
   return longestGapAfter(acknowledgedMs, killedMs, endMs);
 }
 
-async function measureEtcd(directory: string, generator: EtcdLoad): Promise<number> {
-  await using cluster = await EtcdCluster.start(createDirectory(directory), { timing });
+async function measureEtcd(directory: string, { etcd, generator }: FailoverOptions): Promise<number> {
+  await using cluster = await EtcdCluster.start(etcd, createDirectory(directory), { timing });
   const log = join(directory, 'acknowledged');
   const endMs = Date.now() + beforeKillMs + afterKillMs;
   const writing = generator.run(cluster, 'failover', {

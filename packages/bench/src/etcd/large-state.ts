@@ -30,6 +30,7 @@ interface LargeState {
 
 export interface LargeStateOptions {
   readonly directory: string;
+  readonly etcd: string;
   readonly generator: EtcdLoad;
   readonly progress: (text: string) => void;
 }
@@ -96,8 +97,8 @@ interface SnapshotResult {
   readonly save_s: number;
 }
 
-async function measureEtcd({ directory, generator, progress }: LargeStateOptions): Promise<LargeState> {
-  await using cluster = await EtcdCluster.start(directory);
+async function measureEtcd({ directory, etcd, generator, progress }: LargeStateOptions): Promise<LargeState> {
+  await using cluster = await EtcdCluster.start(etcd, directory);
   await generator.fill(cluster, keys, valueBytes);
   await sleep(settleMs);
   const memories = cluster.pids.map(readMemory);

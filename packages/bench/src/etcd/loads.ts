@@ -1,18 +1,19 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { DevCluster } from '../harness/dev-cluster.ts';
 import { formatNumber } from '../harness/format.ts';
-import { fillKeys, loadConclave, prefilledKeys, type RunResult, type RunSize, warmUp } from '../harness/load.ts';
-import { countSyncs, trackCpuPercent } from '../harness/process-usage.ts';
-import { median, sum } from '../harness/statistics.ts';
+import { fillKeys, loadConclave, prefilledKeys, type RunResult, type RunSize } from '../harness/load.ts';
+import { countSyncs } from '../harness/process-usage.ts';
+import { median } from '../harness/statistics.ts';
 import { type Comparison, readComparisons, type Systems, writeComparisons } from './comparisons.ts';
 import { EtcdCluster } from './etcd-cluster.ts';
 import type { EtcdLoad } from './etcd-load.ts';
 import { evaluate, type Row } from './rows.ts';
 
-const idleSeconds = 1;
+/** V8 needs this long to optimize the code of a workload. */
+export const jitSeconds = 10;
 
 export interface LoadsOptions {
   readonly directory: string;
+  readonly etcd: string;
   readonly generator: EtcdLoad;
   readonly size: RunSize;
   readonly rounds: number;
@@ -38,13 +39,12 @@ export interface LoadsReport {
 /** Keeps both clusters running and alternates the load between them, so background noise affects both. */
 export async function compareLoads(options: LoadsOptions): Promise<LoadsReport> {
   const { slowSetupRounds, directory, size, generator, rounds, progress, isSelected } = options;
-  await using etcd = await EtcdCluster.start(directory);
+  await using etcd = await EtcdCluster.start(options.etcd, directory);
   await using ours = await DevCluster.start(directory);
   const systems: Systems = { ours, etcd, generator };
-  const notes = [await measureIdleCpu(systems)];
-  progress('warming up');
+  const notes: string[] = [];
+  progress('writing the keys');
   await generator.fill(etcd, size.keys, size.valueBytes);
-  await warmUp(ours);
   await fillKeys(ours, size);
   const rows: Row[] = [];
   const measurements: Measurement[] = [];
@@ -82,6 +82,7 @@ async function runAlternating(
   rounds: number,
 ): Promise<{ readonly ours: readonly RunResult[]; readonly etcd: readonly RunResult[] }> {
   const runs: { readonly ours: RunResult[]; readonly etcd: RunResult[] } = { ours: [], etcd: [] };
+  await comparison.ours(systems, { ...size, seconds: jitSeconds - size.warmupSeconds });
   for (let round = 0; round < rounds; round++) {
     runs.etcd.push(await comparison.etcd(systems, size));
     runs.ours.push(await comparison.ours(systems, size));
@@ -99,14 +100,6 @@ export function medianResult(runs: readonly RunResult[]): RunResult {
     serverMicrosPerOp: pick('serverMicrosPerOp'),
     clientMicrosPerOp: pick('clientMicrosPerOp'),
   };
-}
-
-/** Reports idle CPU usage, which each cluster imposes on the other's measurements. */
-async function measureIdleCpu({ etcd, ours }: Systems): Promise<string> {
-  const percents = [ours, etcd].map(({ pids }) => trackCpuPercent(pids));
-  await sleep(idleSeconds * 1_000);
-  const [conclavePercent, etcdPercent] = percents.map((read) => formatNumber(sum(read())));
-  return `idle CPU of all members, as a share of one core: Conclave ${conclavePercent}%, etcd ${etcdPercent}%`;
 }
 
 async function compareSyncs({ etcd, generator, ours }: Systems, size: RunSize): Promise<string> {

@@ -7,7 +7,7 @@ import { checkPackages, compareWithEtcd } from './side-by-side.ts';
 test('an unknown --only value is rejected up front with the valid names', async () => {
   const progress = (text: string): void => assert.fail(`unexpected progress: ${text}`);
   await assert.rejects(
-    compareWithEtcd({ quick: true, only: 'large state', directory: tmpdir(), progress }),
+    compareWithEtcd({ quick: true, only: 'large state', etcd: 'etcd', directory: tmpdir(), progress }),
     (error) =>
       error instanceof CannotRunError &&
       /--only large state matches none of: put, 1 outstanding; .*; failover$/.test(error.message),
@@ -16,11 +16,12 @@ test('an unknown --only value is rejected up front with the valid names', async 
 
 test('the error lists missing packages and the install command', () => {
   assert.throws(
-    () => checkPackages((file) => file === '/usr/bin/go'),
+    () => checkPackages('/opt/etcd', (file) => file === '/opt/etcd'),
     (error) =>
       error instanceof CannotRunError &&
       error.message ===
-        'missing Debian packages: etcd-server, golang-etcd-server-dev (apt-get install etcd-server golang-etcd-server-dev)',
+        'missing Debian packages: golang-go, golang-etcd-server-dev (apt-get install golang-go golang-etcd-server-dev)',
   );
-  checkPackages(() => true);
+  assert.throws(() => checkPackages('/opt/etcd', () => false), /\/opt\/etcd does not exist: .* --etcd/);
+  checkPackages('/opt/etcd', () => true);
 });

@@ -7,6 +7,7 @@ import { CannotRunError, RunDirectory } from '../harness/machine.ts';
 import { readComparisons, writeComparisons } from './comparisons.ts';
 import { etcdVersion } from './etcd-cluster.ts';
 import { EtcdLoad } from './etcd-load.ts';
+import { coldComparisons, compareColdClusters } from './cold.ts';
 import { compareFailovers } from './failover.ts';
 import { compareLargeStates } from './large-state.ts';
 import { compareLoads, type Measurement, syncs } from './loads.ts';
@@ -22,17 +23,19 @@ const loads: readonly string[] = [
   syncs,
 ];
 
-/** A quick run finishes within four minutes. A full run gives more reliable numbers. */
+/** `warmupSeconds` lets the clients of one run connect and move to the leader. V8 gets `jitSeconds` before all runs. */
 const runSizes = {
-  quick: { rounds: 2, slowSetupRounds: 1, failovers: 1, seconds: 1.6, warmupSeconds: 1, keys: 4_000 },
-  full: { rounds: 3, slowSetupRounds: 3, failovers: 3, seconds: 5, warmupSeconds: 3, keys: 100_000 },
+  quick: { rounds: 2, slowSetupRounds: 1, failovers: 1, seconds: 1.6, warmupSeconds: 1.5, keys: 4_000 },
+  full: { rounds: 5, slowSetupRounds: 3, failovers: 3, seconds: 3, warmupSeconds: 2, keys: 100_000 },
 } as const;
 
 export interface SideBySideOptions {
-  /** Uses shorter runs and skips the large state. */
+  /** Uses shorter runs and skips the cold clusters and the large state. */
   readonly quick: boolean;
   /** Runs only the comparisons whose name contains this string. */
   readonly only: string;
+  /** The path of the etcd binary. */
+  readonly etcd: string;
   readonly directory: string;
   readonly progress: (text: string) => void;
 }
@@ -53,21 +56,22 @@ export interface SideBySideReport {
 /** @throws CannotRunError if a prerequisite is missing or `only` matches nothing. */
 export async function compareWithEtcd({
   directory,
+  etcd,
   only,
   quick,
   progress,
 }: SideBySideOptions): Promise<SideBySideReport> {
-  const names = [...loads, failover, ...(quick ? [] : [largeState])];
+  const names = [...loads, failover, ...(quick ? [] : [...coldComparisons, largeState])];
   const isSelected = (name: string): boolean => names.includes(name) && name.includes(only);
   if (!names.some(isSelected)) throw new CannotRunError(`--only ${only} matches none of: ${names.join('; ')}`);
-  checkPackages();
+  checkPackages(etcd);
   using runDirectory = new RunDirectory(directory);
   const { slowSetupRounds, failovers, rounds, ...size } = { ...(quick ? runSizes.quick : runSizes.full), valueBytes };
   const [loadBefore] = loadavg();
   progress('building the etcd load generator');
   const generator = await EtcdLoad.build();
   const { file } = await measureBareAppend(runDirectory.path, appendSeconds);
-  const shared = { directory: runDirectory.path, generator, progress };
+  const shared = { directory: runDirectory.path, etcd, generator, progress };
   const rows: Row[] = [];
   const notes: string[] = [];
   const compared = loads.some(isSelected)
@@ -75,6 +79,7 @@ export async function compareWithEtcd({
     : null;
   rows.push(...(compared?.rows ?? []));
   notes.push(...(compared?.notes ?? []));
+  rows.push(...(await compareColdClusters({ ...shared, size, rounds, isSelected })));
   if (isSelected(failover)) rows.push(...(await compareFailovers({ ...shared, rounds: failovers })));
   if (isSelected(largeState)) {
     const large = await compareLargeStates(shared);
@@ -83,7 +88,7 @@ export async function compareWithEtcd({
   }
   return {
     quick,
-    etcdVersion: await etcdVersion(),
+    etcdVersion: await etcdVersion(etcd),
     fileSystem: runDirectory.fileSystem,
     loadAverages: [loadBefore, loadavg()[0]],
     appendP50Ms: file.p50Ms,
@@ -96,13 +101,13 @@ export async function compareWithEtcd({
 
 /** Required Debian packages, each detected by one of its files. */
 const packages = [
-  { name: 'etcd-server', file: '/usr/bin/etcd' },
   { name: 'golang-go', file: '/usr/bin/go' },
   { name: 'golang-etcd-server-dev', file: '/usr/share/gocode/src/go.etcd.io/etcd/clientv3' },
 ] as const;
 
-/** @throws CannotRunError if a package is missing. */
-export function checkPackages(exists: (file: string) => boolean = existsSync): void {
+/** @throws CannotRunError if the etcd binary or a package is missing. */
+export function checkPackages(etcd: string, exists: (file: string) => boolean = existsSync): void {
+  if (!exists(etcd)) throw new CannotRunError(`${etcd} does not exist: install etcd-server, or set --etcd to its path`);
   const missing = packages.filter(({ file }) => !exists(file)).map(({ name }) => name);
   if (missing.length === 0) return;
   throw new CannotRunError(

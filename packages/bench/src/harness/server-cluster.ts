@@ -6,6 +6,8 @@ import { RunningProcess, runCommand } from './running-process.ts';
 
 const command = join(import.meta.dirname, '../../../cli/bin/conclave.js');
 const memberCount = 3;
+/** As in the files under deploy/. */
+const nodeOptions = ['--max-semi-space-size=32'];
 
 /** Allows for loading a million keys on a busy machine. */
 const readyTimeoutMs = 120_000;
@@ -39,7 +41,7 @@ export class ServerCluster implements AsyncDisposable {
     this.#certificate = certificate;
   }
 
-  /** Allocates ports without starting any member. With a certificate, use `run` and your own clients. */
+  /** Allocates ports without starting any member. With a certificate, see `startWithTls`. */
   static async plan(name: string, directory: string, certificate: Certificate | null = null): Promise<ServerCluster> {
     return new ServerCluster(name, directory, await freePorts(2 * memberCount), certificate);
   }
@@ -50,6 +52,10 @@ export class ServerCluster implements AsyncDisposable {
 
   get pids(): readonly number[] {
     return [...this.#running.values()].map(({ pid }) => pid);
+  }
+
+  pidOf(id: number): number {
+    return this.#member(id).pid;
   }
 
   directoryOf(id: number): string {
@@ -76,14 +82,14 @@ export class ServerCluster implements AsyncDisposable {
   }
 
   run(id: number): void {
-    const args = [command, 'server', ...this.identityFlags(id), '--log-level', 'warn'];
+    const args = [...nodeOptions, command, 'server', ...this.identityFlags(id), '--log-level', 'warn'];
     if (this.#certificate !== null) args.push('--tls-cert', this.#certificate.cert, '--tls-key', this.#certificate.key);
     this.#running.set(id, new RunningProcess(process.execPath, args, `${this.directoryOf(id)}.log`));
   }
 
-  /** Sends SIGTERM and waits for the member to exit. */
-  async stop(id: number): Promise<void> {
-    await this.#member(id).stop();
+  /** Sends the signal and waits for the member to exit. */
+  async stop(id: number, signal?: 'SIGKILL'): Promise<void> {
+    await this.#member(id).stop(signal);
   }
 
   /** Waits for `/readyz` to succeed. Rejects if the member exits or times out. */

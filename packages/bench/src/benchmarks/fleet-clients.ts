@@ -1,0 +1,102 @@
+import { type ChildProcess, fork } from 'node:child_process';
+import { on } from 'node:events';
+import { constants, setPriority } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Access } from '../harness/secure-cluster.ts';
+import { sum } from '../harness/statistics.ts';
+
+const processes = 4;
+const pollMs = 250;
+const timeoutMs = 180_000;
+
+export interface GroupOptions {
+  readonly access: Access;
+  readonly name: string;
+  readonly count: number;
+  /** The configuration document that every client follows. */
+  readonly document: string;
+}
+
+/** What some clients have experienced since they were last asked. Times are from `monotonicMs`. */
+export interface GroupState {
+  /** Clients that have no connection or no lock at the moment. */
+  readonly waiting: number;
+  readonly reconnectedAtMs: readonly number[];
+  readonly lostLocks: number;
+  /** New values of the document that clients have received, and when the last one arrived. */
+  readonly changes: number;
+  readonly changedAtMs: number;
+}
+
+interface Group {
+  readonly child: ChildProcess;
+  readonly messages: AsyncIterator<unknown[]>;
+}
+
+/**
+ * Clients in several processes. Each has a TLS connection, a session with the default TTL, a lock and a document.
+ *
+ * They run at the lowest priority, because real ones would not take CPU time from the members.
+ */
+export class FleetClients implements Disposable {
+  readonly #groups: readonly Group[];
+
+  static async start(access: Access, count: number, document: string): Promise<FleetClients> {
+    const clients = new FleetClients(access, count, document);
+    await clients.#receive();
+    return clients;
+  }
+
+  private constructor(access: Access, count: number, document: string) {
+    this.#groups = Array.from({ length: processes }, (_, index) => {
+      const share = Math.floor((count + index) / processes);
+      const options: GroupOptions = { access, document, name: `${index}`, count: share };
+      const child = fork(join(import.meta.dirname, 'fleet.process.ts'), [JSON.stringify(options)]);
+      setPriority(child.pid as number, constants.priority.PRIORITY_LOW);
+      return { child, messages: on(child, 'message', { close: ['disconnect'] }) };
+    });
+  }
+
+  get pids(): readonly number[] {
+    return this.#groups.map(({ child }) => child.pid as number);
+  }
+
+  /** Waits until `isDone` accepts all that has happened since the previous call, and returns that. */
+  async until(isDone: (state: GroupState) => boolean): Promise<GroupState> {
+    const endMs = performance.now() + timeoutMs;
+    let earlier: GroupState[] = [];
+    for (;;) {
+      for (const { child } of this.#groups) child.send('report');
+      const state = merge([...earlier, ...((await this.#receive()) as GroupState[])]);
+      if (isDone(state)) return state;
+      if (performance.now() > endMs) throw new Error(`${state.waiting} clients still wait after ${timeoutMs} ms`);
+      earlier = [{ ...state, waiting: 0 }];
+      await sleep(pollMs);
+    }
+  }
+
+  [Symbol.dispose](): void {
+    for (const { child } of this.#groups) child.kill('SIGKILL');
+  }
+
+  async #receive(): Promise<unknown[]> {
+    return Promise.all(
+      this.#groups.map(async ({ messages }) => {
+        const next = await messages.next();
+        if (next.done === true) throw new Error('a process of the fleet has exited');
+        return next.value[0];
+      }),
+    );
+  }
+}
+
+function merge(states: readonly GroupState[]): GroupState {
+  return {
+    waiting: sum(states.map(({ waiting }) => waiting)),
+    reconnectedAtMs: states.flatMap(({ reconnectedAtMs }) => reconnectedAtMs),
+    lostLocks: sum(states.map(({ lostLocks }) => lostLocks)),
+    changes: sum(states.map(({ changes }) => changes)),
+    changedAtMs: Math.max(...states.map(({ changedAtMs }) => changedAtMs)),
+  };
+}

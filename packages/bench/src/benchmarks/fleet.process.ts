@@ -1,0 +1,51 @@
+// A part of the fleet. The only argument is a `GroupOptions` as JSON. Responds to each message with a `GroupState`.
+import { type Client, connect, type Lock, type StandardSchema } from '@conclave/client';
+import { monotonicMs } from '../harness/watcher-group.ts';
+import type { GroupOptions, GroupState } from './fleet-clients.ts';
+
+const concurrency = 16;
+const timeoutMs = 120_000;
+const anything: StandardSchema = { '~standard': { version: 1, vendor: 'bench', validate: (value) => ({ value }) } };
+
+const { access, count, document, name } = JSON.parse(process.argv[2] ?? '') as GroupOptions;
+const instances: { readonly client: Client; lock: Lock | null }[] = [];
+let reconnectedAtMs: number[] = [];
+let lostLocks = 0;
+let changes = 0;
+let changedAtMs = 0;
+
+/** Like an application, takes the lock again after losing it. Each disruption thus starts with a complete fleet. */
+async function hold(instance: (typeof instances)[number], lockName: string): Promise<void> {
+  instance.lock = await instance.client.lock(lockName, { timeoutMs });
+  instance.lock.signal.addEventListener('abort', () => {
+    lostLocks++;
+    instance.lock = null;
+    void hold(instance, lockName);
+  });
+}
+
+async function startEvery(first: number): Promise<void> {
+  for (let index = first; index < count; index += concurrency) {
+    const client = await connect({ ...access, timeoutMs, onError: () => {} });
+    const instance = { client, lock: null };
+    await hold(instance, `fleet/${name}-${index}`);
+    const config = await client.config(document, anything, { timeoutMs });
+    config.on('change', () => {
+      changes++;
+      changedAtMs = monotonicMs();
+    });
+    client.on('state', (state) => {
+      if (state === 'ready') reconnectedAtMs.push(monotonicMs());
+    });
+    instances.push(instance);
+  }
+}
+
+process.on('disconnect', () => process.exit());
+await Promise.all(Array.from({ length: concurrency }, async (_, first) => startEvery(first)));
+process.on('message', () => {
+  const waiting = instances.filter(({ client, lock }) => client.state !== 'ready' || lock === null).length;
+  process.send?.({ waiting, reconnectedAtMs, lostLocks, changes, changedAtMs } satisfies GroupState);
+  [reconnectedAtMs, lostLocks, changes] = [[], 0, 0];
+});
+process.send?.('ready');

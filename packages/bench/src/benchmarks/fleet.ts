@@ -1,0 +1,193 @@
+// Measures a cluster as companies use it: thousands of clients that hold a lock, follow a document and do little else.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type Client, connect } from '@conclave/client';
+import { memberStats } from '@conclave/client/admin';
+import { formatMarkdownTable, formatNumber, formatVerdict } from '../harness/format.ts';
+import { RunDirectory } from '../harness/machine.ts';
+import { readMemory, trackCpuPercent, trackUsage } from '../harness/process-usage.ts';
+import { leaderOf, startWithAccessRules } from '../harness/secure-cluster.ts';
+import { type ServerCluster, waitForCatchUp } from '../harness/server-cluster.ts';
+import { median, percentile, sum } from '../harness/statistics.ts';
+import { monotonicMs } from '../harness/watcher-group.ts';
+import { FleetClients } from './fleet-clients.ts';
+
+const document = 'fleet';
+const deliveries = 7;
+/** One interval of keepalives. A lock that a disruption has put at risk is lost or safe after this time. */
+const settleMs = 5_000;
+/** A multiple of the intervals of keepalives and pings. */
+const steadyMs = 20_000;
+const mib = 2 ** 20;
+
+export interface FleetOptions {
+  /** Numbers of clients. Each gets a new cluster. */
+  readonly sizes: readonly number[];
+  /** Connects all clients to the leader at first, which is the worst case for its death. */
+  readonly onLeader: boolean;
+  readonly directory: string;
+  readonly progress: (text: string) => void;
+}
+
+/** What the loss of one member did to the fleet. */
+export interface Disruption {
+  readonly name: string;
+  /** The member's clients. */
+  readonly clients: number;
+  /** Time from the signal until half of them, and all of them, were connected again. */
+  readonly p50Ms: number;
+  readonly maxMs: number;
+  readonly lostLocks: number;
+  /** CPU time for each reconnect, beyond the steady load: of the surviving members, and of the clients' processes. */
+  readonly memberCpuMs: number;
+  readonly clientCpuMs: number;
+}
+
+export interface FleetResult {
+  readonly clients: number;
+  /** Percent of a core, and resident memory, while nothing but keepalives happens. The leader comes first. */
+  readonly cpuPercents: readonly number[];
+  readonly residentMiB: readonly number[];
+  readonly clientCpuPercent: number;
+  /** Median time from the call of `put` until the last client has the value. */
+  readonly deliveryMs: number;
+  readonly disruptions: readonly Disruption[];
+}
+
+export interface FleetReport {
+  readonly results: readonly FleetResult[];
+  readonly met: boolean;
+}
+
+interface Run {
+  readonly cluster: ServerCluster;
+  readonly admin: Client;
+  readonly fleet: FleetClients;
+}
+
+export async function measureFleet(options: FleetOptions): Promise<FleetReport> {
+  const results: FleetResult[] = [];
+  for (const clients of options.sizes) results.push(await measureSize(clients, options));
+  return { results, met: results.every(({ disruptions }) => disruptions.every(({ lostLocks }) => lostLocks === 0)) };
+}
+
+async function measureSize(clients: number, { directory, onLeader, progress }: FleetOptions): Promise<FleetResult> {
+  using runDirectory = new RunDirectory(directory);
+  const grants = ['keys read config/', 'locks hold fleet/'];
+  await using secure = await startWithAccessRules('fleet', runDirectory.path, grants);
+  const { access, adminAccess, cluster } = secure;
+  await using admin = await connect(adminAccess);
+  await admin.put(`config/${document}`, '0');
+
+  progress(`connecting ${clients} clients`);
+  const leader = await leaderOf(admin);
+  const endpoints = access.endpoints.filter((_, index) => !onLeader || cluster.ids[index] === leader);
+  using fleet = await FleetClients.start({ ...access, endpoints }, clients, document);
+  const run = { cluster, admin, fleet };
+  await sleep(settleMs);
+
+  progress('measuring the steady load and the delivery of changes');
+  const pids = [leader, ...cluster.ids.filter((id) => id !== leader)].map((id) => cluster.pidOf(id));
+  const [readMembers, readClients] = [trackCpuPercent(pids), trackCpuPercent(fleet.pids)];
+  await sleep(steadyMs);
+  const steady = { cpuPercents: readMembers(), clientCpuPercent: sum(readClients()) };
+  const residentMiB = pids.map((pid) => readMemory(pid).residentBytes / mib);
+  const deliveryMs = await measureDelivery(run, clients);
+
+  const disruptions: Disruption[] = [];
+  for (const [name, choose, signal] of scenarios) {
+    progress(name);
+    disruptions.push({ name, ...(await disrupt(run, await choose(run), signal, steady)) });
+  }
+  return { clients, ...steady, residentMiB, deliveryMs, disruptions };
+}
+
+async function measureDelivery({ admin, fleet }: Run, clients: number): Promise<number> {
+  const timesMs: number[] = [];
+  for (let round = 1; round <= deliveries; round++) {
+    const startedMs = monotonicMs();
+    await admin.put(`config/${document}`, `${round}`);
+    timesMs.push((await fleet.until(({ changes }) => changes === clients)).changedAtMs - startedMs);
+  }
+  return median(timesMs);
+}
+
+/**
+ * A restarted member gets no clients back, so the later scenarios hit half of the fleet. A frozen member closes no
+ * connection, like one whose machine has lost power.
+ */
+const scenarios: readonly (readonly [string, (run: Run) => Promise<number>, NodeJS.Signals])[] = [
+  ['leader killed', async ({ admin }) => leaderOf(admin), 'SIGKILL'],
+  ['fullest member restarted', fullestMember, 'SIGTERM'],
+  ['fullest member frozen', fullestMember, 'SIGSTOP'],
+];
+
+async function fullestMember({ admin, cluster }: Run): Promise<number> {
+  const counts = await Promise.all(cluster.ids.map(async (id) => countClients(admin, id)));
+  return cluster.ids[counts.indexOf(Math.max(...counts))] as number;
+}
+
+async function countClients(admin: Client, id: number): Promise<number> {
+  return (await memberStats(admin, { member: id })).at(-1)?.connections ?? 0;
+}
+
+/** Sends the signal to a member, waits until the fleet has recovered, and starts the member again. */
+async function disrupt(
+  { admin, cluster, fleet }: Run,
+  id: number,
+  signal: NodeJS.Signals,
+  steady: Pick<FleetResult, 'cpuPercents' | 'clientCpuPercent'>,
+): Promise<Omit<Disruption, 'name'>> {
+  // The admin's client may be one of them.
+  const expected = (await countClients(admin, id)) - 1;
+  const survivors = cluster.ids.filter((other) => other !== id).map((other) => cluster.pidOf(other));
+  const [readMembers, readClients] = [trackUsage(survivors), trackUsage(fleet.pids)];
+  const startedMs = monotonicMs();
+  process.kill(cluster.pidOf(id), signal);
+  const recovery = await fleet.until((state) => state.reconnectedAtMs.length >= expected && state.waiting === 0);
+  const elapsedMs = monotonicMs() - startedMs;
+  const clients = recovery.reconnectedAtMs.length;
+  const perReconnectMs = (read: typeof readMembers, steadyPercent: number): number =>
+    (sum(read().map(({ cpuMicros }) => cpuMicros)) / 1_000 - (elapsedMs * steadyPercent) / 100) / clients;
+  const memberCpuMs = perReconnectMs(readMembers, sum(steady.cpuPercents));
+  const clientCpuMs = perReconnectMs(readClients, steady.clientCpuPercent);
+
+  await cluster.stop(id, 'SIGKILL');
+  cluster.run(id);
+  await Promise.all([sleep(settleMs), waitForCatchUp(admin, id)]);
+  const lostLocks = recovery.lostLocks + (await fleet.until(({ waiting }) => waiting === 0)).lostLocks;
+  const waitsMs = recovery.reconnectedAtMs.map((atMs) => atMs - startedMs);
+  return { clients, p50Ms: median(waitsMs), maxMs: percentile(waitsMs, 100), lostLocks, memberCpuMs, clientCpuMs };
+}
+
+/** Formats the report as Markdown for docs/operations/performance.md. */
+export function formatFleet({ met, results }: FleetReport): string {
+  const list = (values: readonly number[]): string => values.map((value) => formatNumber(value)).join(', ');
+  const steady = results.map(({ clientCpuPercent, clients, cpuPercents, deliveryMs, residentMiB }) => [
+    formatNumber(clients),
+    list(cpuPercents),
+    list(residentMiB),
+    formatNumber(clientCpuPercent),
+    formatNumber(deliveryMs),
+  ]);
+  const events = results.flatMap((result) =>
+    result.disruptions.map(({ clientCpuMs, clients, lostLocks, maxMs, memberCpuMs, name, p50Ms }) => [
+      formatNumber(result.clients),
+      name,
+      ...[clients, p50Ms / 1_000, maxMs / 1_000, memberCpuMs, clientCpuMs].map((value) => formatNumber(value)),
+      `${lostLocks}`,
+    ]),
+  );
+  return [
+    formatMarkdownTable(
+      ['clients', 'members, % of a core', 'members, MiB', 'clients, % of a core', 'change reaches all, ms'],
+      steady,
+    ),
+    '',
+    formatMarkdownTable(
+      ['clients', 'event', 'reconnects', 'half, s', 'all, s', 'member CPU, ms', 'client CPU, ms', 'locks lost'],
+      events,
+    ),
+    '',
+    `no client lost its lock: ${formatVerdict(met)}`,
+  ].join('\n');
+}
