@@ -101,7 +101,7 @@ export const bounds = {
   batchHold: { perWriteMs: 0.25, minMs: 5, maxMs: 20 },
   /** Time for which the leader waits for busy clients to write again, if it expects at least `minLingerWrites`. */
   batchLinger: { perWriteMs: 0.0625, minMs: 1, maxMs: 4 },
-  minLingerWrites: 8,
+  minLingerWrites: 2,
   /** Applying entries yields after this time, and so does sending their results. */
   maxApplySliceMs: 4,
   /** A checkpoint starts when this many bytes were applied, or after this interval. */
@@ -133,7 +133,7 @@ export const bounds = {
   // Placement of clients
 
   /** A client is busy after two sweeps of 250 ms in a row with this many writes and linearizable reads. */
-  busyRequestsPerSweep: 3,
+  busyRequestsPerSweep: 1,
   /** A client with more sessions than this stays where it is, because claiming them would take too long. */
   maxMovedSessions: 8,
   /** Suggestions to move, for all followers together. With TLS, each move costs the leader a handshake. */
