@@ -24,7 +24,7 @@ export const bounds = {
   stuckConnectionMs: 60_000,
   /** How long a member may be silent while a request is pending. Shorter if a session has a short TTL. */
   responseSilenceMs: 2_000,
-  /** How long a member may be silent while the client only waits for events. Shorter if a session has a short TTL. */
+  /** How long a member may be silent while the client only waits for events. For a grant, a short TTL shortens it. */
   eventSilenceMs: 5_000,
   minSilenceMs: 250,
   /** Allowance for timers, which may fire a fraction of a millisecond early. */
@@ -68,8 +68,8 @@ export const bounds = {
   mirrorBytes: 67_108_864,
   /** Heap overhead per mirrored entry. Measured at 520 to 540 bytes for values of up to 1,000 bytes. */
   mirrorEntryBytes: 530,
-  /** Progress interval of a mirror's watch. */
-  mirrorProgressMs: 1_000,
+  /** Progress interval of a mirror's watch. A shorter one would be most of the traffic of a large fleet. */
+  mirrorProgressMs: 3_000,
   /** How long `config` waits for the cluster before it falls back to its cache or default. */
   cacheAfterMs: 1_000,
   /** Maximum number of handles per owner of a reentrant lock. */

@@ -271,8 +271,9 @@ export class ClientCore {
   #silenceLimitMs(): number | null {
     const responseMs = this.#capByTtl(bounds.responseSilenceMs);
     if (this.exchange.hasDelayedRequests(responseMs * probeAfterFraction)) return responseMs;
-    const expectsEvents = this.sessions.needsProbe || this.watches.count > 0 || this.statsSubscribers > 0;
-    return expectsEvents ? this.#capByTtl(bounds.eventSilenceMs) : null;
+    if (this.sessions.needsProbe) return this.#capByTtl(bounds.eventSilenceMs);
+    // Sessions need no shorter limit here, because their next keepalive is a request.
+    return this.watches.count > 0 || this.statsSubscribers > 0 ? bounds.eventSilenceMs : null;
   }
 
   /** Shortens a time limit so that the client can still reach another member before a session expires. */

@@ -134,9 +134,15 @@ export const bounds = {
 
   /** A client is busy after two sweeps of 250 ms in a row with this many writes and linearizable reads. */
   busyRequestsPerSweep: 1,
+  /**
+   * A member is crowded if it has more connections than this, and more than this multiple of the average. Fewer
+   * clients can all reconnect within two seconds.
+   */
+  crowdedConnections: 1_000,
+  crowdedRatio: 1.2,
   /** A client with more sessions than this stays where it is, because claiming them would take too long. */
   maxMovedSessions: 8,
-  /** Suggestions to move, for all followers together. With TLS, each move costs the leader a handshake. */
+  /** Suggestions to move, for all members together. With TLS, each move costs its destination a handshake. */
   maxMovesPerSecond: 250,
   /** Initial and maximum delay of the exponential backoff between suggestions to one connection. */
   moveRetryMs: 2_000,

@@ -17,7 +17,7 @@ export interface SourceState {
 
 export const loading: SourceState = { entries: null, isStale: false, error: null };
 
-/** A member confirms a mirror every second, so this allows for a failover. */
+/** A member confirms a mirror every three seconds, so this allows for a reconnect. */
 const staleAfterMs = 5_000;
 const staleCheckMs = 500;
 /** Slower than the SDK's backoff, because every open tab retries, and each `connect` may fetch a token. */

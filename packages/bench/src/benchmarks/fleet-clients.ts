@@ -8,7 +8,7 @@ import { sum } from '../harness/statistics.ts';
 
 const processes = 4;
 const pollMs = 250;
-const timeoutMs = 180_000;
+const timeoutMs = 60_000;
 
 export interface GroupOptions {
   readonly access: Access;
@@ -62,15 +62,14 @@ export class FleetClients implements Disposable {
     return this.#groups.map(({ child }) => child.pid as number);
   }
 
-  /** Waits until `isDone` accepts all that has happened since the previous call, and returns that. */
+  /** Returns all that has happened since the previous call, once `isDone` accepts it or after `timeoutMs`. */
   async until(isDone: (state: GroupState) => boolean): Promise<GroupState> {
     const endMs = performance.now() + timeoutMs;
     let earlier: GroupState[] = [];
     for (;;) {
       for (const { child } of this.#groups) child.send('report');
       const state = merge([...earlier, ...((await this.#receive()) as GroupState[])]);
-      if (isDone(state)) return state;
-      if (performance.now() > endMs) throw new Error(`${state.waiting} clients still wait after ${timeoutMs} ms`);
+      if (isDone(state) || performance.now() > endMs) return state;
       earlier = [{ ...state, waiting: 0 }];
       await sleep(pollMs);
     }

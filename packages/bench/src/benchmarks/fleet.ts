@@ -17,6 +17,8 @@ const deliveries = 7;
 const settleMs = 5_000;
 /** A multiple of the intervals of keepalives and pings. */
 const steadyMs = 20_000;
+/** Longer than the interval at which members count their clients. */
+const movesPollMs = 2_000;
 const mib = 2 ** 20;
 
 export interface FleetOptions {
@@ -37,6 +39,8 @@ export interface Disruption {
   readonly p50Ms: number;
   readonly maxMs: number;
   readonly lostLocks: number;
+  /** Clients that had not recovered after a minute. The benchmark then skips the remaining disruptions. */
+  readonly stranded: number;
   /** CPU time for each reconnect, beyond the steady load: of the surviving members, and of the clients' processes. */
   readonly memberCpuMs: number;
   readonly clientCpuMs: number;
@@ -67,7 +71,7 @@ interface Run {
 export async function measureFleet(options: FleetOptions): Promise<FleetReport> {
   const results: FleetResult[] = [];
   for (const clients of options.sizes) results.push(await measureSize(clients, options));
-  return { results, met: results.every(({ disruptions }) => disruptions.every(({ lostLocks }) => lostLocks === 0)) };
+  return { results, met: results.every(({ disruptions }) => disruptions.every(({ lostLocks, stranded }) => lostLocks + stranded === 0)) };
 }
 
 async function measureSize(clients: number, { directory, onLeader, progress }: FleetOptions): Promise<FleetResult> {
@@ -96,7 +100,9 @@ async function measureSize(clients: number, { directory, onLeader, progress }: F
   const disruptions: Disruption[] = [];
   for (const [name, choose, signal] of scenarios) {
     progress(name);
-    disruptions.push({ name, ...(await disrupt(run, await choose(run), signal, steady)) });
+    const disruption = await disrupt(run, await choose(run), signal, steady);
+    disruptions.push({ name, ...disruption });
+    if (disruption.stranded > 0) break;
   }
   return { clients, ...steady, residentMiB, deliveryMs, disruptions };
 }
@@ -106,15 +112,12 @@ async function measureDelivery({ admin, fleet }: Run, clients: number): Promise<
   for (let round = 1; round <= deliveries; round++) {
     const startedMs = monotonicMs();
     await admin.put(`config/${document}`, `${round}`);
-    timesMs.push((await fleet.until(({ changes }) => changes === clients)).changedAtMs - startedMs);
+    timesMs.push((await fleet.until(({ changes }) => changes >= clients)).changedAtMs - startedMs);
   }
   return median(timesMs);
 }
 
-/**
- * A restarted member gets no clients back, so the later scenarios hit half of the fleet. A frozen member closes no
- * connection, like one whose machine has lost power.
- */
+/** A frozen member closes no connection, like one whose machine has lost power. */
 const scenarios: readonly (readonly [string, (run: Run) => Promise<number>, NodeJS.Signals])[] = [
   ['leader killed', async ({ admin }) => leaderOf(admin), 'SIGKILL'],
   ['fullest member restarted', fullestMember, 'SIGTERM'],
@@ -151,12 +154,24 @@ async function disrupt(
   const memberCpuMs = perReconnectMs(readMembers, sum(steady.cpuPercents));
   const clientCpuMs = perReconnectMs(readClients, steady.clientCpuPercent);
 
+  const waitsMs = recovery.reconnectedAtMs.map((atMs) => atMs - startedMs);
+  const result = { clients, p50Ms: median(waitsMs), maxMs: percentile(waitsMs, 100), memberCpuMs, clientCpuMs };
+  if (recovery.waiting > 0) return { ...result, lostLocks: recovery.lostLocks, stranded: recovery.waiting };
+
   await cluster.stop(id, 'SIGKILL');
   cluster.run(id);
   await Promise.all([sleep(settleMs), waitForCatchUp(admin, id)]);
-  const lostLocks = recovery.lostLocks + (await fleet.until(({ waiting }) => waiting === 0)).lostLocks;
-  const waitsMs = recovery.reconnectedAtMs.map((atMs) => atMs - startedMs);
-  return { clients, p50Ms: median(waitsMs), maxMs: percentile(waitsMs, 100), lostLocks, memberCpuMs, clientCpuMs };
+  await waitForMoves(admin, id);
+  const { lostLocks, waiting } = await fleet.until((state) => state.waiting === 0);
+  return { ...result, lostLocks: recovery.lostLocks + lostLocks, stranded: waiting };
+}
+
+/** Waits until crowded members have stopped sending clients to a restarted one. */
+async function waitForMoves(admin: Client, id: number): Promise<void> {
+  for (let previous = -1, count = await countClients(admin, id); count > previous; ) {
+    await sleep(movesPollMs);
+    [previous, count] = [count, await countClients(admin, id)];
+  }
 }
 
 /** Formats the report as Markdown for docs/operations/performance.md. */
@@ -170,9 +185,9 @@ export function formatFleet({ met, results }: FleetReport): string {
     formatNumber(deliveryMs),
   ]);
   const events = results.flatMap((result) =>
-    result.disruptions.map(({ clientCpuMs, clients, lostLocks, maxMs, memberCpuMs, name, p50Ms }) => [
+    result.disruptions.map(({ clientCpuMs, clients, lostLocks, maxMs, memberCpuMs, name, p50Ms, stranded }) => [
       formatNumber(result.clients),
-      name,
+      stranded === 0 ? name : `${name}, ${formatNumber(stranded)} did not recover`,
       ...[clients, p50Ms / 1_000, maxMs / 1_000, memberCpuMs, clientCpuMs].map((value) => formatNumber(value)),
       `${lostLocks}`,
     ]),

@@ -64,6 +64,8 @@ export class LivenessProbe implements LinkListener {
   }
 
   handleMessage(message: MemberMessage): boolean {
+    // A renewal proves as much as a pong with a quorum, so it postpones the next probe.
+    if (message.type === 'keepaliveResponse') this.#respondedMs = this.#environment.clock.nowMs();
     if (message.type !== 'pong' || message.id !== probeId) return false;
     this.#probedMs = null;
     this.#respondedMs = this.#environment.clock.nowMs();

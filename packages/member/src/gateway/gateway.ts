@@ -1,12 +1,11 @@
 import type { Admission } from '../admission/admission.ts';
 import type { Component, Leadership, MemberContext } from '../component.ts';
 import type { Cancel, ClientSocket } from '../environment.ts';
-import type { Directory } from '../peers/directory.ts';
 import type { RequestService } from '../service/request-service.ts';
 import { bounds } from '../settings.ts';
 import { ClientConnection, type ConnectionServices } from './connection.ts';
 import { OutboxFlusher } from './outbox.ts';
-import { Placement } from './placement.ts';
+import { type PlacementSources, Placement } from './placement.ts';
 
 /** Speaks the client protocol on message sockets. It passes all requests to the request service. */
 export class Gateway implements Component {
@@ -19,11 +18,11 @@ export class Gateway implements Component {
   #announcedMembers = '';
   #sweepTimer: Cancel | null = null;
 
-  constructor(context: MemberContext, service: RequestService, admission: Admission, directory: Directory) {
+  constructor(context: MemberContext, service: RequestService, admission: Admission, sources: PlacementSources) {
     this.flusher = new OutboxFlusher(context.clock, context.timers);
     const onClosed = (connection: ClientConnection): void => void this.#connections.delete(connection);
     this.#services = { ...admission, context, service, flusher: this.flusher, onClosed };
-    this.#placement = new Placement(context, directory, service.quotas, this.#connections);
+    this.#placement = new Placement(context, sources, service.quotas, this.#connections);
   }
 
   connect(socket: ClientSocket): ClientConnection {

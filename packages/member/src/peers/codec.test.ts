@@ -161,6 +161,7 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
     pid: number,
     maxLevel: number,
     diskLow: fc.boolean(),
+    connections: number,
   }),
   fc.record({
     type: fc.constant('usage' as const),

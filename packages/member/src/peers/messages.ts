@@ -92,6 +92,8 @@ export const packedMessages = {
     maxLevel: integer,
     /** Free space is below the low-space watermark. */
     diskLow: boolean,
+    /** Connections of the client protocol. */
+    connections: integer,
   },
 
   /** Requests that the leader record a key whose proof the sender has verified. Repeated until the key is recorded. */

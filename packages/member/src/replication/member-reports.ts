@@ -10,8 +10,10 @@ import type { DiskMonitor } from './disk-monitor.ts';
 /** A member counts as unreachable once it has missed this many reports. */
 const maxMissedReports = 3;
 
-/** Exchanges log progress, disk state and supported command level with all peers, once a second. */
+/** Exchanges log progress, disk state, load and supported command level with all peers, once a second. */
 export class MemberReports {
+  /** This member's client connections. `Placement` keeps it up to date. */
+  connections = 0;
   readonly #context: MemberContext;
   readonly #peers: Peers;
   readonly #disk: DiskMonitor;
@@ -52,6 +54,7 @@ export class MemberReports {
       pid: settings.pid ?? 0,
       maxLevel: commandsOf(settings).known,
       diskLow: this.#disk.isLow,
+      connections: this.connections,
     };
   }
 

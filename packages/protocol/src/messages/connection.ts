@@ -73,7 +73,7 @@ export const MembersChanged = variant('membersChanged', 78, {
   members: list(MemberAddress, wireLimits.maxMembers),
 });
 
-/** Names a member that would serve this client's requests at a lower cost. The client is free to ignore it. */
+/** Names a better member for this client: the leader, or one with fewer clients. The client is free to ignore it. */
 export interface MoveSuggested extends Infer<typeof MoveSuggested> {}
 export const MoveSuggested = variant('moveSuggested', 95, { memberId });
 
