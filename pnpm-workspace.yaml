@@ -67,6 +67,8 @@ catalog:
   turbo: 2.11.11
   typescript: 7.1.2
   uplot: 1.6.32
+  vega: 6.4.0
+  vega-lite: 6.4.3
   vite: 8.4.3
   ws: 8.23.0
   yaml: 2.9.1

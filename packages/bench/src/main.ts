@@ -8,6 +8,7 @@ import { formatDistance, measureDistance } from './benchmarks/distance.ts';
 import { formatFanOutScaling, measureFanOutScaling } from './benchmarks/fan-out.ts';
 import { formatFleet, measureFleet } from './benchmarks/fleet.ts';
 import { formatHostile, measureHostile } from './benchmarks/hostile.ts';
+import { formatLayers, measureLayers } from './benchmarks/layers.ts';
 import { formatLeaks, measureLeaks } from './benchmarks/leaks.ts';
 import { formatListing, measureListing } from './benchmarks/listing.ts';
 import { formatMoves, measureMoves } from './benchmarks/moves.ts';
@@ -25,6 +26,7 @@ import { formatSpine, measureSpine } from './benchmarks/spine.ts';
 import { formatStartup, measureStartup } from './benchmarks/startup.ts';
 import { formatTransfers, measureTransfers } from './benchmarks/transfer.ts';
 import { formatWatchers, measureWatchers } from './benchmarks/watchers.ts';
+import { canSave, drawCharts, saveReport } from './charts.ts';
 import { formatEtcdApi, measureEtcdApi } from './etcd/etcd-api.ts';
 import { compareWithEtcd, formatComparison } from './etcd/side-by-side.ts';
 import { CannotRunError } from './harness/machine.ts';
@@ -33,9 +35,10 @@ const usage = `usage: npm run bench -- spine [--seconds N] [--directory DIR] [--
        npm run bench -- compaction [--keys N] [--seconds N] [--directory DIR] [--json]
        npm run bench -- sessions [--connections N] [--sessions N] [--ttl-ms MS] [--seconds N] [--directory DIR] [--json]
        npm run bench -- contend [--clients N] [--seconds N] [--directory DIR] [--json]
+       npm run bench -- layers [--clients N] [--directory DIR] [--json]
        npm run bench -- leaks [--operations N] [--directory DIR] [--json]
        npm run bench -- soak [--minutes N] [--rate PUTS] [--directory DIR] [--json] [--save]
-       npm run bench -- fleet [--clients N] [--on-leader] [--directory DIR] [--json] [--save]
+       npm run bench -- fleet [--clients N] [--on-leader] [--ttl-ms MS] [--directory DIR] [--json] [--save]
        npm run bench -- watchers [--connections N] [--watches N] [--rate PUTS] [--seconds N] [--directory DIR] [--json]
        npm run bench -- rolling [--rate PUTS] [--directory DIR] [--json]
        npm run bench -- transfer [--rounds N] [--directory DIR] [--json]
@@ -97,7 +100,7 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
     const { directory } = values;
     const connections = parseInteger('connections', values.connections ?? '100', 1, maxSessions);
     const sessions = parseInteger('sessions', values.sessions, connections, maxSessions);
-    const ttlMs = parseInteger('ttl-ms', values['ttl-ms'], 1_000, 300_000);
+    const ttlMs = parseInteger('ttl-ms', values['ttl-ms'] ?? '10000', 1_000, 300_000);
     const seconds = parseSeconds(values.seconds ?? '20');
     const options = { directory, progress, seconds, connections, sessions, ttlMs };
     return toOutcome(await measureSessions(options), formatSessions);
@@ -108,15 +111,21 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
     const seconds = parseSeconds(values.seconds ?? '10');
     return toOutcome(await measureContention({ directory, progress, seconds, clients }), formatContention);
   },
-  fleet: async ({ clients, directory, 'on-leader': onLeader }) => {
+  fleet: async ({ clients, directory, 'on-leader': onLeader, 'ttl-ms': ttl }) => {
+    const ttlMs = ttl === undefined ? undefined : parseInteger('ttl-ms', ttl, 1_000, 300_000);
     const sizes = clients === undefined ? fleetSizes : [parseInteger('clients', clients, 12, 12_000)];
-    return toOutcome(await measureFleet({ directory, progress, sizes, onLeader }), formatFleet);
+    return toOutcome(await measureFleet({ directory, progress, sizes, onLeader, ttlMs }), formatFleet);
   },
   soak: async (values) => {
     const { directory } = values;
     const minutes = parseInteger('minutes', values.minutes, 1, 10_080);
     const rate = parseInteger('rate', values.rate, 5, 100_000);
     return toOutcome(await measureSoak({ directory, progress, minutes, rate }), formatSoak);
+  },
+  layers: async ({ clients: flagValue = '128', directory }) => {
+    const clients = parseInteger('clients', flagValue, 1, 1_000);
+    const report = await measureLayers({ directory, progress, clients });
+    return { report, text: formatLayers(report), isMet: true };
   },
   leaks: async ({ directory, operations: flagValue = '1000000' }) => {
     const operations = parseInteger('operations', flagValue, 1_000, 100_000_000);
@@ -195,7 +204,7 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
     const clients = parseInteger('connections', values.connections ?? '1000', 1, 10_000);
     const instances = parseInteger('sessions', values.sessions, 1, maxSessions);
     const rounds = parseInteger('rounds', values.rounds, 1, 1_000);
-    const ttlMs = parseInteger('ttl-ms', values['ttl-ms'], 1_000, 300_000);
+    const ttlMs = parseInteger('ttl-ms', values['ttl-ms'] ?? '10000', 1_000, 300_000);
     return toOutcome(await measureRollout({ directory, progress, clients, instances, rounds, ttlMs }), formatRollout);
   },
   'put-cost': async (values) => {
@@ -226,11 +235,17 @@ async function main(): Promise<number> {
     return 0;
   }
   const [name = ''] = positionals;
+  if (name === 'charts') {
+    await drawCharts();
+    return 0;
+  }
+  if (values.save && !canSave(name)) throw new CannotRunError(`--save needs a benchmark that has a chart\n${usage}`);
   const command = Object.hasOwn(commands, name) && positionals.length === 1 ? commands[name] : undefined;
   if (command === undefined) throw new CannotRunError(usage);
   const { isMet, report, text } = await command(values);
   console.log(text);
   if (values.json || name === 'etcd') console.log(JSON.stringify(report));
+  if (values.save) await saveReport(name, report);
   return isMet ? 0 : 1;
 }
 
@@ -248,7 +263,7 @@ interface Flags {
     readonly watches: string;
     readonly rate: string;
     readonly rounds: string;
-    readonly 'ttl-ms': string;
+    readonly 'ttl-ms'?: string;
     readonly directory: string;
     readonly baseline?: string;
     readonly 'same-address': boolean;
@@ -277,7 +292,7 @@ function parseFlags(): Flags {
         watches: { type: 'string', default: '100' },
         rate: { type: 'string', default: '2000' },
         rounds: { type: 'string', default: '20' },
-        'ttl-ms': { type: 'string', default: '10000' },
+        'ttl-ms': { type: 'string' },
         directory: { type: 'string', default: defaultDirectory },
         baseline: { type: 'string' },
         'same-address': { type: 'boolean', default: false },

@@ -76,9 +76,10 @@ export interface ConnectOptions extends CallOptions {
    */
   readonly waitForReady?: boolean;
   /**
-   * Whether a busy client moves its connection to the leader, where requests are fastest. Calls, watches and sessions
-   * continue through a move. With `false`, the client changes members only after a failure. With `true`, it also
-   * bypasses a proxy or load balancer if it can reach the leader. Default: it moves, but bypasses no proxy.
+   * Whether the client moves its connection: to the leader while it is busy, and away from a crowded member. Calls,
+   * watches and sessions continue through a move. With `false`, the client changes members only after a failure. With
+   * `true`, it also bypasses a proxy or load balancer if it can reach the member. Default: it moves, but bypasses no
+   * proxy.
    */
   readonly preferLeader?: boolean | undefined;
   /**

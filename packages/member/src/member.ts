@@ -85,7 +85,10 @@ export class Member {
     const watches = new WatchHub(context, admission.scheduler);
     const parts = { admission, peers, replication, watches };
     const service = new RequestService(context, { ...parts, stats: () => this.stats, unready: () => this.unready });
-    const gateway = new Gateway(context, service, admission, { directory: peers.membership.directory, reports: replication.reports });
+    const gateway = new Gateway(context, service, admission, {
+      directory: peers.membership.directory,
+      reports: replication.reports,
+    });
     const leaderRole = new LeaderRole(context, replication, service.writes, peers.enrollment);
     this.stats = new Stats(context, { ...parts, service, leaderRole });
     peers.links.on('usage', (peer, report) => admission.throttle.receive(peer, report));

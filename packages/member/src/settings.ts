@@ -132,8 +132,11 @@ export const bounds = {
 
   // Placement of clients
 
-  /** A client is busy after two sweeps of 250 ms in a row with this many writes and linearizable reads. */
-  busyRequestsPerSweep: 1,
+  /**
+   * A client is busy after this many writes and linearizable reads, in two or more sweeps in a row. That includes a
+   * contender for a lock, but not a client that starts up or takes one lock.
+   */
+  busyRequests: 6,
   /**
    * A member is crowded if it has more connections than this, and more than this multiple of the average. Fewer
    * clients can all reconnect within two seconds.

@@ -12,7 +12,8 @@ const timeoutMs = 60_000;
 
 export interface GroupOptions {
   readonly access: Access;
-  readonly name: string;
+  /** `undefined` selects the SDK's default. */
+  readonly ttlMs: number | undefined;
   readonly count: number;
   /** The configuration document that every client follows. */
   readonly document: string;
@@ -35,24 +36,23 @@ interface Group {
 }
 
 /**
- * Clients in several processes. Each has a TLS connection, a session with the default TTL, a lock and a document.
+ * Clients in several processes. Each has a TLS connection, a session, a lock and a document.
  *
  * They run at the lowest priority, because real ones would not take CPU time from the members.
  */
 export class FleetClients implements Disposable {
   readonly #groups: readonly Group[];
 
-  static async start(access: Access, count: number, document: string): Promise<FleetClients> {
-    const clients = new FleetClients(access, count, document);
+  static async start(options: GroupOptions): Promise<FleetClients> {
+    const clients = new FleetClients(options);
     await clients.#receive();
     return clients;
   }
 
-  private constructor(access: Access, count: number, document: string) {
+  private constructor(options: GroupOptions) {
     this.#groups = Array.from({ length: processes }, (_, index) => {
-      const share = Math.floor((count + index) / processes);
-      const options: GroupOptions = { access, document, name: `${index}`, count: share };
-      const child = fork(join(import.meta.dirname, 'fleet.process.ts'), [JSON.stringify(options)]);
+      const share: GroupOptions = { ...options, count: Math.floor((options.count + index) / processes) };
+      const child = fork(join(import.meta.dirname, 'fleet.process.ts'), [JSON.stringify(share)]);
       setPriority(child.pid as number, constants.priority.PRIORITY_LOW);
       return { child, messages: on(child, 'message', { close: ['disconnect'] }) };
     });

@@ -7,7 +7,7 @@ const concurrency = 16;
 const timeoutMs = 120_000;
 const anything: StandardSchema = { '~standard': { version: 1, vendor: 'bench', validate: (value) => ({ value }) } };
 
-const { access, count, document, name } = JSON.parse(process.argv[2] ?? '') as GroupOptions;
+const { access, count, document, ttlMs } = JSON.parse(process.argv[2] ?? '') as GroupOptions;
 const instances: { readonly client: Client; lock: Lock | null }[] = [];
 let reconnectedAtMs: number[] = [];
 let lostLocks = 0;
@@ -16,7 +16,7 @@ let changedAtMs = 0;
 
 /** Like an application, takes the lock again after losing it. Each disruption thus starts with a complete fleet. */
 async function hold(instance: (typeof instances)[number], lockName: string): Promise<void> {
-  instance.lock = await instance.client.lock(lockName, { timeoutMs });
+  instance.lock = await instance.client.lock(lockName, { timeoutMs, ...(ttlMs !== undefined && { ttlMs }) });
   instance.lock.signal.addEventListener('abort', () => {
     lostLocks++;
     instance.lock = null;
@@ -28,7 +28,7 @@ async function startEvery(first: number): Promise<void> {
   for (let index = first; index < count; index += concurrency) {
     const client = await connect({ ...access, timeoutMs, onError: () => {} });
     const instance = { client, lock: null };
-    await hold(instance, `fleet/${name}-${index}`);
+    await hold(instance, `fleet/${process.pid}-${index}`);
     const config = await client.config(document, anything, { timeoutMs });
     config.on('change', () => {
       changes++;

@@ -1,10 +1,11 @@
 // Measures a cluster as companies use it: thousands of clients that hold a lock, follow a document and do little else.
+import { availableParallelism } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, connect } from '@conclave/client';
 import { memberStats } from '@conclave/client/admin';
 import { formatMarkdownTable, formatNumber, formatVerdict } from '../harness/format.ts';
 import { RunDirectory } from '../harness/machine.ts';
-import { readMemory, trackCpuPercent, trackUsage } from '../harness/process-usage.ts';
+import { readMemory, trackCpuPercent } from '../harness/process-usage.ts';
 import { leaderOf, startWithAccessRules } from '../harness/secure-cluster.ts';
 import { type ServerCluster, waitForCatchUp } from '../harness/server-cluster.ts';
 import { median, percentile, sum } from '../harness/statistics.ts';
@@ -26,6 +27,8 @@ export interface FleetOptions {
   readonly sizes: readonly number[];
   /** Connects all clients to the leader at first, which is the worst case for its death. */
   readonly onLeader: boolean;
+  /** The TTL of the sessions. A longer one lets a slow machine show how long the reconnects take. */
+  readonly ttlMs: number | undefined;
   readonly directory: string;
   readonly progress: (text: string) => void;
 }
@@ -44,6 +47,8 @@ export interface Disruption {
   /** CPU time for each reconnect, beyond the steady load: of the surviving members, and of the clients' processes. */
   readonly memberCpuMs: number;
   readonly clientCpuMs: number;
+  /** How much of the machine both used meanwhile. Close to 100, the machine was the limit and not a member. */
+  readonly machinePercent: number;
 }
 
 export interface FleetResult {
@@ -71,10 +76,14 @@ interface Run {
 export async function measureFleet(options: FleetOptions): Promise<FleetReport> {
   const results: FleetResult[] = [];
   for (const clients of options.sizes) results.push(await measureSize(clients, options));
-  return { results, met: results.every(({ disruptions }) => disruptions.every(({ lostLocks, stranded }) => lostLocks + stranded === 0)) };
+  return {
+    results,
+    met: results.every(({ disruptions }) => disruptions.every(({ lostLocks, stranded }) => lostLocks + stranded === 0)),
+  };
 }
 
-async function measureSize(clients: number, { directory, onLeader, progress }: FleetOptions): Promise<FleetResult> {
+async function measureSize(clients: number, options: FleetOptions): Promise<FleetResult> {
+  const { directory, onLeader, progress, ttlMs } = options;
   using runDirectory = new RunDirectory(directory);
   const grants = ['keys read config/', 'locks hold fleet/'];
   await using secure = await startWithAccessRules('fleet', runDirectory.path, grants);
@@ -85,7 +94,7 @@ async function measureSize(clients: number, { directory, onLeader, progress }: F
   progress(`connecting ${clients} clients`);
   const leader = await leaderOf(admin);
   const endpoints = access.endpoints.filter((_, index) => !onLeader || cluster.ids[index] === leader);
-  using fleet = await FleetClients.start({ ...access, endpoints }, clients, document);
+  using fleet = await FleetClients.start({ access: { ...access, endpoints }, count: clients, document, ttlMs });
   const run = { cluster, admin, fleet };
   await sleep(settleMs);
 
@@ -143,19 +152,22 @@ async function disrupt(
   // The admin's client may be one of them.
   const expected = (await countClients(admin, id)) - 1;
   const survivors = cluster.ids.filter((other) => other !== id).map((other) => cluster.pidOf(other));
-  const [readMembers, readClients] = [trackUsage(survivors), trackUsage(fleet.pids)];
+  const [readMembers, readClients] = [trackCpuPercent(survivors), trackCpuPercent(fleet.pids)];
   const startedMs = monotonicMs();
   process.kill(cluster.pidOf(id), signal);
   const recovery = await fleet.until((state) => state.reconnectedAtMs.length >= expected && state.waiting === 0);
   const elapsedMs = monotonicMs() - startedMs;
   const clients = recovery.reconnectedAtMs.length;
-  const perReconnectMs = (read: typeof readMembers, steadyPercent: number): number =>
-    (sum(read().map(({ cpuMicros }) => cpuMicros)) / 1_000 - (elapsedMs * steadyPercent) / 100) / clients;
-  const memberCpuMs = perReconnectMs(readMembers, sum(steady.cpuPercents));
-  const clientCpuMs = perReconnectMs(readClients, steady.clientCpuPercent);
+  const [memberPercent, clientPercent] = [sum(readMembers()), sum(readClients())];
+  const perReconnectMs = (percent: number): number => (elapsedMs * percent) / 100 / clients;
+  const usage = {
+    memberCpuMs: perReconnectMs(memberPercent - sum(steady.cpuPercents)),
+    clientCpuMs: perReconnectMs(clientPercent - steady.clientCpuPercent),
+    machinePercent: (memberPercent + clientPercent) / availableParallelism(),
+  };
 
   const waitsMs = recovery.reconnectedAtMs.map((atMs) => atMs - startedMs);
-  const result = { clients, p50Ms: median(waitsMs), maxMs: percentile(waitsMs, 100), memberCpuMs, clientCpuMs };
+  const result = { clients, p50Ms: median(waitsMs), maxMs: percentile(waitsMs, 100), ...usage };
   if (recovery.waiting > 0) return { ...result, lostLocks: recovery.lostLocks, stranded: recovery.waiting };
 
   await cluster.stop(id, 'SIGKILL');
@@ -185,12 +197,16 @@ export function formatFleet({ met, results }: FleetReport): string {
     formatNumber(deliveryMs),
   ]);
   const events = results.flatMap((result) =>
-    result.disruptions.map(({ clientCpuMs, clients, lostLocks, maxMs, memberCpuMs, name, p50Ms, stranded }) => [
-      formatNumber(result.clients),
-      stranded === 0 ? name : `${name}, ${formatNumber(stranded)} did not recover`,
-      ...[clients, p50Ms / 1_000, maxMs / 1_000, memberCpuMs, clientCpuMs].map((value) => formatNumber(value)),
-      `${lostLocks}`,
-    ]),
+    result.disruptions.map(
+      ({ clientCpuMs, clients, lostLocks, machinePercent, maxMs, memberCpuMs, name, p50Ms, stranded }) => [
+        formatNumber(result.clients),
+        stranded === 0 ? name : `${name}, ${formatNumber(stranded)} did not recover`,
+        ...[clients, p50Ms / 1_000, maxMs / 1_000, memberCpuMs, clientCpuMs, machinePercent].map((value) =>
+          formatNumber(value),
+        ),
+        `${lostLocks}`,
+      ],
+    ),
   );
   return [
     formatMarkdownTable(
@@ -199,7 +215,17 @@ export function formatFleet({ met, results }: FleetReport): string {
     ),
     '',
     formatMarkdownTable(
-      ['clients', 'event', 'reconnects', 'half, s', 'all, s', 'member CPU, ms', 'client CPU, ms', 'locks lost'],
+      [
+        'clients',
+        'event',
+        'reconnects',
+        'half, s',
+        'all, s',
+        'member CPU, ms',
+        'client CPU, ms',
+        'machine, %',
+        'locks lost',
+      ],
       events,
     ),
     '',

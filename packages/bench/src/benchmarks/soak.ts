@@ -104,7 +104,10 @@ export function formatSoak({ errors, minutes, operations, series }: SoakReport):
       .map(([name, count]) => `${count.toLocaleString('en-US')} ${name}`)
       .join(', ');
   return [
-    formatMarkdownTable(['mean (peak), MiB', 'member', 'first third', 'middle third', 'last third', 'change', ''], rows),
+    formatMarkdownTable(
+      ['mean (peak), MiB', 'member', 'first third', 'middle third', 'last third', 'change', ''],
+      rows,
+    ),
     '',
     `- in ${minutes} minutes: ${list(operations)}`,
     `- errors: ${list(errors) || 'none'}`,

@@ -5,13 +5,13 @@ import { join } from 'node:path';
 import { defaultConnections } from '@conclave/cli/load';
 import { DevCluster } from '../harness/dev-cluster.ts';
 import { formatMarkdownTable, formatNumber, formatVerdict } from '../harness/format.ts';
-import type { RunResult, RunSize } from '../harness/load.ts';
+import { jitSeconds, type RunResult, type RunSize } from '../harness/load.ts';
 import { CannotRunError, RunDirectory } from '../harness/machine.ts';
 import { RunningProcess } from '../harness/running-process.ts';
 import { sum } from '../harness/statistics.ts';
 import { EtcdCluster, etcdVersion } from './etcd-cluster.ts';
 import { EtcdLoad, type Flags, type GrpcTarget } from './etcd-load.ts';
-import { jitSeconds, medianResult } from './loads.ts';
+import { medianResult } from './loads.ts';
 import { type MemberStart, measureMemberStarts } from './member-start.ts';
 import { checkPackages, type SideBySideOptions } from './side-by-side.ts';
 

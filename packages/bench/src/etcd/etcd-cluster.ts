@@ -54,7 +54,11 @@ export class EtcdCluster implements AsyncDisposable {
     }
   }
 
-  static async #startOnce(command: string, directory: string, { peerTls = false, timing }: EtcdOptions): Promise<EtcdCluster> {
+  static async #startOnce(
+    command: string,
+    directory: string,
+    { peerTls = false, timing }: EtcdOptions,
+  ): Promise<EtcdCluster> {
     await mkdir(directory, { recursive: true });
     const ports = await freePorts(2 * memberCount);
     const clientUrl = (index: number): string => `http://${host}:${ports[index]}`;

@@ -1,15 +1,12 @@
 import { DevCluster } from '../harness/dev-cluster.ts';
 import { formatNumber } from '../harness/format.ts';
-import { fillKeys, loadConclave, prefilledKeys, type RunResult, type RunSize } from '../harness/load.ts';
+import { fillKeys, jitSeconds, loadConclave, prefilledKeys, type RunResult, type RunSize } from '../harness/load.ts';
 import { countSyncs } from '../harness/process-usage.ts';
 import { median } from '../harness/statistics.ts';
 import { type Comparison, readComparisons, type Systems, writeComparisons } from './comparisons.ts';
 import { EtcdCluster } from './etcd-cluster.ts';
 import type { EtcdLoad } from './etcd-load.ts';
 import { evaluate, type Row } from './rows.ts';
-
-/** V8 needs this long to optimize the code of a workload. */
-export const jitSeconds = 10;
 
 export interface LoadsOptions {
   readonly directory: string;

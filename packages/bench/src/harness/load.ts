@@ -73,6 +73,9 @@ export async function loadConclave(
   };
 }
 
+/** V8 needs this long to optimize the code of a workload. */
+export const jitSeconds = 10;
+
 const warmUpSeconds = 2;
 
 /** Runs some load so that the JIT has compiled the members' hot paths. */
@@ -98,7 +101,7 @@ export async function fillKeys(cluster: LoadTarget, { keys, valueBytes }: RunSiz
 
 /** Measures throughput and CPU cost of a load that is already running. Calls `operations` once at the end. */
 export async function measureFor(
-  { pids }: DevCluster,
+  { pids }: Pick<DevCluster, 'pids'>,
   seconds: number,
   operations: () => number,
 ): Promise<Pick<RunResult, 'perSecond' | 'serverMicrosPerOp' | 'clientMicrosPerOp'>> {

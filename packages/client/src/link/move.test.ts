@@ -105,6 +105,37 @@ test('a client stays after a single burst, and while it only watches or reads lo
   assert.equal(network.connections.length, 1);
 });
 
+test('a client moves with four requests per second, but not with an occasional lock', async (context) => {
+  const { client, harness, network } = await startOnFollower(context);
+  for (let i = 0; i < 10; i++, await sleep(harness, 1_000))
+    await client.withLock('job', async () => sleep(harness, 200));
+  assert.equal(network.connections.length, 1);
+  for (let i = 0; i < 10; i++, await sleep(harness, 230)) await client.get('k');
+  assert.equal(connectedMember(client), harness.cluster.leader);
+});
+
+test('a crowded member sends quiet clients to the others, and they keep their locks', async (context) => {
+  const { client: pinned, harness } = await startOnFollower(context, { preferLeader: false });
+  const crowded = connectedMember(pinned);
+  const join = async (): Promise<Client> => (await harness.client({ endpoints: [followerUrl(harness)] })).client;
+  const first = await join();
+  const lock = await first.lock('held');
+  const clients = [first, ...(await Promise.all(Array.from({ length: 998 }, join)))];
+  const countMoved = (): number => clients.filter((client) => connectedMember(client) !== crowded).length;
+  await sleep(harness, 2_000);
+  assert.equal(countMoved(), 0, '1,000 connections are no crowd');
+
+  clients.push(...(await Promise.all(Array.from({ length: 200 }, join))));
+  await sleep(harness, 5_000);
+  const moved = countMoved();
+  assert.ok(moved >= 200 && moved < 400, `${moved} clients moved`);
+  assert.notEqual(connectedMember(first), crowded);
+  assert.equal(connectedMember(pinned), crowded);
+  lock.assertHeld();
+  await sleep(harness, 3_000);
+  assert.equal(countMoved(), moved, 'the moves have stopped');
+});
+
 test('a client with preferLeader: false stays', async (context) => {
   const { client, harness, network } = await startOnFollower(context, { preferLeader: false });
   await keepBusy(harness, client);

@@ -2,10 +2,10 @@ import { bounds } from '../settings.ts';
 
 /** How one connection has used this member lately, and when it may receive the next suggestion to move. */
 export class Activity {
-  /** Writes and linearizable reads in the last complete period. */
+  /** Writes and linearizable reads since the last period without any. */
   requests = 0;
   #currentRequests = 0;
-  #busyPeriods = 0;
+  #periods = 0;
   #suggestions = 0;
   #dueMs = Number.NEGATIVE_INFINITY;
 
@@ -15,14 +15,15 @@ export class Activity {
   }
 
   endPeriod(): void {
-    this.requests = this.#currentRequests;
+    const wasActive = this.#currentRequests > 0;
+    this.requests = wasActive ? this.requests + this.#currentRequests : 0;
+    this.#periods = wasActive ? this.#periods + 1 : 0;
     this.#currentRequests = 0;
-    this.#busyPeriods = this.requests >= bounds.busyRequestsPerSweep ? this.#busyPeriods + 1 : 0;
   }
 
   /** Whether the client keeps sending requests that involve the leader. One burst, as at startup, does not count. */
   get isBusy(): boolean {
-    return this.#busyPeriods > 1;
+    return this.#periods > 1 && this.requests >= bounds.busyRequests;
   }
 
   isDue(nowMs: number): boolean {

@@ -5,7 +5,7 @@ import type { RequestService } from '../service/request-service.ts';
 import { bounds } from '../settings.ts';
 import { ClientConnection, type ConnectionServices } from './connection.ts';
 import { OutboxFlusher } from './outbox.ts';
-import { type PlacementSources, Placement } from './placement.ts';
+import { Placement, type PlacementSources } from './placement.ts';
 
 /** Speaks the client protocol on message sockets. It passes all requests to the request service. */
 export class Gateway implements Component {
