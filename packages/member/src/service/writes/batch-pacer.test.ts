@@ -9,7 +9,7 @@ import { BatchPacer } from './batch-pacer.ts';
 
 const [first, second] = [1 as Index, 2 as Index];
 const { batchHold: hold, batchLinger: linger } = bounds;
-const busy = 2 * bounds.minLingerWrites;
+const busy = 16;
 
 /** Returns a pacer that has a batch in flight, and the times at which it wakes the driver. */
 function proposing(writes: number): { pacer: BatchPacer; scheduler: Scheduler; wakes: number[] } {
@@ -31,9 +31,9 @@ test('a batch holds back the next one until its last entry is applied', () => {
   const { pacer, wakes } = proposing(1);
   pacer.proposed(second, 1);
   pacer.appliedUpTo(first, 1);
-  assert.deepEqual([pacer.isDue(1, 0), wakes], [false, []]);
+  assert.deepEqual([pacer.isDue(3, 0), wakes], [false, []]);
   pacer.appliedUpTo(second, 1);
-  assert.deepEqual([pacer.isDue(1, 0), wakes], [true, [0]]);
+  assert.deepEqual([pacer.isDue(3, 0), wakes], [true, [0]]);
 });
 
 test('a hold times out, and later writes do not extend it', () => {
