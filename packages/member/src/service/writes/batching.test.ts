@@ -107,7 +107,7 @@ for (const oneWayMs of [1, 10, 50]) {
 
 test('busy clients that start at different times end up in one batch', async () => {
   const fixture = new Fixture(0.25);
-  const [writers, rounds] = [2 * bounds.minLingerWrites, 10];
+  const [writers, rounds] = [16, 10];
   await fixture.run(async (leader) => {
     const { batches } = leader.stats.meters;
     const clients = await concurrently(writers, async () => connect(leader));
@@ -121,6 +121,37 @@ test('busy clients that start at different times end up in one batch', async () 
     });
     assert.ok(batches.count - before <= rounds + 3, `${batches.count - before} batches in ${rounds} rounds`);
     assert.ok(batches.lingers > 0, 'the leader lingered');
+  });
+});
+
+test('two clients that take turns, as with a contended lock, share each batch', async () => {
+  const fixture = new Fixture(0.25);
+  const rounds = 20;
+  await fixture.run(async (leader) => {
+    const { batches } = leader.stats.meters;
+    const clients = await concurrently(2, async () => connect(leader));
+    const before = batches.count;
+    await concurrently(2, async (i) => {
+      await fixture.sleep(i / 10);
+      for (let round = 0; round < rounds; round++, await fixture.sleep((1 + i) / 10)) await clients[i]!('k');
+    });
+    assert.ok(batches.count - before <= rounds + 2, `${batches.count - before} batches in ${rounds} rounds`);
+  });
+});
+
+test('an occasional write costs a sequential writer at most one linger', async () => {
+  const fixture = new Fixture(0.25);
+  const [rounds, commitMs] = [20, 0.5 + syncMs];
+  await fixture.run(async (leader) => {
+    const [steady, occasional] = [await connect(leader), await connect(leader)];
+    await fixture.sleep(10);
+    const writeAll = async (): Promise<void> => {
+      for (let round = 0; round < rounds; round++) await steady('k');
+    };
+    await Promise.all([
+      fixture.assertWithin(rounds * commitMs + bounds.batchLinger.minMs, writeAll()),
+      fixture.sleep(5).then(async () => occasional('other')),
+    ]);
   });
 });
 
