@@ -64,14 +64,14 @@ export class LivenessProbe implements LinkListener {
   }
 
   handleMessage(message: MemberMessage): boolean {
-    // A renewal proves as much as a pong with a quorum, so it postpones the next probe.
-    if (message.type === 'keepaliveResponse') this.#respondedMs = this.#environment.clock.nowMs();
-    if (message.type !== 'pong' || message.id !== probeId) return false;
+    const isPong = message.type === 'pong' && message.id === probeId;
+    // A renewal proves as much as a pong with a quorum.
+    if (!isPong && message.type !== 'keepaliveResponse') return false;
     this.#probedMs = null;
     this.#respondedMs = this.#environment.clock.nowMs();
-    if (message.hasQuorum) this.#withoutQuorumSinceMs = this.#reportAtMs = null;
-    else this.#noteNoQuorum(this.#respondedMs);
-    return true;
+    if (isPong && !message.hasQuorum) this.#noteNoQuorum(this.#respondedMs);
+    else this.#withoutQuorumSinceMs = this.#reportAtMs = null;
+    return isPong;
   }
 
   /** Members without a quorum still accept connections and watches, so nothing else would explain the silence. */
