@@ -121,7 +121,7 @@ export class ClientCore {
       silenceMs: () => this.#silenceLimitMs(),
     });
     this.exchange = new Exchange(environment, this.link);
-    this.sessions = new Sessions(environment, this.exchange, SleepDetector.of(base), metadata, () =>
+    this.sessions = new Sessions(environment, this.link, this.exchange, SleepDetector.of(base), metadata, () =>
       this.#livenessProbe.reschedule(),
     );
     this.selfWaits = new SelfWaitMonitor(environment, () => this.sessions.holds);

@@ -3,7 +3,7 @@ import { bounds } from '../bounds.ts';
 import type { Environment } from '../environment.ts';
 import { ConclaveError, clientClosedError } from '../error.ts';
 import type { Exchange } from '../exchange/exchange.ts';
-import type { LinkListener } from '../link/link.ts';
+import type { Link, LinkListener } from '../link/link.ts';
 import type { Hold } from './hold.ts';
 import { SessionIdentity, type SessionOptions } from './identity.ts';
 import { KeepaliveLoop } from './keepalive.ts';
@@ -12,6 +12,7 @@ import type { SleepDetector } from './sleep-detector.ts';
 /** All sessions of a client. Claims them on each new connection and routes the member's pushes to them. */
 export class Sessions implements LinkListener {
   readonly #environment: Environment;
+  readonly #link: Pick<Link, 'leave'>;
   readonly #exchange: Exchange;
   readonly #metadata: SessionOptions['metadata'];
   readonly #onCreated: () => void;
@@ -25,12 +26,14 @@ export class Sessions implements LinkListener {
 
   constructor(
     environment: Environment,
+    link: Pick<Link, 'leave'>,
     exchange: Exchange,
     sleepDetector: SleepDetector,
     metadata: SessionOptions['metadata'],
     onCreated: () => void,
   ) {
     this.#environment = environment;
+    this.#link = link;
     this.#exchange = exchange;
     this.#metadata = metadata;
     this.#onCreated = onCreated;
@@ -117,7 +120,17 @@ export class Sessions implements LinkListener {
 
   /** The hello of a move claims nothing, because a claim would fence the connection that is still in use. */
   moved(): void {
-    for (const session of this.#sessions) void session.resume().then(() => this.#keepalives.connected());
+    // A member with a stalled disk answers probes, but never completes a claim.
+    const limitMs = Math.min(bounds.responseSilenceMs, this.shortestTtlMs / 4);
+    for (const session of this.#sessions) {
+      const cancel = this.#environment.timers.after(limitMs, () =>
+        this.#link.leave('the member did not resume a session'),
+      );
+      void session.resume().then(() => {
+        cancel();
+        this.#keepalives.connected();
+      });
+    }
   }
 
   disconnected(): void {
