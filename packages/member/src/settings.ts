@@ -137,6 +137,8 @@ export const bounds = {
    * contender for a lock, but not a client that starts up or takes one lock.
    */
   busyRequests: 6,
+  /** A client is quiet once it has been connected for this long without being busy. */
+  quietAfterMs: 5_000,
   /**
    * A member is crowded if it has more connections than this, and more than this multiple of the average. Fewer
    * clients can all reconnect within two seconds.

@@ -122,7 +122,7 @@ test('a crowded member sends quiet clients to the others, and they keep their lo
   const lock = await first.lock('held');
   const clients = [first, ...(await Promise.all(Array.from({ length: 998 }, join)))];
   const countMoved = (): number => clients.filter((client) => connectedMember(client) !== crowded).length;
-  await sleep(harness, 2_000);
+  await sleep(harness, 6_000);
   assert.equal(countMoved(), 0, '1,000 connections are no crowd');
 
   clients.push(...(await Promise.all(Array.from({ length: 200 }, join))));

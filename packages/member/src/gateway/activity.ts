@@ -6,6 +6,8 @@ export class Activity {
   requests = 0;
   #currentRequests = 0;
   #periods = 0;
+  /** Periods since the client connected or was last busy. */
+  #quietPeriods = 0;
   #suggestions = 0;
   #dueMs = Number.NEGATIVE_INFINITY;
 
@@ -19,6 +21,7 @@ export class Activity {
     this.requests = wasActive ? this.requests + this.#currentRequests : 0;
     this.#periods = wasActive ? this.#periods + 1 : 0;
     this.#currentRequests = 0;
+    this.#quietPeriods = this.isBusy ? 0 : this.#quietPeriods + 1;
   }
 
   /** Whether the client keeps sending requests that involve the leader. One burst, as at startup, does not count. */
@@ -26,11 +29,16 @@ export class Activity {
     return this.#periods > 1 && this.requests >= bounds.busyRequests;
   }
 
+  /** Whether the client has not been busy for a while. A new client may have just moved here because it is busy. */
+  get isQuiet(): boolean {
+    return this.#quietPeriods * bounds.sweepMs >= bounds.quietAfterMs;
+  }
+
   isDue(nowMs: number): boolean {
     return nowMs >= this.#dueMs;
   }
 
-  /** Backs off, because a client that stays may be unable to reach the leader. */
+  /** Backs off, because a client that stays may be unable to reach the other member. */
   suggested(nowMs: number): void {
     this.#dueMs = nowMs + Math.min(bounds.moveRetryMs * 2 ** this.#suggestions++, bounds.maxMoveRetryMs);
   }

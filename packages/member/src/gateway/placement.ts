@@ -58,16 +58,28 @@ export class Placement {
     this.#reports.connections = this.#connections.size;
     const leaderId = this.#leaderId;
     if (leaderId === null) return;
-    const suggest = (memberId: MemberId | null, isBusy: boolean): Suggestion[] => {
-      if (memberId === null || memberId === this.#context.settings.id) return [];
-      return [...this.#connections]
-        .filter(({ activity }) => activity.isBusy === isBusy && activity.isDue(nowMs))
-        .filter((connection) => this.#isMovable(connection))
-        .toSorted((a, b) => b.activity.requests - a.activity.requests)
-        .map((connection) => ({ connection, memberId }));
-    };
-    this.#queue = [...suggest(leaderId, true), ...suggest(this.#findRelief(), false)].toReversed();
+    this.#queue = [...this.#busyToLeader(leaderId, nowMs), ...this.#quietToRelief(nowMs)].toReversed();
     if (this.#cancelTimer === null) this.#suggestNext();
+  }
+
+  /** Returns suggestions for the busy clients of a follower, the busiest first. */
+  #busyToLeader(memberId: MemberId, nowMs: number): Suggestion[] {
+    if (memberId === this.#context.settings.id) return [];
+    const members = this.#directory.members.length;
+    return [...this.#connections]
+      .filter((connection) => connection.activity.isBusy && this.#isMovable(connection, members, nowMs))
+      .toSorted((a, b) => b.activity.requests - a.activity.requests)
+      .map((connection) => ({ connection, memberId }));
+  }
+
+  /** Returns suggestions for the quiet clients of a crowded member, the oldest connection first. */
+  #quietToRelief(nowMs: number): Suggestion[] {
+    const memberId = this.#findRelief();
+    if (memberId === null) return [];
+    // The destination ends up with at most its own watches and this member's.
+    return [...this.#connections]
+      .filter((connection) => connection.activity.isQuiet && this.#isMovable(connection, 2, nowMs))
+      .map((connection) => ({ connection, memberId }));
   }
 
   /**
@@ -80,17 +92,18 @@ export class Placement {
     const loads = this.#directory.members
       .flatMap(({ id }) => {
         const report = this.#reports.get(id);
-        return report === null ? [] : { id, connections: report.connections };
+        // A member that lags cannot take over a session.
+        return report !== null && this.#reports.isCaughtUp(report) ? { id, connections: report.connections } : [];
       })
       .toSorted((a, b) => a.connections - b.connections);
     const average = loads.reduce((total, { connections }) => total + connections, 0) / loads.length;
     return size > bounds.crowdedRatio * average ? (loads[0]?.id ?? null) : null;
   }
 
-  /** Returns whether another member would take over the sessions and watches without delay. */
-  #isMovable({ isOpen, link }: ClientConnection): boolean {
-    if (!isOpen || link.sessions.count > bounds.maxMovedSessions) return false;
-    return this.#quotas.fitsOnOneMember(link.caller.principal, this.#directory.members.length);
+  /** Returns whether to suggest a move now, to a member that may collect the watches of `members` members. */
+  #isMovable({ activity, isOpen, link }: ClientConnection, members: number, nowMs: number): boolean {
+    if (!isOpen || !activity.isDue(nowMs) || link.sessions.count > bounds.maxMovedSessions) return false;
+    return this.#quotas.fitsOnOneMember(link.caller.principal, members);
   }
 
   stop(): void {

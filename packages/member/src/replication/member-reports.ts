@@ -18,6 +18,8 @@ export class MemberReports {
   readonly #peers: Peers;
   readonly #disk: DiskMonitor;
   readonly #received = new Map<MemberId, { readonly report: Packed<'report'>; readonly atMs: number }>();
+  /** This member's commit index at its last two reports, the older one first. */
+  #commits: readonly [number, number] = [0, 0];
   #timer: Cancel | null = null;
 
   constructor(context: MemberContext, peers: Peers, disk: DiskMonitor) {
@@ -30,7 +32,9 @@ export class MemberReports {
   start(): void {
     // An uncommitted configuration changes the set of peers without any entry being applied.
     this.#peers.membership.refresh();
-    this.#peers.broadcast(this.local);
+    const report = this.local;
+    this.#commits = [this.#commits[1], report.commit];
+    this.#peers.broadcast(report);
     this.#timer = this.#context.timers.after(bounds.housekeepingMs, () => this.start());
   }
 
@@ -56,6 +60,11 @@ export class MemberReports {
       diskLow: this.#disk.isLow,
       connections: this.connections,
     };
+  }
+
+  /** Returns whether the report's sender has applied what was committed here one to two seconds ago. */
+  isCaughtUp({ applied }: Packed<'report'>): boolean {
+    return applied >= this.#commits[0];
   }
 
   /** Returns the latest report of a member, or `null` if it has not reported recently. */
