@@ -52,3 +52,18 @@ test('a client stays with a member that has regained its quorum', async (context
   assert.ok(pongs > 0, 'the client probed');
   assert.equal(network.connections.length, 1);
 });
+
+test('a client leaves a follower whose disk has stalled, and keeps its lock', async (context) => {
+  const harness = await Harness.start(context);
+  const { cluster } = harness;
+  const follower = cluster.leader === 1 ? 2 : 1;
+  const { client } = await harness.client({ endpoints: [cluster.endpoints[follower - 1] as string] });
+  const { client: writer } = await harness.client({
+    endpoints: [cluster.endpoints[(cluster.leader ?? 0) - 1] as string],
+  });
+  const lock = await client.lock('held');
+  cluster.stallDisk(follower);
+  await writer.put('k', 'v');
+  await harness.sleep(30_000);
+  lock.assertHeld();
+});

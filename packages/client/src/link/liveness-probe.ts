@@ -65,8 +65,8 @@ export class LivenessProbe implements LinkListener {
 
   handleMessage(message: MemberMessage): boolean {
     const isPong = message.type === 'pong' && message.id === probeId;
-    // A renewal proves as much as a pong with a quorum.
-    if (!isPong && message.type !== 'keepaliveResponse') return false;
+    // A renewal that has checked the holds proves as much as a pong with a quorum.
+    if (!isPong && (message.type !== 'keepaliveResponse' || message.lost === null)) return false;
     this.#probedMs = null;
     this.#respondedMs = this.#environment.clock.nowMs();
     if (isPong && !message.hasQuorum) this.#noteNoQuorum(this.#respondedMs);

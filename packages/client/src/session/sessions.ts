@@ -120,7 +120,7 @@ export class Sessions implements LinkListener {
 
   /** The hello of a move claims nothing, because a claim would fence the connection that is still in use. */
   moved(): void {
-    // A member with a stalled disk answers probes, but never completes a claim.
+    // A member that lags answers probes, but completes no claim until it has caught up.
     const limitMs = Math.min(bounds.responseSilenceMs, this.shortestTtlMs / 4);
     for (const session of this.#sessions) {
       const cancel = this.#environment.timers.after(limitMs, () =>

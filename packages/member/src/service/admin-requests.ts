@@ -55,7 +55,13 @@ export class AdminRequests {
   }
 
   ping(request: Request): Job {
-    return this.#job(request, shortReplyBytes, () => ({ type: 'pong', id: request.id, hasQuorum: this.#hasLeader }));
+    return this.#job(request, shortReplyBytes, () => ({ type: 'pong', id: request.id, hasQuorum: this.#isUsable }));
+  }
+
+  /** A follower with a stalled disk applies nothing. It cannot confirm locks, so its clients must leave in time. */
+  get #isUsable(): boolean {
+    const { raft, settings } = this.#context;
+    return this.#hasLeader && raft.status().diskBehindMs <= settings.electionMs;
   }
 
   describeAccess(request: Request): Job {

@@ -62,7 +62,7 @@ export const Ping = variant('ping', 25, { id: requestId });
 export interface Pong extends Infer<typeof Pong> {}
 export const Pong = variant('pong', 94, {
   id: requestId,
-  /** Whether the member has had recent contact with a leader. */
+  /** Whether the member has had recent contact with a leader, and its disk has not stalled. */
   hasQuorum: boolean,
 });
 
