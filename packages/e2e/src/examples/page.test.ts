@@ -26,10 +26,8 @@ test('a page mirrors and edits keys, and misses no change when it is frozen or l
   const page = await browser.context.newPage();
   const pageErrors = await collectPageErrors(page);
   let socketUrl = '';
-  page.on('websocket', (socket) => {
-    socketUrl = socket.url();
-  });
-  /** Returns the member that the page last connected to. */
+  page.on('websocket', (socket) => socket.on('framereceived', () => (socketUrl = socket.url())));
+  /** Returns the member that the page last heard from. A later socket may be a parallel attempt that never opened. */
   const member = (): number => cluster.ids.find((id) => socketUrl.startsWith(cluster.endpoint(id))) ?? 0;
   // Pass a single endpoint, so the page has to discover the others.
   const [first = ''] = cluster.endpoints;
