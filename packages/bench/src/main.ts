@@ -38,7 +38,7 @@ const usage = `usage: npm run bench -- spine [--seconds N] [--directory DIR] [--
        npm run bench -- layers [--clients N] [--directory DIR] [--json]
        npm run bench -- leaks [--operations N] [--directory DIR] [--json]
        npm run bench -- soak [--minutes N] [--rate PUTS] [--directory DIR] [--json] [--save]
-       npm run bench -- fleet [--clients N] [--on-leader] [--ttl-ms MS] [--directory DIR] [--json] [--save]
+       npm run bench -- fleet [--clients N] [--ttl-ms MS] [--directory DIR] [--json] [--save]
        npm run bench -- watchers [--connections N] [--watches N] [--rate PUTS] [--seconds N] [--directory DIR] [--json]
        npm run bench -- rolling [--rate PUTS] [--directory DIR] [--json]
        npm run bench -- transfer [--rounds N] [--directory DIR] [--json]
@@ -111,10 +111,10 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
     const seconds = parseSeconds(values.seconds ?? '10');
     return toOutcome(await measureContention({ directory, progress, seconds, clients }), formatContention);
   },
-  fleet: async ({ clients, directory, 'on-leader': onLeader, 'ttl-ms': ttl }) => {
+  fleet: async ({ clients, directory, 'ttl-ms': ttl }) => {
     const ttlMs = ttl === undefined ? undefined : parseInteger('ttl-ms', ttl, 1_000, 300_000);
     const sizes = clients === undefined ? fleetSizes : [parseInteger('clients', clients, 12, 12_000)];
-    return toOutcome(await measureFleet({ directory, progress, sizes, onLeader, ttlMs }), formatFleet);
+    return toOutcome(await measureFleet({ directory, progress, sizes, ttlMs }), formatFleet);
   },
   soak: async (values) => {
     const { directory } = values;
@@ -267,7 +267,6 @@ interface Flags {
     readonly directory: string;
     readonly baseline?: string;
     readonly 'same-address': boolean;
-    readonly 'on-leader': boolean;
     readonly etcd: string;
     readonly save: boolean;
     readonly quick: boolean;
@@ -296,7 +295,6 @@ function parseFlags(): Flags {
         directory: { type: 'string', default: defaultDirectory },
         baseline: { type: 'string' },
         'same-address': { type: 'boolean', default: false },
-        'on-leader': { type: 'boolean', default: false },
         etcd: { type: 'string', default: '/usr/bin/etcd' },
         save: { type: 'boolean', default: false },
         quick: { type: 'boolean', default: false },

@@ -25,8 +25,6 @@ const mib = 2 ** 20;
 export interface FleetOptions {
   /** Numbers of clients. Each gets a new cluster. */
   readonly sizes: readonly number[];
-  /** Connects all clients to the leader at first, which is the worst case for its death. */
-  readonly onLeader: boolean;
   /** The TTL of the sessions. A longer one lets a slow machine show how long the reconnects take. */
   readonly ttlMs: number | undefined;
   readonly directory: string;
@@ -83,7 +81,7 @@ export async function measureFleet(options: FleetOptions): Promise<FleetReport> 
 }
 
 async function measureSize(clients: number, options: FleetOptions): Promise<FleetResult> {
-  const { directory, onLeader, progress, ttlMs } = options;
+  const { directory, progress, ttlMs } = options;
   using runDirectory = new RunDirectory(directory);
   const grants = ['keys read config/', 'locks hold fleet/'];
   await using secure = await startWithAccessRules('fleet', runDirectory.path, grants);
@@ -92,13 +90,12 @@ async function measureSize(clients: number, options: FleetOptions): Promise<Flee
   await admin.put(`config/${document}`, '0');
 
   progress(`connecting ${clients} clients`);
-  const leader = await leaderOf(admin);
-  const endpoints = access.endpoints.filter((_, index) => !onLeader || cluster.ids[index] === leader);
-  using fleet = await FleetClients.start({ access: { ...access, endpoints }, count: clients, document, ttlMs });
+  using fleet = await FleetClients.start({ access, count: clients, document, ttlMs });
   const run = { cluster, admin, fleet };
   await sleep(settleMs);
 
   progress('measuring the steady load and the delivery of changes');
+  const leader = await leaderOf(admin);
   const pids = [leader, ...cluster.ids.filter((id) => id !== leader)].map((id) => cluster.pidOf(id));
   const [readMembers, readClients] = [trackCpuPercent(pids), trackCpuPercent(fleet.pids)];
   await sleep(steadyMs);
