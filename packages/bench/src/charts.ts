@@ -26,7 +26,7 @@ function etcdChart({ etcdVersion, rows }: SideBySideReport): TopLevelSpec {
     title: `Conclave against etcd ${etcdVersion.split(' ').at(-1)}`,
     width: 380,
     data: { values },
-    encoding: { y: { field: 'work', sort: null, title: null, axis: { labelLimit: 400, ticks: false } } },
+    encoding: { y: { field: 'work', sort: null, title: null, axis: { labelLimit: 0, ticks: false } } },
     layer: [
       {
         mark: { type: 'bar', height: 12 },
