@@ -19,7 +19,7 @@ export interface GroupOptions {
   readonly document: string;
 }
 
-/** What some clients have experienced since they were last asked. Times are from `monotonicMs`. */
+/** The events of a group of clients since its last report. Times are from `monotonicMs`. */
 export interface GroupState {
   /** Clients that have no connection or no lock at the moment. */
   readonly waiting: number;

@@ -31,7 +31,7 @@ export interface FleetOptions {
   readonly progress: (text: string) => void;
 }
 
-/** What the loss of one member did to the fleet. */
+/** The effect of one member's failure on the fleet. */
 export interface Disruption {
   readonly name: string;
   /** The member's clients. */

@@ -8,7 +8,7 @@ const timeoutMs = 120_000;
 /** Enough for the largest fleet, whose clients all share one principal. */
 const quota = 30_000;
 
-/** What a client needs to use a cluster with TLS. */
+/** Connection options for a cluster with TLS. */
 export interface Access {
   readonly endpoints: readonly string[];
   readonly ca: string;

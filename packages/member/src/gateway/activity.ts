@@ -29,7 +29,7 @@ export class Activity {
     return this.#periods > 1 && this.requests >= bounds.busyRequests;
   }
 
-  /** Whether the client has not been busy for a while. A new client may have just moved here because it is busy. */
+  /** True after `quietAfterMs` without being busy. A new client starts as not quiet, because busy clients move here. */
   get isQuiet(): boolean {
     return this.#quietPeriods * bounds.sweepMs >= bounds.quietAfterMs;
   }
