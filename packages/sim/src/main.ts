@@ -1,8 +1,7 @@
 // Entry point of `npm run sim`: runs many seeds in parallel, replays one seed, or runs the bug bank.
-import { fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';
+import { fileURLToPath } from 'node:url';
 import { runBankCommand } from './bug-bank/command.ts';
-import { bundleWorker } from './bundle.ts';
 import { parseArguments } from './command-line.ts';
 import { modeSettings } from './members/modes.ts';
 import { simulateMembers } from './members/run.ts';
@@ -10,6 +9,7 @@ import { steadySettings } from './members/settings.ts';
 import { simulate } from './run.ts';
 import { settingsFor } from './swarm.ts';
 import { type Level, levelOf, type Outcome, type SeedRange } from './worker.ts';
+import { bundleWorker } from './worker-program.ts';
 
 const usage = `usage: npm run sim -- [options]
 
@@ -29,15 +29,6 @@ const usage = `usage: npm run sim -- [options]
   --bug NAME    Plant only this bug (repeatable)
   --starts N    Independent searches per bug (default 20)
   --json        Print the bug bank's report as JSON`;
-
-const workerFlags = [
-  // Most allocations are short-lived. With the default young generation, GC takes a tenth of the time.
-  '--max-semi-space-size=64',
-  // Time is spread over thousands of functions, so it pays to skip the interpreter.
-  '--always-sparkplug',
-  '--no-lazy-feedback-allocation',
-  '--enable-source-maps',
-];
 
 const levelNames = { core: 'core alone', whole: 'whole members', rules: 'changing rules', config: 'configuration' };
 
@@ -117,13 +108,13 @@ async function replay(
 
 async function runAll(first: number, count: number, options: RunOptions): Promise<void> {
   const workers = Math.min(availableParallelism(), count);
-  const bundle = await bundleWorker();
+  const startWorker = await bundleWorker(fileURLToPath(new URL('..', import.meta.url)), 'worker.ts');
   const startMs = performance.now();
   const outcomes: Outcome[] = [];
   await Promise.all(
     Array.from({ length: workers }, async (_, i) => {
       const share: SeedRange = { first: first + i, last: first + count - 1, step: workers, ...options };
-      const worker = fork(bundle, [JSON.stringify(share)], { execArgv: workerFlags });
+      const worker = startWorker(share);
       worker.on('message', (outcome: Outcome) => outcomes.push(outcome));
       await new Promise<void>((resolve, reject) => worker.once('exit', () => resolve()).once('error', reject));
     }),

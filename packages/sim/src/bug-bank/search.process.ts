@@ -39,6 +39,8 @@ process.off('disconnect', onOrphaned);
 process.disconnect();
 
 async function search(plan: SearchPlan): Promise<void> {
+  // Runs create many expected errors, and stack traces are expensive. Replay a seed to get them.
+  Error.stackTraceLimit = 0;
   for (const start of plan.starts) {
     const result = await searchFrom(start, plan);
     if (result === null) return;

@@ -1,7 +1,7 @@
-import { fork } from 'node:child_process';
 import { join } from 'node:path';
+import { bundleWorker } from '../worker-program.ts';
 import type { Bug } from './bug.ts';
-import { PlantedCopy, repository } from './planted-copy.ts';
+import { PlantedCopy } from './planted-copy.ts';
 
 /** The searches to run for one bug. */
 export interface SearchPlan extends Pick<Bug, 'onlyWith' | 'level'> {
@@ -66,13 +66,8 @@ async function runIn(
   onResult: (result: SearchResult) => void,
   timeoutMs: number | null,
 ): Promise<{ readonly code: number | string | null; readonly stderr: string }> {
-  const program = join(directory, 'packages/sim/src/bug-bank/search.process.ts');
-  // Node resolves `tsx` from the working directory.
-  const child = fork(program, [JSON.stringify(plan)], {
-    cwd: repository,
-    execArgv: ['--import', 'tsx', '--conditions=conclave-source'],
-    stdio: ['ignore', 'inherit', 'pipe', 'ipc'],
-  });
+  const startWorker = await bundleWorker(join(directory, 'packages/sim'), 'bug-bank/search.process.ts');
+  const child = startWorker(plan, ['ignore', 'inherit', 'pipe', 'ipc']);
   child.on('message', onResult);
   let stderr = '';
   child.stderr?.on('data', (chunk: Buffer) => (stderr += chunk.toString()));

@@ -33,8 +33,8 @@ const planted: readonly Bug[] = [
     edits: [
       {
         file: 'member/src/service/sessions/session-requests.ts',
-        find: 'leases.filter(isForeign)',
-        replace: 'leases.filter((lease) => isForeign(lease) && lease < 0)',
+        find: '      renewable = leases.filter((lease) => !isForeign(lease));\n',
+        replace: '',
       },
     ],
   },
