@@ -97,6 +97,20 @@ test('a grant and a contention notice arrive even if they happen between the two
   await contender;
 });
 
+test('a client keeps its lock if its new member answers probes but does not resume the session', async (context) => {
+  const { client, harness, network } = await startOnFollower(context);
+  const lock = await client.lock('held', { ttlMs: 5_000 });
+  // A member that lags, for example behind a slow link to the leader, still reports a quorum.
+  network.filters = {
+    replace: (message) =>
+      message.type === 'sessionsResumed' ? { type: 'pong', id: 0xffff_ffff, hasQuorum: true } : message,
+  };
+  await keepBusy(harness, client);
+  assert.equal(countSent(network, 'sessionResume'), 1);
+  await sleep(harness, 10_000);
+  lock.assertHeld();
+});
+
 test('a client stays after a single burst, and while it only watches or reads locally', async (context) => {
   const { client, harness, network } = await startOnFollower(context);
   client.watch('k');
