@@ -29,6 +29,8 @@ interface Filters {
   reject?: (message: ClientMessage) => ErrorBody | null;
   /** Rewrites messages to the client. */
   replace?: (message: MemberMessage) => MemberMessage;
+  /** Returns the milliseconds by which a message's frame is late. Later frames overtake it. */
+  delay?: (message: MemberMessage) => number;
 }
 
 /** Sockets to the members of a cluster in this process. Frames travel in later turns of the event loop, in order. */
@@ -137,7 +139,7 @@ export class TestNetwork {
     };
     const toClient = (sent: Uint8Array): void => {
       if (!open || silenced.toClient) return;
-      const { replace, toClient: passes } = this.filters;
+      const { delay, replace, toClient: passes } = this.filters;
       const frame =
         replace === undefined ? sent : encodeMemberFrame(decodeMemberFrame(sent).map((message) => replace(message)));
       if (passes !== undefined && !decodeMemberFrame(frame).every((message) => passes(message, connection))) {
@@ -146,7 +148,9 @@ export class TestNetwork {
       const deliver = (): void => {
         if (!isClientClosed && !silenced.toClient) events.received(this.#asRestored(memberId, frame));
       };
-      if (this.#heldBack === null) this.#soon(deliver);
+      const delayMs = delay === undefined ? 0 : Math.max(...decodeMemberFrame(frame).map((message) => delay(message)));
+      if (delayMs > 0) this.#cluster.world.timers.after(delayMs, deliver);
+      else if (this.#heldBack === null) this.#soon(deliver);
       else this.#heldBack.push(deliver);
     };
     const accepted = member.connectClient({

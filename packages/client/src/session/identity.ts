@@ -14,6 +14,7 @@ import {
 import { type MutationSession, type Reply, RequestQueue, type SequenceSlot } from '../exchange/request.ts';
 import type { LockPush } from './hold.ts';
 import { SessionLiveness } from './liveness.ts';
+import type { LocalLease } from './local-lease.ts';
 
 export interface SessionOptions {
   readonly ttlMs: number;
@@ -25,6 +26,12 @@ export interface GrantListener {
   handlePush(push: LockPush): void;
   /** Called when a connection has claimed the session. */
   reattached(): void;
+}
+
+/** The part of the client that renews its sessions. */
+interface SessionOwner {
+  leaseStarted(lease: LocalLease): void;
+  closed(): void;
 }
 
 /**
@@ -44,7 +51,7 @@ export class SessionIdentity implements MutationSession {
   readonly grantWaiters: Map<number, GrantListener> = new Map();
   readonly #environment: Environment;
   readonly #exchange: Exchange;
-  readonly #onClosed: () => void;
+  readonly #owner: SessionOwner;
   readonly #opening = new AbortController();
   readonly #closed = createDeferred();
   #phase: 'opening' | 'open' | 'closing' | 'closed' = 'opening';
@@ -57,13 +64,16 @@ export class SessionIdentity implements MutationSession {
   #disconnects = 0;
   #pendingMutations = 0;
 
-  constructor(environment: Environment, exchange: Exchange, { metadata, ttlMs }: SessionOptions, onClosed: () => void) {
+  constructor(environment: Environment, exchange: Exchange, { metadata, ttlMs }: SessionOptions, owner: SessionOwner) {
     this.#environment = environment;
     this.#exchange = exchange;
     this.metadata = metadata;
-    this.#onClosed = onClosed;
+    this.#owner = owner;
     this.ttlMs = ttlMs;
-    this.liveness = new SessionLiveness(environment, ttlMs, () => this.#handleLocalExpiry());
+    this.liveness = new SessionLiveness(environment, ttlMs, {
+      leaseStarted: (lease) => owner.leaseStarted(lease),
+      expired: () => this.#handleLocalExpiry(),
+    });
     this.queue = new RequestQueue((request) => this.#isAttached && (request.isResend || this.ledger.makeRoom()));
     exchange.addQueue(this.queue);
   }
@@ -114,8 +124,7 @@ export class SessionIdentity implements MutationSession {
     }
     this.#id = id;
     this.#phase = 'open';
-    this.liveness.label = `session ${id}`;
-    this.liveness.lease.confirm(confirmedMs);
+    this.liveness.start(id, confirmedMs);
     // If the client reconnected in the meantime, its hello did not claim this session.
     this.#isAttached = disconnects === this.#disconnects;
     if (!this.#isAttached) void this.resume();
@@ -272,7 +281,7 @@ export class SessionIdentity implements MutationSession {
       const message = `${spec.label}: session ${this.#id} has ended`;
       return new ConclaveError('OUTCOME_UNKNOWN', message, { outcome: 'unknown', cause });
     });
-    this.#onClosed();
+    this.#owner.closed();
     this.#closed.resolve();
   }
 }

@@ -77,3 +77,48 @@ test('clients whose keepalives are handled in one batch stay in step', async (co
   const groups = 1 + deadlines.filter((deadline, i) => deadline - (deadlines[i - 1] ?? deadline) > 10).length;
   assert.ok(groups <= 3, `the keepalives form ${groups} groups`);
 });
+
+async function assertAbortsAtDeadline({ cluster }: Harness, held: Pick<Lock, 'signal' | 'remainingMs'>): Promise<void> {
+  const deadlineMs = cluster.world.clock.nowMs() + held.remainingMs();
+  const abortedMs = await new Promise<number>((resolve) => {
+    held.signal.addEventListener('abort', () => resolve(cluster.world.clock.nowMs()));
+  });
+  assert.ok(abortedMs <= deadlineMs + 2, `the signal aborted ${Math.round(abortedMs - deadlineMs)} ms late`);
+}
+
+/** Each leaves less of the TTL than the time between two keepalives. */
+const lateResponsesMs = [1_050, 1_150, 1_250, 1_350];
+
+async function lockSlowly(harness: Harness, delayMs: number): Promise<{ lock: Lock; network: TestNetwork }> {
+  const { client, network } = await harness.client();
+  const session = await client.session({ ttlMs: shortTtlMs });
+  network.filters.delay = ({ type }) => (type === 'result' ? delayMs : 0);
+  return { lock: await client.lock(`late by ${delayMs}`, { session }), network };
+}
+
+test('the signal of a lock aborts on time if the grant arrived shortly before its deadline', async (context) => {
+  const harness = await Harness.start(context, 1);
+  for (const delayMs of lateResponsesMs) {
+    const { lock, network } = await lockSlowly(harness, delayMs);
+    network.cutOff();
+    await assertAbortsAtDeadline(harness, lock);
+  }
+});
+
+test('a lock whose grant arrived shortly before its deadline is confirmed in time', async (context) => {
+  const harness = await Harness.start(context, 1);
+  for (const delayMs of lateResponsesMs) await assertOutlivesTtl(harness, (await lockSlowly(harness, delayMs)).lock);
+});
+
+test('the signal of a session aborts on time if it was opened shortly before its deadline', async (context) => {
+  const harness = await Harness.start(context, 1);
+  for (const delayMs of lateResponsesMs) {
+    const { client, network } = await harness.client();
+    // The client follows a slow open with a keepalive, and counts the TTL from that.
+    network.filters.delay = ({ type }) =>
+      type === 'result' ? shortTtlMs / 2 : type === 'keepaliveResponse' ? delayMs : 0;
+    const session = await client.session({ ttlMs: shortTtlMs });
+    network.cutOff();
+    await assertAbortsAtDeadline(harness, session);
+  }
+});

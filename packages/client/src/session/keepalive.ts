@@ -4,6 +4,7 @@ import type { Cancel, Environment } from '../environment.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import { type Hold, verifyGuards } from './hold.ts';
 import type { SessionIdentity } from './identity.ts';
+import type { LocalLease } from './local-lease.ts';
 import type { SleepDetector } from './sleep-detector.ts';
 
 /** Allows one keepalive to be lost without the session expiring. */
@@ -58,6 +59,12 @@ export class KeepaliveLoop {
     this.#renewWithin(this.#intervalMs);
   }
 
+  /** A new session or hold counts its TTL from a request. If the response was slow, little of it is left. */
+  leaseStarted({ jeopardyMs }: LocalLease): void {
+    if (this.#cancelTimer === null || jeopardyMs < this.#timerAtMs)
+      this.#renewWithin(jeopardyMs - this.#environment.clock.nowMs());
+  }
+
   connected(): void {
     this.#isFailing = false;
     // The welcome confirmed the sessions, but not their holds.
@@ -81,7 +88,7 @@ export class KeepaliveLoop {
     this.#schedule();
   }
 
-  /** Sets the timer for the next keepalive or deadline. Not needed after a confirmation, which only adds time. */
+  /** Sets the timer for the next keepalive or deadline. Not needed after a renewal, which only adds time. */
   #schedule(): void {
     if (this.#sessions.size === 0) return;
     const { clock, timers } = this.#environment;

@@ -20,6 +20,13 @@ export type SessionEvents = {
   readonly state: readonly [SessionState, ConclaveError | null];
 };
 
+interface LivenessListener {
+  /** The session or one of its holds has got its first deadline. */
+  leaseStarted(lease: LocalLease): void;
+  /** The session's deadline has passed, and all signals have aborted. */
+  expired(): void;
+}
+
 /**
  * Decides by the local clock whether the application may still rely on a session and its holds. Aborts their signals
  * before the cluster can grant the locks to another client (P3).
@@ -30,17 +37,16 @@ export class SessionLiveness implements HoldOwner {
   /** Names the session in error messages. Includes the ID once the session is open. */
   label = 'session';
   readonly #clock: Clock;
-  readonly #onExpired: () => void;
+  readonly #listener: LivenessListener;
   readonly #controller = new AbortController();
   #holds = new Set<Hold>();
   #state: SessionState = 'active';
 
-  /** `onExpired` is called at the local deadline, after all signals have aborted. */
-  constructor({ clock, report }: Environment, ttlMs: number, onExpired: () => void) {
+  constructor({ clock, report }: Environment, ttlMs: number, listener: LivenessListener) {
     this.lease = new LocalLease(ttlMs);
     this.events = new Emitter(report, ['state']);
     this.#clock = clock;
-    this.#onExpired = onExpired;
+    this.#listener = listener;
   }
 
   get state(): SessionState {
@@ -59,9 +65,17 @@ export class SessionLiveness implements HoldOwner {
     return this.#holds;
   }
 
+  /** Starts the TTL of a newly opened session at `sentMs`. */
+  start(id: number, sentMs: number): void {
+    this.label = `session ${id}`;
+    this.lease.confirm(sentMs);
+    this.#listener.leaseStarted(this.lease);
+  }
+
   addHold(hold: Hold): void {
     this.#holds.add(hold);
     if (this.hasEnded) hold.end('the session has ended', this.signal.reason);
+    else this.#listener.leaseStarted(hold.lease);
   }
 
   removeHold(hold: Hold): void {
@@ -113,7 +127,7 @@ export class SessionLiveness implements HoldOwner {
   #expire(): void {
     const message = `${this.label} expired: not renewed within its TTL of ${this.lease.ttlMs} ms. ${expiryAdvice}`;
     this.end('expired', new ConclaveError('SESSION_EXPIRED', message));
-    this.#onExpired();
+    this.#listener.expired();
   }
 
   #setState(state: SessionState, error: ConclaveError | null): void {

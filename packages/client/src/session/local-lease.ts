@@ -42,15 +42,15 @@ export class LocalLease {
   }
 
   isInJeopardy(nowMs: number): boolean {
-    return this.#suspectSinceMs !== null || nowMs >= this.#jeopardyMs;
+    return this.#suspectSinceMs !== null || nowMs >= this.jeopardyMs;
   }
 
   /** Returns the time at which the lease enters jeopardy, or its deadline if it is already in jeopardy. */
   nextChangeMs(nowMs: number): number {
-    return this.isInJeopardy(nowMs) ? this.deadlineMs : this.#jeopardyMs;
+    return this.isInJeopardy(nowMs) ? this.deadlineMs : this.jeopardyMs;
   }
 
-  get #jeopardyMs(): number {
+  get jeopardyMs(): number {
     return (this.#confirmedMs ?? Number.POSITIVE_INFINITY) + this.ttlMs / 2;
   }
 }

@@ -70,9 +70,12 @@ export class Sessions implements LinkListener {
     }
     const given = { ...this.#metadata, ...metadata };
     const options = { ttlMs, metadata: this.#environment.labelSession?.(given) ?? given };
-    const session: SessionIdentity = new SessionIdentity(this.#environment, this.#exchange, options, () => {
-      this.#sessions.delete(session);
-      if (this.#sessions.size === 0) this.#keepalives.stop();
+    const session: SessionIdentity = new SessionIdentity(this.#environment, this.#exchange, options, {
+      leaseStarted: (lease) => this.#keepalives.leaseStarted(lease),
+      closed: () => {
+        this.#sessions.delete(session);
+        if (this.#sessions.size === 0) this.#keepalives.stop();
+      },
     });
     this.#sessions.add(session);
     this.#keepalives.sessionAdded();
