@@ -35,13 +35,12 @@ export interface Verdict {
 export interface BankReport {
   readonly from: number;
   readonly verdicts: readonly Verdict[];
-  /** The result of the same search on unpatched sources. */
+  /** The result of the failing seeds on unpatched sources. */
   readonly control: { readonly seeds: number; readonly failure: SearchResult['caught'] };
   readonly seconds: number;
 }
 
 const largestStart = 2 ** 40;
-const control = { name: 'control', edits: [] };
 
 /** Plants each bug in its own copy of the sources and searches for a failing seed, one bug per core at a time. */
 export async function runBank(options: BankOptions, onVerdict: (verdict: Verdict) => void): Promise<BankReport> {
@@ -49,43 +48,62 @@ export async function runBank(options: BankOptions, onVerdict: (verdict: Verdict
   const from = options.from ?? randomInt(largestStart);
   const { budgetMs, maxSeeds, faultPhaseMs } = options;
   // Space the starting seeds so that even the longest searches do not overlap.
-  const distance = maxSeeds * Math.max(1, ...options.bugs.map(({ budgetFactor = 1 }) => budgetFactor));
+  const distance = Math.max(maxSeeds, ...options.bugs.map((bug) => bug.maxSeeds ?? 0));
   const starts = Array.from({ length: options.starts }, (_, i) => from + i * distance);
   const plan: SearchPlan = { starts, maxSeeds, faultPhaseMs, budgetMs };
   const verdicts: Verdict[] = [];
-  let controlResult: BankReport['control'] = { seeds: 0, failure: null };
-  const tasks = [
-    // If unpatched sources fail too, a failure with a planted bug proves nothing.
-    async (): Promise<void> => {
-      controlResult = summarizeControl(await search(control, { ...plan, maxSeeds: Math.min(maxSeeds, controlSeeds) }));
-    },
-    ...options.bugs.map((bug) => async (): Promise<void> => {
-      const verdict = await evaluate(bug, plan);
-      verdicts.push(verdict);
-      onVerdict(verdict);
-    }),
-  ];
-  await Promise.all(Array.from({ length: availableParallelism() }, () => drain(tasks)));
+  const failing = new Map<Bug['level'], Set<number>>();
+  await runOnAllCores(options.bugs, async (bug) => {
+    const { results, verdict } = await evaluate(bug, plan);
+    const seeds = results.flatMap(({ caught }) => caught?.seed ?? []);
+    failing.set(bug.level, new Set([...(failing.get(bug.level) ?? []), ...seeds]));
+    verdicts.push(verdict);
+    onVerdict(verdict);
+  });
+  const control = await runControl(failing, plan);
   const rank = new Map(options.bugs.map(({ name }, i) => [name, i]));
   verdicts.sort((a, b) => (rank.get(a.bug) ?? 0) - (rank.get(b.bug) ?? 0));
-  return { from, verdicts, control: controlResult, seconds: (performance.now() - startMs) / 1_000 };
+  return { from, verdicts, control, seconds: (performance.now() - startMs) / 1_000 };
 }
 
-/** Number of seeds the control runs per starting seed. */
-const controlSeeds = 5;
+/** Number of seeds that one process of the control runs. */
+const controlBatch = 50;
 
-async function drain(tasks: (() => Promise<void>)[]): Promise<void> {
-  for (let next = tasks.shift(); next !== undefined; next = tasks.shift()) await next();
+/** Repeats the failing seeds of each level without a planted bug. One that still fails has found a real bug. */
+async function runControl(
+  failing: ReadonlyMap<Bug['level'], ReadonlySet<number>>,
+  plan: SearchPlan,
+): Promise<BankReport['control']> {
+  const batches = [...failing].flatMap(([level, seeds]) =>
+    Array.from({ length: Math.ceil(seeds.size / controlBatch) }, (_, i) => ({
+      level,
+      starts: [...seeds].slice(i * controlBatch, (i + 1) * controlBatch),
+    })),
+  );
+  const results: SearchResult[] = [];
+  await runOnAllCores(batches, async ({ level, starts }) => {
+    const unpatched = { name: 'control', edits: [], ...(level !== undefined && { level }) };
+    results.push(...(await search(unpatched, { ...plan, starts, maxSeeds: 1, budgetMs: Number.MAX_SAFE_INTEGER })));
+  });
+  return { seeds: results.length, failure: results.find(({ caught }) => caught !== null)?.caught ?? null };
 }
 
-async function evaluate(bug: Bug, plan: SearchPlan): Promise<Verdict> {
+async function runOnAllCores<T>(items: readonly T[], run: (item: T) => Promise<void>): Promise<void> {
+  const remaining = items.values();
+  await Promise.all(
+    Array.from({ length: availableParallelism() }, async () => {
+      for (const item of remaining) await run(item);
+    }),
+  );
+}
+
+async function evaluate(bug: Bug, plan: SearchPlan): Promise<{ results: SearchResult[]; verdict: Verdict }> {
   try {
-    return summarizeSearches(bug, await search(bug, plan));
+    const results = await search(bug, plan);
+    return { results, verdict: summarizeSearches(bug, results) };
   } catch (error) {
-    return {
-      ...summarizeSearches(bug, []),
-      missed: error instanceof Error ? `${error.name}: ${error.message}` : String(error),
-    };
+    const missed = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
+    return { results: [], verdict: { ...summarizeSearches(bug, []), missed } };
   }
 }
 
@@ -117,9 +135,4 @@ export function summarizeSearches(
 function medianOf(numbers: readonly number[]): number {
   const ascending = numbers.toSorted((a, b) => a - b);
   return ascending[Math.floor(ascending.length / 2)] ?? Number.POSITIVE_INFINITY;
-}
-
-function summarizeControl(results: readonly SearchResult[]): BankReport['control'] {
-  const seeds = results.reduce((sum, result) => sum + result.seeds, 0);
-  return { seeds, failure: results.find((result) => result.caught !== null)?.caught ?? null };
 }

@@ -27,8 +27,8 @@ export interface Bug {
   readonly edits: readonly Edit[];
   /** Restricts the search to one kind of run. */
   readonly onlyWith?: Precondition;
-  /** Multiplies the search budget for a bug that rarely shows. Defaults to 1. */
-  readonly budgetFactor?: number;
+  /** Replaces the bank's limit for each search, if `onlyWith` skips most seeds. */
+  readonly maxSeeds?: number;
   /** The simulation level. Defaults to core alone. */
   readonly level?: 'whole members' | 'changing rules' | 'configuration';
 }

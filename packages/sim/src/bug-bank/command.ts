@@ -16,7 +16,7 @@ export interface BankCommand {
 
 /** A search gives up after this many seeds. */
 const maxSeeds = 1_000;
-/** CPU time per bug. Searches that do not finish within it are not counted. */
+/** CPU time per bug. Except for the first, searches that do not finish within it are not counted. */
 const budgetMs = 30_000;
 
 /** Runs `--bug-bank` and returns the exit code: 1 if a bug was missed, a patch is stale, or the control failed. */
@@ -67,7 +67,7 @@ function formatRow(bug: string, seeds: string, caught: string, by: string): stri
 
 function printSummary({ control, from, seconds, verdicts }: BankReport, { faultPhaseMs, starts }: BankCommand): void {
   const { failure, seeds } = control;
-  if (failure === null) console.log(`control: ${seeds} seeds passed without a planted bug`);
+  if (failure === null) console.log(`control: the ${seeds} failing seeds pass without a planted bug`);
   else console.log(`CONTROL FAILED on seed ${failure.seed} without a planted bug: ${failure.message}`);
   const missed = verdicts.filter((verdict) => verdict.missed !== null).length;
   console.log(`${verdicts.length - missed} bugs caught, ${missed} missed, in ${seconds.toFixed(0)} s`);

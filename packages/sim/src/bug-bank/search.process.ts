@@ -51,12 +51,13 @@ async function search(plan: SearchPlan): Promise<void> {
 /** Runs seeds from `start` until one fails. Returns null if the budget runs out first. */
 async function searchFrom(
   start: number,
-  { budgetMs, level, maxSeeds, onlyWith, faultPhaseMs }: SearchPlan,
+  { budgetMs, level, maxSeeds, starts, onlyWith, faultPhaseMs }: SearchPlan,
 ): Promise<SearchResult | null> {
   for (let seeds = 1; seeds <= maxSeeds; seeds++) {
-    if (cpuMs() > budgetMs) return null;
+    if (start !== starts[0] && cpuMs() > budgetMs) return null;
     const seed = start + seeds - 1;
     if (onlyWith !== undefined && !preconditions[onlyWith](seed, faultPhaseMs)) continue;
+    process.send?.(null);
     await turn();
     const caught = await attempt({ seed, level, faultPhaseMs });
     if (caught !== null) return { start, seeds, caught: { seed, ...caught } };

@@ -9,7 +9,7 @@ export interface SearchPlan extends Pick<Bug, 'onlyWith' | 'level'> {
   readonly starts: readonly number[];
   readonly maxSeeds: number;
   readonly faultPhaseMs: number;
-  /** CPU time after which no further seed is started. */
+  /** CPU time after which further searches are cut off. The first always finishes, however slow the machine is. */
   readonly budgetMs: number;
 }
 
@@ -26,28 +26,21 @@ export interface SearchResult {
   readonly caught: { readonly seed: number; readonly by: string; readonly message: string } | null;
 }
 
-/** Wall-clock time allowed per unit of CPU budget, since the machine may be busy. */
-const wallClockFactor = 10;
-/** Extra time to start up and finish the last seed. After that the worker is killed, because a bug can hang it. */
-const graceMs = 30_000;
+/** The worker sends `null` before each seed, to show that it is alive. */
+export type SearchProgress = SearchResult | null;
 
-/** Returns the results of the searches that finished within the budget. Throws if the worker crashes or hangs. */
+/** A worker is killed if one seed takes this long, because a bug can hang it. Most seeds take a second. */
+const maxSeedMs = 120_000;
+
+/** Returns the results of the finished searches, at least one. Throws if the worker crashes or hangs. */
 export async function search(
-  bug: Pick<Bug, 'name' | 'edits' | 'onlyWith' | 'budgetFactor' | 'level'>,
+  { edits, name, ...filter }: Pick<Bug, 'name' | 'edits' | 'onlyWith' | 'maxSeeds' | 'level'>,
   options: Omit<SearchPlan, 'onlyWith' | 'level'>,
 ): Promise<SearchResult[]> {
-  using copy = new PlantedCopy(bug.name, bug.edits);
-  const { name: _name, edits: _edits, budgetFactor: factor = 1, ...runFilter } = bug;
-  const plan: SearchPlan = {
-    ...runFilter,
-    ...options,
-    maxSeeds: factor * options.maxSeeds,
-    budgetMs: factor * options.budgetMs,
-  };
+  using copy = new PlantedCopy(name, edits);
   const results: SearchResult[] = [];
-  const timeoutMs = wallClockFactor * plan.budgetMs + graceMs;
-  const { code, stderr } = await runIn(copy, plan, (result) => results.push(result), timeoutMs);
-  if (code !== 0) throw new Error(`${bug.name}: the worker exited with ${code}: ${stderr}`);
+  const { code, stderr } = await runIn(copy, { ...options, ...filter }, (result) => results.push(result), maxSeedMs);
+  if (code !== 0) throw new Error(`${name}: the worker exited with ${code}: ${stderr}`);
   return results;
 }
 
@@ -64,14 +57,17 @@ async function runIn(
   { directory }: PlantedCopy,
   plan: SearchPlan | Replay,
   onResult: (result: SearchResult) => void,
-  timeoutMs: number | null,
+  maxSilenceMs: number | null,
 ): Promise<{ readonly code: number | string | null; readonly stderr: string }> {
   const startWorker = await bundleWorker(join(directory, 'packages/sim'), 'bug-bank/search.process.ts');
   const child = startWorker(plan, ['ignore', 'inherit', 'pipe', 'ipc']);
-  child.on('message', onResult);
   let stderr = '';
   child.stderr?.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
-  const timer = timeoutMs === null ? undefined : setTimeout(() => child.kill('SIGKILL'), timeoutMs);
+  const timer = maxSilenceMs === null ? undefined : setTimeout(() => child.kill('SIGKILL'), maxSilenceMs);
+  child.on('message', (progress: SearchProgress) => {
+    timer?.refresh();
+    if (progress !== null) onResult(progress);
+  });
   try {
     return await new Promise((resolve, reject) => {
       child.once('error', reject);

@@ -28,6 +28,8 @@ const guardedKeys = 3;
 const maxNesting = 3;
 const defaultSessionShare = 0.12;
 const lockDelaysMs = [0, 0, 300];
+/** Lets the new request join the queue first. */
+const meanDisplaceDelayMs = 50;
 const priorityShare = 0.15;
 const priorities = [1, 2, 255];
 
@@ -62,6 +64,8 @@ export class Holders {
     downgraded: 0,
   };
   readonly #world: World;
+  /** Aborts each pending acquire that another may displace, oldest first. */
+  readonly #displaceable = new Set<() => void>();
   #isStopped = false;
 
   constructor(world: World) {
@@ -109,7 +113,7 @@ export class Holders {
     const priority = this.#randomPriority();
     try {
       const options = { ...(fixedOptions ?? (await this.#randomOptions(client))), priority };
-      const held = await intent.acquire(await client.client(), options);
+      const held = await this.#acquire(client, intent, options);
       if (held !== null) return await this.#useHold(client, held, options, outerHolds, staleHold);
     } catch (error) {
       // A request that jumps the queue can close a cycle even if it holds nothing.
@@ -119,6 +123,26 @@ export class Holders {
     }
     this.counts.denied++;
     return null;
+  }
+
+  async #acquire(client: ClientProcess, intent: Intent, options: HoldOptions): ReturnType<Intent['acquire']> {
+    const { random, settings } = this.#world;
+    const sdk = await client.client();
+    if (settings.displaceShare === 0 || options.signal !== undefined) return intent.acquire(sdk, options);
+    const controller = new AbortController();
+    const abort = (): void => {
+      this.counts.cancels++;
+      this.#displaceable.delete(abort);
+      client.process.soon(() => controller.abort());
+    };
+    if (random.chance(settings.displaceShare))
+      client.process.after(random.exponential(meanDisplaceDelayMs), () => this.#displaceable.values().next().value?.());
+    this.#displaceable.add(abort);
+    try {
+      return await intent.acquire(sdk, { ...options, signal: controller.signal });
+    } finally {
+      this.#displaceable.delete(abort);
+    }
   }
 
   async #randomOptions(client: ClientProcess): Promise<HoldOptions> {

@@ -75,6 +75,8 @@ export interface ClientSettings {
   readonly convertShare: number;
   /** Fraction of acquires that are aborted at a random time, which may race with the grant. */
   readonly cancelShare: number;
+  /** Fraction of acquires that abort the one that has waited longest, which most likely blocks others. */
+  readonly displaceShare: number;
   readonly ttlsMs: readonly number[];
   readonly maxHoldMs: number;
   /** Interval between pauses of each client. Some pauses outlast the TTL. */
@@ -157,6 +159,7 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
       keys: random.pick([1, 3, 8]),
       locks: random.pick([1, 2, 2]),
       ...intentSettings(random.fork('intents')),
+      displaceShare: random.fork('displacements').pick([0, 0, 0.2, 0.6]),
       ttlsMs: random.pick([[1_000], [1_000, 2_000], [1_500, 5_000]]),
       maxHoldMs: random.pick([20, 300, 1_500, 4_000]),
       pauseEveryMs: sometimes(0.6, 1_500, 10_000),
@@ -256,6 +259,7 @@ export function steadySettings(faultPhaseMs: number): MemberRunSettings {
       nestedShare: 0.1,
       convertShare: 0.3,
       cancelShare: 0.1,
+      displaceShare: 0,
       ttlsMs: [5_000],
       maxHoldMs: 20,
       pauseEveryMs: never,

@@ -41,7 +41,6 @@ const planted: readonly Bug[] = [
     name: 'no-recheck-after-snapshot',
     what: 'connections and watches outlive a revocation that their member skipped with a snapshot',
     seenIn: 'the rule that a snapshot has the same effect as the entries it replaces',
-    budgetFactor: 3,
     edits: [
       // A snapshot disconnects all clients, which masks the bug. Admins are still disconnected: otherwise their watches
       // would miss events, and the bug would be caught for a reason other than access.
@@ -68,7 +67,6 @@ const planted: readonly Bug[] = [
     name: 'cached-response-before-owner',
     what: "a session's cached response is returned before its owner is compared",
     seenIn: 'etcd#22065',
-    budgetFactor: 3,
     edits: [
       { file: 'state-machine/src/apply.ts', find: '      checkOwner(session, principalOf(command));\n', replace: '' },
       {

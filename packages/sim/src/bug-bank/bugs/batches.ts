@@ -62,7 +62,6 @@ export const batchBugs: readonly Bug[] = [
     what: 'a revoked write takes effect if it is not the first command of its entry',
     seenIn,
     level: 'changing rules',
-    budgetFactor: 3,
     edits: [
       {
         file: 'state-machine/src/apply.ts',

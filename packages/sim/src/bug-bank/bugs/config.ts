@@ -53,7 +53,6 @@ const planted: readonly Bug[] = [
     name: 'candidates-withdrawn-one-by-one',
     what: 'after one document of a release is forced, a Config still shows the candidates of the others',
     seenIn: 'Conclave, where the simulator found it',
-    budgetFactor: 3,
     edits: [
       {
         file: 'config/src/instance/followed-config.ts',

@@ -193,7 +193,6 @@ const planted: readonly Bug[] = [
     name: 'response-matched-by-index',
     what: 'a client gets the response of the entry that overwrote its own',
     seenIn: 'etcd, applied waiters; Raft §8',
-    budgetFactor: 3,
     edits: [
       {
         file: 'member/src/service/writes/commit-waiters.ts',
@@ -212,7 +211,7 @@ const planted: readonly Bug[] = [
     what: 'a leader renews leases without confirming its leadership',
     seenIn: 'etcd #15247',
     onlyWith: 'severed leaders',
-    budgetFactor: 8,
+    maxSeeds: 8_000,
     edits: [
       {
         file: 'member/src/leader/lessor.ts',
@@ -225,8 +224,6 @@ const planted: readonly Bug[] = [
     name: 'session-ttl-from-response',
     what: "a client counts its session's TTL from the response instead of the request",
     seenIn: 'Chubby §2.8; etcd clientv3 keepalives',
-    // Writes also confirm a session, so this needs a late keepalive response on a mostly idle session.
-    budgetFactor: 4,
     edits: [
       {
         file: 'client/src/session/liveness.ts',
