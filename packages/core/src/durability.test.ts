@@ -56,7 +56,6 @@ class Subject {
 
 const accepted = (match: number, term: number = 1): AppendAccepted => ({
   type: 'appendAccepted',
-  hasWaiters: true,
   from: 1 as MemberId,
   to: 2 as MemberId,
   term: term as Term,

@@ -86,19 +86,19 @@ test('a duplicate append is acknowledged again and has no other effect (Raft §5
   assert.equal(member.committed.length, 1);
 });
 
-test('an acknowledgement reports whether the follower has waiters', () => {
+test('a follower reports waiters with each heartbeat response, and its first waiter at once', () => {
   const member = new Member();
-  const append1 = append(2, 1, [0, 0], [1]);
-  const reportedWaiters = (): boolean[] => {
-    member.receive('append', append1);
-    member.persist();
-    return member.takeSent('appendAccepted').map(({ hasWaiters }) => hasWaiters);
-  };
-  assert.deepEqual(reportedWaiters(), [true], 'the default');
+  const heartbeat = (): void =>
+    member.receive('heartbeat', { from: 2 as MemberId, term: 1 as Term, commit: 0 as Index, readSequence: 7 });
+  const reports = (): [number, boolean][] =>
+    member.takeSent('heartbeatResponse').map(({ hasWaiters, readSequence }) => [readSequence, hasWaiters]);
+  heartbeat();
+  assert.deepEqual(reports(), [[7, true]], 'the default');
   member.step({ type: 'waiters', present: false });
-  assert.deepEqual(reportedWaiters(), [false]);
+  heartbeat();
+  assert.deepEqual(reports(), [[7, false]]);
   member.step({ type: 'waiters', present: true });
-  assert.deepEqual(reportedWaiters(), [true]);
+  assert.deepEqual(reports(), [[0, true]], 'it must confirm no round');
 });
 
 test('an acknowledgement covers only the entries that the append verified (CCF #6016)', () => {

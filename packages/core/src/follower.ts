@@ -1,7 +1,7 @@
 import { fail } from './assertion.ts';
-import type { Append, CommitNotice, Heartbeat } from './message.ts';
+import type { Append, CommitNotice, Heartbeat, ReadSequence } from './message.ts';
 import { acknowledge, type Raft, recordLeaderContact, send, sendWhenDurable } from './raft.ts';
-import type { Index } from './types.ts';
+import type { Index, MemberId } from './types.ts';
 
 /** Runs the consistency check, appends the new entries and advances the commit index (Raft §5.3). */
 export function handleAppend(raft: Raft, message: Append): void {
@@ -62,16 +62,26 @@ function appendMissing(raft: Raft, { entries }: Append): void {
 function accept(raft: Raft, message: Append, match: Index): void {
   // An acknowledgement must be recorded on disk before it is sent, so force a write even if no entry is new.
   if (acknowledge(raft, match)) raft.durability.stageHardState();
-  const { hasWaiters, options, term } = raft;
-  sendWhenDurable(raft, { type: 'appendAccepted', from: options.id, to: message.from, term, match, hasWaiters });
+  const { options, term } = raft;
+  sendWhenDurable(raft, { type: 'appendAccepted', from: options.id, to: message.from, term, match });
 }
 
 export function handleHeartbeat(raft: Raft, message: Heartbeat): void {
   recordLeaderContact(raft, message.from);
   learnCommit(raft, message);
-  const { from, readSequence } = message;
+  sendHeartbeatResponse(raft, message.from, message.readSequence);
+}
+
+/** Tells the leader about the first waiter at once, with a response that confirms no round of heartbeats. */
+export function setWaiters(raft: Raft, present: boolean): void {
+  raft.hasWaiters = present;
+  if (present && raft.role === 'follower' && raft.leader !== null) sendHeartbeatResponse(raft, raft.leader, 0);
+}
+
+function sendHeartbeatResponse(raft: Raft, to: MemberId, readSequence: ReadSequence): void {
+  const { hasWaiters, options, term } = raft;
   const canLead = raft.restoring === null;
-  send(raft, { type: 'heartbeatResponse', from: raft.options.id, to: from, term: raft.term, readSequence, canLead });
+  send(raft, { type: 'heartbeatResponse', from: options.id, to, term, readSequence, canLead, hasWaiters });
 }
 
 export function handleCommitNotice(raft: Raft, message: CommitNotice): void {

@@ -43,8 +43,8 @@ export type Input =
   /** The result of a LoadRequest. Pass no entries if the read failed, and the leader retries after a heartbeat. */
   | { readonly type: 'entriesLoaded'; readonly token: LoadToken; readonly entries: readonly Entry[] }
   /**
-   * Whether clients on this member are waiting for commits. Initially true. If so, the leader sends each new commit
-   * index immediately. Otherwise it saves a message and waits for the next append or heartbeat.
+   * Whether clients on this member are waiting for commits. Initially true. If so, the leader sends each new entry and
+   * commit index immediately. Otherwise it sends no commit notices, and fewer appends if its quorum allows that.
    */
   | { readonly type: 'waiters'; readonly present: boolean }
   /**

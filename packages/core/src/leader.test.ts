@@ -38,7 +38,7 @@ test('heartbeat responses, acknowledgements and rejections all count for CheckQu
   const term = member.term as Term;
   const responses = [
     (): void => ackHeartbeat(member, 2),
-    (): void => member.receive('appendAccepted', { from: m(2), term, match: 1 as Index, hasWaiters: true }),
+    (): void => member.receive('appendAccepted', { from: m(2), term, match: 1 as Index }),
     (): void =>
       member.receive('appendRejected', {
         from: m(3),
@@ -80,7 +80,7 @@ test('a leader that can send but not receive is replaced (thesis §6.2)', () => 
 
 test('read rounds do not postpone CheckQuorum (thesis §6.2)', () => {
   const member = leaderOf();
-  member.receive('appendAccepted', { from: m(2), term: 1 as Term, match: 1 as Index, hasWaiters: true });
+  member.receive('appendAccepted', { from: m(2), term: 1 as Term, match: 1 as Index });
   for (let time = 0, id = 1; time < electionMs + heartbeatMs; time += heartbeatMs - 1) {
     member.read(id++);
     member.advance(heartbeatMs - 1);

@@ -92,6 +92,7 @@ export function handleHeartbeatResponse(raft: Raft, message: HeartbeatResponse):
   if (progress === undefined) return;
   progress.recordContact(raft.now);
   progress.canLead = message.canLead;
+  progress.hasWaiters = message.hasWaiters;
   if (message.readSequence > progress.readSequence) progress.readSequence = message.readSequence;
   // The last append or its response may have been lost, so retry even if the window is full. Retry at most once per
   // heartbeat interval, because reads can trigger thousands of heartbeat responses per second.

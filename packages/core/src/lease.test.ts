@@ -19,7 +19,7 @@ function leaderOf(setup: Setup = {}): Member {
   // Wait out any lease that the member might have granted before it started.
   member.now = electionMs;
   member.becomeLeader();
-  member.receive('appendAccepted', { from: m(2), term: t(1), match: i(1), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(2), term: t(1), match: i(1) });
   assert.equal(member.role, 'leader');
   member.outbox = [];
   return member;
@@ -72,7 +72,7 @@ test('a voter counts toward the lease only once it has the setting in its log', 
   member.persist();
   renew(member, 3);
   assert.ok(!servesRead(member, 1), 'the setting is not committed');
-  member.receive('appendAccepted', { from: m(2), term: t(1), match: i(2), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(2), term: t(1), match: i(2) });
   renew(member, 3);
   assert.ok(!servesRead(member, 2), 'member 3 lacks the setting');
   renew(member, 2);
@@ -89,7 +89,7 @@ test('a transfer suspends the lease, and a timeoutNow ends it for the term (etcd
   for (let passed = 0; passed < electionMs; passed += heartbeatMs) renew(member, 2);
   assert.equal(member.failed.at(-1)?.reason, 'transfer-timeout');
   assert.ok(servesRead(member, 2), 'no timeoutNow was sent');
-  member.receive('appendAccepted', { from: m(2), term: t(1), match: i(2), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(2), term: t(1), match: i(2) });
   member.transfer(8, 2);
   for (let passed = 0; passed < electionMs; passed += heartbeatMs) renew(member, 2);
   assert.equal(member.failed.at(-1)?.id, 8);

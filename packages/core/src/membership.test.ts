@@ -27,7 +27,7 @@ function reasons(member: Member): [number, string][] {
 function leaderWithLearner(): Member {
   const member = new Member({ learners: [4] });
   member.becomeLeader();
-  member.receive('appendAccepted', { from: m(2), term: 1 as Term, match: i(1), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(2), term: 1 as Term, match: i(1) });
   return member;
 }
 
@@ -52,28 +52,27 @@ test('a cluster grows from one member to seven and shrinks back to one', () => {
 
 test('a joint configuration takes effect on append and needs both majorities to commit (Raft §6)', () => {
   const member = leaderWithLearner();
-  member.receive('appendAccepted', { from: m(4), term: 1 as Term, match: i(1), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(4), term: 1 as Term, match: i(1) });
   member.change(1, { promote: ids(4), remove: ids(2, 3) });
   member.persist();
   assert.deepEqual(voters(member), [
     [1, 4],
     [1, 2, 3],
   ]);
-  member.receive('appendAccepted', { from: m(4), term: 1 as Term, match: i(2), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(4), term: 1 as Term, match: i(2) });
   assert.equal(member.commitIndex, 1, 'all of the new voters, and one of the three old ones');
-  member.receive('appendAccepted', { from: m(3), term: 1 as Term, match: i(2), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(3), term: 1 as Term, match: i(2) });
   assert.equal(member.commitIndex, 2);
   assert.deepEqual(voters(member), [[1, 4], []], 'left as soon as it was committed');
 });
 
 test('the context is stored only in the entry that starts the change', () => {
   const member = leaderWithLearner();
-  member.receive('appendAccepted', { from: m(4), term: 1 as Term, match: i(1), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(4), term: 1 as Term, match: i(1) });
   member.change(1, { promote: ids(4) }, Uint8Array.of(7, 7));
   assert.deepEqual(member.accepted.at(-1), { id: 1, index: 2, term: 1 });
   member.persist();
-  for (const from of [2, 3, 4])
-    member.receive('appendAccepted', { from: m(from), term: 1 as Term, match: i(2), hasWaiters: true });
+  for (const from of [2, 3, 4]) member.receive('appendAccepted', { from: m(from), term: 1 as Term, match: i(2) });
   member.persist();
   const entries = member.disk.entries.filter(({ kind }) => kind === EntryKind.Configuration);
   const decoded = entries.map(({ data }) => decodeConfiguration(data));
@@ -120,11 +119,11 @@ test('a change is rejected while another is pending or before the first commit o
   member.change(1, { remove: ids(4) });
   member.becomeLeader();
   member.change(2, { remove: ids(4) });
-  member.receive('appendAccepted', { from: m(2), term: 1 as Term, match: i(1), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(2), term: 1 as Term, match: i(1) });
   member.change(3, { remove: ids(4) });
   member.change(4, { leaseReads: true });
   member.persist();
-  member.receive('appendAccepted', { from: m(2), term: 1 as Term, match: i(2), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(2), term: 1 as Term, match: i(2) });
   member.change(5, { promote: ids(4) });
   assert.deepEqual(reasons(member), [
     [1, 'not-leader'],
@@ -139,16 +138,16 @@ test('a learner can be promoted only if it lags by at most an election timeout',
   const member = leaderWithLearner();
   member.change(1, { promote: ids(4) });
   assert.deepEqual(reasons(member), [[1, 'not-caught-up']], 'the learner has acknowledged nothing');
-  member.receive('appendAccepted', { from: m(4), term: 1 as Term, match: i(1), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(4), term: 1 as Term, match: i(1) });
   for (let id = 10; id < 20; id++) member.propose(id);
   member.now += electionMs / 2;
-  member.receive('appendAccepted', { from: m(4), term: 1 as Term, match: i(8), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(4), term: 1 as Term, match: i(8) });
   for (let id = 20; id < 30; id++) member.propose(id);
   member.now += electionMs;
   member.receive('heartbeatResponse', { from: m(4), term: 1 as Term, readSequence: 0 });
   member.change(2, { promote: ids(4) });
   assert.deepEqual(reasons(member).at(-1), [2, 'not-caught-up'], 'the learner lags by over an election timeout');
-  member.receive('appendAccepted', { from: m(4), term: 1 as Term, match: i(21), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(4), term: 1 as Term, match: i(21) });
   member.change(3, { promote: ids(4) });
   assert.deepEqual(voters(member)[0], [1, 2, 3, 4]);
 });
@@ -196,7 +195,7 @@ test('a leader that removes itself commits the change without counting itself, t
   leader.change(1, { remove: ids(1) });
   leader.persist();
   const respond = (from: number, match: number): void =>
-    leader.receive('appendAccepted', { from: m(from), term: 1 as Term, match: i(match), hasWaiters: true });
+    leader.receive('appendAccepted', { from: m(from), term: 1 as Term, match: i(match) });
   respond(2, 2);
   leader.persist();
   assert.deepEqual(

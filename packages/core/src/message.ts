@@ -54,8 +54,6 @@ export interface Append extends Envelope {
 export interface AppendAccepted extends Envelope {
   readonly type: 'appendAccepted';
   readonly match: Index;
-  /** Whether the sender wants commit notices. See the `waiters` input. */
-  readonly hasWaiters: boolean;
 }
 
 /** Rejects the append whose `prevIndex` was `rejected`. The hint is the last entry at which the logs may match. */
@@ -78,6 +76,8 @@ export interface HeartbeatResponse extends Envelope {
   readonly readSequence: ReadSequence;
   /** False while the sender is restoring a snapshot and could not serve requests as leader. */
   readonly canLead: boolean;
+  /** Whether the sender wants entries and commit notices at once. See the `waiters` input. */
+  readonly hasWaiters: boolean;
 }
 
 /** Announces a new commit index when no append is due. If it is lost, the next heartbeat repeats the index. */

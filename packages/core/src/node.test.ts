@@ -19,7 +19,7 @@ function everyMessage(term: Term): Message[] {
     messageTo(1, 'vote', { ...fields, lastIndex: i(9), lastTerm: term }),
     messageTo(1, 'voteResponse', { ...fields, granted: true }),
     messageTo(1, 'append', append(2, term, [0, 0], [term], 1)),
-    messageTo(1, 'appendAccepted', { ...fields, match: i(1), hasWaiters: true }),
+    messageTo(1, 'appendAccepted', { ...fields, match: i(1) }),
     messageTo(1, 'appendRejected', { ...fields, rejected: i(1), hintIndex: i(0), hintTerm: t(0) }),
     messageTo(1, 'heartbeat', { ...fields, commit: i(0), readSequence: 9 }),
     messageTo(1, 'heartbeatResponse', { ...fields, readSequence: 9 }),

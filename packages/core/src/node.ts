@@ -12,7 +12,7 @@ import {
   handleVoteResponse,
   linkClosed,
 } from './election.ts';
-import { handleAppend, handleCommitNotice, handleHeartbeat } from './follower.ts';
+import { handleAppend, handleCommitNotice, handleHeartbeat, setWaiters } from './follower.ts';
 import type { Input } from './input.ts';
 import { handleHeartbeatResponse, handleLocalWrite, heartbeatTimeout, propose } from './leader.ts';
 import { Lease } from './lease.ts';
@@ -80,6 +80,7 @@ export class RaftNode {
       restoring: null,
       progress: new Map(),
       heartbeatDeadline: Number.POSITIVE_INFINITY,
+      appendDeadline: Number.POSITIVE_INFINITY,
       nextToken: 1,
       termStart: 0 as Index,
       transfer: null,
@@ -134,9 +135,14 @@ export class RaftNode {
 
   /** Returns when the next `tick` is due, on the clock passed to `step`. */
   nextDeadline(): Millis {
-    const { electionDeadline, heartbeatDeadline, reads, role, transfer } = this.#raft;
+    const { appendDeadline, electionDeadline, heartbeatDeadline, reads, role, transfer } = this.#raft;
     if (role !== 'leader') return Math.min(electionDeadline, reads.retryDeadline);
-    return Math.min(heartbeatDeadline, reads.retryDeadline, transfer?.deadline ?? Number.POSITIVE_INFINITY);
+    return Math.min(
+      appendDeadline,
+      heartbeatDeadline,
+      reads.retryDeadline,
+      transfer?.deadline ?? Number.POSITIVE_INFINITY,
+    );
   }
 
   /**
@@ -183,8 +189,7 @@ export class RaftNode {
       case 'entriesLoaded':
         return entriesLoaded(raft, input.token, input.entries);
       case 'waiters':
-        raft.hasWaiters = input.present;
-        return;
+        return setWaiters(raft, input.present);
       case 'checkpointed':
         return checkpointed(raft, input.index, input.spareBytes);
       case 'snapshotProgress':

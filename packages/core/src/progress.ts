@@ -40,8 +40,10 @@ export class Progress {
   lastActivity: Millis;
   /** The latest heartbeat round the peer has acknowledged. */
   readSequence: ReadSequence = 0;
-  /** Whether the peer wants commit notices. */
+  /** Whether the peer wants entries and commit notices at once. */
   hasWaiters = true;
+  /** If nobody waits for the peer, new entries are held back until this time. */
+  batchUntil: Millis = Number.NEGATIVE_INFINITY;
   /** The commit index last sent to the peer. */
   sentCommit: Index = 0 as Index;
   /** The pending storage read for this peer, if any. */

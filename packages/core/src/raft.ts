@@ -69,6 +69,8 @@ export interface Raft {
   /** Leader only: the replication progress of each peer. */
   progress: Map<MemberId, Progress>;
   heartbeatDeadline: Millis;
+  /** Leader only: when entries that are held back for a peer are due. */
+  appendDeadline: Millis;
   /** The next LoadToken or SnapshotToken. */
   nextToken: number;
   /** Leader only: the index of the first entry of its term. */

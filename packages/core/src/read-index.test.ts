@@ -14,7 +14,6 @@ function leaderOf(setup: Setup = {}): Member {
     from: m(2),
     term: member.term as Term,
     match: i(member.lastIndex),
-    hasWaiters: true,
   });
   member.outbox = [];
   return member;
@@ -57,7 +56,7 @@ test('the read index is the commit index at the start of the round (thesis ยง6.4
   member.read(1);
   member.propose(9);
   member.persist();
-  member.receive('appendAccepted', { from: m(2), term: 1 as Term, match: i(2), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(2), term: 1 as Term, match: i(2) });
   member.read(2);
   confirm(member, 2, 1);
   confirm(member, 2, 2);
@@ -73,7 +72,7 @@ test('reads wait until the leader has committed an entry of its own term (Raft ย
   member.read(1);
   for (const from of [2, 3]) confirm(member, from, 5);
   assert.deepEqual(member.reads, []);
-  member.receive('appendAccepted', { from: m(2), term: 2 as Term, match: i(3), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(2), term: 2 as Term, match: i(3) });
   confirm(member, 2, 1);
   assert.deepEqual(member.reads, [{ id: 1, index: 3 }]);
 });
@@ -110,7 +109,7 @@ function busyLeaderOf(fastest: readonly number[], setup: Setup = {}): Member {
   const member = new Member(setup);
   member.becomeLeader(fastest);
   for (const from of fastest)
-    member.receive('appendAccepted', { from: m(from), term: 1 as Term, match: i(member.lastIndex), hasWaiters: true });
+    member.receive('appendAccepted', { from: m(from), term: 1 as Term, match: i(member.lastIndex) });
   member.read(1);
   for (const from of fastest) confirm(member, from, 1);
   assert.equal(member.reads.splice(0).length, 1);
@@ -181,7 +180,7 @@ test('responses from an earlier term confirm nothing, even for a re-elected lead
   member.persist();
   member.becomeLeader([3]);
   assert.equal(member.term, 3);
-  member.receive('appendAccepted', { from: m(3), term: 3 as Term, match: i(member.lastIndex), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(3), term: 3 as Term, match: i(member.lastIndex) });
   member.read(2);
   for (const from of [2, 3]) member.receive('heartbeatResponse', { from: m(from), term: 1 as Term, readSequence: 99 });
   assert.deepEqual(member.reads, []);
@@ -254,8 +253,7 @@ test('the leader responds once to a request that was queued twice', () => {
   const member = new Member({ voters: [1, 2, 3, 4, 5] });
   member.becomeLeader([2, 3]);
   for (const request of [5, 5, 6]) member.receive('readIndexRequest', { from: m(3), term: 1 as Term, request });
-  for (const from of [2, 4])
-    member.receive('appendAccepted', { from: m(from), term: 1 as Term, match: i(1), hasWaiters: true });
+  for (const from of [2, 4]) member.receive('appendAccepted', { from: m(from), term: 1 as Term, match: i(1) });
   confirm(member, 2, 1);
   assert.deepEqual(member.takeSent('readIndexResponse'), []);
   confirm(member, 4, 1);
@@ -286,7 +284,7 @@ for (const [who, setup] of [
     const member = new Member(setup);
     member.becomeLeader(setup.voters.slice(1));
     for (const from of setup.voters.slice(1))
-      member.receive('appendAccepted', { from: m(from), term: 1 as Term, match: i(1), hasWaiters: true });
+      member.receive('appendAccepted', { from: m(from), term: 1 as Term, match: i(1) });
     member.outbox = [];
     member.receive('readIndexRequest', { from: m(3), term: 1 as Term, request: 5 });
     assert.deepEqual(member.takeSent('readIndexResponse'), []);

@@ -14,7 +14,7 @@ function leaderOf(setup: Setup = {}, granting: readonly number[] = [2]): Member 
 }
 
 function accept(member: Member, from: number, match: number): void {
-  member.receive('appendAccepted', { from: m(from), term: member.term as Term, match: i(match), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(from), term: member.term as Term, match: i(match) });
 }
 
 function reject(member: Member, from: number, rejected: number, hint: readonly [number, number]): void {
@@ -23,8 +23,8 @@ function reject(member: Member, from: number, rejected: number, hint: readonly [
   member.receive('appendRejected', { from: m(from), term, rejected: i(rejected), hintIndex, hintTerm });
 }
 
-function ackHeartbeat(member: Member, from: number): void {
-  member.receive('heartbeatResponse', { from: m(from), term: member.term as Term, readSequence: 0 });
+function ackHeartbeat(member: Member, from: number, hasWaiters = true): void {
+  member.receive('heartbeatResponse', { from: m(from), term: member.term as Term, readSequence: 0, hasWaiters });
 }
 
 /** Takes the sent appends and returns [to, previous index, entry terms] for each. */
@@ -132,9 +132,8 @@ test('a follower with waiters gets one immediate commit notice', () => {
 
 test('a follower without waiters learns of commits from the next append or heartbeat', () => {
   const member = leaderOf();
-  const acknowledged = (match: number, hasWaiters: boolean): void =>
-    member.receive('appendAccepted', { from: m(2), term: member.term as Term, match: i(match), hasWaiters });
-  acknowledged(1, false);
+  ackHeartbeat(member, 2, false);
+  accept(member, 2, 1);
   assert.equal(member.commitIndex, 1);
   assert.deepEqual(member.takeSent('commitNotice'), []);
   member.advance(heartbeatMs);
@@ -150,12 +149,64 @@ test('a follower without waiters learns of commits from the next append or heart
   accept(member, 3, 2);
   assert.equal(member.commitIndex, 2);
   member.takeSent('commitNotice');
-  // Member 2 acknowledges after the commit and now reports waiters.
-  acknowledged(2, true);
+  accept(member, 2, 2);
+  assert.deepEqual(member.takeSent('commitNotice'), []);
+  ackHeartbeat(member, 2, true);
   assert.deepEqual(
     member.takeSent('commitNotice').map(({ to, commit }) => [to, commit]),
     [[2, 2]],
   );
+});
+
+const batchMs = heartbeatMs / 5;
+
+/** Returns a leader whose followers have no waiters, and have just acknowledged its first entry. */
+function leaderWithoutWaiters(): Member {
+  const member = leaderOf();
+  for (const from of [2, 3]) {
+    ackHeartbeat(member, from, false);
+    accept(member, from, 1);
+  }
+  member.takeSent('append');
+  return member;
+}
+
+/** Proposes an entry and returns the followers that get it at once. */
+function recipientsOfWrite(member: Member): number[] {
+  member.propose(member.lastIndex);
+  member.persist();
+  return appendsOf(member).map(([to]) => to);
+}
+
+test('a follower that neither the quorum nor a client waits for gets its entries in larger batches', () => {
+  const member = leaderWithoutWaiters();
+  for (const index of [2, 3]) {
+    assert.deepEqual(recipientsOfWrite(member), [2]);
+    accept(member, 2, index);
+    assert.equal(member.commitIndex, index);
+  }
+  member.advance(batchMs);
+  assert.deepEqual(appendsOf(member), [[3, 1, [1, 1]]]);
+  member.advance(batchMs);
+  assert.deepEqual(recipientsOfWrite(member), [2, 3], 'a write after a pause goes to all');
+});
+
+test('a slow follower delays one batch, and then the other takes its place in the quorum', () => {
+  const member = leaderWithoutWaiters();
+  assert.deepEqual(recipientsOfWrite(member), [2]);
+  member.advance(batchMs);
+  assert.deepEqual(appendsOf(member), [[3, 1, [1]]]);
+  accept(member, 3, 2);
+  assert.equal(member.commitIndex, 2);
+  assert.ok(recipientsOfWrite(member).includes(3));
+});
+
+test('a follower gets the entries that were held back as soon as it has a waiter', () => {
+  const member = leaderWithoutWaiters();
+  recipientsOfWrite(member);
+  ackHeartbeat(member, 3, true);
+  assert.deepEqual(appendsOf(member), [[3, 1, [1]]]);
+  assert.deepEqual(recipientsOfWrite(member), [2, 3]);
 });
 
 test('a heartbeat caps the commit index at the match index (etcd: min(match, committed))', () => {
@@ -302,7 +353,7 @@ test('dropped appends are retried immediately with one probe from the match inde
 
 test('acknowledgements of an earlier term are not counted (scylla #29264)', () => {
   const member = leaderOf();
-  member.receive('appendAccepted', { from: m(2), term: 0 as Term, match: i(1), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(2), term: 0 as Term, match: i(1) });
   member.receive('heartbeatResponse', { from: m(3), term: 0 as Term, readSequence: 9 });
   assert.equal(member.commitIndex, 0);
   assert.ok(member.node.status().peers.every(({ match }) => match === 0));

@@ -2,7 +2,7 @@ import { assert, fail } from './assertion.ts';
 import { sizeOf } from './log.ts';
 import type { AppendAccepted, AppendRejected } from './message.ts';
 import type { Progress } from './progress.ts';
-import { reachedByQuorum } from './quorum.ts';
+import { leadingQuorum, reachedByQuorum } from './quorum.ts';
 import { type Raft, send } from './raft.ts';
 import { expireSnapshot, sendSnapshot } from './snapshot.ts';
 import type { Entry, Index, LoadToken, MemberId } from './types.ts';
@@ -10,11 +10,16 @@ import type { Entry, Index, LoadToken, MemberId } from './types.ts';
 /** Probes up to this fraction of `maxAppendBytes` are resent without first checking whether they arrived. */
 const smallProbeShare = 1 / 64;
 
+/** A peer that nobody waits for gets this many appends per heartbeat interval (docs/decisions/batches.md). */
+const batchesPerHeartbeat = 5;
+
 /** Sends each peer what flow control allows. Runs once per output, which batches proposals into one append. */
 export function replicate(raft: Raft): void {
+  raft.appendDeadline = Number.POSITIVE_INFINITY;
   for (const [member, progress] of raft.progress) {
     if (progress.state === 'snapshot') expireSnapshot(raft, progress);
     else if (needsSnapshot(raft, progress)) sendSnapshot(raft, member, progress);
+    else if (canWait(raft, member, progress)) raft.appendDeadline = Math.min(raft.appendDeadline, progress.batchUntil);
     else sendEntries(raft, member, progress);
     if (progress.hasWaiters) sendCommitNotice(raft, member, progress);
   }
@@ -23,6 +28,21 @@ export function replicate(raft: Raft): void {
 /** Returns whether the peer's next entry has been compacted and replication to it is not paused. */
 function needsSnapshot({ log }: Raft, progress: Progress): boolean {
   return progress.next <= log.base.index && !(progress.state === 'probe' && progress.probeSent);
+}
+
+/**
+ * Returns whether new entries for the peer may form a larger batch, because neither a quorum nor a client waits for it.
+ * If a member of the leading quorum slows down, this peer overtakes it with that batch and takes its place.
+ */
+function canWait(
+  { configuration, log, now, options, progress: all }: Raft,
+  peer: MemberId,
+  progress: Progress,
+): boolean {
+  if (progress.hasWaiters || now >= progress.batchUntil || progress.next > log.lastIndex) return false;
+  const matchOf = (member: MemberId): number =>
+    member === options.id ? Number.POSITIVE_INFINITY : (all.get(member)?.match ?? 0);
+  return !leadingQuorum(configuration, matchOf).includes(peer);
 }
 
 function sendEntries(raft: Raft, member: MemberId, progress: Progress): void {
@@ -47,6 +67,7 @@ function sendAppend(raft: Raft, to: MemberId, progress: Progress, entries: reado
   progress.sentCommit = Math.min(log.committed, last.index) as Index;
   const bytes = entries.reduce((sum, entry) => sum + sizeOf(entry), 0);
   progress.sent(last.index, bytes, raft.now);
+  if (last.index === log.lastIndex) progress.batchUntil = raft.now + options.heartbeatMs / batchesPerHeartbeat;
   if (bytes <= smallProbeShare * options.maxAppendBytes) progress.probedAt = null;
 }
 
@@ -83,7 +104,6 @@ export function handleAppendAccepted(raft: Raft, message: AppendAccepted): void 
   if (message.match > raft.log.lastIndex)
     fail(`member ${message.from} acknowledged ${message.match}, beyond ${raft.log.lastIndex}`);
   progress.recordContact(raft.now);
-  progress.hasWaiters = message.hasWaiters;
   progress.accepted(message.match, { base: raft.log.base.index, last: raft.log.lastIndex }, raft.now);
   retryProbeIfLost(raft, progress);
   advanceCommit(raft);

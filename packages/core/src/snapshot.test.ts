@@ -21,7 +21,7 @@ function deliverSnapshot(member: Member, snapshot: SnapshotMeta, term: number): 
 function compactedLeader(options: Setup['options'] = {}): Member {
   const member = new Member({ log: [1, 1, 1, 1, 1, 1, 1, 1, 1], options: { keptLogEntries: 3, ...options } });
   member.becomeLeader();
-  member.receive('appendAccepted', { from: m(2), term: t(2), match: i(10), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(2), term: t(2), match: i(10) });
   member.checkpoint(10);
   member.outbox = [];
   return member;
@@ -49,7 +49,7 @@ test('a follower that needs compacted entries gets a snapshot while the others k
     [[2, 10]],
   );
   member.persist();
-  member.receive('appendAccepted', { from: m(2), term: t(2), match: i(11), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(2), term: t(2), match: i(11) });
   assert.equal(member.commitIndex, 11);
 });
 
@@ -127,7 +127,7 @@ test('a snapshot times out only when it stops making progress', () => {
 test('an acknowledgement within the log ends the snapshot state (etcd: snapshot_succeed_via_app_resp)', () => {
   const member = compactedLeader();
   reject(member, 3, 9, 0);
-  member.receive('appendAccepted', { from: m(3), term: t(2), match: i(8), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(3), term: t(2), match: i(8) });
   assert.equal(member.node.state.progress.get(m(3))?.state, 'replicate');
   assert.deepEqual(
     member.takeSent('append').map(({ to, prevIndex }) => [to, prevIndex]),
@@ -153,7 +153,7 @@ test('entries compacted during their load are replaced by a snapshot', () => {
   const options = { keptLogEntries: 3, keptForPeersBytes: 1, maxLogWindowBytes: 1 };
   const member = new Member({ log: [1, 1, 1, 1, 1, 1, 1, 1, 1], options });
   member.becomeLeader();
-  member.receive('appendAccepted', { from: m(2), term: t(2), match: i(10), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(2), term: t(2), match: i(10) });
   // The next output evicts the applied entries from memory.
   member.step();
   reject(member, 3, 9, 2);
@@ -180,7 +180,7 @@ test('compaction retains the entries after an in-flight snapshot, up to a limit'
     reject(member, 3, 9, 0);
     member.propose(1, 2, 3, 4, 5);
     member.persist();
-    member.receive('appendAccepted', { from: m(2), term: t(2), match: i(15), hasWaiters: true });
+    member.receive('appendAccepted', { from: m(2), term: t(2), match: i(15) });
     member.checkpoint(15);
     assert.equal(member.node.state.log.base.index, base);
   }
@@ -191,9 +191,9 @@ function writeMore(member: Member, spareBytes: number, { canLead = true, more = 
   member.propose(1, 2, 3, 4, 5, 6, 7, 8);
   member.persist();
   member.receive('heartbeatResponse', { from: m(3), term: t(2), readSequence: 0, canLead });
-  member.receive('appendAccepted', { from: m(2), term: t(2), match: i(member.lastIndex), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(2), term: t(2), match: i(member.lastIndex) });
   const match = i((member.node.state.progress.get(m(3))?.match ?? 0) + more);
-  if (more > 0) member.receive('appendAccepted', { from: m(3), term: t(2), match, hasWaiters: true });
+  if (more > 0) member.receive('appendAccepted', { from: m(3), term: t(2), match });
   member.checkpoint(member.lastIndex, spareBytes);
 }
 
@@ -207,7 +207,7 @@ test('entries written during a snapshot are retained until the receiver has rest
     writeMore(member, plenty);
     assert.equal(base(), 10, 'the snapshot is in flight');
     if (order === 'sent') member.step({ type: 'snapshotSent', token: 1, index: i(10) });
-    else member.receive('appendAccepted', { from: m(3), term: t(2), match: i(10), hasWaiters: true });
+    else member.receive('appendAccepted', { from: m(3), term: t(2), match: i(10) });
     writeMore(member, plenty, { canLead: false, more: order === 'sent' ? 10 : 0 });
     assert.equal(base(), 10, 'the peer is restoring the snapshot');
     writeMore(member, plenty, { canLead: false, more: member.lastIndex + 8 - 10 });
@@ -252,7 +252,7 @@ test('compaction retains the entries that an active peer still needs', () => {
   const more = (): void => {
     member.propose(1, 2, 3, 4, 5, 6, 7, 8);
     member.persist();
-    member.receive('appendAccepted', { from: m(2), term: t(2), match: i(member.lastIndex), hasWaiters: true });
+    member.receive('appendAccepted', { from: m(2), term: t(2), match: i(member.lastIndex) });
     member.checkpoint(member.lastIndex);
   };
   more();

@@ -72,6 +72,6 @@ function install(raft: Raft, snapshot: SnapshotMeta): void {
   // The log may now end before an index acknowledged in an earlier term, so update the acknowledgement high-water mark.
   acknowledge(raft, index);
   if (raft.leader === null) return;
-  const { hasWaiters, leader: to, options, term } = raft;
-  sendWhenDurable(raft, { type: 'appendAccepted', from: options.id, to, term, match: index, hasWaiters });
+  const { leader: to, options, term } = raft;
+  sendWhenDurable(raft, { type: 'appendAccepted', from: options.id, to, term, match: index });
 }

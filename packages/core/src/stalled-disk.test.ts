@@ -20,7 +20,7 @@ test('a leader with a stalled disk resigns in favor of the most caught-up voter 
   const member = new Member();
   member.becomeLeader();
   member.propose(1);
-  member.receive('appendAccepted', { from: m(3), term: 1 as Term, match: i(2), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(3), term: 1 as Term, match: i(2) });
   advanceWithHeartbeats(member, electionMs);
   assert.equal(member.role, 'leader');
   member.takeSent('heartbeat');
@@ -53,7 +53,7 @@ test('a leader with a slow disk stays leader while each write finishes within an
 test('proposals beyond maxUnappliedEntries are rejected', () => {
   const member = new Member({ options: { maxUnappliedEntries: 3 } });
   member.becomeLeader();
-  member.receive('appendAccepted', { from: m(2), term: 1 as Term, match: i(1), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(2), term: 1 as Term, match: i(1) });
   member.propose(1, 2, 3, 4);
   assert.deepEqual(
     member.failed.map(({ id, reason }) => [id, reason]),

@@ -19,7 +19,7 @@ function leaderOf(): Member {
 }
 
 function accept(member: Member, from: number, match: number): void {
-  member.receive('appendAccepted', { from: m(from), term: member.term as Term, match: i(match), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(from), term: member.term as Term, match: i(match) });
 }
 
 function ackHeartbeat(member: Member, from: number, canLead = true): void {

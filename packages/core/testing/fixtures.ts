@@ -40,13 +40,14 @@ export interface Setup {
   readonly random?: () => number;
 }
 
-/** The fields of a message that a test must supply. `transfer` defaults to false and `canLead` to true. */
+/** The fields of a message that a test must supply. `transfer` defaults to false, and the other flags to true. */
 type MessageFields<Type extends Message['type']> = Omit<
   Extract<Message, { type: Type }>,
-  'type' | 'to' | 'transfer' | 'canLead'
+  'type' | 'to' | 'transfer' | 'canLead' | 'hasWaiters'
 > & {
   readonly transfer?: boolean;
   readonly canLead?: boolean;
+  readonly hasWaiters?: boolean;
 };
 
 export const electionMs = 1_000;
@@ -220,7 +221,7 @@ export function messageTo<Type extends Message['type']>(to: number, type: Type, 
   // The cast is needed because the compiler cannot tell that this restores the fields removed by a generic Omit.
   const defaults = {
     ...(type === 'vote' || type === 'preVote' ? { transfer: false } : {}),
-    ...(type === 'heartbeatResponse' ? { canLead: true } : {}),
+    ...(type === 'heartbeatResponse' ? { canLead: true, hasWaiters: true } : {}),
   };
   return { type, to, ...defaults, ...fields } as object as Message;
 }

@@ -21,7 +21,7 @@ function everyMessage(term: number): Message[] {
     messageTo(1, 'vote', { ...envelope, ...end }),
     messageTo(1, 'voteResponse', { ...envelope, granted: false }),
     messageTo(1, 'append', append(2, term, [0, 0])),
-    messageTo(1, 'appendAccepted', { ...envelope, match: i(0), hasWaiters: true }),
+    messageTo(1, 'appendAccepted', { ...envelope, match: i(0) }),
     messageTo(1, 'appendRejected', { ...envelope, ...hint }),
     messageTo(1, 'heartbeat', { ...envelope, commit: i(0), readSequence: 0 }),
     messageTo(1, 'heartbeatResponse', { ...envelope, readSequence: 0 }),

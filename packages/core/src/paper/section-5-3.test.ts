@@ -10,7 +10,7 @@ const i = (index: number): Index => index as Index;
 const m = (member: number): MemberId => member as MemberId;
 
 function accept(member: Member, from: number, match: number): void {
-  member.receive('appendAccepted', { from: m(from), term: t(member.term), match: i(match), hasWaiters: true });
+  member.receive('appendAccepted', { from: m(from), term: t(member.term), match: i(match) });
 }
 
 /** Returns a leader whose no-op both followers have acknowledged. */

@@ -57,7 +57,7 @@ const raft: fc.Arbitrary<Message> = fc.oneof(
     transfer: fc.boolean(),
   }),
   fc.record({ type: fc.constant('voteResponse' as const), ...envelope, granted: fc.boolean() }),
-  fc.record({ type: fc.constant('appendAccepted' as const), ...envelope, match: index, hasWaiters: fc.boolean() }),
+  fc.record({ type: fc.constant('appendAccepted' as const), ...envelope, match: index }),
   fc.record({
     type: fc.constant('appendRejected' as const),
     ...envelope,
@@ -71,6 +71,7 @@ const raft: fc.Arbitrary<Message> = fc.oneof(
     ...envelope,
     readSequence: number,
     canLead: fc.boolean(),
+    hasWaiters: fc.boolean(),
   }),
   fc.record({ type: fc.constant('commitNotice' as const), ...envelope, commit: index }),
   fc.record({ type: fc.constant('readIndexRequest' as const), ...envelope, request: number }),

@@ -47,8 +47,7 @@ export function writeRaft(writer: FrameWriter, message: Message): void {
       writer.number(message.commit);
       return writeEntries(writer, message.entries);
     case 'appendAccepted':
-      writer.number(message.match);
-      return writer.boolean(message.hasWaiters);
+      return writer.number(message.match);
     case 'appendRejected':
       writer.number(message.rejected);
       writer.number(message.hintIndex);
@@ -58,7 +57,8 @@ export function writeRaft(writer: FrameWriter, message: Message): void {
       return writer.number(message.readSequence);
     case 'heartbeatResponse':
       writer.number(message.readSequence);
-      return writer.boolean(message.canLead);
+      writer.boolean(message.canLead);
+      return writer.boolean(message.hasWaiters);
     case 'commitNotice':
       return writer.number(message.commit);
     case 'readIndexRequest':
@@ -113,7 +113,7 @@ export function readRaft(reader: FrameReader, from: MemberId, to: MemberId): Mes
       return { type: 'append', from, to, term, prevIndex, prevTerm, commit, entries: readEntries(reader, prevIndex) };
     }
     case tags.appendAccepted:
-      return { type: 'appendAccepted', from, to, term, match: readIndex(), hasWaiters: reader.boolean() };
+      return { type: 'appendAccepted', from, to, term, match: readIndex() };
     case tags.appendRejected:
       return {
         type: 'appendRejected',
@@ -134,6 +134,7 @@ export function readRaft(reader: FrameReader, from: MemberId, to: MemberId): Mes
         term,
         readSequence: reader.number(),
         canLead: reader.boolean(),
+        hasWaiters: reader.boolean(),
       };
     case tags.commitNotice:
       return { type: 'commitNotice', from, to, term, commit: readIndex() };

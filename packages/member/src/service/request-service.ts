@@ -103,7 +103,7 @@ export class RequestService implements Component {
     this.#proofs = new ProofRequests(context);
     this.#admin = new AdminRequests(context, replication, this.access, stats);
     this.#links = new Links(this.access, unready, (present) => {
-      // Only a member with clients needs prompt commit notices and a recent staleness bound.
+      // Only a member with clients needs prompt entries, commit notices and a recent staleness bound.
       driver.push({ type: 'waiters', present });
       if (present) staleness.start();
       else staleness.stop();

@@ -67,13 +67,13 @@ function describeBody(message: Message): string {
     case 'append':
       return ` prev=${message.prevTerm}/${message.prevIndex} commit=${message.commit} ${describeEntries(message.entries)}`;
     case 'appendAccepted':
-      return ` match=${message.match}${message.hasWaiters ? '' : ' no-waiters'}`;
+      return ` match=${message.match}`;
     case 'appendRejected':
       return ` rejected=${message.rejected} hint=${message.hintTerm}/${message.hintIndex}`;
     case 'heartbeat':
       return ` round=${message.readSequence} commit=${message.commit}`;
     case 'heartbeatResponse':
-      return ` round=${message.readSequence}${message.canLead ? '' : ' cannot-lead'}`;
+      return ` round=${message.readSequence}${message.canLead ? '' : ' cannot-lead'}${message.hasWaiters ? '' : ' no-waiters'}`;
     case 'commitNotice':
       return ` commit=${message.commit}`;
     case 'readIndexRequest':

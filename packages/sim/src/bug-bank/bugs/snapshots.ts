@@ -9,9 +9,8 @@ export const snapshotBugs: readonly Bug[] = [
     edits: [
       {
         file: 'core/src/snapshot.ts',
-        find: "  sendWhenDurable(raft, { type: 'appendAccepted', from: options.id, to, term, match: index, hasWaiters });",
-        replace:
-          "  raft.outbox.messages.push({ type: 'appendAccepted', from: options.id, to, term, match: index, hasWaiters });",
+        find: "  sendWhenDurable(raft, { type: 'appendAccepted', from: options.id, to, term, match: index });",
+        replace: "  raft.outbox.messages.push({ type: 'appendAccepted', from: options.id, to, term, match: index });",
       },
     ],
   },
