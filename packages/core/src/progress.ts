@@ -25,6 +25,8 @@ export interface SnapshotTransfer {
 export class Progress {
   state: 'probe' | 'replicate' | 'snapshot' = 'probe';
   match: Index = 0 as Index;
+  /** When `match` last advanced. */
+  matchedAt: Millis = 0;
   next: Index;
   /** Whether probing is paused until the peer responds. */
   probeSent = false;
@@ -105,6 +107,7 @@ export class Progress {
   accepted(match: Index, log: { readonly base: Index; readonly last: Index }, now: Millis): void {
     if (match > this.match) {
       this.match = match;
+      this.matchedAt = now;
       this.lastActivity = now;
       if (this.catchingUpSince !== null) this.catchingUpSince = now;
     }

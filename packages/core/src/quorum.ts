@@ -1,4 +1,4 @@
-import type { Configuration, MemberId } from './types.ts';
+import type { Configuration, MemberId, Millis } from './types.ts';
 
 export type VoteResult = 'won' | 'lost' | 'pending';
 
@@ -20,10 +20,19 @@ function reachedByMajority(members: readonly MemberId[], valueOf: (member: Membe
   return descending[majorityOf(members.length) - 1] as number;
 }
 
-/** Returns the majority of voters with the highest values. A joint configuration yields one majority per half. */
-export function leadingQuorum(configuration: Configuration, valueOf: (member: MemberId) => number): MemberId[] {
+/**
+ * Returns the majority of voters with the highest values. A tie goes to the voter that reached its value first. A joint
+ * configuration yields one majority per half.
+ */
+export function leadingQuorum(
+  configuration: Configuration,
+  valueOf: (member: MemberId) => number,
+  reachedAtOf: (member: MemberId) => Millis = () => 0,
+): MemberId[] {
   const leading = (members: readonly MemberId[]): MemberId[] =>
-    members.toSorted((a, b) => valueOf(b) - valueOf(a)).slice(0, majorityOf(members.length));
+    members
+      .toSorted((a, b) => valueOf(b) - valueOf(a) || reachedAtOf(a) - reachedAtOf(b))
+      .slice(0, majorityOf(members.length));
   return [...leading(configuration.voters), ...leading(configuration.votersOutgoing)];
 }
 

@@ -201,6 +201,35 @@ test('a slow follower delays one batch, and then the other takes its place in th
   assert.ok(recipientsOfWrite(member).includes(3));
 });
 
+test('of two followers that have caught up, the one that was first stays in the quorum', () => {
+  const member = leaderWithoutWaiters();
+  member.advance(batchMs);
+  assert.deepEqual(recipientsOfWrite(member), [2, 3]);
+  accept(member, 3, 2);
+  member.advance(batchMs / 2);
+  accept(member, 2, 2);
+  assert.deepEqual(recipientsOfWrite(member), [3]);
+});
+
+test('the target of a transfer gets the entries that were held back at once, because writes wait for it', () => {
+  const member = leaderWithoutWaiters();
+  recipientsOfWrite(member);
+  member.transfer(1, 3);
+  assert.deepEqual(appendsOf(member), [[3, 1, [1]]]);
+});
+
+test('a follower without waiters gets its removal before a leader that is removed with it resigns', () => {
+  const member = leaderWithoutWaiters();
+  member.change(1, { remove: [m(1), m(3)] });
+  for (const index of [2, 3]) {
+    member.persist();
+    accept(member, 2, index);
+  }
+  assert.equal(member.role, 'follower');
+  const received = member.takeSent('append').flatMap(({ entries, to }) => (to === 3 ? entries : []));
+  assert.equal(received.at(-1)?.index, 3);
+});
+
 test('a follower gets the entries that were held back as soon as it has a waiter', () => {
   const member = leaderWithoutWaiters();
   recipientsOfWrite(member);

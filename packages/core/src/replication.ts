@@ -5,7 +5,7 @@ import type { Progress } from './progress.ts';
 import { leadingQuorum, reachedByQuorum } from './quorum.ts';
 import { type Raft, send } from './raft.ts';
 import { expireSnapshot, sendSnapshot } from './snapshot.ts';
-import type { Entry, Index, LoadToken, MemberId } from './types.ts';
+import type { Entry, Index, LoadToken, MemberId, Millis } from './types.ts';
 
 /** Probes up to this fraction of `maxAppendBytes` are resent without first checking whether they arrived. */
 const smallProbeShare = 1 / 64;
@@ -35,14 +35,17 @@ function needsSnapshot({ log }: Raft, progress: Progress): boolean {
  * If a member of the leading quorum slows down, this peer overtakes it with that batch and takes its place.
  */
 function canWait(
-  { configuration, log, now, options, progress: all }: Raft,
+  { configuration, log, now, options, progress: all, transfer }: Raft,
   peer: MemberId,
   progress: Progress,
 ): boolean {
   if (progress.hasWaiters || now >= progress.batchUntil || progress.next > log.lastIndex) return false;
+  // Writes are paused for a transfer's target, and no later leader replicates to a removed member.
+  if (transfer?.to === peer || progress.leaving !== null) return false;
   const matchOf = (member: MemberId): number =>
     member === options.id ? Number.POSITIVE_INFINITY : (all.get(member)?.match ?? 0);
-  return !leadingQuorum(configuration, matchOf).includes(peer);
+  const matchedAtOf = (member: MemberId): Millis => all.get(member)?.matchedAt ?? 0;
+  return !leadingQuorum(configuration, matchOf, matchedAtOf).includes(peer);
 }
 
 function sendEntries(raft: Raft, member: MemberId, progress: Progress): void {
