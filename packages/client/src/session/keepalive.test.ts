@@ -110,6 +110,27 @@ test('a lock whose grant arrived shortly before its deadline is confirmed in tim
   for (const delayMs of lateResponsesMs) await assertOutlivesTtl(harness, (await lockSlowly(harness, delayMs)).lock);
 });
 
+test('many slow grants share their keepalives, each of which lists all holds', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client, network } = await harness.client();
+  const session = await client.session({ ttlMs: shortTtlMs });
+  let keepalives = 0;
+  network.filters.toMember = ({ type }) => {
+    if (type === 'keepalive') keepalives++;
+    return true;
+  };
+  network.filters.delay = ({ type }) => (type === 'result' ? 0.6 * shortTtlMs : 0);
+  const pending: Promise<Lock>[] = [];
+  for (let i = 0; i < 100; i++) {
+    pending.push(client.lock(`slow ${i}`, { session }));
+    await new Promise<void>((resolve) => harness.cluster.world.timers.after(3, resolve));
+  }
+  const locks = await Promise.all(pending);
+  assert.ok(keepalives <= 10, `100 grants caused ${keepalives} keepalives`);
+  await assertOutlivesTtl(harness, locks.at(-1) as Lock);
+  assert.equal(locks.filter(({ signal }) => signal.aborted).length, 0);
+});
+
 test('the signal of a session aborts on time if it was opened shortly before its deadline', async (context) => {
   const harness = await Harness.start(context, 1);
   for (const delayMs of lateResponsesMs) {

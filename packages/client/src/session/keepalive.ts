@@ -10,6 +10,9 @@ import type { SleepDetector } from './sleep-detector.ts';
 /** Allows one keepalive to be lost without the session expiring. */
 const keepalivesPerTtl = 3;
 
+/** Limits the keepalives that slow responses bring forward, because those come from a cluster that is overloaded. */
+const maxEarlyKeepalivesPerTtl = 20;
+
 /**
  * Renews all sessions of a client with one keepalive, and runs the timer for their local deadlines.
  *
@@ -25,6 +28,7 @@ export class KeepaliveLoop {
   #timerAtMs = Number.POSITIVE_INFINITY;
   #stopSleepDetection: Cancel | null = null;
   #dueMs = 0;
+  #lastSentMs = Number.NEGATIVE_INFINITY;
   #isFailing = false;
 
   constructor(
@@ -60,9 +64,11 @@ export class KeepaliveLoop {
   }
 
   /** A new session or hold counts its TTL from a request. If the response was slow, little of it is left. */
-  leaseStarted({ jeopardyMs }: LocalLease): void {
-    if (this.#cancelTimer === null || jeopardyMs < this.#timerAtMs)
-      this.#renewWithin(jeopardyMs - this.#environment.clock.nowMs());
+  leaseStarted({ deadlineMs, jeopardyMs, ttlMs }: LocalLease): void {
+    // Each keepalive lists all holds, so slow grants must share one.
+    const renewAtMs = Math.max(jeopardyMs, this.#lastSentMs + ttlMs / maxEarlyKeepalivesPerTtl);
+    if (this.#cancelTimer === null || Math.min(renewAtMs, deadlineMs) < this.#timerAtMs)
+      this.#renewWithin(renewAtMs - this.#environment.clock.nowMs());
   }
 
   connected(): void {
@@ -119,6 +125,7 @@ export class KeepaliveLoop {
     this.#dueMs = nowMs + this.#intervalMs;
     const sessions = [...this.#sessions].filter(({ isAttached, liveness }) => isAttached && !liveness.hasEnded);
     if (sessions.length === 0) return;
+    this.#lastSentMs = nowMs;
     const deadline = { atMs: nowMs + this.shortestTtlMs };
     const holds = sessions.flatMap(({ liveness }) => [...liveness.holds]);
     const overflow = holds.splice(wireLimits.maxHoldsPerKeepalive);
