@@ -185,6 +185,12 @@ const planted: readonly Bug[] = [
         find: 'if (this.lease.isExpired(nowMs)) return this.#expire();\n',
         replace: '',
       },
+      // A hold has a deadline of its own, which masks the bug.
+      {
+        file: 'client/src/session/liveness.ts',
+        find: '    for (const hold of this.#holds) hold.checkDeadline(nowMs);\n',
+        replace: '',
+      },
     ],
   },
   {
