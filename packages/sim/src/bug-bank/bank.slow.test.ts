@@ -62,7 +62,7 @@ test('three bugs are caught, broken and harmless patches count as missed, and th
   for (const name of cheap) assert.deepEqual([name, byName.get(name)?.missed], [name, null]);
   assert.match(byName.get('broken')?.missed ?? '', /noSuchName is not defined/);
   assert.match(byName.get('gone')?.missed ?? '', /PatchDoesNotApply/);
-  assert.equal(report.control.failure, null);
+  assert.deepEqual(report.control.failures, []);
   assert.ok(report.control.seeds >= options.starts);
 
   const undetected = await runBank({ ...options, maxSeeds: 2, bugs: [harmless] }, () => {});

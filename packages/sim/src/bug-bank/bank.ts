@@ -36,7 +36,7 @@ export interface BankReport {
   readonly from: number;
   readonly verdicts: readonly Verdict[];
   /** The result of the failing seeds on unpatched sources. */
-  readonly control: { readonly seeds: number; readonly failure: SearchResult['caught'] };
+  readonly control: { readonly seeds: number; readonly failures: readonly string[] };
   readonly seconds: number;
 }
 
@@ -80,12 +80,14 @@ async function runControl(
       starts: [...seeds].slice(i * controlBatch, (i + 1) * controlBatch),
     })),
   );
-  const results: SearchResult[] = [];
+  const failures: string[] = [];
   await runOnAllCores(batches, async ({ level, starts }) => {
     const unpatched = { name: 'control', edits: [], ...(level !== undefined && { level }) };
-    results.push(...(await search(unpatched, { ...plan, starts, maxSeeds: 1, budgetMs: Number.MAX_SAFE_INTEGER })));
+    const results = await search(unpatched, { ...plan, starts, maxSeeds: 1, budgetMs: Number.MAX_SAFE_INTEGER });
+    for (const { caught } of results)
+      if (caught !== null) failures.push(`seed ${caught.seed} (${level ?? 'core alone'}): ${caught.message}`);
   });
-  return { seeds: results.length, failure: results.find(({ caught }) => caught !== null)?.caught ?? null };
+  return { seeds: batches.reduce((sum, { starts }) => sum + starts.length, 0), failures };
 }
 
 async function runOnAllCores<T>(items: readonly T[], run: (item: T) => Promise<void>): Promise<void> {

@@ -40,7 +40,7 @@ export async function runBankCommand(command: BankCommand): Promise<number> {
   });
   if (json) console.log(JSON.stringify(report, null, 2));
   else printSummary(report, command);
-  const isClean = report.control.failure === null;
+  const isClean = report.control.failures.length === 0;
   return isClean && report.verdicts.every(({ missed }) => missed === null) ? 0 : 1;
 }
 
@@ -66,9 +66,9 @@ function formatRow(bug: string, seeds: string, caught: string, by: string): stri
 }
 
 function printSummary({ control, from, seconds, verdicts }: BankReport, { faultPhaseMs, starts }: BankCommand): void {
-  const { failure, seeds } = control;
-  if (failure === null) console.log(`control: the ${seeds} failing seeds pass without a planted bug`);
-  else console.log(`CONTROL FAILED on seed ${failure.seed} without a planted bug: ${failure.message}`);
+  const { failures, seeds } = control;
+  if (failures.length === 0) console.log(`control: the ${seeds} failing seeds pass without a planted bug`);
+  for (const failure of failures) console.log(`CONTROL FAILED without a planted bug on ${failure}`);
   const missed = verdicts.filter((verdict) => verdict.missed !== null).length;
   console.log(`${verdicts.length - missed} bugs caught, ${missed} missed, in ${seconds.toFixed(0)} s`);
   console.log(

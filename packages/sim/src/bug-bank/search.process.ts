@@ -57,7 +57,7 @@ async function searchFrom(
     if (start !== starts[0] && cpuMs() > budgetMs) return null;
     const seed = start + seeds - 1;
     if (onlyWith !== undefined && !preconditions[onlyWith](seed, faultPhaseMs)) continue;
-    process.send?.(null);
+    process.send?.(seed);
     await turn();
     const caught = await attempt({ seed, level, faultPhaseMs });
     if (caught !== null) return { start, seeds, caught: { seed, ...caught } };

@@ -26,8 +26,8 @@ export interface SearchResult {
   readonly caught: { readonly seed: number; readonly by: string; readonly message: string } | null;
 }
 
-/** The worker sends `null` before each seed, to show that it is alive. */
-export type SearchProgress = SearchResult | null;
+/** The worker sends each seed that it starts, and the result of each search. */
+type Progress = number | SearchResult;
 
 /** A worker is killed if one seed takes this long, because a bug can hang it. Most seeds take a second. */
 const maxSeedMs = 120_000;
@@ -39,8 +39,13 @@ export async function search(
 ): Promise<SearchResult[]> {
   using copy = new PlantedCopy(name, edits);
   const results: SearchResult[] = [];
-  const { code, stderr } = await runIn(copy, { ...options, ...filter }, (result) => results.push(result), maxSeedMs);
-  if (code !== 0) throw new Error(`${name}: the worker exited with ${code}: ${stderr}`);
+  let seed: number | null = null;
+  const onProgress = (progress: Progress): void => {
+    if (typeof progress === 'number') seed = progress;
+    else results.push(progress);
+  };
+  const { code, stderr } = await runIn(copy, { ...options, ...filter }, onProgress, maxSeedMs);
+  if (code !== 0) throw new Error(`${name}: the worker exited with ${code} at seed ${seed ?? 'none'}: ${stderr}`);
   return results;
 }
 
@@ -56,7 +61,7 @@ export async function replay(bug: Bug, seed: Omit<Replay, 'level'>): Promise<num
 async function runIn(
   { directory }: PlantedCopy,
   plan: SearchPlan | Replay,
-  onResult: (result: SearchResult) => void,
+  onProgress: (progress: Progress) => void,
   maxSilenceMs: number | null,
 ): Promise<{ readonly code: number | string | null; readonly stderr: string }> {
   const startWorker = await bundleWorker(join(directory, 'packages/sim'), 'bug-bank/search.process.ts');
@@ -64,9 +69,9 @@ async function runIn(
   let stderr = '';
   child.stderr?.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
   const timer = maxSilenceMs === null ? undefined : setTimeout(() => child.kill('SIGKILL'), maxSilenceMs);
-  child.on('message', (progress: SearchProgress) => {
+  child.on('message', (progress: Progress) => {
     timer?.refresh();
-    if (progress !== null) onResult(progress);
+    onProgress(progress);
   });
   try {
     return await new Promise((resolve, reject) => {
