@@ -76,10 +76,11 @@ export interface ConnectOptions extends CallOptions {
    */
   readonly waitForReady?: boolean;
   /**
-   * Whether the client moves its connection: to the leader while it is busy, and away from a crowded member. Calls,
-   * watches and sessions continue through a move. With `false`, the client changes members only after a failure. With
-   * `true`, it also bypasses a proxy or load balancer if it can reach the member. Default: it moves, but bypasses no
-   * proxy.
+   * By default, the client moves to the leader while it is busy, and away from a crowded member. Calls, watches and
+   * sessions continue through a move.
+   *
+   * - `false`: the client changes members only after a failure.
+   * - `true`: the client also moves if that bypasses a proxy or load balancer.
    */
   readonly preferLeader?: boolean | undefined;
   /**

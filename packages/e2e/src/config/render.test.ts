@@ -111,7 +111,7 @@ async function startNginx(host: Host): Promise<Child> {
   return nginx;
 }
 
-const skip = requires('nginx', 'curl', 'setpriv');
+const skip = requires('nginx', 'curl', 'ps', 'setpriv');
 
 test('a broken value fails nginx -t on the canary and reaches no other host', { skip }, async () => {
   const ports = await stablePorts(3);
@@ -137,7 +137,10 @@ test('a broken value fails nginx -t on the canary and reaches no other host', { 
     await manage('proxy', stable, 100, ['tier=canary', '100%']);
     for (const [index, host] of hosts.entries()) {
       const nginx = 'nginx -p . -e stderr -c "$CONCLAVE_FILE"';
-      const flags = ['--check', `printf x >> checks; ${nginx} -t`, '--reload', `${nginx} -s reload`];
+      // nginx reloads in the background, which can take longer than this short bake. Wait for its old worker to exit.
+      const wait = 'while kill -0 $old 2>&-; do sleep 0.05; done';
+      const reload = `old=$(ps -o pid= --ppid "$(cat nginx.pid)") && ${nginx} -s reload && ${wait}`;
+      const flags = ['--check', `printf x >> checks; ${nginx} -t`, '--reload', reload];
       flags.push('--health', `curl -fsS --noproxy '*' http://127.0.0.1:${ports[index]}`, '--id', `web-${index}`);
       children.push(host.start(...flags, ...(index === 0 ? ['--label', 'tier=canary'] : [])));
     }

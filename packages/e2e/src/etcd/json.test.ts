@@ -1,4 +1,4 @@
-// What the JSON gateway adds to the calls. `differential.test.ts` compares its responses with etcd's.
+// Tests the behavior that only the JSON gateway has. `differential.test.ts` compares its responses with etcd's.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { requires } from '@conclave/testkit/processes/requires';

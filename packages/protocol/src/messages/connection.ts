@@ -62,7 +62,7 @@ export const Ping = variant('ping', 25, { id: requestId });
 export interface Pong extends Infer<typeof Pong> {}
 export const Pong = variant('pong', 94, {
   id: requestId,
-  /** Whether the member has had recent contact with a leader, and its disk has not stalled. */
+  /** False if the member has had no recent contact with a leader, or if its disk has stalled. */
   hasQuorum: boolean,
 });
 

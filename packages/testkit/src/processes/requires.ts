@@ -29,6 +29,7 @@ export type Facility =
   | 'redis'
   | 'root'
   | 'script'
+  | 'ps'
   | 'setpriv'
   | 'strace'
   | 'systemd'
@@ -55,6 +56,7 @@ const programs: Readonly<Partial<Record<Facility, readonly string[]>>> = {
   python: ['python3'],
   redis: ['redis-server'],
   script: ['script'],
+  ps: ['ps'],
   setpriv: ['setpriv'],
   strace: ['strace'],
   systemd: ['systemd-analyze'],
