@@ -98,7 +98,7 @@ export class ConfigHandle<T> implements Config<T> {
   #cacheError: unknown;
   /** When the cached value was saved, or `null` if the value comes from the cluster. */
   #savedMs: number | null = null;
-  /** Events from before `start` resolved, when the application could not add listeners yet. */
+  /** Problems that came up before the application could add listeners. */
   #deferredEvents: (() => void)[] | null = [];
 
   constructor(core: ClientCore, space: KeySpace, shape: Shape<T>, cache: ConfigCache | null) {
@@ -136,10 +136,10 @@ export class ConfigHandle<T> implements Config<T> {
       await this.#waitForCluster(deadline);
     }
     if (this.#current === null) throw this.#startError();
-    const deferred = this.#deferredEvents ?? [];
-    this.#deferredEvents = null;
     // Give the caller a chance to add listeners first.
     this.#core.environment.timers.soon(() => {
+      const deferred = this.#deferredEvents ?? [];
+      this.#deferredEvents = null;
       for (const emit of deferred) emit();
     });
   }
@@ -348,7 +348,8 @@ export class ConfigHandle<T> implements Config<T> {
     const { author = null, reason = null } = change ?? {};
     const current = { value, previous: before === null ? value : before.value, revision, author, reason };
     this.#current = current;
-    if (before !== null) this.#emitOrDefer(() => this.#events.emit('change', { ...current }));
+    // A change is never deferred, because the caller starts from the latest value and must not be sent back.
+    if (before !== null) this.#events.emit('change', { ...current });
     this.#changed.notify();
   }
 

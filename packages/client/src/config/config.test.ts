@@ -228,3 +228,20 @@ test('an update is visible when it resolves, even if an older restored snapshot 
   await updating;
   assert.equal(limits.value.perSecond, 3);
 });
+
+test('a listener gets no change that is older than the value with which the config opened', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client, network } = await harness.client();
+  const { client: writer } = await harness.client();
+  // The client first sees no document, and then catches up with all three writes.
+  network.filters.delay = () => 100;
+  const opening = client.config('l', schema);
+  await harness.sleep(50);
+  for (const perSecond of [1, 2, 3]) await writer.put('config/l', JSON.stringify({ perSecond }));
+  await using limits = await opening;
+  const seen = [limits.value.perSecond];
+  limits.on('change', ({ value }) => seen.push(value.perSecond));
+  await writer.put('config/l', '{"perSecond":4}');
+  await until(() => seen.includes(4));
+  assert.deepEqual(seen, [3, 4]);
+});

@@ -1,6 +1,7 @@
 import { ConclaveError, type ConfigCache, type Rollout, type StandardSchema } from '@conclave/client';
 import { instance } from '@conclave/config';
 import type { Random, Scheduler } from '@conclave/member/testing';
+import { assertInvariant } from '../../violation.ts';
 import { expectedError } from '../calls.ts';
 import { ApplicationError, type ClientProcess } from '../client-process.ts';
 import { bucketOf } from './history.ts';
@@ -149,6 +150,9 @@ export class Application {
     const texts: Texts = new Map(Object.entries(value));
     const before = previous === null ? null : new Map(Object.entries(previous));
     this.#observe(run, (observer) => observer.onShown?.(run, texts, before, this.#world.scheduler.now));
+    const isNext = [...(before ?? [])].every(([name, text]) => run.shown.get(name) === text);
+    const describe = (): string => `${run.name} got a change from ${JSON.stringify(previous)}, which it did not have`;
+    run.client.process.spawn(async () => assertInvariant(isNext, 'changes arrive in order', describe));
     for (const [name, text] of texts) run.shown.set(name, text);
     // Only a change does harm, or a harmful stable value would keep the application down forever.
     if (before === null) return;
