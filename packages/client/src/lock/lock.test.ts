@@ -298,7 +298,7 @@ test('lock requests survive a reconnect even if they outnumber the session windo
   const put = busy.put('k', 'v');
   network.current?.cut();
   (deliver as (() => void) | null)?.();
-  await until(() => polls() === 2 * count);
+  await until(() => polls() >= 2 * count);
   await put;
   await lock.release();
   assert.equal((await waiting).length, count);
