@@ -76,7 +76,7 @@ export interface HeartbeatResponse extends Envelope {
   readonly readSequence: ReadSequence;
   /** False while the sender is restoring a snapshot and could not serve requests as leader. */
   readonly canLead: boolean;
-  /** Whether the sender wants entries and commit notices at once. See the `waiters` input. */
+  /** Whether the sender needs entries and commit notices without delay. See the `waiters` input. */
   readonly hasWaiters: boolean;
 }
 

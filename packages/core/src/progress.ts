@@ -42,9 +42,9 @@ export class Progress {
   lastActivity: Millis;
   /** The latest heartbeat round the peer has acknowledged. */
   readSequence: ReadSequence = 0;
-  /** Whether the peer wants entries and commit notices at once. */
+  /** Whether the peer needs entries and commit notices without delay. */
   hasWaiters = true;
-  /** If nobody waits for the peer, new entries are held back until this time. */
+  /** New entries are held back until this time if the peer has no clients and is outside the leading quorum. */
   batchUntil: Millis = Number.NEGATIVE_INFINITY;
   /** The commit index last sent to the peer. */
   sentCommit: Index = 0 as Index;

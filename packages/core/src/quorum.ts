@@ -21,8 +21,8 @@ function reachedByMajority(members: readonly MemberId[], valueOf: (member: Membe
 }
 
 /**
- * Returns the majority of voters with the highest values. A tie goes to the voter that reached its value first. A joint
- * configuration yields one majority per half.
+ * Returns the majority of voters with the highest values. A tie goes to the voter that reached its value first.
+ * A joint configuration yields one majority per half.
  */
 export function leadingQuorum(
   configuration: Configuration,

@@ -10,7 +10,7 @@ import type { Entry, Index, LoadToken, MemberId, Millis } from './types.ts';
 /** Probes up to this fraction of `maxAppendBytes` are resent without first checking whether they arrived. */
 const smallProbeShare = 1 / 64;
 
-/** A peer that nobody waits for gets this many appends per heartbeat interval (docs/decisions/batches.md). */
+/** Appends per heartbeat interval for a peer whose entries are held back (docs/decisions/batches.md). */
 const batchesPerHeartbeat = 5;
 
 /** Sends each peer what flow control allows. Runs once per output, which batches proposals into one append. */
@@ -31,7 +31,7 @@ function needsSnapshot({ log }: Raft, progress: Progress): boolean {
 }
 
 /**
- * Returns whether new entries for the peer may form a larger batch, because neither a quorum nor a client waits for it.
+ * Returns whether to hold back new entries, because the peer has no clients and is not needed for the quorum.
  * If a member of the leading quorum slows down, this peer overtakes it with that batch and takes its place.
  */
 function canWait(
