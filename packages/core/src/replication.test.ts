@@ -161,8 +161,8 @@ test('a follower without waiters learns of commits from the next append or heart
 const batchMs = heartbeatMs / 5;
 
 /** Returns a leader whose followers have no waiters, and have just acknowledged its first entry. */
-function leaderWithoutWaiters(): Member {
-  const member = leaderOf();
+function leaderWithoutWaiters(setup: Setup = {}): Member {
+  const member = leaderOf(setup);
   for (const from of [2, 3]) {
     ackHeartbeat(member, from, false);
     accept(member, from, 1);
@@ -189,6 +189,17 @@ test('a follower that neither the quorum nor a client waits for gets its entries
   assert.deepEqual(appendsOf(member), [[3, 1, [1, 1]]]);
   member.advance(batchMs);
   assert.deepEqual(recipientsOfWrite(member), [2, 3], 'a write after a pause goes to all');
+});
+
+test('no entries are held back from a follower that is catching up', () => {
+  const member = leaderWithoutWaiters({ options: { maxAppendBytes: 1, maxInFlightAppends: 1 } });
+  member.advance(batchMs);
+  member.propose(1, 2, 3);
+  member.persist();
+  for (const index of [2, 3, 4]) accept(member, 2, index);
+  member.takeSent('append');
+  accept(member, 3, 2);
+  assert.deepEqual(appendsOf(member), [[3, 2, [1]]]);
 });
 
 test('a slow follower delays one batch, and then the other takes its place in the quorum', () => {
