@@ -78,9 +78,16 @@ export class KubeClient {
     return items;
   }
 
-  /** Returns the events since a resource version. */
-  async watch(path: string, resourceVersion: string): Promise<WatchEvent[]> {
-    const lines = await this.send('GET', `${path}?watch=true&timeoutSeconds=3&resourceVersion=${resourceVersion}`);
-    return lines.split('\n').flatMap((line) => (line === '' ? [] : (JSON.parse(line) as WatchEvent)));
+  /** Returns a list that grows with the events since a resource version. A watch that ends is not restarted. */
+  watch(path: string, resourceVersion: string): readonly WatchEvent[] {
+    const events: WatchEvent[] = [];
+    const collect = async (): Promise<void> => {
+      for await (const line of this.#server.lines(`${path}?watch=true&resourceVersion=${resourceVersion}`)) {
+        events.push(JSON.parse(line) as WatchEvent);
+      }
+    };
+    // Stopping the server breaks the connection.
+    collect().catch(() => {});
+    return events;
   }
 }

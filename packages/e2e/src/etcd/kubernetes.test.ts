@@ -86,15 +86,17 @@ test('Kubernetes moves from etcd, and keeps working while each member is killed 
   await using second = startControllers();
 
   const start = (await kube.list(`${core}/configmaps`)).metadata.resourceVersion;
+  const events = kube.watch(`${core}/configmaps`, start);
   await using writer = startWriter(kube);
   for (const id of cluster.ids) {
     await context.test(`member ${id} is killed`, async () => {
       await killAsLeader(cluster, admin, id);
       await checkObjects(kube, `round-${id}`);
       await checkEvents(kube, admin, id);
-      await checkConsistentList(kube, `round-${id}`);
       await checkControllers(kube, `round-${id}`);
+      // The next check reads the server's metrics. They take 20 s if it asks a stopped member for its size.
       cluster.run(id);
+      await checkConsistentList(kube, `round-${id}`);
     });
   }
 
@@ -106,9 +108,8 @@ test('Kubernetes moves from etcd, and keeps working while each member is killed 
 
   await context.test('the watch of the API server has missed no event', async () => {
     const written = await writer.stop();
-    // The server replays its cache. Had it lost its own watch and listed again, `start` would be too old.
-    await kube.list(`${core}/configmaps`);
-    const events = await kube.watch(`${core}/configmaps`, start);
+    // Had the server lost its own watch and listed again, it would have ended ours.
+    await eventually(async () => assert.equal(events.at(-1)?.object.metadata.name, written.at(-1)));
     assert.deepEqual(
       events.map(({ object, type }) => `${type} ${object.metadata.name}`),
       written.map((name) => `ADDED ${name}`),

@@ -1,8 +1,10 @@
 // A real kube-apiserver on loopback, with one user who may do everything. It has no controllers or nodes.
 import { generateKeyPairSync, randomUUID } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
+import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { Child } from './child.ts';
 import { stablePorts } from './stable-ports.ts';
@@ -29,6 +31,8 @@ export interface KubeApiserver extends AsyncDisposable {
   readonly kubeconfig: string;
   /** Sends `body` as JSON. PATCH sends a JSON merge patch. */
   request(method: string, path: string, body?: object): Promise<ApiResponse>;
+  /** Yields the lines of a response as they arrive. */
+  lines(path: string): AsyncIterable<string>;
 }
 
 /** Resolves once the server is ready. Guard the test with `requires('kube-apiserver')`. */
@@ -61,18 +65,23 @@ export async function startKubeApiserver({ flags = [], storeEndpoints }: KubeApi
   ];
   // Collecting garbage less often saves CPU time.
   const child = new Child([...defaults, ...flags], { program: 'kube-apiserver', env: { GOGC: '300' } });
+  const send = async (method: string, path: string, body?: object): Promise<IncomingMessage> =>
+    new Promise((resolve, reject) => {
+      const type = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
+      const headers = { authorization: `Bearer ${token}`, 'content-type': type };
+      request(url + path, { method, headers, ca: readFileSync(certificate) }, resolve)
+        .once('error', reject)
+        .end(JSON.stringify(body));
+    });
   const server: KubeApiserver = {
     kubeconfig: write('kubeconfig', kubeconfig(url, certificate, token)),
-    request: async (method, path, body) =>
-      new Promise((resolve, reject) => {
-        const type = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
-        const headers = { authorization: `Bearer ${token}`, 'content-type': type };
-        request(url + path, { method, headers, ca: readFileSync(certificate) }, (response) => {
-          text(response).then((content) => resolve({ status: response.statusCode ?? 0, body: content }), reject);
-        })
-          .once('error', reject)
-          .end(JSON.stringify(body));
-      }),
+    async request(method, path, body) {
+      const response = await send(method, path, body);
+      return { status: response.statusCode ?? 0, body: await text(response) };
+    },
+    async *lines(path) {
+      yield* createInterface(await send('GET', path));
+    },
     async [Symbol.asyncDispose]() {
       await child[Symbol.asyncDispose]();
       directory[Symbol.dispose]();
