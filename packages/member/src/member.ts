@@ -53,7 +53,7 @@ export class Member {
   readonly #replication: Replication;
   readonly #gateway: Gateway;
   readonly #leaderRole: LeaderRole;
-  readonly #components: readonly Component[];
+  readonly #components: Component[];
   #isStopped = false;
 
   /** Loads the member from disk. Rejects if the log and the state are inconsistent. */
@@ -227,6 +227,12 @@ export class Member {
   /** Transfers leadership to `to`, or to the most up-to-date voter. Rejects with `TransferError`. */
   async transferLeader(to: MemberId | null, cause: 'requested' | 'shutdown' = 'requested'): Promise<void> {
     await this.#replication.transfers.begin(to, cause);
+  }
+
+  /** Calls `listener` with the current leader, and again whenever the leader or the term changes. It must not throw. */
+  watchLeader(listener: (leader: MemberId | null) => void): void {
+    this.#components.push({ leadershipChanged: ({ leaderId }) => listener(leaderId) });
+    listener(this.service.cluster.leaderId);
   }
 
   get status(): ClusterStatus {

@@ -70,22 +70,13 @@ function installShutdownHandlers(running: RunningMember): void {
   else stop();
 }
 
-const leaderPollMs = 50;
-
 /** Notifies `conclave dev` when the member is listening and whenever the leader changes. */
-function notifyParent({ clientPort, member, stopped }: RunningMember): void {
+function notifyParent({ clientPort, member }: RunningMember): void {
   if (process.send === undefined) return;
   // The callback ignores the error from a closed channel, which would otherwise crash the member during its shutdown.
   const send = (message: object): void => void process.send?.(message, () => {});
   send({ event: 'listening', clientPort });
-  let lastLeader: number | null = null;
-  const timer = setInterval(() => {
-    const { leader } = member.raft;
-    if (leader === lastLeader) return;
-    lastLeader = leader;
-    send({ event: 'leader', leader });
-  }, leaderPollMs);
-  void stopped.finally(() => clearInterval(timer)).catch(() => {});
+  member.watchLeader((leader) => send({ event: 'leader', leader }));
 }
 
 /** Bounds a shutdown that is stuck on the disk. Exiting is safe because acknowledged writes are already durable. */

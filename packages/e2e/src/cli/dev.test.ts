@@ -117,6 +117,22 @@ test('conclave dev prints one ready line, keeps its data, and leaves no process 
   await waitForAllToExit(dev.child);
 });
 
+test('conclave dev announces the successor of a killed leader', { timeout }, async () => {
+  using data = temporaryDirectory();
+  await using dev = launchDev(['--port', '0', '--data', data.path]);
+  await dev.line(/The 3-member cluster is ready/, waitTimeoutMs);
+  const endpoints = /ws:\S+/.exec(await dev.line(/member 1 +ws:/, waitTimeoutMs)) ?? [];
+  await using client = await connect({ endpoints });
+  const findLeader = async (): Promise<{ id: number; pid: number } | null> => {
+    const { leader, members } = await client.status();
+    const pid = members.find(({ id }) => id === leader)?.pid ?? null;
+    return leader === null || pid === null ? null : { id: leader, pid };
+  };
+  const { id, pid } = await waitFor(findLeader, waitTimeoutMs, () => 'the leader has not reported its pid');
+  process.kill(pid, 'SIGKILL');
+  await dev.line(new RegExp(`^Member [^${id}] is now the leader`), waitTimeoutMs);
+});
+
 test('npm start keeps its data, and leaves no process after Ctrl-C or after TERM or KILL of npm', {
   timeout,
   skip: requires('npm'),
