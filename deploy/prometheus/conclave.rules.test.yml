@@ -216,11 +216,11 @@ tests:
               summary: p99 write latency on a is 450ms
               runbook: docs/operations/runbooks/slow-requests.md
 
-  - name: EventLoopLag ignores other jobs
+  - name: EventLoopLag ignores the sampling interval and other jobs
     interval: 1m
     input_series:
       - { series: 'nodejs_eventloop_lag_p99_seconds{job="conclave",instance="a"}', values: '0.2x20' }
-      - { series: 'nodejs_eventloop_lag_p99_seconds{job="conclave",instance="b"}', values: '0.05x20' }
+      - { series: 'nodejs_eventloop_lag_p99_seconds{job="conclave",instance="b"}', values: '0.14x20' }
       - { series: 'nodejs_eventloop_lag_p99_seconds{job="shop",instance="c"}', values: '0.2x20' }
     alert_rule_test:
       - { eval_time: 4m, alertname: ConclaveEventLoopLag, exp_alerts: [] }
@@ -229,7 +229,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: conclave, instance: a }
             exp_annotations:
-              summary: p99 event loop lag on a is 200ms
+              summary: p99 event loop lag on a is 150ms
               runbook: docs/operations/runbooks/slow-requests.md
 
   - name: RequestsRefused fires above 1% of requests

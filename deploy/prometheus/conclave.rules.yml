@@ -91,7 +91,8 @@ groups:
           runbook: docs/operations/runbooks/slow-requests.md
 
       - alert: ConclaveEventLoopLag
-        expr: nodejs_eventloop_lag_p99_seconds{job="conclave"} > 0.1
+        # The metric includes its sampling interval of 50 ms.
+        expr: nodejs_eventloop_lag_p99_seconds{job="conclave"} - 0.05 > 0.1
         for: 5m
         labels: { severity: warning }
         annotations:

@@ -122,7 +122,7 @@ export const bounds = {
   logWindowMs: 10_000,
   /** Interval between measurements of the log and state sizes. */
   diskUsageIntervalMs: 10_000,
-  /** Sampling interval for event loop lag. Each sample wakes an idle process. */
+  /** Sampling interval for event loop lag. Each sample wakes an idle process. The alert and Grafana subtract it. */
   loopSampleMs: 50,
 
   // Stopping
