@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { Channel, Member, MemberId } from '@conclave/member';
 import { decodeEvents, limits, type Operation } from '@conclave/protocol';
-import { TestCluster } from '../testing/cluster.ts';
+import { realTime, TestCluster, until } from '../testing/cluster.ts';
 import { bytes, get, put, RawClient } from '../testing/raw-client.ts';
+import { decodePeerFrame } from './peers/codec.ts';
 
 /** Starts a cluster for this test, and connects one client to each member. */
 async function clientsOf(context: TestContext): Promise<[RawClient, RawClient, RawClient]> {
@@ -109,3 +110,23 @@ test('only the loss of the control channel makes a follower suspect its leader',
   assert.equal(await timesUntilItActs('snapshot', 500), 500);
   assert.ok((await timesUntilItActs('control', 100_000)) < 100_000);
 });
+
+for (const hasClient of [false, true]) {
+  test(`a follower that starts ${hasClient ? 'with' : 'without'} a client tells its leader so`, async (context) => {
+    let reports: boolean[] = [];
+    const carry: typeof realTime.carry = (path, deliver, frame) => {
+      const [from, to] = path.split('>').map(Number) as [MemberId, MemberId];
+      for (const sent of from === 1 ? decodePeerFrame(frame, from, to) : [])
+        if (sent.type === 'raft' && sent.message.type === 'heartbeatResponse') reports.push(sent.message.hasWaiters);
+      realTime.carry(path, deliver, frame);
+    };
+    const cluster = await TestCluster.start(3, undefined, {}, { ...realTime, carry });
+    context.after(() => cluster.stop());
+    await cluster.kill(1);
+    await until(() => cluster.leader !== null);
+    reports = [];
+    await cluster.restart(1, (member) => hasClient && new RawClient(member));
+    await until(() => reports.length > 0);
+    assert.equal(reports[0], hasClient);
+  });
+}

@@ -4,7 +4,7 @@ const heartbeatMs = 30;
 /** Long enough to avoid spurious elections on a busy machine. */
 const electionMs = 300;
 
-const realTime: World = {
+export const realTime: World = {
   clock: { nowMs: () => performance.now(), wallMs: () => Date.now() },
   timers: {
     after: (delayMs, run) => {

@@ -94,7 +94,6 @@ export class Replication implements Component, TurnHandler {
   }
 
   start(): void {
-    this.driver.push({ type: 'waiters', present: false });
     this.reports.start();
     this.disk.start();
   }

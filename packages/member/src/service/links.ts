@@ -41,6 +41,11 @@ export class Links {
     this.#rules = access.context.machine.rules;
   }
 
+  /** Reports the absence of clients, unless one has connected while the member was starting. */
+  start(): void {
+    if (this.all.size === 0) this.#onPresence(false);
+  }
+
   add(link: ClientLink): ClientLink {
     if (this.all.add(link).size === 1) this.#onPresence(true);
     return link;

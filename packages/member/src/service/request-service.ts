@@ -254,12 +254,17 @@ export class RequestService implements Component {
     }));
   }
 
-  /** One periodic sweep enforces all deadlines, which is cheaper than a timer per request. */
   start(): void {
+    this.#links.start();
+    this.#scheduleSweep();
+  }
+
+  /** One periodic sweep enforces all deadlines, which is cheaper than a timer per request. */
+  #scheduleSweep(): void {
     this.#sweepTimer = this.#context.timers.after(bounds.sweepMs, () => {
       const nowMs = this.#context.clock.nowMs();
       for (const part of [this.writes, this.#reads, this.#links]) part.sweep(nowMs);
-      this.start();
+      this.#scheduleSweep();
     });
   }
 

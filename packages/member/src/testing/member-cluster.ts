@@ -174,8 +174,8 @@ export class MemberCluster {
     for (const id of this.ids) await this.restart(id);
   }
 
-  /** Starts a stopped member from its disk. */
-  async restart(id: number): Promise<void> {
+  /** Starts a stopped member from its disk. `beforeStart` stands for the time in which a host opens its ports. */
+  async restart(id: number, beforeStart?: (member: Member) => void): Promise<void> {
     const { disk, key } = this.#host(id);
     const memberId = id as MemberId;
     const storage = await openMemoryStorage(disk, { clusterId, memberId });
@@ -232,6 +232,7 @@ export class MemberCluster {
     };
     const member: Member = await Member.open(settings, environment, storage.storeUuid);
     this.#members.set(id, member);
+    beforeStart?.(member);
     member.start();
   }
 
