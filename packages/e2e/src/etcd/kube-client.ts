@@ -1,5 +1,6 @@
 // A client of the Kubernetes API that retries, as Kubernetes' own clients do while the store elects a leader.
 import assert from 'node:assert/strict';
+import { createInterface } from 'node:readline';
 import type { KubeApiserver } from '@conclave/testkit/processes/kube-apiserver';
 import { waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
 import { waitFor } from '@conclave/testkit/processes/wait-for';
@@ -78,16 +79,17 @@ export class KubeClient {
     return items;
   }
 
-  /** Returns a list that grows with the events since a resource version. A watch that ends is not restarted. */
-  watch(path: string, resourceVersion: string): readonly WatchEvent[] {
-    const events: WatchEvent[] = [];
-    const collect = async (): Promise<void> => {
-      for await (const line of this.#server.lines(`${path}?watch=true&resourceVersion=${resourceVersion}`)) {
-        events.push(JSON.parse(line) as WatchEvent);
-      }
-    };
-    // Stopping the server breaks the connection.
-    collect().catch(() => {});
+  /** Returns a list that grows with the events since a resource version. Its last entry says if the watch ended. */
+  async watch(path: string, resourceVersion: string): Promise<readonly string[]> {
+    const url = `${path}?watch=true&resourceVersion=${resourceVersion}`;
+    const events: string[] = [];
+    createInterface(await eventually(async () => this.#server.stream(url)))
+      .on('line', (line) => {
+        const { object, type } = JSON.parse(line) as WatchEvent;
+        events.push(type === 'ERROR' ? line : `${type} ${object.metadata.name}`);
+      })
+      .on('error', (error) => events.push(`the watch failed: ${error}`))
+      .on('close', () => events.push('the watch ended'));
     return events;
   }
 }

@@ -103,8 +103,8 @@ export async function checkMoved(kube: KubeClient, admin: Client, before: readon
   assert.ok(Math.min(...versions(after)) > lastVersion, 'a resource version has decreased');
 
   // A controller that resumes its watch is told to list again, and its update of a stale object is refused.
-  const events = kube.watch(`${core}/configmaps`, `${lastVersion}`);
-  await eventually(async () => assert.match(JSON.stringify(events), /too old resource version/));
+  const events = await kube.watch(`${core}/configmaps`, `${lastVersion}`);
+  await eventually(async () => assert.match(events.join(), /too old resource version/));
   const update = async (items: readonly KubeObject[], status: number): Promise<unknown> => {
     const settings = items.find(({ metadata }) => metadata.name === 'settings');
     return kube.send('PUT', `${core}/configmaps/settings`, { ...settings, data: { color: 'blue' } }, [status]);

@@ -86,7 +86,7 @@ test('Kubernetes moves from etcd, and keeps working while each member is killed 
   await using second = startControllers();
 
   const start = (await kube.list(`${core}/configmaps`)).metadata.resourceVersion;
-  const events = kube.watch(`${core}/configmaps`, start);
+  const events = await kube.watch(`${core}/configmaps`, start);
   await using writer = startWriter(kube);
   for (const id of cluster.ids) {
     await context.test(`member ${id} is killed`, async () => {
@@ -109,9 +109,9 @@ test('Kubernetes moves from etcd, and keeps working while each member is killed 
   await context.test('the watch of the API server has missed no event', async () => {
     const written = await writer.stop();
     // Had the server lost its own watch and listed again, it would have ended ours.
-    await eventually(async () => assert.equal(events.at(-1)?.object.metadata.name, written.at(-1)));
+    await eventually(async () => assert.equal(events.at(-1), `ADDED ${written.at(-1)}`));
     assert.deepEqual(
-      events.map(({ object, type }) => `${type} ${object.metadata.name}`),
+      events,
       written.map((name) => `ADDED ${name}`),
     );
     assert.deepEqual(namesOf(await kube.listInPages(`${core}/configmaps`, 25)), written.toSorted());

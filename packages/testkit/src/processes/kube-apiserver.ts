@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
+import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { Child } from './child.ts';
 import { stablePorts } from './stable-ports.ts';
@@ -31,8 +31,8 @@ export interface KubeApiserver extends AsyncDisposable {
   readonly kubeconfig: string;
   /** Sends `body` as JSON. PATCH sends a JSON merge patch. */
   request(method: string, path: string, body?: object): Promise<ApiResponse>;
-  /** Yields the lines of a response as they arrive. */
-  lines(path: string): AsyncIterable<string>;
+  /** Resolves when the body of a response begins. Rejects unless the status is 200. */
+  stream(path: string): Promise<Readable>;
 }
 
 /** Resolves once the server is ready. Guard the test with `requires('kube-apiserver')`. */
@@ -79,8 +79,10 @@ export async function startKubeApiserver({ flags = [], storeEndpoints }: KubeApi
       const response = await send(method, path, body);
       return { status: response.statusCode ?? 0, body: await text(response) };
     },
-    async *lines(path) {
-      yield* createInterface(await send('GET', path));
+    async stream(path) {
+      const response = await send('GET', path);
+      if (response.statusCode !== 200) throw new Error(`GET ${path}: ${await text(response)}`);
+      return response;
     },
     async [Symbol.asyncDispose]() {
       await child[Symbol.asyncDispose]();
