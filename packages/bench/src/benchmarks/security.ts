@@ -50,7 +50,7 @@ export async function measureSecurity(options: SecurityOptions): Promise<Securit
   const setups = await measureInTurn(options, {
     'plain text': await toTarget(plain, { endpoints: plain.endpoints }),
     TLS: await toTarget(tls.cluster, tls.access),
-    'TLS and access control': await toTarget(enforced.cluster, enforced.access),
+    'TLS and access control': await toTarget(enforced.cluster, enforced.access, enforced.adminAccess),
   });
   const met = {
     errors: setups.every(({ get, put }) => get.errors + put.errors === 0),
@@ -68,8 +68,8 @@ async function measureAccessCosts(): Promise<AccessCost[]> {
   return JSON.parse(await runCommand(process.execPath, args)) as AccessCost[];
 }
 
-async function toTarget(cluster: ServerCluster, access: Omit<Access, 'ca'>): Promise<LoadTarget> {
-  await using observer = await connect(access);
+async function toTarget(cluster: ServerCluster, access: Omit<Access, 'ca'>, adminAccess = access): Promise<LoadTarget> {
+  await using observer = await connect(adminAccess);
   const position = cluster.ids.indexOf(await leaderOf(observer));
   const leaderFirst = <T>(list: readonly T[]): T[] => [...list.slice(position), ...list.slice(0, position)];
   const endpoints = leaderFirst(cluster.endpoints);
