@@ -14,9 +14,12 @@ let lostLocks = 0;
 let changes = 0;
 let changedAtMs = 0;
 
-/** Like an application, takes the lock again after losing it. Each disruption thus starts with a complete fleet. */
+/**
+ * Like an application, takes the lock again after losing it, however long that takes. Each disruption thus starts with
+ * a complete fleet, and a client that does not recover is reported as waiting.
+ */
 async function hold(instance: (typeof instances)[number], lockName: string): Promise<void> {
-  instance.lock = await instance.client.lock(lockName, { timeoutMs, ...(ttlMs !== undefined && { ttlMs }) });
+  instance.lock = await instance.client.lock(lockName, ttlMs === undefined ? {} : { ttlMs });
   instance.lock.signal.addEventListener('abort', () => {
     lostLocks++;
     instance.lock = null;

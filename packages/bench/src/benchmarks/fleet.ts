@@ -57,6 +57,8 @@ export interface FleetResult {
   readonly clientCpuPercent: number;
   /** Median time from the call of `put` until the last client has the value. */
   readonly deliveryMs: number;
+  /** Locks lost before any disruption. The machine is then too slow, and the benchmark skips the disruptions. */
+  readonly lostLocks: number;
   readonly disruptions: readonly Disruption[];
 }
 
@@ -74,10 +76,11 @@ interface Run {
 export async function measureFleet(options: FleetOptions): Promise<FleetReport> {
   const results: FleetResult[] = [];
   for (const clients of options.sizes) results.push(await measureSize(clients, options));
-  return {
-    results,
-    met: results.every(({ disruptions }) => disruptions.every(({ lostLocks, stranded }) => lostLocks + stranded === 0)),
-  };
+  return { results, met: results.every(keptEveryLock) };
+}
+
+function keptEveryLock({ disruptions, lostLocks }: FleetResult): boolean {
+  return lostLocks === 0 && disruptions.every((disruption) => disruption.lostLocks + disruption.stranded === 0);
 }
 
 async function measureSize(clients: number, options: FleetOptions): Promise<FleetResult> {
@@ -101,26 +104,32 @@ async function measureSize(clients: number, options: FleetOptions): Promise<Flee
   await sleep(steadyMs);
   const steady = { cpuPercents: readMembers(), clientCpuPercent: sum(readClients()) };
   const residentMiB = pids.map((pid) => readMemory(pid).residentBytes / mib);
-  const deliveryMs = await measureDelivery(run, clients);
+  const delivery = await measureDelivery(run, clients);
 
   const disruptions: Disruption[] = [];
-  for (const [name, choose, signal] of scenarios) {
+  for (const [name, choose, signal] of delivery.lostLocks === 0 ? scenarios : []) {
     progress(name);
     const disruption = await disrupt(run, await choose(run), signal, steady);
     disruptions.push({ name, ...disruption });
     if (disruption.stranded > 0) break;
   }
-  return { clients, ...steady, residentMiB, deliveryMs, disruptions };
+  return { clients, ...steady, residentMiB, ...delivery, disruptions };
 }
 
-async function measureDelivery({ admin, fleet }: Run, clients: number): Promise<number> {
+async function measureDelivery(
+  { admin, fleet }: Run,
+  clients: number,
+): Promise<Pick<FleetResult, 'deliveryMs' | 'lostLocks'>> {
   const timesMs: number[] = [];
-  for (let round = 1; round <= deliveries; round++) {
+  let lostLocks = 0;
+  for (let round = 1; round <= deliveries && lostLocks === 0; round++) {
     const startedMs = monotonicMs();
     await admin.put(`config/${document}`, `${round}`);
-    timesMs.push((await fleet.until(({ changes }) => changes >= clients)).changedAtMs - startedMs);
+    const state = await fleet.until(({ changes }) => changes >= clients);
+    timesMs.push(state.changes >= clients ? state.changedAtMs - startedMs : monotonicMs() - startedMs);
+    lostLocks += state.lostLocks;
   }
-  return median(timesMs);
+  return { deliveryMs: median(timesMs), lostLocks };
 }
 
 /** A frozen member closes no connection, like one whose machine has lost power. */
@@ -186,12 +195,13 @@ async function waitForMoves(admin: Client, id: number): Promise<void> {
 /** Formats the report as Markdown for docs/operations/performance.md. */
 export function formatFleet({ met, results }: FleetReport): string {
   const list = (values: readonly number[]): string => values.map((value) => formatNumber(value)).join(', ');
-  const steady = results.map(({ clientCpuPercent, clients, cpuPercents, deliveryMs, residentMiB }) => [
+  const steady = results.map(({ clientCpuPercent, clients, cpuPercents, deliveryMs, lostLocks, residentMiB }) => [
     formatNumber(clients),
     list(cpuPercents),
     list(residentMiB),
     formatNumber(clientCpuPercent),
     formatNumber(deliveryMs),
+    `${lostLocks}`,
   ]);
   const events = results.flatMap((result) =>
     result.disruptions.map(
@@ -207,7 +217,14 @@ export function formatFleet({ met, results }: FleetReport): string {
   );
   return [
     formatMarkdownTable(
-      ['clients', 'members, % of a core', 'members, MiB', 'clients, % of a core', 'change reaches all, ms'],
+      [
+        'clients',
+        'members, % of a core',
+        'members, MiB',
+        'clients, % of a core',
+        'change reaches all, ms',
+        'locks lost',
+      ],
       steady,
     ),
     '',
