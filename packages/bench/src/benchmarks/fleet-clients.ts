@@ -12,8 +12,7 @@ const timeoutMs = 60_000;
 
 export interface GroupOptions {
   readonly access: Access;
-  /** `undefined` selects the SDK's default. */
-  readonly ttlMs: number | undefined;
+  readonly ttlMs: number;
   readonly count: number;
   /** The configuration document that every client follows. */
   readonly document: string;

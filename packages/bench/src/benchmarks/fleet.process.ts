@@ -18,12 +18,12 @@ let changedAtMs = 0;
  * Like an application, takes the lock again after losing it, however long that takes. Each disruption thus starts with
  * a complete fleet, and a client that does not recover is reported as waiting.
  */
-async function hold(instance: (typeof instances)[number], lockName: string): Promise<void> {
-  instance.lock = await instance.client.lock(lockName, ttlMs === undefined ? {} : { ttlMs });
+async function hold(instance: (typeof instances)[number], lockName: string, waitMs: number): Promise<void> {
+  instance.lock = await instance.client.lock(lockName, { timeoutMs: waitMs, ttlMs });
   instance.lock.signal.addEventListener('abort', () => {
     lostLocks++;
     instance.lock = null;
-    void hold(instance, lockName);
+    void hold(instance, lockName, Number.POSITIVE_INFINITY);
   });
 }
 
@@ -31,7 +31,7 @@ async function startEvery(first: number): Promise<void> {
   for (let index = first; index < count; index += concurrency) {
     const client = await connect({ ...access, timeoutMs, onError: () => {} });
     const instance = { client, lock: null };
-    await hold(instance, `fleet/${process.pid}-${index}`);
+    await hold(instance, `fleet/${process.pid}-${index}`, timeoutMs);
     const config = await client.config(document, anything, { timeoutMs });
     config.on('change', () => {
       changes++;

@@ -14,7 +14,7 @@ import { FleetClients } from './fleet-clients.ts';
 
 const document = 'fleet';
 const deliveries = 7;
-/** One interval of keepalives. A lock that a disruption has put at risk is lost or safe after this time. */
+/** Keeps the work of connecting out of the steady load. */
 const settleMs = 5_000;
 /** A multiple of the intervals of keepalives and pings. */
 const steadyMs = 20_000;
@@ -26,7 +26,7 @@ export interface FleetOptions {
   /** Numbers of clients. Each gets a new cluster. */
   readonly sizes: readonly number[];
   /** The TTL of the sessions. A longer one lets a slow machine show how long the reconnects take. */
-  readonly ttlMs: number | undefined;
+  readonly ttlMs: number;
   readonly directory: string;
   readonly progress: (text: string) => void;
 }
@@ -34,7 +34,7 @@ export interface FleetOptions {
 /** The effect of one member's failure on the fleet. */
 export interface Disruption {
   readonly name: string;
-  /** The member's clients. */
+  /** Reconnects: of the member's clients, and of others that timed out or were moved meanwhile. */
   readonly clients: number;
   /** Time from the signal until half of them, and all of them, were connected again. */
   readonly p50Ms: number;
@@ -42,7 +42,10 @@ export interface Disruption {
   readonly lostLocks: number;
   /** Clients that had not recovered after a minute. The benchmark then skips the remaining disruptions. */
   readonly stranded: number;
-  /** CPU time for each reconnect, beyond the steady load: of the surviving members, and of the clients' processes. */
+  /**
+   * CPU time for each reconnect, beyond the steady load: of the surviving members, and of the clients' processes. Too
+   * low, or even negative, if the machine is so busy that the clients cannot keep up their steady load.
+   */
   readonly memberCpuMs: number;
   readonly clientCpuMs: number;
   /** How much of the machine both used meanwhile. Close to 100, the machine was the limit and not a member. */
@@ -55,12 +58,14 @@ export interface FleetResult {
   readonly cpuPercents: readonly number[];
   readonly residentMiB: readonly number[];
   readonly clientCpuPercent: number;
-  /** Median time from the call of `put` until the last client has the value. */
+  /** Median time from the call of `put` until the last client has the value. `NaN` if a change missed a client. */
   readonly deliveryMs: number;
-  /** Locks lost before any disruption. The machine is then too slow, and the benchmark skips the disruptions. */
+  /** Locks lost before any disruption. */
   readonly lostLocks: number;
   readonly disruptions: readonly Disruption[];
 }
+
+type Delivery = Pick<FleetResult, 'deliveryMs' | 'lostLocks'>;
 
 export interface FleetReport {
   readonly results: readonly FleetResult[];
@@ -71,6 +76,7 @@ interface Run {
   readonly cluster: ServerCluster;
   readonly admin: Client;
   readonly fleet: FleetClients;
+  readonly ttlMs: number;
 }
 
 export async function measureFleet(options: FleetOptions): Promise<FleetReport> {
@@ -79,8 +85,13 @@ export async function measureFleet(options: FleetOptions): Promise<FleetReport> 
   return { results, met: results.every(keptEveryLock) };
 }
 
-function keptEveryLock({ disruptions, lostLocks }: FleetResult): boolean {
-  return lostLocks === 0 && disruptions.every((disruption) => disruption.lostLocks + disruption.stranded === 0);
+function keptEveryLock(result: FleetResult): boolean {
+  return isHealthy(result) && result.disruptions.every(({ lostLocks, stranded }) => lostLocks + stranded === 0);
+}
+
+/** Whether the machine carries the fleet while every member is up. If not, the benchmark skips the disruptions. */
+function isHealthy({ deliveryMs, lostLocks }: Delivery): boolean {
+  return lostLocks === 0 && !Number.isNaN(deliveryMs);
 }
 
 async function measureSize(clients: number, options: FleetOptions): Promise<FleetResult> {
@@ -94,7 +105,7 @@ async function measureSize(clients: number, options: FleetOptions): Promise<Flee
 
   progress(`connecting ${clients} clients`);
   using fleet = await FleetClients.start({ access, count: clients, document, ttlMs });
-  const run = { cluster, admin, fleet };
+  const run = { cluster, admin, fleet, ttlMs };
   await sleep(settleMs);
 
   progress('measuring the steady load and the delivery of changes');
@@ -107,7 +118,7 @@ async function measureSize(clients: number, options: FleetOptions): Promise<Flee
   const delivery = await measureDelivery(run, clients);
 
   const disruptions: Disruption[] = [];
-  for (const [name, choose, signal] of delivery.lostLocks === 0 ? scenarios : []) {
+  for (const [name, choose, signal] of isHealthy(delivery) ? scenarios : []) {
     progress(name);
     const disruption = await disrupt(run, await choose(run), signal, steady);
     disruptions.push({ name, ...disruption });
@@ -116,18 +127,16 @@ async function measureSize(clients: number, options: FleetOptions): Promise<Flee
   return { clients, ...steady, residentMiB, ...delivery, disruptions };
 }
 
-async function measureDelivery(
-  { admin, fleet }: Run,
-  clients: number,
-): Promise<Pick<FleetResult, 'deliveryMs' | 'lostLocks'>> {
+async function measureDelivery({ admin, fleet }: Run, clients: number): Promise<Delivery> {
   const timesMs: number[] = [];
   let lostLocks = 0;
-  for (let round = 1; round <= deliveries && lostLocks === 0; round++) {
+  for (let round = 1; round <= deliveries; round++) {
     const startedMs = monotonicMs();
     await admin.put(`config/${document}`, `${round}`);
     const state = await fleet.until(({ changes }) => changes >= clients);
-    timesMs.push(state.changes >= clients ? state.changedAtMs - startedMs : monotonicMs() - startedMs);
     lostLocks += state.lostLocks;
+    if (state.changes < clients) return { deliveryMs: Number.NaN, lostLocks };
+    timesMs.push(state.changedAtMs - startedMs);
   }
   return { deliveryMs: median(timesMs), lostLocks };
 }
@@ -150,7 +159,7 @@ async function countClients(admin: Client, id: number): Promise<number> {
 
 /** Sends the signal to a member, waits until the fleet has recovered, and starts the member again. */
 async function disrupt(
-  { admin, cluster, fleet }: Run,
+  { admin, cluster, fleet, ttlMs }: Run,
   id: number,
   signal: NodeJS.Signals,
   steady: Pick<FleetResult, 'cpuPercents' | 'clientCpuPercent'>,
@@ -178,7 +187,8 @@ async function disrupt(
 
   await cluster.stop(id, 'SIGKILL');
   cluster.run(id);
-  await Promise.all([sleep(settleMs), waitForCatchUp(admin, id)]);
+  // A session that is no longer renewed keeps its locks for up to one TTL.
+  await Promise.all([sleep(ttlMs), waitForCatchUp(admin, id)]);
   await waitForMoves(admin, id);
   const { lostLocks, waiting } = await fleet.until((state) => state.waiting === 0);
   return { ...result, lostLocks: recovery.lostLocks + lostLocks, stranded: waiting };
