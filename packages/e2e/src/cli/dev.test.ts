@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { connect } from '@conclave/client';
+import { type Client, connect } from '@conclave/client';
 import { Child } from '@conclave/testkit/processes/child';
 import { conclave, conclaveArguments, readOutput } from '@conclave/testkit/processes/conclave-program';
 import { requires } from '@conclave/testkit/processes/requires';
@@ -40,21 +40,6 @@ class Dev implements AsyncDisposable {
     }
   }
 
-  /** Returns the pids by member ID, once all members have reported them. */
-  async pids(): Promise<ReadonlyMap<number, number>> {
-    await using client = await connect({ endpoints: this.endpoints });
-    const pids = await waitFor(
-      async () => {
-        const { members } = await client.status();
-        const known = members.flatMap(({ id, pid }) => (pid === null ? [] : [[id, pid] as const]));
-        return known.length === 3 ? known : null;
-      },
-      waitTimeoutMs,
-      () => 'not every member has reported its pid',
-    );
-    return new Map(pids);
-  }
-
   async [Symbol.asyncDispose](): Promise<void> {
     await this.child[Symbol.asyncDispose]();
   }
@@ -66,6 +51,18 @@ async function waitForAllToExit(child: Child): Promise<void> {
     waitTimeoutMs,
     () => `still running: ${child.runningPids.join(', ')}\n${child.output()}`,
   );
+}
+
+/** Kills the leader as soon as there is one, and returns its ID. */
+async function killLeader(client: Client): Promise<number> {
+  const findLeader = async (): Promise<{ id: number; pid: number } | null> => {
+    const { leader, members } = await client.status();
+    const pid = members.find(({ id }) => id === leader)?.pid ?? null;
+    return leader === null || pid === null ? null : { id: leader, pid };
+  };
+  const { id, pid } = await waitFor(findLeader, waitTimeoutMs, () => 'no leader has reported its pid');
+  process.kill(pid, 'SIGKILL');
+  return id;
 }
 
 function launchDev(flags: readonly string[]): Child {
@@ -123,14 +120,8 @@ test('conclave dev announces the successor of a killed leader', { timeout }, asy
   await dev.line(/The 3-member cluster is ready/, waitTimeoutMs);
   const endpoints = /ws:\S+/.exec(await dev.line(/member 1 +ws:/, waitTimeoutMs)) ?? [];
   await using client = await connect({ endpoints });
-  const findLeader = async (): Promise<{ id: number; pid: number } | null> => {
-    const { leader, members } = await client.status();
-    const pid = members.find(({ id }) => id === leader)?.pid ?? null;
-    return leader === null || pid === null ? null : { id: leader, pid };
-  };
-  const { id, pid } = await waitFor(findLeader, waitTimeoutMs, () => 'the leader has not reported its pid');
-  process.kill(pid, 'SIGKILL');
-  await dev.line(new RegExp(`^Member [^${id}] is now the leader`), waitTimeoutMs);
+  const leader = await killLeader(client);
+  await dev.line(new RegExp(`^Member [^${leader}] is now the leader`), waitTimeoutMs);
 });
 
 test('npm start keeps its data, and leaves no process after Ctrl-C or after TERM or KILL of npm', {
@@ -193,11 +184,8 @@ test('conclave dev is not ready until its slowest member listens', { timeout }, 
 test('conclave dev prints a command that restarts a dead member', { timeout }, async () => {
   using parent = temporaryDirectory();
   await using dev = await Dev.start(join(parent.path, 'with a space'));
-  const pids = await dev.pids();
   await using client = await connect({ endpoints: dev.endpoints });
-  const { leader } = await client.status();
-  assert.ok(leader !== null);
-  process.kill(pids.get(leader) ?? 0, 'SIGKILL');
+  const leader = await killLeader(client);
   const command = await dev.child.line(/^ {2}npx conclave server /, waitTimeoutMs);
   const args = command.match(/'[^']*'|\S+/g)?.map((word) => word.replaceAll("'", '')) ?? [];
   await using restarted = conclave(args.slice(2));
