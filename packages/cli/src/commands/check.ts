@@ -26,7 +26,7 @@ const slowWatchLagRevisions = 1_000;
 
 export const check: Command = command({
   summary: 'Diagnose cluster problems and suggest fixes.',
-  details: ['Exits with 1 if it finds a problem.'],
+  details: ['Exits with 1 if it finds a problem. An alarm can outlast its cause by a few seconds.'],
   json: '{ok,findings:[{severity:"problem"|"note",message,remedy,runbook?}]}',
   flags: clientFlags,
   async run(flags) {

@@ -81,7 +81,7 @@ test('the Kubernetes guide leads from an empty namespace through every task', {
     return sorted.filter(({ membership }) => membership === 'voter').map(({ id }) => id);
   };
   const loseVolume = async (pod: string, complaint: RegExp): Promise<void> => {
-    await run(`k delete pvc data-${pod} --wait=false`, `k delete pod ${pod}`);
+    await run(`k delete pvc data-${pod} --wait=false`, `k delete pod ${pod} --wait=false`);
     const output = (): string => kubelet.containers(pod).at(-1)?.process.output() ?? '';
     await waitFor(() => complaint.test(output()), waitTimeoutMs, output);
   };
@@ -136,6 +136,8 @@ test('the Kubernetes guide leads from an empty namespace through every task', {
     await run(
       'sed -i s/registry.example/mirror.example/ values.yaml',
       'k rollout status statefulset/conclave',
+      // The alarm about the member that was just replaced takes a moment to clear.
+      'until admin check; do sleep 1; done',
       section('Upgrade or change a value'),
     );
     assert.equal(kubelet.containers('conclave-0').length, 2);
