@@ -21,6 +21,7 @@ export interface Peer extends Origin {
 export interface ConnectionCall {
   /** `null` for `Authenticate` until its request has arrived. */
   link: Link | null;
+  readonly isLasting: boolean;
   /** Its link is authenticated. */
   opened(): void;
   abort(status: StatusError): void;
@@ -28,13 +29,14 @@ export interface ConnectionCall {
   sweep(nowMs: number, isLeaderless: boolean): void;
 }
 
-const { maxCallsPerConnection, maxLinksPerConnection, maxUnauthenticated } = etcdLimits;
+const { maxCallsPerConnection, maxLastingCalls, maxLinksPerConnection, maxUnauthenticated } = etcdLimits;
 const displaced = new StatusError(codes.unavailable, `a connection can use ${maxLinksPerConnection} tokens at a time`);
 
 /** The calls of one HTTP/2 connection or one JSON request, and their links. */
 export class Connection implements LinkEvents {
   readonly host: Host;
   readonly peer: Peer;
+  /** The memory of the calls that are not authenticated yet. The address pays for it. */
   readonly memory: Account;
   readonly #onReleased: () => void;
   readonly #calls = new Set<ConnectionCall>();
@@ -42,28 +44,37 @@ export class Connection implements LinkEvents {
   readonly #links = new Map<string | null, Link>();
   /** The links whose credentials are being verified. */
   readonly #unverified = new Set<Link>();
+  #lastingCalls = 0;
   #isWelcomed = false;
   #isClosed = false;
 
   constructor(host: Host, peer: Peer, onReleased: () => void) {
     this.host = host;
     this.peer = peer;
-    this.memory = host.member.admission.pools.calls.open(peer.flow);
+    this.memory = host.member.admission.pools.calls.open({ ...peer.flow });
     this.#onReleased = onReleased;
   }
 
-  /** Returns whether there is room for a call that takes `bytes`. If so, it counts until `release`. */
-  admit(call: ConnectionCall, bytes: number, hasCredentials: boolean): boolean {
+  /** Returns whether there is room for a call. If so, it counts until `release`. */
+  admit(call: ConnectionCall, hasCredentials: boolean): boolean {
     const limit = this.#isWelcomed || hasCredentials ? maxCallsPerConnection : maxUnauthenticated;
-    if (this.#isClosed || this.#calls.size >= limit || !this.memory.take(bytes)) return false;
+    if (this.#isClosed || this.#calls.size >= limit) return false;
+    if (call.isLasting && this.#lastingCalls >= maxLastingCalls) return false;
+    if (call.isLasting) this.#lastingCalls++;
     this.#calls.add(call);
     return true;
   }
 
-  release(call: ConnectionCall, bytes: number): void {
+  release(call: ConnectionCall): void {
     if (!this.#calls.delete(call)) return;
-    this.memory.add(-bytes);
+    if (call.isLasting) this.#lastingCalls--;
     if (this.#isClosed) this.#closeIfIdle();
+  }
+
+  /** Returns the account that pays for a new call with this token. */
+  memoryFor(token: string | null): Account {
+    const link = this.#links.get(token);
+    return link?.wasOpened === true ? link.memory : this.memory;
   }
 
   /** Gives a call the link for `token`. The call is then opened or aborted, possibly within this call. */
@@ -81,7 +92,7 @@ export class Connection implements LinkEvents {
   opened(link: Link): void {
     if (!this.#isWelcomed) {
       this.#isWelcomed = true;
-      // The first principal pays for what belongs to no single link: parsing, and the memory of calls.
+      // The first principal pays for parsing, which belongs to no single link.
       this.peer.flow.client = link.client.flow.client;
       this.peer.welcomed?.();
     }
@@ -137,7 +148,6 @@ export class Connection implements LinkEvents {
   #closeIfIdle(): void {
     if (this.#calls.size > 0) return;
     for (const { client } of this.#links.values()) client.close();
-    this.memory.close();
     this.#onReleased();
   }
 }

@@ -1,4 +1,4 @@
-import { costMs } from '@conclave/member';
+import { type Account, costMs } from '@conclave/member';
 import type { Encoded, Requests, Responses, UnaryHandler } from './call.ts';
 import type { Connection, ConnectionCall } from './connection.ts';
 import { etcdLimits } from './limits.ts';
@@ -56,6 +56,7 @@ export class Exchange implements ConnectionCall, CallOwner, Turn {
   /** The status to end with, or `undefined` while the handler runs. */
   #status: StatusError | null | undefined;
   #isClosed = false;
+  #memory: Account;
   #reservedBytes = 0;
   /** The responses that wait for the write in progress, and their callbacks. */
   #unsent: Uint8Array[] = [];
@@ -72,6 +73,11 @@ export class Exchange implements ConnectionCall, CallOwner, Turn {
     this.#method = method;
     this.#metadata = metadata;
     this.#wire = wire;
+    this.#memory = connection.memory;
+  }
+
+  get isLasting(): boolean {
+    return this.#method.isLasting;
   }
 
   /** Authenticates the call. It may call `Wire.start` or `Wire.end` at once. */
@@ -79,11 +85,13 @@ export class Exchange implements ConnectionCall, CallOwner, Turn {
     const { authorization, bytes, requiresLeader } = this.#metadata;
     const connection = this.#connection;
     const isSignIn = this.#method.kind === 'authenticate';
-    if (!connection.admit(this, bytes + etcdLimits.callOverheadBytes, !isSignIn))
+    const token = authorization?.replace(/^Bearer +/i, '') || null;
+    this.#memory = connection.memoryFor(token);
+    if (!connection.admit(this, !isSignIn) || !this.#memory.take(bytes + etcdLimits.callOverheadBytes))
       return this.abort(errors.tooManyRequests);
     this.#reservedBytes = bytes + etcdLimits.callOverheadBytes;
     if (requiresLeader && connection.host.member.service.cluster.leaderId === null) return this.abort(errors.noLeader);
-    if (!isSignIn) return connection.attach(this, authorization?.replace(/^Bearer +/i, '') || null);
+    if (!isSignIn) return connection.attach(this, token);
     this.#input = 'idle';
     this.#wire.start();
   }
@@ -94,6 +102,11 @@ export class Exchange implements ConnectionCall, CallOwner, Turn {
     const { host } = this.#connection;
     if (this.#status !== undefined) return;
     if (method.kind === 'authenticate') return this.#respond({ header: responseHeader(host), token: link.token });
+    if (this.#memory !== link.memory) {
+      if (!link.memory.take(this.#reservedBytes)) return this.abort(errors.tooManyRequests);
+      this.#memory.add(-this.#reservedBytes);
+      this.#memory = link.memory;
+    }
     this.#call = new LinkCall(host, link, this);
     this.#input = 'idle';
     this.#wire.start();
@@ -107,9 +120,8 @@ export class Exchange implements ConnectionCall, CallOwner, Turn {
 
   /** Takes memory until the call is over. A negative amount releases. Throws `StatusError` if there is no room. */
   reserve(bytes: number): void {
-    const { memory } = this.#connection;
-    if (bytes <= 0) memory.add(bytes);
-    else if (!memory.take(bytes)) throw errors.tooManyRequests;
+    if (bytes <= 0) this.#memory.add(bytes);
+    else if (!this.#memory.take(bytes)) throw errors.tooManyRequests;
     this.#reservedBytes += bytes;
   }
 
@@ -281,7 +293,9 @@ export class Exchange implements ConnectionCall, CallOwner, Turn {
   }
 
   settled(): void {
-    if (this.#isClosed && this.#call?.isPending !== true) this.#connection.release(this, this.#reservedBytes);
+    if (!this.#isClosed || this.#call?.isPending === true) return;
+    this.reserve(-this.#reservedBytes);
+    this.#connection.release(this);
   }
 
   sweep(nowMs: number, isLeaderless: boolean): void {

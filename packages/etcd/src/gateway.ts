@@ -22,8 +22,6 @@ export interface JsonRequest {
 }
 
 const apiPrefix = /^\/v3(?:alpha|beta)?\//;
-/** The calls that wait for other clients, however long that takes. */
-const waitingCalls = /\/(?:Watch|Lock|Campaign|Observe)$/;
 /** Characters of JSON that one turn produces. */
 const chunkLength = 131_072;
 
@@ -99,7 +97,7 @@ class JsonCall implements Wire {
   }
 
   start(): void {
-    const { kind, path, request: type } = this.#method;
+    const { isLasting, kind, path, request: type } = this.#method;
     const maxBytes = kind === 'authenticate' ? etcdLimits.maxAuthenticateBytes : etcdLimits.maxJsonRequestBytes;
     const chunks: Buffer[] = [];
     this.#http.request.on('data', (chunk: Buffer) =>
@@ -112,7 +110,8 @@ class JsonCall implements Wire {
     );
     this.#http.request.on('end', () =>
       this.#receive(() => {
-        if (waitingCalls.test(path)) this.#http.keepOpen();
+        // A stream of keepalives ends with its body.
+        if (isLasting && !path.endsWith('KeepAlive')) this.#http.keepOpen();
         this.#requests = fromJson(type, Buffer.concat(chunks.splice(0)));
         this.exchange.wake();
       }),

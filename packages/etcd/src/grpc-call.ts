@@ -27,7 +27,7 @@ export function serveCall(
 ): Method | null {
   if (headers[':method'] !== 'POST' || !grpcType.test(headers['content-type'] ?? '')) {
     const status = new StatusError(codes.invalidArgument, 'this port speaks HTTP/2 only for gRPC: use HTTP/1.1');
-    stream.respond({ ':status': headers[':method'] === 'POST' ? 415 : 405, ...toTrailers(status) }, withoutBody);
+    endWithoutBody(stream, { ':status': headers[':method'] === 'POST' ? 415 : 405, ...toTrailers(status) });
     return null;
   }
   try {
@@ -37,9 +37,16 @@ export function serveCall(
     return method;
   } catch (error) {
     if (!(error instanceof StatusError)) throw error;
-    stream.respond({ ...responseHeaders, ...toTrailers(error) }, withoutBody);
+    endWithoutBody(stream, { ...responseHeaders, ...toTrailers(error) });
     return null;
   }
+}
+
+/** Also discards the request and closes the stream (RFC 9113 §8.1), because no pool counts a refused one. */
+function endWithoutBody(stream: ServerHttp2Stream, headers: OutgoingHttpHeaders): void {
+  stream.resume().respond(headers, withoutBody);
+  // Closing takes a write to the socket, so the refusals of one turn are sent together first.
+  if (!stream.readableEnded) setImmediate(() => stream.close());
 }
 
 /** @throws StatusError if the headers are too large, or ask for something that is not supported. */
@@ -133,7 +140,7 @@ class GrpcCall implements Wire {
   end(status: StatusError | null): void {
     const stream = this.#stream;
     if (!this.#isOpen) return;
-    if (!stream.headersSent) return stream.respond({ ...responseHeaders, ...toTrailers(status) }, withoutBody);
+    if (!stream.headersSent) return endWithoutBody(stream, { ...responseHeaders, ...toTrailers(status) });
     stream.on('wantTrailers', () => stream.sendTrailers(toTrailers(status))).end();
   }
 

@@ -2,8 +2,10 @@
 import { memberBounds } from '@conclave/member';
 
 export const etcdLimits = {
-  /** A canceled call counts until the member has responded to it. */
-  maxCallsPerConnection: 1_024,
+  /** A client queues further calls silently. A canceled call counts until the member has responded to it. */
+  maxCallsPerConnection: 5_120,
+  /** Calls that can last indefinitely. Further ones fail, so that the client's queue always moves. */
+  maxLastingCalls: 4_096,
   /** Tokens in use on one connection. */
   maxLinksPerConnection: 4,
   /** Tokens that are being verified for one connection. Also its calls without a link, until its first welcome. */
@@ -16,7 +18,7 @@ export const etcdLimits = {
   /** Requests of one stream that wait for their turn. */
   maxBacklogBytes: 4_194_304,
   /** Memory of a call and its HTTP/2 stream, apart from its metadata and large messages. */
-  callOverheadBytes: 4_096,
+  callOverheadBytes: 6_144,
   /** Memory of an unsent response, apart from its bytes. */
   responseOverheadBytes: 128,
   /** A larger response is passed to the transport in parts. */

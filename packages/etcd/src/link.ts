@@ -1,4 +1,5 @@
 import {
+  type Account,
   admissionLimits,
   type ClientLink,
   type LinkTransport,
@@ -34,6 +35,8 @@ const maxWatchId = 0xffff_ffff;
 export class Link {
   readonly token: string | null;
   readonly client: ClientLink;
+  /** The memory of its calls. They can outlast the link, so each releases its own. */
+  readonly memory: Account;
   /** Whether the member has ever accepted the token. */
   wasOpened = false;
   readonly #host: Host;
@@ -61,6 +64,7 @@ export class Link {
       notify: (notice) => this.#notify(notice),
       ended: (error) => events.ended(this, error),
     });
+    this.memory = admission.pools.calls.open(this.client.flow);
     this.#task = admission.scheduler.task(this.client.flow, 'input', () => this.#step());
   }
 

@@ -10,19 +10,20 @@ import { watch } from './calls/watch.ts';
 import { compact, deleteRange, put } from './calls/write.ts';
 import { type Rpc, rpc } from './schema/codec.ts';
 
-export type Method = Rpc & { readonly path: string } & (
+/** `isLasting` is true if a call waits for its client or for other clients, however long that takes. */
+export type Method = Rpc & { readonly path: string; readonly isLasting: boolean } & (
     | { readonly kind: 'unary'; readonly handler: UnaryHandler<object, object> }
     | { readonly kind: 'stream'; readonly handler: StreamHandler<object, object> }
     // The only call that needs no link, so the transports serve it without a handler.
     | { readonly kind: 'authenticate' }
   );
 
-function unary(path: string, handler: UnaryHandler<never, object>): Method {
-  return { ...rpc(path), path, kind: 'unary', handler: handler as UnaryHandler<object, object> };
+function unary(path: string, handler: UnaryHandler<never, object>, { isLasting = false } = {}): Method {
+  return { ...rpc(path), path, isLasting, kind: 'unary', handler: handler as UnaryHandler<object, object> };
 }
 
 function stream(path: string, handler: StreamHandler<never, object>): Method {
-  return { ...rpc(path), path, kind: 'stream', handler };
+  return { ...rpc(path), path, isLasting: true, kind: 'stream', handler };
 }
 
 const authenticatePath = '/etcdserverpb.Auth/Authenticate';
@@ -44,10 +45,10 @@ const methods: readonly Method[] = [
   unary('/etcdserverpb.Maintenance/Alarm', alarm),
   unary('/etcdserverpb.Maintenance/Defragment', defragment),
   unary('/etcdserverpb.Auth/AuthStatus', authStatus),
-  { ...rpc(authenticatePath), path: authenticatePath, kind: 'authenticate' },
-  unary('/v3lockpb.Lock/Lock', lock),
+  { ...rpc(authenticatePath), path: authenticatePath, isLasting: false, kind: 'authenticate' },
+  unary('/v3lockpb.Lock/Lock', lock, { isLasting: true }),
   unary('/v3lockpb.Lock/Unlock', unlock),
-  unary('/v3electionpb.Election/Campaign', campaign),
+  unary('/v3electionpb.Election/Campaign', campaign, { isLasting: true }),
   unary('/v3electionpb.Election/Proclaim', proclaim),
   unary('/v3electionpb.Election/Leader', leader),
   stream('/v3electionpb.Election/Observe', observe),

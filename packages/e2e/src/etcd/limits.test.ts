@@ -119,13 +119,13 @@ test('endless headers close the connection', async () => {
   await until(() => socket.resume().destroyed);
 });
 
-test('a connection has 1,024 calls, and a canceled one counts until the member has responded', async (t) => {
+test('a connection has 5,120 calls, and a canceled one counts until the member has responded', async (t) => {
   using client = dial();
   await client.ping();
-  assert.equal(client.session.remoteSettings.maxConcurrentStreams, 1_024);
+  assert.equal(client.session.remoteSettings.maxConcurrentStreams, 5_120);
   const { service } = cluster.member(1).member;
   const submit = t.mock.method(service, 'submit', () => {});
-  const calls = Array.from({ length: 1_024 }, () => client.start(paths.range).send(key));
+  const calls = Array.from({ length: 5_120 }, () => client.start(paths.range).send(key));
   await until(() => submit.mock.callCount() === calls.length);
   submit.mock.restore();
   for (const { stream } of calls.slice(0, 100)) stream.close(constants.NGHTTP2_CANCEL);
@@ -134,6 +134,30 @@ test('a connection has 1,024 calls, and a canceled one counts until the member h
   for (const call of submit.mock.calls) service.submit(...(call.arguments as Parameters<typeof service.submit>));
   assert.deepEqual(new Set(await Promise.all(calls.slice(100).map(async ({ status }) => status))), new Set(['OK']));
   assert.equal(await client.call(paths.range, key), 'OK');
+});
+
+test('calls that last cannot fill a connection, so its client never queues the others forever (etcd #8238)', async () => {
+  using client = dial();
+  const lasting = Array.from({ length: 5_200 }, () => client.start(paths.keepAlive));
+  await until(() => ended(lasting).length === 5_200 - 4_096);
+  assert.deepEqual(new Set(ended(lasting)), new Set([tooManyRequests]));
+  assert.equal(await client.call(paths.lock, key), tooManyRequests);
+  assert.equal(await client.call(paths.range, key), 'OK');
+});
+
+test('a refused stream is closed, however much its client sends', async () => {
+  using client = dial();
+  const refusals = [
+    { ':method': 'HEAD' },
+    { ':method': 'GET' },
+    { ':path': '/' },
+    { token: 'wrong' },
+    { te: 'trailers' },
+  ];
+  const calls = refusals.map((headers) => client.start(paths.put, headers));
+  for (const { stream } of calls) stream.write(grpcMessage(Buffer.alloc(10_000), 3 * mebibyte));
+  await until(() => calls.every(({ stream }) => stream.closed));
+  assert.ok(!ended(calls).includes('reset'), 'each client learns the reason');
 });
 
 test('metadata is limited to 32 KiB, even before the client has acknowledged that', async () => {
@@ -209,8 +233,10 @@ test('unfinished requests get only a fair share of memory, and others are still 
   await until(() => ended(calls).length > 70);
   assert.deepEqual(new Set(ended(calls)), new Set([tooManyRequests]));
   assert.ok(pools.calls.used < pools.calls.limits.total / 2, `${pools.calls.used} bytes are in use`);
+  const put = protobuf({ 1: 'key', 2: 'x'.repeat(mebibyte) });
   using other = dial(cluster.adminToken);
-  assert.equal(await other.call(paths.put, protobuf({ 1: 'key', 2: 'x'.repeat(mebibyte) })), 'OK');
+  assert.equal(await other.call(paths.put, put), 'OK');
+  assert.equal(await client.call(paths.put, put, { token: cluster.adminToken }), 'OK', 'as behind a proxy');
   await cluster.admin.delete('key');
 });
 

@@ -93,6 +93,19 @@ test('an account releases what it holds even if its client has authenticated und
   assert.equal(fill(pool.open(world.flow('address')), 1), 39);
 });
 
+test('what an account took before authentication counts toward the share of its principal', () => {
+  const world = new AdmissionWorld();
+  const pool = new Pool(world.timers, { total: 1_000 });
+  for (let connection = 0; connection < 20; connection++) {
+    const flow = { client: 'address', connection };
+    const account = pool.open(flow);
+    account.add(1);
+    flow.client = '@principal';
+    fill(account, 1);
+  }
+  assert.ok(pool.used < 550, `one principal holds ${pool.used} of 1,000`);
+});
+
 test('a pool never loses an amount or a waiter', () => {
   const action = fc.record({
     type: fc.constantFrom('request', 'request', 'overdraw', 'release', 'cancel', 'close', 'turn'),

@@ -78,9 +78,22 @@ export class Pool {
     this.#used += change;
     if (change < 0 ? this.#waiting.size > 0 : this.#isOverdrawn(holding)) this.schedule();
     if (account.counted > 0) return holding;
+    this.#leave(account, holding);
+    return null;
+  }
+
+  /** @internal Moves all that `account` holds to the client that its flow names now. Returns the new holding. */
+  transfer(account: Account, previous: Holding): Holding | null {
+    previous.used -= account.counted;
+    this.#used -= account.counted;
+    this.#leave(account, previous);
+    if (this.#waiting.size > 0) this.schedule();
+    return this.count(account, null, account.counted);
+  }
+
+  #leave(account: Account, holding: Holding): void {
     holding.accounts.delete(account);
     if (holding.used === 0) this.#holdings.delete(holding.client);
-    return null;
   }
 
   /** @internal */
@@ -154,7 +167,14 @@ export class Account {
     return this.#used < limits.perAccount && used < limits.total * reservedFraction;
   }
 
+  /** Authentication renames the client of a flow. Its share must then cover what the account already holds. */
+  #followFlow(): void {
+    if (this.#holding !== null && this.#holding.client !== this.flow.client)
+      this.#holding = this.#pool.transfer(this, this.#holding);
+  }
+
   hasRoom(amount: number): boolean {
+    this.#followFlow();
     const isGuaranteed = this.#used + amount <= this.#pool.limits.guaranteed;
     return isGuaranteed || this.#pool.allows(this.flow.client, this.counted, amount);
   }
@@ -199,6 +219,7 @@ export class Account {
   /** Adds a whole number, even if there is no room for it. A negative amount releases. */
   add(amount: number): void {
     if (amount === 0 || this.#isClosed) return;
+    this.#followFlow();
     const before = this.counted;
     this.#used += amount;
     const change = this.counted - before;
