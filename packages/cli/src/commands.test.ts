@@ -29,6 +29,21 @@ test('a misspelled command, subcommand or flag gets a suggestion', async () => {
   }
 });
 
+test('a URL is refused wherever a path is expected', async () => {
+  for (const line of [
+    'snapshot schedule s3://key:secret@bucket',
+    'snapshot schedule backups --scratch s3://bucket',
+    'snapshot save s3://bucket/backup',
+    'config export s3://bucket',
+    'config render limits s3://bucket/limits',
+    'auth token create ana --out s3://bucket/token',
+    'certs create --ca s3://bucket host',
+    'dev --data s3://bucket',
+  ]) {
+    await assertUsageError(line.split(' '), /must be a local path, got a URL that starts with s3:\/\/$/);
+  }
+});
+
 test('help describes a command at any depth, and fails for one that does not exist', async (context) => {
   const log = context.mock.method(console, 'log', () => {});
   for (const [line, usage] of [

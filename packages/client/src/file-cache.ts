@@ -19,7 +19,7 @@ const magic = 'conclave config cache 1';
 export function fileCache(path: string): ConfigCache {
   check('path', path, {
     expected: 'the path of a file',
-    accepts: (value) => typeof value === 'string' && value !== '',
+    accepts: (value) => typeof value === 'string' && value !== '' && !/^[a-z][\w+.-]+:\/\//i.test(value),
   });
   return {
     load: async () => load(path).catch((error: unknown) => rethrow(path, error)),

@@ -42,6 +42,7 @@ export function parsed<Value>(
 ): Flag<Value | undefined> {
   const read = (label: string, texts: readonly string[]): Value | undefined => {
     if (texts.includes('')) throw emptyError(label);
+    for (const one of texts) rejectUrl(placeholder, label, one);
     const { size } = new Set(texts);
     if (size > 1) throw new UsageError(`${label} takes one value, but was given ${size}`);
     return texts[0] === undefined ? undefined : parse(label, texts[0]);
@@ -100,6 +101,13 @@ export function parseSize(label: string, value: string): number {
   const bytes = Number(digits) * 1_024 ** ['', 'KiB', 'MiB', 'GiB'].indexOf(unit);
   if (Number.isSafeInteger(bytes)) return bytes;
   throw new UsageError(`${label} must be an integer with optional KiB, MiB or GiB, got ${value}`);
+}
+
+/** Throws if `placeholder` stands for a path and `value` is a URL. `s3://bucket` would create the directory `s3:`. */
+export function rejectUrl(placeholder: string, label: string, value: string): void {
+  // The rest of a URL can hold a password.
+  const scheme = /^(?:DIR|FILE|PATH)$/.test(placeholder) ? /^[a-z][\w+.-]+:\/\//i.exec(value)?.[0] : undefined;
+  if (scheme !== undefined) throw new UsageError(`${label} must be a local path, got a URL that starts with ${scheme}`);
 }
 
 export function emptyError(label: string): UsageError {

@@ -10,7 +10,7 @@ import {
   listCommands,
   takesChild,
 } from './command.ts';
-import { emptyError, type Flag, type FlagTable, flagName } from './flag.ts';
+import { emptyError, type Flag, type FlagTable, flagName, rejectUrl } from './flag.ts';
 import { rejectMissingSeparator } from './missing-separator.ts';
 
 /** The help texts are wrapped by hand. */
@@ -144,7 +144,9 @@ async function readArguments(line: CommandLine, operands: readonly string[], chi
     if (name === childArgument) return child;
     const taken = rest.splice(0, name.includes('…') ? rest.length : 1);
     if (taken.length === 0 && !name.startsWith('[')) throw new UsageError(`missing ${name} ${usage}`);
-    if (taken.includes('') && name !== node.mayBeEmpty) throw emptyError(name.replaceAll(/[[\]…]/g, ''));
+    const label = name.replaceAll(/[[\]…]/g, '');
+    if (taken.includes('') && name !== node.mayBeEmpty) throw emptyError(label);
+    for (const value of taken) rejectUrl(label, label, value);
     return name.includes('…') ? taken : taken[0];
   });
   if (rest.length === 0) return values;

@@ -136,3 +136,10 @@ test('docs/reference/server-configuration.md lists every setting with its flag a
     Object.keys(memberFlags).map((key) => [toFileKey(key), flagName(key).slice(2), toVariableName(key)]),
   );
 });
+
+test('a URL is no path in the environment or the file', async (context) => {
+  const flags = await flagsOf([]);
+  const file = writeConfig(context, { auditLog: 'syslog://host' });
+  for (const environment of [{ CONCLAVE_DATA: 'nfs://host/data' }, { CONCLAVE_CONFIG: file }])
+    assert.throws(() => loadConfiguration(flags, environment), /must be a local path/);
+});

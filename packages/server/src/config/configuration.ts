@@ -54,21 +54,26 @@ export type ConfigurationLayer = {
   readonly [Name in keyof MemberConfiguration]?: MemberConfiguration[Name] | undefined;
 };
 
+const localPath = z
+  .string()
+  .min(1)
+  .refine((text) => !/^[a-z][\w+.-]+:\/\//i.test(text), 'must be a local path, got a URL');
+
 const layerSchema = z
   .strictObject({
-    data: z.string().min(1),
+    data: localPath,
     id: z.int().min(1).max(maxMemberId),
     advertise: memberUrlsSchema.omit({ id: true }),
     cluster: z.string(),
     members: z.array(memberUrlsSchema),
     join: z.string(),
-    foundingSecret: z.string().min(1),
+    foundingSecret: localPath,
     listen: z.string(),
     listenPeer: z.string(),
-    tlsCert: z.string().min(1),
-    tlsKey: z.string().min(1),
+    tlsCert: localPath,
+    tlsKey: localPath,
     etcd: z.boolean(),
-    etcdClientCa: z.string().min(1),
+    etcdClientCa: localPath,
     plaintext: z.boolean(),
     enforceAccess: z.boolean(),
     allowHosts: z.array(z.string()),
@@ -77,7 +82,7 @@ const layerSchema = z
     electionMs: z.int().min(10).max(maxElectionMs),
     logLevel: z.enum(logLevels),
     logFormat: z.enum(logFormats),
-    auditLog: z.string().min(1),
+    auditLog: localPath,
     memoryBudgetMib: z.int().min(memoryBudgetsMib.min).max(memoryBudgetsMib.max),
     noThrottle: z.boolean(),
     insecure: z.boolean(),
