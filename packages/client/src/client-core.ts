@@ -61,7 +61,7 @@ export class ClientCore {
   /** Number of running `watchStats` iterations. */
   statsSubscribers = 0;
   readonly #usesImplicitSession: boolean;
-  readonly #livenessProbe: LivenessProbe;
+  readonly livenessProbe: LivenessProbe;
   readonly #hasCredentials: boolean;
   readonly #usesTls: boolean;
   /** Resolves with `null` at the first welcome, or with the error once every endpoint has rejected the client. */
@@ -116,17 +116,17 @@ export class ClientCore {
         this.#wasRejected = true;
       },
     });
-    this.#livenessProbe = new LivenessProbe(environment, this.link, {
+    this.livenessProbe = new LivenessProbe(environment, this.link, {
       checkEveryMs: () => this.#capByTtl(bounds.responseSilenceMs) / checksPerSilenceLimit,
       silenceMs: () => this.#silenceLimitMs(),
     });
     this.exchange = new Exchange(environment, this.link);
     this.sessions = new Sessions(environment, this.link, this.exchange, SleepDetector.of(base), metadata, () =>
-      this.#livenessProbe.reschedule(),
+      this.livenessProbe.reschedule(),
     );
     this.selfWaits = new SelfWaitMonitor(environment, () => this.sessions.holds);
     this.watches = new Watches(environment, this.link, this.exchange);
-    for (const listener of [this.#livenessProbe, this.sessions, this.exchange, this.watches])
+    for (const listener of [this.livenessProbe, this.sessions, this.exchange, this.watches])
       this.link.addListener(listener);
   }
 
@@ -252,7 +252,7 @@ export class ClientCore {
     }
     this.exchange.close();
     this.sessions.abandon();
-    this.#livenessProbe.close();
+    this.livenessProbe.close();
     this.link.close();
   }
 

@@ -82,8 +82,7 @@ async function follow(
   const update = (change: Partial<SourceState>): void => publish((state = { ...state, ...change }));
   const checkStaleness = async (mirror: Mirror): Promise<void> => {
     while (!mirror.signal.aborted) {
-      const isStale = mirror.staleMs > staleAfterMs;
-      if (isStale !== state.isStale) update({ isStale });
+      if (isStale(mirror) !== state.isStale) update({ isStale: !state.isStale });
       await sleep(environment, staleCheckMs, mirror.signal);
     }
   };
@@ -93,10 +92,10 @@ async function follow(
       mirror = await source.open(client, { signal });
       failures = 0;
       const changes = mirror.changes({ signal });
-      update({ entries: mirror.list(), isStale: false, error: null });
+      update({ entries: mirror.list(), isStale: isStale(mirror), error: null });
       void checkStaleness(mirror);
       for await (const _ of changes) {
-        update({ entries: mirror.list(), isStale: false });
+        update({ entries: mirror.list(), isStale: isStale(mirror) });
         // React renders each state synchronously. Waiting for the next turn merges a burst of changes into one.
         await new Promise<void>((resolve) => environment.timers.soon(resolve));
       }
@@ -110,6 +109,10 @@ async function follow(
       await mirror?.close();
     }
   }
+}
+
+function isStale({ staleMs }: Mirror): boolean {
+  return staleMs > staleAfterMs;
 }
 
 /** Waits before a retry. Logs the first failure, because a component that has a value may ignore `error`. */

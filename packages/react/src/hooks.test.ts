@@ -216,6 +216,19 @@ test('values are stale while the page is cut off, and then catch up', async (con
   await page.shows('[live false][live null]');
 });
 
+test('a member without a quorum makes no value live, not even in a new component', async (context) => {
+  const harness = await Harness.start(context);
+  const page = new Page(context, harness);
+  page.render(list(h(Leader)));
+  await page.shows('[live null]');
+  for (const id of [2, 3]) harness.cluster.isolate(id);
+  await page.shows('[stale null]');
+  page.render(list(h(Leader), h(Services)));
+  await page.shows('[stale null][stale ]');
+  for (const id of [2, 3]) harness.cluster.rejoin(id);
+  await page.shows('[live null][live ]');
+});
+
 test('a hook without permission reports it, and recovers when the role changes', async (context) => {
   const { admin, harness, issue } = await startSecured(context, ['wss://m1:1']);
   await admin.put('config/flags', '{"sale":true}');

@@ -9,8 +9,8 @@ export interface Live<T> {
   /** The last valid value from the cluster. Until there is one, `initial` or `undefined`. */
   readonly value: T;
   /**
-   * `loading` until the cluster has answered, and then `live`. `stale` if no member has confirmed `value` for five
-   * seconds. `error` while `error` is set.
+   * `loading` until the cluster has answered, and then `live`. `stale` if no member with a quorum has confirmed `value`
+   * for five seconds. `error` while `error` is set.
    */
   readonly status: 'loading' | 'live' | 'stale' | 'error';
   /** Why the value cannot be loaded or is invalid, or `null`. */

@@ -75,7 +75,10 @@ export interface Config<T> extends AsyncDisposable {
   readonly value: T;
   /** The revision of the last write that `value` reflects, or 0 for the default. */
   readonly revision: Revision;
-  /** Milliseconds since the last update or progress report. For a cached value, milliseconds since it was saved. */
+  /**
+   * Milliseconds since a member with a quorum last reported on the value, or `Infinity` if none has. For a cached
+   * value, milliseconds since it was saved.
+   */
   readonly staleMs: number;
   /** Whether `value` comes from the cache, because the cluster has not provided a valid one yet. */
   readonly fromCache: boolean;

@@ -24,7 +24,10 @@ export interface Election {
   leader(options?: ReadOptions): Promise<LeaderInfo | null>;
   /** Returns the first 1,000 waiting candidates in queue order. The leader is not included. */
   candidates(options?: CallOptions): Promise<readonly Candidate[]>;
-  /** Yields the current leader, then every change of leader or value. Yields `null` when there is no leader. */
+  /**
+   * Yields the leader, then every change of leader or value, and `null` when there is none. Like a watch, it falls
+   * behind during an outage. `leader` asks a quorum.
+   */
   observe(options?: ObserveOptions): AsyncIterable<LeaderInfo | null>;
 }
 

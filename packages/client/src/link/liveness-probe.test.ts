@@ -32,7 +32,7 @@ function startProbe(silenceMs: () => number | null): {
   };
   const clock = { nowMs: () => nowMs, wallMs: () => nowMs };
   const probe = new LivenessProbe({ clock, report: () => {}, timers }, link, { checkEveryMs: () => 250, silenceMs });
-  probe.connected();
+  probe.connected({ leaderId: 1 });
   return { sent, disconnects, check: () => fire() };
 }
 

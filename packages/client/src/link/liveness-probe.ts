@@ -1,4 +1,4 @@
-import type { MemberMessage } from '@conclave/protocol';
+import type { MemberMessage, Welcome } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
 import type { Cancel, Environment } from '../environment.ts';
 import { ConclaveError } from '../error.ts';
@@ -31,6 +31,9 @@ export class LivenessProbe implements LinkListener {
   #withoutQuorumSinceMs: number | null = null;
   /** When to report the loss of the quorum, or `null` if there is none. It outlasts connections. */
   #reportAtMs: number | null = null;
+  #hasQuorum = false;
+  /** When a member last reported a quorum. */
+  #quorumMs = Number.NEGATIVE_INFINITY;
 
   constructor(
     environment: Pick<Environment, 'clock' | 'report' | 'timers'>,
@@ -42,7 +45,13 @@ export class LivenessProbe implements LinkListener {
     this.#timing = timing;
   }
 
-  connected(): void {
+  /** Monotonic time after which the member's reports prove nothing, because it has no quorum. `Infinity` if it has. */
+  get trustedUntilMs(): number {
+    return this.#hasQuorum ? Number.POSITIVE_INFINITY : this.#quorumMs;
+  }
+
+  connected({ leaderId }: Pick<Welcome, 'leaderId'>): void {
+    this.#setQuorum(leaderId !== null);
     this.#probedMs = null;
     this.#respondedMs = this.#environment.clock.nowMs();
     this.#withoutQuorumSinceMs = null;
@@ -69,9 +78,15 @@ export class LivenessProbe implements LinkListener {
     if (!isPong && (message.type !== 'keepaliveResponse' || message.lost === null)) return false;
     this.#probedMs = null;
     this.#respondedMs = this.#environment.clock.nowMs();
-    if (isPong && !message.hasQuorum) this.#noteNoQuorum(this.#respondedMs);
-    else this.#withoutQuorumSinceMs = this.#reportAtMs = null;
+    this.#setQuorum(!isPong || message.hasQuorum);
+    if (this.#hasQuorum) this.#withoutQuorumSinceMs = this.#reportAtMs = null;
+    else this.#noteNoQuorum(this.#respondedMs);
     return isPong;
+  }
+
+  #setQuorum(hasQuorum: boolean): void {
+    this.#hasQuorum = hasQuorum;
+    if (hasQuorum) this.#quorumMs = this.#environment.clock.nowMs();
   }
 
   /** Members without a quorum still accept connections and watches, so nothing else would explain the silence. */
@@ -115,7 +130,9 @@ export class LivenessProbe implements LinkListener {
     const noQuorumSinceMs = this.#withoutQuorumSinceMs;
     if (noQuorumSinceMs !== null && nowMs - noQuorumSinceMs >= halfLimitMs && this.#link.hasAlternatives)
       return noQuorum;
-    if (probedMs === null && nowMs - this.#respondedMs >= halfLimitMs) {
+    // Frequent probes notice the end of an ordinary election before a mirror counts as stale.
+    const isElecting = !this.#hasQuorum && this.#reportAtMs !== Number.POSITIVE_INFINITY;
+    if (probedMs === null && (isElecting || nowMs - this.#respondedMs >= halfLimitMs)) {
       this.#probedMs = nowMs;
       this.#link.send({ type: 'ping', id: probeId });
     }

@@ -247,3 +247,21 @@ test('on a lagging member, mirror and config wait for the revision that the clie
   assert.deepEqual([mirror.get('config/limits')?.text(), limits.value.perSecond], ['{"perSecond":2}', 2]);
   network.down.clear();
 });
+
+test('reports from a member without a quorum do not make a mirror fresh', async (context) => {
+  const harness = await Harness.start(context);
+  const { cluster } = harness;
+  const { client } = await harness.client({ endpoints: ['ws://m1:1'] });
+  const mirror = await client.mirror('k');
+  for (const id of [2, 3]) cluster.isolate(id);
+  await harness.sleep(10_000);
+  const { client: latecomer } = await harness.client({ endpoints: ['ws://m1:1'] });
+  const late = await latecomer.mirror('k');
+  for (let ms = 5_000; ms < 30_000; ms += 500) {
+    assert.ok(mirror.staleMs > ms, `staleMs is ${mirror.staleMs}, expected more than ${ms}`);
+    assert.equal(late.staleMs, Number.POSITIVE_INFINITY);
+    await harness.sleep(500);
+  }
+  for (const id of [2, 3]) cluster.rejoin(id);
+  await until(() => mirror.staleMs < 5_000 && late.staleMs < 5_000);
+});

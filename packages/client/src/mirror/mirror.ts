@@ -40,7 +40,7 @@ export interface Mirror extends MirrorView, AsyncDisposable {
   readonly revision: Revision;
   /** Estimated memory use, counted against `maxBytes`. Actual use can double during a resync after a compaction. */
   readonly bytes: number;
-  /** Milliseconds since the last update or progress report from the cluster. */
+  /** Milliseconds since a member with a quorum last reported on the keys. `Infinity` if none has. */
   readonly staleMs: number;
   /** Aborts when updates stop, because the mirror or its client was closed or `maxBytes` was exceeded. */
   readonly signal: AbortSignal;
@@ -153,7 +153,8 @@ export class MirrorHandle implements Mirror {
   }
 
   get staleMs(): number {
-    return Math.max(0, this.#core.environment.clock.nowMs() - this.#watcher.lastUpdateMs);
+    const { environment, livenessProbe } = this.#core;
+    return Math.max(0, environment.clock.nowMs() - Math.min(this.#watcher.lastUpdateMs, livenessProbe.trustedUntilMs));
   }
 
   get signal(): AbortSignal {
