@@ -94,8 +94,13 @@ export const bounds = {
 
   // HTTP
 
-  /** Time to send the headers of the next request. This also closes idle connections. */
+  /** Time to send the headers of a request. For the first one, it starts with the connection. */
   headersTimeoutMs: memberBounds.helloTimeoutMs,
+  /**
+   * Time between requests. A proxy must close an idle connection first, or its next request can cross our close. nginx
+   * keeps one for 60 s, Go for 90 s, and Google's load balancer for 600 s.
+   */
+  idleTimeoutMs: 620_000,
   /** Size of the headers of one request, in addition to the largest credentials. This is the default of Node.js. */
   maxHeaderBytes: 16_384,
   /** Time to send the request body and read the whole response. */

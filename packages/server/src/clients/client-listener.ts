@@ -152,6 +152,8 @@ export class ClientListener {
     request: IncomingMessage,
     transport: Socket,
   ): { readonly status: number; readonly reason: string } | null {
+    if (/^\/v3(?:alpha|beta)?\//.test(request.url ?? ''))
+      return { status: 501, reason: 'Conclave does not serve the etcd API over WebSocket: use gRPC or POST' };
     const offered = (request.headers['sec-websocket-protocol'] ?? '').split(',').map((protocol) => protocol.trim());
     if (!offered.includes(subprotocol))
       return { status: 400, reason: `the WebSocket subprotocol must be ${subprotocol}` };

@@ -32,7 +32,8 @@ export async function serveApi(
     throw new ProtocolError('NOT_FOUND', `${documentPath} lists no path ${JSON.stringify(path)}`);
   }
   const link = await HttpLink.open(member, request, response, signal);
-  const route = matches.find((match) => match.method === method);
+  // A stream would never end without a body to write.
+  const route = matches.find((match) => match.method === (method === 'HEAD' && !match.events ? 'GET' : method));
   if (route !== undefined) return callRoute(route, link, request, matchPath(route, path) ?? '');
   const allowed = matches.map((match) => match.method).join(', ');
   response.setHeader('allow', allowed);

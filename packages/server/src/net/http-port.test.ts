@@ -97,7 +97,6 @@ test('large bodies arrive whole, in chunks or not', async (context) => {
 for (const [what, sent] of [
   ['sends nothing', ''],
   ['never ends its headers', 'GET / HTTP/1.1\r\nHost: a\r\n'],
-  ['is idle after a response', get('/')],
 ] as const) {
   test(`a connection that ${what} is closed`, async (context) => {
     context.mock.timers.enable({ apis: ['setTimeout'] });
@@ -105,13 +104,59 @@ for (const [what, sent] of [
     const socket = dial();
     await once(socket, 'connect');
     socket.write(sent);
-    if (sent.endsWith('\r\n\r\n')) await once(socket, 'data');
     await until(() => port.connections.sockets.length > 0);
     const end = closed(socket);
     context.mock.timers.tick(bounds.headersTimeoutMs);
     await end;
   });
 }
+
+test('an idle connection outlasts the pool of a proxy, but its next request must arrive in time', async (context) => {
+  context.mock.timers.enable({ apis: ['setTimeout'] });
+  const { dial, port } = await open(context, async (_request, response) => void response.end('done'));
+  const [idle, slow] = [dial(), dial()];
+  for (const socket of [idle, slow]) {
+    for (const pauseMs of [0, bounds.idleTimeoutMs / 2 - 1]) {
+      context.mock.timers.tick(pauseMs);
+      socket.write(get('/'));
+      await once(socket, 'data');
+    }
+  }
+  const bytesRead = (): number => port.connections.sockets.reduce((sum, socket) => sum + socket.bytesRead, 0);
+  const before = bytesRead();
+  slow.write('GET');
+  await until(() => bytesRead() > before);
+  await new Promise(setImmediate);
+  context.mock.timers.tick(bounds.headersTimeoutMs);
+  await closed(slow);
+  context.mock.timers.tick(bounds.idleTimeoutMs);
+  await closed(idle);
+});
+
+test('requests in every form of HTTP/1 share one connection, and other upgrades are ignored', async (context) => {
+  const { dial } = await open(context, async (request, response) => {
+    const body = `<${request.headers.host} ${request.url} ${await text(request)}>`;
+    response.writeHead(200, { 'content-length': body.length }).end(body);
+  });
+  const socket = dial();
+  let received = '';
+  socket.on('data', (chunk) => (received += chunk));
+  const offer = (protocol: string): string => `Host: a\r\nConnection: Upgrade\r\nUpgrade: ${protocol}\r\n`;
+  const long = 'x'.repeat(100_000);
+  for (const [sent, expected] of [
+    [`GET /1 HTTP/1.1\r\n${offer('h2c')}\r\n`, 'a /1 '],
+    [`PUT /2 HTTP/1.1\r\n${offer('h2c')}Content-Length: ${long.length}\r\n\r\n${long}`, `a /2 ${long}`],
+    [`PUT /3 HTTP/1.1\r\n${offer('TLS/1.2')}Transfer-Encoding: chunked\r\n\r\n2\r\nhi\r\n0\r\n\r\n`, 'a /3 hi'],
+    [`GET /4 HTTP/1.1\r\n${offer('websocket')}Content-Length: 2\r\n\r\nhi`, 'a /4 hi'],
+    ['PUT /5 HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\nhi', 'a /5 hi'],
+    ['GET /6 HTTP/1.0\r\nConnection: keep-alive\r\n\r\n', 'undefined /6 '],
+    [get('HTTP://b:1/7/../?q'), 'b:1 /7/../?q '],
+    [get('https://b?8'), 'b /?8 '],
+  ] as const) {
+    socket.write(sent);
+    await until(() => received.endsWith(`<${expected}>`));
+  }
+});
 
 test('a client that does not read its response in time is disconnected', async (context) => {
   context.mock.timers.enable({ apis: ['setTimeout'] });

@@ -10,6 +10,7 @@ import { handshakeRecord, type TlsAcceptor } from '../tls/tls-acceptor.ts';
 import { ConnectionTable, ReconnectDelay } from './connection-limits.ts';
 import { eventLoop } from './event-loop.ts';
 import type { PortAdmission } from './flow.ts';
+import { HttpRequest } from './http-request.ts';
 import { HttpStream } from './http-stream.ts';
 import { rejectUpgrade } from './web-socket.ts';
 
@@ -35,7 +36,7 @@ export class HttpPort {
   readonly #log: Logger;
   readonly #listener: NetServer;
   /** Parses requests. It does not listen: `#accept` gives it connections. */
-  readonly #http: Server;
+  readonly #http: Server<typeof HttpRequest>;
   readonly #reconnects = new ReconnectDelay();
   readonly #sockets: WebSocketServer;
   readonly #tls: TlsAcceptor | null;
@@ -61,8 +62,10 @@ export class HttpPort {
     const keepAlive = { keepAlive: true, keepAliveInitialDelay: bounds.requestTimeoutMs };
     this.#listener = createNetServer({ ...options, ...keepAlive }, (socket) => this.#accept(socket));
     const maxHeaderSize = bounds.maxHeaderBytes + wireLimits.maxCredentialsBytes;
-    this.#http = createServer({ maxHeaderSize }, (request, response) => void this.#request(request, response));
-    this.#http.on('upgrade', (request: IncomingMessage, stream, head: Buffer) => {
+    this.#http = createServer({ maxHeaderSize, IncomingMessage: HttpRequest, keepAliveTimeout: bounds.idleTimeoutMs });
+    this.#http.on('request', (request, response) => void this.#request(request, response));
+    this.#http.on('upgrade', (request, stream, head) => {
+      request.toOriginForm();
       const { head: rest, transport } = (stream as unknown as HttpStream).detach(head);
       this.#measureLifetime(transport);
       events.upgrade(request, transport, rest);
@@ -162,7 +165,8 @@ export class HttpPort {
     });
   }
 
-  async #request(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async #request(request: HttpRequest, response: ServerResponse): Promise<void> {
+    request.toOriginForm();
     const stream = request.socket as unknown as HttpStream;
     await stream.waitForTurn(request, response);
     await this.#admission.scheduler.inTurn(stream.flow, 0, async () => this.#handle(request, response));

@@ -46,6 +46,7 @@ export class HttpStream extends Duplex {
   /** Lower bound for the body bytes of the latest request that have yet to reach the parser. */
   #bodyBytes = 0;
   #timeout: NodeJS.Timeout;
+  #isIdle = false;
   #isEstablished = false;
   /** Whether the pending response may last as long as the client reads it. */
   #isKeptOpen = false;
@@ -77,7 +78,10 @@ export class HttpStream extends Duplex {
     this.#lastResponseDone = new Promise((resolve) => {
       response.once('close', () => {
         this.#isKeptOpen = false;
-        if (--this.#pendingResponses === 0) this.#restartTimeout(bounds.headersTimeoutMs);
+        if (--this.#pendingResponses === 0 && this.writable) {
+          this.#restartTimeout(request.complete ? bounds.idleTimeoutMs : bounds.headersTimeoutMs);
+          this.#isIdle = request.complete;
+        }
         this.#advance();
         resolve();
       });
@@ -187,6 +191,7 @@ export class HttpStream extends Duplex {
   #feedParser(): false {
     this.#isQueued = false;
     if (this.destroyed) return false;
+    if (this.#isIdle) this.#restartTimeout(bounds.headersTimeoutMs);
     const piece = this.#received.subarray(0, Math.max(this.#bodyBytes, bounds.maxParsedBytes));
     this.#bodyBytes -= piece.length;
     this.#received = this.#received.subarray(piece.length);
@@ -198,6 +203,7 @@ export class HttpStream extends Duplex {
   }
 
   #restartTimeout(timeoutMs: number): void {
+    this.#isIdle = false;
     clearTimeout(this.#timeout);
     this.#timeout = this.#closeAfter(timeoutMs);
   }
