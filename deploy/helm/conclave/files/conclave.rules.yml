@@ -1,1 +1,174 @@
-../../../prometheus/conclave.rules.yml
+# Alerting rules for Conclave. See docs/reference/metrics.md for the metrics
+# and docs/operations/runbooks for how to respond.
+# To test: promtool test rules conclave.rules.test.yml
+groups:
+  - name: conclave
+    rules:
+      - alert: ConclaveNoLeader
+        expr: max by (cluster) (conclave_has_leader * on (instance) group_left (cluster) conclave_info) == 0
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: Cluster {{ $labels.cluster }} has no leader and cannot accept writes
+          runbook: docs/operations/runbooks/no-leader.md
+
+      - alert: ConclaveMemberDown
+        expr: up{job="conclave"} == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Member {{ $labels.instance }} is unreachable
+          runbook: docs/operations/runbooks/member-down.md
+
+      - alert: ConclaveQuorumAtRisk
+        expr: >-
+          count by (job) (up{job="conclave"} == 1) <= floor(count by (job) (up{job="conclave"}) / 2) + 1
+          and count by (job) (up{job="conclave"}) > 2
+          and count by (job) (up{job="conclave"} == 1) < count by (job) (up{job="conclave"})
+        for: 3m
+        labels: { severity: critical }
+        annotations:
+          summary: The cluster cannot tolerate another member failure
+          runbook: docs/operations/runbooks/member-down.md
+
+      - alert: ConclaveLeaderChanges
+        expr: max by (job) (increase(conclave_leader_changes_total[15m])) >= 4
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: Leadership changed {{ $value | humanize }} times within 15 minutes
+          runbook: docs/operations/runbooks/leader-changes.md
+
+      - alert: ConclaveDiskLow
+        expr: conclave_alarm{kind="diskLow"} == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: Disk on {{ $labels.instance }} is nearly full
+          runbook: docs/operations/runbooks/disk-low.md
+
+      - alert: ConclaveDiskFullSoon
+        expr: predict_linear(conclave_disk_free_bytes[1h], 4 * 3600) < 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: Disk on {{ $labels.instance }} is predicted to fill within four hours
+          runbook: docs/operations/runbooks/disk-low.md
+
+      - alert: ConclaveWritesRefused
+        expr: conclave_alarm{kind="writesRefused"} == 1
+        labels: { severity: critical }
+        annotations:
+          summary: The cluster is rejecting writes because disk space is low
+          runbook: docs/operations/runbooks/writes-refused.md
+
+      - alert: ConclaveDiskSlow
+        expr: histogram_quantile(0.99, sum by (instance, le) (rate(conclave_log_sync_duration_seconds_bucket[5m]))) > 0.1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: p99 log sync latency on {{ $labels.instance }} is {{ $value | humanizeDuration }}
+          runbook: docs/operations/runbooks/disk-slow.md
+
+      - alert: ConclaveWritesSlow
+        expr: histogram_quantile(0.99, sum by (instance, le) (rate(conclave_write_duration_seconds_bucket[5m]))) > 0.25
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: p99 write latency on {{ $labels.instance }} is {{ $value | humanizeDuration }}
+          runbook: docs/operations/runbooks/slow-requests.md
+
+      - alert: ConclaveRequestsRefused
+        expr: >-
+          sum by (instance) (rate(conclave_requests_refused_total[5m]))
+          / (sum by (instance) (rate(conclave_requests_refused_total[5m]))
+          + sum by (instance) (rate(conclave_write_duration_seconds_count[5m]))
+          + sum by (instance) (rate(conclave_read_duration_seconds_count[5m]))) > 0.01
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} is rejecting {{ $value | humanizePercentage }} of requests"
+          runbook: docs/operations/runbooks/slow-requests.md
+
+      - alert: ConclaveEventLoopLag
+        # The metric includes its sampling interval of 50 ms.
+        expr: nodejs_eventloop_lag_p99_seconds{job="conclave"} - 0.05 > 0.1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: p99 event loop lag on {{ $labels.instance }} is {{ $value | humanizeDuration }}
+          runbook: docs/operations/runbooks/slow-requests.md
+
+      - alert: ConclaveTokenExpiry
+        expr: conclave_alarm{kind="tokenExpiry"} == 1
+        labels: { severity: warning }
+        annotations:
+          summary: An access token expires soon
+          runbook: docs/operations/runbooks/token-expiry.md
+
+      - alert: ConclaveMassExpiry
+        expr: conclave_alarm{kind="massExpiry"} == 1
+        labels: { severity: warning }
+        annotations:
+          summary: Many sessions or leases expired at once
+          runbook: docs/operations/runbooks/mass-expiry.md
+
+      - alert: ConclaveCertificate
+        expr: conclave_alarm{kind="certificate"} == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: TLS certificate of member {{ $labels.about }} is unusable or expires soon
+          runbook: docs/operations/runbooks/certificate.md
+
+      - alert: ConclaveClockSkew
+        expr: conclave_alarm{kind="clockSkew"} == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Clock on member {{ $labels.about }} is out of sync
+          runbook: docs/operations/runbooks/clock-skew.md
+
+      - alert: ConclaveAuditLog
+        expr: conclave_alarm{kind="auditLog"} == 1
+        labels: { severity: warning }
+        annotations:
+          summary: Member {{ $labels.about }} is losing audit log lines
+          runbook: docs/operations/runbooks/audit-log.md
+
+      - alert: ConclaveDataLost
+        expr: conclave_alarm{kind="dataLost"} == 1
+        labels: { severity: critical }
+        annotations:
+          summary: Member {{ $labels.about }} has lost acknowledged data
+          runbook: docs/operations/runbooks/data-lost.md
+
+      - alert: ConclaveQuotaNearLimit
+        expr: max without (instance) (conclave_quota_used / conclave_quota_limit) > 0.9
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.name }} uses {{ $value | humanizePercentage }} of its {{ $labels.resource }} quota'
+          runbook: docs/operations/runbooks/quota.md
+
+      - alert: ConclaveQuotaExceeded
+        expr: sum without (instance) (rate(conclave_quota_rejections_total[5m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: A {{ $labels.resource }} quota is rejecting requests
+          runbook: docs/operations/runbooks/quota.md
+
+      # From the textfile that `conclave snapshot schedule` writes.
+      - alert: ConclaveBackupFailed
+        expr: conclave_backup_failed == 1
+        labels: { severity: warning }
+        annotations:
+          summary: The last backup on {{ $labels.instance }} failed
+          runbook: docs/operations/runbooks/backup-old.md
+
+      - alert: ConclaveBackupOld
+        expr: time() - conclave_backup_verified_timestamp_seconds > 86400
+        labels: { severity: critical }
+        annotations:
+          summary: The last verified backup is {{ $value | humanizeDuration }} old
+          runbook: docs/operations/runbooks/backup-old.md

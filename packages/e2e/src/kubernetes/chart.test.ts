@@ -1,7 +1,7 @@
 // Checks what the Helm chart renders. guide.test.ts runs it.
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { requires } from '@conclave/testkit/processes/requires';
@@ -31,6 +31,18 @@ test('deploy/kubernetes/conclave.yaml is current. If not, run generate.sh next t
   const folder = join(root, 'deploy/kubernetes');
   const committed = readFileSync(join(folder, 'conclave.yaml'), 'utf8');
   assert.deepEqual(parseManifests(committed), parseManifests(output(join(folder, 'generate.sh'))));
+});
+
+test('a copy of a folder in deploy is complete, and the chart has the current alert rules', () => {
+  const entries = readdirSync(join(root, 'deploy'), { recursive: true, withFileTypes: true });
+  assert.deepEqual(
+    entries.filter((entry) => entry.isSymbolicLink()),
+    [],
+  );
+  const [copy, original] = [join(chart, 'files'), join(root, 'deploy/prometheus')].map((folder) =>
+    readFileSync(join(folder, 'conclave.rules.yml'), 'utf8'),
+  );
+  assert.equal(copy, original, 'copy deploy/prometheus/conclave.rules.yml to the files of the chart');
 });
 
 test('the chart passes the linter', { skip }, () => {
