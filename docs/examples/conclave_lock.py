@@ -1,6 +1,8 @@
 """Holds a Conclave lock over HTTP, with the standard library alone. See docs/guides/http.md.
 
-Usage: python3 conclave_lock.py http://127.0.0.1:7401 http://127.0.0.1:7402 http://127.0.0.1:7403
+Usage: python3 conclave_lock.py [URL ...]
+
+Like the SDK, it reads $CONCLAVE_ENDPOINTS, $CONCLAVE_CA, and $CONCLAVE_TOKEN or $CONCLAVE_TOKEN_FILE.
 """
 
 import contextlib
@@ -8,12 +10,17 @@ import http.client
 import json
 import math
 import os
+import pathlib
+import re
+import ssl
 import sys
 import threading
 import time
 import urllib.error
 import urllib.parse
 import urllib.request
+
+LOCAL_URLS = ["http://127.0.0.1:7401", "http://127.0.0.1:7402", "http://127.0.0.1:7403"]
 
 
 def now():
@@ -30,23 +37,30 @@ class Refused(Exception):
 
 
 class Conclave:
-    def __init__(self, urls, token=None):
-        self.urls = list(urls)
-        self.headers = {"Content-Type": "application/json", **({"Authorization": f"Bearer {token}"} if token else {})}
+    def __init__(self, urls=None, token=None):
+        env = os.environ.get
+        urls = urls or env("CONCLAVE_ENDPOINTS", "").replace(",", " ").split() or LOCAL_URLS
+        token, token_file = token or env("CONCLAVE_TOKEN"), env("CONCLAVE_TOKEN_FILE")
+        self.urls = [re.sub("^ws", "http", url.rstrip("/")) for url in urls]
+        self.tls = ssl.create_default_context(cafile=env("CONCLAVE_CA") or None)
+        # The file is read for each call, because its token may be rotated.
+        self.read_token = lambda: token or (token_file and pathlib.Path(token_file).read_text().strip())
 
     def call(self, method, path, body=None, headers=None, attempt_s=5.0, deadline=None):
         """Tries the members in turn. Returns the response, and the time at which the successful attempt was sent."""
         deadline = now() + 30 if deadline is None else deadline
         data = None if body is None else json.dumps(body).encode()
         # All attempts share one key, so a write is applied once even if a response is lost.
-        headers = {**self.headers, "Idempotency-Key": os.urandom(16).hex(), **(headers or {})}
+        headers = {"Content-Type": "application/json", "Idempotency-Key": os.urandom(16).hex(), **(headers or {})}
+        if token := self.read_token():
+            headers["Authorization"] = f"Bearer {token}"
         failure = "no time was left"
         while (sent := now()) < deadline:
             urls = self.urls
             request = urllib.request.Request(urls[0] + path, data, headers, method=method)
             try:
                 try:
-                    with urllib.request.urlopen(request, timeout=attempt_s) as response:
+                    with urllib.request.urlopen(request, timeout=attempt_s, context=self.tls) as response:
                         return json.load(response), sent
                 except urllib.error.HTTPError as error:
                     if error.code < 500:
@@ -140,9 +154,7 @@ class Lock:
 
 
 if __name__ == "__main__":
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    conclave = Conclave(sys.argv[1:], os.environ.get("CONCLAVE_TOKEN"))
+    conclave = Conclave(sys.argv[1:])
     with conclave.lock("invoices") as lock:
         for invoice in range(1, 4):
             if not lock.is_held:

@@ -113,7 +113,7 @@ async function startCluster(data: string): Promise<string> {
 
 const data = mkdtempSync(join(tmpdir(), 'conclave-fencing-'));
 try {
-  const endpoints = process.env['CONCLAVE_ENDPOINTS'] ?? (await startCluster(data));
+  const endpoints = process.env['CONCLAVE_ENDPOINTS'] || (await startCluster(data));
   console.log('— Without the fence —');
   await runScenario(new Store(false), endpoints);
   console.log('— With the fence —');
