@@ -339,9 +339,6 @@ importers:
       '@opentelemetry/api':
         specifier: ^1.4.0
         version: 1.10.0
-      classic-level:
-        specifier: 'catalog:'
-        version: 3.0.0
     devDependencies:
       '@conclave/client':
         specifier: workspace:*

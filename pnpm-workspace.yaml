@@ -77,10 +77,10 @@ catalog:
 # Supply chain protection: a release must be three days old to enter the lockfile, and install scripts are disabled.
 # The native packages ship prebuilt binaries, so they need no script.
 minimumReleaseAge: 4320
-ignoredBuiltDependencies:
-  - classic-level
-  - esbuild
-  - msgpackr-extract
+allowBuilds:
+  classic-level: false
+  esbuild: false
+  msgpackr-extract: false
 
 # A package can import only the dependencies that it declares.
 hoist: false

@@ -42,7 +42,8 @@ const { bun } = installRuntimes(join(directory.path, 'runtimes'));
 
 const managers: Readonly<Record<string, PackageManager>> = {
   npm: { add: ['npm', 'install', '--prefer-offline', '--no-audit'], exec: ['npx', '--no'] },
-  pnpm: { add: [...pnpm, 'add', '--prefer-offline'], exec: [...pnpm, 'exec'] },
+  // From version 11 on, pnpm fails by default if a dependency has an install script.
+  pnpm: { add: [...pnpm, 'add', '--prefer-offline', '--config.strict-dep-builds=true'], exec: [...pnpm, 'exec'] },
   Yarn: { add: [...yarn, 'add'], exec: [...yarn, 'run'], node: [...yarn, 'node'] },
   'Yarn 1': { add: [...yarnClassic, 'add'], exec: [...yarnClassic, '--silent', 'run'] },
   Bun: { add: [bun, 'add'], exec: [bun, 'run', '--silent'] },

@@ -1,6 +1,6 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { build } from 'rolldown';
 
 const libraryFolder = /^.*[/\\]node_modules[/\\](?:@[^/\\]+[/\\])?[^/\\]+/;
@@ -46,7 +46,7 @@ async function bundle({ folder, isCommand, isExternal }, entries, options) {
     external: isExternal,
     resolve: { conditionNames: ['conclave-source', isCommand ? 'node' : 'browser'], mainFields: ['main'] },
     transform: { target: 'es2022' },
-    plugins: [inlineLibraryFiles(inlined)],
+    plugins: [inlineLibraryFiles(inlined), copyAddon(options.output?.dir)],
     onLog: (level, { code, id, message }) => {
       // Rolldown warns about every directive such as 'use client', although it keeps those of an entry point.
       if (code === 'MODULE_LEVEL_DIRECTIVE' && entries.includes(id)) return;
@@ -71,10 +71,20 @@ function inlineLibraryFiles(paths) {
   return { name: 'inline-library-files', transform: { filter: { code: 'import.meta.resolve' }, handler } };
 }
 
+/** Puts LevelDB's binaries next to the bundle. As a dependency, its install script would make `pnpm add` fail. */
+function copyAddon(dir) {
+  const handler = (code, id) => {
+    cpSync(join(dirname(id), 'prebuilds'), join(dir, 'prebuilds'), { recursive: true });
+    return { code: code.replace('__dirname', 'import.meta.dirname'), map: null };
+  };
+  return { name: 'copy-addon', transform: { filter: { id: /classic-level[/\\]binding\.js$/ }, handler } };
+}
+
 function describeLicense(folder) {
   const { license, name, version } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
   const texts = readdirSync(folder)
     .filter((file) => /^(licen[cs]e|notice|copying)/i.test(file))
+    .concat(name === 'classic-level' ? ['deps/leveldb/leveldb-1.20/LICENSE', 'deps/snappy/snappy/COPYING'] : [])
     .map((file) => readFileSync(join(folder, file), 'utf8').trim());
   return [
     `## ${name} ${version} (${license})`,
