@@ -113,20 +113,21 @@ for (const [what, sent] of [
 
 test('an idle connection outlasts the pool of a proxy, but its next request must arrive in time', async (context) => {
   context.mock.timers.enable({ apis: ['setTimeout'] });
-  const { dial, port } = await open(context, async (_request, response) => void response.end('done'));
+  const { dial } = await open(context, async (_request, response) => void response.end('done'));
   const [idle, slow] = [dial(), dial()];
-  for (const socket of [idle, slow]) {
-    for (const pauseMs of [0, bounds.idleTimeoutMs / 2 - 1]) {
-      context.mock.timers.tick(pauseMs);
+  for (const pauseMs of [0, bounds.idleTimeoutMs - 1]) {
+    context.mock.timers.tick(pauseMs);
+    for (const socket of [idle, slow]) {
       socket.write(get('/'));
       await once(socket, 'data');
     }
   }
-  const bytesRead = (): number => port.connections.sockets.reduce((sum, socket) => sum + socket.bytesRead, 0);
-  const before = bytesRead();
   slow.write('GET');
-  await until(() => bytesRead() > before);
-  await new Promise(setImmediate);
+  // Requests are parsed in turn, so a later response shows that this input has reached the parser.
+  for (let i = 0; i < 2; i++) {
+    idle.write(get('/'));
+    await once(idle, 'data');
+  }
   context.mock.timers.tick(bounds.headersTimeoutMs);
   await closed(slow);
   context.mock.timers.tick(bounds.idleTimeoutMs);
