@@ -36,6 +36,8 @@ export interface MemberWatch {
  */
 export interface Call {
   readonly cluster: ClusterView;
+  /** Whether it has sent a write that was not refused. */
+  readonly mayHaveWritten: boolean;
 
   /** Returns a response header. `revision` defaults to the member's current one. */
   header(revision?: Revision): ResponseHeader;
@@ -60,9 +62,12 @@ export interface Call {
   /**
    * Takes memory for data that the handler collects. It is released when the response has been sent.
    *
-   * @throws ProtocolError `OVERLOADED` if there is no room.
+   * @throws StatusError if there is no room. A unary handler that has not written then runs again once there is.
    */
   reserve(bytes: number): void;
+
+  /** Runs `work` again whenever `reserve` finds no room, unless it has written. It waits without what it reserved. */
+  collect<T>(work: () => Promise<T>): Promise<T>;
 
   /** Runs work that may take milliseconds in the client's turn, and charges the client for it. */
   inTurn<T>(bytes: number, work: () => T): Promise<T>;

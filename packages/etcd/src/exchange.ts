@@ -40,6 +40,11 @@ const canceled = new StatusError(codes.canceled, 'context canceled');
 const missingRequest = new StatusError(codes.internal, 'the call ended without a request');
 const internalError = new StatusError(codes.internal, "internal error: see the member's log");
 
+function countObjects(value: unknown): number {
+  if (typeof value !== 'object' || value === null) return 0;
+  return value instanceof Uint8Array ? 1 : Object.values(value).reduce((sum, part) => sum + countObjects(part), 1);
+}
+
 /** Runs one call from its metadata to its status, for any transport. */
 export class Exchange implements ConnectionCall, CallOwner, Turn {
   readonly deadlineMs: number;
@@ -163,10 +168,15 @@ export class Exchange implements ConnectionCall, CallOwner, Turn {
   }
 
   #runUnary(handler: UnaryHandler<object, object>, request: object): void {
-    handler(this.#call as LinkCall, request).then(
-      (response) => this.#respond(response),
-      (error: unknown) => this.#finish(this.#toStatus(error)),
-    );
+    const call = this.#call as LinkCall;
+    // A transaction can take a hundred times its size once it is decoded.
+    this.reserve(countObjects(request) * etcdLimits.objectBytes);
+    call
+      .collect(() => handler(call, request))
+      .then(
+        (response) => this.#respond(response),
+        (error: unknown) => this.#finish(this.#toStatus(error)),
+      );
   }
 
   /** The password is the token, so the adapter keeps no state. `opened` responds. */
@@ -295,6 +305,7 @@ export class Exchange implements ConnectionCall, CallOwner, Turn {
   settled(): void {
     if (!this.#isClosed || this.#call?.isPending === true) return;
     this.reserve(-this.#reservedBytes);
+    this.#call?.release();
     this.#connection.release(this);
   }
 
@@ -309,6 +320,7 @@ export class Exchange implements ConnectionCall, CallOwner, Turn {
     if (this.#status !== undefined) return;
     if (nowMs >= this.deadlineMs) return this.abort(deadlineExceeded);
     if (isLeaderless && this.#metadata.requiresLeader) return this.abort(errors.noLeader);
+    if (this.#call?.sweep() === true) return this.abort(errors.tooManyRequests);
     if (this.#input === 'done' || (this.#requests !== null && this.backlogBytes === 0)) return;
     if ((this.#inputWaitMs += sweepMs) > messageTimeoutMs) this.abort(errors.timedOut);
     else this.wake();

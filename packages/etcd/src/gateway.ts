@@ -99,20 +99,25 @@ class JsonCall implements Wire {
   start(): void {
     const { isLasting, kind, path, request: type } = this.#method;
     const maxBytes = kind === 'authenticate' ? etcdLimits.maxAuthenticateBytes : etcdLimits.maxJsonRequestBytes;
-    const chunks: Buffer[] = [];
+    let body = Buffer.alloc(0);
     this.#http.request.on('data', (chunk: Buffer) =>
       this.#receive(() => {
         this.backlogBytes += chunk.length;
         if (this.backlogBytes > maxBytes) throw errors.requestTooLarge;
-        this.exchange.reserve(chunk.length);
-        chunks.push(chunk);
+        // The chunks are copied, because each takes a hundred bytes even if it holds one.
+        if (this.backlogBytes > body.length) {
+          const size = Math.max(this.backlogBytes, 2 * body.length);
+          this.exchange.reserve(size - body.length);
+          body = Buffer.concat([body], size);
+        }
+        chunk.copy(body, this.backlogBytes - chunk.length);
       }),
     );
     this.#http.request.on('end', () =>
       this.#receive(() => {
         // A stream of keepalives ends with its body.
         if (isLasting && !path.endsWith('KeepAlive')) this.#http.keepOpen();
-        this.#requests = fromJson(type, Buffer.concat(chunks.splice(0)));
+        this.#requests = fromJson(type, body.subarray(0, this.backlogBytes));
         this.exchange.wake();
       }),
     );
@@ -161,16 +166,24 @@ class JsonCall implements Wire {
         const { done, value } = await scheduler.inTurn(this.#connection.peer.flow, bytes, () => chunks.next());
         isLast = done === true;
         if (!response.headersSent) writeHead(response, 200, isLast && this.#method.kind !== 'stream' ? value : null);
-        await new Promise((resolve) => response.write(value, resolve));
+        await this.#write(value);
       }
     }
+  }
+
+  /** The text counts as output besides its binary form, which can be many times smaller. */
+  async #write(text: string): Promise<void> {
+    const output = this.exchange.link?.client.output;
+    output?.add(text.length);
+    await new Promise((resolve) => this.#http.response.write(text, resolve));
+    output?.add(-text.length);
   }
 
   /** Yields the text of a response, and returns its last chunk. Some clients expect one HTTP chunk per response. */
   *#toChunks(pieces: Encoded): Generator<string, string> {
     const isStream = this.#method.kind === 'stream';
     let chunk = isStream ? '{"result":' : '';
-    for (const text of toJson(this.#method.response, Buffer.concat(pieces))) {
+    for (const text of toJson(this.#method.response, pieces)) {
       if (chunk.length >= chunkLength) {
         yield chunk;
         chunk = '';

@@ -4,7 +4,7 @@ import type { Connection, Peer } from './connection.ts';
 import { serveCall } from './grpc-call.ts';
 import { etcdLimits } from './limits.ts';
 
-/** A connection that starts with the preface of HTTP/2. The port paces its input. */
+/** A connection that starts with the preface of HTTP/2. The port paces its input, and its `closing` event. */
 export interface GrpcSocket extends Duplex, Omit<Peer, 'redirected'> {
   /** Bytes that this stream has delivered. */
   readonly bytesRead: number;
@@ -73,7 +73,7 @@ export class GrpcConnection {
       this.#unaryCalls++;
       stream.on('close', unaryClosed);
     });
-    socket.once('close', () => {
+    socket.once('closing', () => {
       this.#session.destroy();
       connection.close();
     });

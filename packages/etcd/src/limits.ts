@@ -19,6 +19,8 @@ export const etcdLimits = {
   maxBacklogBytes: 4_194_304,
   /** Memory of a call and its HTTP/2 stream, apart from its metadata and large messages. */
   callOverheadBytes: 6_144,
+  /** Memory of each message, list and byte string in a decoded request. */
+  objectBytes: 128,
   /** Memory of an unsent response, apart from its bytes. */
   responseOverheadBytes: 128,
   /** A larger response is passed to the transport in parts. */
@@ -28,6 +30,8 @@ export const etcdLimits = {
   requestTimeoutMs: 7_000,
   /** Time for a request to arrive completely and get its turn. */
   messageTimeoutMs: memberBounds.maxClientStallMs / 2,
+  /** Time for a list to wait for memory, and for each of its later pages. A failure would waste the earlier ones. */
+  listTimeoutMs: memberBounds.maxClientStallMs / 2,
   /** Time for a client to read one write. */
   writeTimeoutMs: memberBounds.maxClientStallMs,
   /** Replaces `writeTimeoutMs` once the link is closed, because no pool counts the unsent bytes any more. */

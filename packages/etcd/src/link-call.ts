@@ -4,28 +4,29 @@ import {
   type Consistency,
   encodeOperation,
   fromErrorBody,
-  type KeyValue,
   ProtocolError,
   type Result,
   type Revision,
 } from '@conclave/protocol';
 import type { Call, ClusterView, ControlReply, ControlType, MemberWatch, ResultOf, WatchNotice } from './call.ts';
+import { sizeOfResult } from './calls/keys.ts';
 import type { Host } from './host.ts';
 import { etcdLimits } from './limits.ts';
 import type { Link } from './link.ts';
+import { ListMemory } from './list-memory.ts';
 import type { ResponseHeader } from './schema/messages.ts';
 
 /** The exchange that a call belongs to. */
 export interface CallOwner {
   /** Monotonic time at which the client stops waiting. */
   readonly deadlineMs: number;
-  reserve(bytes: number): void;
   /** Ends the call with the status of `error`. */
   abort(error: unknown): void;
   /** The call has ended, and the member has now responded to its last request. */
   settled(): void;
 }
 
+const { listTimeoutMs, requestTimeoutMs } = etcdLimits;
 const anonymous = { by: 'none' } as const;
 const endedError = new ProtocolError('UNAVAILABLE', 'the call has ended', 'unknown');
 
@@ -43,6 +44,7 @@ export class LinkCall implements Call {
   readonly #owner: CallOwner;
   /** Rejects each request that the member has not responded to. */
   readonly #pending = new Set<(error: ProtocolError) => void>();
+  #memory: ListMemory | null = null;
   #watches: Set<number> | null = null;
   #abortListeners: (() => void)[] | null = null;
   /** Writes that have taken effect or still can. */
@@ -72,7 +74,8 @@ export class LinkCall implements Call {
   query<Query extends ClientOperation>(query: Query, consistency: Consistency): Promise<ResultOf<Query>> {
     return this.#request((id) => {
       const operation = encodeOperation(query);
-      return { type: 'query', id, consistency, minRevision: 0, deadlineMs: this.#timeoutMs, operation };
+      const deadlineMs = this.#within(consistency === 'local' ? listTimeoutMs : requestTimeoutMs);
+      return { type: 'query', id, consistency, minRevision: 0, deadlineMs, operation };
     });
   }
 
@@ -80,7 +83,8 @@ export class LinkCall implements Call {
     return this.#request((id) => {
       const operation = encodeOperation(mutation);
       this.#writes++;
-      return { type: 'mutate', id, identity: anonymous, reason: null, deadlineMs: this.#timeoutMs, operation };
+      const deadlineMs = this.#within(requestTimeoutMs);
+      return { type: 'mutate', id, identity: anonymous, reason: null, deadlineMs, operation };
     });
   }
 
@@ -92,10 +96,10 @@ export class LinkCall implements Call {
   }
 
   /** A listener's write does not count against the deadline, which may be the reason for the abort. */
-  get #timeoutMs(): number {
+  #within(timeoutMs: number): number {
     const { deadlineMs } = this.#owner;
-    if (deadlineMs === Number.POSITIVE_INFINITY || this.#state === 'aborting') return etcdLimits.requestTimeoutMs;
-    return Math.min(Math.max(0, Math.ceil(deadlineMs - performance.now())), etcdLimits.requestTimeoutMs);
+    if (deadlineMs === Number.POSITIVE_INFINITY || this.#state === 'aborting') return timeoutMs;
+    return Math.min(Math.max(0, Math.ceil(deadlineMs - performance.now())), timeoutMs);
   }
 
   #request<T>(build: (id: number) => MemberCall): Promise<T> {
@@ -119,7 +123,7 @@ export class LinkCall implements Call {
    * all waiting reads, and produce them in one turn.
    */
   #hold(result: Result): Result {
-    const bytes = sizeOf(result);
+    const bytes = sizeOfResult(result);
     if (bytes <= admissionLimits.smallBytes) return result;
     const { output } = this.#link.client;
     output.add(bytes);
@@ -165,7 +169,31 @@ export class LinkCall implements Call {
 
   reserve(bytes: number): void {
     this.#assertActive();
-    this.#owner.reserve(bytes);
+    const { lists } = this.#host.member.admission.pools;
+    this.#memory ??= new ListMemory(lists.open(this.#link.client.flow), lists.limits.total / 2);
+    this.#memory.reserve(bytes);
+  }
+
+  async collect<T>(work: () => Promise<T>): Promise<T> {
+    const [writes, keptBytes] = [this.#writes, this.#memory?.neededBytes ?? 0];
+    for (;;) {
+      try {
+        return await work();
+      } catch (error) {
+        if (this.#memory?.lacksRoom !== true || this.#writes > writes || this.#state !== 'active') throw error;
+      }
+      await this.#memory.restart(keptBytes);
+    }
+  }
+
+  /** Returns whether the call has waited for memory for too long. */
+  sweep(): boolean {
+    return this.#memory?.sweep() === true;
+  }
+
+  /** Call this once the response has been sent or dropped. */
+  release(): void {
+    this.#memory?.close();
   }
 
   inTurn<T>(bytes: number, work: () => T): Promise<T> {
@@ -205,21 +233,10 @@ export class LinkCall implements Call {
 
   #end(state: 'aborted' | 'finished'): void {
     this.#state = state;
+    this.#memory?.trim();
     for (const reject of this.#pending) reject(endedError);
     const watches = this.#watches;
     if (watches === null) return;
     for (const watch of watches) if (watches.delete(watch)) this.#link.cancelWatch(watch);
   }
-}
-
-/** Returns the size of the keys and values in a result. */
-function sizeOf(result: Result): number {
-  if (result.type === 'txn') return result.results.reduce((bytes, each) => bytes + sizeOf(each), 0);
-  if (result.type === 'range') return result.entries.reduce(addEntry, 0);
-  if (result.type === 'delete') return result.previous.reduce(addEntry, 0);
-  return result.type === 'put' && result.previous !== null ? addEntry(0, result.previous) : 0;
-}
-
-function addEntry(bytes: number, { key, value }: KeyValue): number {
-  return bytes + key.length + (value?.length ?? 0);
 }

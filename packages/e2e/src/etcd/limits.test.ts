@@ -43,7 +43,7 @@ let token: string;
 
 before(async () => {
   mock.timers.enable({ apis: ['setInterval'] });
-  cluster = await SecureCluster.start({ member: { etcd: true, memoryBudgetMib: 512, noThrottle: true } });
+  cluster = await SecureCluster.start({ member: { etcd: true, memoryBudgetMib: 1_024, noThrottle: true } });
   pools = cluster.member(1).member.admission.pools;
   token = await cluster.tokenFor('hostile', 'keys read,write *');
   for (let i = 0; i < 12; i++) await cluster.admin.put(`large/${i}`, 'x'.repeat(mebibyte));
@@ -52,7 +52,8 @@ after(async () => cluster[Symbol.asyncDispose]());
 
 afterEach(async () => {
   const { service } = cluster.member(1).member;
-  const isReleased = (): boolean => [pools.calls, pools.input, pools.output, pools.requests].every(({ used }) => !used);
+  const isReleased = (): boolean =>
+    [pools.calls, pools.lists, pools.input, pools.output, pools.requests].every(({ used }) => !used);
   await until(() => isReleased() && service.counts.connections === 1 && service.counts.watches === 0);
 });
 
@@ -81,6 +82,19 @@ async function pass(seconds: number, client?: GrpcClient): Promise<void> {
     for (let ms = 0; ms < 1_000; ms += memberBounds.sweepMs) mock.timers.tick(memberBounds.sweepMs);
     await client?.ping();
   }
+}
+
+/** Keeps the hostile client's requests from the member until it is disposed. The admin's keepalives pass. */
+function holdRequests(): Disposable & { count(): number } {
+  const { service } = cluster.member(1).member;
+  const submit = service.submit.bind(service);
+  const held: Parameters<typeof submit>[] = [];
+  service.submit = (...args) => (args[0].author === 'hostile' ? void held.push(args) : submit(...args));
+  const release = (): void => {
+    service.submit = submit;
+    for (const args of held.splice(0)) submit(...args);
+  };
+  return { count: () => held.length, [Symbol.dispose]: release };
 }
 
 const ended = (calls: readonly GrpcCall[]): string[] => calls.flatMap(({ outcome }) => outcome ?? []);
@@ -119,19 +133,17 @@ test('endless headers close the connection', async () => {
   await until(() => socket.resume().destroyed);
 });
 
-test('a connection has 5,120 calls, and a canceled one counts until the member has responded', async (t) => {
+test('a connection has 5,120 calls, and a canceled one counts until the member has responded', async () => {
   using client = dial();
   await client.ping();
   assert.equal(client.session.remoteSettings.maxConcurrentStreams, 5_120);
-  const { service } = cluster.member(1).member;
-  const submit = t.mock.method(service, 'submit', () => {});
+  using held = holdRequests();
   const calls = Array.from({ length: 5_120 }, () => client.start(paths.range).send(key));
-  await until(() => submit.mock.callCount() === calls.length);
-  submit.mock.restore();
+  await until(() => held.count() === calls.length);
   for (const { stream } of calls.slice(0, 100)) stream.close(constants.NGHTTP2_CANCEL);
   await client.ping();
   assert.equal(await client.call(paths.range, key), tooManyRequests);
-  for (const call of submit.mock.calls) service.submit(...(call.arguments as Parameters<typeof service.submit>));
+  held[Symbol.dispose]();
   assert.deepEqual(new Set(await Promise.all(calls.slice(100).map(async ({ status }) => status))), new Set(['OK']));
   assert.equal(await client.call(paths.range, key), 'OK');
 });
@@ -291,11 +303,93 @@ test('a long range is written a part at a time', async () => {
   using client = dial(token, { initialWindowSize: 0 });
   const call = client.start(paths.range).send(protobuf({ 1: 'large/', 2: 'large0' }));
   await once(call.stream, 'response');
-  assert.ok(pools.calls.used > 12 * mebibyte, 'the pages are counted');
+  assert.ok(pools.lists.used > 12 * mebibyte, 'the pages are counted');
   assert.ok(pools.output.used < 4 * mebibyte, `${pools.output.used} bytes count as output`);
   client.session.settings({ initialWindowSize: mebibyte });
   assert.equal(await call.status, 'OK');
   await until(() => call.received.length > 12 * mebibyte);
+});
+
+test('lists that do not fit together all finish, and leave room for other calls', async (t) => {
+  // This leaves the principal room for two lists.
+  const taken = pools.lists.open({ client: '@hostile', connection: 1 });
+  taken.add(pools.lists.limits.total / 2 - 32 * mebibyte);
+  t.after(() => taken.close());
+  using client = dial(token, { initialWindowSize: 0 });
+  const range = protobuf({ 1: 'large/', 2: 'large0' });
+  const written = (i: number): Buffer =>
+    Buffer.concat([
+      protobuf({ 2: protobuf({ 2: protobuf({ 1: `list/${i}` }) }) }),
+      protobuf({ 2: protobuf({ 1: range }) }),
+    ]);
+  const calls = Array.from({ length: 2 }, (_, i) => [
+    client.start(paths.range).end(range),
+    client.start(paths.txn).end(written(i)),
+  ]).flat();
+  await Promise.race(calls.map(async ({ stream }) => once(stream, 'response')));
+  using other = dial();
+  assert.equal(await other.call(paths.put, key), 'OK');
+  assert.ok(pools.lists.used <= pools.lists.limits.total / 2, `one principal holds ${pools.lists.used} bytes`);
+  client.session.settings({ initialWindowSize: mebibyte });
+  for (const { status } of calls) assert.equal(await status, 'OK');
+  taken.close();
+  assert.equal((await cluster.admin.get('list/0'))?.version, 1, 'a write is not repeated');
+});
+
+test('a list takes the room that is left, and fails if it can never fit or has waited for 30 seconds', async (t) => {
+  using client = dial();
+  const range = protobuf({ 1: 'large/', 2: 'large0' });
+  const ranges = repeat(protobuf({ 2: protobuf({ 1: range }) }), 9);
+  assert.match(await client.call(paths.txn, ranges), /^8 the response exceeds 100663296 bytes: .*--memory-budget-mib$/);
+  const taken = pools.lists.open({ client: '@hostile', connection: 1 });
+  taken.add(pools.lists.limits.total / 2);
+  const call = client.start(paths.range).end(range);
+  await until(async () => (await pass(5, client), call.outcome !== null));
+  assert.equal(call.outcome, tooManyRequests);
+  taken.add(-8 * mebibyte);
+  const waits = t.mock.method(Object.getPrototypeOf(taken) as typeof taken, 'wait');
+  const tight = client.start(paths.range).end(range);
+  await until(() => waits.mock.calls.some(({ arguments: [bytes] }) => bytes > 14 * mebibyte));
+  taken.add(-5 * mebibyte);
+  await pass(2, client);
+  assert.equal(await tight.status, 'OK');
+  taken.close();
+});
+
+test('a transaction counts with the memory that it takes once it is decoded', async () => {
+  using held = holdRequests();
+  using client = dial();
+  const call = client.start(paths.txn).end(repeat(protobuf({ 2: protobuf({ 1: key }) }), 128));
+  await until(() => held.count() === 1);
+  const { used } = pools.calls;
+  held[Symbol.dispose]();
+  assert.equal(await call.status, 'OK');
+  assert.ok(used > 128 * 256, `${used} bytes are counted`);
+});
+
+test('a body in chunks of one byte takes no more memory than one in large chunks', async () => {
+  const heapBytes = (): number => (collect(), process.memoryUsage().heapUsed);
+  const count = 30_000;
+  for (const start of ['POST /v3/kv/put', 'PUT /v1/keys/a']) {
+    const socket = connectTls({ host: '127.0.0.1', port: cluster.member(1).clientPort, ca: cluster.ca });
+    const headers = ['host: 127.0.0.1', `authorization: Bearer ${token}`, 'content-type: application/json'];
+    let received = 0;
+    const spy = (event: unknown): void => {
+      const { request: body } = event as { request: IncomingMessage };
+      const push = body.push.bind(body);
+      body.push = (chunk) => (received++, push(chunk));
+    };
+    subscribe('http.server.request.start', spy);
+    socket.write(`${start} HTTP/1.1\r\n${headers.join('\r\n')}\r\ntransfer-encoding: chunked\r\n\r\n1\r\n \r\n`);
+    await until(() => received > 0);
+    unsubscribe('http.server.request.start', spy);
+    const baseline = heapBytes();
+    socket.write(repeat(Buffer.from('1\r\n \r\n'), count));
+    await until(() => received > count);
+    const grown = heapBytes() - baseline;
+    socket.destroy();
+    assert.ok(grown < 40 * count, `${start} keeps ${grown} bytes`);
+  }
 });
 
 test('a long JSON response is completed if its call is aborted halfway', async (t) => {

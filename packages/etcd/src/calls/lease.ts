@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isReservedKey, type LeaseId, limits, ProtocolError, wireLimits } from '@conclave/protocol';
 import type { Call, Requests, Responses, StreamHandler, UnaryHandler } from '../call.ts';
 import { etcdLimits } from '../limits.ts';
+import { messageType } from '../schema/codec.ts';
 import { codes, errors, StatusError } from '../status.ts';
 import { fromEtcdLease, toEtcdLease } from './lease-id.ts';
 
@@ -15,6 +16,7 @@ const retryIntervalMs = 100;
 /** Memory for one entry of a list, apart from its key. */
 const entryBytes = 64;
 
+const leasesResponse = messageType('etcdserverpb.LeaseLeasesResponse');
 const chosenId = new StatusError(codes.unimplemented, 'Conclave chooses lease IDs itself, so ID must be 0');
 
 const toSeconds = (ms: number): number => Math.floor(ms / 1_000);
@@ -61,17 +63,17 @@ async function listKeys(call: Call, lease: LeaseId): Promise<Uint8Array[]> {
 }
 
 export const leaseLeases: UnaryHandler<object, object> = async (call) => {
-  const leases: { ID: number }[] = [];
+  const pieces: Uint8Array[] = [];
   for (let after = 0, more = true; more; ) {
     const page = await call.query({ type: 'leases', after, limit: 0 }, after === 0 ? 'linearizable' : 'local');
     call.reserve(page.leases.length * entryBytes);
-    for (const { isSession, lease } of page.leases) {
-      if (!isSession) leases.push({ ID: toEtcdLease(call.cluster, lease) });
-      after = lease;
-    }
+    const ids = page.leases.flatMap(({ isSession, lease }) => (isSession ? [] : toEtcdLease(call.cluster, lease)));
+    const encode = (): Uint8Array => leasesResponse.encode({ leases: ids.map((ID) => ({ ID })) });
+    pieces.push(await call.inTurn(ids.length * entryBytes, encode));
+    after = page.leases.at(-1)?.lease ?? after;
     more = page.more;
   }
-  return { header: call.header(), leases };
+  return [leasesResponse.encode({ header: call.header() }), ...pieces];
 };
 
 export const leaseKeepAlive: StreamHandler<LeaseRequest, object> = (call, responses) =>

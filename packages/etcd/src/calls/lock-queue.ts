@@ -9,6 +9,7 @@ import {
   type KeyRange,
   type KeyValue,
   type LeaseId,
+  limits,
   type Put,
   type Revision,
   type RevisionEvents,
@@ -55,7 +56,9 @@ export const isCreatedAt = (key: Uint8Array, operand: Revision): Compare => ({
   operand,
 });
 
-const append = (name: Uint8Array, suffix: string): Uint8Array => Buffer.concat([name, Buffer.from(suffix)]);
+/** A name that is too long for a key is cut, because a waiting call would keep several copies of it. */
+const append = (name: Uint8Array, suffix: string): Uint8Array =>
+  Buffer.concat([name.subarray(0, limits.maxKeyBytes + 1), Buffer.from(suffix)]);
 
 export const queueOf = (name: Uint8Array): KeyRange => toKeyRange(append(name, '/'), append(name, '0'));
 
@@ -123,7 +126,7 @@ export async function acquire(call: Call, request: LockRequest, value: Uint8Arra
     for (;;) {
       const { ahead, own, revision } = await locate(call, queue, key, createRevision);
       // A contender whose lease has ended must not take the lock, even if it is free (etcd #11456).
-      if (own?.createRevision !== createRevision) throw sessionExpired;
+      if (own === null) throw sessionExpired;
       if (ahead === null) return { key, createRevision, lease, revision };
       await nextChange(call, [oneKey(ahead.key), oneKey(key)], 'delete', revision);
     }
@@ -146,13 +149,13 @@ export async function findHolder(
   return { holder, revision };
 }
 
-/** Finds the contender with this key, and the last one that was created before `createRevision`. */
+/** Finds the contender with this key and create revision, and the last one that was created before it. */
 async function locate(call: Call, queue: KeyRange, key: Uint8Array, createRevision: Revision): Promise<Place> {
   let own: KeyValue | null = null;
   let ahead: KeyValue | null = null;
   const revision = await scan(call, queue, (entry) => {
     const created = entry.createRevision;
-    if (Buffer.compare(entry.key, key) === 0) own = entry;
+    if (created === createRevision && Buffer.compare(entry.key, key) === 0) own = entry;
     else if (created < createRevision && created > (ahead?.createRevision ?? 0)) ahead = entry;
   });
   return { own, ahead, revision };

@@ -29,7 +29,8 @@ function callWith(replies: object[], overrides: Partial<Call> = {}): Call {
   const reply = async ({ type }: ClientOperation): Promise<object> => {
     const next = replies.shift() ?? assert.fail(`unexpected ${type}`);
     if (next instanceof Error) throw next;
-    return next;
+    // The adapter empties a page once it has read it.
+    return 'entries' in next ? { ...next, entries: [...(next.entries as KeyValue[])] } : next;
   };
   const inTurn = async (_: number, work: () => unknown): Promise<unknown> => work();
   const header = (revision = 0): object => ({ revision });
@@ -61,7 +62,7 @@ test('a range stops reading once its client has no more memory', async () => {
 test('a read that fails after its transaction has written is a timeout, and the write is not repeated', async () => {
   const success = [{ request_put: { key } }, { request_range: { key, revision: 3 } }];
   for (const failure of [compacted, new ProtocolError('OVERLOADED', 'no room')]) {
-    const call = callWith([snapshot, page, { ...written, results: [...written.results, page] }, failure]);
+    const call = callWith([snapshot, page, { ...written, results: [...written.results, queue()] }, failure]);
     await assert.rejects(txn(call, request('TxnRequest', { success })), errors.timedOut);
   }
 });

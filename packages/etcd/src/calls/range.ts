@@ -12,13 +12,13 @@ import type { Call, Encoded, UnaryHandler } from '../call.ts';
 import { messageType } from '../schema/codec.ts';
 import { type OperationHeader, type RangeRequest, type RangeResponse, sortOrders, sortTargets } from '../schema/kv.ts';
 import { errors } from '../status.ts';
-import { noBytes, successor, toKeyRange, toKeyValue } from './keys.ts';
+import { entryOverheadBytes, entrySize, noBytes, oneKey, sizeOf, successor, toKeyRange, toKeyValue } from './keys.ts';
 
 /** A response with more entries waits for the client's turn to be encoded. */
 const maxImmediateEntries = 64;
 
-/** The memory that an entry takes besides its key and value. */
-const entryOverheadBytes = 256;
+/** A sorted read with a limit up to this scans only keys, and then reads the values that it returns. */
+const maxPickedEntries = 16;
 
 const responseType = messageType('etcdserverpb.RangeResponse');
 
@@ -56,15 +56,21 @@ export function needsSorting(request: RangeRequest): boolean {
   return !request.count_only && (hasFilter || request.sort_target !== sortTargets.key);
 }
 
+/** Each waiter for a lock of Go's `concurrency` package sorts the whole queue to get one entry. */
+function picksValues(request: RangeRequest): boolean {
+  return needsSorting(request) && request.sort_target !== sortTargets.value && limitOf(request) <= maxPickedEntries;
+}
+
 /** Returns the query for the first page. */
 export function toRangeQuery(request: RangeRequest): Range {
+  const needsValues = needsSorting(request) && request.sort_target === sortTargets.value;
   return {
     type: 'range',
     range: toKeyRange(request.key, request.range_end),
     revision: request.revision > 0 ? request.revision : null,
     limit: Math.min(needsSorting(request) ? Infinity : limitOf(request), limits.maxRangeEntries),
     order: request.sort_order === sortOrders.descend ? 'descending' : 'ascending',
-    keysOnly: request.keys_only && !(needsSorting(request) && request.sort_target === sortTargets.value),
+    keysOnly: (request.keys_only || picksValues(request)) && !needsValues,
     countOnly: request.count_only,
     modifiedSince: null,
   };
@@ -119,7 +125,12 @@ export async function encodeRange(
   }
 }
 
-/** Yields the first `limit` entries of a range, all at the revision of the first page. */
+/** Empties a page. A suspended function keeps its variables, so thousands of waiting calls would each keep one. */
+export function discard({ entries }: RangeResult): void {
+  (entries as Entry[]).length = 0;
+}
+
+/** Yields the first `limit` entries of a range, all at the revision of the first page. Each page is then discarded. */
 export async function* readPages(
   call: Call,
   query: Range,
@@ -131,8 +142,9 @@ export async function* readPages(
   for (let left = limit; ; ) {
     yield page;
     left -= page.entries.length;
-    if (!page.more || left === 0) return;
-    const last = page.entries.at(-1)!.key;
+    const last = page.entries.at(-1)?.key;
+    discard(page);
+    if (!page.more || left === 0 || last === undefined) return;
     const rest = query.order === 'ascending' ? { key: successor(last), end } : { key, end: last };
     const next = { ...query, range: rest, revision: page.revision, limit: Math.min(left, limits.maxRangeEntries) };
     page = await call.query(next, 'local');
@@ -149,24 +161,44 @@ export async function encodeSorted(
   const byTarget = comparators[request.sort_target]!;
   const direction = request.sort_order === sortOrders.descend ? -1 : 1;
   const limit = limitOf(request);
-  const summary = { header, more: false, count: 0 };
-  let kept: Entry[] = [];
-  let reservedBytes = 0;
-  for await (const { entries } of pages) {
+  const summary = { header, count: 0 };
+  const compare: Comparator = (a, b) => direction * byTarget(a, b) || byKey(a, b);
+  const kept: Entry[] = [];
+  /** The entry that another must precede to be within the limit. */
+  let last: Entry | undefined;
+  const trim = (): void => {
+    kept.sort(compare);
+    kept.length = Math.min(kept.length, limit);
+    last = kept.length === limit ? kept.at(-1) : undefined;
+  };
+  const revisions = new WeakMap<Entry, Revision>();
+  let [matches, reservedBytes] = [0, 0];
+  for await (const { entries, revision } of pages) {
     summary.count += entries.length;
     if (request.count_only) continue;
     // `kept` is sorted already, so each step only merges one page into it.
     const keptBytes = await call.inTurn(sizeOf(entries) + kept.length * entryOverheadBytes, () => {
-      kept = kept.concat(entries.filter((entry) => passesFilters(request, entry)));
-      kept.sort((a, b) => direction * byTarget(a, b) || byKey(a, b));
-      summary.more ||= kept.length > limit;
-      kept.length = Math.min(kept.length, limit);
+      for (const entry of entries) {
+        if (!passesFilters(request, entry)) continue;
+        matches++;
+        if ((last === undefined || compare(entry, last) < 0) && kept.push(entry) > 2 * limit) trim();
+      }
+      trim();
+      if (picksValues(request)) for (const entry of kept) if (!revisions.has(entry)) revisions.set(entry, revision);
       return sizeOf(kept);
     });
     if (keptBytes > reservedBytes) call.reserve(keptBytes - reservedBytes);
     reservedBytes = Math.max(reservedBytes, keptBytes);
   }
-  const pieces = [responseType.encode(summary)];
+  const pieces = [responseType.encode({ ...summary, more: matches > limit })];
+  if (picksValues(request) && !request.keys_only) {
+    for (const entry of kept) {
+      const page = await call.query(selectAll(oneKey(entry.key), revisions.get(entry)!, 'values'), 'local');
+      pieces.push(await encodeEntries(call, request, page.entries));
+      discard(page);
+    }
+    return pieces;
+  }
   for (let start = 0, end = 0; start < kept.length; start = end) {
     for (let bytes = 0; end < kept.length && bytes < limits.maxRangeBytes; ) bytes += entrySize(kept[end++]!);
     pieces.push(await encodeEntries(call, request, kept.slice(start, end)));
@@ -195,5 +227,3 @@ function passesFilters(request: RangeRequest, { createRevision, modRevision }: E
 }
 
 const limitOf = ({ limit }: RangeRequest): number => (limit > 0 ? limit : Infinity);
-const entrySize = ({ key, value }: Entry): number => entryOverheadBytes + key.length + (value?.length ?? 0);
-const sizeOf = (entries: readonly Entry[]): number => entries.reduce((sum, entry) => sum + entrySize(entry), 0);

@@ -95,26 +95,37 @@ function wrongValue(name: string, expected: string, json: unknown): StatusError 
   return malformed(`${name} must be ${expected}, got ${JSON.stringify(json).slice(0, maxQuotedLength)}`);
 }
 
-/** Yields the JSON text of a response in pieces, so that the caller can pause between them. */
-export function* toJson(type: MessageType, bytes: Uint8Array): Generator<string, void> {
-  const whole = (part: Uint8Array): string => JSON.stringify(writeMessage(type.definition, type.decode(part)));
-  if (bytes.length <= maxWholeMessageBytes) return yield whole(bytes);
+/**
+ * Yields the JSON text of a response in parts, so that the caller can pause between them. Each of the `pieces` ends
+ * after a field, or after the length of a message that fills the next ones.
+ */
+export function* toJson(type: MessageType, pieces: readonly Uint8Array[]): Generator<string, void> {
+  const whole = (parts: readonly Uint8Array[]): string =>
+    JSON.stringify(writeMessage(type.definition, type.decode(Buffer.concat(parts))));
+  if (pieces.reduce((bytes, { length }) => bytes + length, 0) <= maxWholeMessageBytes) return yield whole(pieces);
   // No response has more than one list of messages or one oneof. That field comes first, and the others follow.
   let first: protobuf.Field | null = null;
   const others: Uint8Array[] = [];
-  for (const reader = protobuf.Reader.create(bytes); reader.pos < reader.len; ) {
-    const start = reader.pos;
-    const tag = reader.tag();
-    const field = type.definition.fieldsById[tag >>> 3]!;
-    if (field.resolvedType instanceof protobuf.Type && (field.repeated || field.partOf !== null)) {
+  for (let next = 0; next < pieces.length; ) {
+    const bytes = pieces[next++]!;
+    for (const reader = protobuf.Reader.create(bytes); reader.pos < reader.len; ) {
+      const start = reader.pos;
+      const tag = reader.tag();
+      const field = type.definition.fieldsById[tag >>> 3]!;
+      if (!(field.resolvedType instanceof protobuf.Type) || !(field.repeated || field.partOf !== null)) {
+        others.push(bytes.subarray(start, reader.skipType(tag & 7).pos));
+        continue;
+      }
+      const length = reader.uint32();
+      const parts = [bytes.subarray(reader.pos, (reader.pos += length))];
+      for (let missing = reader.pos - reader.len; missing > 0; missing -= pieces[next++]!.length)
+        parts.push(pieces[next]!);
       yield first === null ? `{"${field.name}":${field.repeated ? '[' : ''}` : ',';
-      yield* toJson(messageType(field.resolvedType.fullName.slice(1)), reader.bytes());
+      yield* toJson(messageType(field.resolvedType.fullName.slice(1)), parts);
       first = field;
-    } else {
-      others.push(bytes.subarray(start, reader.skipType(tag & 7).pos));
     }
   }
-  const rest = whole(Buffer.concat(others));
+  const rest = whole(others);
   yield first === null ? rest : `${first.repeated ? ']' : ''}${rest === '{}' ? '' : ','}${rest.slice(1)}`;
 }
 

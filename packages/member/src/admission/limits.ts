@@ -50,7 +50,7 @@ export function connectionsWithin(budgetBytes: number): number {
 }
 
 /**
- * Returns the limits of all pools. The pools of memory take 15/32 of the budget together, and another quarter with
+ * Returns the limits of all pools. The pools of memory take 15/32 of the budget together, and another 5/16 with
  * `--etcd`. The rest is for Node.js, idle connections, the replicated state and garbage. A flood of every kind at once,
  * on all connections, can exceed it.
  */
@@ -65,7 +65,8 @@ export function poolLimits(budgetBytes: number): Readonly<Record<PoolName, PoolL
     output: { ...memory(1 / 8), perAccount: wireLimits.maxClientFrameBytes },
     // A watch cannot wait for room, so each connection is guaranteed more: about 60 watches with the default budget.
     watches: { ...memory(1 / 8), guaranteed: budgetBytes / 32_768 },
-    calls: memory(1 / 4),
+    calls: memory(1 / 8),
+    lists: { ...memory(3 / 16), isStrict: true },
     writes: { total: 120_000 },
     reviews: { total: 16_777_216 },
     clientHandshakes: handshakes,
@@ -86,8 +87,10 @@ export type PoolName =
   | 'output'
   /** Bytes of watches and their selectors. */
   | 'watches'
-  /** Bytes of etcd calls: their requests, and the pages that they collect. Without room, a call fails. */
+  /** Bytes of etcd calls and their requests. Without room, a call fails. */
   | 'calls'
+  /** Bytes of etcd responses that are collected from pages, until they have been sent. */
+  | 'lists'
   /** Estimated microseconds of work for the writes in flight. One client gets 1,000 puts of 256 bytes, or 3 MB. */
   | 'writes'
   /** Bytes of the configuration changes that are being reviewed, and of the stored values that they depend on. */

@@ -106,6 +106,14 @@ test('what an account took before authentication counts toward the share of its 
   assert.ok(pool.used < 550, `one principal holds ${pool.used} of 1,000`);
 });
 
+test('in a strict pool, a large amount gets no more than many small ones', () => {
+  const world = new AdmissionWorld();
+  const pool = new Pool(world.timers, { total: 1_000, isStrict: true });
+  const take = (client: string, amount: number): boolean => pool.open(world.flow(client)).take(amount);
+  assert.deepEqual([take('a', 501), take('a', 400), take('a', 101), take('a', 100)], [false, true, false, true]);
+  assert.deepEqual([take('b', 191), take('b', 190)], [false, true]);
+});
+
 test('a pool never loses an amount or a waiter', () => {
   const action = fc.record({
     type: fc.constantFrom('request', 'request', 'overdraw', 'release', 'cancel', 'close', 'turn'),

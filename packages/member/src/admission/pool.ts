@@ -7,6 +7,8 @@ export interface PoolLimits {
   readonly perAccount?: number;
   /** An account can always hold this much, and counts toward the total only if it holds more. */
   readonly guaranteed?: number;
+  /** For amounts as large as a share. Each must fit into its client's share, so none can exceed half of the total. */
+  readonly isStrict?: boolean;
 }
 
 interface Waiter {
@@ -40,7 +42,7 @@ export class Pool {
   #isScheduled = false;
 
   constructor(timers: Pick<Timers, 'soon'>, limits: PoolLimits) {
-    this.limits = { perAccount: Number.POSITIVE_INFINITY, guaranteed: 0, ...limits };
+    this.limits = { perAccount: Number.POSITIVE_INFINITY, guaranteed: 0, isStrict: false, ...limits };
     this.#timers = timers;
   }
 
@@ -56,14 +58,15 @@ export class Pool {
     return new Account(this, flow, evict);
   }
 
-  /** @internal The shares are compared without `amount`, so an amount above a share can still be taken. */
+  /** @internal Unless the pool is strict, an amount above a share can still be taken. */
   allows(client: string, counted: number, amount: number): boolean {
-    const { perAccount, total } = this.limits;
+    const { isStrict, perAccount, total } = this.limits;
+    const held = this.#holdings.get(client)?.used ?? 0;
+    if (isStrict) return held + amount <= fairShare(total, this.#used + amount);
     const usedAfter = this.#used + Math.min(amount, total / 2);
     if (counted >= perAccount || usedAfter > total) return false;
     // A first amount leaves a gap of its own size, through which smaller ones pass a flood of large ones.
     if (counted === 0 && usedAfter + amount <= total * (1 - reservedFraction)) return true;
-    const held = this.#holdings.get(client)?.used ?? 0;
     const share = fairShare(total, this.#used);
     return held < share && counted < fairShare(share, held);
   }

@@ -106,7 +106,7 @@ export class HttpLink {
     const upload = this.#member.admission.pools.uploads.open(this.#link.flow);
     this.#signal.addEventListener('abort', () => upload.close());
     await this.#await(upload.acquire(bytes));
-    const body = await readBody(this.#request, maxBodyBytes);
+    const body = await readBody(this.#request);
     const parsed = await this.#inTurn(body.length, () => parse(body));
     // A request that waits for a lock must not keep other bodies waiting.
     if (body.length <= admissionLimits.smallBytes) upload.close();
@@ -238,14 +238,17 @@ export class HttpLink {
   }
 }
 
-async function readBody(request: IncomingMessage, maxBytes: number): Promise<Uint8Array> {
-  const chunks: Buffer[] = [];
+/** Copies the chunks, because each takes a hundred bytes even if it holds one. */
+async function readBody(request: IncomingMessage): Promise<Uint8Array> {
+  let body = Buffer.alloc(0);
   let length = 0;
   // Destroying the request would close the connection before the client has the error.
   for await (const chunk of request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
-    length += chunk.length;
-    if (length > maxBytes) throw new ProtocolError('TOO_LARGE', `the body must have at most ${maxBytes} bytes`);
-    chunks.push(chunk);
+    if (length + chunk.length > maxBodyBytes)
+      throw new ProtocolError('TOO_LARGE', `the body must have at most ${maxBodyBytes} bytes`);
+    if (length + chunk.length > body.length)
+      body = Buffer.concat([body], Math.min(2 * length + chunk.length, maxBodyBytes));
+    length += chunk.copy(body, length);
   }
-  return Buffer.concat(chunks);
+  return body.subarray(0, length);
 }

@@ -20,6 +20,7 @@ export class GrpcStream extends Duplex implements GrpcSocket {
   readonly welcomed: () => void;
   bytesRead = 0;
   readonly #transport: Socket;
+  readonly #scheduler: Admission['scheduler'];
   readonly #task: Task;
   readonly #input: Account;
   readonly #authority = new AuthorityRepair();
@@ -41,6 +42,7 @@ export class GrpcStream extends Duplex implements GrpcSocket {
     this.hasCertificate = hasCertificate;
     this.welcomed = welcomed;
     this.#transport = transport;
+    this.#scheduler = admission.scheduler;
     this.#task = admission.scheduler.task(this.flow, 'input', () => this.#passOn());
     this.#input = openInput(admission, transport, (reason) => this.destroy(new Error(reason)));
     this.#received = head;
@@ -101,9 +103,15 @@ export class GrpcStream extends Duplex implements GrpcSocket {
     setTimeout(() => this.destroy(), bounds.closeTimeoutMs).unref();
   }
 
+  /** Ending thousands of streams takes long, so the listeners of `closing` do that in the client's turn. */
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
     this.#input.close();
     this.#transport.destroy();
-    done(error);
+    const finish = (): false => {
+      this.emit('closing');
+      done(error);
+      return false;
+    };
+    this.#scheduler.task(this.flow, 'input', finish).run(0);
   }
 }

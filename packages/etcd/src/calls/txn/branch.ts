@@ -23,9 +23,10 @@ import type {
   RequestOp,
 } from '../../schema/kv.ts';
 import { errors, toStatus } from '../../status.ts';
-import { oneKey, overlaps, subtract, toKeyRange, toKeyValue } from '../keys.ts';
+import { oneKey, overlaps, sizeOfResult, subtract, toKeyRange, toKeyValue } from '../keys.ts';
 import { fromEtcdLease } from '../lease-id.ts';
 import {
+  discard,
   encodeRange,
   encodeSorted,
   isComplete,
@@ -66,7 +67,27 @@ export class Branch {
   }
 
   /** Returns one response for each operation, after this branch has run. */
-  async respond({ results, revision }: TxnResult): Promise<Response[]> {
+  async respond(result: TxnResult): Promise<Response[]> {
+    const deferred = new Set<RangeRequest>();
+    for (const [i, { request_range: read }] of this.#operations.entries()) {
+      const page = result.results[this.#offsets[i]!] as RangeResult;
+      if (!read || (read.revision <= 0 && isComplete(read, page))) continue;
+      deferred.add(read);
+      discard(page);
+    }
+    const respond = (): Promise<Response[]> => this.#respond(result, deferred);
+    if (deferred.size === 0) return respond();
+    try {
+      this.#call.reserve(sizeOfResult(result));
+      // After a write, only the reads can start again.
+      return await (this.#call.mayHaveWritten ? this.#call.collect(respond) : respond());
+    } catch (error) {
+      // Any other status would tell the client that nothing was written.
+      throw result.results.some(isChange) && toStatus(error) !== null ? errors.timedOut : error;
+    }
+  }
+
+  async #respond({ results, revision }: TxnResult, deferred: ReadonlySet<RangeRequest>): Promise<Response[]> {
     const call = this.#call;
     const firstChange = results.findIndex(isChange);
     const responses: Response[] = [];
@@ -78,15 +99,11 @@ export class Branch {
       if (request_put) responses.push({ response_put: toPutResponse(call, header, own[0] as PutResult) });
       else if (!request_range) {
         responses.push({ response_delete_range: toDeleteResponse(call, header, own as DeleteResult[]) });
-      } else if (request_range.revision <= 0 && isComplete(request_range, own[0] as RangeResult)) {
+      } else if (!deferred.has(request_range)) {
         responses.push({ response_range: toRangeResponse(call, header, own[0] as RangeResult) });
       } else {
         const [earlier, later] = [this.#changes(results, 0, end), this.#changes(results, end, results.length)];
-        const read = readDeferred(call, request_range, header, revision, earlier, later).catch((error: unknown) => {
-          // Any other status would tell the client that nothing was written.
-          throw firstChange >= 0 && toStatus(error) !== null ? errors.timedOut : error;
-        });
-        responses.push(toRangeOp(await read));
+        responses.push(toRangeOp(await readDeferred(call, request_range, header, revision, earlier, later)));
       }
     }
     return responses;

@@ -13,7 +13,7 @@ import {
 import type { Call } from '../../call.ts';
 import type { Compare, PutRequest, RangeRequest, RequestOp, TxnRequest } from '../../schema/kv.ts';
 import { errors } from '../../status.ts';
-import { noBytes, oneKey, toKeyRange, toKeyValue } from '../keys.ts';
+import { entryOverheadBytes, noBytes, oneKey, toKeyRange, toKeyValue } from '../keys.ts';
 import { encodeRange, isCompacted, readPages, selectAll, toRangeQuery } from '../range.ts';
 import { Branch, operationBytes, send, toPut } from './branch.ts';
 import { satisfies, type Target, targetOf } from './compare.ts';
@@ -167,6 +167,7 @@ class Attempt {
     // One guard too many is enough for `#commit` to fail, and a transaction that only reads needs none.
     if (this.#guards.length > limits.maxTxnCompares) return;
     const fields = { version: 'version', create: 'createRevision', mod: 'modRevision', lease: 'lease' } as const;
+    this.#call.reserve(entryOverheadBytes + key.length);
     this.#guards.push({ target, key, relation: '=', operand: entry?.[fields[target]] ?? 0 });
   }
 }

