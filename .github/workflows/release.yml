@@ -25,9 +25,23 @@ jobs:
     with:
       soak: true
 
+  # The tests plant only a few of these bugs. Before a release, the simulator must still find all of them.
+  bug-bank:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version-file: .nvmrc
+          package-manager-cache: false
+      - run: npm run sim -- --bug-bank
+
   # Build tools run here, without permission to push or publish.
   build:
-    needs: test
+    needs: [test, bug-bank]
     runs-on: ubuntu-latest
     timeout-minutes: 45
     permissions:

@@ -2,12 +2,13 @@
 // Usage: npm run test:only -- [--slow] [--file-seconds N] [PART | FILE]...
 //
 // Runs the fast tests, or with --slow the others (see slow-tests.mjs). With arguments, runs every test file whose path
-// contains a PART, and each FILE given by absolute path. A failed file is retried once, alone. If it then passes, it is
-// listed as FLAKY and does not fail the run. The last line is `N passed, N failed, N skipped`.
+// contains a PART, and each FILE given by absolute path. A file that timed out or needs a third-party program is
+// retried once, alone (see repeatable.mjs). If it then passes, it is listed as FLAKY and does not fail the run. The
+// last line is `N passed, N failed, N skipped`.
 //
 // The run fails if a test fails, a file has no tests, a test leaves a process running, or Node.js prints a warning.
 // With CONCLAVE_TEST_REQUIRE=all, which CI sets, a skipped test also fails the run. CONCLAVE_TEST_SOAK=1 makes the
-// tests that sweep seeds or random cases run their long version.
+// tests that sweep seeds or random cases run their long version, and a FLAKY test then fails the run too.
 import { mkdtempSync, readdirSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { isAbsolute, join, relative } from 'node:path';
@@ -15,12 +16,14 @@ import { parseArgs } from 'node:util';
 import { guard, guardDirectory } from '@conclave/testkit/processes/guardian';
 import { bundleCommand } from './bundled-command.mjs';
 import { bundleTests } from './bundled-tests.mjs';
+import { isRepeatable } from './repeatable.mjs';
 import { inSharedProcesses } from './shared-processes.mjs';
 import { isSlow } from './slow-tests.mjs';
 import { inStartOrder } from './start-order.mjs';
 import { printFailure, root, runTestProcesses } from './test-processes.mjs';
 
 const requireAll = process.env.CONCLAVE_TEST_REQUIRE === 'all';
+const isSoak = Boolean(process.env.CONCLAVE_TEST_SOAK);
 
 /** Time limit for one test process, so that a hanging test fails the run. */
 const defaultFileSeconds = 5 * 60;
@@ -68,16 +71,18 @@ function createSoloRun(file) {
 }
 
 /**
- * Retries each failed file once, alone and from source. The new outcomes replace the first ones, so no test is counted
- * twice.
+ * Retries each failed file once, alone and from source, if all its failures are repeatable. The new outcomes replace
+ * the first ones, so no test is counted twice.
  *
  * @param {Outcome[]} outcomes
  * @returns {Promise<{ outcomes: Outcome[], flaky: Outcome[] }>} `flaky` has the failures that did not occur again.
  */
 async function retryFailed(outcomes) {
   const failures = outcomes.filter(isFailure);
-  const failed = [...new Set(failures.flatMap(({ files }) => files))];
-  const retried = await retryEach(failed);
+  for (const exit of new Set(failures.flatMap(({ memberExits = [] }) => memberExits))) console.log(exit);
+  const final = new Set(failures.filter((failure) => !isRepeatable(failure)).flatMap(({ files }) => files));
+  const failed = new Set(failures.flatMap(({ files }) => files));
+  const retried = await retryEach([...failed].filter((file) => !final.has(file)));
   const wasRetried = ({ files }) => files.every((file) => retried.has(file));
   const latest = [...outcomes.filter((outcome) => !wasRetried(outcome)), ...[...retried.values()].flat()];
   const flaky = [];
@@ -90,7 +95,7 @@ async function retryFailed(outcomes) {
     ) {
       flaky.push(failure);
     } else {
-      printFailure(failure, 'failed, and was skipped or missing when its file was repeated');
+      printFailure({ ...failure, detail: 'failed, and was skipped or missing when its file was repeated' });
       latest.push(failure);
     }
   }
@@ -138,7 +143,8 @@ function report({ flaky, outcomes }) {
   }
   if (passed === 0) console.error('no test passed, which is a failure');
   console.log(`${passed} passed, ${failed} failed, ${skipped} skipped`);
-  process.exitCode = passed === 0 || failed > 0 || (requireAll && skipped > 0) ? 1 : 0;
+  const hasFailed = passed === 0 || failed > 0 || (requireAll && skipped > 0) || (isSoak && flaky.length > 0);
+  process.exitCode = hasFailed ? 1 : 0;
 }
 
 function printSlowest(outcomes) {

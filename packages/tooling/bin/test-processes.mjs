@@ -4,6 +4,7 @@ import { run } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
+import { memberExitPrefix } from '@conclave/testkit/processes/child';
 import {
   describeProcess,
   familyOfTestFile,
@@ -23,6 +24,8 @@ import { mapOnSpareCpu } from './spare-cpu.mjs';
  * @property {string | null} test The name of the test, or null if the process failed outside of its tests.
  * @property {'passed' | 'failed' | 'skipped' | null} result `null` for a suite or the parent of a failed subtest.
  * @property {string} [reason] Why the test was skipped.
+ * @property {string} [detail] Why the test failed.
+ * @property {string[]} [memberExits] The members that exited by themselves in the process of a failed test.
  * @property {number} ms Duration of a top-level test. Zero for a subtest, because its parent includes it.
  */
 
@@ -60,10 +63,12 @@ async function runTestProcess({ file, testFiles }, family, timeoutMs) {
   const unfinished = [];
   /** Errors that occurred outside any test. */
   const errors = [];
+  const memberExits = [];
   const filesOf = (test) => (testFiles.includes(test.file) ? [test.file] : testFiles);
 
   for await (const { type, data } of run({ files: [file], timeout: timeoutMs })) {
     if (type === 'test:stdout') process.stdout.write(data.message);
+    else if (type === 'test:stderr' && data.message.startsWith(memberExitPrefix)) memberExits.push(data.message.trim());
     else if (type === 'test:stderr') {
       process.stderr.write(data.message);
       errors.push(...(data.message.match(nodeWarning) ?? []));
@@ -79,8 +84,9 @@ async function runTestProcess({ file, testFiles }, family, timeoutMs) {
       const index = unfinished.findIndex((test) => isSame(test, data));
       if (index >= 0) unfinished.splice(index, 1);
       const ms = data.nesting === 0 ? data.details.duration_ms : 0;
-      outcomes.push({ files: filesOf(data), test: data.name, ms, ...resultOf(type, data) });
-      if (outcomes.at(-1).result === 'failed') printFailure(outcomes.at(-1), formatError(data.details.error));
+      const outcome = { files: filesOf(data), test: data.name, ms, memberExits, ...resultOf(type, data) };
+      if (outcome.result === 'failed') printFailure(outcome);
+      outcomes.push(outcome);
     }
   }
 
@@ -91,7 +97,7 @@ async function runTestProcess({ file, testFiles }, family, timeoutMs) {
   if (errors.length === 0) return [...outcomes, ...untested.map((testFile) => fail([testFile], 'holds no test'))];
   // Any file in the process can be the cause. List the unfinished ones first, as the most likely.
   const suspects = new Set([...unfinished.flatMap(filesOf), ...untested, ...testFiles]);
-  return [...outcomes, fail([...suspects], errors.join('\n'))];
+  return [...outcomes, { ...fail([...suspects], errors.join('\n')), memberExits }];
 }
 
 function isSame(test, other) {
@@ -104,7 +110,8 @@ function formatNames(tests) {
 }
 
 function resultOf(type, { details, skip }) {
-  if (type === 'test:fail') return { result: details.error?.failureType === 'subtestsFailed' ? null : 'failed' };
+  if (details.error?.failureType === 'subtestsFailed') return { result: null };
+  if (type === 'test:fail') return { result: 'failed', detail: formatError(details.error) };
   if (details.type === 'suite') return { result: null };
   if (skip === undefined) return { result: 'passed' };
   return { result: 'skipped', reason: typeof skip === 'string' ? skip : 'no reason given' };
@@ -112,12 +119,12 @@ function resultOf(type, { details, skip }) {
 
 /** Prints and returns a failure of the process as a whole. */
 function fail(files, detail) {
-  const outcome = { files, test: null, result: 'failed', ms: 0 };
-  printFailure(outcome, detail);
+  const outcome = { files, test: null, result: 'failed', detail, ms: 0 };
+  printFailure(outcome);
   return outcome;
 }
 
-export function printFailure({ files, test }, detail) {
+export function printFailure({ detail, files, test }) {
   const title = files.map((file) => relative(root, file)).join(', ');
   console.log(`FAIL ${title}${test === null ? '' : `: ${test}`}\n${detail.replaceAll(/^/gm, '     ')}`);
 }

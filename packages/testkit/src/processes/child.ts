@@ -23,6 +23,11 @@ export interface ExitStatus {
   readonly signal: NodeJS.Signals | null;
 }
 
+/** Starts the line that tells the test runner that a member has exited by itself. It then repeats no failed test. */
+export const memberExitPrefix = 'A member exited by itself: ';
+
+const stopSignals: ReadonlySet<NodeJS.Signals> = new Set(['SIGINT', 'SIGKILL', 'SIGTERM']);
+
 /** Older lines of output are dropped. */
 const maxKeptLines = 2_000;
 const maxShownLines = 40;
@@ -43,6 +48,7 @@ export class Child implements AsyncDisposable {
   readonly #lines: ChildLine[] = [];
   readonly #waiters = new Set<Waiter>();
   #end: ExitStatus | undefined;
+  #isExitExpected = false;
   #spawnError: Error | undefined;
 
   constructor(args: readonly string[], options: ChildOptions = {}) {
@@ -59,6 +65,7 @@ export class Child implements AsyncDisposable {
     // `close` comes after `exit` and after the last line.
     this.#process.once('close', (code: number | null, signal: NodeJS.Signals | null) => {
       this.#end = { code, signal };
+      if (args.includes('server') && this.hasCrashed) reportMemberExit(this.#lines.at(-1)?.text ?? this.#title);
       for (const waiter of this.#waiters) waiter.settle();
     });
     this.#process.once('error', (error) => {
@@ -75,6 +82,16 @@ export class Child implements AsyncDisposable {
   /** Exit status, or `undefined` while the process is running. */
   get end(): ExitStatus | undefined {
     return this.#end;
+  }
+
+  /** True if the process has exited, although the test has neither stopped it nor waited for its exit. */
+  get hasCrashed(): boolean {
+    return this.#end !== undefined && !this.#isExitExpected;
+  }
+
+  /** Declares that the process may exit by itself. `waitForExit` implies it. */
+  expectExit(): void {
+    this.#isExitExpected = true;
   }
 
   /** Pids of the process and all its descendants that are still running, even if they were reparented. */
@@ -105,6 +122,7 @@ export class Child implements AsyncDisposable {
 
   /** Rejects with the latest output if the process is still running after the timeout. */
   async waitForExit(timeoutMs: number): Promise<ExitStatus> {
+    this.#isExitExpected = true;
     await this.#waitUntil(
       () => false,
       () => false,
@@ -117,6 +135,7 @@ export class Child implements AsyncDisposable {
   /** Signals the process group. Returns false if the process has already exited. */
   signal(signal: NodeJS.Signals): boolean {
     if (this.#end !== undefined || this.#process.pid === undefined) return false;
+    this.#isExitExpected ||= stopSignals.has(signal);
     try {
       return process.kill(-this.#process.pid, signal);
     } catch {
@@ -150,6 +169,7 @@ export class Child implements AsyncDisposable {
   /** Kills the process and all its descendants. */
   async [Symbol.asyncDispose](): Promise<void> {
     if (this.#process.pid === undefined) return;
+    this.#isExitExpected = true;
     try {
       await killFamily(this.#family);
       await this.waitForExit(killTimeoutMs);
@@ -182,6 +202,8 @@ export class Child implements AsyncDisposable {
     createInterface({ input, crlfDelay: Number.POSITIVE_INFINITY }).on('line', (text) => {
       const line = { stream, text };
       this.#lines.push(line);
+      // `conclave dev` reports the exits of its members.
+      if (/^member \d+ exited \((?!SIGKILL)/.test(text)) reportMemberExit(text);
       if (this.#lines.length > maxKeptLines) this.#lines.shift();
       for (const waiter of this.#waiters) if (waiter.check(line)) waiter.settle();
     });
@@ -191,4 +213,8 @@ export class Child implements AsyncDisposable {
     const status = this.#end === undefined ? '' : ` (exit ${this.#end.code ?? this.#end.signal})`;
     return new Error(`${this.#title} ${problem}${status}\n${this.output()}`, { cause: this.#spawnError });
   }
+}
+
+function reportMemberExit(lastWords: string): void {
+  if (process.env['NODE_TEST_CONTEXT'] !== undefined) console.error(`${memberExitPrefix}${lastWords}`);
 }

@@ -154,7 +154,7 @@ test('a process that a test spawned directly and left running is reported as a f
     run.output,
     /FAIL .*nested\.test\.mts\n {5}left running by a test, and killed now:\n {5}\d+ .*setInterval/,
   );
-  assert.match(run.output, /^0 passed, 1 failed, 0 skipped$/m);
+  assert.match(run.output, /^1 passed, 1 failed, 0 skipped$/m);
   assert.equal(run.code, 1);
   await waitForCleanup(run.resources);
 });

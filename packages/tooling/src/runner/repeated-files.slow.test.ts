@@ -1,4 +1,4 @@
-// The runner retries a failed file once, alone. Each test here starts the runner in its own small workspace.
+// The runner retries a file that timed out once, alone. Each test here starts the runner in its own small workspace.
 import assert from 'node:assert/strict';
 import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -25,13 +25,11 @@ interface Run {
 
 /**
  * Runs test files that are given as the bodies of their modules. In a body, `isFirst` is true until the file is
- * retried, `failurePrinted()` resolves when the runner has printed a failure, and `test`, `assert` and `spawn` are
- * imported.
+ * retried, `timeOutIf(condition, what)` fails as a timeout does, and `test`, `assert` and `spawn` are imported.
  */
-async function runFiles(files: Readonly<Record<string, string>>): Promise<Run> {
+async function runFiles(files: Readonly<Record<string, string>>, { isSoak = false } = {}): Promise<Run> {
   using workspace = temporaryDirectory();
   const log = join(workspace.path, 'loaded');
-  const failure = join(workspace.path, 'failure');
   cpSync(join(tooling, 'bin'), join(workspace.path, 'packages/tooling/bin'), { recursive: true });
   symlinkSync(join(tooling, 'node_modules'), join(workspace.path, 'packages/tooling/node_modules'));
   writeFileSync(join(workspace.path, 'package.json'), '{ "type": "module" }');
@@ -43,27 +41,21 @@ async function runFiles(files: Readonly<Record<string, string>>): Promise<Run> {
       file,
       `import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { appendFileSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { setTimeout as delay } from 'node:timers/promises';
 appendFileSync(${JSON.stringify(log)}, ${JSON.stringify(`${path}\n`)});
 const isFirst = readFileSync(${JSON.stringify(log)}, 'utf8').split(${JSON.stringify(path)}).length === 2;
-const failurePrinted = async () => { while (!existsSync(${JSON.stringify(failure)})) await delay(10); };
+const timeOutIf = (isLate, what) => assert.ok(!isLate, what + ' timed out')
 ${body}
 `,
     );
   }
   // node:test does not start a run inside a test process.
   await using runner = new Child([...nodeFlags, join(workspace.path, 'packages/tooling/bin/run-tests.mjs')], {
-    env: { NODE_TEST_CONTEXT: undefined, CONCLAVE_TEST_REQUIRE: undefined },
+    env: { NODE_TEST_CONTEXT: undefined, CONCLAVE_TEST_REQUIRE: undefined, CONCLAVE_TEST_SOAK: isSoak ? '1' : '' },
     cwd: workspace.path,
   });
-  const printedFailure = runner.line(/^FAIL /, runTimeoutMs).then(
-    () => writeFileSync(failure, ''),
-    () => {},
-  );
   const { code } = await runner.waitForExit(runTimeoutMs);
-  await printedFailure;
   return {
     code,
     lines: readOutput(runner, 'stdout').split('\n'),
@@ -76,7 +68,7 @@ test('a test that fails once and passes on retry is listed as flaky before the t
 }, async () => {
   const { code, lines, loaded } = await runFiles({
     [`${separate}/a.test.ts`]: `
-test('by chance', () => assert.equal(isFirst, false, 'the first failure'));
+test('by chance', () => timeOutIf(isFirst, 'the first failure'));
 test('steady', () => {});
 test('left out', { skip: 'a reason' }, () => {});`,
     [`${separate}/b.test.ts`]: `test('other', () => {});`,
@@ -88,13 +80,49 @@ test('left out', { skip: 'a reason' }, () => {});`,
   assert.equal(code, 0);
 });
 
+test('a flaky test fails a soak run, and therefore a release', { timeout }, async () => {
+  const files = { [`${separate}/a.test.ts`]: `test('by chance', () => timeOutIf(isFirst, 'it'));` };
+  const { code, lines } = await runFiles(files, { isSoak: true });
+  assert.equal(lines.at(-2), 'FLAKY: packages/cli/src/a.test.ts, by chance');
+  assert.equal(code, 1);
+});
+
+test('a broken promise fails the run even if it would not occur again', { timeout }, async () => {
+  const processes = join(tooling, '../testkit/src/processes');
+  const thirdParty = `import { requires } from '${processes}/requires.ts';\nconst skip = requires('npm');`;
+  const files = {
+    [`${separate}/history.test.ts`]: `${thirdParty}
+import { assertHistory } from '${processes}/../history/checkers.ts';
+const call = { client: 'a', key: 'k', status: 'ok' };
+test('loses a write', { skip }, () => isFirst && assertHistory([
+  { ...call, op: 'put', in: { value: 'v' }, out: { rev: 2 }, call_ns: 1, return_ns: 2 },
+  { ...call, op: 'get', in: {}, out: { value: null, rev: 2 }, call_ns: 3, return_ns: 4 },
+]));
+test('is also late', () => timeOutIf(isFirst, 'it'));`,
+    [`${separate}/exit.test.ts`]: `
+import { Child } from '${processes}/child.ts';
+test('waits for a member that has crashed', async () => {
+  if (isFirst) await new Child(['-c', 'echo fatal', 'server'], { program: 'sh' }).line(/ready/, 60_000).catch(() => {});
+  timeOutIf(isFirst, 'it');
+});`,
+    [`${separate}/assertion.test.ts`]: `test('reads a wrong value', () => assert.equal(isFirst, false));`,
+    [`${separate}/program.test.ts`]: `${thirdParty}\ntest('is let down', { skip }, () => assert.equal(isFirst, false));`,
+  };
+  const { code, lines, loaded } = await runFiles(files);
+  assert.match(lines.join('\n'), /history\.test\.ts: loses a write\n.*HistoryViolation/);
+  assert.ok(lines.includes('A member exited by itself: fatal'), lines.join('\n'));
+  assert.deepEqual(loaded.slice(4), [`${separate}/program.test.ts`]);
+  assert.equal(lines.at(-1), '1 passed, 4 failed, 0 skipped');
+  assert.equal(code, 1);
+});
+
 test('a file that fails twice fails the run, and both failures are printed but only one is counted', {
   timeout,
 }, async () => {
   const { code, lines } = await runFiles({
     [`${separate}/a.test.ts`]: `
-test('one', () => assert.equal(isFirst, false, 'the first failure'));
-test('two', () => assert.equal(isFirst, true, 'the second failure'));`,
+test('one', () => timeOutIf(isFirst, 'the first failure'));
+test('two', () => timeOutIf(!isFirst, 'the second failure'));`,
   });
   assert.match(lines.join('\n'), /a\.test\.ts: one\n.*the first failure[^]*a\.test\.ts: two\n.*the second failure/);
   assert.equal(lines.at(-1), '1 passed, 1 failed, 0 skipped');
@@ -105,7 +133,7 @@ test('two', () => assert.equal(isFirst, true, 'the second failure'));`,
 test('a test that fails and is skipped on retry still counts as failed', { timeout }, async () => {
   const { code, lines } = await runFiles({
     [`${separate}/a.test.ts`]: `
-test('gone', { skip: !isFirst }, () => assert.fail('the first failure'));
+test('gone', { skip: !isFirst }, () => timeOutIf(true, 'the first failure'));
 test('other', () => {});`,
   });
   assert.match(
@@ -123,10 +151,10 @@ test('a bundled test knows its source file, its failure points there, and it is 
     [`${separate}/a.test.ts`]: `
 test('location', () => {
   assert.match(import.meta.filename, /src.a.test.ts$/);
-  assert.equal(process.argv[1], import.meta.filename, 'it is bundled');
+  assert.equal(process.argv[1], import.meta.filename, 'it is bundled, and timed out');
 });`,
   });
-  assert.match(lines.join('\n'), /it is bundled[^]*\/cli\/src\/a\.test\.ts:12:/);
+  assert.match(lines.join('\n'), /it is bundled[^]*\/cli\/src\/a\.test\.ts:11:/);
   assert.equal(lines.at(-1), '1 passed, 0 failed, 0 skipped');
   assert.equal(code, 0);
 });
@@ -134,7 +162,7 @@ test('location', () => {
 test('a file that shared its process is retried alone', { timeout }, async () => {
   const { code, lines, loaded } = await runFiles({
     [`${shared}/a.test.ts`]: `globalThis.disturbed = true;\ntest('disturbs', () => {});`,
-    [`${shared}/b.test.ts`]: `test('is disturbed', () => assert.equal(globalThis.disturbed, undefined));`,
+    [`${shared}/b.test.ts`]: `test('is disturbed', () => timeOutIf(globalThis.disturbed, 'it'));`,
   });
   assert.deepEqual(lines.slice(-2), [
     'FLAKY: packages/core/src/b.test.ts, is disturbed',
@@ -143,31 +171,6 @@ test('a file that shared its process is retried alone', { timeout }, async () =>
   assert.deepEqual(
     loaded,
     ['a', 'b', 'b'].map((name) => `${shared}/${name}.test.ts`),
-  );
-  assert.equal(code, 0);
-});
-
-test('after a crash, all files in the process are retried, even if a test had already failed', {
-  timeout,
-}, async () => {
-  const { code, lines, loaded } = await runFiles({
-    [`${shared}/a.test.ts`]: `test('fails', () => assert.equal(isFirst, false, 'the first failure'));`,
-    [`${shared}/b.test.ts`]: `
-test('crashes', async () => {
-  await failurePrinted();
-  if (isFirst) process.kill(process.pid, 'SIGKILL');
-});`,
-    [`${shared}/c.test.ts`]: `test('is late', () => {});`,
-  });
-  assert.match(lines.join('\n'), /^ {5}the test process was killed by SIGKILL$/m);
-  assert.deepEqual(lines.slice(-3), [
-    'FLAKY: packages/core/src/a.test.ts, fails',
-    'FLAKY: packages/core/src/b.test.ts (or 2 others in its process), test process',
-    '3 passed, 0 failed, 0 skipped',
-  ]);
-  assert.deepEqual(
-    loaded.slice(-3),
-    ['a', 'b', 'c'].map((name) => `${shared}/${name}.test.ts`),
   );
   assert.equal(code, 0);
 });
@@ -181,11 +184,8 @@ test('leaves a process', () => {
     [`${separate}/b.test.ts`]: `test('other', () => {});`,
   });
   assert.match(lines.join('\n'), /^FAIL packages\/cli\/src\/a\.test\.ts\n {5}left running .*\n {5}\d+ sleep 600$/m);
-  assert.deepEqual(lines.slice(-2), [
-    'FLAKY: packages/cli/src/a.test.ts, test process',
-    '2 passed, 0 failed, 0 skipped',
-  ]);
-  assert.equal(code, 0);
+  assert.equal(lines.at(-1), '2 passed, 1 failed, 0 skipped');
+  assert.equal(code, 1);
 });
 
 test('a Node.js warning fails its file, but mock timers cause none', { timeout }, async () => {
@@ -200,7 +200,7 @@ test('a Node.js warning fails its file, but mock timers cause none', { timeout }
 
 test('no file is retried if too many fail', { timeout }, async () => {
   const names = Array.from({ length: 25 }, (_, nth) => `${shared}/${nth}.test.ts`);
-  const body = `test('broken', () => assert.fail('broken'));`;
+  const body = `test('broken', () => timeOutIf(true, 'broken'));`;
   const { code, lines, loaded } = await runFiles(Object.fromEntries(names.map((name) => [name, body])));
   assert.match(lines.join('\n'), /^25 files failed\. None is repeated, because that is more than 24\.$/m);
   assert.equal(lines.at(-1), '0 passed, 25 failed, 0 skipped');

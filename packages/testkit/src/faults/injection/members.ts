@@ -90,6 +90,7 @@ export class Members {
     if (disk === undefined) return null;
     this.#faulted.add(id);
     this.#hadFullDisk.add(id);
+    this.#cluster.member(id).expectExit();
     disk.fill();
     const heal = (): void => {
       disk.free();
@@ -118,7 +119,8 @@ export class Members {
 
   #restart(...ids: readonly number[]): void {
     for (const id of ids) {
-      this.#cluster.run(id);
+      const child = this.#cluster.run(id);
+      if (this.#hadFullDisk.has(id)) child.expectExit();
       this.#faulted.delete(id);
     }
   }
