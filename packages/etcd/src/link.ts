@@ -29,7 +29,7 @@ export interface Turn {
   step(): void;
 }
 
-const maxWatchId = 0xffff_ffff;
+const maxId = 0xffff_ffff;
 
 /** One token of one connection, as a client of the member's request service. */
 export class Link {
@@ -103,7 +103,8 @@ export class Link {
 
   /** Returns an ID that tells a request from the others in the member's log. */
   nextRequestId(): number {
-    return ++this.#lastRequestId;
+    this.#lastRequestId = (this.#lastRequestId % maxId) + 1;
+    return this.#lastRequestId;
   }
 
   submit(call: MemberCall, bytes = 0, respond: (reply: Reply) => void = () => {}): void {
@@ -119,7 +120,7 @@ export class Link {
     const limit = wireLimits.maxWatchesPerConnection;
     if (this.#watches.size >= limit)
       throw new ProtocolError('LIMIT_EXCEEDED', `this connection has ${limit} watches, which is the limit`);
-    do this.#lastWatchId = (this.#lastWatchId % maxWatchId) + 1;
+    do this.#lastWatchId = (this.#lastWatchId % maxId) + 1;
     while (this.#watches.has(this.#lastWatchId));
     this.#watches.set(this.#lastWatchId, onNotice);
     return this.#lastWatchId;

@@ -1,5 +1,5 @@
 export type { Configuration, MemberId } from '@conclave/core';
-export { DamagedStateError, UnknownCommandError } from '@conclave/state-machine';
+export { DamagedStateError, FailedCommandError, UnknownCommandError } from '@conclave/state-machine';
 export type { Applicant } from './access/access-control.ts';
 export { clientIdentity } from './access/client-identity.ts';
 export type { ClientCertificate } from './access/credential.ts';
@@ -47,6 +47,7 @@ export {
   type ReplayedState,
   type RestoreOptions,
   replay,
+  replayBefore,
   restoreState,
   type StateContents,
   verifySnapshot,

@@ -1,5 +1,6 @@
 import { EntryKind, type Index, type MemberId, RaftNode, type RaftStatus } from '@conclave/core';
 import { type AccessMode, type ClusterStatus, type Permission, ProtocolError } from '@conclave/protocol';
+import { FailedCommandError } from '@conclave/state-machine';
 import type { Applicant } from './access/access-control.ts';
 import { type Admission, createAdmission } from './admission/admission.ts';
 import { memoryBudgets } from './admission/limits.ts';
@@ -157,7 +158,12 @@ export class Member {
   #fail(thrown: unknown): void {
     if (this.#isStopped) return;
     const error = asError(thrown);
-    this.#context.log.error({ error: error.message }, 'stopping after a fatal error');
+    const { log } = this.#context;
+    log.error({ error: error.message }, 'stopping after a fatal error');
+    if (error instanceof FailedCommandError) {
+      const advice = 'if all members stop at this entry, see docs/operations/disaster.md#recover-from-a-bad-entry';
+      log.error({ index: error.index, stack: asError(error.cause).stack }, advice);
+    }
     this.#halt(new ProtocolError('UNAVAILABLE', 'this member has failed', 'unknown'));
     this.#onFatal(error);
   }

@@ -188,8 +188,6 @@ export const bounds = {
   inspectionTimeoutMs: peerTimeoutMs,
   /** Time for which a member caches statistics that are expensive to collect: its clients, and its metrics. */
   statsCacheMs: 250,
-  /** Leases per renewal message. */
-  maxLeasesPerRenewal: 16_384,
 
   // Snapshots and backups
 

@@ -28,6 +28,11 @@ export function encodeClientMessage(message: ClientMessage): Uint8Array {
   return encodeMessage(clientMessageEncoder, message, wireLimits.maxClientFrameBytes);
 }
 
+/** Throws unless `encodeClientMessage` would accept the message. */
+export function checkClientMessage(message: ClientMessage): void {
+  encode(clientMessageEncoder, message, 'INVALID_ARGUMENT', 'request');
+}
+
 /** Encodes one message for `joinFrame`. */
 export function encodeMemberMessage(message: MemberMessage): Uint8Array {
   return encodeMessage(memberMessageEncoder, message, wireLimits.maxMemberFrameBytes);

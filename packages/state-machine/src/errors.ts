@@ -1,5 +1,12 @@
 // Client errors become responses. Corruption and bugs are thrown, and they stop the member.
-import { type ErrorBody, fromErrorBody, ProtocolError, type Result, toErrorBody } from '@conclave/protocol';
+import {
+  type Command,
+  type ErrorBody,
+  fromErrorBody,
+  ProtocolError,
+  type Result,
+  toErrorBody,
+} from '@conclave/protocol';
 
 /** A `ProtocolError` as plain data, so that it can be returned and cached like a result. */
 export interface ErrorResponse extends ErrorBody {
@@ -35,6 +42,27 @@ export class UnknownCommandError extends Error {
  */
 export class DamagedStateError extends Error {
   override readonly name = 'DamagedStateError';
+}
+
+/** Returns whether this member's disk caused the error. Any other unexpected error is a bug that all members share. */
+export function isDiskFault(error: unknown): boolean {
+  // The `ValueSource` throws the errors of the storage package, which this package must not load.
+  return error instanceof DamagedStateError || (error instanceof Error && error.name === 'StorageError');
+}
+
+/** A bug has interrupted a command. The member must stop, because the command may be half applied. */
+export class FailedCommandError extends Error {
+  override readonly name = 'FailedCommandError';
+  readonly index: number;
+  /** The commands of the entry before this position were applied, and may have been acknowledged. */
+  readonly position: number;
+
+  constructor(index: number, position: number, { author, flow }: Command, cause: unknown) {
+    const sender = JSON.stringify(author ?? flow?.client ?? null);
+    super(`entry ${index} with the author ${sender} cannot be applied: ${String(cause)}`, { cause });
+    this.index = index;
+    this.position = position;
+  }
 }
 
 export function damagedRecord(key: Uint8Array, problem: string, options?: ErrorOptions): DamagedStateError {

@@ -8,6 +8,8 @@ export type { Change } from './encoding/record.ts';
 export {
   DamagedStateError,
   type ErrorResponse,
+  FailedCommandError,
+  isDiskFault,
   type Response,
   toProtocolError,
   UnknownCommandError,

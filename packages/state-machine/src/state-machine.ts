@@ -18,7 +18,7 @@ import { flush } from './checkpoint/flush.ts';
 import type { Digest } from './encoding/digest.ts';
 import { allUserKeys, prefixEnd, toLatin1 } from './encoding/key-bytes.ts';
 import type { Change } from './encoding/record.ts';
-import { type ErrorResponse, fail, invariant, toErrorResponse } from './errors.ts';
+import { type ErrorResponse, FailedCommandError, fail, invariant, isDiskFault, toErrorResponse } from './errors.ts';
 import { type HistoryPage, historyPage, historyPageInSteps } from './keys/history.ts';
 import { isRetentionDue } from './keys/retention.ts';
 import { type ReviewSubject, reviewSubject } from './keys/review.ts';
@@ -83,7 +83,7 @@ export interface LoadedState {
 
 /**
  * The replicated state machine. It is synchronous and deterministic: the same entries produce the same state, responses
- * and digest on every member. If `apply` or `query` throws, the member must stop.
+ * and digest on every member. If `apply` throws, or a read meets a disk fault, the member must stop.
  */
 export class StateMachine {
   #state: State;
@@ -176,7 +176,12 @@ export class StateMachine {
     const { commands } = entry.payload;
     for (let position = 0; position < commands.length; position++) {
       this.#failed = true;
-      const result = applyCommand(this.#state, entry, commands[position]!);
+      let result: Applied;
+      try {
+        result = applyCommand(this.#state, entry, commands[position]!);
+      } catch (error) {
+        throw isDiskFault(error) ? error : new FailedCommandError(index, position, commands[position]!, error);
+      }
       this.#failed = false;
       this.#isMidEntry = position < commands.length - 1;
       if (!this.#isMidEntry) this.#applied = { index, term };

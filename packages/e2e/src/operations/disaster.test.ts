@@ -53,10 +53,10 @@ class RestoredCluster implements AsyncDisposable {
     return ['--config', this.data(`${id}.json`), '--data', data];
   }
 
-  async restoreAndStart(): Promise<void> {
+  async restoreAndStart(env: Readonly<Record<string, string>> = {}): Promise<void> {
     for (const id of this.ids) {
       assert.match(await succeed('snapshot', 'restore', this.file, ...this.flags(id)), /~[0-9a-f]{8}, incarnation 2/);
-      this.#running.push(conclave(['server', ...this.flags(id), ...timingFlags]));
+      this.#running.push(conclave(['server', ...this.flags(id), ...timingFlags], { env }));
     }
   }
 
@@ -304,4 +304,44 @@ test('cluster set changes lease reads and retention, and status and cluster show
   const wrong = await runConclave(['cluster', 'set', '--lease-reads', 'maybe'], { env: cluster.environment });
   assert.equal(wrong.code, 2);
   assert.match(wrong.stderr, /must be one of on, off/);
+});
+
+/** Plants a bug in the state machine: it throws when it decodes the key `poison`. */
+const bug = `const { fromCharCode } = String;
+String.fromCharCode = (...codes) => {
+  const text = fromCharCode(...codes);
+  if (text === 'poison') throw new TypeError('a planted bug');
+  return text;
+};`;
+
+test('if an entry stops every member, an export keeps all acknowledged writes while the bug is still there', {
+  timeout,
+}, async () => {
+  const env = { NODE_OPTIONS: `--import data:text/javascript,${encodeURIComponent(bug).replaceAll("'", '%27')}` };
+  await using cluster = await TestCluster.start({ members: 1, env });
+  await using target = await RestoredCluster.create(cluster.directory.path);
+  await using client = await cluster.connect();
+  await client.put('before', 'opens the session');
+  // These puts share a log entry, so the first one is acknowledged before the second fails.
+  const [before] = await Promise.allSettled([
+    client.put('before', 'kept'),
+    client.put('poison', '', { timeoutMs: 2_000 }),
+    client.put('after', '', { timeoutMs: 2_000 }),
+  ]);
+  assert.equal(before.status, 'fulfilled');
+  for (const start of [() => cluster.member(1), () => cluster.run(1)]) {
+    const child = start();
+    await child.waitForExit(waitTimeoutMs);
+    assert.match(child.output(), /with the author .*test.* cannot be applied: TypeError: a planted bug/);
+    assert.match(child.output(), /disaster\.md#recover-from-a-bad-entry/);
+  }
+
+  const { code, stderr } = await runConclave(['data', 'export', cluster.directoryOf(1), target.file], { env });
+  assert.equal(code, 0, stderr);
+  assert.match(stderr, /warning: The export lacks the end of the log, because entry \d+ .* a planted bug/);
+  await target.restoreAndStart(env);
+  await using survivor = await connect({ endpoints: target.endpoints, timeoutMs: waitTimeoutMs });
+  const entries: string[] = [];
+  for await (const entry of survivor.list({ prefix: '' })) entries.push(`${entry.key} ${entry.text()}`);
+  assert.deepEqual(entries, ['before kept']);
 });

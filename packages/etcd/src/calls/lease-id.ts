@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import { type LeaseId, originalClusterId } from '@conclave/protocol';
 import type { ClusterView } from '../call.ts';
+import type { EchoedId } from '../schema/messages.ts';
 
 type Cluster = Pick<ClusterView, 'clusterId' | 'incarnation'>;
 
@@ -25,7 +26,7 @@ export function toEtcdLease(cluster: Cluster, id: LeaseId): number {
 }
 
 /** Returns `null` if this cluster cannot have granted the ID. That includes 0, which means "no lease" in etcd. */
-export function fromEtcdLease(cluster: Cluster, id: number): LeaseId | null {
-  const lease = id - offsetOf(cluster);
+export function fromEtcdLease(cluster: Cluster, id: EchoedId): LeaseId | null {
+  const lease = Number(id) - offsetOf(cluster);
   return lease >= 1 && lease <= idsPerIncarnation * cluster.incarnation ? lease : null;
 }

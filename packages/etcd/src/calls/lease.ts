@@ -1,17 +1,28 @@
-// The Lease service. etcd's TTLs are in seconds.
+// The Lease service.
+//
+// etcd's TTLs are in seconds, and its Go client counts them from the moment of the response. The cluster restarts a TTL
+// some time before that, so every reported TTL is reduced by the time that its request took.
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { CallOf } from '@conclave/member';
 import { isReservedKey, type LeaseId, limits, ProtocolError, wireLimits } from '@conclave/protocol';
-import type { Call, Requests, Responses, StreamHandler, UnaryHandler } from '../call.ts';
+import type { Call, ControlReply, ControlType, Requests, Responses, StreamHandler, UnaryHandler } from '../call.ts';
 import { etcdLimits } from '../limits.ts';
 import { messageType } from '../schema/codec.ts';
+import type { EchoedId } from '../schema/messages.ts';
 import { codes, errors, StatusError } from '../status.ts';
 import { fromEtcdLease, toEtcdLease } from './lease-id.ts';
 
 interface LeaseRequest {
-  readonly ID: number;
+  readonly ID: EchoedId;
 }
 
 const retryIntervalMs = 100;
+
+/** Added to each lease, so that a prompt response can report the full TTL. etcd's leases last up to this much longer. */
+const marginMs = 500;
+
+/** Attempts to renew a lease quickly enough that at least one second of it is left. */
+const maxRenewals = 3;
 
 /** Memory for one entry of a list, apart from its key. */
 const entryBytes = 64;
@@ -19,14 +30,28 @@ const entryBytes = 64;
 const leasesResponse = messageType('etcdserverpb.LeaseLeasesResponse');
 const chosenId = new StatusError(codes.unimplemented, 'Conclave chooses lease IDs itself, so ID must be 0');
 
-const toSeconds = (ms: number): number => Math.floor(ms / 1_000);
+const toSeconds = (ms: number): number => Math.max(0, Math.floor(ms / 1_000));
 
 export const leaseGrant: UnaryHandler<LeaseRequest & { TTL: number }, object> = async (call, { ID, TTL }) => {
   if (TTL * 1_000 > limits.maxLeaseTtlMs) throw errors.leaseTtlTooLarge;
   if (ID !== 0) throw chosenId;
-  const { lease, ttlMs } = await call.mutate({ type: 'leaseGrant', ttlMs: Math.max(TTL * 1_000, limits.minTtlMs) });
-  return { header: call.header(), ID: toEtcdLease(call.cluster, lease), TTL: toSeconds(ttlMs) };
+  const ttlMs = Math.min(Math.max(TTL * 1_000, limits.minTtlMs) + marginMs, limits.maxLeaseTtlMs);
+  const startedMs = performance.now();
+  const { lease } = await call.mutate({ type: 'leaseGrant', ttlMs });
+  const tookMs = performance.now() - startedMs;
+  const [seconds] = tookMs <= marginMs ? [toSeconds(ttlMs - tookMs)] : await renew(withRetries(call), [lease]);
+  return { header: call.header(), ID: toEtcdLease(call.cluster, lease), TTL: seconds };
 };
+
+/** Renews the leases, and returns for how many seconds from now each is sure to last. 0 tells a client to give up. */
+async function renew(control: Control, leases: readonly LeaseId[]): Promise<number[]> {
+  for (let attempt = 1; ; attempt++) {
+    const { reply, tookMs } = await control('keepalive', { leases, holds: [] });
+    const ttlsMs = new Map(reply.leases.map(({ lease, ttlMs }) => [lease, ttlMs]));
+    const wasTooSlow = reply.leases.some(({ ttlMs }) => ttlMs !== null && toSeconds(ttlMs - tookMs) === 0);
+    if (!wasTooSlow || attempt === maxRenewals) return leases.map((id) => toSeconds((ttlsMs.get(id) ?? 0) - tookMs));
+  }
+}
 
 export const leaseRevoke: UnaryHandler<LeaseRequest, object> = async (call, { ID }) => {
   const lease = fromEtcdLease(call.cluster, ID);
@@ -45,10 +70,11 @@ export const leaseTimeToLive: UnaryHandler<LeaseRequest & { keys: boolean }, obj
   if (lease === null) return missing();
   const keys = request.keys ? await listKeys(call, id) : [];
   // This comes last. If the lease still exists, it did not end while its keys were read.
-  const { leases } = await withRetries(call)('leaseTimes', { leases: [id] });
-  const remainingMs = leases[0]?.remainingMs ?? null;
+  const { reply, tookMs } = await withRetries(call)('leaseTimes', { leases: [id] });
+  const remainingMs = reply.leases[0]?.remainingMs ?? null;
   if (remainingMs === null) return missing();
-  return { header: call.header(), ID, TTL: toSeconds(remainingMs), grantedTTL: toSeconds(lease.ttlMs), keys };
+  const TTL = toSeconds(remainingMs - Math.max(tookMs, marginMs));
+  return { header: call.header(), ID, TTL, grantedTTL: toSeconds(lease.ttlMs), keys };
 };
 
 async function listKeys(call: Call, lease: LeaseId): Promise<Uint8Array[]> {
@@ -83,8 +109,8 @@ export const leaseKeepAlive: StreamHandler<LeaseRequest, object> = (call, respon
 class KeepAliveStream implements Requests<LeaseRequest> {
   readonly #call: Call;
   readonly #responses: Responses<object>;
-  readonly #control: Call['control'];
-  readonly #waiting: number[] = [];
+  readonly #control: Control;
+  readonly #waiting: EchoedId[] = [];
   /** Resolves once all requests have a response, or the stream has failed. */
   #renewing: Promise<void> = Promise.resolve();
 
@@ -96,8 +122,8 @@ class KeepAliveStream implements Requests<LeaseRequest> {
 
   receive({ ID }: LeaseRequest): Promise<void> | void {
     if (this.#waiting.push(ID) === 1) {
-      const renew = (): Promise<void> => this.#renew(this.#waiting.splice(0));
-      this.#renewing = this.#renewing.then(renew).catch((error: unknown) => this.#responses.end(error));
+      const respond = (): Promise<void> => this.#respond(this.#waiting.splice(0));
+      this.#renewing = this.#renewing.then(respond).catch((error: unknown) => this.#responses.end(error));
     }
     if (this.#waiting.length === wireLimits.maxLeasesPerKeepalive) return this.#renewing;
   }
@@ -106,26 +132,34 @@ class KeepAliveStream implements Requests<LeaseRequest> {
     void this.#renewing.then(() => this.#responses.end());
   }
 
-  async #renew(ids: readonly number[]): Promise<void> {
+  async #respond(ids: readonly EchoedId[]): Promise<void> {
     const { cluster } = this.#call;
     // Taken before the renewal, so that no response claims a revision at which its lease was already revoked.
     const header = this.#call.header();
     const leases = ids.flatMap((id) => fromEtcdLease(cluster, id) ?? []);
-    const renewed = leases.length === 0 ? [] : (await this.#control('keepalive', { leases, holds: [] })).leases;
-    const ttlsMs = new Map(renewed.map(({ lease, ttlMs }) => [toEtcdLease(cluster, lease), ttlMs]));
-    for (const ID of ids) this.#responses.send({ header, ID, TTL: toSeconds(ttlsMs.get(ID) ?? 0) });
+    const seconds = leases.length === 0 ? [] : await renew(this.#control, leases);
+    const ttls = new Map<EchoedId, number | undefined>(leases.map((id, i) => [toEtcdLease(cluster, id), seconds[i]]));
+    for (const ID of ids) this.#responses.send({ header, ID, TTL: ttls.get(ID) ?? 0 });
   }
 }
 
-/** Returns a `control` that waits out an election, as etcd does. Some clients give up a lease after one failure. */
-function withRetries(call: Call): Call['control'] {
+/** Like `Call.control`. `tookMs` is the duration of the attempt that succeeded. */
+type Control = <Type extends ControlType>(
+  type: Type,
+  fields: Omit<CallOf<Type>, 'id' | 'type'>,
+) => Promise<{ readonly reply: ControlReply<Type>; readonly tookMs: number }>;
+
+/** Returns a `Control` that waits out an election, as etcd does. Some clients give up a lease after one failure. */
+function withRetries(call: Call): Control {
   let isAborted = false;
   call.onAbort(() => (isAborted = true));
   return async (type, fields) => {
     const deadlineMs = performance.now() + etcdLimits.requestTimeoutMs;
     for (;;) {
       try {
-        return await call.control(type, fields);
+        const startedMs = performance.now();
+        const reply = await call.control(type, fields);
+        return { reply, tookMs: performance.now() - startedMs };
       } catch (error) {
         const isLeaderless = error instanceof ProtocolError && error.code === 'UNAVAILABLE';
         if (!isLeaderless || isAborted || performance.now() >= deadlineMs) throw error;

@@ -2,12 +2,12 @@
 import { decodeEvents, type KeyEvent, type Revision, type WatchEvents } from '@conclave/protocol';
 import type { Call, Encoded } from '../call.ts';
 import { messageType } from '../schema/codec.ts';
-import type { KeyValue, ResponseHeader } from '../schema/messages.ts';
+import type { EchoedId, KeyValue, ResponseHeader } from '../schema/messages.ts';
 import { toKeyValue } from './keys.ts';
 
 export interface WatchResponse {
   readonly header?: ResponseHeader;
-  readonly watch_id?: number;
+  readonly watch_id?: EchoedId;
   readonly created?: boolean;
   readonly canceled?: boolean;
   readonly compact_revision?: number;

@@ -1,13 +1,14 @@
 // The Watch service. Each etcd watch is one watch of the member, which also decides when a slow reader falls behind.
 import { type ErrorBody, fromErrorBody, type Revision, type WatchEvents, wireLimits } from '@conclave/protocol';
 import type { Call, Encoded, MemberWatch, Requests, Responses, StreamHandler, WatchNotice } from '../call.ts';
+import type { EchoedId } from '../schema/messages.ts';
 import { codes, errors, toStatus } from '../status.ts';
 import { noBytes, toKeyRange } from './keys.ts';
 import { encodeFields, transcodeEvents, type WatchResponse } from './watch-events.ts';
 
 interface WatchRequest {
   readonly create_request?: WatchCreateRequest | null;
-  readonly cancel_request?: { readonly watch_id: number } | null;
+  readonly cancel_request?: { readonly watch_id: EchoedId } | null;
   readonly progress_request?: object | null;
 }
 
@@ -18,7 +19,7 @@ interface WatchCreateRequest {
   readonly progress_notify: boolean;
   readonly filters: readonly number[];
   readonly prev_kv: boolean;
-  readonly watch_id: number;
+  readonly watch_id: EchoedId;
   readonly fragment: boolean;
 }
 
@@ -38,7 +39,7 @@ const maxBatchBytes = 1_048_576;
 const fragmentField = encodeFields({ fragment: true });
 
 class Watch {
-  readonly id: number;
+  readonly id: EchoedId;
   readonly idField: Uint8Array;
   readonly allowsFragments: boolean;
   /** `null` only while the member is creating it. */
@@ -51,7 +52,7 @@ class Watch {
   /** Credit that has been used and not returned. */
   usedBytes = 0;
 
-  constructor(id: number, allowsFragments: boolean) {
+  constructor(id: EchoedId, allowsFragments: boolean) {
     this.id = id;
     this.idField = encodeFields({ watch_id: id });
     this.allowsFragments = allowsFragments;
@@ -69,7 +70,7 @@ export const watch: StreamHandler<WatchRequest, WatchResponse> = (call, response
 class WatchStream implements Requests<WatchRequest> {
   readonly #call: Call;
   readonly #responses: Responses<WatchResponse>;
-  readonly #watches = new Map<number, Watch>();
+  readonly #watches = new Map<EchoedId, Watch>();
   readonly #batch = new Set<Watch>();
   #batchBytes = 0;
   #nextId = 0;
@@ -139,7 +140,7 @@ class WatchStream implements Requests<WatchRequest> {
     this.#send({ header: this.#call.header(), watch_id: noId, created: true, canceled: true, cancel_reason: reason });
   }
 
-  #cancel(id: number): void {
+  #cancel(id: EchoedId): void {
     const canceled = this.#watches.get(id);
     if (canceled === undefined) return;
     canceled.source?.cancel();

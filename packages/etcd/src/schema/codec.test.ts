@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { codes, errors } from '../status.ts';
 import { maxRequestFields, messageType, rpc } from './codec.ts';
+import { fromJson, toJson } from './json.ts';
 
 const roundTrip = (name: string, message: object): Record<string, unknown> => {
   const type = messageType(`etcdserverpb.${name}`);
@@ -22,13 +23,26 @@ test('a member of a oneof is null unless the client sent it', () => {
   assert.deepEqual([decoded['version'], decoded['mod_revision'], decoded['value']], [0, null, null]);
 });
 
-test('64-bit integers become numbers, clamped to the safe range', () => {
+test('64-bit integers become numbers, clamped to the safe range, but an ID stays exact', () => {
   const { MAX_SAFE_INTEGER: max, MIN_SAFE_INTEGER: min } = Number;
   for (const ID of [1, -1, 2 ** 31, 2 ** 32, -(2 ** 32) - 1, max, min])
     assert.deepEqual(roundTrip('LeaseRevokeRequest', { ID }), { ID });
-  assert.deepEqual(roundTrip('LeaseRevokeRequest', { ID: '9223372036854775807' }), { ID: max });
-  assert.deepEqual(roundTrip('LeaseRevokeRequest', { ID: '-9223372036854775808' }), { ID: min });
-  assert.deepEqual(roundTrip('MemberRemoveRequest', { ID: '18446744073709551615' }), { ID: max });
+  for (const [ID, TTL] of [
+    ['9223372036854775807', max],
+    ['9007199254740993', max],
+    ['-9223372036854775808', min],
+  ])
+    assert.deepEqual(roundTrip('LeaseGrantRequest', { ID, TTL: ID }), { ID, TTL });
+  const { success } = roundTrip('TxnRequest', { success: [{ request_range: { limit: '9223372036854775807' } }] });
+  assert.equal((success as { request_range: { limit: number } }[])[0]?.request_range.limit, max);
+});
+
+test('a large ID survives JSON, as a string and as a number', () => {
+  const type = messageType('etcdserverpb.LeaseKeepAliveRequest');
+  const body = Buffer.from('{"ID": "7587869753155676421"}{"ID": 7587869753155676421}');
+  const echoed = [...fromJson(type, body)].map((request) => [...toJson(type, [request])].join(''));
+  assert.deepEqual(echoed, Array(2).fill('{"ID":"7587869753155676421"}'));
+  assert.throws(() => [...fromJson(type, Buffer.from('{"ID": "9223372036854775808"}'))], /a 64-bit integer/);
 });
 
 test('a request that is truncated, too deep or has too many fields is refused', () => {

@@ -40,6 +40,7 @@ interface HttpRule {
 const noBytes = Buffer.alloc(0);
 
 class MessageReader extends protobuf.BufferReader {
+  hasUnsafeIntegers = false;
   #remainingFields: number;
 
   constructor(bytes: Uint8Array, maxFields: number) {
@@ -53,18 +54,33 @@ class MessageReader extends protobuf.BufferReader {
   }
 
   override int64(): protobuf.Long {
-    return toSafeNumber(super.int64());
+    return this.#toExact(super.int64());
   }
 
   override uint64(): protobuf.Long {
-    return toSafeNumber(super.uint64());
+    return this.#toExact(super.uint64());
+  }
+
+  /** Returns a number, or else a decimal string. The declared type is the one that the methods of `Reader` have. */
+  #toExact({ high, low, unsigned }: protobuf.Long): protobuf.Long {
+    const upper = unsigned ? high >>> 0 : high;
+    const value = upper * 2 ** 32 + (low >>> 0);
+    if (Number.isSafeInteger(value)) return value as never;
+    this.hasUnsafeIntegers = true;
+    return String((BigInt(upper) << 32n) + BigInt(low >>> 0)) as never;
   }
 }
 
-/** Returns a number. The declared type is the one that the methods of `Reader` must have. */
-function toSafeNumber({ high, low, unsigned }: protobuf.Long): protobuf.Long {
-  const value = high === 0 ? low >>> 0 : (unsigned ? high >>> 0 : high) * 2 ** 32 + (low >>> 0);
-  return Math.max(Number.MIN_SAFE_INTEGER, Math.min(value, Number.MAX_SAFE_INTEGER)) as unknown as protobuf.Long;
+/** Turns the decimal strings in a decoded message into the nearest safe integers, except for each `EchoedId`. */
+function clampIntegers({ fieldsArray }: protobuf.Type, message: Record<string, unknown>): void {
+  for (const { long, name, resolvedType } of fieldsArray) {
+    const value = message[name] ?? [];
+    if (resolvedType instanceof protobuf.Type) {
+      for (const part of [value].flat()) clampIntegers(resolvedType, part as Record<string, unknown>);
+    } else if (long && typeof value === 'string' && name !== 'ID' && name !== 'watch_id') {
+      message[name] = Math.sign(Number(value)) * Number.MAX_SAFE_INTEGER;
+    }
+  }
 }
 
 const isRequest = ({ name }: protobuf.Type): boolean => /Request|^Compare$|^LeaderKey$/.test(name);
@@ -92,7 +108,10 @@ function createMessageType(definition: protobuf.Type): MessageType {
     definition,
     decode(bytes) {
       try {
-        return definition.decode(new MessageReader(bytes, maxFields));
+        const reader = new MessageReader(bytes, maxFields);
+        const message = definition.decode(reader);
+        if (reader.hasUnsafeIntegers) clampIntegers(definition, message);
+        return message;
       } catch (error) {
         if (error instanceof StatusError) throw error;
         throw new StatusError(codes.internal, `grpc: error unmarshalling request: ${(error as Error).message}`);

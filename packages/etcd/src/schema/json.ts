@@ -11,6 +11,9 @@ const maxJsonDepth = 64;
 const maxWholeMessageBytes = 65_536;
 const maxQuotedLength = 64;
 
+/** An `EchoedId` as a JSON number that `JSON.parse` would round. */
+const longId = /("(?:ID|watch_id|watchId)"\s*:\s*)(-?\d{16,20})(?![\d.eE])/g;
+
 /** `etcd3` spells enum values like `NotEqual`, and etcd like `NOT_EQUAL`. */
 const enumName = (name: string): string => name.replaceAll(/(?<=.)[A-Z]/g, '_$&').toUpperCase();
 
@@ -25,7 +28,7 @@ export function* fromJson(type: MessageType, body: Buffer): Generator<Uint8Array
   const texts = splitValues(body.toString());
   try {
     for (const text of texts.length === 0 ? ['{}'] : texts)
-      yield type.encode(readMessage(type.definition, JSON.parse(text)));
+      yield type.encode(readMessage(type.definition, JSON.parse(text.replaceAll(longId, '$1"$2"'))));
   } catch (error) {
     throw error instanceof SyntaxError ? malformed(`invalid JSON: ${error.message}`) : error;
   }
@@ -81,10 +84,13 @@ function readValue({ bytes, long, name, resolvedType, type }: protobuf.Field, js
     throw wrongValue(name, 'base64', json);
   }
   if (long) {
-    const value = typeof json === 'string' && /^-?\d+$/.test(json) ? Number(json) : json;
-    const isInRange = typeof value === 'number' && Math.abs(value) <= 2 ** (type === 'int64' ? 63 : 64);
-    if (!isInRange || !Number.isInteger(value)) throw wrongValue(name, 'a 64-bit integer', json);
-    return Math.max(Number.MIN_SAFE_INTEGER, Math.min(value, Number.MAX_SAFE_INTEGER));
+    const isDecimal = typeof json === 'string' && /^-?\d{1,20}$/.test(json);
+    // `JSON.parse` rounds the largest integer up, out of the range.
+    const isNumber = typeof json === 'number' && Number.isInteger(json);
+    const value = isDecimal ? BigInt(json) : isNumber ? BigInt(json) - (json >= 2 ** 63 ? 1n : 0n) : null;
+    if (value !== null && value === (type === 'int64' ? BigInt.asIntN(64, value) : BigInt.asUintN(64, value)))
+      return String(value);
+    throw wrongValue(name, 'a 64-bit integer', json);
   }
   const expected = type === 'bool' ? 'boolean' : 'string';
   if (typeof json !== expected) throw wrongValue(name, `a ${expected}`, json);

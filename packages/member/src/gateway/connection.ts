@@ -17,6 +17,7 @@ import type { Cancel, ClientSocket } from '../environment.ts';
 import type { Notice, Reply } from '../service/calls.ts';
 import type { ClientLink } from '../service/client-link.ts';
 import { leaderlessRetryMs } from '../service/links.ts';
+import { toRequestError } from '../service/request-error.ts';
 import type { RequestService } from '../service/request-service.ts';
 import { bounds } from '../settings.ts';
 import { Activity } from './activity.ts';
@@ -65,7 +66,7 @@ export class ClientConnection {
       socket,
       requests: this.link.requests,
       handle: (message, bytes, arrivedMs) => this.#handle(message, bytes, arrivedMs),
-      failed: (error) => (error instanceof ProtocolError ? this.link.abort(error) : context.events.failed(error)),
+      failed: (error) => this.link.abort(toRequestError(context, error, 'unknown')),
     });
     this.#cancelHelloTimer = context.timers.after(bounds.helloTimeoutMs, () => this.#handshakeTimedOut());
   }
@@ -121,7 +122,7 @@ export class ClientConnection {
       else this.link.end(new ProtocolError('UNAVAILABLE', 'no leader confirmed the sessions'), leaderlessRetryMs);
     };
     service.authenticate(this.link, hello, () =>
-      service.submit(this.link, { type: 'sessionResume', id: 0, sessions: hello.sessions }, { bytes, respond }),
+      service.submit(this.link, { type: 'sessionResume', id: 1, sessions: hello.sessions }, { bytes, respond }),
     );
   }
 

@@ -168,6 +168,18 @@ test('a write that overtakes a queued expiry saves the lease, because its client
   assert.equal(fixture.expired.get(1), 1_020 + 1_000 + 1);
 });
 
+test('a renewal that waits for the expiry of one lease keeps its other leases alive', () => {
+  const fixture = new Fixture([
+    { lease: 1, ttlMs: 1_000 },
+    { lease: 2, ttlMs: 2_000 },
+  ]);
+  fixture.applies = false;
+  fixture.runFor(1_500);
+  fixture.lessor.renew([1, 2], () => {});
+  fixture.runFor(1_500);
+  assert.deepEqual([...fixture.expired.keys()], [1]);
+});
+
 test('stepping down fails the waiting renewals and proposes no further expiry', () => {
   const fixture = new Fixture([
     { lease: 1, ttlMs: 1_000 },

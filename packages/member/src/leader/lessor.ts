@@ -127,9 +127,10 @@ export class Lessor {
     const arrivedMs = this.#context.clock.nowMs();
     const settle = (): void => {
       if (!this.#isRunning) return done(null);
+      // The response waits for the outcome of an expiry, but the other leases must not expire meanwhile.
+      const ttlsMs = leases.map((lease) => (this.#expiring.has(lease) ? null : this.#renewOne(lease, arrivedMs)));
       const expiring = leases.map((lease) => this.#expiring.get(lease)).find((waiters) => waiters !== undefined);
       if (expiring !== undefined) return void expiring.push(settle);
-      const ttlsMs = leases.map((lease) => this.#renewOne(lease, arrivedMs));
       // A checkpoint would let the next leader grant less than this renewal promises, so clear it first.
       const checkpointed = leases.filter((lease) => this.#checkpoints.has(lease));
       if (checkpointed.length === 0) done(ttlsMs);

@@ -76,7 +76,7 @@ export const packedMessages = {
   /** This attempt of the forwarded write did not reach the log, and never will. */
   declined: { request, code: keyOf(errorCodes) },
 
-  /** A batch of lease renewals from the sender's clients. With `isReadOnly`, it only asks for the remaining times. */
+  /** The lease renewals of one client request. With `isReadOnly`, it only asks for the remaining times. */
   renew: { request, isReadOnly: boolean, leases: list(integer) },
   /** The response to `renew`. See `TtlCallback`. */
   renewed: { request, ttlsMs: nullable(list(nullable(integer))) },

@@ -1,7 +1,15 @@
 // Offline operations on a member's state, for the backup and restore commands.
 
-import { type Configuration, decodeConfiguration, EntryKind, type Index, type LogPosition } from '@conclave/core';
-import { StateLoader, type StateMachine } from '@conclave/state-machine';
+import {
+  type Configuration,
+  decodeConfiguration,
+  type Entry,
+  EntryKind,
+  type Index,
+  type LogPosition,
+} from '@conclave/core';
+import { decodeEntryPayload, encodeEntryPayload } from '@conclave/protocol';
+import { type FailedCommandError, StateLoader, type StateMachine } from '@conclave/state-machine';
 import type { SnapshotHead, StateChange, StateRecord, StateStore, Storage } from '@conclave/storage';
 import { loadState, logReadBytes } from './boot.ts';
 import { decodeDigest, encodeDigest } from './checkpointer.ts';
@@ -84,6 +92,24 @@ export async function replay(
     onApplied?.(next - first, until + 1 - first);
   }
   return { machine, configuration };
+}
+
+/** Like `replay`, but ends with the last command before one that could not be applied. */
+export async function replayBefore(
+  store: Pick<Storage, 'log' | 'state'>,
+  { index, position }: FailedCommandError,
+  onApplied?: (done: number, total: number) => void,
+): Promise<ReplayedState> {
+  const replayed = await replay(store, (index - 1) as Index, onApplied);
+  if (position === 0) return replayed;
+  const [{ data, term }] = (await store.log.read(index as Index, index as Index, logReadBytes)) as [Entry];
+  const payload = decodeEntryPayload(data);
+  replayed.machine.apply(
+    index,
+    term,
+    encodeEntryPayload({ ...payload, commands: payload.commands.slice(0, position) }),
+  );
+  return replayed;
 }
 
 /** Writes the changes of `machine` since its last checkpoint. */

@@ -132,7 +132,7 @@ export class AdminRequests {
   #job(request: Request, responseBytes: number, reply: () => Reply | Promise<Reply>): Job {
     const execute = (): void => {
       const result = reply();
-      if (result instanceof Promise) request.completeWhen(result, this.#context);
+      if (result instanceof Promise) request.completeWhen(result);
       else request.complete(result);
     };
     return { request, estimateResponseBytes: () => responseBytes, execute };

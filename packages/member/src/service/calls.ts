@@ -40,6 +40,6 @@ export interface Envelope {
   readonly arrivedMs?: number | null;
   /** W3C trace context. */
   readonly traceparent?: string | null;
-  /** Receives the reply, possibly before `submit` returns. If it throws `ProtocolError`, it next gets that error. */
+  /** Receives the reply, possibly before `submit` returns. If it throws, it next gets that error. */
   readonly respond: (reply: Reply) => void;
 }

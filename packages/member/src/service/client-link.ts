@@ -8,8 +8,9 @@ import type { Account } from '../admission/pool.ts';
 import { WatchClient } from '../watch/watch-client.ts';
 import type { WatchHub } from '../watch/watch-hub.ts';
 import type { Notice } from './calls.ts';
-import type { Job } from './job.ts';
+import { estimateResponseBytes, execute, type Job } from './job.ts';
 import { JobQueue } from './job-queue.ts';
+import { toRequestError } from './request-error.ts';
 import type { Attachments } from './sessions/attachments.ts';
 import { LinkSessions } from './sessions/link-sessions.ts';
 
@@ -110,10 +111,10 @@ export class ClientLink {
       job.request.fail(closedError);
       return null;
     }
-    const responseBytes = job.isPointRead === true ? 0 : (job.estimateResponseBytes?.() ?? 0);
+    const responseBytes = job.isPointRead === true ? 0 : estimateResponseBytes(job);
     const isWrite = job.writeCostMs !== undefined;
     if (responseBytes === 0 && !isWrite && job.isPointRead !== true) {
-      job.execute();
+      execute(job);
       return null;
     }
     const isLarge = responseBytes > admissionLimits.smallBytes;
@@ -128,8 +129,14 @@ export class ClientLink {
     this.#services.admission.throttle.charge(this.flow, 'input', costMs);
   }
 
+  /** Ends the link if its transport throws, because the client must not miss a notice. */
   notify(notice: Notice): void {
-    if (!this.isClosed) this.transport.notify(notice);
+    if (this.isClosed) return;
+    try {
+      this.transport.notify(notice);
+    } catch (error) {
+      this.abort(toRequestError(this.#services.access.context, error, 'unknown'));
+    }
   }
 
   sweep(nowMs: number): void {

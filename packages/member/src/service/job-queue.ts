@@ -5,7 +5,7 @@ import type { Account } from '../admission/pool.ts';
 import type { Task, TaskKind } from '../admission/scheduler.ts';
 import type { Throttle } from '../admission/throttle.ts';
 import type { Cancel } from '../environment.ts';
-import type { Job } from './job.ts';
+import { estimateResponseBytes, execute, type Job } from './job.ts';
 
 /** The accounts from which the jobs of one link take what they need. */
 interface Accounts {
@@ -59,7 +59,7 @@ export class JobQueue {
     const { job } = oldest;
     const { request, writeCostMs } = job;
     const mustEstimate = job.isPointRead === true && !this.#accounts.output.hasAmpleRoom;
-    const responseBytes = mustEstimate ? (job.estimateResponseBytes?.() ?? 0) : oldest.responseBytes;
+    const responseBytes = mustEstimate ? estimateResponseBytes(job) : oldest.responseBytes;
     if (request.outputBytes === 0 && responseBytes > 0) {
       if (!this.#accounts.output.take(responseBytes))
         return this.#wait('output', responseBytes, () => (request.outputBytes = responseBytes));
@@ -91,7 +91,7 @@ export class JobQueue {
     const { job, responseBytes } = oldest;
     // Remove the job first, because its response can close the link, which fails all waiting jobs.
     this.#waiting.shift();
-    if (job.execute() === true) this.#waiting.unshift(oldest);
+    if (execute(job)) this.#waiting.unshift(oldest);
     else this.#backlogBytes -= job.request.bytes + responseBytes;
     return this.#waiting.length > 0;
   }

@@ -8,7 +8,7 @@ export interface WaitingRequest {
   /** Amounts reserved in the pools `output` and `writes`. The request releases both when it completes. */
   outputBytes: number;
   writeUs: number;
-  fail(error: ProtocolError): void;
+  fail(thrown: unknown): void;
 }
 
 /** The work of a valid request, and what that work needs before it can start. */
@@ -30,4 +30,24 @@ export interface Job {
   recheck?(): ProtocolError | null;
   /** Called on each sweep while the job waits, so that it can stop pinning the frame that it arrived in. */
   onSweep?(): void;
+}
+
+/** Runs one step of the job, and returns whether another must follow. An exception fails the job's request. */
+export function execute(job: Job): boolean {
+  try {
+    return job.execute() === true;
+  } catch (error) {
+    job.request.fail(error);
+    return false;
+  }
+}
+
+/** Returns 0 if the estimate throws, which fails the job's request. */
+export function estimateResponseBytes(job: Job): number {
+  try {
+    return job.estimateResponseBytes?.() ?? 0;
+  } catch (error) {
+    job.request.fail(error);
+    return 0;
+  }
 }

@@ -35,7 +35,7 @@ export class ProofRequests {
       const sign = async (): Promise<Reply> => this.#sign(link, call);
       const reply = Promise.resolve(this.#last.get(link)).then(sign, sign);
       this.#last.set(link, reply);
-      request.completeWhen(reply, this.#context);
+      request.completeWhen(reply);
     };
     return { request, consistency: 'linearizable', execute };
   }

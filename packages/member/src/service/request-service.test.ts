@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { encodeOperation, type Operation, type ProtocolError } from '@conclave/protocol';
+import { DamagedStateError, StateMachine } from '@conclave/state-machine';
 import { exhaustQuota } from '../../testing/event-loop.ts';
 import { bytes, get, put, someSecret } from '../../testing/raw-client.ts';
 import { watch } from '../../testing/secure-cluster.ts';
@@ -10,7 +11,7 @@ import { virtualTime } from '../../testing/virtual-time.ts';
 import { admissionLimits } from '../admission/limits.ts';
 import type { Member } from '../member.ts';
 import { clientUrls, MemberCluster, Random, Scheduler } from '../testing/index.ts';
-import type { Call, Notice, Reply } from './calls.ts';
+import type { Call, CallOf, Notice, Reply } from './calls.ts';
 import type { ClientLink } from './client-link.ts';
 
 const largeValue = 'x'.repeat(1_000_000);
@@ -208,11 +209,58 @@ test('pings and small reads do not wait for the quota that writes have used up',
   assert.deepEqual(calls.map(outcome), ['', 'pong', 'range']);
 });
 
-test('an unexpected exception stops the member, even if the job runs within the call of the transport', async () => {
+test('a call that the protocol forbids is refused, whatever its transport', async () => {
   const world = await World.start();
-  const { link } = new DirectClient(world.member);
-  const respond = (): void => assert.fail('a bug');
-  // The test cluster rethrows a fatal error.
-  assert.throws(() => world.member.service.submit(link, query(get('k'), 'local'), { bytes: 0, respond }), /a bug/);
+  const client = new DirectClient(world.member);
+  const write = mutate(put('k', 'v')) as CallOf<'mutate'>;
+  const calls: Call[] = [
+    { ...write, reason: '\ufeffpasted from a file' },
+    { ...write, reason: '\ud800' },
+    { ...write, identity: { by: 'key', key: new Uint8Array(0) } },
+    { type: 'keepalive', id: 1, leases: [-1], holds: [] },
+    { type: 'leaseTimes', id: 1, leases: [0.5] },
+  ];
+  for (const call of calls) assert.equal(outcome(client.send(call)), 'INVALID_ARGUMENT not-applied');
+  assertHoldsNothing(client);
+});
+
+test('a write that cannot be encoded fails alone, and the puts that share its entry succeed', async () => {
+  const world = await World.start();
+  const [client, broken] = [new DirectClient(world.member), new DirectClient(world.member)];
+  broken.link.author = '\ufeff';
+  const writes = [client, broken, client].map((sender) => sender.send(mutate(put('k', 'v'))));
+  await world.advance(50);
+  assert.deepEqual(writes.map(outcome), ['put', 'INTERNAL not-applied', 'put']);
+  assertHoldsNothing(broken);
+});
+
+test('a bug in a read fails only that read, but a disk fault stops the member', async (context) => {
+  const world = await World.start();
+  const client = new DirectClient(world.member);
+  let error = new Error('a bug');
+  context.mock.method(StateMachine.prototype, 'query', () => {
+    throw error;
+  });
+  const read = client.send(query(get('k')));
+  await world.advance(50);
+  assert.deepEqual([outcome(read), world.member.unready], ['INTERNAL not-applied', null]);
+  assertHoldsNothing(client);
+  error = new DamagedStateError('a flipped bit');
+  client.send(query(get('k'), 'local'));
   assert.equal(world.member.unready, 'this member is stopping');
+});
+
+test('a bug in a transport fails its request or ends its link, and an applied write is not denied', async () => {
+  const world = await World.start();
+  const watcher = new DirectClient(world.member);
+  watcher.send(watch({ key: bytes('k'), end: null })(1));
+  Object.freeze(watcher.notices);
+  const replies: Reply[] = [];
+  const respond = (reply: Reply): void => void (reply.type === 'error' ? replies.push(reply) : assert.fail('a bug'));
+  world.member.service.submit(new DirectClient(world.member).link, mutate(put('k', 'v')), { bytes: 0, respond });
+  await world.advance(50);
+  assert.deepEqual(
+    [outcome(replies), watcher.endedWith?.code, world.member.unready],
+    ['INTERNAL unknown', 'INTERNAL', null],
+  );
 });

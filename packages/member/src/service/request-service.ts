@@ -2,6 +2,7 @@ import type { Entry, Index, MemberId } from '@conclave/core';
 import {
   type ClientDetails,
   type ClientOperation,
+  checkClientMessage,
   decodeClientOperation,
   ProtocolError,
   toErrorBody,
@@ -28,6 +29,7 @@ import { ReadJob, type ReadServices } from './reads/read-job.ts';
 import { ReadPipeline } from './reads/read-pipeline.ts';
 import { Staleness } from './reads/staleness.ts';
 import { Request } from './request.ts';
+import { toRequestError } from './request-error.ts';
 import { recordOutcome } from './request-log.ts';
 import { RequestTrace } from './request-trace.ts';
 import { type JoinedSession, JoinedSessions } from './sessions/joined-sessions.ts';
@@ -130,7 +132,12 @@ export class RequestService implements Component {
     return this.#joined.join(link, secret);
   }
 
-  /** Serves one call. A call with an ID gets exactly one reply, unless the link closes first. */
+  /**
+   * Serves one call. A call with an ID gets exactly one reply, unless the link closes first.
+   *
+   * The call is checked against the protocol's schema here, so no transport can pass on a value that the log or a
+   * peer would reject.
+   */
   submit(link: ClientLink, call: Call, envelope: Envelope): void {
     if (link.state === 'new') throw new Error(`${call.type} was submitted on a link that is not authenticated`);
     if (!link.isClosed) this.#serve(new Request(this.#context, link, call, envelope, this.#respond), call);
@@ -138,14 +145,14 @@ export class RequestService implements Component {
 
   #serve(request: Request, call: Call): void {
     try {
+      checkClientMessage(call);
       const operation = this.#decodeOperation(request, call);
       if (!this.#authorizer.allows(request, call, operation)) return;
       const job = this.#validate(request, call, operation as ClientOperation);
       if (job === null) request.complete(null);
       else this.#admit(request, job);
     } catch (error) {
-      if (error instanceof ProtocolError) request.fail(error);
-      else this.#context.events.failed(error);
+      request.fail(error);
     }
   }
 
@@ -216,24 +223,36 @@ export class RequestService implements Component {
   }
 
   readonly #respond = (request: Request, result: Reply | ProtocolError | null): void => {
+    try {
+      this.#reply(request, result);
+    } catch (error) {
+      // The response could not be produced, but a write has taken effect all the same.
+      const { code, details, message } = toRequestError(this.#context, error, 'unknown');
+      const failure = new ProtocolError(
+        code,
+        message,
+        request.callType === 'query' ? 'not-applied' : 'unknown',
+        details,
+      );
+      request.trace = null;
+      request.toRecheck = null;
+      if (result instanceof ProtocolError) request.link.abort(failure);
+      else this.#respond(request, failure);
+    }
+  };
+
+  #reply(request: Request, result: Reply | ProtocolError | null): void {
     const { callType, envelope, id, link } = request;
     // The rules in the state that was read decide, so a linearizable read respects every acknowledged revocation.
     const mustRecheck = !link.isClosed && link.caller.permissions !== request.permissions;
     const outcome = (mustRecheck ? request.toRecheck?.recheck?.() : null) ?? result;
     recordOutcome(this.#context, request, outcome);
     if (link.isClosed || outcome === null) return;
-    if (!(outcome instanceof ProtocolError)) {
-      try {
-        envelope.respond(outcome);
-      } catch (error) {
-        if (!(error instanceof ProtocolError)) throw error;
-        request.trace = null;
-        this.#respond(request, error);
-      }
-    } else if (request.expectsReply) envelope.respond({ type: 'error', id, error: toErrorBody(outcome) });
-    else if (outcome.code === 'PROTOCOL') link.end(outcome, null);
+    if (!(outcome instanceof ProtocolError)) envelope.respond(outcome);
+    else if (request.expectsReply) envelope.respond({ type: 'error', id, error: toErrorBody(outcome) });
+    else if (outcome.code === 'PROTOCOL' || outcome.code === 'INTERNAL') link.end(outcome, null);
     else if (callType === 'watchCreate') link.notify({ type: 'watchEnded', watch: id, error: toErrorBody(outcome) });
-  };
+  }
 
   get counts(): Record<'connections' | 'sessions' | 'watches' | 'pending', number> {
     let pending = this.writes.pendingCount;

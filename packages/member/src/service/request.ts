@@ -1,4 +1,4 @@
-import { type Identity, type Permissions, ProtocolError } from '@conclave/protocol';
+import { type Identity, type Permissions, type ProtocolError } from '@conclave/protocol';
 import type { Response } from '@conclave/state-machine';
 import { admissionLimits } from '../admission/limits.ts';
 import type { MemberContext } from '../component.ts';
@@ -6,6 +6,7 @@ import { bounds } from '../settings.ts';
 import type { Call, Envelope, Reply } from './calls.ts';
 import type { ClientLink } from './client-link.ts';
 import type { Job, WaitingRequest } from './job.ts';
+import { toRequestError } from './request-error.ts';
 import type { RequestTrace } from './request-trace.ts';
 
 /** The last step of a request. A call without an ID that succeeds has the outcome `null`. */
@@ -36,9 +37,11 @@ export class Request implements WaitingRequest {
   /** Set for a job whose response must be checked against new permissions. */
   toRecheck: Pick<Job, 'recheck'> | null = null;
   trace: RequestTrace | null = null;
+  readonly #context: MemberContext;
   #respond: Respond | null;
 
-  constructor({ clock }: MemberContext, link: ClientLink, call: Call, envelope: Envelope, respond: Respond) {
+  constructor(context: MemberContext, link: ClientLink, call: Call, envelope: Envelope, respond: Respond) {
+    this.#context = context;
     this.link = link;
     this.callType = call.type;
     this.expectsReply = 'id' in call;
@@ -46,7 +49,7 @@ export class Request implements WaitingRequest {
     this.bytes = envelope.bytes + admissionLimits.requestOverheadBytes;
     this.envelope = envelope;
     this.session = call.type === 'mutate' && call.identity.by === 'session' ? call.identity : null;
-    this.startedMs = clock.nowMs();
+    this.startedMs = context.clock.nowMs();
     const timeoutMs = call.type === 'mutate' || call.type === 'query' ? call.deadlineMs : null;
     this.deadlineMs = (envelope.arrivedMs ?? this.startedMs) + (timeoutMs ?? bounds.defaultDeadlineMs);
     this.#respond = respond;
@@ -73,16 +76,14 @@ export class Request implements WaitingRequest {
     this.writeUs = 0;
   }
 
-  fail(error: ProtocolError): void {
-    this.complete(error);
+  /** Accepts anything that the request's work has thrown. See `toRequestError`. */
+  fail(thrown: unknown): void {
+    this.complete(toRequestError(this.#context, thrown, this.callType === 'query' ? 'not-applied' : 'unknown'));
   }
 
-  /** Completes the request when `reply` settles. A rejection with anything but `ProtocolError` stops the member. */
-  completeWhen(reply: Promise<Reply>, { events }: MemberContext): void {
-    reply
-      .catch((error: unknown) => (error instanceof ProtocolError ? error : Promise.reject(error)))
-      .then((outcome) => this.complete(outcome))
-      .catch((error: unknown) => events.failed(error));
+  /** Completes the request when `reply` settles. */
+  completeWhen(reply: Promise<Reply>): void {
+    reply.then((outcome) => this.complete(outcome)).catch((error: unknown) => this.fail(error));
   }
 
   /** Completes the request with the state machine's response. */

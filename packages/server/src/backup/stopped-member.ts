@@ -2,7 +2,9 @@
 import {
   contentsOf,
   DamagedStateError,
+  FailedCommandError,
   replay,
+  replayBefore,
   type StateContents,
   UnknownCommandError,
   writeState,
@@ -84,7 +86,8 @@ export interface ExportOptions {
  * Writes a snapshot file from the last checkpoint plus the log, for recovery when the cluster is lost.
  *
  * Entries after the stored commit index are included by default, because they may have been acknowledged to clients
- * (docs/operations/disaster.md). A quarantined directory is exported with a note.
+ * (docs/operations/disaster.md). A quarantined directory is exported with a note. So is a log with a command that
+ * cannot be applied: the export ends before it.
  */
 export async function exportData(
   directory: string,
@@ -92,9 +95,15 @@ export async function exportData(
   { committedOnly = false, onProgress }: ExportOptions = {},
 ): Promise<ExportedData> {
   return withStorageCopy(directory, { allowQuarantined: true }, onProgress, async (storage) => {
-    const { log, notes, snapshots, state } = storage;
+    const { log, snapshots, state } = storage;
+    const notes = [...storage.notes];
     const until = committedOnly ? log.recovered.hardState.commit : log.tail;
-    const { machine, configuration } = await replay(storage, until, replayProgress(onProgress));
+    const onApplied = replayProgress(onProgress);
+    const { machine, configuration } = await replay(storage, until, onApplied).catch(async (error: unknown) => {
+      if (!(error instanceof FailedCommandError)) throw error;
+      notes.push(`The export lacks the end of the log, because ${error.message}`);
+      return replayBefore(storage, error, onApplied);
+    });
     await writeState(state, machine, configuration);
     const exported = await snapshots.export();
     try {

@@ -291,6 +291,11 @@ export class MemberHost {
     const incarnation = this.#incarnation;
     const logAt = (level: string) => (fields: Readonly<Record<string, unknown>>, message: string) => {
       if (message === 'saved the member table') this.#unenrolled = fields['unenrolled'] as MemberId[];
+      // A member survives a bug in a request, but the run must not.
+      if (fields['code'] === 'INTERNAL' && incarnation === this.#incarnation)
+        this.#world.fail(
+          new Violation('no unexpected errors', `member ${this.id}: ${String(fields['stack'] ?? fields['reason'])}`),
+        );
       print?.(`${scheduler.now.toFixed(3).padStart(11)}  ${this.id} ${level} ${message} ${JSON.stringify(fields)}`);
     };
     return {

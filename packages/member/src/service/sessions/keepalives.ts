@@ -23,7 +23,7 @@ interface KeepaliveRequest {
 /**
  * Batches the keepalives of all clients for a small fraction of their TTL.
  *
- * Per batch, one request to the leader renews the leases, and one read barrier lets this member check which locks are
+ * Per batch, one round of heartbeats confirms the renewals, and one read barrier lets this member check which locks are
  * still held. Both start after the keepalives arrived. See docs/decisions/keepalives-confirm-holds.md.
  */
 export class Keepalives {

@@ -56,7 +56,15 @@ test('a response to a previous process of the member confirms no renewal after a
   assert.deepEqual(after.results, [[2_000]]);
 });
 
-test('stopping fails sent, batched and later renewals', () => {
+test('the renewals of one turn are answered separately, so that none waits for the lease of another client', () => {
+  const { receive, renew, renewals, results } = startFollower();
+  renewals.renew([7], () => assert.fail('the leader holds this renewal back'));
+  const { leases, request } = renew(8);
+  receive({ type: 'renewed', request, ttlsMs: leases.map(() => 1_000) });
+  assert.deepEqual(results, [[1_000]]);
+});
+
+test('stopping fails sent, unsent and later renewals', () => {
   const { renew, renewals, results } = startFollower();
   renew(7);
   renewals.renew([8], (ttlsMs) => results.push(ttlsMs));

@@ -6,21 +6,20 @@ import { channelOf, type PeerLinks } from '../../peers/links.ts';
 import type { Packed, PeerRequestId } from '../../peers/messages.ts';
 import { bounds } from '../../settings.ts';
 
-interface Waiter {
-  readonly leases: readonly LeaseId[];
-  readonly done: TtlCallback;
-}
-
 interface InFlight {
-  readonly waiters: readonly Waiter[];
+  readonly done: TtlCallback;
   readonly cancelTimeout: Cancel;
 }
 
-/** Routes lease renewals to the leader's lessor. The renewals of one turn travel in one message. */
+/**
+ * Routes lease renewals to the leader's lessor.
+ *
+ * Each request is a message of its own, because the lessor may hold one back until a lease's expiry is decided. The
+ * messages of one turn still share a frame and a round of heartbeats.
+ */
 export class Renewals {
   readonly #links: PeerLinks;
   readonly #timers: Timers;
-  #batch: Waiter[] = [];
   readonly #inFlight = new IdMap<InFlight>();
   #leaderId: MemberId | null = null;
   #localLeader: LocalLeader | null = null;
@@ -34,46 +33,21 @@ export class Renewals {
   }
 
   renew(leases: readonly LeaseId[], done: TtlCallback): void {
-    if (this.#isStopped) return done(null);
-    this.#batch.push({ leases, done });
-    if (this.#batch.length === 1) this.#timers.soon(() => this.#sendBatch());
+    this.#send(leases, false, done);
   }
 
-  /** Queries the remaining time of each lease. These requests are rare, so they are not batched. */
+  /** Queries the remaining time of each lease. */
   timeToLive(leases: readonly LeaseId[], done: TtlCallback): void {
-    if (this.#isStopped) return done(null);
-    this.#send([{ leases, done }], true);
+    this.#send(leases, true, done);
   }
 
-  #sendBatch(): void {
-    const waiters = this.#batch;
-    this.#batch = [];
-    let group: Waiter[] = [];
-    let leases = 0;
-    for (const waiter of waiters) {
-      if (leases > 0 && leases + waiter.leases.length > bounds.maxLeasesPerRenewal) {
-        this.#send(group, false);
-        group = [];
-        leases = 0;
-      }
-      group.push(waiter);
-      leases += waiter.leases.length;
-    }
-    if (group.length > 0) this.#send(group, false);
-  }
-
-  #send(waiters: readonly Waiter[], isReadOnly: boolean): void {
-    const leases = waiters.flatMap((waiter) => waiter.leases);
-    if (this.#localLeader !== null) {
-      this.#callLessor(leases, isReadOnly, (ttlsMs) => distribute(waiters, ttlsMs));
-    } else if (this.#leaderId === null) {
-      distribute(waiters, null);
-    } else {
-      const request = this.#links.nextRequestId();
-      const cancelTimeout = this.#timers.after(bounds.renewalTimeoutMs, () => this.#settle(request, null));
-      this.#inFlight.set(request, { waiters, cancelTimeout });
-      this.#links.send(this.#leaderId, { type: 'renew', request, isReadOnly, leases });
-    }
+  #send(leases: readonly LeaseId[], isReadOnly: boolean, done: TtlCallback): void {
+    if (this.#isStopped || this.#leaderId === null) return done(null);
+    if (this.#localLeader !== null) return this.#callLessor(leases, isReadOnly, done);
+    const request = this.#links.nextRequestId();
+    const cancelTimeout = this.#timers.after(bounds.renewalTimeoutMs, () => this.#settle(request, null));
+    this.#inFlight.set(request, { done, cancelTimeout });
+    this.#links.send(this.#leaderId, { type: 'renew', request, isReadOnly, leases });
   }
 
   #handleRequest(peer: MemberId, { leases, isReadOnly, request }: Packed<'renew'>): void {
@@ -102,9 +76,6 @@ export class Renewals {
 
   stop(): void {
     this.#isStopped = true;
-    const batch = this.#batch;
-    this.#batch = [];
-    distribute(batch, null);
     this.#failInFlight();
   }
 
@@ -112,14 +83,6 @@ export class Renewals {
     const sent = this.#inFlight.delete(request);
     if (sent === undefined) return;
     sent.cancelTimeout();
-    distribute(sent.waiters, ttlsMs);
-  }
-}
-
-function distribute(waiters: readonly Waiter[], ttlsMs: readonly (number | null)[] | null): void {
-  let offset = 0;
-  for (const { done, leases } of waiters) {
-    done(ttlsMs === null ? null : ttlsMs.slice(offset, offset + leases.length));
-    offset += leases.length;
+    sent.done(ttlsMs);
   }
 }

@@ -4,6 +4,7 @@ import type { Caller } from '../../access/caller.ts';
 import type { Admission } from '../../admission/admission.ts';
 import { admissionLimits } from '../../admission/limits.ts';
 import type { MemberContext } from '../../component.ts';
+import { toRequestError } from '../request-error.ts';
 import type { Mutation } from './mutation.ts';
 
 /** Receives a write with its verdict, with `null` if it no longer needs one, or with the error that ends it. */
@@ -36,7 +37,7 @@ export class Reviews {
     this.#byLink.set(link, queue);
     for (const mutation of queue) {
       const outcome = await this.#review(mutation, caller, () => queue.has(mutation)).catch((error: unknown) =>
-        error instanceof ProtocolError ? error : Promise.reject(error),
+        toRequestError(this.#context, error, 'not-applied'),
       );
       if (queue.delete(mutation)) this.#reviewed(mutation, outcome);
     }

@@ -11,7 +11,7 @@ import {
 } from '@conclave/protocol';
 import type { Admission } from '../../admission/admission.ts';
 import { FairQueue, type Source } from '../../admission/fair-queue.ts';
-import type { Leadership, LocalLeader, MemberContext } from '../../component.ts';
+import { type Leadership, type LocalLeader, type MemberContext, type Timestamps } from '../../component.ts';
 import type { Cancel, Channel } from '../../environment.ts';
 import { channelOf, type PeerLinks } from '../../peers/links.ts';
 import type { Forward, Packed, PeerRequestId, Proposed } from '../../peers/messages.ts';
@@ -19,6 +19,7 @@ import type { LeaderTransfers } from '../../replication/leader-transfers.ts';
 import type { RaftDriver } from '../../replication/raft-driver.ts';
 import type { ProposalSource } from '../../replication/replication.ts';
 import { bounds } from '../../settings.ts';
+import { reportUnexpected } from '../request-error.ts';
 import { BatchPacer } from './batch-pacer.ts';
 import { type CommitListener, CommitWaiters } from './commit-waiters.ts';
 import { packIntoEntries } from './entry-packing.ts';
@@ -39,6 +40,7 @@ const errorMessages = {
   DEADLINE_EXCEEDED: 'the write did not complete before its deadline',
   OUTCOME_UNKNOWN: 'contact with the leader was lost before it responded',
   UNAVAILABLE: 'this member is stopping',
+  INTERNAL: 'the write failed because of a bug: see the log of the leader',
 } as const;
 
 /** The operation is a placeholder, because an internal command is built when it is proposed. */
@@ -162,20 +164,41 @@ export class WritePipeline implements ProposalSource, CommitListener {
 
   #propose(leader: LocalLeader, max: number): Proposal[] {
     if (this.#transfers.isInProgress || !this.#pacer.isDue(this.#queue.length, this.#queue.weight)) return [];
-    const batch = this.#dequeue(max, bounds.maxProposedBytesPerTurn).filter((mutation) =>
-      this.#prepare(leader, mutation),
-    );
+    const batch = this.#dequeue(max, bounds.maxProposedBytesPerTurn).filter((mutation) => {
+      try {
+        return this.#prepare(leader, mutation);
+      } catch (error) {
+        this.#drop(mutation, error);
+        return false;
+      }
+    });
     if (batch.length === 0) return [];
     this.#context.meters.batches.count++;
     this.#context.meters.batches.writes += batch.length;
-    const { clusterTimeMs, wallTimeMs } = leader.clock.stamp();
+    const timestamps = leader.clock.stamp();
+    return packIntoEntries(batch).flatMap((mutations) => this.#encode(mutations, timestamps));
+  }
+
+  /** Returns the proposal for these writes. If it cannot be encoded, each write is tried in an entry of its own. */
+  #encode(mutations: readonly Mutation[], { clusterTimeMs, wallTimeMs }: Timestamps): Proposal[] {
     const version = Math.min(this.#context.machine.level, commandVersion);
-    return packIntoEntries(batch).map((mutations) => {
+    const commands = mutations.map(({ intent }) => intent);
+    try {
+      const data = encodeEntryPayload({ version, clusterTimeMs, wallTimeMs, commands });
       const id = this.#nextProposalId++;
       this.#proposing.set(id, mutations);
-      const commands = mutations.map(({ intent }) => intent);
-      return { id, data: encodeEntryPayload({ version, clusterTimeMs, wallTimeMs, commands }) };
-    });
+      return [{ id, data }];
+    } catch (error) {
+      if (mutations.length > 1) return mutations.flatMap((one) => this.#encode([one], { clusterTimeMs, wallTimeMs }));
+      this.#drop(mutations[0]!, error);
+      return [];
+    }
+  }
+
+  /** Fails a write that a bug keeps out of the log. If the leader stopped, the write would go to the next one. */
+  #drop(mutation: Mutation, thrown: unknown): void {
+    reportUnexpected(this.#context, thrown, 'not-applied');
+    this.#reject(mutation, 'INTERNAL');
   }
 
   /** Readies a write for the log. If it must not be proposed, ends it and returns false. */
@@ -266,7 +289,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
     if (mutation === null) return;
     mutation.unresolvedAttempts--;
     if (code === 'NOT_LEADER') this.#retry(mutation);
-    else this.#reject(mutation, code === 'NO_SPACE' ? code : 'OVERLOADED');
+    else this.#reject(mutation, code === 'NO_SPACE' || code === 'INTERNAL' ? code : 'OVERLOADED');
   }
 
   #takeForwarded(peer: MemberId, request: PeerRequestId): Mutation | null {

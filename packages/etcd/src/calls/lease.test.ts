@@ -1,0 +1,49 @@
+// The TTLs that the Lease service reports when the cluster is slow. A scripted member takes virtual time to respond.
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import type { Call } from '../call.ts';
+import { leaseGrant, leaseKeepAlive } from './lease.ts';
+
+/** Grants a lease and renews it once. Returns both TTLs. Each request to the member takes the next of `delaysMs`. */
+async function reportedTtls(context: TestContext, TTL: number, delaysMs: number[]): Promise<unknown[]> {
+  let [nowMs, ttlMs] = [0, 0];
+  context.mock.method(performance, 'now', () => nowMs);
+  const respond = (reply: object): object => {
+    nowMs += delaysMs.shift() ?? assert.fail('an unexpected request');
+    return reply;
+  };
+  const call = {
+    cluster: { clusterId: 'test', incarnation: 1 },
+    header: () => ({}),
+    onAbort: () => {},
+    mutate: async (grant: { ttlMs: number }) => {
+      ttlMs = grant.ttlMs;
+      return respond({ lease: 1 });
+    },
+    control: async () => respond({ leases: [{ lease: 1, ttlMs }] }),
+  } as unknown as Call;
+  const granted = (await leaseGrant(call, { ID: 0, TTL })) as { ID: number; TTL: number };
+  const renewed = await new Promise<{ TTL: number }>((resolve, end) => {
+    const send = (response: object): void => resolve(response as { TTL: number });
+    void leaseKeepAlive(call, { send, end }).receive(granted);
+  });
+  assert.deepEqual(delaysMs, []);
+  return [granted.TTL, renewed.TTL];
+}
+
+test('prompt responses report the full TTL', async (context) => {
+  assert.deepEqual(await reportedTtls(context, 3, [500, 500]), [3, 3]);
+});
+
+test('a slow keepalive reports only the time that is left', async (context) => {
+  assert.deepEqual(await reportedTtls(context, 3, [1, 700]), [3, 2]);
+});
+
+test('a slow grant renews its lease before it responds', async (context) => {
+  assert.deepEqual(await reportedTtls(context, 3, [4_000, 1, 1]), [3, 3]);
+});
+
+test('a keepalive that took the whole TTL is repeated, but not forever', async (context) => {
+  assert.deepEqual(await reportedTtls(context, 1, [1, 700, 1]), [1, 1]);
+  assert.deepEqual(await reportedTtls(context, 1, [1, 700, 700, 700]), [1, 0]);
+});

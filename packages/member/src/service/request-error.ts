@@ -1,0 +1,24 @@
+import { type Outcome, ProtocolError } from '@conclave/protocol';
+import { isDiskFault } from '@conclave/state-machine';
+import { asError, type MemberContext } from '../component.ts';
+
+/**
+ * Returns the error for a request whose work threw outside the state machine's `apply`.
+ *
+ * Such work changes no replicated state, so a bug in it fails only the request. If the member stopped instead, the
+ * client would retry the request on the next one. A disk fault does stop the member (P7).
+ */
+export function toRequestError(context: MemberContext, thrown: unknown, outcome: Outcome): ProtocolError {
+  return thrown instanceof ProtocolError ? thrown : reportUnexpected(context, thrown, outcome);
+}
+
+/** Like `toRequestError`, for work that should not even throw `ProtocolError`. */
+export function reportUnexpected({ events, log }: MemberContext, thrown: unknown, outcome: Outcome): ProtocolError {
+  if (isDiskFault(thrown)) {
+    events.failed(thrown);
+    return new ProtocolError('UNAVAILABLE', 'this member has failed', outcome);
+  }
+  const { message, stack } = asError(thrown);
+  log.error({ code: 'INTERNAL', error: message, stack }, 'a request failed because of a bug');
+  return new ProtocolError('INTERNAL', 'the request failed because of a bug: see the log of the member', outcome);
+}
