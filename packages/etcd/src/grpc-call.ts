@@ -16,6 +16,8 @@ const grpcType = /^application\/grpc(?:$|[+;])/;
 const unitsMs: Readonly<Record<string, number>> = { H: 3_600_000, M: 60_000, S: 1_000, m: 1, u: 0.001, n: 0.000_001 };
 /** Bounds `grpc-message`. Clients refuse trailers above 8 KiB, and percent-encoding can triple the size. */
 const maxMessageBytes = 2_048;
+/** With header compression, a client without credentials can repeat a header of 4 KiB for one byte. */
+const maxEchoedLength = 64;
 const truncatedRequest = new StatusError(codes.internal, 'the call ended in the middle of a request');
 
 /** Serves a new stream. Returns its method, or `null` if it was refused. */
@@ -32,7 +34,11 @@ export function serveCall(
   }
   try {
     const method = methodsByGrpcPath.get(headers[':path'] ?? '');
-    if (method === undefined) throw new StatusError(codes.unimplemented, `Conclave does not serve ${headers[':path']}`);
+    if (method === undefined)
+      throw new StatusError(
+        codes.unimplemented,
+        `Conclave does not serve ${headers[':path']?.slice(0, maxEchoedLength)}`,
+      );
     new GrpcCall(connection, method, readMetadata(headers, rawHeaders), stream).exchange.start();
     return method;
   } catch (error) {
@@ -42,7 +48,7 @@ export function serveCall(
   }
 }
 
-/** Also discards the request and closes the stream (RFC 9113 §8.1), because no pool counts a refused one. */
+/** Also discards the request and closes the stream (RFC 9113 §8.1), because a refused one has no timeout. */
 function endWithoutBody(stream: ServerHttp2Stream, headers: OutgoingHttpHeaders): void {
   stream.resume().respond(headers, withoutBody);
   // Closing takes a write to the socket, so the refusals of one turn are sent together first.
@@ -71,13 +77,14 @@ export function readMetadata(headers: IncomingHttpHeaders, rawHeaders: readonly 
 
 function parseTimeout(text: string): number {
   if (/^\d{1,8}[HMSmun]$/.test(text)) return Number.parseInt(text, 10) * (unitsMs[text.slice(-1)] as number);
-  throw new StatusError(codes.internal, `grpc-timeout must be up to 8 digits and a unit, got ${JSON.stringify(text)}`);
+  const quoted = JSON.stringify(text.slice(0, maxEchoedLength));
+  throw new StatusError(codes.internal, `grpc-timeout must be up to 8 digits and a unit, got ${quoted}`);
 }
 
 function toTrailers(status: StatusError | null): OutgoingHttpHeaders {
   if (status === null) return okTrailers;
   const bytes = Buffer.from(status.message).toString('latin1', 0, maxMessageBytes);
-  const message = bytes.replaceAll(/[^ -$&-~]/g, (byte) => `%${Buffer.from(byte, 'latin1').toString('hex')}`);
+  const message = bytes.replaceAll(/[^ -$&-~]/g, (byte) => `%${byte.charCodeAt(0).toString(16).padStart(2, '0')}`);
   return { 'grpc-status': `${status.code}`, 'grpc-message': message.trim() };
 }
 

@@ -63,18 +63,30 @@ export class GrpcConnection {
       if (code !== 'ECONNRESET' && code !== 'EPIPE')
         log.warn({ address, reason: message }, 'closing a client connection');
     });
+    // A refused stream stays in memory until the client has read the refusal.
+    const refusals = member.admission.pools.input.open(flow, () =>
+      socket.destroy(new Error('too many unread refusals')),
+    );
+    const refusalClosed = (): void => refusals.add(-etcdLimits.callOverheadBytes);
     const unaryClosed = (): void => void this.#unaryCalls--;
     this.#session.on('stream', (stream, headers, _flags, rawHeaders: string[] = []) => {
-      member.admission.throttle.charge(flow, 'input', streamCostMs);
       // Every error is followed by `close`.
       stream.on('error', ignore);
-      if (stream.closed || stream.destroyed) return;
-      if (serveCall(connection, stream, headers, rawHeaders)?.kind !== 'unary') return;
-      this.#unaryCalls++;
-      stream.on('close', unaryClosed);
+      const startedMs = performance.now();
+      const method = stream.closed || stream.destroyed ? null : serveCall(connection, stream, headers, rawHeaders);
+      // Node.js emits this event after the task that parsed the headers.
+      member.admission.throttle.charge(flow, 'input', streamCostMs + performance.now() - startedMs);
+      if (stream.writableEnded && !stream.destroyed) {
+        refusals.add(etcdLimits.callOverheadBytes);
+        stream.on('close', refusalClosed);
+      } else if (method?.kind === 'unary') {
+        this.#unaryCalls++;
+        stream.on('close', unaryClosed);
+      }
     });
     socket.once('closing', () => {
       this.#session.destroy();
+      refusals.close();
       connection.close();
     });
   }

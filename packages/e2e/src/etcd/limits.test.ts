@@ -172,6 +172,18 @@ test('a refused stream is closed, however much its client sends', async () => {
   assert.ok(!ended(calls).includes('reset'), 'each client learns the reason');
 });
 
+test('a refusal is short, and counts until it has been sent', async (t) => {
+  using client = dial(null);
+  await client.ping();
+  const add = t.mock.method(pools.input, 'count');
+  const statuses = await Promise.all(Array.from({ length: 20 }, async () => client.call(`/${'%'.repeat(3_000)}`, key)));
+  assert.deepEqual(new Set(statuses), new Set([`12 Conclave does not serve /${'%'.repeat(63)}`]));
+  assert.ok(
+    add.mock.calls.some(({ arguments: [, , change] }) => change === 6_144),
+    'the pool counts each stream',
+  );
+});
+
 test('metadata is limited to 32 KiB, even before the client has acknowledged that', async () => {
   using client = dial();
   const early = await client.call(paths.range, key, { padding: 'x'.repeat(33_000) });
