@@ -6,7 +6,7 @@ import type { EtcdEntry, EtcdReader, EtcdSnapshot } from '@conclave/etcd/reader'
 import type { Connection } from './client.ts';
 import { given } from './command-line/flag.ts';
 import { NegativeResult } from './exit.ts';
-import { formatKey, warnOnce } from './output.ts';
+import { formatKey } from './output.ts';
 
 /** Size of one transaction. A larger value gets a transaction of its own. */
 const maxBatchBytes = 1_048_576;
@@ -103,8 +103,6 @@ export class EtcdImport {
     if (seconds === null) return void this.#leases.set(lease, null);
     // etcd rounds down, and the copy must not end first.
     const ttlMs = Math.min((seconds + 1) * 1_000, limits.maxLeaseTtlMs);
-    if (ttlMs < seconds * 1_000)
-      warnOnce(`some leases have more than ${ttlMs / 1_000} s left, and are shortened to that`);
     this.#leases.set(lease, await grantLease(client, { ...call, ttlMs }));
   }
 

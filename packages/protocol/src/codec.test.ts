@@ -176,9 +176,9 @@ test('an operation over a limit is rejected with the field and the limit', () =>
     /leaseGrant\.ttlMs: must be at least 1000, got 999/,
   );
   assertRejected(
-    { type: 'leaseGrant', ttlMs: 2_000_000_001 },
+    { type: 'leaseGrant', ttlMs: 9_000_000_000_001 },
     'INVALID_ARGUMENT',
-    /leaseGrant\.ttlMs: must be at most 2000000000, got 2000000001/,
+    /leaseGrant\.ttlMs: must be at most 9000000000000, got 9000000000001/,
   );
   const name = { kind: 'lock', name: new Uint8Array(1_025) } as const;
   assertRejected({ type: 'lock', name }, 'TOO_LARGE', /lock\.name\.name: 1025 bytes, the limit is 1024/);

@@ -26,8 +26,8 @@ export const limits = {
   minTtlMs: 1_000,
   /** TTL of a session. */
   maxTtlMs: 300_000,
-  /** TTL of a plain lease: 23 days, which is just below the longest delay of `setTimeout`. */
-  maxLeaseTtlMs: 2_000_000_000,
+  /** TTL of a plain lease: 285 years, as in etcd. It is too long for `setTimeout`. */
+  maxLeaseTtlMs: 9_000_000_000_000,
   maxLockNameBytes: 1_024,
   maxLockDelayMs: 60_000,
   /** Lock waiters in the whole cluster. One log entry may grant all of them. */

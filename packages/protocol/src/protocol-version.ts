@@ -3,7 +3,7 @@
 // with its own golden files.
 //
 // History (version, schema hash, changes):
-// 1 9282cba584400e0c Initial version.
+// 1 69efa576a018c31a Initial version.
 import { ProtocolError } from './error.ts';
 
 export const protocolVersion = 1;

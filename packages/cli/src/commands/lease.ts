@@ -20,6 +20,9 @@ import { interruption } from '../signals.ts';
 /** Three renewals per TTL let the lease survive one lost renewal. */
 const renewalsPerTtl = 3;
 
+/** A TTL can exceed the longest delay of a timer, which would then fire at once. */
+const maxWaitMs = 86_400_000;
+
 const grant = command({
   summary: 'Create a lease.',
   json: '{id,ttlMs}',
@@ -43,14 +46,14 @@ const keepalive = command({
       if (info === null || info.isSession) throw notFound(id, info);
       const signal = interruption();
       // Wait up to a full TTL, to ride out an election.
-      const timeoutMs = flags.once ? call.timeoutMs : info.ttlMs;
+      const timeoutMs = flags.once ? call.timeoutMs : Math.min(info.ttlMs, maxWaitMs);
       try {
         for (;;) {
           const ttlMs = await renewLease(client, id, { signal, timeoutMs });
           if (ttlMs === null) throw notFound(id, null);
           printOrSkip(flags.json ? JSON.stringify({ id, ttlMs }) : `lease ${id} renewed for ${ttlMs} ms`);
           if (flags.once) return;
-          await sleep(ttlMs / renewalsPerTtl, undefined, { signal });
+          await sleep(Math.min(ttlMs / renewalsPerTtl, maxWaitMs), undefined, { signal });
         }
       } catch (error) {
         if (!signal.aborted || flags.once) throw error;

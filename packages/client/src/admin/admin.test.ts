@@ -86,9 +86,9 @@ test('any client can renew a lease, but only the owner can renew a session', asy
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: other } = await harness.client();
-  const lease = await grantLease(client, { ttlMs: 2_000_000_000 });
-  assert.equal(await renewLease(other, lease), 2_000_000_000);
-  assert.equal((await inspectLease(other, lease))?.ttlMs, 2_000_000_000);
+  const lease = await grantLease(client, { ttlMs: 9_000_000_000_000 });
+  assert.equal(await renewLease(other, lease), 9_000_000_000_000);
+  assert.equal((await inspectLease(other, lease))?.ttlMs, 9_000_000_000_000);
   assert.ok(((await leaseTimesLeft(other, [lease]))[0] ?? 0) > 1_999_000_000, 'the lease has too little time left');
   const session = await client.session();
   await assert.rejects(renewLease(other, session.id), { code: 'FENCED' });

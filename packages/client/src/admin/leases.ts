@@ -35,7 +35,7 @@ export interface ListLeasesOptions extends CallOptions {
 
 /** Options for `grantLease`. */
 export interface GrantLeaseOptions extends WriteOptions {
-  /** Milliseconds that the lease lasts without a renewal, 1,000 to 2,000,000,000 (23 days). */
+  /** Milliseconds that the lease lasts without a renewal, from one second to 285 years. */
   readonly ttlMs: number;
 }
 

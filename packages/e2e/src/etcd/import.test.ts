@@ -98,11 +98,10 @@ describe('import-etcd', { skip: requires('etcd', 'openssl') }, () => {
 
   test('grants one lease for each lease in etcd, even if their IDs differ only beyond 53 bits', async () => {
     const [hour, minute] = [await grant(3_600, '9000000000000000001'), await grant(60, '9000000000000000002')];
-    const leases = { a: hour, b: minute, c: hour, d: '0', e: await grant(9_000_000) };
+    const leases = { a: hour, b: minute, c: hour, d: '0', e: await grant(9_000_000_000) };
     for (const [name, lease] of Object.entries(leases)) await put(`leases/${name}`, name, lease);
-    const { stderr, stdout } = await runImport('leases/', '--json');
+    const { stdout } = await runImport('leases/', '--json');
     assert.deepEqual({ ...JSON.parse(stdout), sourceRevision: 0 }, { keys: 5, leases: 3, sourceRevision: 0 });
-    assert.match(stderr, /more than 2000000 s left, and are shortened/);
     const [a, b, c, d, e] = (await client.list('leases/')).entries.map(({ lease }) => lease);
     assert.deepEqual([c, d], [a, null]);
     const ttlMs = async (lease: number | null | undefined): Promise<number> =>

@@ -84,7 +84,7 @@ function examples(serial: number): Readonly<Record<string, ClientMutation>> {
   const lock = { type: 'lockAcquire', priority: 0, wait: false, lockDelayMs: 0, heldLocks: [] } as const;
   return {
     key: { type: 'put', key: bytes, value: bytes, lease: null, returnPrevious: false },
-    lease: { type: 'leaseGrant', ttlMs: 2_000_000_000 },
+    lease: { type: 'leaseGrant', ttlMs: 9_000_000_000_000 },
     lock: { ...lock, claims: [{ mode: 'exclusive', name: { kind: 'lock', name: bytes } }], value: null },
     election: { ...lock, claims: [{ mode: 'exclusive', name: { kind: 'election', name: bytes } }], value: bytes },
     semaphore: {

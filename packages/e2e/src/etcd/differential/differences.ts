@@ -116,9 +116,4 @@ export const differences: readonly Difference[] = [
     example: [['leaseGrant', { TTL: 3_600, ID: 77 }]],
     explains: ([call, { ID }], _, conclave) => call === 'leaseGrant' && Boolean(ID) && failedWith(conclave, /ID must/),
   },
-  {
-    entry: 'a TTL is at most 23 days',
-    example: [['leaseGrant', { TTL: 2_000_001 }]],
-    explains: ([, { TTL }], _, conclave) => (TTL as number) > 2_000_000 && failedWith(conclave, /too large lease TTL/),
-  },
 ];
