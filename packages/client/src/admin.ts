@@ -56,11 +56,13 @@ export {
 export { perform } from './admin/perform.ts';
 export { findProblems, type Problem } from './admin/problems.ts';
 export {
+  type ClusterQuota,
   type GetQuotasOptions,
   getQuotas,
   type PrefixQuota,
   type PrincipalQuota,
   type Quotas,
+  setClusterQuota,
   setPrefixQuota,
   setPrincipalQuota,
 } from './admin/quotas.ts';

@@ -63,7 +63,7 @@ export interface Client extends AsyncDisposable {
     selector: Selector,
     options: DeleteOptions & { readonly ifRevision: number },
   ): Promise<DeleteDone | CompareFailed>;
-  /** Deletes the selected keys atomically, up to 10,000 of them. Deleting a missing key is not an error. */
+  /** Deletes the selected keys atomically, by default up to 100,000. Deleting a missing key is not an error. */
   delete(selector: Selector, options?: DeleteOptions & { readonly ifRevision?: never }): Promise<DeleteDone>;
   /** Deletes the selected keys. Returns `{ ok: false, current }` if `ifRevision` is set and does not match. */
   delete(selector: Selector, options?: DeleteOptions): Promise<DeleteDone | CompareFailed>;

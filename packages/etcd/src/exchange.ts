@@ -1,11 +1,12 @@
 import { type Account, costMs } from '@conclave/member';
+import { ProtocolError } from '@conclave/protocol';
 import type { Encoded, Requests, Responses, UnaryHandler } from './call.ts';
 import type { Connection, ConnectionCall } from './connection.ts';
 import { etcdLimits } from './limits.ts';
 import type { Link, Turn } from './link.ts';
 import { type CallOwner, LinkCall, responseHeader } from './link-call.ts';
 import type { Method } from './methods.ts';
-import { codes, errors, StatusError, toStatus } from './status.ts';
+import { codes, errors, ownLimitOfEtcd, StatusError, toStatus } from './status.ts';
 
 export interface Metadata {
   /** The credentials, with or without `Bearer`, or `null` if there are none. */
@@ -287,6 +288,8 @@ export class Exchange implements ConnectionCall, CallOwner, Turn {
 
   #toStatus(error: unknown): StatusError {
     const status = toStatus(error);
+    if (error instanceof ProtocolError && status === ownLimitOfEtcd(error))
+      this.#connection.host.log.warn({ method: this.#method.path, reason: error.message }, 'rejected an etcd call');
     if (status !== null) return status;
     const fields = { method: this.#method.path, error: error instanceof Error ? error.message : String(error) };
     this.#connection.host.log.error(fields, 'a call of the etcd API failed');

@@ -6,9 +6,9 @@ import type { Connection, Peer } from './connection.ts';
 import { Exchange, type Metadata, type Wire } from './exchange.ts';
 import { readMetadata } from './grpc-call.ts';
 import type { Host } from './host.ts';
-import { etcdLimits } from './limits.ts';
 import type { Origin } from './link.ts';
 import { type Method, methodsByJsonPath } from './methods.ts';
+import { type RequestLimits, requestLimits } from './request-limits.ts';
 import { fromJson, toJson } from './schema/json.ts';
 import { type Code, codes, errors, StatusError } from './status.ts';
 
@@ -78,6 +78,7 @@ class JsonCall implements Wire {
   backlogBytes = 0;
   readonly #connection: Connection;
   readonly #method: Method;
+  readonly #limits: RequestLimits;
   readonly #http: JsonRequest;
   /** `null` until the whole body has arrived. */
   #requests: Iterator<Uint8Array, void> | null = null;
@@ -90,6 +91,7 @@ class JsonCall implements Wire {
     this.#connection = connection;
     this.#method = method;
     this.#http = http;
+    this.#limits = requestLimits(connection.host, method, 'json');
     http.response.once('close', () => {
       this.exchange.closed();
       connection.close();
@@ -97,13 +99,12 @@ class JsonCall implements Wire {
   }
 
   start(): void {
-    const { isLasting, kind, path, request: type } = this.#method;
-    const maxBytes = kind === 'authenticate' ? etcdLimits.maxAuthenticateBytes : etcdLimits.maxJsonRequestBytes;
+    const { isLasting, path, request: type } = this.#method;
     let body = Buffer.alloc(0);
     this.#http.request.on('data', (chunk: Buffer) =>
       this.#receive(() => {
         this.backlogBytes += chunk.length;
-        if (this.backlogBytes > maxBytes) throw errors.requestTooLarge;
+        this.#limits.checkBytes(this.backlogBytes);
         // The chunks are copied, because each takes a hundred bytes even if it holds one.
         if (this.backlogBytes > body.length) {
           const size = Math.max(this.backlogBytes, 2 * body.length);
@@ -117,7 +118,7 @@ class JsonCall implements Wire {
       this.#receive(() => {
         // A stream of keepalives ends with its body.
         if (isLasting && !path.endsWith('KeepAlive')) this.#http.keepOpen();
-        this.#requests = fromJson(type, body.subarray(0, this.backlogBytes));
+        this.#requests = fromJson(type, body.subarray(0, this.backlogBytes), this.#limits.maxFields);
         this.exchange.wake();
       }),
     );
@@ -139,7 +140,7 @@ class JsonCall implements Wire {
       // `Observe` never reads again, and a backlog would count as a request that is overdue.
       this.backlogBytes = 0;
     }
-    return done === true ? 'end' : this.#method.request.decode(value);
+    return done === true ? 'end' : this.#method.request.decode(value, this.#limits.maxFields);
   }
 
   frame(response: object | Encoded): Encoded {

@@ -6,6 +6,7 @@ import { Exchange, type Metadata, type Wire } from './exchange.ts';
 import { compressionError, frameMessage, MessageBuffer } from './grpc-messages.ts';
 import { etcdLimits } from './limits.ts';
 import { type Method, methodsByGrpcPath } from './methods.ts';
+import { type RequestLimits, requestLimits } from './request-limits.ts';
 import { codes, StatusError } from './status.ts';
 
 const responseHeaders = { ':status': 200, 'content-type': 'application/grpc' } as const;
@@ -92,15 +93,16 @@ class GrpcCall implements Wire {
   readonly exchange: Exchange;
   readonly #method: Method;
   readonly #stream: ServerHttp2Stream;
+  readonly #limits: RequestLimits;
   readonly #messages: MessageBuffer;
   #hasInputEnded = false;
 
   constructor(connection: Connection, method: Method, metadata: Metadata, stream: ServerHttp2Stream) {
-    const maxBytes = method.kind === 'authenticate' ? etcdLimits.maxAuthenticateBytes : etcdLimits.maxRequestBytes;
+    this.#limits = requestLimits(connection.host, method, 'binary');
     this.exchange = new Exchange(connection, method, metadata, this);
     this.#method = method;
     this.#stream = stream;
-    this.#messages = new MessageBuffer(maxBytes, this.exchange);
+    this.#messages = new MessageBuffer(this.#limits, this.exchange);
     stream.on('close', () => this.exchange.closed());
   }
 
@@ -129,7 +131,7 @@ class GrpcCall implements Wire {
 
   read(): object | 'end' | null {
     const message = this.#messages.shift();
-    if (message !== null) return this.#method.request.decode(message);
+    if (message !== null) return this.#method.request.decode(message, this.#limits.maxFields);
     if (this.#hasInputEnded && this.#messages.length > 0) throw truncatedRequest;
     return this.#hasInputEnded ? 'end' : null;
   }

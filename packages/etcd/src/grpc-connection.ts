@@ -26,7 +26,7 @@ const serverOptions: ServerOptions & Record<'streamResetBurst' | 'streamResetRat
     maxConcurrentStreams: etcdLimits.maxCallsPerConnection,
     maxHeaderListSize: etcdLimits.maxMetadataBytes,
     // Requests are read as they arrive, so a small window would save no memory.
-    initialWindowSize: etcdLimits.maxRequestBytes,
+    initialWindowSize: etcdLimits.maxBacklogBytes / 2,
   },
   // The pools bound the memory. Node.js would refuse all new calls while 10 MB of responses are unsent.
   maxSessionMemory: unlimited,

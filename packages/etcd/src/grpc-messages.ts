@@ -1,6 +1,7 @@
 // gRPC's framing: each message starts with a byte that says whether it is compressed, and its length in four bytes.
 import type { Encoded } from './call.ts';
 import { etcdLimits } from './limits.ts';
+import type { RequestLimits } from './request-limits.ts';
 import { codes, errors, StatusError } from './status.ts';
 
 const prefixBytes = 5;
@@ -23,15 +24,15 @@ export function frameMessage(pieces: Encoded): Encoded {
  * whole piece of the connection's input in memory.
  */
 export class MessageBuffer {
-  readonly #maxMessageBytes: number;
+  readonly #limits: Pick<RequestLimits, 'checkBytes'>;
   readonly #memory: { reserve(bytes: number): void };
   #buffer: Buffer = emptyBuffer;
   #start = 0;
   #end = 0;
   #reservedBytes = 0;
 
-  constructor(maxMessageBytes: number, memory: { reserve(bytes: number): void }) {
-    this.#maxMessageBytes = maxMessageBytes;
+  constructor(limits: Pick<RequestLimits, 'checkBytes'>, memory: { reserve(bytes: number): void }) {
+    this.#limits = limits;
     this.#memory = memory;
   }
 
@@ -41,7 +42,8 @@ export class MessageBuffer {
 
   /** Returns whether a whole message is ready. Throws `StatusError` if it is invalid or there is no room for it. */
   push(chunk: Buffer): boolean {
-    if (this.length + chunk.length > etcdLimits.maxBacklogBytes) throw errors.tooManyRequests;
+    if (this.length + chunk.length > Math.max(etcdLimits.maxBacklogBytes, this.#nextBytes()))
+      throw errors.tooManyRequests;
     if (this.length === 0) this.#replace(chunk, chunk.length, 0);
     else {
       if (this.#end + chunk.length > this.#buffer.length) this.#grow(this.length + chunk.length);
@@ -65,7 +67,7 @@ export class MessageBuffer {
     if (this.length < prefixBytes) return prefixBytes;
     if (this.#buffer[this.#start] !== 0) throw compressionError;
     const bytes = this.#buffer.readUInt32BE(this.#start + 1);
-    if (bytes > this.#maxMessageBytes) throw errors.requestTooLarge;
+    this.#limits.checkBytes(bytes);
     return prefixBytes + bytes;
   }
 

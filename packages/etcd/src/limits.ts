@@ -11,11 +11,14 @@ export const etcdLimits = {
   /** Tokens that are being verified for one connection. Also its calls without a link, until its first welcome. */
   maxUnauthenticated: 16,
   maxMetadataBytes: 32_768,
-  maxRequestBytes: 2_097_152,
-  /** Fits a request of that size in base64. */
-  maxJsonRequestBytes: 3_145_728,
+  /** A request may exceed the quota `requestBytes` by this much, as in etcd. */
+  requestSlackBytes: 524_288,
+  /** Size of a request in JSON, as a multiple of its binary size. */
+  jsonExpansion: 1.5,
+  /** Fields that a request may have for each operation that the quota `txnOps` allows, if that gives it more. */
+  fieldsPerOperation: 24,
   maxAuthenticateBytes: 65_536,
-  /** Requests of one stream that wait for their turn. */
+  /** Requests of one stream that wait for their turn. A single request may exceed it. */
   maxBacklogBytes: 4_194_304,
   /** Memory of a call and its HTTP/2 stream, apart from its metadata and large messages. */
   callOverheadBytes: 6_144,

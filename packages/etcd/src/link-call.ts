@@ -4,6 +4,7 @@ import {
   type Consistency,
   encodeOperation,
   fromErrorBody,
+  limits,
   ProtocolError,
   type Result,
   type Revision,
@@ -73,7 +74,7 @@ export class LinkCall implements Call {
 
   query<Query extends ClientOperation>(query: Query, consistency: Consistency): Promise<ResultOf<Query>> {
     return this.#request((id) => {
-      const operation = encodeOperation(query);
+      const operation = encodeOperation(query, limits.maxRaisedOperationBytes);
       const deadlineMs = this.#within(consistency === 'local' ? listTimeoutMs : requestTimeoutMs);
       return { type: 'query', id, consistency, minRevision: 0, deadlineMs, operation };
     });
@@ -81,7 +82,7 @@ export class LinkCall implements Call {
 
   mutate<Mutation extends ClientOperation>(mutation: Mutation): Promise<ResultOf<Mutation>> {
     return this.#request((id) => {
-      const operation = encodeOperation(mutation);
+      const operation = encodeOperation(mutation, limits.maxRaisedOperationBytes);
       this.#writes++;
       const deadlineMs = this.#within(requestTimeoutMs);
       return { type: 'mutate', id, identity: anonymous, reason: null, deadlineMs, operation };

@@ -10,6 +10,7 @@ import {
 } from '@conclave/member';
 import { ProtocolError, wireLimits } from '@conclave/protocol';
 import type { WatchNotice } from './call.ts';
+import { transcodeEvents } from './calls/watch-events.ts';
 import type { Host } from './host.ts';
 
 /** A client, as far as its connection identifies it. */
@@ -60,7 +61,7 @@ export class Link {
       certificate,
       // A proxy sends the calls of different principals over one connection, so each link needs its own flow.
       flow: { ...flow },
-      transcodesEvents: true,
+      transcodeEvents: (part) => void transcodeEvents(service, part),
       notify: (notice) => this.#notify(notice),
       ended: (error) => events.ended(this, error),
     });

@@ -63,7 +63,6 @@ const translations: Readonly<Partial<Record<ErrorCode, StatusError>>> = {
   COMPACTED: errors.compacted,
   FUTURE_REVISION: errors.futureRevision,
   NOT_FOUND: errors.leaseNotFound,
-  TOO_LARGE: errors.requestTooLarge,
   NO_SPACE: errors.noSpace,
   OVERLOADED: errors.tooManyRequests,
   LIMIT_EXCEEDED: errors.tooManyRequests,
@@ -74,12 +73,20 @@ const translations: Readonly<Partial<Record<ErrorCode, StatusError>>> = {
   DEADLINE_EXCEEDED: errors.timedOut,
 };
 
+/** Returns etcd's error for a limit that etcd has too, or `null`. Its text cannot name the quota. */
+export function ownLimitOfEtcd({ details }: ProtocolError): StatusError | null {
+  if (details['resource'] === 'txnOps') return errors.tooManyOperations;
+  return details['resource'] === 'requestBytes' ? errors.requestTooLarge : null;
+}
+
 /** Returns the status for an error of a handler or of the member, or `null` for any other error, which is a bug. */
 export function toStatus(error: unknown): StatusError | null {
   if (error instanceof StatusError) return error;
   if (!(error instanceof ProtocolError)) return null;
   // This status is safe for a write that may have taken effect, because clientv3 retries only reads after it.
   if (error.outcome === 'unknown') return errors.timedOut;
+  if (error.code === 'TOO_LARGE')
+    return ownLimitOfEtcd(error) ?? etcdError(codes.invalidArgument, `request is too large: ${error.message}`);
   const isInvalid = error.code === 'INVALID_ARGUMENT' || error.code === 'POLICY_VIOLATION';
   return translations[error.code] ?? new StatusError(isInvalid ? codes.invalidArgument : codes.unknown, error.message);
 }

@@ -125,6 +125,8 @@ export const bounds = {
   sweepMs: 250,
   /** A connection is closed if its input or output makes no progress for this long. One frame can take 30 s. */
   maxClientStallMs: 60_000,
+  /** Size of a frame to a client, unless it has a single message that is larger. */
+  clientFrameBytes: 4_194_304,
   /** Time for which a signed fence is valid. */
   proofLifetimeSeconds: 600,
   /** Slower requests are logged. */

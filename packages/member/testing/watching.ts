@@ -113,9 +113,12 @@ export class WatchConnection {
 
   /** Lists the messages of a watch, like `3: a=1 -b`, `progress 3`, `state 3: a=1`, `synced 3` or `ended COMPACTED`. */
   transcript(id: number): string[] {
+    const fragments: Uint8Array[] = [];
     return this.messages.flatMap((message) => {
       if (message.type === 'watchEvents' && message.watches.includes(id)) {
-        const { events, revision } = decodeEvents(message.bytes);
+        fragments.push(message.bytes);
+        if (message.more) return [];
+        const { events, revision } = decodeEvents(Buffer.concat(fragments.splice(0)));
         return [`${revision}: ${events.map(formatEvent).join(' ')}`];
       }
       if (message.type === 'watchProgress' && message.watches.includes(id)) return [`progress ${message.revision}`];

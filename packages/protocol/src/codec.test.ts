@@ -163,9 +163,9 @@ test('an operation over a limit is rejected with the field and the limit', () =>
   );
   assertRejected({ ...put, key: new Uint8Array() }, 'INVALID_ARGUMENT', /put\.key: 0 bytes, the minimum is 1/);
   assertRejected(
-    { ...put, value: new Uint8Array(1_572_865) },
+    { ...put, value: new Uint8Array(10_485_761) },
     'TOO_LARGE',
-    /put\.value: 1572865 bytes, the limit is 1572864/,
+    /put\.value: 10485761 bytes, the limit is 10485760/,
   );
   assertRejected({ ...put, key: new Uint8Array([0, 1]) }, 'INVALID_ARGUMENT', /put\.key: .* reserved/);
   assertRejected({ ...put, lease: 0 }, 'INVALID_ARGUMENT', /put\.lease: must be at least 1, got 0/);
@@ -245,8 +245,8 @@ test('a transaction reads no old revision and has a bounded number of operations
   } as const;
   assertRejected({ ...txn, else: [read] }, 'INVALID_ARGUMENT', /txn\.else\[0\]\.range\.revision: /);
   const now = { ...read, revision: null };
-  const many = Array.from({ length: 513 }, () => now);
-  assertRejected({ ...txn, then: many, else: many }, 'TOO_LARGE', /txn: 1026 operations, the limit is 1024/);
+  const many = Array.from({ length: 10_001 }, () => now);
+  assertRejected({ ...txn, then: many, else: many }, 'TOO_LARGE', /txn: 20002 operations, the limit is 20000/);
   encodeOperation({ ...txn, then: many.slice(1), else: many.slice(1) });
 });
 

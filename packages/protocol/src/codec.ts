@@ -20,15 +20,15 @@ import { SchemaViolation } from './schema/violation.ts';
 const snapshotEntries = list(KeyValue, limits.maxRangeEntries);
 
 /** @throws INVALID_ARGUMENT or TOO_LARGE */
-export function encodeOperation(operation: Operation): Uint8Array {
+export function encodeOperation(operation: Operation, maxBytes: number = limits.maxOperationBytes): Uint8Array {
   const view = encode(operationEncoder, operation, 'INVALID_ARGUMENT', 'operation');
-  checkSize(view, limits.maxOperationBytes, 'operation');
+  checkSize(view, maxBytes, 'operation');
   return messageSlabs.copy(view);
 }
 
 /** @throws INVALID_ARGUMENT or TOO_LARGE */
 export function decodeOperation(input: Uint8Array): Operation {
-  checkSize(input, limits.maxOperationBytes, 'operation');
+  checkSize(input, limits.maxRaisedOperationBytes, 'operation');
   return readOperation(input) ?? decode(Operation, input, 'INVALID_ARGUMENT', 'operation');
 }
 
@@ -53,14 +53,25 @@ export function decodeResult(input: Uint8Array): Result {
   return readResult(input) ?? decode(Result, input, 'PROTOCOL', 'result');
 }
 
-/** Encodes the events of a revision. The state machine has already bounded their size. */
+/** Encodes the events of a revision, or a part of them. The state machine has already bounded their size. */
 export function encodeEvents(events: RevisionEvents): Uint8Array {
   return new Uint8Array(encode(RevisionEvents, events, 'INTERNAL', 'events'));
 }
 
+const eventParts: Pick<Schema<RevisionEvents>, 'read'> = {
+  read(reader) {
+    const first = RevisionEvents.read(reader);
+    if (reader.isAtEnd) return first;
+    const parts = [first.events];
+    while (!reader.isAtEnd) parts.push(RevisionEvents.read(reader).events);
+    return { ...first, events: parts.flat() };
+  },
+};
+
+/** Decodes the events of a revision, which may be a concatenation of parts that were encoded separately. */
 export function decodeEvents(input: Uint8Array): RevisionEvents {
   checkSize(input, wireLimits.maxRevisionBytes, 'events', 'PROTOCOL');
-  return decode(RevisionEvents, input, 'PROTOCOL', 'events');
+  return decode(eventParts, input, 'PROTOCOL', 'events');
 }
 
 /** Encodes one chunk of a watch snapshot. */
@@ -134,7 +145,7 @@ export function encode<T>(schema: Encoder<T>, value: T, code: ErrorCode, label: 
   }
 }
 
-export function decode<T>(schema: Schema<T>, input: Uint8Array, code: ErrorCode, label: string): T {
+export function decode<T>(schema: Pick<Schema<T>, 'read'>, input: Uint8Array, code: ErrorCode, label: string): T {
   try {
     return decodeExact(schema, input);
   } catch (error) {

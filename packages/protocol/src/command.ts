@@ -51,7 +51,7 @@ export const Command = struct({
   /** `null` until the state machine has asked for a review. */
   review: nullable(Review),
   /** The operation, exactly as the client encoded it. */
-  operation: bytes(0, limits.maxOperationBytes),
+  operation: bytes(0, limits.maxRaisedOperationBytes),
 });
 
 /**

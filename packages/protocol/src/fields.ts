@@ -30,7 +30,7 @@ export const leaseTtlMs = integer(limits.minTtlMs, limits.maxLeaseTtlMs);
 export const delayMs = integer(0, limits.maxTtlMs);
 /** Milliseconds since the Unix epoch. */
 export const wallTimeMs = integer(0);
-export const valueBytes = bytes(0, limits.maxValueBytes);
+export const valueBytes = bytes(0, limits.maxRaisedValueBytes);
 export const principal = string(limits.maxPrincipalBytes);
 export const author = nullable(principal);
 export const reason = nullable(string(limits.maxReasonBytes));

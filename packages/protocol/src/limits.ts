@@ -4,23 +4,32 @@
  */
 export const limits = {
   maxKeyBytes: 4_096,
+  /** A value that a client of this protocol writes. */
   maxValueBytes: 1_572_864,
   /** Size of one encoded operation, including a whole transaction. It must fit into a client frame. */
   maxOperationBytes: 2_031_616,
-  /** Operations in `then` and `else` together. */
+  /** Any value. The etcd API can write one of this size if an admin has raised the quota `requestBytes`. */
+  maxRaisedValueBytes: 10_485_760,
+  maxRaisedOperationBytes: 10_944_512,
+  /** Operations in `then` and `else` together, unless an admin has raised the quota `txnOps`. */
   maxTxnOperations: 1_024,
   maxTxnCompares: 1_024,
-  /** Keys and locks that one log entry may change. This also bounds what can be attached to one lease. */
-  maxChangesPerEntry: 10_000,
+  /** Replaces the last two if `txnOps` is at its maximum. */
+  maxRaisedTxnItems: 20_000,
+  /** Keys and locks of one lease. One log entry ends all of them. */
+  maxLeaseChanges: 10_000,
   /** Entries that a mutation may return. Every member reads them while applying, which blocks the log. */
   maxReadsPerEntry: 1_000,
-  maxEventBytesPerEntry: 16_777_216,
+  /** Events of one command, without their previous entries. */
+  maxEventBytesPerEntry: 33_554_432,
+  /** Events in one `RevisionEvents`. A revision with more is sent in parts. */
+  maxEventsPerPart: 10_000,
   /** Entries in one page of a range. */
   maxRangeEntries: 10_000,
   /** Keys and values in one page of a range. The first entry is always included. */
   maxRangeBytes: 1_048_576,
   /** Size of one encoded result. A mutation with a larger result fails with `TOO_LARGE`. */
-  maxResponseBytes: 2_097_152,
+  maxResponseBytes: 12_582_912,
   /** Entries in one page of any other list. */
   maxListEntries: 1_000,
   minTtlMs: 1_000,
@@ -108,10 +117,17 @@ export const limits = {
   maxManagedDocuments: 32,
 } as const;
 
+/** The quotas of the whole cluster, and what an admin can set them to. See docs/operations/quotas.md. */
+export const clusterQuotas = {
+  deleteKeys: { min: 1_024, initial: 100_000, max: 250_000 },
+  txnOps: { min: 128, initial: 128, max: limits.maxRaisedTxnItems / 2 },
+  requestBytes: { min: limits.maxValueBytes, initial: limits.maxValueBytes, max: limits.maxRaisedValueBytes },
+} as const;
+
 /** Limits on one client connection. They are part of the protocol version too. */
 export const wireLimits = {
   maxClientFrameBytes: 2_097_152,
-  maxMemberFrameBytes: 4_194_304,
+  maxMemberFrameBytes: 13_631_488,
   maxFrameMessages: 1_024,
   /** Size of a `mutate` or `query` without its operation. */
   maxRequestOverheadBytes: 1_024,
@@ -126,7 +142,7 @@ export const wireLimits = {
   minProgressMs: 100,
   maxProgressMs: 600_000,
   maxEventFragmentBytes: 1_048_576,
-  /** All event fragments of one revision: twice `maxEventBytesPerEntry`, plus encoding overhead. */
+  /** The events of one revision for one watch. Only previous entries can exceed this, which ends the watch. */
   maxRevisionBytes: 37_748_736,
   maxBackupChunkBytes: 262_144,
   /** Flow-control credit of one watch. */

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { EntryPayload } from './command.ts';
 import { errorCodes } from './error.ts';
-import { limits, wireLimits } from './limits.ts';
+import { clusterQuotas, limits, wireLimits } from './limits.ts';
 import { ClientMessage, MemberMessage } from './messages/message.ts';
 import { RevisionEvents } from './messages/watches.ts';
 import { Operation, Result } from './operations/operation.ts';
@@ -28,7 +28,7 @@ test('the history lists every version once, in order', () => {
 
 test('the schema hash matches the current version', () => {
   const roots = [ClientMessage, MemberMessage, Operation, Result, RevisionEvents, EntryPayload];
-  const contract = JSON.stringify([roots, StatsQuery, StatsResult, StatsUpdate, limits, wireLimits]);
+  const contract = JSON.stringify([roots, StatsQuery, StatsResult, StatsUpdate, limits, clusterQuotas, wireLimits]);
   const hash = createHash('sha256').update(contract).digest('hex').slice(0, 16);
   assert.equal(history.at(-1)?.hash, hash, `the schema hash is now ${hash}: update the history in protocol-version.ts`);
 });

@@ -3,7 +3,7 @@
 // with its own golden files.
 //
 // History (version, schema hash, changes):
-// 1 69efa576a018c31a Initial version.
+// 1 193b7495225ffc99 Initial version.
 import { ProtocolError } from './error.ts';
 
 export const protocolVersion = 1;

@@ -10,7 +10,6 @@ import {
   type Result,
   type Review,
   type Revision,
-  type RevisionEvents,
 } from '@conclave/protocol';
 import { auditedAction, recordAction } from './access/audit.ts';
 import { checkOwner, checkRevocation, principalOf } from './access/checks.ts';
@@ -19,7 +18,7 @@ import { ApplyContext, type DeadlineChange, type Notification } from './apply-co
 import { keysCountedPerCommand, maxEvictionsPerEntry, unknownFlow } from './bounds.ts';
 import { DamagedStateError, invariant, type Response, toErrorResponse, UnknownCommandError } from './errors.ts';
 import { compact } from './keys/compaction.ts';
-import { LazyEvents } from './keys/events.ts';
+import { type AppliedEvents, LazyEvents } from './keys/events.ts';
 import { deleteKeys, put, txn } from './keys/operations.ts';
 import { retentionApply, retentionSet } from './keys/retention.ts';
 import { checkReview } from './keys/review.ts';
@@ -46,7 +45,7 @@ export interface Applied {
   /** Store revision after the command. */
   readonly revision: Revision;
   /** `null` if no key changed. Valid only until the next command is applied, which may reuse their rows. */
-  readonly events: RevisionEvents | null;
+  readonly events: AppliedEvents | null;
   readonly notifications: readonly Notification[];
   readonly deadlines: readonly DeadlineChange[];
   /** Whether the member table or a cluster setting changed. */
@@ -266,7 +265,7 @@ function dispatch(state: State, context: ApplyContext, operation: Operation): Re
 }
 
 /** Advances the revision if a key changed or a lock was granted, and returns the command's events. */
-export function commitRevision(state: State, context: ApplyContext): RevisionEvents | null {
+export function commitRevision(state: State, context: ApplyContext): AppliedEvents | null {
   const { counters } = state;
   if (!context.advances) return null;
   counters.revision = context.revision;

@@ -11,17 +11,23 @@ export const overheadBytes = 64;
  */
 export const maxElectionValueBytes = 4_096;
 
-/** Space reserved in a response for everything except keys and values. */
-const resultOverheadBytes = 65_536;
+/** Maximum total size of the previous entries in one response. A single entry may exceed it. */
+export const maxPreviousBytes = 1_638_400;
 
-/** Maximum total size of the previous entries in one response. */
-export const maxPreviousBytes: number = limits.maxValueBytes + resultOverheadBytes;
+/**
+ * Budget for the ranges and previous entries of one transaction. A range that exceeds it reports `more`. The first
+ * entry may exceed it, so that every value can be read.
+ */
+export const maxTxnResponseBytes = 2_031_616;
 
-/** Budget for the ranges and previous entries of one transaction. A range that exceeds it reports `more`. */
-export const maxTxnResponseBytes: number = limits.maxResponseBytes - resultOverheadBytes;
+/** Upper bound on the encoded size of a deletion event, excluding its key and the previous entry. */
+export const deletionOverheadBytes = 8;
+
+/** Events of a revision, with their previous entries, that a member handles in one step. More are read in parts. */
+export const maxWholeRevisionBytes = 16_777_216;
 
 /** Maximum value bytes that one transaction's compares may read. Reading 1 MiB takes a few milliseconds. */
-export const maxComparedBytes = 8_388_608;
+export const maxComparedBytes: number = limits.maxRaisedValueBytes;
 
 /** Size of the stored documents, policies and releases that the review of one command reads. */
 export const maxReviewedBytes = 4_194_304;
@@ -63,7 +69,7 @@ export const reservedIdempotencyKeys = 1_024;
 export const maxEvictionsPerEntry = 512;
 
 /**
- * Cost of a lock claim against its session's `limits.maxChangesPerEntry`. Ending a hold takes twice as long as deleting
+ * Cost of a lock claim against its session's `limits.maxLeaseChanges`. Ending a hold takes twice as long as deleting
  * a key, and an election also writes a key.
  */
 export const lockWeight = 2;

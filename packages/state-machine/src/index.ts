@@ -14,7 +14,7 @@ export {
   toProtocolError,
   UnknownCommandError,
 } from './errors.ts';
-export { isRewrite } from './keys/events.ts';
+export { type AppliedEvents, isRewrite } from './keys/events.ts';
 export type { HistoryPage } from './keys/history.ts';
 export type { ReviewSubject } from './keys/review.ts';
 export type { Sweep } from './keys/sweeper.ts';

@@ -1,6 +1,8 @@
 import {
+  type ClusterResource,
   type HoldRef,
   type Identity,
+  type KeyRange,
   type LeaseDescription,
   type LeaseId,
   type LockName,
@@ -10,6 +12,7 @@ import {
   type Query,
   type Result,
   type Revision,
+  type RevisionEvents,
   type Txn,
 } from '@conclave/protocol';
 import type { AccessRules } from './access/rules.ts';
@@ -19,7 +22,7 @@ import type { Digest } from './encoding/digest.ts';
 import { allUserKeys, prefixEnd, toLatin1 } from './encoding/key-bytes.ts';
 import type { Change } from './encoding/record.ts';
 import { type ErrorResponse, FailedCommandError, fail, invariant, isDiskFault, toErrorResponse } from './errors.ts';
-import { type HistoryPage, historyPage, historyPageInSteps } from './keys/history.ts';
+import { encodeRevisionInSteps, type HistoryPage, historyPage, historyPageInSteps } from './keys/history.ts';
 import { isRetentionDue } from './keys/retention.ts';
 import { type ReviewSubject, reviewSubject } from './keys/review.ts';
 import type { Sweep } from './keys/sweeper.ts';
@@ -261,6 +264,18 @@ export class StateMachine {
     );
   }
 
+  /** Reads a revision that is too large for `history`. After a restart of the read, `encode` sees parts again. */
+  *encodeRevisionInSteps(
+    revision: Revision,
+    ranges: readonly KeyRange[],
+    encode: (part: RevisionEvents) => Uint8Array | null,
+  ): Steps<Uint8Array[]> {
+    return yield* this.#inSteps(
+      (state) => encodeRevisionInSteps(state, revision, ranges, encode),
+      () => revision - 1,
+    );
+  }
+
   /** Returns whether the leader should propose `retentionApply` at this cluster time. */
   isRetentionDue(clusterTimeMs: number): boolean {
     return isRetentionDue(this.#state, clusterTimeMs);
@@ -283,6 +298,10 @@ export class StateMachine {
 
   get principalQuotas(): Pick<PrincipalQuotas, 'limitOf'> {
     return this.#state.principalQuotas;
+  }
+
+  get clusterQuotas(): Readonly<Record<ClusterResource, number>> {
+    return this.#state.clusterQuotas;
   }
 
   /** The replicated quota usage to export as metrics. */

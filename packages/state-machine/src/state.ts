@@ -11,6 +11,7 @@ import { PastLocks } from './locks/past-holds.ts';
 import { ClusterRecord, type MemberRecord } from './members.ts';
 import { BlockStore, type ValueSource } from './mvcc/block-store.ts';
 import { VersionStore } from './mvcc/version-store.ts';
+import { ClusterQuotas } from './quotas/cluster-quotas.ts';
 import { PrefixQuotas } from './quotas/prefix-quotas.ts';
 import { PrincipalCounter, PrincipalQuotas } from './quotas/principal-quotas.ts';
 import { IdempotencyKeys } from './sessions/idempotency-keys.ts';
@@ -42,6 +43,7 @@ export interface State {
   readonly shares: Shares;
   readonly prefixQuotas: PrefixQuotas;
   readonly principalQuotas: PrincipalQuotas;
+  readonly clusterQuotas: ClusterQuotas;
   /** Usage by owner. Like `shares`, it is derived from the records. */
   readonly owned: Readonly<Record<'sessions' | 'waiters', PrincipalCounter>>;
   readonly tracker: ChangeTracker;
@@ -70,6 +72,7 @@ export function emptyState(source: ValueSource): State {
     shares: new Shares(),
     prefixQuotas: new PrefixQuotas(keys, tracker),
     principalQuotas: new PrincipalQuotas(),
+    clusterQuotas: new ClusterQuotas(),
     owned: { sessions: new PrincipalCounter('sessions'), waiters: new PrincipalCounter('waiters') },
     tracker,
   };

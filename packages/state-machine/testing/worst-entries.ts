@@ -1,7 +1,7 @@
 // Measures how long the most expensive entries take to apply. Run from the repository root:
 //   node --import tsx --conditions=conclave-source packages/state-machine/testing/worst-entries.ts [part of a name]
 import { readFileSync } from 'node:fs';
-import { type LockClaim, limits, type Operation, type TxnOperation } from '@conclave/protocol';
+import { clusterQuotas, type LockClaim, limits, type Operation, type TxnOperation } from '@conclave/protocol';
 import { maxComparedBytes } from '../src/bounds.ts';
 import { Member } from './member.ts';
 import {
@@ -172,15 +172,35 @@ measure('deadlock search', () => {
 measure('end of a lease with 10,000 keys', () => {
   const { member } = new Sessions();
   member.do({ type: 'leaseGrant', ttlMs: 1_000 });
-  for (let i = 0; i < limits.maxChangesPerEntry; i++) member.do(put(`${i}`, 'v'.repeat(100), { lease: 1 }));
+  for (let i = 0; i < limits.maxLeaseChanges; i++) member.do(put(`${i}`, 'v'.repeat(100), { lease: 1 }));
   return () => member.do({ type: 'leaseRevoke', lease: 1 });
 });
 
-measure('delete of 10,000 keys', () => {
-  const { member } = new Sessions();
-  for (let i = 0; i < limits.maxChangesPerEntry; i++) member.do(put(`${i}`, 'v'.repeat(100)));
-  return () => member.do(remove(everything));
-});
+const { deleteKeys, txnOps } = clusterQuotas;
+
+for (const [count, keyBytes] of [
+  [deleteKeys.initial, 50],
+  [deleteKeys.initial, 320],
+  [deleteKeys.max, 50],
+  [deleteKeys.max, 125],
+] as const) {
+  measure(`delete of ${count} keys of ${keyBytes} bytes`, () => {
+    const { member } = new Sessions();
+    member.do({ type: 'quotaSet', prefixes: [], principals: [], cluster: [{ resource: 'deleteKeys', limit: count }] });
+    for (let i = 0; i < count; i++) member.do(put(`${i}`.padStart(keyBytes, 'k'), 'v'));
+    return () => member.do(remove(everything));
+  });
+}
+
+for (const type of ['put', 'range'] as const) {
+  measure(`transaction with ${2 * txnOps.max} operations of type ${type}, beside 300,000 keys`, () => {
+    const { member } = new Sessions();
+    for (let i = 0; i < 300_000; i++) member.do(put(`${i}`, ''));
+    const step = (_: unknown, i: number): TxnOperation => (type === 'put' ? put(`${i}x`, 'v') : range(everything));
+    const steps = Array.from({ length: 2 * txnOps.max - 1 }, step);
+    return () => member.do(txn([put('x', ''), ...steps]));
+  });
+}
 
 measure('1,024 ranges over 300,000 deleted keys', () => {
   const { member } = new Sessions();
@@ -192,7 +212,7 @@ measure('1,024 ranges over 300,000 deleted keys', () => {
   return () => member.do(txn([put('2', ''), ...reads]));
 });
 
-measure('compares that read 5 values of 1.5 MiB', () => {
+measure('compares that read 6 values of 1.5 MiB', () => {
   const { member } = new Sessions();
   const keys = Array.from({ length: maxComparedBytes / limits.maxValueBytes }, (_, i) => bytes(`${i}`));
   for (const key of keys) member.do({ ...put('', ''), key, value: new Uint8Array(limits.maxValueBytes).fill(9) });

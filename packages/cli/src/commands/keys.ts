@@ -131,7 +131,7 @@ export const list: Command = command({
 export const remove: Command = command({
   summary: 'Delete one or more keys.',
   details: [
-    'One atomic deletion covers up to 10,000 keys and 16 MiB of values. Use --in-batches for more.',
+    'One atomic deletion covers up to 100,000 keys by default. Use --in-batches for more.',
     'Exits with 1 if no key matches.',
   ],
   json: '{revision,deleted}',
@@ -161,9 +161,10 @@ async function deleteAtOnce({ call, client }: Connection, selector: Selector): P
   });
 }
 
-const maxBatchKeys = 1_000;
+/** A batch fits the lowest quota that an admin can set. */
+const batchKeys = 1_000;
 
-/** Halves a batch until its values fit into one revision. `timeoutMs` applies to each request. */
+/** `timeoutMs` applies to each request. */
 async function deleteInBatches({ call, client }: Connection, selector: Selector): Promise<Deletion> {
   const listKeys = async (range: Selector, limit: number, reverse = false): Promise<Uint8Array[]> =>
     (await client.list(range, { ...call, keysOnly: true, limit, reverse })).entries.map(({ keyBytes }) => keyBytes);
@@ -171,17 +172,11 @@ async function deleteInBatches({ call, client }: Connection, selector: Selector)
   const [last] = await listKeys(selector, 1, true);
   if (last === undefined) return client.delete(selector, call);
   let [from = last] = await listKeys(selector, 1);
-  let [batchKeys, deleted] = [maxBatchKeys, 0];
+  let deleted = 0;
   while (Buffer.compare(from, last) < 0) {
     const to = (await listKeys({ from, to: last }, batchKeys + 1))[batchKeys] ?? last;
-    try {
-      deleted += (await client.delete({ from, to }, call)).deleted;
-      from = to;
-      batchKeys = Math.min(2 * batchKeys, maxBatchKeys);
-    } catch (error) {
-      if (!ConclaveError.is(error, 'TOO_LARGE') || batchKeys === 1) throw error;
-      batchKeys = Math.ceil(batchKeys / 2);
-    }
+    deleted += (await client.delete({ from, to }, call)).deleted;
+    from = to;
   }
   const rest = await client.delete(selector, call);
   return { deleted: deleted + rest.deleted, revision: rest.revision };

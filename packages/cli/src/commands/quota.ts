@@ -1,21 +1,34 @@
-import { connectedMember, getQuotas, type Quotas, setPrefixQuota, setPrincipalQuota } from '@conclave/client/admin';
+import {
+  connectedMember,
+  getQuotas,
+  type Quotas,
+  setClusterQuota,
+  setPrefixQuota,
+  setPrincipalQuota,
+} from '@conclave/client/admin';
 import { base64, clientFlags, parseKey, reason, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
-import { parsed, parseInteger, parseSize, text, toggle, type ValuesOf } from '../command-line/flag.ts';
+import { flagName, parsed, parseInteger, parseSize, text, toggle, type ValuesOf } from '../command-line/flag.ts';
 import { UsageError } from '../exit.ts';
 import { checkFullPrefix, warnIfOutsideNamespace } from '../namespace.ts';
 import { formatKey, jsonBytes, printJson, printLine, printTable } from '../output.ts';
 
-const resources = { prefix: ['keys', 'bytes'], principal: ['connections', 'watches', 'sessions', 'waiters'] } as const;
+const resources = {
+  prefix: ['keys', 'bytes'],
+  principal: ['connections', 'watches', 'sessions', 'waiters'],
+  cluster: ['deleteKeys', 'txnOps', 'requestBytes'],
+} as const;
 
 type Target =
   | { readonly kind: 'prefix'; readonly name: string | Uint8Array }
-  | { readonly kind: 'principal'; readonly name: string };
+  | { readonly kind: 'principal'; readonly name: string }
+  | { readonly kind: 'cluster' };
 
 const targetFlags = {
   prefix: { ...text('PREFIX', 'a key prefix, including any namespace'), conflicts: ['all'] },
   all: toggle('the empty prefix, which covers all keys'),
   principal: { ...text('NAME', 'a principal, or "*" for the defaults'), conflicts: ['prefix', 'all'] },
+  cluster: { ...toggle('the size of one request, for all clients'), conflicts: ['prefix', 'all', 'principal'] },
   base64,
   ...clientFlags,
 };
@@ -34,7 +47,7 @@ const list = command({
 });
 
 const set = command({
-  summary: 'Change the given limits of a prefix or principal. The value "default" resets one.',
+  summary: 'Change the given limits. The value "default" resets one.',
   flags: {
     keys: limitFlag('number of keys under the prefix'),
     bytes: limitFlag('size of those keys and their values, such as 4096 or 64MiB', parseSize),
@@ -42,25 +55,30 @@ const set = command({
     watches: limitFlag('its watches on one member'),
     sessions: limitFlag('its sessions and leases in the cluster'),
     waiters: limitFlag('its waiting lock requests in the cluster'),
+    deleteKeys: limitFlag('keys that one request to the cluster deletes'),
+    txnOps: limitFlag("operations in one branch of a transaction, like etcd's --max-txn-ops"),
+    requestBytes: limitFlag("size of a value that the etcd API writes, like etcd's --max-request-bytes", parseSize),
     reason,
     ...targetFlags,
   },
   async run(flags) {
     const target = requireTarget(flags);
-    const otherKind = target.kind === 'prefix' ? 'principal' : 'prefix';
-    const misplaced = resources[otherKind].find((resource) => flags[resource] !== undefined);
-    if (misplaced !== undefined) throw new UsageError(`--${misplaced} requires set --${otherKind}`);
+    for (const [kind, names] of Object.entries(resources)) {
+      const misplaced = kind === target.kind ? undefined : names.find((name) => flags[name] !== undefined);
+      if (misplaced !== undefined) throw new UsageError(`${flagName(misplaced)} requires set --${kind}`);
+    }
     if (flags.prefix !== undefined && !flags.base64) checkFullPrefix('--prefix', flags.prefix);
     if (flags.all) warnIfOutsideNamespace('--all', () => false);
     const allowed = resources[target.kind];
     const limits = allowed.flatMap((name) => (flags[name] === undefined ? [] : [[name, flags[name]] as const]));
-    if (limits.length === 0) throw new UsageError(`set --${target.kind} requires one of --${allowed.join(', --')}`);
+    if (limits.length === 0)
+      throw new UsageError(`set --${target.kind} requires one of ${allowed.map(flagName).join(', ')}`);
     await changeAndShow(flags, target, Object.fromEntries(limits));
   },
 });
 
 const reset = command({
-  summary: 'Reset all limits of a prefix or principal.',
+  summary: 'Reset all limits of a prefix, a principal or the cluster.',
   flags: { reason, ...targetFlags },
   async run(flags) {
     const target = requireTarget(flags);
@@ -71,7 +89,7 @@ const reset = command({
 export const quota: Command = {
   summary: 'Show and change quotas.',
   details: ['By default, a prefix has no limits and a principal has those of "*". See docs/operations/quotas.md.'],
-  json: '{member,prefixes:[{prefix,resource,used,limit,counting}],principals:[{principal,resource,used,limit}]}',
+  json: '{member,prefixes:[{prefix,resource,used,limit,counting}],principals:[{principal,resource,used,limit}],cluster:[{resource,limit}]}',
   subcommands: { list, set, delete: reset },
 };
 
@@ -79,12 +97,13 @@ function findTarget(flags: TargetFlags): Target | null {
   const prefix = flags.all ? '' : flags.prefix;
   if (prefix !== undefined) return { kind: 'prefix', name: parseKey(flags, prefix) };
   if (flags.base64) throw new UsageError('--base64 applies only to --prefix');
+  if (flags.cluster) return { kind: 'cluster' };
   return flags.principal === undefined ? null : { kind: 'principal', name: flags.principal };
 }
 
 function requireTarget(flags: TargetFlags): Target {
   const target = findTarget(flags);
-  if (target === null) throw new UsageError('expected --prefix PREFIX, --all or --principal NAME');
+  if (target === null) throw new UsageError('expected --prefix PREFIX, --all, --principal NAME or --cluster');
   return target;
 }
 
@@ -96,24 +115,27 @@ async function changeAndShow(
   await withClient(flags, async ({ call, client }) => {
     if (target !== null && limits !== null) {
       if (target.kind === 'prefix') await setPrefixQuota(client, target.name, limits, call);
-      else await setPrincipalQuota(client, target.name, limits, call);
+      else if (target.kind === 'principal') await setPrincipalQuota(client, target.name, limits, call);
+      else await setClusterQuota(client, limits, call);
     }
     const all = await getQuotas(client, target?.kind === 'principal' ? { ...call, principal: target.name } : call);
     const [quotas, member] = [select(all, target), connectedMember(client)];
     if (!flags.json) return printQuotas(quotas, member);
     const prefixes = quotas.prefixes.map(({ prefix, ...usage }) => ({ ...jsonBytes('prefix', prefix), ...usage }));
-    printJson({ member, prefixes, principals: quotas.principals });
+    printJson({ member, prefixes, principals: quotas.principals, cluster: quotas.cluster });
   });
 }
 
-function select({ prefixes, principals }: Quotas, target: Target | null): Quotas {
-  if (target === null) return { prefixes, principals };
-  if (target.kind === 'principal') return { prefixes: [], principals };
-  return { prefixes: prefixes.filter(({ prefix }) => Buffer.from(target.name).equals(prefix)), principals: [] };
+function select({ cluster, prefixes, principals }: Quotas, target: Target | null): Quotas {
+  if (target === null) return { prefixes, principals, cluster };
+  const none = { prefixes: [], principals: [], cluster: [] };
+  if (target.kind === 'cluster') return { ...none, cluster };
+  if (target.kind === 'principal') return { ...none, principals };
+  return { ...none, prefixes: prefixes.filter(({ prefix }) => Buffer.from(target.name).equals(prefix)) };
 }
 
-function printQuotas({ prefixes, principals }: Quotas, member: number | null): void {
-  if (prefixes.length + principals.length === 0) return printLine('the prefix has no quota');
+function printQuotas({ cluster, prefixes, principals }: Quotas, member: number | null): void {
+  if (prefixes.length + principals.length + cluster.length === 0) return printLine('the prefix has no quota');
   printTable([
     ['QUOTA', 'RESOURCE', 'USED', 'LIMIT'],
     ...prefixes.map(({ counting, limit, prefix, resource, used }) => [
@@ -126,5 +148,6 @@ function printQuotas({ prefixes, principals }: Quotas, member: number | null): v
       const place = resource === 'connections' || resource === 'watches' ? ` on member ${member ?? '?'}` : '';
       return [`principal ${principal}`, resource, principal === '*' ? '-' : `${used}${place}`, `${limit ?? 'none'}`];
     }),
+    ...cluster.map(({ limit, resource }) => ['cluster', flagName(resource).slice(2), '-', `${limit}`]),
   ]);
 }

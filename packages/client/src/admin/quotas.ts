@@ -27,6 +27,16 @@ export interface PrincipalQuota {
   readonly waiters?: number | null;
 }
 
+/** Limits for `setClusterQuota`. `null` restores the initial one. */
+export interface ClusterQuota {
+  /** Keys that one request deletes, 1,024 to 250,000, initially 100,000. Default: unchanged. */
+  readonly deleteKeys?: number | null;
+  /** Operations in one branch of an etcd transaction, 128 to 10,000, initially 128. Default: unchanged. */
+  readonly txnOps?: number | null;
+  /** Size of a value that the etcd API writes, 1.5 to 10 MiB, initially 1.5 MiB. Default: unchanged. */
+  readonly requestBytes?: number | null;
+}
+
 /** Options for `getQuotas`. */
 export interface GetQuotasOptions extends CallOptions {
   /** The only principal to report. Default: `*` and all principals that have limits of their own. */
@@ -38,6 +48,7 @@ export interface Quotas {
   readonly prefixes: readonly PrefixUsage[];
   /** Connections and watches are those on the member that this client is connected to. */
   readonly principals: readonly PrincipalUsage[];
+  readonly cluster: readonly { readonly resource: keyof ClusterQuota; readonly limit: number }[];
 }
 
 const limitRule = orNull(integer(0));
@@ -49,15 +60,16 @@ const principalRules: Rules<PrincipalQuota> = {
   sessions: limitRule,
   waiters: limitRule,
 };
+const clusterRules: Rules<ClusterQuota> = { deleteKeys: limitRule, txnOps: limitRule, requestBytes: limitRule };
 const getRules: Rules<GetQuotasOptions> = { ...callRules, principal: nameRule };
-const noChanges: QuotaSet = { type: 'quotaSet', prefixes: [], principals: [] };
+const noChanges: QuotaSet = { type: 'quotaSet', prefixes: [], principals: [], cluster: [] };
 
 /** Returns limits and their usage. Requires `cluster read`. */
 export async function getQuotas(client: Client, options: GetQuotasOptions = {}): Promise<Quotas> {
   checkOptions(options, getRules);
   const { principal = null, ...call } = options;
   const { result } = await getCore(client).query('getQuotas', { type: 'quotas', principal }, call);
-  return { prefixes: result.prefixes, principals: result.principals };
+  return { prefixes: result.prefixes, principals: result.principals, cluster: result.cluster };
 }
 
 /**
@@ -100,6 +112,13 @@ export async function setPrincipalQuota(
   checkOptions(options, writeRules);
   const principals = changesOf(quota).map((change) => ({ principal, ...change }));
   await getCore(client).mutate('setPrincipalQuota', { ...noChanges, principals }, options);
+}
+
+/** Changes the limits on the size of one request, for all clients. Requires `admin`. */
+export async function setClusterQuota(client: Client, quota: ClusterQuota, options: WriteOptions = {}): Promise<void> {
+  checkPart('quota', quota, clusterRules);
+  checkOptions(options, writeRules);
+  await getCore(client).mutate('setClusterQuota', { ...noChanges, cluster: changesOf(quota) }, options);
 }
 
 function changesOf<Resource extends string>(

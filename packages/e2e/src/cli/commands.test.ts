@@ -157,14 +157,17 @@ test('list --json returns sorted entries and a more flag, and delete --prefix de
 });
 
 test('delete --in-batches deletes a prefix that is too large for one revision', { timeout }, async () => {
-  const value = new Uint8Array(1_000_000);
-  for (let i = 0; i < 18; i++) await client.put(`large/${i}`, value);
+  const lowered = await runConclave(['quota', 'set', '--cluster', '--delete-keys', '1024', ...endpoints]);
+  assert.match(lowered.stdout, /cluster +delete-keys +- +1024/);
   await Promise.all(Array.from({ length: 1_100 }, async (_, i) => client.put(`large/small/${i}`, '')));
   await client.put('large0', 'just behind the prefix');
   const refused = await runConclave(['delete', '--prefix', 'large/', ...endpoints]);
-  assert.match(refused.stderr, /Nothing was deleted: pass --in-batches/);
+  assert.match(
+    refused.stderr,
+    /deletes 1100 keys; the limit is 1024\. .*--delete-keys.*Nothing was deleted: pass --in-batches/,
+  );
   const { stdout } = await runConclave(['delete', '--prefix', 'large/', '--in-batches', ...endpoints]);
-  assert.equal(stdout.trim(), '1118 deleted');
+  assert.equal(stdout.trim(), '1100 deleted');
   assert.deepEqual(
     (await client.list('large')).entries.map(({ key }) => key),
     ['large0'],

@@ -115,9 +115,15 @@ function examples(serial: number): Readonly<Record<string, ClientMutation>> {
         rules: [{ claims: { sub: name }, roles: ['admin'] }],
       },
     }),
-    prefixQuota: { type: 'quotaSet', prefixes: [{ prefix: bytes, resource: 'bytes', limit: 2 ** 30 }], principals: [] },
+    prefixQuota: {
+      type: 'quotaSet',
+      prefixes: [{ prefix: bytes, resource: 'bytes', limit: 2 ** 30 }],
+      principals: [],
+      cluster: [],
+    },
     principalQuota: {
       type: 'quotaSet',
+      cluster: [],
       prefixes: [],
       principals: [{ principal: `idp/${name}`, resource: 'watches', limit: 1 }],
     },

@@ -26,7 +26,7 @@ async function startWorld(secret: { readonly name: string; readonly value: Uint8
   ];
   for (const put of [...secrets, ...padding.map((key) => write(key, { value: largest }))]) await admin.call(put);
   const prefixes = [{ prefix: bytes('quota/'), resource: 'bytes', limit: 0 }] as const;
-  await admin.call({ type: 'quotaSet', prefixes, principals: [] });
+  await admin.call({ type: 'quotaSet', prefixes, principals: [], cluster: [] });
   const unchanged = { ageMs: null, revisions: null, bytes: null, extendedAgeMs: null, extendedChanges: null };
   await admin.call({ type: 'retentionSet', ...unchanged, extendedPrefixes: [bytes('mine/'), bytes(secret.name)] });
   const { client } = await cluster.user(grant('keys write'), grant('keys read', 'mine/'), grant('sessions revoke'));

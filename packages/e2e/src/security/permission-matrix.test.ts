@@ -180,7 +180,7 @@ const operations: Cases<ClientOperation> = {
   memberRole: [[adminOnly, () => ({ member: 9, role: 'removed' })]],
   clusterSet: [[adminOnly, () => ({ leaseReads: null })]],
   quotas: [[monitors, () => ({ principal: null })]],
-  quotaSet: [[adminOnly, () => ({ prefixes: [], principals: [] })]],
+  quotaSet: [[adminOnly, () => ({ prefixes: [], principals: [], cluster: [] })]],
   rules: [[adminOnly, () => ({})]],
   rulesSet: [[adminOnly, () => ({ changes: [], ifIndex: null })]],
 };

@@ -53,7 +53,7 @@ test('recover yields a working token although every table is full and no connect
   }));
   const quota = (i: number) => ({ principal: `p${i}`, resource: 'watches', limit: 0 }) as const;
   for (const principals of batches(limits.maxPrincipalQuotas - 1, limits.maxQuotaChanges, quota)) {
-    await perform(intruder, { type: 'quotaSet', prefixes: [], principals });
+    await perform(intruder, { type: 'quotaSet', prefixes: [], principals, cluster: [] });
   }
   await setPrefixQuota(intruder, '', { keys: 0, bytes: 0 });
   await setPrincipalQuota(intruder, '*', { connections: 0, sessions: 0 });

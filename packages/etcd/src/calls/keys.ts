@@ -27,7 +27,7 @@ function toBound(key: Uint8Array): Uint8Array {
   return key.subarray(0, limits.maxKeyBytes + 1);
 }
 
-export function toKeyValue({ cluster }: Call, entry: Entry): Required<KeyValue> {
+export function toKeyValue({ cluster }: Pick<Call, 'cluster'>, entry: Entry): Required<KeyValue> {
   return {
     key: entry.key,
     create_revision: entry.createRevision,
@@ -86,4 +86,39 @@ export function subtract(range: KeyRange, cuts: readonly KeyRange[]): KeyRange[]
     rest = { key: next, end: rest.end };
   }
   return [...parts, rest];
+}
+
+/** A set of keys, as sorted and disjoint ranges. */
+export class RangeSet {
+  readonly #ranges: KeyRange[] = [];
+
+  overlaps(range: KeyRange): boolean {
+    const next = this.#ranges[this.#find(range.key)];
+    return next !== undefined && !isEmpty(range) && overlaps(next, range);
+  }
+
+  /** Returns the parts of `range` that were not in the set. */
+  add(range: KeyRange): KeyRange[] {
+    if (isEmpty(range)) return [];
+    const ranges = this.#ranges;
+    const start = this.#find(range.key);
+    let end = start;
+    while (end < ranges.length && overlaps(ranges[end]!, range)) end++;
+    const cuts = ranges.slice(start, end);
+    const merged = [range, ...cuts.flatMap((cut) => subtract(cut, [range]))];
+    ranges.splice(start, cuts.length, ...merged.toSorted((a, b) => Buffer.compare(a.key, b.key)));
+    return subtract(range, cuts);
+  }
+
+  /** Returns the position of the first range that contains or follows `key`. */
+  #find(key: Uint8Array): number {
+    let [low, high] = [0, this.#ranges.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      const range = this.#ranges[middle]!;
+      if (Buffer.compare(range.key, key) < 0 && !contains(range, key)) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
 }

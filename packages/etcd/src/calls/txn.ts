@@ -21,7 +21,7 @@ interface Translation {
 export const txn: UnaryHandler<TxnRequest, TxnResponse> = async (call, request) => {
   const operations = [...request.success, ...request.failure];
   const prepare = (): Translation | null => {
-    checkTxn(request);
+    checkTxn(request, call.cluster.quotas.txnOps);
     return operations.every((operation) => isDirect(call, operation)) ? translate(call, request) : null;
   };
   const isSmall = operations.length <= maxImmediateOperations && !operations.some(({ request_txn }) => request_txn);

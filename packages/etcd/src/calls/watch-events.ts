@@ -1,5 +1,5 @@
 // Translates the events of one revision. All watches and connections that get the same events share the result.
-import { decodeEvents, type KeyEvent, type Revision, type WatchEvents } from '@conclave/protocol';
+import { decodeEvents, type KeyEvent, type Revision } from '@conclave/protocol';
 import type { Call, Encoded } from '../call.ts';
 import { messageType } from '../schema/codec.ts';
 import type { EchoedId, KeyValue, ResponseHeader } from '../schema/messages.ts';
@@ -41,7 +41,7 @@ export function encodeFields(fields: WatchResponse): Uint8Array {
   return watchResponse.encode(fields);
 }
 
-export function transcodeEvents(call: Call, { bytes }: WatchEvents): EncodedEvents {
+export function transcodeEvents(call: Pick<Call, 'cluster'>, bytes: Uint8Array): EncodedEvents {
   let encoded = cache.get(bytes);
   if (encoded === undefined) {
     const { events, revision } = decodeEvents(bytes);
@@ -52,7 +52,7 @@ export function transcodeEvents(call: Call, { bytes }: WatchEvents): EncodedEven
   return encoded;
 }
 
-function toEvent(call: Call, event: KeyEvent, revision: Revision): Event {
+function toEvent(call: Pick<Call, 'cluster'>, event: KeyEvent, revision: Revision): Event {
   return {
     type: eventTypes[event.type],
     kv: event.type === 'put' ? toKeyValue(call, event.entry) : { key: event.key, mod_revision: revision },

@@ -44,6 +44,8 @@ class Watch {
   readonly allowsFragments: boolean;
   /** `null` only while the member is creating it. */
   source: MemberWatch | null = null;
+  /** The first parts of a revision. The member sends the rest in the same step. */
+  readonly parts: Uint8Array[] = [];
   /** Events in the stream's current batch, up to `revision`. */
   events: Uint8Array[] = [];
   revision: Revision = 0;
@@ -168,8 +170,11 @@ class WatchStream implements Requests<WatchRequest> {
   }
 
   #addEvents(target: Watch, notice: WatchEvents): void {
-    const { fragments, revision } = transcodeEvents(this.#call, notice);
-    const { length } = notice.bytes;
+    if (notice.more) return void target.parts.push(notice.bytes);
+    const parts = [...target.parts.splice(0), notice.bytes];
+    const { revision } = transcodeEvents(this.#call, notice.bytes);
+    const fragments = parts.flatMap((part) => transcodeEvents(this.#call, part).fragments);
+    const length = parts.reduce((bytes, part) => bytes + part.length, 0);
     const isFragmented = target.allowsFragments && fragments.length > 1;
     if (isFragmented || this.#batchBytes + length > maxBatchBytes) this.#flush();
     target.usedBytes += length;

@@ -5,8 +5,8 @@ import { codes, errors, StatusError } from '../status.ts';
 import { definitions } from './definitions.ts';
 
 /**
- * The most fields in one request, at all levels together. An empty message takes two bytes, so 2 MiB could otherwise
- * become a million objects. protobufjs itself limits the nesting to 100 levels.
+ * The default limit on the fields of a request, at all levels. An empty message takes two bytes, so 2 MiB could
+ * otherwise become a million objects. protobufjs itself limits the nesting to 100 levels.
  */
 export const maxRequestFields = 65_536;
 
@@ -18,7 +18,7 @@ export interface MessageType {
    *
    * @throws StatusError if the message is malformed or too complex.
    */
-  decode(bytes: Uint8Array): object;
+  decode(bytes: Uint8Array, maxFields?: number): object;
   encode(message: object): Uint8Array;
 }
 
@@ -103,10 +103,10 @@ function setDefaults(type: protobuf.Type): void {
 
 function createMessageType(definition: protobuf.Type): MessageType {
   setDefaults(definition);
-  const maxFields = isRequest(definition) ? maxRequestFields : Infinity;
+  const defaultMaxFields = isRequest(definition) ? maxRequestFields : Infinity;
   return {
     definition,
-    decode(bytes) {
+    decode(bytes, maxFields = defaultMaxFields) {
       try {
         const reader = new MessageReader(bytes, maxFields);
         const message = definition.decode(reader);

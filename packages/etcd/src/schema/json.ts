@@ -24,8 +24,12 @@ const malformed = (reason: string): StatusError => new StatusError(codes.invalid
  *
  * @throws StatusError if the body is malformed or too complex.
  */
-export function* fromJson(type: MessageType, body: Buffer): Generator<Uint8Array, void> {
-  const texts = splitValues(body.toString());
+export function* fromJson(
+  type: MessageType,
+  body: Buffer,
+  maxFields: number = maxRequestFields,
+): Generator<Uint8Array, void> {
+  const texts = splitValues(body.toString(), maxFields);
   try {
     for (const text of texts.length === 0 ? ['{}'] : texts)
       yield type.encode(readMessage(type.definition, JSON.parse(text.replaceAll(longId, '$1"$2"'))));
@@ -35,7 +39,7 @@ export function* fromJson(type: MessageType, body: Buffer): Generator<Uint8Array
 }
 
 /** Also bounds the work of `JSON.parse`, which cannot be interrupted. */
-function splitValues(text: string): string[] {
+function splitValues(text: string, maxFields: number): string[] {
   const values: string[] = [];
   let [start, depth, fields, isInString] = [0, 0, 0, false];
   for (let i = 0; i < text.length; i++) {
@@ -45,7 +49,7 @@ function splitValues(text: string): string[] {
     } else if (isInString) {
       if (character === '\\') i++;
     } else if (character === ',' || character === '{' || character === '[') {
-      if (++fields > maxRequestFields) throw errors.tooManyOperations;
+      if (++fields > maxFields) throw errors.tooManyOperations;
       if (character !== ',' && ++depth > maxJsonDepth) throw malformed(`JSON may have at most ${maxJsonDepth} levels`);
     } else if ((character === '}' || character === ']') && --depth === 0) {
       values.push(text.slice(start, i + 1));

@@ -59,7 +59,7 @@ test('a very large turn is split into frames within the limits, and loses no mes
   for (let id = 1; id <= 600; id++) outbox.add(keepalive(id));
   for (let revision = 1; revision <= 3_000; revision++) outbox.add(progress(revision));
   turn();
-  assert.ok(frames.every((frame) => frame.length <= wireLimits.maxMemberFrameBytes));
+  assert.ok(frames.every((frame) => frame.length <= bounds.clientFrameBytes));
   assert.equal(
     frames.reduce((count, frame) => count + decodeMemberFrame(frame).length, 0),
     3_600,

@@ -49,7 +49,7 @@ export class Outbox {
     if (this.#isClosed) return;
     const bytes = encodeMemberMessage(message);
     const isFull = this.#messages.length >= wireLimits.maxFrameMessages;
-    if (isFull || this.#bytes + bytes.length > wireLimits.maxMemberFrameBytes - frameHeaderBytes) this.flush();
+    if (isFull || this.#bytes + bytes.length > bounds.clientFrameBytes - frameHeaderBytes) this.flush();
     if (this.#messages.push(bytes) === 1) this.#services.flusher.add(this);
     this.#bytes += bytes.length;
     this.#output.add(bytes.length);

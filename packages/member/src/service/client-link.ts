@@ -19,10 +19,12 @@ export interface LinkTransport extends Omit<Applicant, 'credentials'> {
   /** The flow that is charged for the link. Authentication replaces `client` with the principal, in place. */
   readonly flow: { client: string; readonly connection: number };
   /**
-   * True if the transport decodes watch events, and writes a copy of them for each watch. Each copy then counts against
-   * the budget of a turn. Revisions are not fragmented, and all such links get the same `bytes` for the same events.
+   * Set if the transport decodes watch events, and writes a copy of them for each watch. Each copy then counts against
+   * the budget of a turn. Each notice has a whole `RevisionEvents`, and all such links get the same `bytes` for the
+   * same events. The parts of a large revision are passed to this function beforehand, one per step, so that the
+   * transport can cache its work.
    */
-  readonly transcodesEvents?: boolean;
+  readonly transcodeEvents?: (part: Uint8Array) => void;
   notify(notice: Notice): void;
   /** The service has ended the link. `retryAfterMs` is `null` if it has no advice on when to try again. */
   ended(error: ProtocolError, retryAfterMs: number | null): void;

@@ -32,6 +32,10 @@ export class ClusterView {
     return this.#machine.revision;
   }
 
+  get quotas(): MemberContext['machine']['clusterQuotas'] {
+    return this.#machine.clusterQuotas;
+  }
+
   get leaderId(): MemberId | null {
     return this.leadership.leaderId;
   }

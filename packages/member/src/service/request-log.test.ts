@@ -45,6 +45,7 @@ test('a write, a watch and a connection over a quota are logged with the reason'
   await client.wait('welcome');
   await cluster.admin().call({
     type: 'quotaSet',
+    cluster: [],
     prefixes: [{ prefix: bytes('a'), resource: 'keys', limit: 0 }],
     principals: [
       { principal, resource: 'watches', limit: 0 },

@@ -31,6 +31,7 @@ import { Staleness } from './reads/staleness.ts';
 import { Request } from './request.ts';
 import { toRequestError } from './request-error.ts';
 import { recordOutcome } from './request-log.ts';
+import { checkRequestSize } from './request-size.ts';
 import { RequestTrace } from './request-trace.ts';
 import { type JoinedSession, JoinedSessions } from './sessions/joined-sessions.ts';
 import { SessionRequests } from './sessions/session-requests.ts';
@@ -160,6 +161,7 @@ export class RequestService implements Component {
   #decodeOperation(request: Request, call: Call): ClientOperation | null {
     if (call.type !== 'mutate' && call.type !== 'query') return null;
     const operation = decodeClientOperation(call.operation);
+    checkRequestSize(operation, call.operation.length, this.#context.machine.clusterQuotas);
     const { traceparent = null } = request.envelope;
     request.operationType = operation.type;
     if (traceparent !== null) request.trace ??= new RequestTrace(this.#context, traceparent, operation.type);

@@ -45,7 +45,9 @@ export class EventFanout {
 
   /** Returns whether the watch may be added. The first one is always accepted, however large the events are. */
   accepts({ client }: Watch): boolean {
-    return !this.isFull || this.#batches.size === 0 || (this.#batches.has(client) && !client.transcodesEvents);
+    return (
+      !this.isFull || this.#batches.size === 0 || (this.#batches.has(client) && client.transcodeEvents === undefined)
+    );
   }
 
   /** Returns the encoded events that pass the filter, or `null` if there are none. */
@@ -66,6 +68,11 @@ export class EventFanout {
     return bytes;
   }
 
+  /** Returns the number of events in a result of `bytesFor`. */
+  eventsIn(bytes: Uint8Array): number {
+    return this.#eventCounts.get(bytes) ?? 0;
+  }
+
   add(watch: Watch, bytes: Uint8Array): void {
     this.#bytes += bytesPerWatch;
     let batches = this.#batches.get(watch.client);
@@ -76,7 +83,7 @@ export class EventFanout {
     const group = batches.get(bytes);
     if (group === undefined) batches.set(bytes, [watch.id]);
     else group.push(watch.id);
-    if (group === undefined || watch.client.transcodesEvents) this.#bytes += bytes.length;
+    if (group === undefined || watch.client.transcodeEvents !== undefined) this.#bytes += bytes.length;
   }
 
   /** Sends one message per connection and set of events. */
@@ -85,18 +92,22 @@ export class EventFanout {
       let notified = 0;
       for (const [bytes, watches] of batches) {
         notified += watches.length;
-        this.#meters.events += (this.#eventCounts.get(bytes) ?? 0) * watches.length;
-        if (client.transcodesEvents) client.send({ type: 'watchEvents', watches, more: false, bytes });
-        else sendInFragments(client, watches, bytes);
+        this.#meters.events += this.eventsIn(bytes) * watches.length;
+        sendEvents(client, watches, [bytes]);
       }
       client.notified(notified);
     }
   }
 }
 
-function sendInFragments(client: Watcher, watches: readonly number[], bytes: Uint8Array): void {
-  for (let offset = 0; offset < bytes.length; offset += wireLimits.maxEventFragmentBytes) {
-    const fragment = bytes.subarray(offset, offset + wireLimits.maxEventFragmentBytes);
-    client.send({ type: 'watchEvents', watches, more: offset + fragment.length < bytes.length, bytes: fragment });
+/** Sends the encoded parts of one revision. */
+export function sendEvents(client: Watcher, watches: readonly number[], parts: readonly Uint8Array[]): void {
+  const maxBytes = client.transcodeEvents === undefined ? wireLimits.maxEventFragmentBytes : Number.POSITIVE_INFINITY;
+  for (const part of parts) {
+    for (let offset = 0; offset < part.length; offset += maxBytes) {
+      const bytes = part.length <= maxBytes ? part : part.subarray(offset, offset + maxBytes);
+      const more = part !== parts.at(-1) || offset + bytes.length < part.length;
+      client.send({ type: 'watchEvents', watches, more, bytes });
+    }
   }
 }

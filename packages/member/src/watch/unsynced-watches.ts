@@ -1,4 +1,4 @@
-import { encodeEntries, ProtocolError, type Range } from '@conclave/protocol';
+import { encodeEntries, ProtocolError, type Range, type Revision } from '@conclave/protocol';
 import { type HistoryPage, type Response, type StateMachine, toProtocolError } from '@conclave/state-machine';
 import type { Scheduler, Task } from '../admission/scheduler.ts';
 import type { MemberContext } from '../component.ts';
@@ -6,6 +6,7 @@ import type { Clock } from '../environment.ts';
 import type { Meters } from '../meters.ts';
 import { bounds } from '../settings.ts';
 import { deferredEvents, EventFanout } from './event-fanout.ts';
+import { LargeRevisions } from './large-revisions.ts';
 import type { Watch } from './watch.ts';
 import type { WatchFilter } from './watch-filter.ts';
 
@@ -38,18 +39,24 @@ export class UnsyncedWatches {
   readonly #task: Task;
   readonly #meters: Pick<Meters, 'events'>;
   readonly #listener: SyncListener;
+  readonly #large: LargeRevisions;
   readonly #waiting = new Set<Watch>();
   /** The watches that were ready when this round began, and how many of them have had their turn. */
   #round: readonly Watch[] = [];
   #served = 0;
   #unfinished: UnfinishedRead | null = null;
 
-  constructor({ clock, machine, meters }: MemberContext, scheduler: Scheduler, listener: SyncListener) {
+  constructor(context: MemberContext, scheduler: Scheduler, listener: SyncListener) {
+    const { clock, machine, meters } = context;
     this.#machine = machine;
     this.#clock = clock;
     this.#task = scheduler.background(() => this.#step());
     this.#meters = meters;
     this.#listener = listener;
+    this.#large = new LargeRevisions(context, scheduler, {
+      delivered: (watch) => this.catchUp(watch),
+      failed: (watch, error) => this.#handleReadError(watch, error),
+    });
   }
 
   has(watch: Watch): boolean {
@@ -74,11 +81,13 @@ export class UnsyncedWatches {
 
   remove(watch: Watch): void {
     this.#waiting.delete(watch);
+    this.#large.remove(watch);
   }
 
   /** Schedules a round over the watches. */
   wake(): void {
     if (this.#waiting.size > 0) this.#task.wake();
+    this.#large.wake();
   }
 
   /** Works on one page for one watch. Returns false if no watch is ready. */
@@ -133,6 +142,7 @@ export class UnsyncedWatches {
     const page = this.#read(first, () => this.#machine.historyInSteps(first.next, bounds.historyPageBytes));
     if (page === null) return;
     const { done, next, revisions } = page;
+    if (revisions.length === 0 && !done) return this.#handOver(first.next, next);
     const isInPage = (watch: Watch): boolean =>
       watch.phase === 'behind' && watch.next >= first.next && watch.next <= next;
     const group = [...this.#waiting].filter((watch) => watch === first || (isInPage(watch) && this.#isReady(watch)));
@@ -176,6 +186,18 @@ export class UnsyncedWatches {
     const served = group.filter((watch) => !stalled.has(watch));
     for (const watch of served) watch.next = Math.max(watch.next, resumeAt);
     if (done && resumeAt === next) this.#finishCatchUp(served);
+  }
+
+  /**
+   * Passes on the watches that have reached a `revision` which is too large for a page. No key changed since `from`.
+   */
+  #handOver(from: Revision, revision: Revision): void {
+    for (const watch of this.#waiting) {
+      if (watch.phase !== 'behind' || watch.next < from || watch.next > revision) continue;
+      watch.next = revision;
+      this.#waiting.delete(watch);
+      this.#large.add(watch);
+    }
   }
 
   /** Makes watches live, up to a limit on their selectors. The others follow in later steps. */

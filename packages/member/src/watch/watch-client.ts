@@ -24,7 +24,7 @@ import type { WatchHub } from './watch-hub.ts';
 export interface WatchLink {
   readonly flow: Flow;
   readonly output: Account;
-  readonly transport?: { readonly transcodesEvents?: boolean };
+  readonly transport?: Partial<Pick<Watcher, 'transcodeEvents'>>;
   notify(message: WatchMessage): void;
 }
 
@@ -54,8 +54,8 @@ export class WatchClient implements Watcher {
     return { watches: this.#watches.size, watchesBehind: unsynced.length, revisionsBehind };
   }
 
-  get transcodesEvents(): boolean {
-    return this.#link.transport?.transcodesEvents === true;
+  get transcodeEvents(): Watcher['transcodeEvents'] {
+    return this.#link.transport?.transcodeEvents;
   }
 
   get isCongested(): boolean {

@@ -1,12 +1,6 @@
 import type { Entry } from '@conclave/core';
-import {
-  type ProtocolError,
-  type Revision,
-  type RevisionEvents,
-  toErrorBody,
-  type WatchCreate,
-} from '@conclave/protocol';
-import type { Applied, StateMachine } from '@conclave/state-machine';
+import { type ProtocolError, type Revision, toErrorBody, type WatchCreate } from '@conclave/protocol';
+import type { Applied, AppliedEvents, StateMachine } from '@conclave/state-machine';
 import type { Scheduler, Task } from '../admission/scheduler.ts';
 import type { Component, MemberContext } from '../component.ts';
 import { copyViews } from '../copy-views.ts';
@@ -16,7 +10,7 @@ import { bounds } from '../settings.ts';
 import { deferredEvents, EventFanout } from './event-fanout.ts';
 import { UnsyncedWatches } from './unsynced-watches.ts';
 import { SharedFilter, Watch, type Watcher } from './watch.ts';
-import { filterKey, keyOf } from './watch-filter.ts';
+import { filterKey } from './watch-filter.ts';
 import { mergeRanges, skipReserved, WatchIndex } from './watch-index.ts';
 
 /** Interval for retrying congested watches and sending periodic progress notifications. */
@@ -128,10 +122,15 @@ export class WatchHub implements Component {
     if (events !== null) this.publish(events);
   }
 
-  publish(revision: RevisionEvents): void {
+  publish(revision: AppliedEvents): void {
     if (this.#live.isEmpty) return;
     const filters = this.#matchFilters(revision);
     if (filters.size === 0) return;
+    if (revision.isLarge) {
+      const watches = [...filters].flatMap(({ live }) => [...live.values()].flatMap((group) => [...group]));
+      for (const watch of watches) if (watch.next <= revision.revision) this.#markUnsynced(watch, revision.revision);
+      return;
+    }
     const fanout = new EventFanout(revision, this.#meters);
     const nowMs = this.#clock.nowMs();
     const isDeferred =
@@ -160,12 +159,12 @@ export class WatchHub implements Component {
   }
 
   /** Returns the filters that select at least one key of the revision. */
-  #matchFilters({ events }: RevisionEvents): Set<SharedFilter> {
+  #matchFilters({ changedKeys }: AppliedEvents): Set<SharedFilter> {
     const filters = new Set<SharedFilter>();
     const addFilter = (filter: SharedFilter): void => {
       if (filter.live.size > 0) filters.add(filter);
     };
-    this.#live.match(events.map(keyOf), addFilter);
+    this.#live.match(changedKeys, addFilter);
     return filters;
   }
 

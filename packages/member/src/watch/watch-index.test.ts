@@ -15,7 +15,7 @@ test('keys match exactly the watches that select them, once each, even after rem
       for (const [i, [item]] of ranges.entries()) index.add(item, i);
       for (const [i, [item, isRemoved]] of ranges.entries()) if (isRemoved) index.remove(item, i);
       const found: number[] = [];
-      index.match(changed, (watch) => found.push(watch));
+      index.match(changed.map(toLatin1), (watch) => found.push(watch));
       const expected = ranges.flatMap(([item, isRemoved], at) =>
         !isRemoved && changed.some((one) => selects(item, one)) ? [at] : [],
       );

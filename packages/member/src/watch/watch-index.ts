@@ -96,13 +96,13 @@ export class WatchIndex<T> {
     return this.#keys.size === 0 && this.#ranges.isEmpty;
   }
 
-  /** Calls `onMatch` for each item that selects one of the distinct `keys`, once per matching range. */
-  match(keys: readonly Uint8Array[], onMatch: (item: T) => void): void {
+  /** Calls `onMatch` for each item that selects one of the distinct Latin-1 `keys`, once per matching range. */
+  match(keys: readonly string[], onMatch: (item: T) => void): void {
     const visitAll = (items: ReadonlySet<T>): void => {
       for (const item of items) onMatch(item);
     };
     let previous: string | null = null;
-    for (const key of keys.map(toLatin1).toSorted()) {
+    for (const key of keys.toSorted()) {
       const exact = this.#keys.get(key);
       if (exact !== undefined) visitAll(exact);
       // Skipping the ranges that an earlier key has found keeps the cost from growing with keys × watches.

@@ -25,8 +25,8 @@ export type WatchMessage = Extract<MemberMessage, { readonly type: `watch${strin
 
 /** The link that receives the events of a watch. */
 export interface Watcher {
-  /** See `LinkTransport.transcodesEvents`. */
-  readonly transcodesEvents: boolean;
+  /** See `LinkTransport.transcodeEvents`. */
+  readonly transcodeEvents: ((part: Uint8Array) => void) | undefined;
   /** True while events must wait. */
   readonly isCongested: boolean;
   /** True while snapshots and replays must wait for the client's quota. */

@@ -2,7 +2,7 @@
 
 import type { Key } from '../operations/keys.ts';
 import type { Operation } from '../operations/operation.ts';
-import type { PrefixLimit, PrincipalLimit } from '../operations/quotas.ts';
+import type { ClusterLimit, PrefixLimit, PrincipalLimit } from '../operations/quotas.ts';
 import type { Issuer, RuleChange } from '../operations/rules.ts';
 import { describeGrant, printable } from './permissions.ts';
 
@@ -61,9 +61,10 @@ const describers: Describers = {
   ],
   quotaSet: [
     'settings',
-    ({ prefixes, principals }) => [
+    ({ cluster, prefixes, principals }) => [
       ...prefixes.map((change) => describeLimit(`prefix "${printable(change.prefix)}"`, change)),
       ...principals.map((change) => describeLimit(change.principal, change)),
+      ...cluster.map((change) => describeLimit('the cluster', change)),
     ],
   ],
   compact: ['settings', ({ revision }) => [`compact the history before revision ${revision}`]],
@@ -113,7 +114,7 @@ function describeChange(change: RuleChange): string {
   }
 }
 
-function describeLimit(name: string, { limit, resource }: PrefixLimit | PrincipalLimit): string {
+function describeLimit(name: string, { limit, resource }: PrefixLimit | PrincipalLimit | ClusterLimit): string {
   return limit === null ? `reset the ${resource} quota of ${name}` : `set the ${resource} quota of ${name} to ${limit}`;
 }
 

@@ -48,7 +48,7 @@ function readMutate(input: Cursor): ClientMessage {
     identity: readIdentity(input),
     reason: input.nullableText(limits.maxReasonBytes),
     deadlineMs: input.nullableInteger(0, wireLimits.maxDeadlineMs),
-    operation: input.bytes(1, limits.maxOperationBytes),
+    operation: input.bytes(1, limits.maxRaisedOperationBytes),
   };
 }
 
@@ -59,7 +59,7 @@ function readQuery(input: Cursor): ClientMessage {
     consistency: input.integer(0, 1) === 0 ? 'linearizable' : 'local',
     minRevision: input.integer(0),
     deadlineMs: input.nullableInteger(0, wireLimits.maxDeadlineMs),
-    operation: input.bytes(1, limits.maxOperationBytes),
+    operation: input.bytes(1, limits.maxRaisedOperationBytes),
   };
 }
 
@@ -75,7 +75,7 @@ function readPut(input: Cursor): Put | null {
   const operation: Put = {
     type: 'put',
     key: input.bytes(1, limits.maxKeyBytes),
-    value: input.bytes(0, limits.maxValueBytes),
+    value: input.bytes(0, limits.maxRaisedValueBytes),
     lease: input.nullableInteger(1),
     returnPrevious: input.boolean(),
   };
@@ -130,7 +130,7 @@ function readCommand(input: Cursor): Command {
     flow: input.nil(),
     rulesIndex: input.nullableInteger(0),
     review: input.nil(),
-    operation: input.bytes(0, limits.maxOperationBytes),
+    operation: input.bytes(0, limits.maxRaisedOperationBytes),
   };
 }
 

@@ -61,7 +61,7 @@ function readKeyValue(input: Cursor): KeyValue {
   input.array(6);
   return {
     key: input.bytes(1, limits.maxKeyBytes),
-    value: input.nullableBytes(0, limits.maxValueBytes),
+    value: input.nullableBytes(0, limits.maxRaisedValueBytes),
     createRevision: input.integer(0),
     modRevision: input.integer(0),
     version: input.integer(1),

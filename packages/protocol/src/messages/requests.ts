@@ -10,7 +10,7 @@ import type { Infer } from '../schema/schema.ts';
 import { truncateUtf8, utf8Length } from '../schema/utf8.ts';
 
 const deadlineMs = nullable(integer(0, wireLimits.maxDeadlineMs));
-const encodedOperation = bytes(1, limits.maxOperationBytes);
+const encodedOperation = bytes(1, limits.maxRaisedOperationBytes);
 
 /**
  * The `sequence` of a session's mutation that is not deduplicated. Only `lockCancel` and `sessionClose` may use it,

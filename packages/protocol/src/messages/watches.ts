@@ -62,7 +62,7 @@ export const WatchEvents = variant('watchEvents', 72, {
   watches: watchIds,
   /** Whether `bytes` continues in the next `watchEvents` for these watches. Concatenate before decoding. */
   more: boolean,
-  /** An encoded `RevisionEvents`, or a fragment of one. */
+  /** A fragment of one or more encoded `RevisionEvents`, which together have the events of one revision. */
   bytes: bytes(1, wireLimits.maxEventFragmentBytes),
 });
 
@@ -77,11 +77,11 @@ export const KeyEvent = union('event', [
   variant('delete', 2, { key: Key, previous: nullable(KeyValue), cause: DeleteCause }),
 ]);
 
-/** The changes of one revision, in the order they were applied. */
+/** The changes of one revision, or a part of them, in the order they were applied. */
 export interface RevisionEvents extends Infer<typeof RevisionEvents> {}
 export const RevisionEvents = struct({
   revision: Revision,
-  events: list(KeyEvent, limits.maxChangesPerEntry),
+  events: list(KeyEvent, limits.maxEventsPerPart),
   author,
   reason,
   wallTimeMs,

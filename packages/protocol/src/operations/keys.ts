@@ -63,7 +63,7 @@ export const PutResult = variant('put', 1, {
   previous: nullable(KeyValue),
 });
 
-/** Deletes up to `maxChangesPerEntry` keys, or up to `maxReadsPerEntry` with `returnPrevious`. */
+/** Deletes as many keys as the quota `deleteKeys` allows, or up to `maxReadsPerEntry` with `returnPrevious`. */
 export interface Delete extends Infer<typeof Delete> {}
 export const Delete = variant('delete', 2, {
   range: refine(KeyRange, 'not starting at a reserved key', ({ key }) => rejectReservedKey(key)),
@@ -76,7 +76,7 @@ export const DeleteResult = variant('delete', 2, {
   revision: Revision,
   deleted: count,
   /** Empty unless `returnPrevious` was set. */
-  previous: list(KeyValue, limits.maxChangesPerEntry),
+  previous: list(KeyValue, limits.maxReadsPerEntry),
 });
 
 /** Reads keys. */

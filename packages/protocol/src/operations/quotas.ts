@@ -1,7 +1,8 @@
-// Quotas: limits that admins set for key prefixes and for principals.
+// Quotas: limits that admins set for key prefixes, for principals and for the whole cluster.
 
+import { ProtocolError } from '../error.ts';
 import { principal } from '../fields.ts';
-import { limits } from '../limits.ts';
+import { clusterQuotas, limits } from '../limits.ts';
 import { list, nullable, struct, variant } from '../schema/composites.ts';
 import { boolean, bytes, choice, integer } from '../schema/primitives.ts';
 import type { Infer } from '../schema/schema.ts';
@@ -17,6 +18,24 @@ export const PrefixResource = choice({ keys: 0, bytes: 1 });
 export type PrincipalResource = Infer<typeof PrincipalResource>;
 export const PrincipalResource = choice({ connections: 0, watches: 1, sessions: 2, waiters: 3 });
 
+/** The size of one request: the keys that it deletes, the length of its transaction, or the bytes of its values. */
+export type ClusterResource = Infer<typeof ClusterResource>;
+export const ClusterResource = choice({ deleteKeys: 0, txnOps: 1, requestBytes: 2 });
+
+/** A limit for all clients. `null` restores the initial one. */
+export interface ClusterLimit extends Infer<typeof ClusterLimit> {}
+export const ClusterLimit = struct({ resource: ClusterResource, limit: nullable(amount) });
+
+/** Returns the error for a request that exceeds a limit which follows from a quota of the cluster. */
+export function overClusterQuota(resource: ClusterResource, problem: string, limit: number): ProtocolError {
+  const flag = resource.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`);
+  const remedy = `An admin can raise it with \`conclave quota set --cluster --${flag} N\`, up to ${clusterQuotas[resource].max}`;
+  return new ProtocolError('TOO_LARGE', `${problem}; the limit is ${limit}. ${remedy}`, 'not-applied', {
+    resource,
+    limit,
+  });
+}
+
 /** A new limit for a prefix. `null` removes the limit. */
 export interface PrefixLimit extends Infer<typeof PrefixLimit> {}
 export const PrefixLimit = struct({ prefix, resource: PrefixResource, limit: nullable(amount) });
@@ -25,11 +44,12 @@ export const PrefixLimit = struct({ prefix, resource: PrefixResource, limit: nul
 export interface PrincipalLimit extends Infer<typeof PrincipalLimit> {}
 export const PrincipalLimit = struct({ principal, resource: PrincipalResource, limit: nullable(amount) });
 
-/** Changes limits atomically, then counts a batch of the existing keys under new prefixes. Both lists may be empty. */
+/** Changes limits atomically, then counts a batch of the existing keys under new prefixes. The lists may be empty. */
 export interface QuotaSet extends Infer<typeof QuotaSet> {}
 export const QuotaSet = variant('quotaSet', 22, {
   prefixes: list<PrefixLimit>(PrefixLimit, limits.maxQuotaChanges),
   principals: list<PrincipalLimit>(PrincipalLimit, limits.maxQuotaChanges),
+  cluster: list<ClusterLimit>(ClusterLimit, limits.maxQuotaChanges),
 });
 
 export interface QuotaSetResult extends Infer<typeof QuotaSetResult> {}
@@ -67,9 +87,14 @@ export const PrincipalUsage = struct({
   limit: nullable(amount),
 });
 
-/** Both lists are sorted by name. */
+/** The limit in effect for all clients. */
+export interface ClusterQuotaValue extends Infer<typeof ClusterQuotaValue> {}
+export const ClusterQuotaValue = struct({ resource: ClusterResource, limit: amount });
+
+/** `prefixes` and `principals` are sorted by name. */
 export interface QuotasResult extends Infer<typeof QuotasResult> {}
 export const QuotasResult = variant('quotas', 42, {
   prefixes: list<PrefixUsage>(PrefixUsage, 2 * limits.maxPrefixQuotas),
   principals: list<PrincipalUsage>(PrincipalUsage, 4 * (limits.maxPrincipalQuotas + limits.reservedRules + 1)),
+  cluster: list<ClusterQuotaValue>(ClusterQuotaValue, limits.maxQuotaChanges),
 });

@@ -44,17 +44,17 @@ export const TxnOperation = union('transaction operation', [Put, Delete, Range])
  * Runs `then` if all compares are true, otherwise `else`, atomically and at one revision. Reads see the earlier writes
  * of their branch.
  *
- * Both branches together have at most `maxTxnOperations` operations. Writes within a branch must not overlap. Ranges
- * must not set `revision`.
+ * Both branches together have at most `maxTxnOperations` operations, unless an admin has raised that. Writes within a
+ * branch must not overlap. Ranges must not set `revision`.
  */
 export interface Txn extends Infer<typeof Txn> {}
 export const Txn = variant('txn', 3, {
-  compares: list(Compare, limits.maxTxnCompares),
-  then: list(TxnOperation, limits.maxTxnOperations),
-  else: list(TxnOperation, limits.maxTxnOperations),
+  compares: list(Compare, limits.maxRaisedTxnItems),
+  then: list(TxnOperation, limits.maxRaisedTxnItems),
+  else: list(TxnOperation, limits.maxRaisedTxnItems),
 }).where((txn) => {
   const total = txn.then.length + txn.else.length;
-  if (total > limits.maxTxnOperations) throw tooLarge(total, 'operations', limits.maxTxnOperations);
+  if (total > limits.maxRaisedTxnItems) throw tooLarge(total, 'operations', limits.maxRaisedTxnItems);
   checkBranch(txn.then, 'then');
   checkBranch(txn.else, 'else');
 });
@@ -65,7 +65,7 @@ export const TxnResult = variant('txn', 3, {
   /** Whether `then` ran. */
   succeeded: boolean,
   /** One result per operation of the branch that ran. */
-  results: list(union('transaction result', [PutResult, DeleteResult, RangeResult]), limits.maxTxnOperations),
+  results: list(union('transaction result', [PutResult, DeleteResult, RangeResult]), limits.maxRaisedTxnItems),
 });
 
 function checkBranch(operations: readonly TxnOperation[], branch: string): void {

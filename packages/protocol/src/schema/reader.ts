@@ -55,6 +55,10 @@ export class Reader {
     return this;
   }
 
+  get isAtEnd(): boolean {
+    return this.#offset === this.#bytes.length;
+  }
+
   /** Throws if any input is left. */
   finish(): void {
     const left = this.#bytes.length - this.#offset;

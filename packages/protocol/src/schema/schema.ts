@@ -56,7 +56,7 @@ export function encodeToView<T>(schema: Encoder<T>, value: T): Uint8Array {
 }
 
 /** Decodes one value that must span all of `input`. Binary fields are views of `input`. */
-export function decodeExact<T>(schema: Schema<T>, input: Uint8Array): T {
+export function decodeExact<T>(schema: Pick<Schema<T>, 'read'>, input: Uint8Array): T {
   const value = schema.read(sharedReader.begin(input));
   sharedReader.finish();
   return value;

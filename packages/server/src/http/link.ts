@@ -22,6 +22,7 @@ import {
 } from '@conclave/protocol';
 import { keepOpen } from '../net/http-stream.ts';
 import { bearerCredentials } from './bearer.ts';
+import { renderChanges } from './changes.ts';
 
 export interface HttpResponse {
   readonly status: number;
@@ -81,6 +82,7 @@ export class HttpLink {
       address,
       // In the replicated shares, all requests of one HTTP client count as one connection.
       flow: { client: clientIdentity(address), connection: noConnection },
+      transcodeEvents: renderChanges,
       notify: (notice) => (notice.type.startsWith('watch') ? this.#receive(notice as WatchNotice) : undefined),
       ended: (error) => {
         // The output pool has evicted this link. Only closing the connection frees the unsent response.

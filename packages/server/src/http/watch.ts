@@ -2,9 +2,7 @@
 import {
   type Consistency,
   decodeEntries,
-  decodeEvents,
   fromErrorBody,
-  type KeyEvent,
   type KeyRange,
   type KeyValue,
   limits,
@@ -13,7 +11,8 @@ import {
 } from '@conclave/protocol';
 import * as z from 'zod';
 import { bounds } from '../bounds.ts';
-import { Entry, ErrorResponse, jsonEntry, jsonKey, keyEncoding, revision, text, waitMs } from './fields.ts';
+import { Change, renderChanges } from './changes.ts';
+import { Entry, ErrorResponse, jsonEntry, keyEncoding, revision, text, waitMs } from './fields.ts';
 import { prefixRange, readRange } from './key-ranges.ts';
 import type { HttpLink, HttpResponse, WatchNotice } from './link.ts';
 import { invalid, toBytes } from './request.ts';
@@ -67,11 +66,6 @@ export async function readKey(
   }
   return link.query(readRange(range), consistency, ({ entries }) => render(entries[0]));
 }
-
-const Change = z.discriminatedUnion('type', [
-  Entry.extend({ type: z.literal('put') }),
-  z.object({ type: z.literal('delete'), key: z.string(), keyEncoding, cause: z.enum(['delete', 'lease', 'release']) }),
-]);
 
 const events = {
   change: z
@@ -150,7 +144,7 @@ function endOf({ error }: Extract<WatchNotice, { type: 'watchEnded' }>): Protoco
 /** Sends the notices of a watch as server-sent events. One event holds a whole revision, which is its ID. */
 class EventStream {
   readonly #link: HttpLink;
-  #fragments: Uint8Array[] = [];
+  readonly #parts: string[] = [];
   /** The revision of the snapshot that is being sent, or `null`. */
   #snapshot: number | null = null;
   #failure: ProtocolError | null = null;
@@ -179,15 +173,11 @@ class EventStream {
   #render(notice: WatchNotice): string {
     switch (notice.type) {
       case 'watchEvents': {
-        this.#fragments.push(notice.bytes);
+        const { author, reason, revision: id, text: part } = renderChanges(notice.bytes);
+        this.#parts.push(part);
         if (notice.more) return '';
-        const {
-          author,
-          events: changes,
-          reason,
-          revision: id,
-        } = decodeEvents(Buffer.concat(this.#fragments.splice(0)));
-        return this.#event('change', id, { revision: id, changes: changes.map(jsonChange), author, reason });
+        const origin = JSON.stringify({ author, reason }).slice(1, -1);
+        return this.#frame('change', id, `{"revision":${id},"changes":[${this.#parts.splice(0).join()}],${origin}}`);
       }
       case 'watchProgress':
         if (this.#link.hasLeader) return this.#event('progress', notice.revision, { revision: notice.revision });
@@ -223,6 +213,10 @@ class EventStream {
     id: number | '' | null,
     data: z.input<(typeof events)[Name]>,
   ): string {
+    return this.#frame(name, id, JSON.stringify(data));
+  }
+
+  #frame(name: keyof typeof events, id: number | '' | null, json: string): string {
     const { response } = this.#link;
     if (!response.headersSent) {
       // Chunked encoding would take four writes per event.
@@ -230,7 +224,7 @@ class EventStream {
       response.writeHead(200, streamHeaders);
     }
     // The ID comes last, for clients that record it without waiting for the end of the event.
-    return `event: ${name}\ndata: ${JSON.stringify(data)}\n${id === null ? '' : `id: ${id}\n`}\n`;
+    return `event: ${name}\ndata: ${json}\n${id === null ? '' : `id: ${id}\n`}\n`;
   }
 }
 
@@ -242,8 +236,3 @@ const streamHeaders = {
   'x-content-type-options': 'nosniff',
   connection: 'close',
 };
-
-function jsonChange(event: KeyEvent): z.input<typeof Change> {
-  if (event.type === 'put') return { type: 'put', ...jsonEntry(event.entry) };
-  return { type: 'delete', ...jsonKey(event.key), cause: event.cause };
-}

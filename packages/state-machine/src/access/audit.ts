@@ -3,7 +3,6 @@ import {
   type AuditRecord,
   auditKey,
   describeAction,
-  limits,
   type Operation,
   type Result,
 } from '@conclave/protocol';
@@ -34,8 +33,6 @@ export function recordAction(state: State, context: ApplyContext, action: Audite
   if (!hadEffect(result)) return;
   const { principal, reason, wallTimeMs } = context;
   context.action = { ...action, principal, reason, wallTimeMs };
-  // Revoking a lease with the maximum number of keys fills the entry. Only the audit log then records the action.
-  if (context.changes.length === limits.maxChangesPerEntry) return;
   const details = action.details.map((line) => line.slice(0, maxDetailCharacters / action.details.length));
   const record: AuditRecord = { ...context.action, details };
   retainAuditRecords(state);

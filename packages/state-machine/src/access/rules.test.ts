@@ -165,7 +165,7 @@ test("revoking another principal's lease is audited, and revoking one's own is n
 test('a lease of the maximum size can be revoked by another principal', () => {
   const member = start();
   member.do({ type: 'leaseGrant', ttlMs: 5_000 }, by(member, 'ana'));
-  for (let i = 0; i < limits.maxChangesPerEntry; i++) member.do({ ...put(`${i}`, ''), lease: 1 });
+  for (let i = 0; i < limits.maxLeaseChanges; i++) member.do({ ...put(`${i}`, ''), lease: 1 });
   assert.equal(member.do({ type: 'leaseRevoke', lease: 1 }, by(member, 'bob')).action?.action, 'leaseRevoke');
 });
 

@@ -4,6 +4,7 @@ import { retentionTable } from '../keys/retention.ts';
 import { pastHoldsTable } from '../locks/past-holds.ts';
 import { requestsTable } from '../locks/requests-table.ts';
 import { clusterTable, membersTable } from '../members.ts';
+import { clusterQuotasTable } from '../quotas/cluster-quotas.ts';
 import { prefixQuotasTable } from '../quotas/prefix-quotas.ts';
 import { principalQuotasTable } from '../quotas/principal-quotas.ts';
 import { idempotencyTable } from '../sessions/idempotency-keys.ts';
@@ -25,4 +26,5 @@ export const tables: readonly Table<State>[] = [
   rulesTable,
   prefixQuotasTable,
   principalQuotasTable,
+  clusterQuotasTable,
 ];

@@ -6,16 +6,26 @@ import {
   type Key,
   type KeyEvent,
   type KeyValue,
+  limits,
   type Revision,
   type RevisionEvents,
 } from '@conclave/protocol';
 import type { WrittenVersion } from '../apply-context.ts';
+import { maxWholeRevisionBytes, overheadBytes } from '../bounds.ts';
 import { fromLatin1 } from '../encoding/key-bytes.ts';
 import type { Origin, Version } from '../mvcc/version.ts';
 import type { VersionStore } from '../mvcc/version-store.ts';
 
-/** The events of an applied command. They are built on first access, because most revisions have no watchers. */
-export class LazyEvents implements RevisionEvents {
+/** The events of an applied command. */
+export interface AppliedEvents extends RevisionEvents {
+  /** The changed keys as Latin-1 strings. Listing them costs far less than building the events. */
+  readonly changedKeys: readonly string[];
+  /** Whether building and encoding all events at once would take too long. See `encodeRevisionInSteps`. */
+  readonly isLarge: boolean;
+}
+
+/** Builds the events on first access, because most revisions have no watchers. */
+export class LazyEvents implements AppliedEvents {
   readonly revision: Revision;
   readonly author: string | null;
   readonly reason: string | null;
@@ -33,11 +43,29 @@ export class LazyEvents implements RevisionEvents {
     this.#changes = changes;
   }
 
+  get changedKeys(): readonly string[] {
+    return this.#changes.map(({ version }) => this.#keys.key(version));
+  }
+
+  get isLarge(): boolean {
+    const keys = this.#keys;
+    if (this.#changes.length > limits.maxEventsPerPart) return true;
+    let bytes = 0;
+    for (const { version } of this.#changes) bytes += eventBytes(keys, version, keys.replaced(version));
+    return bytes > maxWholeRevisionBytes;
+  }
+
   get events(): readonly KeyEvent[] {
     const keys = this.#keys;
     this.#events ??= this.#changes.map(({ value, version }) => keyEvent(keys, version, value, keys.replaced(version)));
     return this.#events;
   }
+}
+
+/** Returns the approximate size of an event with its previous entry. */
+export function eventBytes(keys: VersionStore, version: Version, previous: Version | null): number {
+  const previousBytes = previous === null ? 0 : keys.valueBytes(previous);
+  return overheadBytes + keys.key(version).length + keys.valueBytes(version) + previousBytes;
 }
 
 /** The event reads `previous` on access, because that may hit the disk and most watchers do not need it. */

@@ -5,37 +5,46 @@ import {
   type HistoryResult,
   type KeyChange,
   type KeyEvent,
+  type KeyRange,
   limits,
+  ProtocolError,
   type Retention,
   type Revision,
   type RevisionEvents,
+  wireLimits,
 } from '@conclave/protocol';
-import { overheadBytes } from '../bounds.ts';
-import { allUserKeys, spanOf } from '../encoding/key-bytes.ts';
+import { maxWholeRevisionBytes, overheadBytes } from '../bounds.ts';
+import { allUserKeys, type Span, spanOf } from '../encoding/key-bytes.ts';
 import type { Version } from '../mvcc/version.ts';
 import type { State } from '../state.ts';
 import { runToCompletion, type Steps } from '../steps.ts';
-import { keyEvent } from './events.ts';
+import { eventBytes, keyEvent } from './events.ts';
 import { checkReadable } from './range.ts';
 import { describeRetention, oldestReadable } from './retention.ts';
-import { eventBytes } from './write.ts';
 
 /** Versions that one step reads, possibly from disk. */
 const versionsPerStep = 16;
+
+/** Size of a part of a large revision. Encoding one takes a few milliseconds. Its first event may exceed the bytes. */
+const eventsPerPart = 512;
+const bytesPerPart = 1_048_576;
+
+/** Keys that one step checks against the ranges of a watch. */
+const keysPerStep = 1_024;
 
 /** A page of history for a watch that is catching up. */
 export interface HistoryPage {
   /** The events that were emitted when these revisions were applied, in order and without gaps. */
   readonly revisions: readonly RevisionEvents[];
-  /** Where the next page begins. */
+  /** Where the next page begins. If this page is empty and not `done`, that revision is too large for a page. */
   readonly next: Revision;
   /** Whether the page reaches the current revision. */
   readonly done: boolean;
 }
 
 /**
- * Reads up to `maxBytes` of history starting at `from`, but at least one revision. Throws COMPACTED below the compacted
- * revision. Events at exactly that revision have no previous entries.
+ * Reads up to `maxBytes` of history starting at `from`, but at least one revision unless it is large. Throws COMPACTED
+ * below the compacted revision. Events at exactly that revision have no previous entries.
  */
 export function historyPage(state: State, from: Revision, maxBytes: number): HistoryPage {
   return runToCompletion(historyPageInSteps(state, from, maxBytes));
@@ -52,20 +61,69 @@ export function* historyPageInSteps(state: State, from: Revision, maxBytes: numb
   let bytes = 0;
   for (let position = timeline.find(first); position < timeline.end; ) {
     const revision = keys.revision(timeline.at(position));
-    const versions = timeline.versionsOf(revision, position);
-    for (const version of versions) bytes += eventBytesOf(state, version);
-    if (bytes > maxBytes && revisions.length > 0) return { revisions, next: revision, done: false };
+    const versions = timeline.versionsOf(revision, position, limits.maxEventsPerPart + 1);
+    const revisionBytes = versions.reduce((sum, version) => sum + eventBytesOf(state, version), 0);
+    const isLarge = versions.length > limits.maxEventsPerPart || revisionBytes > maxWholeRevisionBytes;
+    bytes += revisionBytes;
+    if (isLarge || (bytes > maxBytes && revisions.length > 0)) return { revisions, next: revision, done: false };
     revisions.push(yield* readEvents(state, versions));
     position += versions.length;
   }
   return { revisions, next: counters.revision + 1, done: true };
 }
 
+/**
+ * Passes the events of `revision` that are in `ranges` to `encode`, a part at a time, and returns its results other
+ * than `null`. Throws COMPACTED if they exceed `wireLimits.maxRevisionBytes`, which only previous entries can cause.
+ */
+export function* encodeRevisionInSteps(
+  state: State,
+  revision: Revision,
+  ranges: readonly KeyRange[],
+  encode: (part: RevisionEvents) => Uint8Array | null,
+): Steps<Uint8Array[]> {
+  checkReadable(state, revision);
+  const versions = yield* findVersions(state, revision, ranges.map(spanOf));
+  const parts: Uint8Array[] = [];
+  let encodedBytes = 0;
+  for (let start = 0, end = 0; start < versions.length; start = end) {
+    for (let bytes = 0; end < versions.length && end - start < eventsPerPart; end++) {
+      bytes += eventBytesOf(state, versions[end]!);
+      if (bytes > bytesPerPart && end > start) break;
+    }
+    const part = encode(yield* readEvents(state, versions.slice(start, end)));
+    if (part !== null) parts.push(part);
+    encodedBytes += part?.length ?? 0;
+    if (encodedBytes > wireLimits.maxRevisionBytes) {
+      const message = `the events of revision ${revision} exceed ${wireLimits.maxRevisionBytes} bytes with their previous entries`;
+      throw new ProtocolError('COMPACTED', message, 'not-applied', { oldest: revision + 1, revision });
+    }
+    yield;
+  }
+  return parts;
+}
+
+/** Returns the versions of `revision` in the disjoint `spans`, in the order in which they were written. */
+function* findVersions({ keys }: State, revision: Revision, spans: readonly Span[]): Steps<Version[]> {
+  // Thousands of watches may each cover a few of the keys. The index finds those without a pass over the revision.
+  const few: Version[] = [];
+  const collect = (latest: Version): boolean => few.push(latest) < keysPerStep;
+  if (spans.every((span) => keys.scan(span, collect, { includeDeleted: true }))) {
+    const versions = few.flatMap((latest) => keys.versionAt(latest, revision) ?? []);
+    return versions.filter((version) => keys.revision(version) === revision).toSorted((a, b) => keys.compareAge(a, b));
+  }
+  const { timeline } = keys;
+  const versions: Version[] = [];
+  for (let position = timeline.find(revision), end = timeline.find(revision + 1); position < end; position++) {
+    const key = keys.key(timeline.at(position));
+    if (spans.some(({ high, low }) => low <= key && key < high)) versions.push(timeline.at(position));
+    if (position % keysPerStep === 0) yield;
+  }
+  return versions;
+}
+
 function eventBytesOf(state: State, version: Version): number {
-  const { keys } = state;
-  const previous = previousOf(state, version);
-  const previousBytes = previous === null ? 0 : keys.valueBytes(previous);
-  return eventBytes(keys.key(version).length, keys.valueBytes(version), previousBytes);
+  return eventBytes(state.keys, version, previousOf(state, version));
 }
 
 /** Returns `null` for a compacted version even if it has not been swept, so that all members agree. */

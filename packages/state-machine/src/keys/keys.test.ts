@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { limits, type RangeResult } from '@conclave/protocol';
+import { encodeOperation, encodeResult, limits, type Operation, type RangeResult } from '@conclave/protocol';
 import { command, Member } from '../../testing/member.ts';
 import { between, compact, everything, one, put, range, remove, txn } from '../../testing/operations.ts';
 import { bytes, fromHex, plain, plainEvents, text } from '../../testing/plain.ts';
@@ -8,29 +8,46 @@ import { maxComparedBytes } from '../bounds.ts';
 
 const kib = 1_024;
 
-test('a range delete over the change limit deletes nothing', () => {
+test('a delete over the quota of the cluster deletes nothing, and the error says how to raise it', () => {
   const member = new Member();
-  for (let i = 0; i <= limits.maxChangesPerEntry; i++) member.do(put(`k${i}`, 'v'));
-  const before = member.machine.revision;
-  const { response, events } = member.do(remove(everything));
-  assert.equal(codeOf(response), 'TOO_LARGE');
-  assert.equal(events, null);
-  assert.equal(member.machine.revision, before);
-  assert.equal(read(member, { countOnly: true }).count, limits.maxChangesPerEntry + 1);
-  assert.deepEqual(plain(member.do(remove(between('k', 'k9'))).response), {
-    type: 'delete',
-    revision: before + 1,
-    deleted: 8_890,
-    previous: [],
-  });
+  const allow = (limit: number) =>
+    member.do({ type: 'quotaSet', prefixes: [], principals: [], cluster: [{ resource: 'deleteKeys', limit }] });
+  allow(1_024);
+  for (let i = 0; i < 1_025; i++) member.do(put(`k${i}`, 'v'));
+  member.checkpoint();
+  member.restart();
+  for (const operation of [remove(everything), txn([remove(between('k', 'k5')), remove(between('k5', 'l'))])]) {
+    const { response, events } = member.do(operation);
+    assert.deepEqual([codeOf(response), events], ['TOO_LARGE', null]);
+    assert.match(JSON.stringify(response), /deletes 1025 keys; the limit is 1024.*quota set --cluster --delete-keys/);
+  }
+  assert.match(JSON.stringify(allow(250_001).response), /deleteKeys must be 1024 to 250000, got 250001/);
+  allow(1_025);
+  assert.equal(member.do(remove(everything)).events?.events.length, 1_025);
 });
 
-test('a delete over the event size limit deletes nothing', () => {
+test('the size of the values limits neither a delete nor a lease', () => {
   const member = new Member();
-  const large = 'x'.repeat(1_000 * kib);
-  for (let i = 0; i < 17; i++) member.do(put(`k${i}`, large));
-  assert.equal(codeOf(member.do(remove(everything)).response), 'TOO_LARGE');
-  assert.equal(read(member, { countOnly: true }).count, 17);
+  member.do({ type: 'leaseGrant', ttlMs: 1_000 });
+  const value = new Uint8Array(limits.maxValueBytes);
+  for (let i = 0; i < 24; i++) member.do({ ...put(`k${i}`, '', { lease: 1 }), value });
+  assert.equal(member.do(remove(everything)).events?.events.length, 24);
+});
+
+test('the largest value can be read in a transaction, compared and returned as the previous one', () => {
+  const member = new Member();
+  const value = new Uint8Array(limits.maxRaisedValueBytes);
+  const apply = (operation: Operation) => {
+    const { response } = member.do(encodeOperation(operation, limits.maxRaisedOperationBytes));
+    assert.ok(response !== null && response.type !== 'error', `${operation.type} failed`);
+    return encodeResult(response).length > value.length;
+  };
+  apply({ ...put('a', ''), value });
+  member.checkpoint();
+  member.restart();
+  const compares = [{ target: 'value', key: bytes('a'), relation: '=', operand: value }] as const;
+  assert.equal(apply(txn([put('b', ''), range(one('a')), range(everything)], { compares })), true);
+  assert.equal(apply(remove(one('a'), true)), true);
 });
 
 test('a delete is rejected if the previous entries it returns are too large', () => {

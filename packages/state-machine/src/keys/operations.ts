@@ -69,7 +69,7 @@ export function txn(state: State, context: ApplyContext, operation: Txn): TxnRes
         return runDelete(state, context, step, planned[i] as PlannedDelete);
       case 'range': {
         // When the read budget is used up, the range still returns its count.
-        const maxBytes = readsLeft === 0 ? 0 : bytesLeft;
+        const maxBytes = readsLeft === 0 ? 0 : roomForRange(bytesLeft);
         const limited = { ...step, limit: step.limit === 0 ? readsLeft : Math.min(step.limit, readsLeft) };
         const read = readRange(state, limited, context.revision, context.currentRevision, maxBytes);
         bytesLeft -= read.bytes;
@@ -91,12 +91,17 @@ export function* queryTxnInSteps(state: State, operation: Txn): Steps<TxnResult>
     if (step.type !== 'range') {
       throw new ProtocolError('INVALID_ARGUMENT', `a read-only transaction cannot contain a ${step.type}`);
     }
-    const read = yield* readRangeInSteps(state, step, revision, revision, bytesLeft);
+    const read = yield* readRangeInSteps(state, step, revision, revision, roomForRange(bytesLeft));
     bytesLeft -= read.bytes;
     results.push(read.result);
     if (results.length % rangesPerStep === 0) yield;
   }
   return { type: 'txn', revision, succeeded, results };
+}
+
+/** While the response is empty, only the size of a page limits a range. */
+function roomForRange(bytesLeft: number): number {
+  return bytesLeft === maxTxnResponseBytes ? Number.POSITIVE_INFINITY : Math.max(0, bytesLeft);
 }
 
 function planStep(plan: WritePlan, step: TxnOperation): PlannedPut | PlannedDelete | null {

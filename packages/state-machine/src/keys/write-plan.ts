@@ -1,6 +1,6 @@
 // Apply has no rollback. A command is atomic because all its writes are checked against the limits before the first one
 // is made.
-import { type Delete, type LeaseId, limits, ProtocolError, type Put } from '@conclave/protocol';
+import { type Delete, type LeaseId, limits, overClusterQuota, ProtocolError, type Put } from '@conclave/protocol';
 import { maxPreviousBytes, overheadBytes } from '../bounds.ts';
 import { spanOf, toLatin1 } from '../encoding/key-bytes.ts';
 import { limitExceeded, tooLarge } from '../errors.ts';
@@ -8,7 +8,7 @@ import type { Version } from '../mvcc/version.ts';
 import { type KeyGrowth, keyGrowth } from '../quotas/prefix-quotas.ts';
 import type { Lease } from '../sessions/lease.ts';
 import type { State } from '../state.ts';
-import { deletionBytes, eventBytes } from './write.ts';
+import { deletionBytes } from './write.ts';
 
 /** The put that a put will replace. No other write touches it, because the protocol rejects overlapping writes. */
 export type PlannedPut = Version | null;
@@ -23,7 +23,7 @@ interface LeaseGrowth {
 
 export class WritePlan {
   readonly #state: State;
-  #changes = 0;
+  #deletions = 0;
   #eventBytes = 0;
   #previousBytes = 0;
   #previousEntries = 0;
@@ -51,10 +51,8 @@ export class WritePlan {
     const { keys } = this.#state;
     const { key, lease, returnPrevious, value } = operation;
     const current = keys.get(key);
-    const previousBytes = current === null ? 0 : keys.valueBytes(current);
-    this.#addChanges(1);
-    this.#addEventBytes(eventBytes(key.length, value.length, previousBytes));
-    if (returnPrevious && current !== null) this.#addPrevious(key.length, previousBytes);
+    this.#addEventBytes(overheadBytes + key.length + value.length);
+    if (returnPrevious && current !== null) this.#addPrevious(key.length, keys.valueBytes(current));
     if (lease !== null) this.#attach(operation, lease, current);
     this.#writes?.push(keyGrowth(keys, toLatin1(key), current, value));
     return current;
@@ -66,16 +64,16 @@ export class WritePlan {
     if (range.end === null) {
       const current = keys.get(range.key);
       if (current !== null) versions.push(current);
-      this.#addChanges(versions.length);
+      this.#addDeletions(versions.length);
     } else {
       const span = spanOf(range);
       // Check the count first, so that a huge range is rejected without a scan.
-      this.#addChanges(keys.count(span));
+      this.#addDeletions(keys.count(span));
       keys.scan(span, (current) => versions.push(current) > 0);
     }
     let bytes = 0;
     for (const version of versions) {
-      bytes += deletionBytes(this.#state, version);
+      bytes += deletionBytes(keys.key(version));
       this.#writes?.push(keyGrowth(keys, keys.key(version), version, null));
       if (returnPrevious) this.#addPrevious(keys.key(version).length, keys.valueBytes(version));
     }
@@ -88,11 +86,11 @@ export class WritePlan {
     if (this.#writes !== null) this.#state.prefixQuotas.check(this.#writes);
   }
 
-  #addChanges(changes: number): void {
-    this.#changes += changes;
-    if (this.#changes > limits.maxChangesPerEntry) {
-      throw tooLarge(`changes ${this.#changes} keys`, limits.maxChangesPerEntry);
-    }
+  #addDeletions(keys: number): void {
+    const limit = this.#state.clusterQuotas.deleteKeys;
+    this.#deletions += keys;
+    if (this.#deletions > limit)
+      throw overClusterQuota('deleteKeys', `the command deletes ${this.#deletions} keys`, limit);
   }
 
   #addEventBytes(bytes: number): void {
@@ -108,12 +106,12 @@ export class WritePlan {
       throw tooLarge(`returns ${this.#previousEntries} previous entries`, limits.maxReadsPerEntry);
     }
     this.#previousBytes += overheadBytes + keyBytes + valueBytes;
-    if (this.#previousBytes > maxPreviousBytes) {
+    if (this.#previousEntries > 1 && this.#previousBytes > maxPreviousBytes) {
       throw tooLarge(`returns ${this.#previousBytes} bytes of previous entries`, maxPreviousBytes);
     }
   }
 
-  #attach({ key, value }: Put, id: LeaseId, current: Version | null): void {
+  #attach({ key }: Put, id: LeaseId, current: Version | null): void {
     const { keys, leases } = this.#state;
     const lease = leases.get(id);
     if (lease === undefined) throw new ProtocolError('NOT_FOUND', `there is no lease ${id}`);
@@ -122,9 +120,7 @@ export class WritePlan {
     this.#growth.set(id, growth);
     if (current === null || keys.lease(current) !== id) {
       growth.keys += 1;
-      growth.eventBytes += eventBytes(key.length, 0, value.length);
-    } else {
-      growth.eventBytes += value.length - keys.valueBytes(current);
+      growth.eventBytes += deletionBytes(key);
     }
     checkLeaseCapacity(lease, growth.keys, growth.eventBytes);
   }
@@ -138,16 +134,16 @@ export class WritePlan {
 export function checkLeaseCapacity(lease: Lease, addedChanges: number, addedEventBytes: number): void {
   const { session } = lease;
   const changes = lease.keys.size + (session === null ? 0 : session.requestWeight) + addedChanges;
-  if (changes > limits.maxChangesPerEntry) {
+  if (changes > limits.maxLeaseChanges) {
     throw limitExceeded(
       `lease ${lease.id} would have too many keys and locks to end in one log entry`,
-      limits.maxChangesPerEntry,
+      limits.maxLeaseChanges,
     );
   }
   const bytes = lease.keyEventBytes + (session === null ? 0 : session.requestEventBytes) + addedEventBytes;
   if (bytes > limits.maxEventBytesPerEntry) {
     throw limitExceeded(
-      `lease ${lease.id} would hold too many bytes to end in one log entry`,
+      `lease ${lease.id} would have too many bytes of keys to end in one log entry`,
       limits.maxEventBytesPerEntry,
     );
   }

@@ -1,9 +1,8 @@
 // Every key change goes through `writeKey` or `deleteKey`. Neither can reject a command, so callers check limits first.
-import { type DeleteCause, type LeaseId, limits } from '@conclave/protocol';
+import type { DeleteCause, LeaseId } from '@conclave/protocol';
 import type { ApplyContext } from '../apply-context.ts';
-import { overheadBytes } from '../bounds.ts';
+import { deletionOverheadBytes } from '../bounds.ts';
 import { fromLatin1, isReserved } from '../encoding/key-bytes.ts';
-import { invariant } from '../errors.ts';
 import type { Version, VersionFields } from '../mvcc/version.ts';
 import { keyGrowth } from '../quotas/prefix-quotas.ts';
 import type { Lease } from '../sessions/lease.ts';
@@ -38,7 +37,6 @@ export function deleteKey(state: State, context: ApplyContext, current: Version,
 }
 
 function change(state: State, context: ApplyContext, current: Version | null, fields: VersionFields): void {
-  invariant(context.changes.length < limits.maxChangesPerEntry, 'entry exceeded maxChangesPerEntry');
   if (current !== null) detachFromLease(state, current);
   const version = state.keys.append(context, fields, current);
   attachToLease(state, version);
@@ -49,14 +47,9 @@ function change(state: State, context: ApplyContext, current: Version | null, fi
   prefixQuotas.record(keyGrowth(keys, keys.key(version), current, fields.kind === 'put' ? fields.value : null));
 }
 
-/** Returns the size of an event, as counted against `limits.maxEventBytesPerEntry`. */
-export function eventBytes(keyBytes: number, valueBytes: number, previousBytes: number): number {
-  return overheadBytes + keyBytes + valueBytes + previousBytes;
-}
-
-/** Returns the size of the event that deleting this put would produce. */
-export function deletionBytes({ keys }: State, version: Version): number {
-  return eventBytes(keys.key(version).length, 0, keys.valueBytes(version));
+/** Returns the size of the event for deleting a key, as counted against `limits.maxEventBytesPerEntry`. */
+export function deletionBytes(key: string | Uint8Array): number {
+  return deletionOverheadBytes + key.length;
 }
 
 /** Adds a key's latest version to its lease, if it has one. */
@@ -64,14 +57,14 @@ export function attachToLease(state: State, version: Version): void {
   const lease = leaseOf(state, version);
   if (lease === undefined) return;
   lease.keys.add(version);
-  lease.keyEventBytes += deletionBytes(state, version);
+  lease.keyEventBytes += deletionBytes(state.keys.key(version));
 }
 
 function detachFromLease(state: State, version: Version): void {
   const lease = leaseOf(state, version);
   if (lease === undefined) return;
   lease.keys.delete(version);
-  lease.keyEventBytes -= deletionBytes(state, version);
+  lease.keyEventBytes -= deletionBytes(state.keys.key(version));
 }
 
 /** An election key names its leader's session, but it belongs to the hold. */

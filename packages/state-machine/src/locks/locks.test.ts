@@ -18,7 +18,7 @@ import {
   txn,
 } from '../../testing/operations.ts';
 import { bytes, plain, text } from '../../testing/plain.ts';
-import { lockWeight, maxElectionValueBytes } from '../bounds.ts';
+import { deletionOverheadBytes, lockWeight, maxElectionValueBytes } from '../bounds.ts';
 import type { ErrorResponse } from '../errors.ts';
 
 const a = lock('a');
@@ -258,7 +258,7 @@ test('a session cannot have more holds and keys than one entry can remove', () =
     sequence += 1;
     return session(1, sequence, Math.max(1, sequence - 1));
   };
-  for (let i = 1; i < limits.maxChangesPerEntry / lockWeight; i++) member.do(acquire(lock(`${i}`)), next());
+  for (let i = 1; i < limits.maxLeaseChanges / lockWeight; i++) member.do(acquire(lock(`${i}`)), next());
   assert.equal(codeOf(member.do(acquire(election('x')), next()).response), 'LIMIT_EXCEEDED');
   assert.equal(stateOf(member.do(acquire(lock('last')), next()).response).state, 'held');
   assert.equal(codeOf(member.do(acquire(lock('one too many')), next()).response), 'LIMIT_EXCEEDED');
@@ -269,26 +269,18 @@ test('a session cannot have more holds and keys than one entry can remove', () =
   assert.equal(member.do({ type: 'sessionClose', session: 1 }).notifications.length, 1);
 });
 
-test("a lease's keys are limited by the size of their delete events", () => {
-  const member = new Member();
-  member.do({ type: 'leaseGrant', ttlMs: 5_000 });
-  const large = 'x'.repeat(1_000_000);
-  for (let i = 0; i < 16; i++) assert.equal(codeOf(member.do(put(`${i}`, large, { lease: 1 })).response), null);
-  assert.equal(codeOf(member.do(put('more', large, { lease: 1 })).response), 'LIMIT_EXCEEDED');
-  // Shorter values make room again.
-  member.do(put('0', '', { lease: 1 }));
-  assert.equal(codeOf(member.do(put('more', large, { lease: 1 })).response), null);
-});
-
-test('a key that moves to another lease counts against that lease', () => {
+test("a lease's keys are limited by the size of their delete events, including keys that move to it", () => {
   const member = new Member();
   for (let i = 0; i < 2; i++) member.do({ type: 'leaseGrant', ttlMs: 5_000 });
-  const large = 'x'.repeat(1_000_000);
-  for (let i = 0; i < 16; i++) member.do(put(`${i}`, large, { lease: 1 }));
-  member.do(put('mover', large, { lease: 2 }));
-  assert.equal(codeOf(member.do(put('mover', large, { lease: 1 })).response), 'LIMIT_EXCEEDED');
-  member.do(put('0', large, { lease: 2 }));
-  assert.equal(codeOf(member.do(put('mover', large, { lease: 1 })).response), null);
+  const key = new Uint8Array(limits.maxKeyBytes).fill(1);
+  const attach = (i: number, lease: number): string | null => {
+    new DataView(key.buffer).setUint16(1, i);
+    return codeOf(member.do({ ...put('', '', { lease }), key }).response);
+  };
+  const capacity = Math.floor(limits.maxEventBytesPerEntry / (key.length + deletionOverheadBytes));
+  for (let i = 0; i < capacity; i++) assert.equal(attach(i, 1), null);
+  assert.deepEqual([attach(capacity, 2), attach(capacity, 1), attach(0, 1)], [null, 'LIMIT_EXCEEDED', null]);
+  assert.deepEqual([attach(0, 2), attach(capacity, 1)], [null, null]);
 });
 
 test('an oversized election value is rejected', () => {

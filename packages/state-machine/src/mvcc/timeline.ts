@@ -40,10 +40,15 @@ export class Timeline {
     return partitionPoint(this.#start, this.#end, (position) => this.#revisionOf(this.at(position)) < revision);
   }
 
-  /** Returns the versions of `revision`, in the order in which they were written. */
-  versionsOf(revision: Revision, first: number = this.find(revision)): Version[] {
+  /** Returns up to `max` versions of `revision`, in the order in which they were written. */
+  versionsOf(
+    revision: Revision,
+    first: number = this.find(revision),
+    max: number = Number.POSITIVE_INFINITY,
+  ): Version[] {
     const versions: Version[] = [];
-    for (let position = first; position < this.#end && this.#revisionOf(this.at(position)) === revision; position++) {
+    const end = Math.min(this.#end, first + max);
+    for (let position = first; position < end && this.#revisionOf(this.at(position)) === revision; position++) {
       versions.push(this.at(position));
     }
     return versions;

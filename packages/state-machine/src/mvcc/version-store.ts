@@ -138,6 +138,11 @@ export class VersionStore {
     return this.#next.get(version) === null;
   }
 
+  /** Orders versions as they were written. */
+  compareAge(a: Version, b: Version): number {
+    return this.#block.get(a)!.number - this.#block.get(b)!.number || this.#slot.get(a) - this.#slot.get(b);
+  }
+
   revision(version: Version): Revision {
     return this.#revision.get(version);
   }

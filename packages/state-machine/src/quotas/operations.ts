@@ -1,5 +1,7 @@
 // Setting and reading quotas. See docs/decisions/quotas.md.
 import {
+  type ClusterResource,
+  clusterQuotas,
   isReservedKey,
   limits,
   ProtocolError,
@@ -28,12 +30,22 @@ export function quotaSet(state: State, context: ApplyContext, operation: QuotaSe
     changed = true;
     tracker.markDirty(principalQuotas);
   }
+  for (const change of operation.cluster) {
+    if (!state.clusterQuotas.set(change)) continue;
+    changed = true;
+    tracker.markDirty(state.clusterQuotas);
+  }
   prefixQuotas.count(keysCountedPerQuotaSet);
   return { type: 'quotaSet', changed, counting: prefixQuotas.isCounting };
 }
 
 /** Removing a limit is always allowed, even for a principal that no longer exists. */
 function validate({ prefixQuotas, principalQuotas, rules }: State, context: ApplyContext, operation: QuotaSet): void {
+  for (const { limit, resource } of operation.cluster) {
+    const { max, min } = clusterQuotas[resource];
+    if (limit !== null && (limit < min || limit > max))
+      throw invalid(`${resource} must be ${min} to ${max}, got ${limit}`);
+  }
   const prefixes = operation.prefixes.filter(({ limit }) => limit !== null).map(({ prefix }) => prefix);
   const reserved = prefixes.find(isReservedKey);
   if (reserved !== undefined) throw invalid(`a prefix must not begin with 0x00, got "${printable(reserved)}"`);
@@ -60,7 +72,8 @@ function requirePrincipal({ issuers, principals }: AccessRules, principal: strin
 }
 
 /** Reports 0 for connections and watches, which only the member knows. */
-export function queryQuotas({ owned, prefixQuotas, principalQuotas }: State, query: QuotasQuery): QuotasResult {
+export function queryQuotas(state: State, query: QuotasQuery): QuotasResult {
+  const { owned, prefixQuotas, principalQuotas } = state;
   const names = query.principal === null ? [...new Set([everyPrincipal, ...principalQuotas.names])] : [query.principal];
   const principals = names.flatMap((principal) =>
     principalResources.map((resource) => ({
@@ -70,7 +83,9 @@ export function queryQuotas({ owned, prefixQuotas, principalQuotas }: State, que
       limit: principalQuotas.limitOf(principal, resource),
     })),
   );
-  return { type: 'quotas', prefixes: prefixQuotas.describe(), principals };
+  const resources = Object.keys(clusterQuotas) as ClusterResource[];
+  const cluster = resources.map((resource) => ({ resource, limit: state.clusterQuotas[resource] }));
+  return { type: 'quotas', prefixes: prefixQuotas.describe(), principals, cluster };
 }
 
 /** Throws LIMIT_EXCEEDED if the principal may not own one more session or waiting request. */

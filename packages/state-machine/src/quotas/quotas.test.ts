@@ -30,11 +30,11 @@ import { PrincipalCounter } from './principal-quotas.ts';
 const grant = { type: 'leaseGrant', ttlMs: 5_000 } as const;
 
 function limitPrefix(prefix: string, resource: PrefixResource, limit: number | null): QuotaSet {
-  return { type: 'quotaSet', prefixes: [{ prefix: bytes(prefix), resource, limit }], principals: [] };
+  return { type: 'quotaSet', prefixes: [{ prefix: bytes(prefix), resource, limit }], principals: [], cluster: [] };
 }
 
 function limitPrincipal(principal: string, resource: PrincipalResource, limit: number | null): QuotaSet {
-  return { type: 'quotaSet', prefixes: [], principals: [{ principal, resource, limit }] };
+  return { type: 'quotaSet', prefixes: [], principals: [{ principal, resource, limit }], cluster: [] };
 }
 
 function by(author: string, header: Header = {}): Header {

@@ -149,7 +149,7 @@ export function queryLeaseKeys(state: State, { after, lease: id, limit }: LeaseK
   return { type: 'leaseKeys', keys, more: false };
 }
 
-/** Returns at most `limits.maxChangesPerEntry` keys. */
+/** Returns at most `limits.maxLeaseChanges` keys. */
 function keysOf(state: State, lease: Lease | undefined): string[] {
   const keys = [...(lease?.keys ?? [])].map((version) => state.keys.key(version));
   for (const request of lease?.session?.requests.values() ?? []) {

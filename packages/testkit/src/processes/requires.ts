@@ -29,6 +29,7 @@ export type Facility =
   | 'redis'
   | 'root'
   | 'script'
+  | 'seaweedfs'
   | 'ps'
   | 'setpriv'
   | 'strace'
@@ -56,6 +57,7 @@ const programs: Readonly<Partial<Record<Facility, readonly string[]>>> = {
   python: ['python3'],
   redis: ['redis-server'],
   script: ['script'],
+  seaweedfs: ['weed'],
   ps: ['ps'],
   setpriv: ['setpriv'],
   strace: ['strace'],

@@ -47,7 +47,7 @@ export const differences: readonly Difference[] = [
     explains: (_, etcd, conclave) => failedWith(conclave, /request is too large/) && count(etcd, 'key') > 1_000,
   },
   {
-    entry: 'A transaction has at most 512 compares and operations',
+    entry: 'A transaction with nested ones has at most 512 compares and operations',
     example: [atomically(...times(64, () => atomically(...times(8, () => get('a')))))],
     explains: ([, request], _, conclave) =>
       failedWith(conclave, /too many operations/) && count(request, 'key') + count(request, 'request_txn') > 512,

@@ -116,7 +116,6 @@ export const kvScenarios: Readonly<Record<string, readonly Step[]>> = {
     all({ sort_target: 'Value', sort_order: 'Ascend', limit: 5 }),
     txn([{ ...everything, target: 'Version', version: 1 }], [all({ count_only: true })]),
     atomically(put('k0'), all({ limit: 1_001 }), remove('k00001')),
-    // One delete covers at most 10,000 keys, and the next scenario starts with one.
-    remove('k00', { range_end: 'k05' }),
+    remove('k', { range_end: 'l' }),
   ],
 };

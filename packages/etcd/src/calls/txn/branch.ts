@@ -23,7 +23,7 @@ import type {
   RequestOp,
 } from '../../schema/kv.ts';
 import { errors, toStatus } from '../../status.ts';
-import { oneKey, overlaps, sizeOfResult, subtract, toKeyRange, toKeyValue } from '../keys.ts';
+import { oneKey, overlaps, RangeSet, sizeOfResult, subtract, toKeyRange, toKeyValue } from '../keys.ts';
 import { fromEtcdLease } from '../lease-id.ts';
 import {
   discard,
@@ -51,16 +51,15 @@ export class Branch {
   constructor(call: Call, operations: readonly RequestOp[]) {
     this.#call = call;
     this.#operations = operations;
-    const deleted: KeyRange[] = [];
+    const deleted = new RangeSet();
     for (const { request_delete_range, request_put, request_range } of operations) {
       if (request_put) this.steps.push(toPut(call, request_put));
       else if (request_range) this.steps.push(toReadStep(request_range));
       else {
         // Conclave rejects overlapping writes, so a delete leaves out the ranges of the earlier ones.
         const step = toDelete(request_delete_range!);
-        const parts = subtract(step.range, deleted);
+        const parts = deleted.add(step.range);
         this.steps.push(...parts.map((range) => ({ ...step, range })));
-        deleted.push(...parts);
       }
       this.#offsets.push(this.steps.length);
     }

@@ -1,16 +1,15 @@
 // Validates writes and transactions in etcd's order, so that a request with several faults gets etcd's error.
-import type { KeyRange } from '@conclave/protocol';
+import { type KeyRange, overClusterQuota } from '@conclave/protocol';
 import type { DeleteRangeRequest, PutRequest, RequestOp, TxnRequest } from '../../schema/kv.ts';
 import { errors } from '../../status.ts';
-import { contains, oneKey, toKeyRange } from '../keys.ts';
+import { oneKey, RangeSet, toKeyRange } from '../keys.ts';
 import { checkRange } from '../range.ts';
 import { checkCompare } from './compare.ts';
 
-/** etcd's default limit on each list of a transaction. A nested transaction gets what the longest list leaves over. */
-const maxListLength = 128;
-
-/** Compares and operations at all levels together. It bounds the search for overlapping writes, which is quadratic. */
-const maxItems = 512;
+/**
+ * Compares and operations of a transaction with nested ones. Each level searches all below it for overlapping writes.
+ */
+const maxNestedItems = 512;
 
 interface Write {
   readonly range: KeyRange;
@@ -27,8 +26,10 @@ export function checkDelete({ key }: DeleteRangeRequest): void {
   if (key.length === 0) throw errors.emptyKey;
 }
 
-export function checkTxn(request: TxnRequest): void {
-  if (checkLevel(request, maxListLength) > maxItems) throw errors.tooManyOperations;
+/** `maxLength` limits each list. As in etcd, a nested transaction gets what the longest list leaves over. */
+export function checkTxn(request: TxnRequest, maxLength: number): void {
+  const isNested = [...request.success, ...request.failure].some(({ request_txn }) => request_txn);
+  if (checkLevel(request, maxLength) > maxNestedItems && isNested) throw errors.tooManyOperations;
   checkOverlaps(request.success);
   checkOverlaps(request.failure);
 }
@@ -36,7 +37,7 @@ export function checkTxn(request: TxnRequest): void {
 /** Returns the number of compares and operations, including nested ones. */
 function checkLevel({ compare, failure, success }: TxnRequest, maxLength: number): number {
   const length = Math.max(compare.length, success.length, failure.length);
-  if (length > maxLength) throw errors.tooManyOperations;
+  if (length > maxLength) throw overClusterQuota('txnOps', `the transaction has a list of ${length} items`, maxLength);
   for (const item of compare) checkCompare(item);
   let items = compare.length + success.length + failure.length;
   for (const { request_delete_range, request_put, request_range, request_txn } of [...success, ...failure]) {
@@ -52,9 +53,11 @@ function checkLevel({ compare, failure, success }: TxnRequest, maxLength: number
 /** Throws if one operation of a branch can put a key that another can write. Returns all possible writes. */
 function checkOverlaps(branch: readonly RequestOp[]): Write[] {
   const writes: Write[] = [];
+  const [puts, all] = [new RangeSet(), new RangeSet()];
   for (const operation of branch) {
     const added = writesOf(operation);
-    if (added.some((a) => writes.some((b) => conflict(a, b)))) throw errors.duplicateKey;
+    if (added.some(({ isPut, range }) => (isPut ? all : puts).overlaps(range))) throw errors.duplicateKey;
+    for (const { isPut, range } of added) for (const set of isPut ? [all, puts] : [all]) set.add(range);
     writes.push(...added);
   }
   return writes;
@@ -65,8 +68,4 @@ function writesOf({ request_delete_range: deletion, request_put: put, request_tx
   if (deletion) return [{ range: toKeyRange(deletion.key, deletion.range_end), isPut: false }];
   // Only one of the two branches runs, so they may overlap.
   return txn ? [...checkOverlaps(txn.success), ...checkOverlaps(txn.failure)] : [];
-}
-
-function conflict(a: Write, b: Write): boolean {
-  return a.isPut ? contains(b.range, a.range.key) : b.isPut && contains(a.range, b.range.key);
 }
