@@ -175,11 +175,12 @@ test('a refused stream is closed, however much its client sends', async () => {
 test('a refusal is short, and counts until it has been sent', async (t) => {
   using client = dial(null);
   await client.ping();
-  const add = t.mock.method(pools.input, 'count');
+  const account = pools.input.open({ client: 'none', connection: 1 });
+  const add = t.mock.method(Object.getPrototypeOf(account) as typeof account, 'add');
   const statuses = await Promise.all(Array.from({ length: 20 }, async () => client.call(`/${'%'.repeat(3_000)}`, key)));
   assert.deepEqual(new Set(statuses), new Set([`12 Conclave does not serve /${'%'.repeat(63)}`]));
   assert.ok(
-    add.mock.calls.some(({ arguments: [, , change] }) => change === 6_144),
+    add.mock.calls.some(({ arguments: [amount] }) => amount === 6_144),
     'the pool counts each stream',
   );
 });
