@@ -12,6 +12,9 @@ catalogs:
     '@biomejs/biome':
       specifier: 2.6.8
       version: 2.6.8
+    '@cfworker/json-schema':
+      specifier: 4.1.8
+      version: 4.1.8
     '@codemirror/commands':
       specifier: 6.11.2
       version: 6.11.2
@@ -432,6 +435,9 @@ importers:
 
   packages/config-server:
     dependencies:
+      '@cfworker/json-schema':
+        specifier: 'catalog:'
+        version: 4.1.8
       '@conclave/client':
         specifier: workspace:*
         version: link:../client
@@ -444,12 +450,6 @@ importers:
       '@conclave/protocol':
         specifier: workspace:*
         version: link:../protocol
-      '@hyperjump/browser':
-        specifier: 'catalog:'
-        version: 1.5.0
-      '@hyperjump/json-schema':
-        specifier: 'catalog:'
-        version: 1.18.0(@hyperjump/browser@1.5.0)
       '@openfeature/core':
         specifier: 'catalog:'
         version: 1.12.0
@@ -1148,6 +1148,9 @@ packages:
 
   '@braidai/lang@1.1.2':
     resolution: {integrity: sha512-qBcknbBufNHlui137Hft8xauQMTZDKdophmLFv05r2eNmdIv/MlPuP4TdUknHG68UdWLgVZwgxVe735HzJNIwA==}
+
+  '@cfworker/json-schema@4.1.8':
+    resolution: {integrity: sha512-VwbbNDbsYFimYnp9xSdm37HwWj8EAomlWWdPB37wzxUF6CREMB5jXvJB2+/EwLiOVmbyotefzWekLWCwVhMM8Q==}
 
   '@codemirror/commands@6.11.2':
     resolution: {integrity: sha512-NbH6Q9lmcXvf9s5/mMJIwL2Hjl2NEdsN/dDlezGnaFOQgNZ59dT7ndKUf21/PIjJacD/Ti2Ifi4TsBkO6WHvsg==}
@@ -3920,6 +3923,8 @@ snapshots:
     optional: true
 
   '@braidai/lang@1.1.2': {}
+
+  '@cfworker/json-schema@4.1.8': {}
 
   '@codemirror/commands@6.11.2':
     dependencies:

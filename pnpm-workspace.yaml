@@ -5,6 +5,7 @@ packages:
 catalog:
   '@arethetypeswrong/core': 0.18.5
   '@biomejs/biome': 2.6.8
+  '@cfworker/json-schema': 4.1.8
   '@codemirror/commands': 6.11.2
   '@codemirror/lang-json': 6.0.2
   '@codemirror/language': 6.13.1

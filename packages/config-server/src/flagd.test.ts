@@ -21,6 +21,9 @@ const accepted: Readonly<Record<string, unknown>> = {
   'an empty rule': withRule({}),
   'object variants that look like rules': withFlag({ variants: { off: { a: 1, b: { $ref: 'c' } } } }),
   'a chain of conditions': withRule({ if: [isStaff, 'on', { sem_ver: [{ var: 'v' }, '<', '2.0.0'] }, 'off', null] }),
+  'short versions with a prefix': withRule({
+    if: [{ sem_ver: ['v1.2.0', '^', 'V1'] }, 'on', { sem_ver: ['1.2', '~', 1.2] }, 'on'],
+  }),
   percentages: withRule({ fractional: [{ cat: ['salt', { var: 'email' }] }, ['on', 1], ['off']] }),
   'a variant from the context': withRule({ var: 'wanted' }),
   'a condition as the variant': withFlag({
@@ -61,6 +64,7 @@ const refused: Readonly<Record<string, readonly [document: unknown, path: string
     /pattern/,
   ],
   'a weight of a half': [withRule({ fractional: [['on', 0.5], ['off']] }), `${rule}/fractional/0/1`, /integer/],
+  'weights beyond 32 bits': [withRule({ fractional: [['on', 2 ** 31], ['off']] }), `${rule}/fractional`, /add up/],
   'a missing variant in a branch': [withRule({ if: [isStaff, 'on', 'SECRET'] }), `${rule}/if/2`, /must name/],
   'a value instead of its variant': [withRule({ if: [isStaff, true] }), `${rule}/if/1`, /must name/],
   'a missing variant in a bucket': [withRule({ fractional: [['on'], ['SECRET']] }), `${rule}/fractional/1/0`, /name/],

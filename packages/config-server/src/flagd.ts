@@ -1,6 +1,7 @@
 // The schema `flagd`. flagd's strict parser checks the shape of a flags document, but not whether its names refer to
 // anything. It would accept rules that fail for every user, or only for those whom they match.
 import { MemoryStorage } from '@openfeature/flagd-core';
+import { isObject, pointerTo } from './json.ts';
 import type { Problem } from './review.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -17,6 +18,8 @@ const booleanOperators = words('== === != !== < <= > >= ! !! in all some none st
 const otherOperators = words(
   '$ref var missing missing_some if and or + - * / % min max map filter reduce merge cat substr fractional',
 );
+
+const maxTotalWeight = 2 ** 31 - 1;
 
 class FlagError extends Error {
   readonly path: string;
@@ -85,7 +88,15 @@ function checkRule(rule: Place, evaluators: Place | null): void {
     if (typeof reference.value !== 'string' || field(evaluators, reference.value).value === undefined)
       throw new FlagError(reference, 'must name one of the $evaluators');
   }
+  if (operator === 'fractional') checkWeights(field(rule, operator));
   for (const child of children(rule)) checkRule(child, evaluators);
+}
+
+/** With a larger sum, flagd gives everyone the default variant. */
+function checkWeights(operands: Place): void {
+  const weights = children(operands).map((bucket) => field(bucket, '1').value);
+  if (weights.reduce<number>((sum, weight) => sum + (typeof weight === 'number' ? weight : 0), 0) > maxTotalWeight)
+    throw new FlagError(operands, `must have weights that add up to at most ${maxTotalWeight}`);
 }
 
 /** Checks that a rule chooses among the variants, as far as that is known without an evaluation context. */
@@ -133,7 +144,8 @@ function parseStrictly(document: unknown): void {
   };
   const logger = { debug: () => {}, info: () => {}, warn: refuse, error: refuse };
   try {
-    new MemoryStorage(logger, { disableDynamicCodeGeneration: true }).setConfigurations(JSON.stringify(document), true);
+    const text = JSON.stringify(document, spellOutVersions);
+    new MemoryStorage(logger, { disableDynamicCodeGeneration: true }).setConfigurations(text, true);
   } catch (error) {
     const list = /\[.*/s.exec((error as Error).message)?.[0];
     if (list === undefined) throw new FlagError({ path: '' }, 'cannot be loaded by flagd');
@@ -145,15 +157,20 @@ function parseStrictly(document: unknown): void {
   }
 }
 
-function isObject(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+/** flagd specifies versions such as `v1.2`, but its parser only knows `1.2.0`. The providers have the same workaround. */
+function spellOutVersions(name: string, value: unknown): unknown {
+  if (name !== 'sem_ver' || !Array.isArray(value)) return value;
+  return value.map((operand: unknown) => {
+    if (typeof operand !== 'string' && typeof operand !== 'number') return operand;
+    const version = String(operand).replace(/^v/i, '');
+    return version.replace(/^\d+$/, '$&.0').replace(/^\d+\.\d+$/, '$&.0');
+  });
 }
 
 /** The value is `undefined` if there is no such field. */
 function field({ path, value }: Place, name: string): Place {
   const exists = typeof value === 'object' && value !== null && Object.hasOwn(value, name);
-  const segment = name.replaceAll('~', '~0').replaceAll('/', '~1');
-  return { value: exists ? (value as Fields)[name] : undefined, path: `${path}/${segment}` };
+  return { value: exists ? (value as Fields)[name] : undefined, path: pointerTo(path, name) };
 }
 
 function children(parent: Place): Place[] {

@@ -22,6 +22,15 @@ export function parseStrictJson(bytes: Uint8Array): unknown {
   return value;
 }
 
+export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+/** Returns the JSON Pointer to the field `name` of the object at `path`. */
+export function pointerTo(path: string, name: string): string {
+  return `${path}/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`;
+}
+
 /** Runs before `JSON.parse`, which takes far longer for a text that is all brackets than for one that is a string. */
 function checkStructure(bytes: Uint8Array, maxItems: number): void {
   const { maxJsonDepth } = configLimits;

@@ -79,7 +79,7 @@ test('an error names the field and the constraint', async () => {
       '{"ä #%":1}',
       'does not match its schema at /ä #%: expected type "null"',
     ],
-    [{ additionalProperties: false }, '{"\\ud800":1}', 'does not match its schema'],
+    [{ additionalProperties: false }, '{"\\ud800":1}', 'has a field whose name is not well-formed Unicode'],
     [{ propertyNames: { maxLength: 1 } }, '{"ab":1}', 'does not match its schema at /ab: expected maxLength 1'],
     [{ contains: { const: 1 } }, '[2]', 'does not match its schema: expected contains {"const":1}'],
     [{ not: { type: 'string' } }, '"SECRET"', 'does not match its schema: expected not {"type":"string"}'],
@@ -114,6 +114,10 @@ for (const target of ['draft-2020-12', 'draft-7'] as const) {
   test(`a schema from Zod agrees with Zod, in ${target} (zod-to-json-schema#93)`, async () => {
     const tree: z.ZodType = z.lazy(() => z.object({ children: z.array(tree) }));
     const cases: readonly (readonly [z.ZodType, good: unknown, bad: unknown])[] = [
+      [z.url(), 'postgres://db:5432/shop', 'not a url'],
+      [z.url(), 'http://localhost', 'http://localhost:99999'],
+      [z.base64(), 'aGk=', 'aGk'],
+      [z.string().startsWith('a').endsWith('c'), 'abc', 'ab'],
       [z.email(), 'a@example.com', 'a'],
       [z.uuid(), '123e4567-e89b-42d3-a456-426614174000', '1'],
       [z.iso.datetime(), '2026-01-01T00:00:00Z', '2026'],
@@ -136,20 +140,74 @@ for (const target of ['draft-2020-12', 'draft-7'] as const) {
   });
 }
 
-test('a schema that cannot be used is refused with the reason, even without a value', async () => {
-  const cases: readonly (readonly [Schema, RegExp])[] = [
-    [{ properties: { a: { type: 'text' } } }, /^is not a valid JSON Schema at \/properties\/a\/type$/],
-    [{ pattern: '^a\\-b$' }, /Invalid regular expression: .*a\\-b/],
-    [{ $ref: '#/$defs/missing' }, /^cannot be used: .*\$defs/],
-    [{ $ref: 'other.json' }, /must point into the schema itself$/],
-    [{ $schema: 'http://json-schema.org/draft-04/schema#' }, /draft-04.*\$schema must be .*2020-12.* or .*draft-07/],
-  ];
-  for (const [schema, expected] of cases) {
-    const problem = await check(schema, null);
-    assert.equal(problem?.in, 'schema');
-    assert.match(problem.message, expected);
+test('the habits of other generators protect as their authors expect', async () => {
+  const named = { $id: 'Port', type: 'integer' };
+  const cases: Readonly<Record<string, readonly [Schema, good: unknown, bad: unknown]>> = {
+    'Effect constrains a $ref in draft 7': [
+      { $schema: draft7, $defs: { Int: { type: 'integer' } }, $ref: '#/$defs/Int', exclusiveMinimum: 0 },
+      1,
+      0,
+    ],
+    'TypeBox writes a tuple of draft 7 without $schema': [{ items: [named], additionalItems: false }, [1], [1, 2]],
+    'TypeBox repeats an $id': [{ prefixItems: [named, named, { $ref: 'Port' }] }, [1, 2, 3], [1, 2, '3']],
+    'TypeBox recurses by $id': [{ items: { $id: 'T0', type: 'array', items: { $ref: 'T0' } } }, [[[]]], [[[1]]]],
+    'Zod 3 escapes punctuation': [{ pattern: '^https\\:\\/\\/a\\-b\\\\-' }, 'https://a-b\\-', 'https://ab'],
+    'Zod 3 has only a format for an address': [{ format: 'ipv4' }, '10.0.0.1', '010.0.0.1'],
+    'Valibot has only a format for an email': [{ format: 'email' }, 'a@example.com', 'a@example'],
+    'Valibot has only an encoding': [{ contentEncoding: 'base64' }, 'aGk=', 'a Gk'],
+    'ArkType has only a media type': [{ contentMediaType: 'application/json' }, '{}', '{'],
+    'Pydantic adds a discriminator': [{ oneOf: [named], discriminator: { propertyName: 'kind' } }, 1, ''],
+    'TypeScript has generics': [{ $ref: '#/definitions/A%3CB%3E', definitions: { 'A<B>': named } }, 1, ''],
+    'a Date has a format': [{ format: 'date-time' }, '2026-02-28T00:00:00Z', '2026-02-30T00:00:00Z'],
+    'OpenAPI bounds a number by its format': [{ type: 'integer', format: 'int32', 'x-unit': 's' }, -(2 ** 31), 2 ** 31],
+    'draft 7 has a keyword of 2020-12': [{ $schema: draft7, dependentRequired: { a: ['b'] } }, { b: 1 }, { a: 1 }],
+    'draft 2020-12 has a keyword of 7': [{ $schema: draft2020, dependencies: { a: false } }, { b: 1 }, { a: 1 }],
+  };
+  for (const [name, [schema, good, bad]] of Object.entries(cases)) {
+    assert.equal(await check(schema, JSON.stringify(good)), null, name);
+    assert.equal((await check(schema, JSON.stringify(bad)))?.in, 'value', name);
   }
-  assert.equal(await messageOf({ $ref: '#' }, '1'), 'refers to itself without end');
+});
+
+test('a schema is refused if a part of it would be ignored, even without a value', async () => {
+  const cases: readonly (readonly [Schema, path: string, RegExp])[] = [
+    [{ properties: { a: { type: 'text' } } }, '/properties/a/type', /must be one of null, /],
+    [{ $defs: { unused: { maxlength: 1 } } }, '/$defs/unused/maxlength', /is not a supported keyword/],
+    [{ perSecond: 10 }, '/perSecond', /is not a supported keyword/],
+    [{ type: 'string', nullable: true }, '/nullable', /is not a supported keyword/],
+    [{ constructor: {} }, '/constructor', /is not a supported keyword/],
+    [{ contentSchema: {} }, '/contentSchema', /is not a supported keyword/],
+    [{ properties: { a: { required: true } } }, '/properties/a/required', /must be an array/],
+    [{ properties: { required: ['a'] } }, '/properties/required', /must be a schema/],
+    [{ exclusiveMinimum: true }, '/exclusiveMinimum', /must be a number/],
+    [{ format: 'emial' }, '/format', /must be one of .*email/],
+    [{ format: 'toString' }, '/format', /must be one of/],
+    [{ type: 'string', format: 'int64' }, '/format', /no effect on string/],
+    [{ type: 'array', maxLength: 3 }, '/maxLength', /is for the type string, and has no effect on array/],
+    [{ contentEncoding: 'base32' }, '/contentEncoding', /must be one of base64/],
+    [{ contentMediaType: 'text/html' }, '/contentMediaType', /must be one of/],
+    [{ else: false }, '/else', /no effect without if/],
+    [{ items: {}, additionalItems: false }, '/additionalItems', /no effect/],
+    [{ patternProperties: { '\\Aa': {} } }, '/patternProperties/\\Aa', /must be a regular expression: Invalid escape/],
+    [{ $ref: '#/$defs/missing' }, '/$ref', /must point to a part of this schema/],
+    [{ $ref: '#/default', default: {} }, '/$ref', /must point to a part of this schema/],
+    [{ $ref: 'a', anyOf: [{ $id: 'a' }, { $id: 'a', const: 1 }] }, '/$ref', /could mean \/anyOf\/0 or \/anyOf\/1/],
+    [{ $schema: 'http://json-schema.org/draft-04/schema#' }, '/$schema', /must be one of .*2020-12.*draft-07/],
+  ];
+  for (const [schema, path, expected] of cases) {
+    const problem = await check(schema, null);
+    assert.deepEqual([problem?.in, problem?.path], ['schema', path]);
+    assert.match(problem?.message ?? '', expected);
+  }
+  assert.match(await messageOf({ $ref: '#' }, '1'), /^refers to itself without end/);
+});
+
+test('uniqueItems works for a long list next to one with duplicates', async () => {
+  const schema = { properties: { ids: { uniqueItems: true } } };
+  const ids = Array.from({ length: 50_000 }, (_, i) => `id-${i}`);
+  assert.equal(await check(schema, JSON.stringify({ ids, other: [1, 1] })), null);
+  for (const repeated of [JSON.stringify(['id-1', ...ids]), '[{"a":1,"b":0},{"b":-0,"a":1.0}]'])
+    assert.match(await messageOf(schema, `{"ids":${repeated}}`), /at \/ids: expected uniqueItems true$/);
 });
 
 test('a schema can neither fetch a URL nor read a file', async (context) => {
@@ -169,8 +227,13 @@ test('no schema changes how later ones validate', async () => {
   const core = { 'https://json-schema.org/draft/2020-12/vocab/core': true };
   const ids = [draft2020, draft7, 'https://json-schema.org/draft/2020-12/meta/validation', 'urn:example:shared'];
   for (const $id of ids) {
-    for (const schema of [{ $id }, { $id, $vocabulary: core }, { $id, $dynamicAnchor: 'meta' }]) {
-      for (const hostile of [schema, { $defs: { schema } }, { $schema: draft7, default: [schema] }]) {
+    for (const schema of [{ $id }, { $id, $vocabulary: core }, { $id, $schema: draft7, undefined: core }]) {
+      for (const hostile of [
+        schema,
+        { $defs: { schema } },
+        { $schema: draft7, default: [schema] },
+        { const: schema },
+      ]) {
         await check(hostile, '1');
         for (const $schema of [draft2020, draft7]) {
           const label = `${$schema} after ${JSON.stringify(hostile)}`;

@@ -11,5 +11,5 @@ process.on(
   'message',
   (validation: Validation) => void validate(validation).then((problem) => process.send?.({ problem })),
 );
-// The first validation waits for the metaschemas, which must not count against the time limit of a write.
-process.send?.({ problem: await validate({ schema: {}, value: null }) });
+// The time limit of the first validation starts with this message.
+process.send?.({ problem: null });

@@ -1,14 +1,17 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { extname } from 'node:path';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { FairQueue, type ReviewRequest } from '@conclave/member';
 import { ProtocolError } from '@conclave/protocol';
 import type { Problem, Validation } from './review.ts';
 
 export const validatorLimits = {
-  /** Time for one validation. A value of 1 MiB takes about two seconds on a busy machine. */
+  /** Time for one validation. A value of 1 MiB takes about a second on a busy machine. */
   validationMs: 3_000,
+  /** A client keeps its turn for this long, so that a write of many documents waits for a slow schema only once. */
+  turnMs: 500,
   startupMs: 30_000,
   /** The process exits after this long without work. */
   idleMs: 60_000,
@@ -16,6 +19,7 @@ export const validatorLimits = {
 } as const;
 
 interface Job {
+  readonly client: string;
   readonly validation: Validation;
   readonly isWanted: () => boolean;
   readonly resolve: (problem: Problem | null) => void;
@@ -32,6 +36,8 @@ export class Validator {
   readonly #queue = new FairQueue<Job>();
   #child: ChildProcess | null = null;
   #isBusy = false;
+  /** How long the child has worked in the current turn. */
+  #spentMs = 0;
   #idleTimer: NodeJS.Timeout | undefined;
 
   /** Implements `Validate`. */
@@ -40,7 +46,7 @@ export class Validator {
     { client, isWanted }: Pick<ReviewRequest, 'client' | 'isWanted'>,
   ): Promise<Problem | null> {
     return new Promise((resolve, reject) => {
-      this.#queue.add(client, { validation, isWanted, resolve, reject });
+      this.#queue.add(client, { client, validation, isWanted, resolve, reject });
       if (!this.#isBusy) void this.#work();
     });
   }
@@ -48,10 +54,22 @@ export class Validator {
   async #work(): Promise<void> {
     this.#isBusy = true;
     clearTimeout(this.#idleTimer);
-    for (let job = this.#queue.takeOne(null); job !== null; job = this.#queue.takeOne(null))
+    for (let job = this.#queue.takeOne(null); job !== null; job = this.#nextAfter(job)) {
       await this.#run(job).then(job.resolve, job.reject);
+      // The review adds its next document meanwhile.
+      await yieldToEventLoop();
+    }
     this.#isBusy = false;
     this.#idleTimer = setTimeout(() => this.stop(), validatorLimits.idleMs).unref();
+  }
+
+  #nextAfter({ client }: Job): Job | null {
+    const waiting = this.#queue.removeSource(client);
+    const next = this.#spentMs < validatorLimits.turnMs ? waiting.shift() : undefined;
+    for (const job of waiting) this.#queue.add(client, job);
+    if (next !== undefined) return next;
+    this.#spentMs = 0;
+    return this.#queue.takeOne(null);
   }
 
   async #run({ isWanted, validation }: Job): Promise<Problem | null> {
@@ -64,7 +82,9 @@ export class Validator {
         throw new ProtocolError('UNAVAILABLE', `the validator did not start: ${started}`);
     }
     this.#child.send(validation);
+    const startMs = performance.now();
     const answer = await this.#nextAnswer(this.#child, validationMs);
+    this.#spentMs += performance.now() - startMs;
     if (typeof answer !== 'string') return answer.problem;
     // V8 aborts when its heap is full. Any other end is not the schema's fault.
     if (answer !== 'timeout' && answer !== 'SIGABRT')

@@ -12,7 +12,7 @@ import {
   type ResolutionDetails,
 } from '@openfeature/core';
 import type { FlagdCore } from '@openfeature/flagd-core';
-import { changedFlags, flagsSchema, loadFlags } from './flags.ts';
+import { changedFlags, flagsSchema, loadFlags, withoutDates } from './flags.ts';
 
 /** Options for `ConclaveProvider`. It passes them to `client.config`. */
 export interface ProviderOptions extends Omit<ConfigSetOptions, 'signal'> {
@@ -72,9 +72,10 @@ export abstract class BaseProvider {
   }
 
   protected resolve<T extends FlagValue>(type: FlagValueType, ...query: Query<T>): ResolutionDetails<T> {
-    if (this.#flags !== null) return this.#flags.resolve(type, ...query);
+    const [key, value, context, logger] = query;
+    if (this.#flags !== null)
+      return this.#flags.resolve(type, key, value, withoutDates(context) as EvaluationContext, logger);
     const errorMessage = `the flags document ${this.#name} has not been loaded`;
-    const [, value] = query;
     return { value, reason: 'ERROR', errorCode: ErrorCode.PROVIDER_NOT_READY, errorMessage };
   }
 

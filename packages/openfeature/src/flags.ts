@@ -1,5 +1,6 @@
 import type { StandardSchema } from '@conclave/client';
 import { FlagdCore, MemoryStorage } from '@openfeature/flagd-core';
+import { correctOperators } from './operators.ts';
 
 const ignore = (): void => {};
 const silent = { debug: ignore, info: ignore, warn: ignore, error: ignore };
@@ -10,13 +11,34 @@ export function loadFlags(document: unknown): FlagdCore {
   const storage = new MemoryStorage(silent, { disableDynamicCodeGeneration: true });
   try {
     // Unless it is strict, the parser takes any JSON object for a document without flags.
-    storage.setConfigurations(JSON.stringify(document), true);
+    const [text, spelledOut] = [JSON.stringify(document), JSON.stringify(document, spellOutVersions)];
+    storage.setConfigurations(spelledOut, true);
+    if (text !== spelledOut) storage.setConfigurations(text);
   } catch (error) {
     // The parser's message can have hundreds of lines.
     const flag = /"instancePath": "(\/flags\/[^/"]+)/.exec((error as Error).message)?.[1];
     throw new Error(`not a valid flags document${flag === undefined ? '' : ` at ${flag}`}`, { cause: error });
   }
+  for (const flag of storage.getFlags().values()) correctOperators(flag);
   return new FlagdCore(storage);
+}
+
+/** flagd specifies versions such as `v1.2`, but its parser only knows `1.2.0`. Members have the same workaround. */
+function spellOutVersions(name: string, value: unknown): unknown {
+  if (name !== 'sem_ver' || !Array.isArray(value)) return value;
+  return value.map((operand: unknown) => {
+    if (typeof operand !== 'string' && typeof operand !== 'number') return operand;
+    const version = String(operand).replace(/^v/i, '');
+    return version.replace(/^\d+$/, '$&.0').replace(/^\d+\.\d+$/, '$&.0');
+  });
+}
+
+/** Returns a context as a flagd server would receive it, with each `Date` as ISO text. Rules only know JSON. */
+export function withoutDates(value: unknown): unknown {
+  if (value instanceof Date) return value.toJSON();
+  if (Array.isArray(value)) return value.map(withoutDates);
+  if (typeof value !== 'object' || value === null) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, withoutDates(part)]));
 }
 
 /** `client.config` reports an exception of a schema as an issue. */

@@ -77,6 +77,60 @@ test('evaluates every type, and a flag that has no answer yields the default wit
   await expectEvents(app, 'Ready');
 });
 
+test('rules see every type of context, and operators behave as flagd specifies', async () => {
+  const day = new Date('2026-06-01');
+  const context = {
+    day,
+    user: { days: [day], emails: ['a@x'] },
+    never: new Date(Number.NaN),
+    plan: 'pro',
+    seats: 5,
+    version: '1.3',
+  };
+  const get = (name: string): object => ({ var: name });
+  const cases: readonly (readonly [rule: object, expected: boolean])[] = [
+    [{ '>=': [get('day'), '2026-01-01'] }, true],
+    [{ '<': ['2026-07-01', get('day'), '2027-01-01'] }, false],
+    [{ some: [get('user.days'), { starts_with: [get(''), '2026-06'] }] }, true],
+    [{ all: [get('user.emails'), { ends_with: [get(''), '@x'] }] }, true],
+    [{ '!': get('never') }, true],
+    [{ sem_ver: [get('version'), '>', 'v1.2.0'] }, true],
+    [{ sem_ver: [get('version'), '~', 'V1.2'] }, false],
+    [{ sem_ver: [get('version'), '^', 1] }, true],
+    [{ '==': [get('seats'), '5'] }, true],
+    [{ '!=': [get('plan'), 1] }, true],
+    [{ '!=': [get('user'), null] }, true],
+    [{ '==': [get('missing'), false] }, false],
+    [{ '<': [{ '+': [get('plan'), 1] }, 9] }, false],
+    [{ in: ['a', get('seats')] }, false],
+    [{ substr: [get('missing'), 1] }, false],
+  ];
+  await updatePolicy(admin, 'operators', () => ({ schema: 'flagd' }));
+  await store(
+    'operators',
+    Object.fromEntries(cases.map(([rule], i) => [i, { ...off, targeting: { if: [rule, 'on', 'off'] } }])),
+  );
+  const app = start(admin, 'operators');
+  await app.ready;
+  for (const [i, [rule, expected]] of cases.entries())
+    assert.equal(await app.flags.getBooleanValue(`${i}`, !expected, context), expected, JSON.stringify(rule));
+});
+
+test('fractional hashes the UTF-8 of an ID, which can be a number', async () => {
+  const fractional = [{ var: 'id' }, ...Array.from({ length: 256 }, (_, i) => [`${i}`, 1])];
+  const variants = Object.fromEntries(Array.from({ length: 256 }, (_, i) => [i, i]));
+  await store('hash', { top: { state: 'ENABLED', variants, defaultVariant: null, targeting: { fractional } } });
+  const app = start(admin, 'hash');
+  await app.ready;
+  // Equal buckets are selected by the top byte of MurmurHash3.
+  for (const [id, hash] of [
+    ['hello', 0x248bfa47],
+    ['Jürgen 李', 0xd141f910],
+    [42, 0xbc58a436],
+  ] as const)
+    assert.equal(await app.flags.getNumberValue('top', -1, { id }), hash >>> 24);
+});
+
 test('targets users, and raising a percentage keeps those who had the flag', async () => {
   const rollOut = async (percent: number): Promise<unknown> => {
     const fractional = [

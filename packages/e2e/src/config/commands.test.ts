@@ -109,7 +109,7 @@ test('schema and policy change only their own settings, and the last --clear rem
   writeFileSync(join(cwd, 'schema.json'), JSON.stringify(schema));
   assert.match((await run('schema settings --flagd', 1)).stderr, /the stored value of shop\/config\/settings/);
   writeFileSync(join(cwd, 'document.json'), '{"flags":{}}');
-  assert.match((await run('schema settings document.json', 2)).stderr, /does not look like a JSON Schema/);
+  assert.match((await run('schema settings document.json', 1)).stderr, /is not a supported keyword/);
   await run('schema settings schema.json');
   assert.match((await run('policy settings --bake-ms 5', 2)).stderr, /--steps is required/);
   assert.match((await run('policy settings --steps 5%', 1)).stderr, /\/rollout\/steps: must end with 100%/);

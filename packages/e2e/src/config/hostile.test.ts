@@ -58,6 +58,8 @@ test('hostile schemas hold up neither other keys nor a rollback, and clients tak
   const rollout = { steps: ['100%'], bakeMs: 0, maxFailedPercent: 0 };
   await updatePolicy(client, 'open', () => ({ rollout }), { initialText: '1' });
   await setDocuments(client, [{ name: 'open', text: '2' }]);
+  const names = Array.from({ length: 8 }, (_, i) => `small-${i}`);
+  for (const name of names) await updatePolicy(client, name, () => ({ schema: { type: 'number' } }));
   const pid = validatorPid();
   const connecting = Array.from({ length: 8 }, async () =>
     connect({ endpoints: cluster.endpoints, credentials: attackerToken }),
@@ -72,7 +74,7 @@ test('hostile schemas hold up neither other keys nor a rollback, and clients tak
   await client.put('plain', '');
   await rollBackRelease(client, 'open');
   assert.deepEqual(errors, []);
-  await client.put('config/limits', '1', patient);
+  await client.txn({ then: names.map((name) => ({ put: `config/${name}`, value: '1' })) }, patient);
   assert.ok(errors.length >= 1 && errors.length <= 2, `the write has waited for ${errors.length} of 8 validations`);
   assert.match(String(errors[0]), /takes more than 3000 ms/);
   assert.equal(isRunning(pid), false);

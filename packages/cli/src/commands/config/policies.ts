@@ -81,19 +81,12 @@ export const policy: Command = command({
   },
 });
 
-const rootKeywords = ['$schema', '$ref', 'type', 'properties', 'required', 'enum', 'const', 'allOf', 'anyOf', 'oneOf'];
-
 async function readSchema(file: string): Promise<Schema> {
   const bytes = await (file === '-' ? buffer(process.stdin) : readFile(file)).catch((error: unknown) => {
     throw new UsageError(`cannot read the schema: ${formatError(error)}`);
   });
-  const { value } = parseJson('the schema', bytes);
-  // Unknown keywords are ignored, so a document that is passed by mistake would be a schema that accepts everything.
-  const fields = typeof value === 'object' && value !== null ? Object.keys(value) : [];
-  if (fields.length > 0 && !fields.some((field) => rootKeywords.includes(field)))
-    throw new UsageError(`${file} does not look like a JSON Schema: it has none of ${rootKeywords.join(', ')}`);
-  // The member checks the rest.
-  return value as Schema;
+  // The member checks it.
+  return parseJson('the schema', bytes).value as Schema;
 }
 
 async function printSchema(flags: DocumentFlags, name: string): Promise<void> {

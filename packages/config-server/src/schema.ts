@@ -1,0 +1,255 @@
+// Reads a JSON Schema. The standard tells a validator to ignore what it does not understand, so a typo would leave a
+// document unprotected. Here a keyword is enforced, is an annotation, or makes the whole schema invalid.
+import { unescape as decodePercents } from 'node:querystring';
+import type { Schema } from '@cfworker/json-schema';
+import { formats } from './formats.ts';
+import { isObject, pointerTo } from './json.ts';
+
+/** Every subschema by its JSON Pointer, without annotations. The root is `''`, and each `$ref` is such a pointer. */
+export type Subschemas = Record<string, Schema>;
+
+/** Its message completes a sentence whose subject is the schema. */
+export class SchemaError extends Error {
+  readonly path: string;
+
+  constructor(path: string, problem: string) {
+    super(`is invalid: ${path || 'it'} ${problem}`);
+    this.path = path;
+  }
+}
+
+/** Checks the operand of a keyword, and returns what the validator gets in its place. */
+type Read = (operand: unknown, path: string, subschema: (source: unknown, path: string) => Schema) => unknown;
+
+function plain(expected: string, isValid: (operand: unknown) => boolean): Read {
+  return (operand, path) => {
+    if (!isValid(operand)) throw new SchemaError(path, `must be ${expected}`);
+    return operand;
+  };
+}
+
+function choice(...choices: readonly string[]): Read {
+  return plain(`one of ${choices.join(', ')}`, (operand) => choices.includes(operand as string));
+}
+
+function listOf(read: Read): Read {
+  return (operand, path, subschema) => {
+    if (!Array.isArray(operand)) throw new SchemaError(path, 'must be an array');
+    return operand.map((item, index) => read(item, `${path}/${index}`, subschema));
+  };
+}
+
+function mapOf(read: Read): Read {
+  return (operand, path, subschema) => {
+    if (!isObject(operand)) throw new SchemaError(path, 'must be an object');
+    const fields = Object.entries(operand);
+    return Object.fromEntries(fields.map(([name, item]) => [name, read(item, pointerTo(path, name), subschema)]));
+  };
+}
+
+function listOr(item: Read, other: Read): Read {
+  return (operand, ...rest) => (Array.isArray(operand) ? listOf(item) : other)(operand, ...rest);
+}
+
+const schema: Read = (operand, path, subschema) => subschema(operand, path);
+const anything: Read = (operand) => operand;
+const text = plain('a string', (operand) => typeof operand === 'string');
+const number = plain('a number', (operand) => typeof operand === 'number');
+const count = plain('an integer of at least 0', (operand) => Number.isInteger(operand) && (operand as number) >= 0);
+const typeName = choice('null', 'boolean', 'integer', 'number', 'string', 'array', 'object');
+const dialects = ['https://json-schema.org/draft/2020-12/schema', 'http://json-schema.org/draft-07/schema'];
+
+/** Patterns run in Unicode mode, which lacks needless escapes such as `\-`. Generators and people write them anyway. */
+const pattern: Read = (operand, path, subschema) => {
+  const toHex = (sequence: string, character: string): string =>
+    /[ !"#%&',\-:;<=>@_`~]/.test(character) ? `\\x${character.charCodeAt(0).toString(16)}` : sequence;
+  const source = (text(operand, path, subschema) as string).replaceAll(/\\(.)/g, toHex);
+  try {
+    RegExp(source, 'u');
+    return source;
+  } catch (error) {
+    throw new SchemaError(path, `must be a regular expression: ${(error as Error).message.split(': ').at(-1)}`);
+  }
+};
+
+const patternMap: Read = (operand, path, subschema) => {
+  const fields = Object.entries(mapOf(schema)(operand, path, subschema) as Subschemas);
+  return Object.fromEntries(fields.map(([name, item]) => [pattern(name, pointerTo(path, name), subschema), item]));
+};
+
+/** The keywords of drafts 7 and 2020-12, by the type that they constrain. Generators mix both, so all of them count. */
+const keywordsByType: Readonly<Record<string, Readonly<Record<string, Read>>>> = {
+  any: {
+    $schema: (operand, ...rest) => choice(...dialects)(String(operand).replace(/#$/, ''), ...rest),
+    $id: text,
+    $anchor: text,
+    $ref: text,
+    $defs: mapOf(schema),
+    definitions: mapOf(schema),
+    type: listOr(typeName, typeName),
+    const: anything,
+    enum: listOf(anything),
+    format: text,
+    allOf: listOf(schema),
+    anyOf: listOf(schema),
+    oneOf: listOf(schema),
+    not: schema,
+    if: schema,
+    then: schema,
+    else: schema,
+  },
+  number: {
+    minimum: number,
+    maximum: number,
+    exclusiveMinimum: number,
+    exclusiveMaximum: number,
+    multipleOf: plain('a positive number', (operand) => typeof operand === 'number' && operand > 0),
+  },
+  string: {
+    minLength: count,
+    maxLength: count,
+    pattern,
+    contentEncoding: choice('base64', 'base64url'),
+    contentMediaType: choice('application/json'),
+  },
+  array: {
+    items: listOr(schema, schema),
+    prefixItems: listOf(schema),
+    additionalItems: schema,
+    unevaluatedItems: schema,
+    minItems: count,
+    maxItems: count,
+    uniqueItems: plain('true or false', (operand) => typeof operand === 'boolean'),
+    contains: schema,
+    minContains: count,
+    maxContains: count,
+  },
+  object: {
+    properties: mapOf(schema),
+    patternProperties: patternMap,
+    additionalProperties: schema,
+    unevaluatedProperties: schema,
+    propertyNames: schema,
+    required: listOf(text),
+    minProperties: count,
+    maxProperties: count,
+    dependencies: mapOf(listOr(text, schema)),
+    dependentRequired: mapOf(listOf(text)),
+    dependentSchemas: mapOf(schema),
+  },
+};
+const keywords = new Map(
+  Object.entries(keywordsByType).flatMap(([type, reads]) =>
+    Object.entries(reads).map(([name, read]) => [name, { type, read }] as const),
+  ),
+);
+
+/** Keywords that constrain nothing. `discriminator` is OpenAPI's hint for a `oneOf`, and `id` is from Zod's `meta`. */
+const annotation =
+  /^(x-.*|\$comment|title|description|default|examples?|deprecated|(read|write)Only|discriminator|id)$/;
+
+/** Keywords that have an effect only next to one of some others. */
+const companions = new Map([
+  ['if', ['then', 'else']],
+  ['then', ['if']],
+  ['else', ['if']],
+  ['additionalItems', ['items', 'prefixItems']],
+  ['minContains', ['contains']],
+  ['maxContains', ['contains']],
+]);
+
+/** Throws `SchemaError`. Everything that it creates belongs to this call, so no schema can affect another. */
+export function readSchema(root: unknown): Subschemas {
+  const subschemas: Subschemas = Object.create(null);
+  const rootUri = 'https://schema.invalid/';
+  /** Generators repeat a subschema together with its `$id`, so a URI can have several pointers. */
+  const pointersByUri = new Map([[rootUri, ['']]]);
+  const references: { readonly from: Schema; readonly path: string; readonly url: URL }[] = [];
+
+  const identify = (url: URL, path: string): string => {
+    const uri = url.href.replace(/#$/, '');
+    pointersByUri.set(uri, [...(pointersByUri.get(uri) ?? []), path]);
+    return uri;
+  };
+  const visit = (source: unknown, path: string, parentUri: string): Schema => {
+    // The validator does not say where a `false` is.
+    if (typeof source === 'boolean') return (subschemas[path] = source ? {} : { not: {} });
+    if (!isObject(source)) throw new SchemaError(path, 'must be a schema, which is an object or a boolean');
+    const { $anchor, $id, $ref } = source;
+    const uri = typeof $id === 'string' ? identify(urlOf($id, parentUri, `${path}/$id`), path) : parentUri;
+    if (typeof $anchor === 'string') identify(urlOf(`#${$anchor}`, uri, `${path}/$anchor`), path);
+    const from = readKeywords(source, path, (item, itemPath) => visit(item, itemPath, uri));
+    if (typeof $ref === 'string') references.push({ from, path, url: urlOf($ref, uri, `${path}/$ref`) });
+    return (subschemas[path] = from);
+  };
+  visit(root, '', rootUri);
+
+  const resolve = ({ path, url: { hash, href } }: (typeof references)[number]): string => {
+    const isPointer = !/^#[^/]/.test(hash);
+    const [first, ...others] = pointersByUri.get(isPointer ? href.replace(/#.*/, '') : href) ?? [];
+    const target = `${first}${isPointer ? decodePercents(hash.slice(1)) : ''}`;
+    if (first === undefined || subschemas[target] === undefined)
+      throw new SchemaError(`${path}/$ref`, 'must point to a part of this schema');
+    const other = others.find((pointer) => JSON.stringify(subschemas[pointer]) !== JSON.stringify(subschemas[first]));
+    if (other !== undefined) throw new SchemaError(`${path}/$ref`, `could mean ${first || 'the root'} or ${other}`);
+    return target;
+  };
+  const targets = references.map(resolve);
+  for (const [index, { from }] of references.entries()) from.$ref = targets[index] as string;
+  return subschemas;
+}
+
+function readKeywords(source: Readonly<Record<string, unknown>>, path: string, subschema: Parameters<Read>[2]): Schema {
+  const result: Schema = {};
+  const names = Object.keys(source).filter((name) => !annotation.test(name));
+  for (const name of names) {
+    const at = pointerTo(path, name);
+    const read = keywords.get(name)?.read;
+    if (read === undefined) throw new SchemaError(at, 'is not a supported keyword. Begin an annotation with x-');
+    result[name] = read(source[name], at, subschema);
+  }
+  for (const name of names) {
+    requireType(result, keywords.get(name)?.type as string, `${path}/${name}`);
+    const needed = companions.get(name);
+    if (needed?.some((other) => other in result) === false)
+      throw new SchemaError(`${path}/${name}`, `has no effect without ${needed.join(' or ')}`);
+  }
+  if ('additionalItems' in result && isObject(result.items))
+    throw new SchemaError(`${path}/additionalItems`, 'has no effect unless items is an array');
+  if ('prefixItems' in result && Array.isArray(result.items))
+    throw new SchemaError(`${path}/items`, 'must not be an array next to prefixItems');
+  const { contentEncoding, contentMediaType, format, ...checked } = result;
+  if (contentEncoding !== undefined && contentMediaType !== undefined)
+    throw new SchemaError(`${path}/contentMediaType`, 'cannot be checked together with contentEncoding');
+  const implied: Schema[] = format === undefined ? [] : readFormat(format, checked, `${path}/format`);
+  if (contentEncoding !== undefined) implied.push({ format: contentEncoding });
+  if (contentMediaType !== undefined) implied.push({ format: 'json-string' });
+  return implied.length === 0 ? checked : { ...checked, allOf: [...(checked.allOf ?? []), ...implied] };
+}
+
+/** Returns the schemas that enforce a format. */
+function readFormat(format: string, parent: Schema, path: string): Schema[] {
+  const [isNumeric, unsigned, bits] = /^(?:(u)?int(8|16|32|64)?|float|double)$/.exec(format) ?? [];
+  requireType(parent, isNumeric ? 'number' : 'string', path);
+  if (isNumeric) {
+    if (!format.includes('int')) return [];
+    const size = 2 ** Number(bits ?? 64);
+    const minimum = unsigned ? 0 : -size / 2;
+    return [{ multipleOf: 1, minimum, exclusiveMaximum: minimum + size }];
+  }
+  if (Object.hasOwn(formats, format)) return [{ format }];
+  // Zod names formats of its own, such as cidrv4, and defines each one by a pattern.
+  if ([parent, ...(parent.allOf ?? [])].some((part) => 'pattern' in part)) return [];
+  throw new SchemaError(path, `must be one of ${Object.keys(formats).toSorted().join(', ')}, or have a pattern next to it`);
+}
+
+function requireType({ type }: Schema, wanted: string, path: string): void {
+  if (wanted === 'any' || type === undefined) return;
+  if (![type].flat().some((name) => name === wanted || (name === 'integer' && wanted === 'number')))
+    throw new SchemaError(path, `is for the type ${wanted}, and has no effect on ${[type].flat().join(' or ')}`);
+}
+
+function urlOf(reference: string, base: string, path: string): URL {
+  if (!URL.canParse(reference, base)) throw new SchemaError(path, 'must be a URI');
+  return new URL(reference, base);
+}
