@@ -157,7 +157,7 @@ function parseStrictly(document: unknown): void {
   }
 }
 
-/** flagd specifies versions such as `v1.2`, but its parser only knows `1.2.0`. The providers have the same workaround. */
+/** flagd specifies versions such as `v1.2`, but its parser only knows `1.2.0`. Providers have the same workaround. */
 function spellOutVersions(name: string, value: unknown): unknown {
   if (name !== 'sem_ver' || !Array.isArray(value)) return value;
   return value.map((operand: unknown) => {

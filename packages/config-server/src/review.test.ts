@@ -60,7 +60,11 @@ test('R1: no write stores an invalid value, and a refused one changes nothing', 
   await refused(write(putRelease('config/a', { text: bad.value })), 'schema');
   await refused(write(putPolicy('config/new', { schema }), { put: 'config/new', value: '""' }), 'schema');
   await refused(write(putPolicy('config/a', { schema })), 'schema', /the stored value of config\/a/);
-  await refused(write(putPolicy('config/a', { schema: { type: 1 } })), 'record', /schema of config\/a is invalid: \/type must/);
+  await refused(
+    write(putPolicy('config/a', { schema: { type: 1 } })),
+    'record',
+    /schema of config\/a is invalid: \/type must/,
+  );
   const never = [{ key: 'other', target: 'mod', op: '>', value: 0 }] as const;
   await refused(client.txn({ if: never, then: [], else: [bad] }), 'schema');
   assert.equal((await client.txn({ if: never, then: [bad] })).ok, false);

@@ -240,7 +240,10 @@ function readFormat(format: string, parent: Schema, path: string): Schema[] {
   if (Object.hasOwn(formats, format)) return [{ format }];
   // Zod names formats of its own, such as cidrv4, and defines each one by a pattern.
   if ([parent, ...(parent.allOf ?? [])].some((part) => 'pattern' in part)) return [];
-  throw new SchemaError(path, `must be one of ${Object.keys(formats).toSorted().join(', ')}, or have a pattern next to it`);
+  throw new SchemaError(
+    path,
+    `must be one of ${Object.keys(formats).toSorted().join(', ')}, or have a pattern next to it`,
+  );
 }
 
 function requireType({ type }: Schema, wanted: string, path: string): void {

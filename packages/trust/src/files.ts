@@ -1,3 +1,10 @@
 export { makeDirectory, resolveDestination } from './files/destination.ts';
-export { appendToFile, type OutputFile, openOutputFile, writeAll, writeOutputFile } from './files/output-file.ts';
+export {
+  appendToFile,
+  type OutputFile,
+  openOutputFile,
+  syncDirectory,
+  writeAll,
+  writeOutputFile,
+} from './files/output-file.ts';
 export { onTemporaryPath, removeTemporaryPaths, temporaryPath } from './files/temporary-path.ts';

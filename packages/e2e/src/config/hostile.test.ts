@@ -21,7 +21,7 @@ const levels = Array.from({ length: 60 }, (_, i) => ({ allOf: [1, 2].map(() => (
 const attacks: Readonly<Record<string, readonly [Schema, unknown]>> = {
   pattern: [{ pattern: '^(a+)+$' }, `${'a'.repeat(60)}!`],
   references: [{ $ref: '#/$defs/0', $defs: Object.fromEntries([...levels, true].entries()) }, 1],
-  memory: [{ items: { allOf: Array.from({ length: 500 }, () => false) } }, Array.from({ length: 50_000 }, () => 0)],
+  memory: [{ contains: { allOf: Array.from({ length: 500 }, () => false) } }, Array.from({ length: 50_000 }, () => 0)],
 };
 
 let cluster: TestCluster;
@@ -121,7 +121,7 @@ test('a busy validator does not outlive a member that is killed', options, async
     waitTimeoutMs,
     () => 'the validator is idle',
   );
-  process.kill(cluster.member(1).pid, 'SIGKILL');
+  cluster.member(1).signal('SIGKILL', 'process');
   await waitFor(
     () => !isRunning(pid),
     waitTimeoutMs,

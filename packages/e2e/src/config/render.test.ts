@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
@@ -12,7 +13,12 @@ import {
   updatePolicy,
 } from '@conclave/config';
 import { Child } from '@conclave/testkit/processes/child';
-import { type CommandResult, conclave, runConclave } from '@conclave/testkit/processes/conclave-program';
+import {
+  type CommandResult,
+  conclave,
+  conclaveArguments,
+  runConclave,
+} from '@conclave/testkit/processes/conclave-program';
 import { requires } from '@conclave/testkit/processes/requires';
 import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
 import { SmallDisk } from '@conclave/testkit/processes/small-disk';
@@ -234,6 +240,75 @@ test('a failed reload restores the old file, shows in the live key and is tried 
   assert.deepEqual([host.read(), host.hiddenFiles], ['b', []]);
 });
 
+test('a repair stays in the file while the program is down, and is reloaded after a restart of render', async () => {
+  const host = new Host('down');
+  fs.writeFileSync(host.path(), 'bad');
+  await set('down', 'good');
+  const flags = ['--reload', `test -e up && ${logReload}`];
+  assert.equal((await host.once(...flags)).code, 1);
+  assert.equal(host.read(), 'good');
+  fs.writeFileSync(host.path('up'), '');
+  assert.equal((await host.once(...flags)).code, 0);
+  assert.deepEqual([host.read('loaded'), host.hiddenFiles], ['good', []]);
+});
+
+test('a check that fails for every file blocks a new value, but not a rollback', async () => {
+  const host = new Host('unchecked');
+  await set('unchecked', 'a');
+  // Like systemd-analyze, this checker needs the extension.
+  const check = 'test "${CONCLAVE_FILE##*.}" = conf && ! grep -qs b app.conf';
+  await using render = host.start('--check', check, '--reload', logReload);
+  await host.until('loaded', 'a');
+  await set('unchecked', 'b');
+  await host.until('loaded', 'ab');
+  await set('unchecked', 'c');
+  await render.line(/--check exited with 1/, waitTimeoutMs);
+  await set('unchecked', 'a');
+  await host.until('loaded', 'aba');
+});
+
+test('a candidate and its withdrawal reach every hard link', async () => {
+  const host = new Host('linked');
+  fs.writeFileSync(host.path(), 'stable');
+  fs.linkSync(host.path(), host.path('chroot.conf'));
+  await manage('linked', 'stable', forever);
+  await using _render = host.start();
+  await set('linked', 'b');
+  await host.until('chroot.conf', 'b');
+  await rollBackRelease(client, 'linked');
+  await host.until('chroot.conf', 'stable');
+});
+
+test('the file keeps its ACL, and its owner and group if render is another user (consul-template#1379)', {
+  skip: requires('root', 'setfacl', 'setpriv'),
+}, async () => {
+  const host = new Host('owned');
+  fs.writeFileSync(host.path(), 'old', { mode: 0o640 });
+  fs.chownSync(host.path(), 1234, 1234);
+  execFileSync('setfacl', ['-m', 'u:1235:rw', host.path()]);
+  const permissions = (): string => execFileSync('getfacl', ['-np', host.path()], { encoding: 'utf8' });
+  const [before, { ino }] = [permissions(), fs.statSync(host.path())];
+  await set('owned', 'by root');
+  assert.equal((await host.once()).code, 0);
+  assert.deepEqual([host.read(), permissions()], ['by root', before]);
+  assert.notEqual(fs.statSync(host.path()).ino, ino);
+
+  await set('owned', 'by a user');
+  fs.chownSync(host.directory, 1235, 1235);
+  // The capability lets this user read the repository, wherever it is.
+  const user = [
+    '--reuid=1235',
+    '--regid=1235',
+    '--clear-groups',
+    '--inh-caps=+dac_read_search',
+    '--ambient-caps=+dac_read_search',
+  ];
+  const args = [...user, process.execPath, ...conclaveArguments(['config', 'render', 'owned', host.path(), '--once'])];
+  await using render = new Child(args, { program: 'setpriv', env: cluster.environment });
+  assert.equal((await render.waitForExit(waitTimeoutMs)).code, 0, render.output());
+  assert.deepEqual([host.read(), permissions()], ['by a user', before]);
+});
+
 test('reloads take turns and skip old values, and a deleted or malformed document changes nothing', async () => {
   const host = new Host('busy');
   await set('busy', 'a');
@@ -290,7 +365,7 @@ test('SIGTERM withdraws a candidate, and so does a start without the cluster aft
   assert.deepEqual([host.read(), host.read('loaded'), host.hiddenFiles], ['a', 'abaca', []]);
 });
 
-test('on a full disk, a rollback still works and a new value waits for space', {
+test('on a full disk, a rollback still works and only a larger value waits for space', {
   skip: requires('root'),
 }, async (t) => {
   const mounted = SmallDisk.mount(join(cluster.directory.path, 'small'));
@@ -306,10 +381,14 @@ test('on a full disk, a rollback still works and a new value waits for space', {
   await rollBackRelease(client, 'full');
   await host.until('app.conf', 'a');
 
+  disk.fill();
+  await setDocuments(client, [{ name: 'full', text: '"small"' }], { force: true });
+  await host.until('app.conf', 'small');
+
   const large = 'c'.repeat(100_000);
   await setDocuments(client, [{ name: 'full', text: JSON.stringify(large) }], { force: true });
   await render.line(/ENOSPC/, waitTimeoutMs);
-  assert.equal(host.read(), 'a');
+  assert.equal(host.read(), 'small');
   disk.free();
   await host.until('app.conf', large);
 });

@@ -132,12 +132,12 @@ export class Child implements AsyncDisposable {
     return this.#end;
   }
 
-  /** Signals the process group. Returns false if the process has already exited. */
-  signal(signal: NodeJS.Signals): boolean {
+  /** Signals the process group by default. Returns false if the process has already exited. */
+  signal(signal: NodeJS.Signals, target: 'group' | 'process' = 'group'): boolean {
     if (this.#end !== undefined || this.#process.pid === undefined) return false;
     this.#isExitExpected ||= stopSignals.has(signal);
     try {
-      return process.kill(-this.#process.pid, signal);
+      return process.kill(target === 'group' ? -this.#process.pid : this.#process.pid, signal);
     } catch {
       return false;
     }

@@ -31,6 +31,7 @@ export type Facility =
   | 'script'
   | 'seaweedfs'
   | 'ps'
+  | 'setfacl'
   | 'setpriv'
   | 'strace'
   | 'systemd'
@@ -59,6 +60,7 @@ const programs: Readonly<Partial<Record<Facility, readonly string[]>>> = {
   script: ['script'],
   seaweedfs: ['weed'],
   ps: ['ps'],
+  setfacl: ['setfacl'],
   setpriv: ['setpriv'],
   strace: ['strace'],
   systemd: ['systemd-analyze'],

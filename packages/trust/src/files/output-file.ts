@@ -109,13 +109,15 @@ class Replacement implements OutputFile {
     await syncDirectory(dirname(path));
   }
 
-  /** Best effort: only root can change a file's owner. */
+  /** Best effort: only root can change a file's owner, but a member of its group can keep that. */
   async #keepOwner({ gid, uid }: Stats): Promise<void> {
     const current = await this.#file.stat();
     if (current.uid === uid && current.gid === gid) return;
-    await this.#file.chown(uid, gid).catch((error: NodeJS.ErrnoException) => {
-      if (error.code !== 'EPERM') throw error;
-    });
+    for (const owner of [current.uid, uid]) {
+      await this.#file.chown(owner, gid).catch((error: NodeJS.ErrnoException) => {
+        if (error.code !== 'EPERM') throw error;
+      });
+    }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -132,7 +134,7 @@ async function overwrite(path: string, source: string): Promise<void> {
 }
 
 /** Makes a rename durable. Does nothing on systems that cannot open a directory. */
-async function syncDirectory(directory: string): Promise<void> {
+export async function syncDirectory(directory: string): Promise<void> {
   const handle = await open(directory, 'r').catch(() => null);
   try {
     await handle?.sync();

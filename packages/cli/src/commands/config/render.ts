@@ -19,7 +19,7 @@ export const render: Command = command({
   details: [
     'A document that is a JSON string is written as its text, and any other as it is stored.',
     'Each CMD runs in a shell, gets the path of the file in $CONCLAVE_FILE, and must exit with 0 within 10 seconds.',
-    'If one fails, FILE keeps or gets back its last good content.',
+    'If one fails, FILE keeps or gets back its old content, unless that fails too.',
   ],
   json: '{name,file,revision,candidate,changed}, one line for each value',
   arguments: ['NAME', 'FILE'],

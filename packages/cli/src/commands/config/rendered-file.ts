@@ -1,18 +1,26 @@
-import { link, readFile, rename, rm } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
-import { openOutputFile, resolveDestination } from '@conclave/trust/files';
+import type { Stats } from 'node:fs';
+import { link, lstat, readFile, rm, writeFile } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { resolveDestination } from '@conclave/trust/files';
 import { UsageError } from '../../exit.ts';
 import { type Hooks, runHook } from './hooks.ts';
+import { hasCode, isReplaceable, moveOver, overwrite, replaceFile, siblingOf } from './replace-file.ts';
+
+/** How many stable values are remembered, to recognize a rollback. */
+const maxProvenValues = 8;
 
 /**
  * A file and the program that reads it. Calls must not overlap.
  *
- * While the file holds a candidate, or a value that the program has not loaded yet, the last good file stays next to it
- * as a backup. Going back is therefore a rename, which works after a crash, without the cluster and on a full disk.
+ * While the file holds a candidate, the stable file stays next to it as a backup. Going back is therefore a rename,
+ * which works after a crash, without the cluster and on a full disk. An empty marker file says that a reload is due.
  */
 export class RenderedFile {
   readonly #name: string;
   readonly #hooks: Hooks;
+  /** The latest stable values that the program has loaded. */
+  #proven: readonly string[] = [];
+  /** Covers for the marker if the disk is too full for it. */
   #isReloadDue = false;
 
   constructor(name: string, hooks: Hooks) {
@@ -20,62 +28,125 @@ export class RenderedFile {
     this.#hooks = hooks;
   }
 
-  /** Makes the program run with `content`, and returns whether it did not already. A failure keeps the old file. */
-  async install(content: string, isCandidate: boolean): Promise<boolean> {
-    const { backup, path } = await this.#locate();
-    const isInPlace = async (): Promise<boolean> =>
-      (await readFile(path).catch(ignoreMissing))?.equals(Buffer.from(content)) === true;
-    const isChange = this.#isReloadDue || !(await isInPlace());
-    if (!(await isInPlace())) await this.restore();
-    if (!(await isInPlace())) await this.#replace(path, backup, content);
+  /** Makes the program run with `text`, and returns whether it did not already. */
+  async install(text: string, isCandidate: boolean): Promise<boolean> {
+    const content = Buffer.from(text);
+    const { path } = await this.#locate();
+    const read = async (): Promise<Buffer | undefined> => readFile(path).catch(ignoreMissing);
+    this.#isReloadDue ||= (await lstat(markerOf(path)).catch(ignoreMissing)) !== undefined;
+    if ((await read())?.equals(content) !== true) await this.#withdrawCandidate();
+    const old = await read();
+    const isNew = old?.equals(content) !== true;
+    const isRollback = !isCandidate && this.#proven.includes(text);
     try {
-      if (this.#isReloadDue) await this.#reload(path);
+      if (isNew) await this.#write(content, { isCandidate, isRollback });
     } catch (error) {
+      await this.#withdrawCandidate();
       // The first failure is the one that explains what happened.
-      await this.restore().catch(() => {});
+      await this.#reloadIfDue().catch(() => {});
       throw error;
     }
-    if (!isCandidate) await rm(backup, { force: true });
+    if (!isCandidate) await rm(backupOf(path), { force: true });
+    const isChange = this.#isReloadDue;
+    await this.#reloadIfDue().catch(async (error: unknown) => {
+      if (isCandidate) await this.restore().catch(() => {});
+      else if (isNew && !isRollback && old !== undefined) await this.#revertIfBetter(old, content);
+      throw error;
+    });
+    if (!isCandidate)
+      this.#proven = [text, ...this.#proven.filter((other) => other !== text)].slice(0, maxProvenValues);
     return isChange;
   }
 
-  /** Goes back to the backup, if there is one. */
+  /** Goes back to the stable value if the file holds a candidate. */
   async restore(): Promise<void> {
-    const { backup, hasBackup, path } = await this.#locate();
-    if (!hasBackup) return;
-    await rename(backup, path);
-    // A rename does nothing if both names are links to one file.
-    await rm(backup, { force: true });
-    await this.#reload(path);
+    if (await this.#withdrawCandidate()) await this.#reloadIfDue();
   }
 
-  async #replace(path: string, backup: string, content: string): Promise<void> {
-    await using file = await openOutputFile(path).catch((error: NodeJS.ErrnoException) => {
-      if (error.code !== 'ENOENT') throw error;
-      throw new UsageError(`cannot write ${this.#name}: the directory ${dirname(path)} does not exist`);
-    });
-    await file.write(Buffer.from(content));
-    await file.commit(async (temporary) => {
-      await runHook(this.#hooks, 'check', temporary);
-      await link(path, backup).catch(ignoreMissing);
-    });
-    this.#isReloadDue = true;
+  async #write(content: Buffer, kind: { readonly isCandidate: boolean; readonly isRollback: boolean }): Promise<void> {
+    const { path, stats } = await this.#locate();
+    const check = async (file: string): Promise<void> => runHook(this.#hooks, 'check', file);
+    const prepare = async (temporary: string): Promise<void> => {
+      await check(temporary);
+      if (kind.isCandidate && stats !== null) await saveBackup(path, stats);
+      await this.#markReloadDue(path);
+    };
+    try {
+      await replaceFile(path, stats, content, { prepare, keepsExtension: this.#hooks.check !== undefined });
+    } catch (error) {
+      if (hasCode(error, 'ENOENT'))
+        throw new UsageError(`cannot write ${this.#name}: the directory ${dirname(path)} does not exist`);
+      // A full disk must not block a rollback, and neither must a check that also fails for the current file.
+      const isUnchecked = this.#hooks.check === undefined || kind.isRollback;
+      if (hasCode(error, 'ENOSPC', 'EDQUOT') && isUnchecked && !kind.isCandidate && stats !== null) {
+        await overwrite(path, content);
+        await this.#markReloadDue(path);
+      } else if (kind.isRollback && (await fails(check(path)))) await this.#writeUnchecked(content);
+      else throw error;
+    }
   }
 
-  async #reload(path: string): Promise<void> {
+  async #writeUnchecked(content: Buffer): Promise<void> {
+    const { path, stats } = await this.#locate();
+    await replaceFile(path, stats, content, { prepare: async () => this.#markReloadDue(path) });
+  }
+
+  /** If the old content also fails to reload, it may have stopped the program, which needs the new one to start. */
+  async #revertIfBetter(old: Buffer, content: Buffer): Promise<void> {
+    await this.#writeUnchecked(old);
+    if (await fails(this.#reloadIfDue())) await this.#writeUnchecked(content);
+  }
+
+  /** Returns whether there was one. */
+  async #withdrawCandidate(): Promise<boolean> {
+    const { path, stats } = await this.#locate();
+    const backup = await resolveDestination(backupOf(path));
+    if (backup.stats === null) return false;
+    await this.#markReloadDue(path);
+    const isMoved = (stats === null || isReplaceable(stats)) && (await moveOver(backup.path, path));
+    if (!isMoved) await overwrite(path, await readFile(backup.path));
+    await rm(backupOf(path), { force: true });
+    return true;
+  }
+
+  async #markReloadDue(path: string): Promise<void> {
     this.#isReloadDue = true;
+    if (this.#hooks.reload !== undefined) await writeFile(markerOf(path), '', { flag: 'wx' }).catch(() => {});
+  }
+
+  async #reloadIfDue(): Promise<void> {
+    if (!this.#isReloadDue) return;
+    const { path } = await this.#locate();
     await runHook(this.#hooks, 'reload', path);
     this.#isReloadDue = false;
+    await rm(markerOf(path), { force: true });
   }
 
   /** Follows symbolic links every time, because a deployment may point them elsewhere. */
-  async #locate(): Promise<{ readonly path: string; readonly backup: string; readonly hasBackup: boolean }> {
+  async #locate(): Promise<{ readonly path: string; readonly stats: Stats | null }> {
     const { descriptor, path, stats } = await resolveDestination(this.#name);
     if (descriptor !== null || stats?.isFile() === false) throw new UsageError(`${this.#name} is not a regular file`);
-    // The dot hides it from patterns such as `include conf.d/*`.
-    const backup = await resolveDestination(join(dirname(path), `.${basename(path)}.conclave-backup`));
-    return { path, backup: backup.path, hasBackup: backup.stats !== null };
+    return { path, stats };
   }
+}
+
+const backupOf = (path: string): string => siblingOf(path, 'backup');
+const markerOf = (path: string): string => siblingOf(path, 'reload');
+
+/** Makes a copy if the file will be overwritten, or is mounted from another file system. */
+async function saveBackup(path: string, stats: Stats): Promise<void> {
+  const copy = async (): Promise<void> => replaceFile(backupOf(path), null, await readFile(path));
+  if (!isReplaceable(stats)) return copy();
+  await link(path, backupOf(path)).catch(async (error: unknown) =>
+    hasCode(error, 'EXDEV') ? copy() : Promise.reject(error),
+  );
+}
+
+async function fails(attempt: Promise<void>): Promise<boolean> {
+  return attempt.then(
+    () => false,
+    () => true,
+  );
 }
 
 function ignoreMissing(error: NodeJS.ErrnoException): undefined {

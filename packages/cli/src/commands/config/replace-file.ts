@@ -1,0 +1,91 @@
+// Gives a file new content without changing who can read it, or under which names.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { constants, type Stats } from 'node:fs';
+import { access, type FileHandle, open, rename, rm } from 'node:fs/promises';
+import { basename, dirname, extname, join } from 'node:path';
+import { syncDirectory, temporaryPath } from '@conclave/trust/files';
+
+/** Returns the path of a file that belongs to `path`. The dot hides it from patterns such as `include conf.d/*`. */
+export function siblingOf(path: string, suffix: string): string {
+  return join(dirname(path), `.${basename(path)}.conclave-${suffix}`);
+}
+
+/** Returns whether a new file can take the place of this one without losing its owner, group or hard links. */
+export function isReplaceable({ gid, nlink, uid }: Stats): boolean {
+  const user = process.geteuid?.() ?? 0;
+  return nlink === 1 && (user === 0 || (user === uid && process.getgroups?.().includes(gid) === true));
+}
+
+interface ReplaceOptions {
+  /** Gets the path of the finished temporary file, and can reject to leave the file as it is. */
+  readonly prepare?: (temporary: string) => Promise<void>;
+  /** Checkers choose their parser by the extension. Otherwise it is hidden from programs that watch `*.yml`. */
+  readonly keepsExtension?: boolean;
+}
+
+/** Replaces the file atomically if it can, and otherwise overwrites it. `stats` is `null` for a new file. */
+export async function replaceFile(
+  path: string,
+  stats: Stats | null,
+  content: Buffer,
+  { keepsExtension, prepare }: ReplaceOptions = {},
+): Promise<void> {
+  const isInPlace = stats !== null && !isReplaceable(stats);
+  await using temporary = temporaryPath(siblingOf(path, `new${keepsExtension ? extname(path) : ''}`));
+  // A crash may have left it.
+  await rm(temporary.path, { force: true });
+  await using file = await open(temporary.path, 'wx', 0o600);
+  if (stats !== null && !isInPlace) await copyAttributes(path, stats, file);
+  await file.writeFile(content);
+  await file.sync();
+  await file.close();
+  await prepare?.(temporary.path);
+  if (isInPlace || !(await moveOver(temporary.path, path))) await overwrite(path, content);
+}
+
+/** Renames durably. Returns false if `path` is a mount point, as single files in containers often are. */
+export async function moveOver(source: string, path: string): Promise<boolean> {
+  try {
+    await rename(source, path);
+  } catch (error) {
+    if (hasCode(error, 'EBUSY')) return false;
+    throw error;
+  }
+  await syncDirectory(dirname(path));
+  return true;
+}
+
+/** Writes the part that needs more space first, so that a full disk leaves the old content intact. */
+export async function overwrite(path: string, content: Buffer): Promise<void> {
+  await using file = await open(path, constants.O_WRONLY | constants.O_NOFOLLOW);
+  const { size } = await file.stat();
+  const write = async (start: number, end: number): Promise<void> => {
+    for (let at = start; at < end; ) at += (await file.write(content, at, end - at, at)).bytesWritten;
+  };
+  await write(size, content.length).catch(async (error: unknown) => {
+    await file.truncate(size);
+    throw error;
+  });
+  await write(0, Math.min(size, content.length));
+  await file.truncate(content.length);
+  await file.sync();
+}
+
+async function copyAttributes(path: string, { gid, mode, uid }: Stats, to: FileHandle): Promise<void> {
+  // A rename would replace even a read-only file.
+  await access(path, constants.W_OK);
+  await using from = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW);
+  // Node.js cannot read ACLs or SELinux labels, but GNU cp can. Another user cannot redirect a descriptor.
+  const flags = ['--attributes-only', '--preserve=all', '--no-preserve=timestamps'];
+  const cp = spawn('cp', [...flags, '/dev/fd/3', '/dev/fd/4'], {
+    stdio: ['ignore', 'ignore', 'ignore', from.fd, to.fd],
+  });
+  await once(cp, 'exit').catch(() => {});
+  await to.chown(uid, gid);
+  await to.chmod(mode & 0o777);
+}
+
+export function hasCode(error: unknown, ...codes: readonly string[]): boolean {
+  return codes.includes((error as NodeJS.ErrnoException).code ?? '');
+}
