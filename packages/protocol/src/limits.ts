@@ -119,7 +119,7 @@ export const limits = {
 
 /** The quotas of the whole cluster, and what an admin can set them to. See docs/operations/quotas.md. */
 export const clusterQuotas = {
-  deleteKeys: { min: 1_024, initial: 100_000, max: 250_000 },
+  deleteKeys: { min: 1_024, initial: 100_000, max: 200_000 },
   txnOps: { min: 128, initial: 128, max: limits.maxRaisedTxnItems / 2 },
   requestBytes: { min: limits.maxValueBytes, initial: limits.maxValueBytes, max: limits.maxRaisedValueBytes },
 } as const;

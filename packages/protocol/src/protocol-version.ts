@@ -3,7 +3,7 @@
 // with its own golden files.
 //
 // History (version, schema hash, changes):
-// 1 193b7495225ffc99 Initial version.
+// 1 9039dbfc4b477e04 Initial version.
 import { ProtocolError } from './error.ts';
 
 export const protocolVersion = 1;

@@ -182,7 +182,7 @@ for (const [count, keyBytes] of [
   [deleteKeys.initial, 50],
   [deleteKeys.initial, 320],
   [deleteKeys.max, 50],
-  [deleteKeys.max, 125],
+  [deleteKeys.max, 155],
 ] as const) {
   measure(`delete of ${count} keys of ${keyBytes} bytes`, () => {
     const { member } = new Sessions();

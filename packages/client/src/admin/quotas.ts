@@ -29,7 +29,7 @@ export interface PrincipalQuota {
 
 /** Limits for `setClusterQuota`. `null` restores the initial one. */
 export interface ClusterQuota {
-  /** Keys that one request deletes, 1,024 to 250,000, initially 100,000. Default: unchanged. */
+  /** Keys that one request deletes, 1,024 to 200,000, initially 100,000. Default: unchanged. */
   readonly deleteKeys?: number | null;
   /** Operations in one branch of an etcd transaction, 128 to 10,000, initially 128. Default: unchanged. */
   readonly txnOps?: number | null;

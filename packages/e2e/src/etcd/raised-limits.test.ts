@@ -16,7 +16,8 @@ let etcd: Etcd3;
 let follower: number;
 
 before(async () => {
-  cluster = await TestCluster.start({ etcd: true, electionMs: 1_000, heartbeatMs: 100 });
+  // As the docs advise for these limits, because the members share their cores.
+  cluster = await TestCluster.start({ etcd: true, electionMs: 3_000, heartbeatMs: 100 });
   for (const id of cluster.ids) await cluster.ready(id);
   client = await cluster.connect();
   follower = (await cluster.followers())[0]!;

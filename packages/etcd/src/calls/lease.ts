@@ -18,7 +18,7 @@ interface LeaseRequest {
 
 const retryIntervalMs = 100;
 
-/** Added to each lease, so that a prompt response can report the full TTL. etcd's leases last up to this much longer. */
+/** Added to each lease, so that a prompt response can report the full TTL. etcd's leases overrun by as much. */
 const marginMs = 500;
 
 /** Attempts to renew a lease quickly enough that at least one second of it is left. */

@@ -21,7 +21,7 @@ test('a delete over the quota of the cluster deletes nothing, and the error says
     assert.deepEqual([codeOf(response), events], ['TOO_LARGE', null]);
     assert.match(JSON.stringify(response), /deletes 1025 keys; the limit is 1024.*quota set --cluster --delete-keys/);
   }
-  assert.match(JSON.stringify(allow(250_001).response), /deleteKeys must be 1024 to 250000, got 250001/);
+  assert.match(JSON.stringify(allow(200_001).response), /deleteKeys must be 1024 to 200000, got 200001/);
   allow(1_025);
   assert.equal(member.do(remove(everything)).events?.events.length, 1_025);
 });
