@@ -51,8 +51,9 @@ export const render: Command = command({
       printError(`conclave config: ${formatError(error)}`);
     });
     await withDocument(flags, name, async ({ call, client }) => {
+      // Without this linearizable read, a member that is cut off could take the file back to an older value.
+      const entry = await client.get(documentKey(name), call);
       if (flags.once) {
-        const entry = await client.get(documentKey(name), call);
         if (entry === null) throw notFound(flags, name);
         const stored = Buffer.from(entry.value).toString();
         return install({ text: stored, value: entry.json(), revision: entry.modRevision, isCandidate: false });
