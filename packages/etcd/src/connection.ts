@@ -29,7 +29,7 @@ export interface ConnectionCall {
   sweep(nowMs: number, isLeaderless: boolean): void;
 }
 
-const { maxCallsPerConnection, maxLastingCalls, maxLinksPerConnection, maxUnauthenticated } = etcdLimits;
+const { linkBytes, maxCallsPerConnection, maxLastingCalls, maxLinksPerConnection, maxUnauthenticated } = etcdLimits;
 const displaced = new StatusError(codes.unavailable, `a connection can use ${maxLinksPerConnection} tokens at a time`);
 
 /** The calls of one HTTP/2 connection or one JSON request, and their links. */
@@ -44,6 +44,10 @@ export class Connection implements LinkEvents {
   readonly #links = new Map<string | null, Link>();
   /** The links whose credentials are being verified. */
   readonly #unverified = new Set<Link>();
+  /** The links that hold `linkBytes` of their memory. */
+  readonly #charged = new WeakSet<Link>();
+  /** Who pays for the connection while it belongs to no single principal. */
+  readonly #anonymous: string;
   #lastingCalls = 0;
   #isWelcomed = false;
   #isClosed = false;
@@ -51,6 +55,7 @@ export class Connection implements LinkEvents {
   constructor(host: Host, peer: Peer, onReleased: () => void) {
     this.host = host;
     this.peer = peer;
+    this.#anonymous = peer.flow.client;
     this.memory = host.member.admission.pools.calls.open({ ...peer.flow });
     this.#onReleased = onReleased;
   }
@@ -92,12 +97,21 @@ export class Connection implements LinkEvents {
   opened(link: Link): void {
     if (!this.#isWelcomed) {
       this.#isWelcomed = true;
-      // The first principal pays for parsing, which belongs to no single link.
+      // Parsing belongs to no single link. A principal pays for it only while no other one shares the connection.
       this.peer.flow.client = link.client.flow.client;
       this.peer.welcomed?.();
+    } else if (this.peer.flow.client !== link.client.flow.client) {
+      this.peer.flow.client = this.#anonymous;
     }
     this.#verified(link);
-    if (this.#links.size - this.#unverified.size > maxLinksPerConnection) this.#displaceOneExcept(link);
+    const count = this.#links.size - this.#unverified.size;
+    if (count > 1) {
+      // Refusing the newcomer keeps a principal without room from displacing the links of others.
+      if (!link.memory.take(linkBytes)) return this.#close(link, errors.tooManyRequests);
+      this.#charged.add(link);
+    }
+    if (count > maxLinksPerConnection) this.#displaceOneExcept(link);
+    if (link.client.isClosed) return;
     for (const call of this.#callsOf(link)) call.opened();
   }
 
@@ -112,18 +126,26 @@ export class Connection implements LinkEvents {
     if (isRedirect || needsHandshake) this.peer.redirected?.();
   }
 
-  /** Closes the oldest link without calls, or else the oldest. */
+  /** Closes the oldest link without calls, or else the new one. */
   #displaceOneExcept(newest: Link): void {
-    const candidates = [...this.#links.values()].filter((link) => link.wasOpened && link !== newest);
-    const victim = (candidates.find((link) => this.#callsOf(link).length === 0) ?? candidates[0]) as Link;
-    this.#remove(victim, displaced);
-    victim.client.close();
+    const busy = new Set([...this.#calls].map(({ link }) => link));
+    this.#close([...this.#links.values()].find((link) => link.wasOpened && !busy.has(link)) ?? newest, displaced);
+  }
+
+  #close(link: Link, status: StatusError): void {
+    this.#remove(link, status);
+    link.client.close();
   }
 
   #remove(link: Link, status: StatusError): void {
     this.#links.delete(link.token);
+    this.#uncharge(link);
     this.#verified(link);
     for (const call of this.#callsOf(link)) call.abort(status);
+  }
+
+  #uncharge(link: Link): void {
+    if (this.#charged.delete(link)) link.memory.add(-linkBytes);
   }
 
   #verified(link: Link): void {
@@ -147,7 +169,10 @@ export class Connection implements LinkEvents {
   /** The links outlive the socket until the member has responded, because an aborted `Lock` still deletes its key. */
   #closeIfIdle(): void {
     if (this.#calls.size > 0) return;
-    for (const { client } of this.#links.values()) client.close();
+    for (const link of this.#links.values()) {
+      this.#uncharge(link);
+      link.client.close();
+    }
     this.#onReleased();
   }
 }

@@ -30,7 +30,8 @@ export class EtcdApi {
   /** Takes over a connection. */
   serveGrpc(socket: GrpcSocket): void {
     // A client balances its calls over all endpoints that accept its connection, even if every call fails there.
-    if (this.#isDraining || this.#host.member.unready !== null) return void socket.destroy();
+    // A probe of `/livez` must still get its response.
+    if (this.#isDraining || (this.#host.member.unready !== null && !socket.isGeneral)) return void socket.destroy();
     const grpc = new GrpcConnection(socket, (peer) => this.connect(peer));
     this.#grpc.add(grpc);
     socket.once('close', () => this.#grpc.delete(grpc));

@@ -21,6 +21,11 @@ const maxMessageBytes = 2_048;
 const maxEchoedLength = 64;
 const truncatedRequest = new StatusError(codes.internal, 'the call ended in the middle of a request');
 
+/** A request with `Origin` is from a web page, and must pass the port's check of origins like any other. */
+export function isGrpc({ ':method': method, 'content-type': type = '', origin }: IncomingHttpHeaders): boolean {
+  return method === 'POST' && grpcType.test(type) && origin === undefined;
+}
+
 /** Serves a new stream. Returns its method, or `null` if it was refused. */
 export function serveCall(
   connection: Connection,
@@ -28,11 +33,6 @@ export function serveCall(
   headers: IncomingHttpHeaders,
   rawHeaders: readonly string[],
 ): Method | null {
-  if (headers[':method'] !== 'POST' || !grpcType.test(headers['content-type'] ?? '')) {
-    const status = new StatusError(codes.invalidArgument, 'this port speaks HTTP/2 only for gRPC: use HTTP/1.1');
-    endWithoutBody(stream, { ':status': headers[':method'] === 'POST' ? 415 : 405, ...toTrailers(status) });
-    return null;
-  }
   try {
     const method = methodsByGrpcPath.get(headers[':path'] ?? '');
     if (method === undefined)

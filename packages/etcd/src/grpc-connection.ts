@@ -1,13 +1,23 @@
-import { performServerHandshake, type ServerHttp2Session, type ServerOptions } from 'node:http2';
+import {
+  type IncomingHttpHeaders,
+  performServerHandshake,
+  type ServerHttp2Session,
+  type ServerHttp2Stream,
+  type ServerOptions,
+} from 'node:http2';
 import type { Duplex } from 'node:stream';
 import type { Connection, Peer } from './connection.ts';
-import { serveCall } from './grpc-call.ts';
+import { isGrpc, serveCall } from './grpc-call.ts';
 import { etcdLimits } from './limits.ts';
 
 /** A connection that starts with the preface of HTTP/2. The port paces its input, and its `closing` event. */
 export interface GrpcSocket extends Duplex, Omit<Peer, 'redirected'> {
   /** Bytes that this stream has delivered. */
   readonly bytesRead: number;
+  /** Whether the client is known to send more than gRPC. */
+  readonly isGeneral: boolean;
+  /** Takes over a stream that is not gRPC. */
+  serveHttp(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, rawHeaders: readonly string[]): void;
 }
 
 export interface Liveness {
@@ -63,7 +73,7 @@ export class GrpcConnection {
       if (code !== 'ECONNRESET' && code !== 'EPIPE')
         log.warn({ address, reason: message }, 'closing a client connection');
     });
-    // A refused stream stays in memory until the client has read the refusal.
+    // A refused stream stays in memory until the client has read the refusal. The end of a relayed one is alike.
     const refusals = member.admission.pools.input.open(flow, () =>
       socket.destroy(new Error('too many unread refusals')),
     );
@@ -73,10 +83,15 @@ export class GrpcConnection {
       // Every error is followed by `close`.
       stream.on('error', ignore);
       const startedMs = performance.now();
-      const method = stream.closed || stream.destroyed ? null : serveCall(connection, stream, headers, rawHeaders);
+      const isOpen = !stream.closed && !stream.destroyed;
+      const isHttp = isOpen && !isGrpc(headers);
+      if (isHttp) socket.serveHttp(stream, headers, rawHeaders);
+      const method = isOpen && !isHttp ? serveCall(connection, stream, headers, rawHeaders) : null;
+      // Only a new connection can present a renewed certificate.
+      if (isHttp && hasCertificate) stream.on('close', () => stream.sentHeaders?.[':status'] === 401 && this.goAway());
       // Node.js emits this event after the task that parsed the headers.
       member.admission.throttle.charge(flow, 'input', streamCostMs + performance.now() - startedMs);
-      if (stream.writableEnded && !stream.destroyed) {
+      if (isHttp || (stream.writableEnded && !stream.destroyed)) {
         refusals.add(etcdLimits.callOverheadBytes);
         stream.on('close', refusalClosed);
       } else if (method?.kind === 'unary') {

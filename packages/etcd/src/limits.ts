@@ -6,8 +6,10 @@ export const etcdLimits = {
   maxCallsPerConnection: 5_120,
   /** Calls that can last indefinitely. Further ones fail, so that the client's queue always moves. */
   maxLastingCalls: 4_096,
-  /** Tokens in use on one connection. */
-  maxLinksPerConnection: 4,
+  /** Tokens in use on one connection. A proxy sends the calls of all its clients over a few connections. */
+  maxLinksPerConnection: 1_024,
+  /** Memory of a link, with what the pools guarantee it. A connection's first link is part of the connection. */
+  linkBytes: 32_768,
   /** Tokens that are being verified for one connection. Also its calls without a link, until its first welcome. */
   maxUnauthenticated: 16,
   maxMetadataBytes: 32_768,

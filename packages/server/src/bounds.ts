@@ -107,6 +107,8 @@ export const bounds = {
   requestTimeoutMs: memberBounds.maxClientStallMs,
   /** Input passed to the HTTP parser at once, which limits how many pipelined requests it sees. */
   maxParsedBytes: 1_024,
+  /** The part of a request body that may wait for the parser in HTTP/2, which is never paused. */
+  maxRelayedBytes: 8_388_608,
   /** Output passed to a connection at once: one TLS record. */
   outputPieceBytes: tlsRecordBytes,
   /** The longest wait for a lock or for a change of a key. */

@@ -82,21 +82,16 @@ test('revoking a token ends its streams', async () => {
   assert.equal(await client.call(paths.range, key), '16 etcdserver: invalid auth token');
 });
 
-test('a fifth token displaces an idle link, or else the oldest', async () => {
+test('a token beyond the limit displaces an idle link, but never a busy one', async () => {
   using client = dial();
-  const tokens: string[] = [];
-  for (let i = 0; i < 6; i++) tokens.push(await secure.tokenFor(`tenant-${i}`, 'keys read *'));
-  const watch = async (i: number) => client.start(paths.watch, { token: tokens[i] }).send(watchKey).responded();
-  const oldest = await watch(0);
-  assert.equal(await client.call(paths.range, key, { token: tokens[1] }), 'OK');
-  const others = [await watch(2), await watch(3), await watch(4)];
-  assert.equal(oldest.outcome, null);
-  others.push(await watch(5));
-  assert.equal(await oldest.status, '14 a connection can use 4 tokens at a time');
-  assert.deepEqual(
-    others.map(({ outcome }) => outcome),
-    [null, null, null, null],
-  );
+  const create = async (_: unknown, i: number) =>
+    (await createToken(secure.admin, `tenant-${i}`, { roles: ['admin'] })).token;
+  const [idle, extra, ...tokens] = await Promise.all(Array.from({ length: 1_026 }, create));
+  const watch = async (token?: string) => client.start(paths.watch, { token }).send(watchKey).responded();
+  assert.equal(await client.call(paths.range, key, { token: idle }), 'OK');
+  const watches = await Promise.all(tokens.map(watch));
+  assert.equal(await (await watch(extra)).status, '14 a connection can use 1024 tokens at a time');
+  assert.deepEqual(new Set(watches.map(({ outcome }) => outcome)), new Set([null]));
 });
 
 test('each call is refused without its permission, and without credentials', async (t) => {
@@ -173,8 +168,13 @@ test('a malformed call gets a status that says what is wrong', async () => {
   assert.equal(await send(grpcMessage(key, 100)), '13 the call ended in the middle of a request');
   assert.match(await send(grpcMessage(Buffer.of(0x0a, 0x7f))), /^13 grpc: error unmarshalling request/);
   assert.match(await client.call(paths.range, key, { 'grpc-timeout': '1 hour' }), /^13 grpc-timeout .* got "1 hour"$/);
-  for (const metadata of [{ 'content-type': 'application/grpc-web' }, { ':method': 'HEAD' }])
-    assert.match(await client.start(paths.range, metadata).status, /^3 .* only for gRPC/);
+  for (const [metadata, status] of [
+    [{ 'content-type': 'application/grpc-web' }, 404],
+    [{ origin: 'https://evil.example' }, 403],
+  ] as const) {
+    const [headers] = await once(client.start(paths.range, metadata).end(key).stream, 'response');
+    assert.equal(headers[':status'], status);
+  }
 });
 
 test('a request can arrive one byte at a time, and a stream sends its headers before any request', async () => {
@@ -198,9 +198,9 @@ test('a waiting Lock leaves the queue at its deadline, and when its connection c
   await until(async () => (await waiters()) === 0);
 });
 
-test('the port prefers HTTP/1.1, and recognizes a preface that arrives in pieces', async (t) => {
+test('the port follows the client that prefers HTTP/1.1, and recognizes a preface that arrives in pieces', async (t) => {
   const options = { host: '127.0.0.1', port: secure.member(1).clientPort, ca: secure.ca };
-  const socket = connectTls({ ...options, ALPNProtocols: ['h2', 'http/1.1'] });
+  const socket = connectTls({ ...options, ALPNProtocols: ['http/1.1', 'h2'] });
   t.after(() => socket.destroy());
   await once(socket, 'secureConnect');
   assert.equal(socket.alpnProtocol, 'http/1.1');
@@ -221,6 +221,9 @@ test('without --etcd, a member tells gRPC clients so, and loads neither protobuf
   await assert.rejects(etcd.get('key').string(), /12 UNIMPLEMENTED: .* start it with --etcd/);
   const json = await fetch(`${cluster.endpoint(1).replace('ws', 'http')}/v3/kv/put`, { method: 'POST', body: '{}' });
   assert.match(await json.text(), /start it with --etcd/);
+  using plain = new GrpcClient(cluster.endpoint(1));
+  const [headers] = await once(plain.session.request({ ':path': '/readyz' }), 'response');
+  assert.equal(headers[':status'], 505);
   // A method of HTTP/1.1 can start like the preface.
   const socket = connectTcp(Number(new URL(cluster.endpoint(1)).port), '127.0.0.1');
   t.after(() => socket.destroy());

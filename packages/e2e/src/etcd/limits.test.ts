@@ -159,17 +159,12 @@ test('calls that last cannot fill a connection, so its client never queues the o
 
 test('a refused stream is closed, however much its client sends', async () => {
   using client = dial();
-  const refusals = [
-    { ':method': 'HEAD' },
-    { ':method': 'GET' },
-    { ':path': '/' },
-    { token: 'wrong' },
-    { te: 'trailers' },
-  ];
+  const plain = [{ ':method': 'HEAD' }, { ':method': 'GET' }];
+  const refusals = [...plain, { ':path': '/' }, { token: 'wrong' }, { te: 'trailers' }];
   const calls = refusals.map((headers) => client.start(paths.put, headers));
   for (const { stream } of calls) stream.write(grpcMessage(Buffer.alloc(10_000), 3 * mebibyte));
   await until(() => calls.every(({ stream }) => stream.closed));
-  assert.ok(!ended(calls).includes('reset'), 'each client learns the reason');
+  assert.ok(!ended(calls.slice(plain.length)).includes('reset'), 'each gRPC client learns the reason');
 });
 
 test('a refusal is short, and counts until it has been sent', async (t) => {

@@ -16,6 +16,7 @@ import { HttpPort, type PortEvents } from '../net/http-port.ts';
 import { type HttpStream, keepOpen } from '../net/http-stream.ts';
 import { LivenessMonitor, type LivenessOptions } from '../net/liveness.ts';
 import { refuseGrpc } from '../net/refuse-grpc.ts';
+import { RelayedStream } from '../net/relayed-stream.ts';
 import {
   closeWebSocket,
   failWebSocket,
@@ -25,6 +26,7 @@ import {
 } from '../net/web-socket.ts';
 import { MetricsPage } from '../telemetry/metrics.ts';
 import { readClientCertificate } from '../tls/client-certificate.ts';
+import { isGeneralClient } from '../tls/protocol-choice.ts';
 import type { TlsAcceptor } from '../tls/tls-acceptor.ts';
 import { respondToPings, SocketReader } from './input.ts';
 
@@ -116,6 +118,8 @@ export class ClientListener {
     }
     const stream = new GrpcStream(transport, head, this.#member.admission, {
       ...readClientCertificate(transport, this.#log),
+      isGeneral: isGeneralClient(transport),
+      serveHttp: (...request) => this.#port.relay(transport, ...request),
       welcomed: () => {
         if (!this.#port.connections.establish(transport)) stream.destroy(new Error(this.#describeLimit()));
       },
@@ -125,9 +129,10 @@ export class ClientListener {
 
   #serveJson(etcd: EtcdApi | null, path: string, request: IncomingMessage, response: ServerResponse): boolean {
     const { remoteAddress: address, transport } = request.socket as unknown as HttpStream;
+    const connection = transport instanceof RelayedStream ? transport.connection : transport;
     const identify = () => ({
       address,
-      certificate: readClientCertificate(transport, this.#log).certificate,
+      certificate: readClientCertificate(connection, this.#log).certificate,
       // In the replicated shares, all requests of one HTTP client count as one connection.
       flow: { client: clientIdentity(address), connection: noConnection },
     });

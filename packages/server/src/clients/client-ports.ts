@@ -29,7 +29,7 @@ export class ClientPorts {
     const ownUrl = (): string => addresses().find(({ id }) => id === identity.id)?.clientUrl ?? '';
     const policy = new OriginPolicy(() => addresses().flatMap(({ clientUrl }) => clientUrl || []), options);
     const files = certificateOptions(options);
-    this.certificate = files === null ? null : new CertificateFiles(files, ownUrl, log);
+    this.certificate = files === null ? null : new CertificateFiles(files, ownUrl, log, options.etcd);
     this.#network = new ClientListener(member, policy, log, { ...network, tls: this.certificate?.acceptor ?? null });
     // It has its own connection limit, so that a flood on the network cannot lock out the host's administrator.
     this.#admin = new ClientListener(member, policy, log, {

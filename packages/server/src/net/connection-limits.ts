@@ -124,6 +124,7 @@ export class ConnectionTable {
     const socket = this.#tcpSockets.get(transport) ?? transport;
     const client = clientIdentity(socket.remoteAddress);
     const connections = this.#clients.get(client);
+    if (connections?.established.has(socket) === true) return true;
     if (connections === undefined || !connections.pending.has(socket)) return false;
     if (!this.hasRoomFor(socket)) return false;
     connections.pending.delete(socket);

@@ -17,7 +17,9 @@ export class GrpcStream extends Duplex implements GrpcSocket {
   readonly flow: GrpcSocket['flow'];
   readonly certificate: ClientCertificate | undefined;
   readonly hasCertificate: boolean;
+  readonly isGeneral: boolean;
   readonly welcomed: () => void;
+  readonly serveHttp: GrpcSocket['serveHttp'];
   bytesRead = 0;
   readonly #transport: Socket;
   readonly #scheduler: Admission['scheduler'];
@@ -33,14 +35,16 @@ export class GrpcStream extends Duplex implements GrpcSocket {
     transport: Socket,
     head: Buffer,
     admission: Admission,
-    { certificate, hasCertificate, welcomed }: Pick<GrpcStream, 'certificate' | 'hasCertificate' | 'welcomed'>,
+    client: Pick<GrpcStream, 'certificate' | 'hasCertificate' | 'isGeneral' | 'serveHttp' | 'welcomed'>,
   ) {
     super();
     this.address = transport.remoteAddress;
     this.flow = flowOf(transport);
-    this.certificate = certificate;
-    this.hasCertificate = hasCertificate;
-    this.welcomed = welcomed;
+    this.certificate = client.certificate;
+    this.hasCertificate = client.hasCertificate;
+    this.isGeneral = client.isGeneral;
+    this.welcomed = client.welcomed;
+    this.serveHttp = client.serveHttp;
     this.#transport = transport;
     this.#scheduler = admission.scheduler;
     this.#task = admission.scheduler.task(this.flow, 'input', () => this.#passOn());

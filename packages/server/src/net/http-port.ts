@@ -1,5 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import type { IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import { createServer as createNetServer, type Server as NetServer, type Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { admissionLimits, clientIdentity } from '@conclave/member';
 import { wireLimits } from '@conclave/protocol';
 import type { Logger } from 'pino';
@@ -9,9 +11,10 @@ import type { Endpoint } from '../config/options.ts';
 import { handshakeRecord, type TlsAcceptor } from '../tls/tls-acceptor.ts';
 import { ConnectionTable, ReconnectDelay } from './connection-limits.ts';
 import { eventLoop } from './event-loop.ts';
-import type { PortAdmission } from './flow.ts';
+import { flowOf, type PortAdmission } from './flow.ts';
 import { HttpRequest } from './http-request.ts';
 import { HttpStream } from './http-stream.ts';
+import { RelayedStream } from './relayed-stream.ts';
 import { rejectUpgrade } from './web-socket.ts';
 
 export interface PortEvents {
@@ -114,8 +117,31 @@ export class HttpPort {
     this.#log.warn({ address, port: this.#port, reason }, 'refused a connection');
   }
 
+  /** Serves a plain request that has arrived as a stream of an HTTP/2 connection. It counts as a connection itself. */
+  relay(
+    connection: Socket,
+    stream: ServerHttp2Stream,
+    headers: IncomingHttpHeaders,
+    rawHeaders: readonly string[],
+  ): void {
+    const relayed = new RelayedStream(connection, this.#admission, stream, headers, rawHeaders) as Duplex as Socket;
+    // A few bytes open a stream, so one piece of input can hold hundreds.
+    void this.#admission.scheduler.inTurn(flowOf(connection), 0, () => {
+      if (relayed.destroyed) return;
+      this.#add(relayed);
+      this.#parse(relayed, () => this.connections.establish(connection) && this.connections.establish(relayed));
+    });
+  }
+
   #accept(socket: Socket): void {
     eventLoop.accepted();
+    this.#add(socket);
+    const delayMs = this.#reconnects.delayMs(clientIdentity(socket.remoteAddress), performance.now());
+    if (delayMs === 0) this.#read(socket);
+    else setTimeout(() => this.#read(socket), delayMs);
+  }
+
+  #add(socket: Socket): void {
     // Every error is followed by `close`, which does the cleanup.
     socket.on('error', () => {});
     const closed = this.connections.add(socket);
@@ -123,9 +149,6 @@ export class HttpPort {
       const fields = { address: closed.remoteAddress, port: this.#port, limit: this.connections.limit };
       this.#log.warn(fields, 'connection limit reached: closed a connection of the client that has the most');
     }
-    const delayMs = this.#reconnects.delayMs(clientIdentity(socket.remoteAddress), performance.now());
-    if (delayMs === 0) this.#read(socket);
-    else setTimeout(() => this.#read(socket), delayMs);
   }
 
   #read(socket: Socket): void {
@@ -141,19 +164,20 @@ export class HttpPort {
   }
 
   #serve(transport: Socket): void {
-    const stream = new HttpStream(transport, this.#admission, () => this.connections.establish(transport));
+    const stream = this.#parse(transport, () => this.connections.establish(transport));
+    // Its lifetime is not measured, because nginx opens a connection for each gRPC call by default.
+    if (this.#events.http2 !== undefined)
+      stream.once('http2', () => this.#events.http2?.(transport, stream.detach().head));
+  }
+
+  #parse(transport: Socket, establish: () => boolean): HttpStream {
+    const stream = new HttpStream(transport, this.#admission, establish);
     stream.on('error', (error: HttpError) => {
       const reason = describeHttpError(error);
       if (reason !== null) this.logRefusal(stream.remoteAddress, reason);
     });
-    if (this.#events.http2 !== undefined) {
-      stream.once('http2', () => {
-        const { head } = stream.detach();
-        this.#measureLifetime(transport);
-        this.#events.http2?.(transport, head);
-      });
-    }
     this.#http.emit('connection', stream);
+    return stream;
   }
 
   #measureLifetime(transport: Socket): void {

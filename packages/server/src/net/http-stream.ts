@@ -47,7 +47,6 @@ export class HttpStream extends Duplex {
   #bodyBytes = 0;
   #timeout: NodeJS.Timeout;
   #isIdle = false;
-  #isEstablished = false;
   /** Whether the pending response may last as long as the client reads it. */
   #isKeptOpen = false;
 
@@ -90,8 +89,7 @@ export class HttpStream extends Duplex {
   }
 
   keepOpen(): void {
-    this.#isEstablished ||= this.#establish();
-    if (!this.#isEstablished) throw new ProtocolError('OVERLOADED', 'this member has reached its connection limit');
+    if (!this.#establish()) throw new ProtocolError('OVERLOADED', 'this member has reached its connection limit');
     this.#isKeptOpen = true;
   }
 
@@ -141,11 +139,6 @@ export class HttpStream extends Duplex {
   readonly #onData = (chunk: Buffer): void => {
     if (this.writableEnded) return;
     this.#received = Buffer.concat([this.#received, chunk]);
-    if (!this.#isProtocolKnown) {
-      const start = this.#received.toString('latin1', 0, http2Preface.length);
-      if (start === http2Preface && this.emit('http2')) return;
-      this.#isProtocolKnown = start === http2Preface || !http2Preface.startsWith(start);
-    }
     if (this.#received.length >= bounds.maxUnreservedBytes) {
       // A large body gets backpressure. This much pipelining means that the client is not reading its responses.
       if (this.#isBusy) return void this.destroy(new Error('the client sends requests without reading responses'));
@@ -177,7 +170,7 @@ export class HttpStream extends Duplex {
   #advance(): void {
     this.#updateUsage();
     if (!this.#parserWantsInput || this.#isQueued || this.destroyed) return;
-    const hasInput = this.#isProtocolKnown && !this.#isBusy && this.#received.length > 0;
+    const hasInput = !this.#isBusy && this.#received.length >= (this.#isProtocolKnown ? 1 : http2Preface.length);
     if (this.#hasEnded && !hasInput) {
       // Like Node.js, treat a half-close as a disconnect.
       this.#parserWantsInput = false;
@@ -191,6 +184,11 @@ export class HttpStream extends Duplex {
   #feedParser(): false {
     this.#isQueued = false;
     if (this.destroyed) return false;
+    if (!this.#isProtocolKnown) {
+      this.#isProtocolKnown = true;
+      if (this.#received.toString('latin1', 0, http2Preface.length) === http2Preface && this.emit('http2'))
+        return false;
+    }
     if (this.#isIdle) this.#restartTimeout(bounds.headersTimeoutMs);
     const piece = this.#received.subarray(0, Math.max(this.#bodyBytes, bounds.maxParsedBytes));
     this.#bodyBytes -= piece.length;
@@ -214,6 +212,6 @@ export class HttpStream extends Duplex {
       if (this.#isQueued || (this.#isKeptOpen && this.writableLength === 0)) this.#restartTimeout(timeoutMs);
       else if (this.#pendingResponses === 0) this.destroy();
       else this.destroy(new Error(`the request did not finish within ${timeoutMs} ms`));
-    }, timeoutMs);
+    }, timeoutMs).unref();
   }
 }

@@ -1,4 +1,4 @@
-// Tells a gRPC client why it is not served, with just enough of HTTP/2 (RFC 9113) to do without `node:http2`.
+// Tells a client of HTTP/2 why it is not served, with just enough of RFC 9113 to do without `node:http2`.
 import type { Socket } from 'node:net';
 import { bounds } from '../bounds.ts';
 
@@ -7,6 +7,8 @@ const frameHeaderBytes = 9;
 const types = { headers: 1, settings: 4, goAway: 7 } as const;
 const flags = { none: 0, ack: 1, endStreamAndHeaders: 5 } as const;
 const unimplemented = '12';
+/** `application/grpc` as text and in Huffman coding (RFC 7541, appendix B). */
+const grpcTypes = [Buffer.from('application/grpc'), Buffer.from('1d75d0620d263d4c4d6564', 'hex')];
 /** A client sends its settings and perhaps a window update or a ping before its first call. */
 const maxFrames = 16;
 
@@ -20,7 +22,11 @@ export function refuseGrpc(transport: Socket, head: Buffer, message: string): vo
     transport.off('data', onData).pause();
     if (stream === null) return;
     const status = { 'content-type': 'application/grpc', 'grpc-status': unimplemented, 'grpc-message': message };
-    const fields = Object.entries({ ':status': '200', ...status }).map(([name, value]) => literalField(name, value));
+    // gRPC reports errors with 200, which any other client would take for success.
+    const headers = grpcTypes.some((type) => received.includes(type))
+      ? { ':status': '200', ...status }
+      : { ':status': '505' };
+    const fields = Object.entries(headers).map(([name, value]) => literalField(name, value));
     const lastStreamAndNoError = Buffer.alloc(8);
     lastStreamAndNoError.writeUInt32BE(stream);
     transport.write(frame(types.headers, flags.endStreamAndHeaders, stream, Buffer.concat(fields)));
@@ -38,8 +44,9 @@ export function refuseGrpc(transport: Socket, head: Buffer, message: string): vo
 /** Returns the ID of the client's first stream, or `null` if its headers have not arrived. */
 function findFirstStream(input: Buffer): number | null {
   for (let i = 0, offset = prefaceBytes; i < maxFrames && offset + frameHeaderBytes <= input.length; i++) {
-    if (input[offset + 3] === types.headers) return input.readUInt32BE(offset + 5);
-    offset += frameHeaderBytes + input.readUIntBE(offset, 3);
+    const end = offset + frameHeaderBytes + input.readUIntBE(offset, 3);
+    if (input[offset + 3] === types.headers) return end <= input.length ? input.readUInt32BE(offset + 5) : null;
+    offset = end;
   }
   return null;
 }

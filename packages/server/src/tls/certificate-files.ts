@@ -3,6 +3,7 @@ import { bounds } from '../bounds.ts';
 import { OptionError, parseEndpoint } from '../config/options.ts';
 import { CertificateChain } from './certificate-chain.ts';
 import { readClientCa } from './client-certificate.ts';
+import { protocolChoice } from './protocol-choice.ts';
 import { TlsAcceptor } from './tls-acceptor.ts';
 
 export interface CertificateOptions {
@@ -32,9 +33,13 @@ export class CertificateFiles {
   #isClosed = false;
 
   /** `clientUrl` returns the URL that the cluster advertises for this member. */
-  constructor(options: CertificateOptions, clientUrl: () => string, log: Pick<Logger, 'info' | 'warn'>) {
-    // Go's gRPC clients require `h2`. The order keeps browsers on HTTP/1.1.
-    this.acceptor = new TlsAcceptor({ ALPNProtocols: ['http/1.1', 'h2'] }, options);
+  constructor(
+    options: CertificateOptions,
+    clientUrl: () => string,
+    log: Pick<Logger, 'info' | 'warn'>,
+    servesGrpc = false,
+  ) {
+    this.acceptor = new TlsAcceptor(protocolChoice(servesGrpc), options);
     this.#options = options;
     this.#clientUrl = clientUrl;
     this.#log = log;

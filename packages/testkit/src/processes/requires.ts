@@ -10,6 +10,7 @@ export type Facility =
   | 'etcd'
   | 'etcdctl'
   | 'git'
+  | 'haproxy'
   | 'helm'
   | 'kube-apiserver'
   | 'kube-controller-manager'
@@ -44,6 +45,7 @@ const programs: Readonly<Partial<Record<Facility, readonly string[]>>> = {
   etcd: ['etcd'],
   etcdctl: ['etcdctl'],
   git: ['git'],
+  haproxy: ['haproxy'],
   helm: ['helm'],
   'kube-apiserver': ['kube-apiserver'],
   'kube-controller-manager': ['kube-controller-manager'],
