@@ -1,4 +1,4 @@
-import type { ClientMutation, Consistency, Query, Txn } from '@conclave/protocol';
+import { type ClientMutation, type Consistency, isEmergencyWrite, type Query, type Txn } from '@conclave/protocol';
 import { bounds } from './bounds.ts';
 import { type CallOptions, createDeferred, toDeadline, type WriteOptions, waitFor } from './call.ts';
 import { Emitter } from './emitter.ts';
@@ -214,7 +214,9 @@ export class ClientCore {
     if (this.isClosed) throw clientClosedError();
     const request = { label, deadline: toDeadline(this.environment, options), reason: options.reason };
     if (session !== undefined) return (await session.mutate(mutation, request)).result;
-    if (!this.#usesImplicitSession) return (await this.exchange.mutate(mutation, request)).result;
+    // A rollback must work when no session can be opened.
+    if (!this.#usesImplicitSession || isEmergencyWrite(options.reason, operation))
+      return (await this.exchange.mutate(mutation, request)).result;
     for (;;) {
       const implicit = this.sessions.getImplicit();
       try {

@@ -9,9 +9,18 @@ export class Emitter<Events extends Record<string, readonly unknown[]>> {
   #listeners: Map<keyof Events, Set<(...values: never) => void>> | null = null;
   readonly #report: (error: unknown, where: string) => void;
   readonly #events: readonly (keyof Events & string)[];
+  readonly #onRunning: ((finished: Promise<unknown>) => void) | undefined;
 
-  /** `events` lists the valid names, so that `on` can reject a misspelled one. */
-  constructor(report: (error: unknown, where: string) => void, events: readonly (keyof Events & string)[]) {
+  /**
+   * `events` lists the valid names, so that `on` can reject a misspelled one. `onRunning` learns of each call of an
+   * asynchronous listener.
+   */
+  constructor(
+    report: (error: unknown, where: string) => void,
+    events: readonly (keyof Events & string)[],
+    onRunning?: (finished: Promise<unknown>) => void,
+  ) {
+    this.#onRunning = onRunning;
     this.#report = report;
     this.#events = events;
   }
@@ -41,7 +50,9 @@ export class Emitter<Events extends Record<string, readonly unknown[]>> {
       const report = (error: unknown): void => this.#report(error, `a listener of '${String(event)}'`);
       try {
         const result = (listener as (...args: Events[E]) => unknown)(...values);
-        if (result instanceof Promise) result.catch(report);
+        if (!(result instanceof Promise)) continue;
+        const finished = result.catch(report);
+        this.#onRunning?.(finished);
       } catch (error) {
         report(error);
       }

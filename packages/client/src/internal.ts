@@ -1,6 +1,6 @@
 // The parts of the client that this project's other packages need. Not a stable API.
 
-export { electionKey, findRepeatedField, limits } from '@conclave/protocol';
+export { electionKey, emergencyOf, emergencyReason, findRepeatedField, limits } from '@conclave/protocol';
 export {
   array,
   boolean,

@@ -112,6 +112,18 @@ test('a step that selects no instance waits, and says why', async () => {
   assert.equal((await cluster.ended(client)).release.state, 'completed');
 });
 
+test('instances that join during a step do not widen its share', async () => {
+  await using cluster = await ConfigCluster.start();
+  const client = await manage(cluster);
+  const apps = [await cluster.app({ id: 'billing-1' })];
+  await propose(client, '2');
+  await cluster.until(() => apps[0]?.config.value === 2);
+  apps.push(...(await fleet(cluster, 10)));
+  await cluster.timeline.sleep(500);
+  assert.equal(apps.filter(({ config }) => config.value === 2).length, 1);
+  assert.equal((await cluster.ended(client)).release.state, 'completed');
+});
+
 test('a release that waits for approval keeps the controller neither connected nor busy', async () => {
   await using cluster = await ConfigCluster.start();
   const ana = await (await cluster.secure())('ana', 'editor', ['keys read,write con*']);

@@ -14,12 +14,13 @@ import {
   transition,
 } from '@conclave/config/internal';
 import type { Logger, Member, ReleaseController } from '@conclave/member';
+import { emergencyOf, emergencyReason } from '@conclave/protocol';
 import { decide, type Observed } from './decide.ts';
 import { connectInMemory } from './memory-socket.ts';
 
 export interface ControllerOptions extends Pick<Environment, 'clock' | 'timers' | 'random'> {
   readonly log: Logger;
-  readonly member: () => Pick<Member, 'connectClient'>;
+  readonly member: () => Pick<Member, 'connectClient' | 'isOutOfSpace'>;
 }
 
 const minPauseMs = 250;
@@ -118,7 +119,7 @@ export class Controller implements ReleaseController {
         if (release.state === 'proposed') await deleteReports(client, key, options);
         const fleet = policy?.rollout ? await readFleet(client, key, id, { ...options, revision }) : noInstances;
         this.#keysRead += fleet.live.size + fleet.reports.size;
-        observed.push({ key, step: record?.step, fleet });
+        observed.push({ key, step: record?.step, began: revisions.release, fleet });
       }
       const change = decide(policy?.rollout, observed);
       if (change !== null) await this.#commit(client, documents, release, { ...change, id }, options);
@@ -135,7 +136,11 @@ export class Controller implements ReleaseController {
     change: ReleaseChange,
     options: CallOptions,
   ): Promise<void> {
-    const reason = toReason(describe(release, change));
+    const isRollback = change.state === 'rolled-back' || emergencyOf(release.reason) === 'rollback';
+    // The write would be retried until its deadline, and hold up the rollbacks of all releases.
+    if (!isRollback && this.#options.member().isOutOfSpace) return;
+    const description = toReason(describe(release, change));
+    const reason = isRollback ? emergencyReason('rollback', description) : description;
     const { ok, revision } = await client.txn(transition(documents, change), { ...options, reason });
     const fields = {
       documents: release.documents,

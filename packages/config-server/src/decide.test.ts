@@ -10,7 +10,7 @@ const rollout: RolloutPolicy = { steps: ['5%', '25%', '100%'], bakeMs: 1_000, ma
 function fleetOf(count: number, results = '', first = 0): Fleet {
   const live = Array.from({ length: count }, (_, i): [string, LiveInstance] => [
     `web-${i}`,
-    { id: `web-${i}`, session: 1, bucket: first + i, labels: { zone: `${i}` } },
+    { id: `web-${i}`, session: 1, revision: 1, bucket: first + i, labels: { zone: `${i}` } },
   ]);
   const names = { t: 'trying', p: 'passed', f: 'failed' } as const;
   const reports = Array.from(results, (letter, i) => {
@@ -21,7 +21,7 @@ function fleetOf(count: number, results = '', first = 0): Fleet {
 }
 
 function observed(fleet: Fleet, step?: Pick<Step, 'index' | 'cutoff'>, key = 'config/a'): Observed {
-  return { key, fleet, step: step && { labels: [], bakeMs: 1_000, spreadMs: 0, ...step } };
+  return { key, fleet, began: 1, step: step && { labels: [], bakeMs: 1_000, spreadMs: 0, ...step } };
 }
 
 const last = { index: 2, cutoff: configLimits.maxBucket };
@@ -57,7 +57,7 @@ test('a document with few instances does not widen the step of another', () => {
 test('a step never deselects: labels accumulate, and the cutoff only rises', () => {
   const mixed = { ...rollout, steps: ['zone=9', '10%', 'zone=8', '20%', '100%'] };
   const next = (index: number, cutoff: number): unknown => {
-    const step = decide(mixed, [observed(fleetOf(10, 'pppppp'), { index, cutoff })])?.steps?.[0];
+    const step = decide(mixed, [observed(fleetOf(10, 'pppppppppp'), { index, cutoff })])?.steps?.[0];
     return [step?.labels, step?.cutoff];
   };
   assert.deepEqual(next(0, -1), [['zone=9'], 0]);
@@ -66,11 +66,26 @@ test('a step never deselects: labels accumulate, and the cutoff only rises', () 
   assert.deepEqual(next(3, 5), [['zone=9', 'zone=8'], configLimits.maxBucket]);
 });
 
-test('maxFailedPercent bounds both the failed instances and those that a step does not wait for', () => {
-  const outcome = (results: string): unknown => decide(rollout, [observed(fleetOf(20, results), last)]);
+test('a fractional share is not rounded up by floating point', () => {
+  const steps = decide({ ...rollout, steps: ['1.1%', '100%'] }, [observed(fleetOf(1_000))])?.steps;
+  assert.equal(steps?.[0]?.cutoff, 10);
+});
+
+test('a later step waits for an instance with its label', () => {
+  const typo = { ...rollout, steps: ['10%', 'zone=nine', '100%'] };
+  assert.equal(decide(typo, [observed(fleetOf(10, 'p'), { index: 1, cutoff: 0 })]), null);
+});
+
+test('maxFailedPercent bounds the failed instances and the latecomers, and a step waits for all others', () => {
+  const outcome = (results: string, began = 1): unknown =>
+    decide(rollout, [{ ...observed(fleetOf(20, results), last), began }]);
   const passed = 'p'.repeat(18);
-  for (const rest of ['pp', 'pf', 'pt', 'p']) assert.deepEqual(outcome(passed + rest), { state: 'completed' }, rest);
-  for (const rest of ['ft', 'tt', 'f', '']) assert.equal(outcome(passed + rest), null, rest);
+  for (const rest of ['pp', 'pf']) assert.deepEqual(outcome(passed + rest), { state: 'completed' }, rest);
+  for (const rest of ['pt', 'p']) {
+    assert.equal(outcome(passed + rest), null, rest);
+    assert.deepEqual(outcome(passed + rest, 0), { state: 'completed' }, rest);
+  }
+  for (const rest of ['ft', 'tt', 'f', '']) assert.equal(outcome(passed + rest, 0), null, rest);
   assert.deepEqual(outcome('ff'), {
     state: 'rolled-back',
     outcome: '2 of 20 instances of config/a failed, such as web-0: too slow',

@@ -2,6 +2,7 @@ import type { Progress, RolloutPolicy, Step } from '@conclave/config';
 import {
   configLimits,
   type Fleet,
+  lacksLabel,
   percentOf,
   progressOf,
   type ReleaseChange,
@@ -13,6 +14,8 @@ import {
 export interface Observed {
   readonly key: string;
   readonly step: Step | undefined;
+  /** The revision at which the step began. */
+  readonly began: number;
   readonly fleet: Fleet;
 }
 
@@ -26,7 +29,7 @@ export function decide(rollout: RolloutPolicy | undefined, documents: readonly O
   const index = documents[0]?.step?.index;
   if (index === undefined) return { state: 'rolling', steps: stepsAt(0) };
 
-  const progress = documents.map(({ fleet, key, step }) => ({ key, ...progressOf(fleet, step as Step) }));
+  const progress = documents.map((item) => ({ ...item, ...progressOf(item.fleet, item.step as Step, item.began) }));
   const isTolerable = (count: number, { selected }: Progress): boolean =>
     count * 100 <= rollout.maxFailedPercent * selected;
   const broken = progress.find((item) => !isTolerable(item.failed.length, item));
@@ -34,9 +37,16 @@ export function decide(rollout: RolloutPolicy | undefined, documents: readonly O
   if (progress.some(({ selected }) => selected === 0)) {
     // The instances at the cutoff have left, or there were none yet.
     const steps = stepsAt(index);
-    return steps.every(({ cutoff }, i) => cutoff === documents[i]?.step?.cutoff) ? null : { steps };
+    const finds = ({ fleet, selected }: Observed & Progress, i: number): boolean =>
+      selected === 0 && [...fleet.live.values()].some((instance) => selects(steps[i] as Step, instance, false));
+    return progress.some(finds) ? { steps } : null;
   }
-  if (!progress.every((item) => isTolerable(item.selected - item.passed, item))) return null;
+  // Only latecomers may be left behind, because a fleet that keeps growing would never be done.
+  const isDone = (item: Observed & Progress): boolean =>
+    !lacksLabel(item.fleet, rollout.steps[index] ?? '') &&
+    item.pending.every((id) => (item.fleet.live.get(id)?.revision ?? 0) > item.began) &&
+    isTolerable(item.selected - item.passed, item);
+  if (!progress.every(isDone)) return null;
   return index === rollout.steps.length - 1 ? { state: 'completed' } : { steps: stepsAt(index + 1) };
 }
 
@@ -53,7 +63,7 @@ function stepAt(index: number, { bakeMs, steps }: RolloutPolicy, { fleet, step: 
   const labels = steps.slice(0, index + 1).filter((name) => percentOf(name) === null);
   const cutoff = Math.max(previous?.cutoff ?? -1, cutoffOf(fleet, percentOf(steps[index] ?? '') ?? 0));
   const step = { index, labels, cutoff, bakeMs, spreadMs: 0 };
-  const added = [...fleet.live.values()].filter((item) => !fleet.reports.has(item.id) && selects(step, item));
+  const added = [...fleet.live.values()].filter((item) => !fleet.reports.has(item.id) && selects(step, item, false));
   return { ...step, spreadMs: spreadMsPerInstance * added.length };
 }
 
@@ -61,5 +71,7 @@ function stepAt(index: number, { bakeMs, steps }: RolloutPolicy, { fleet, step: 
 function cutoffOf({ live }: Fleet, percent: number): number {
   if (percent === 100) return configLimits.maxBucket;
   const buckets = Uint32Array.from(live.values(), ({ bucket }) => bucket).toSorted();
-  return buckets[Math.ceil((percent * buckets.length) / 100) - 1] ?? -1;
+  // In floating point, 1.1% of 1,000 is a little more than 11.
+  const rank = Math.ceil(Number(((percent * buckets.length) / 100).toPrecision(12)));
+  return buckets[rank - 1] ?? -1;
 }

@@ -64,6 +64,7 @@ test('each way in which an application can refuse a candidate rolls back, and th
     ['schema', never, /the schema failed: .*10000 ms/],
     ['listener', boom, /a listener failed: boom$/],
     ['listener', async () => cluster.timeline.sleep(2_000).then(boom), /a listener failed: boom$/],
+    ['listener', never, /a listener failed: .*60000 ms/],
     ['health', () => false, /the health check failed: it returned false$/],
     ['health', async () => Promise.reject(new Error('\ud800'.repeat(9_000))), /the health check failed: \ufffd+$/],
     ['health', never, /the health check failed: .*10000 ms/],
@@ -82,6 +83,45 @@ test('each way in which an application can refuse a candidate rolls back, and th
   }
   await propose('2');
   assert.deepEqual([await outcome(), app.seen], ['completed', [2]]);
+});
+
+test('the bake time and the health checks start once the application has applied the candidate', async () => {
+  await using fixture = await setUp();
+  const { cluster, outcome, propose } = fixture;
+  let applied: unknown = 1;
+  const checked: unknown[] = [];
+  const { config } = await cluster.app({ id: 'web', health: () => void checked.push(applied) });
+  const reload = async ({ value }: { readonly value: unknown }): Promise<void> => {
+    await cluster.timeline.sleep(20_000);
+    applied = value;
+  };
+  const stopListening = config.on('change', reload);
+  await propose('2');
+  assert.equal(await outcome(), 'completed');
+  stopListening();
+  const loop = (async () => {
+    for await (const change of config.changes()) {
+      await reload(change);
+      break;
+    }
+  })();
+  await propose('3');
+  assert.equal(await outcome(), 'completed');
+  await loop;
+  assert.match(checked.join(''), /^2{6,}3{6,}$/);
+});
+
+test('the time for which a process is paused does not count as bake time', async () => {
+  await using fixture = await setUp();
+  const { cluster, outcome, propose } = fixture;
+  let checks = 0;
+  const app = await cluster.app({ id: 'web', ttlMs: 60_000, health: () => ++checks < 5 });
+  await propose('2');
+  await cluster.until(() => checks > 0);
+  app.process.pause();
+  await cluster.timeline.sleep(8_000);
+  app.process.resume();
+  assert.match(await outcome(), /returned false$/);
 });
 
 test('application code sees a candidate only after its report is committed', async () => {

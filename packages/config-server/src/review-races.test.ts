@@ -141,6 +141,21 @@ test('a waiting review delays no other write and no rollback, and a write that h
   assert.equal((await other.get('config/a'))?.text(), '3');
 });
 
+test('a rollback passes a full pool of reviews', async () => {
+  const gate = new Gate();
+  await using cluster = await ConfigCluster.start({ validator: gate.validate });
+  const client = await cluster.connect();
+  await manage(client, 'a', {});
+  await manage(client, 'open', { rollout: { steps: ['100%'], bakeMs: 0, maxFailedPercent: 0 } });
+  await setDocuments(client, [{ name: 'open', text: '2' }]);
+  gate.hold('1');
+  for (let i = 0; i < 256; i++) (await cluster.connect()).put('config/a', '1', { timeoutMs: 60_000 }).catch(() => {});
+  await cluster.timeline.sleep(100);
+  await assert.rejects(client.put('config/a', '2', { timeoutMs: 1_000 }), /wait for their review/);
+  assert.equal((await rollBackRelease(client, 'open', { timeoutMs: 1_000 })).ok, true);
+  gate.open();
+});
+
 test('the managed writes of one connection keep their order', async () => {
   await using cluster = await ConfigCluster.start();
   const client = await cluster.connect();
@@ -179,6 +194,12 @@ test('a review parses the records of each document in a turn of its own', async 
     turns++;
     return work();
   };
-  assert.equal(await review({ writes, stored: [], sender, client: '', isWanted: () => true, inTurn }, validate), null);
+  assert.equal(
+    await review(
+      { writes, stored: [], sender, client: '', isEmergency: false, isWanted: () => true, inTurn },
+      validate,
+    ),
+    null,
+  );
   assert.ok(turns >= writes.length, `${turns} turns`);
 });

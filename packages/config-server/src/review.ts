@@ -106,6 +106,10 @@ async function checkValue(
   if (problem === null) return;
   const { message, path, rule } = problem;
   if (problem.in === 'schema') throw violation('record', key, `the schema of ${key} ${message}`, `/schema${path}`);
+  if (transition === 'undo') {
+    const advice = 'The schema is newer than the release: force a value that it accepts';
+    throw violation(rule, key, `the earlier value of ${key} ${message}. ${advice}`, path);
+  }
   const subject = document.isWritten || transition === 'propose' ? 'new' : 'stored';
   throw violation(rule, key, `the ${subject} value of ${key} ${message}`, path);
 }

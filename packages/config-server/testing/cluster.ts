@@ -127,9 +127,9 @@ export class ConfigCluster implements AsyncDisposable {
     return this.#admin ?? assert.fail('the cluster has no access rules');
   }
 
-  /** Opens the document `limits` as an instance, on a client that the test has connected. */
-  async follow(client: Client, options: InstanceOptions): Promise<Config<unknown>> {
-    const config = await client.config('limits', anything, { rollout: instance({ ttlMs: 3_000, ...options }) });
+  /** Opens a document as an instance, on a client that the test has connected. */
+  async follow(client: Client, options: InstanceOptions, name = 'limits'): Promise<Config<unknown>> {
+    const config = await client.config(name, anything, { rollout: instance({ ttlMs: 3_000, ...options }) });
     await this.timeline.sleep(50);
     return config;
   }

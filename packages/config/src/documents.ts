@@ -15,6 +15,7 @@ import {
   check,
   checkedLater,
   checkPart,
+  emergencyReason,
   type Rules,
   revisionNumber,
   unwrap,
@@ -84,11 +85,12 @@ const changeRules: Rules<DocumentChange> = { name: checkedLater, text: checkedLa
 export async function setDocuments(
   client: Client,
   changes: readonly DocumentChange[],
-  { force = false, ...options }: SetOptions = {},
+  { force = false, ...given }: SetOptions = {},
 ): Promise<SetResult> {
   check('changes', changes, array);
   check('force', force, boolean);
   for (const [i, change] of changes.entries()) checkPart(`changes[${i}]`, change, changeRules);
+  const options = force ? { ...given, reason: emergencyReason('forced', given.reason) } : given;
   const { author, root } = unwrap(client);
   const conditions = changes.flatMap(({ ifRevision, name }) =>
     ifRevision === undefined ? [] : isAt(keyOf(client, name), ifRevision),

@@ -1,11 +1,13 @@
 // The instances of one document. Instances write these keys without a review, so nothing in them is trusted.
-import { type CallOptions, type Client, ConclaveError, type Entry } from '@conclave/client';
+import { type CallOptions, type Client, ConclaveError, type Entry, type Revision } from '@conclave/client';
 import { unwrap } from '@conclave/client/internal';
 import {
   configLimits,
+  hasLabel,
   instancesPrefix,
   livePrefix,
   type Presence,
+  percentOf,
   type Report,
   reportsPrefix,
   type Step,
@@ -18,6 +20,8 @@ export interface LiveInstance extends Presence {
   readonly id: string;
   /** The session that keeps its live key in place. */
   readonly session: number;
+  /** The revision at which it last wrote its live key. */
+  readonly revision: Revision;
 }
 
 /** The instances of one document at one revision, and their reports on one release, by ID. */
@@ -79,7 +83,13 @@ function parseLive(id: string, entry: Entry): LiveInstance | null {
   const presence = { bucket, labels } as Presence;
   const isValid = presence.bucket >= 0 && presence.bucket <= configLimits.maxBucket;
   if (!isValid || Object.values(labels).some((value) => typeof value !== 'string')) return null;
-  return { id, session: entry.lease, ...presence, ...(typeof error === 'string' && { error }) };
+  return {
+    id,
+    session: entry.lease,
+    revision: entry.modRevision,
+    ...presence,
+    ...(typeof error === 'string' && { error }),
+  };
 }
 
 function parseReport(entry: Entry): Report {
@@ -96,7 +106,8 @@ function fieldsOf(entry: Entry): Readonly<Record<string, unknown>> {
   }
 }
 
-export function progressOf({ live, reports }: Fleet, step: Step): Progress {
+/** `began` is the revision at which the step was written. */
+export function progressOf({ live, reports }: Fleet, step: Step, began: Revision): Progress {
   const failed: { id: string; reason: string }[] = [];
   const pending: string[] = [];
   let passed = 0;
@@ -107,8 +118,14 @@ export function progressOf({ live, reports }: Fleet, step: Step): Progress {
     else if (result === 'passed') passed++;
     else pending.push(id);
   }
-  for (const [id, instance] of live) if (!reports.has(id) && selects(step, instance)) pending.push(id);
+  for (const [id, instance] of live)
+    if (!reports.has(id) && selects(step, instance, instance.revision > began)) pending.push(id);
   return { live: live.size, selected: passed + pending.length + failed.length, passed, pending, failed };
+}
+
+/** Returns whether a step of a policy names a label that no running instance has. */
+export function lacksLabel({ live }: Fleet, step: string): boolean {
+  return percentOf(step) === null && ![...live.values()].some((instance) => hasLabel(instance, step));
 }
 
 /** Deletes the reports on all releases of a document. Release IDs are digits, which sort between `0` and `:`. */

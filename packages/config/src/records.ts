@@ -122,7 +122,15 @@ export function percentOf(step: string): number | null {
   return /^\d+(?:\.\d+)?%$/.test(step) ? Number.parseFloat(step) : null;
 }
 
-export function selects({ cutoff, labels }: Step, instance: Presence): boolean {
-  const hasLabel = ([name, value]: [string, string]): boolean => labels.includes(`${name}=${value}`);
-  return instance.bucket <= cutoff || (labels.length > 0 && Object.entries(instance.labels).some(hasLabel));
+/**
+ * `isLate` says that the instance has joined since the step began. A share leaves it out, because its cutoff was chosen
+ * for a fleet that may have been much smaller.
+ */
+export function selects({ cutoff, labels }: Step, instance: Presence, isLate: boolean): boolean {
+  if (cutoff === configLimits.maxBucket || (!isLate && instance.bucket <= cutoff)) return true;
+  return labels.some((label) => hasLabel(instance, label));
+}
+
+export function hasLabel({ labels }: Presence, label: string): boolean {
+  return Object.entries(labels).some(([name, value]) => `${name}=${value}` === label);
 }

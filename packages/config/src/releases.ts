@@ -1,9 +1,9 @@
 // Approving, rolling back and following releases.
 import { type CallOptions, type Client, ConclaveError, type Revision, type WriteOptions } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
-import { check, revisionNumber, unwrap } from '@conclave/client/internal';
+import { check, emergencyOf, emergencyReason, revisionNumber, unwrap } from '@conclave/client/internal';
 import { untilCommitted } from './conflicts.ts';
-import { type Progress, progressOf, readFleet } from './fleet.ts';
+import { type Fleet, lacksLabel, type Progress, progressOf, readFleet } from './fleet.ts';
 import { isOpen, type Policy, type Release, type ReleaseRecord, type ReleaseState } from './records.ts';
 import { keyOf, readReleased, readStored, type StoredDocument } from './stored-document.ts';
 import { type ReleaseChange, rolledBack, transition } from './transition.ts';
@@ -50,7 +50,8 @@ export async function approveRelease(client: Client, name: string, options: Appr
 /**
  * Withdraws the open release of a document, or undoes its completed one, in all documents of the release. It needs no
  * approval and takes no steps.
- * @throws `NOT_FOUND` if there is no such release, or one of its documents has changed since it completed.
+ * @throws `NOT_FOUND` if there is no such release, it was a rollback itself, or one of its documents has changed since.
+ * @throws `POLICY_VIOLATION` if a newer schema rejects the old value.
  */
 export async function rollBackRelease(
   client: Client,
@@ -63,6 +64,8 @@ export async function rollBackRelease(
     const [{ key, release, revisions }] = documents;
     if (release === null || release.state === 'rolled-back')
       throw new ConclaveError('NOT_FOUND', `${key} has no release to roll back`);
+    if (!isOpen(release) && emergencyOf(release.reason) === 'rollback')
+      throw new ConclaveError('NOT_FOUND', `${key} is already rolled back`);
     const isIntact = (other: StoredDocument): boolean =>
       other.revisions.text === revisions.release && other.revisions.release === revisions.release;
     const changed = isOpen(release) ? undefined : documents.find((other) => !isIntact(other));
@@ -86,8 +89,10 @@ async function changeRelease(
       return { ok: false };
     const all = await readReleased(root, first, options);
     const change = decide([first, ...all], principal);
-    const { ok, revision } = await root.txn(transition(all, change), options);
-    const { documents, state } = first.release as ReleaseRecord;
+    const { documents, reason, state } = first.release as ReleaseRecord;
+    const isRollback = change.state === 'rolled-back' || emergencyOf(reason) === 'rollback';
+    const write = isRollback ? { ...options, reason: emergencyReason('rollback', options.reason) } : options;
+    const { ok, revision } = await root.txn(transition(all, change), write);
     return ok ? { ok, revision, previous: state, documents } : null;
   });
 }
@@ -138,31 +143,41 @@ export async function releaseStatus(
       ? current
       : await readStored(root, current.key, { ...options, revision: status.revision });
     const all = await readReleased(root, first, options);
-    const documents = await Promise.all(all.map(async (stored) => describeDocument(root, stored, options)));
-    return { ...status, policy: first.policy, documents, waitingFor: waitingFor(release, first.policy, documents) };
+    const described = await Promise.all(all.map(async (stored) => describeDocument(root, stored, options)));
+    const documents = described.map(({ document }) => document);
+    return { ...status, policy: first.policy, documents, waitingFor: waitingFor(release, first.policy, described) };
   } catch (error) {
     if (isOpen(release) || !ConclaveError.is(error, 'COMPACTED')) throw error;
     return { ...status, documents: [], waitingFor: null };
   }
 }
 
-async function describeDocument(root: Client, stored: StoredDocument, options: CallOptions): Promise<ReleasedDocument> {
-  const { key, revision } = stored;
-  const { id, state, step, text } = stored.release as ReleaseRecord;
-  const [base, candidate] = state === 'completed' ? [text, stored.text ?? ''] : [stored.text ?? '', text];
-  if (id === undefined || step === undefined) return { key, base, candidate, progress: null };
-  return { key, base, candidate, progress: progressOf(await readFleet(root, key, id, { ...options, revision }), step) };
+interface Described {
+  readonly document: ReleasedDocument;
+  readonly fleet: Fleet | null;
 }
 
-function waitingFor(release: Release, policy: Policy | null, documents: readonly ReleasedDocument[]): string | null {
+async function describeDocument(root: Client, stored: StoredDocument, options: CallOptions): Promise<Described> {
+  const { key, revision, revisions } = stored;
+  const { id, state, step, text } = stored.release as ReleaseRecord;
+  const [base, candidate] = state === 'completed' ? [text, stored.text ?? ''] : [stored.text ?? '', text];
+  if (id === undefined || step === undefined)
+    return { document: { key, base, candidate, progress: null }, fleet: null };
+  const fleet = await readFleet(root, key, id, { ...options, revision });
+  return { document: { key, base, candidate, progress: progressOf(fleet, step, revisions.release) }, fleet };
+}
+
+function waitingFor(release: Release, policy: Policy | null, documents: readonly Described[]): string | null {
   if (!isOpen(release)) return null;
   if (policy?.approval !== undefined && release.approver === undefined)
     return `approval by a second principal with the role ${policy.approval}`;
   const step = policy?.rollout?.steps[release.step?.index ?? 0] ?? '';
-  for (const { key, progress } of documents) {
-    if (progress === null) continue;
+  for (const { document, fleet } of documents) {
+    const { key, progress } = document;
+    if (progress === null || fleet === null) continue;
     const { live, pending, selected } = progress;
-    if (selected === 0) return `an instance that follows ${key}${live === 0 ? '' : ` and matches ${step}`}`;
+    if (selected === 0 || lacksLabel(fleet, step))
+      return `an instance that follows ${key}${live === 0 ? '' : ` and matches ${step}`}`;
     if (pending.length > 0) return `${pending.length} of ${selected} instances of ${key} to pass`;
   }
   return 'the leader to advance the release';

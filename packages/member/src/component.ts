@@ -1,5 +1,5 @@
 import type { Entry, Index, MemberId, Leadership as RaftLeadership, RaftNode, Term } from '@conclave/core';
-import type { EntryPayload, LeaseId, MemberEnroll, ProtocolError } from '@conclave/protocol';
+import type { Command, EntryPayload, LeaseId, MemberEnroll, ProtocolError } from '@conclave/protocol';
 import type { Applied, StateMachine } from '@conclave/state-machine';
 import type { Channel, Environment } from './environment.ts';
 import type { Meters } from './meters.ts';
@@ -63,7 +63,7 @@ export interface LocalLeader {
     touch(lease: LeaseId): void;
   };
   readonly reconciler: { enroll(request: Omit<MemberEnroll, 'type'>): void };
-  readonly space: { allows(operation: Uint8Array): boolean };
+  readonly space: { admit(command: Command): boolean };
 }
 
 export type Timestamps = Pick<EntryPayload, 'clusterTimeMs' | 'wallTimeMs'>;

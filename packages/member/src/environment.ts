@@ -191,6 +191,8 @@ export interface ReviewRequest extends Omit<ReviewSubject, 'basis'> {
   };
   /** Identifies the sender for fair scheduling. */
   readonly client: string;
+  /** Whether the write is a rollback or a forced change, which must not wait behind a flood of others. */
+  readonly isEmergency: boolean;
   /** Returns false once the request has timed out or its client has left. */
   readonly isWanted: () => boolean;
   /** Runs a short piece of the review when it is the sender's turn to use the event loop. */

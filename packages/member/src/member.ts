@@ -246,6 +246,11 @@ export class Member {
   }
 
   /** Index of the last applied entry. */
+  /** Whether this member leads, and rejects writes that would grow the state. */
+  get isOutOfSpace(): boolean {
+    return this.#leaderRole.current?.space.isOutOfSpace ?? false;
+  }
+
   get applied(): Index {
     return this.#context.machine.applied.index as Index;
   }

@@ -20,6 +20,7 @@ export {
 } from './codec.ts';
 export type * from './command.ts';
 export { commandVersion, levelOf, maxEntryCommands, noConnection } from './command.ts';
+export { emergencyOf, emergencyReason, isEmergencyWrite } from './emergency.ts';
 export * from './error.ts';
 export * from './fair-share.ts';
 export { type Fence, initialRevision, type LeaseId, type Revision } from './fields.ts';

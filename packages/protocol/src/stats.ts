@@ -230,7 +230,7 @@ export const alarmDescriptions: Readonly<Record<AlarmKind, AlarmDescription>> = 
   writesRefused: {
     severity: 'outage',
     title: 'Writes rejected',
-    effect: 'Writes that add data fail with NO_SPACE. Reads, deletes and lock releases still work.',
+    effect: 'Writes that add data fail with NO_SPACE. Reads, deletes, rollbacks and lock releases still work.',
     remedy: 'Free or add space on the disks that are nearly full. Writes then resume automatically.',
     runbook: 'writes-refused',
   },

@@ -12,7 +12,7 @@ interface Dependencies {
 interface Loaded {
   readonly review: NonNullable<Environment['review']>;
   readonly controller: ReleaseController;
-  readonly validator: Validator;
+  readonly validators: readonly Validator[];
 }
 
 /** Gives a member its reviews and its release controller. A cluster without policies never loads their code. */
@@ -46,7 +46,11 @@ export class ManagedConfig implements ReleaseController {
   }
 
   async close(): Promise<void> {
-    await this.#loading?.then(({ validator }) => validator.stop()).catch(() => {});
+    await this.#loading
+      ?.then(({ validators }) => {
+        for (const validator of validators) validator.stop();
+      })
+      .catch(() => {});
   }
 
   /** Not async, so that `wake` and `stop` keep their order. */
@@ -62,11 +66,16 @@ export class ManagedConfig implements ReleaseController {
 
 async function load(dependencies: Dependencies): Promise<Loaded> {
   const { Controller, review } = await import('@conclave/config-server');
-  const validator = new (await import('@conclave/config-server/validator')).Validator();
+  const { Validator } = await import('@conclave/config-server/validator');
+  // A rollback must not wait for the slow schemas of other writes.
+  const [ordinary, emergency] = [new Validator(), new Validator()];
   const random = { fraction: Math.random, bytes: (length: number) => crypto.getRandomValues(new Uint8Array(length)) };
   return {
-    review: async (request) => review(request, async (validation) => validator.validate(validation, request)),
+    review: async (request) => {
+      const validator = request.isEmergency ? emergency : ordinary;
+      return review(request, async (validation) => validator.validate(validation, request));
+    },
     controller: new Controller({ ...dependencies, random }),
-    validator,
+    validators: [ordinary, emergency],
   };
 }

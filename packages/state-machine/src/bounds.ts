@@ -62,7 +62,10 @@ const maxLockBytes = 1_073_741_824;
 /** Largest response that is cached in full for an idempotency key. */
 export const maxIdempotentResponseBytes = 4_096;
 
-/** Additional idempotency keys for operator commands, such as a revocation or a compaction. */
+/** How far emergency writes, such as rollbacks, can take a prefix beyond its quota. */
+export const emergencyOverdraft = { keys: 128, bytes: 4_194_304 } as const;
+
+/** Additional idempotency keys for operator commands, such as a revocation, a rollback or a compaction. */
 export const reservedIdempotencyKeys = 1_024;
 
 /** Maximum number of expired idempotency keys that one entry evicts. This takes about a millisecond. */

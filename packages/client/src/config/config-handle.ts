@@ -3,6 +3,7 @@ import { callback, check, checkOptions } from '../argument.ts';
 import { bounds } from '../bounds.ts';
 import {
   Condition,
+  createDeferred,
   type Deadline,
   noDeadline,
   signalRules,
@@ -93,6 +94,8 @@ export class ConfigHandle<T> implements Config<T> {
   /** The stable versions behind `#current`, which a rollout may have replaced with candidates. */
   #stable: Versions = [];
   #rollout: RolloutGuest | null = null;
+  /** The work that listeners and loops over `changes` have begun since the latest change. */
+  readonly #applying = new Set<Promise<unknown>>();
   /** Why the cluster's documents are unusable. */
   #unusableError: ConclaveError | null = null;
   #cacheError: unknown;
@@ -110,7 +113,7 @@ export class ConfigHandle<T> implements Config<T> {
       this.#rollout?.listenerFailed(error);
       core.environment.report(error, where);
     };
-    this.#events = new Emitter(report, ['change', 'invalid', 'cacheFailed']);
+    this.#events = new Emitter(report, ['change', 'invalid', 'cacheFailed'], (finished) => this.#track(finished));
     this.#cache = cache;
     this.#writer = cache === null ? null : new CacheWriter(cache, (error) => this.#cacheFailed(error));
     const keys = shape.documents.map(({ key }) => key);
@@ -151,8 +154,20 @@ export class ConfigHandle<T> implements Config<T> {
       stable: this.#stable,
       signal: this.signal,
       reach: async (revision, options) => this.#mirror.waitFor(revision, options),
+      applied: async () => this.#applied(),
       publish: (cause) => this.#publish(this.#stable, cause, cause.revision),
     });
+  }
+
+  #track(work: Promise<unknown>): void {
+    this.#applying.add(work);
+    void work.finally(() => this.#applying.delete(work));
+  }
+
+  async #applied(): Promise<void> {
+    // A loop over `changes` gets the value a few microtasks after the listeners.
+    await new Promise<void>((resolve) => this.#core.environment.timers.soon(resolve));
+    await Promise.all(this.#applying);
   }
 
   /** Waits for the cluster's documents. Records a timeout instead of throwing it. */
@@ -286,7 +301,13 @@ export class ConfigHandle<T> implements Config<T> {
       await this.#changed.until(() => this.#current !== delivered, { ...noDeadline, signal });
       latest = this.#current as ConfigChange<T>;
       const isSingleChange = latest.previous === delivered.value;
-      yield isSingleChange ? { ...latest } : { ...latest, previous: delivered.value, author: null, reason: null };
+      const handled = createDeferred();
+      this.#track(handled.promise);
+      try {
+        yield isSingleChange ? { ...latest } : { ...latest, previous: delivered.value, author: null, reason: null };
+      } finally {
+        handled.resolve();
+      }
     }
   }
 
@@ -348,6 +369,7 @@ export class ConfigHandle<T> implements Config<T> {
     const { author = null, reason = null } = change ?? {};
     const current = { value, previous: before === null ? value : before.value, revision, author, reason };
     this.#current = current;
+    this.#applying.clear();
     // A change is never deferred, because the caller starts from the latest value and must not be sent back.
     if (before !== null) this.#events.emit('change', { ...current });
     this.#changed.notify();

@@ -86,8 +86,8 @@ export interface Config<T> extends AsyncDisposable {
   readonly signal: AbortSignal;
   /** Yields future changes. A slow consumer skips to the latest value. */
   changes(options?: { readonly signal?: AbortSignal }): AsyncIterable<ConfigChange<T>>;
-  /** Adds an event listener. Returns a function that removes it. */
-  on<E extends keyof ConfigEvents<T>>(event: E, listener: (...values: ConfigEvents<T>[E]) => void): Unsubscribe;
+  /** Adds an event listener, which may be asynchronous. Returns a function that removes it. */
+  on<E extends keyof ConfigEvents<T>>(event: E, listener: (...values: ConfigEvents<T>[E]) => unknown): Unsubscribe;
   /**
    * Edits the stored JSON with compare-and-set, retrying on conflicts, and returns the revision. Only the changed parts
    * are rewritten, so formatting and fields unknown to the schema are preserved. `value` reflects the write when the

@@ -22,6 +22,8 @@ export interface RolloutHost {
   readonly signal: AbortSignal;
   /** Resolves once the `Config` has seen all stable values up to `revision`. */
   reach(revision: Revision, options: CallOptions): Promise<void>;
+  /** Resolves once the application has finished handling the latest change. */
+  applied(): Promise<void>;
   /** Calls `select` again. */
   publish(cause: Cause): void;
 }

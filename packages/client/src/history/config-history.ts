@@ -1,4 +1,4 @@
-import { compareBytes, type Revision } from '@conclave/protocol';
+import { compareBytes, emergencyReason, type Revision } from '@conclave/protocol';
 import { check, checkOptions, needsValue, object, type Rules, revisionNumber } from '../argument.ts';
 import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
 import type { Client } from '../client.ts';
@@ -124,7 +124,7 @@ export async function rollbackConfig(
   }
   if (current !== null && compareBytes(current.value, old.value) === 0)
     return { ok: true, revision: current.modRevision, restored, changed: false };
-  const reason = write.reason ?? `rollback to revision ${restored}`;
+  const reason = emergencyReason(`rollback to revision ${restored}`, write.reason);
   // Keep the document attached to its lease or session.
   const lease = current === null || current.lease === null ? {} : { lease: current.lease };
   const written = await client.put(key, old.value, {

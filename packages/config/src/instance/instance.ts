@@ -23,8 +23,9 @@ export interface InstanceOptions {
   /** Labels that a step can select, as `tier=canary` selects `{ tier: 'canary' }`. Up to 512 bytes. Default: none. */
   readonly labels?: Readonly<Record<string, string>>;
   /**
-   * Called every second while this process runs a candidate. The candidate fails if it throws, rejects, returns `false`
-   * or takes more than 10 seconds. Default: only crashes, hangs and errors of the schema or a listener count.
+   * Called every second once the `change` listeners have finished with a candidate. The candidate fails if it throws,
+   * rejects, returns `false` or takes more than 10 seconds. Default: only crashes, hangs and errors of the schema or a
+   * listener count.
    */
   readonly health?: () => unknown;
   /** Milliseconds after which a crash or hang is noticed, 1,000 to 300,000. Default: 15,000. */

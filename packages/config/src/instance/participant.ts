@@ -178,7 +178,8 @@ export class Participant {
       const name = `${id} ${documents[0]}`;
       const step = release.step as Step;
       // An instance that one document selects tries the candidates of all.
-      if (selects(step, this.#identity)) selected.add(name);
+      const isLate = (view.get(this.#liveKey(key))?.modRevision ?? Number.POSITIVE_INFINITY) > entry.modRevision;
+      if (selects(step, this.#identity, isLate)) selected.add(name);
       const texts = new Map([...(rolling.get(name)?.texts ?? []), [key, release.text]]);
       rolling.set(name, { name, id, step, release, texts, revision: entry.modRevision });
     }

@@ -1,5 +1,5 @@
-import { type Client, type Revision, type Session, type TxnCompare } from '@conclave/client';
-import { type Environment, onAbort, sleep, waitFor } from '@conclave/client/internal';
+import { type Client, type Revision, type Session, type TxnCompare, type WriteOptions } from '@conclave/client';
+import { type Environment, emergencyOf, emergencyReason, onAbort, sleep, waitFor } from '@conclave/client/internal';
 import {
   livePrefix,
   type Presence,
@@ -45,6 +45,10 @@ interface TrialContext {
 const healthIntervalMs = 1_000;
 /** Time limit for a call to the application's schema or health check. */
 const callTimeoutMs = 10_000;
+/** Time limit for the application's listeners to apply a candidate. */
+const applyTimeoutMs = 60_000;
+/** The bake time is counted in timers of this length, so a pause of the process adds no more than this to it. */
+const bakeTickMs = 250;
 
 /** One instance's only attempt at one release: report, adopt the candidates, watch the health, and withdraw them. */
 export class Trial {
@@ -53,13 +57,11 @@ export class Trial {
   readonly #adopted = new Set<FollowedConfig>();
   /** The documents that have a report from this trial. */
   readonly #reported = new Set<string>();
-  /** The documents whose report is still `trying`. */
-  #unbaked: readonly string[] = [];
   #rolling: Rolling;
   /** The revision of the latest `trying` report. */
   #startRevision = 0;
-  /** When the candidates pass, or `null` if there is nothing left to report. */
-  #bakedAtMs: number | null = null;
+  /** The latest health check. Checks never overlap. */
+  #checked: Promise<void> = Promise.resolve();
   #endRevision: Revision | null = null;
   #failure: string | null = null;
 
@@ -93,38 +95,84 @@ export class Trial {
       if (!this.#over.signal.aborted) throw error;
     } finally {
       stopListening();
+      this.#over.abort();
       await this.#withdraw();
     }
     if (this.#failure === null) return;
     // A report that no longer exists belongs to an old release, and is not written again.
     const exists = (key: string): TxnCompare => ({ key, target: 'mod', op: '!=', value: 0 });
-    await this.#report([...this.#reported], { result: 'failed', reason: this.#failure }, exists);
+    // If the report cannot be written, the session ends, and that counts as a failure too.
+    const options = {
+      reason: emergencyReason('rollback'),
+      signal: this.#context.ended.signal,
+      timeoutMs: callTimeoutMs,
+    };
+    await this.#report([...this.#reported], { result: 'failed', reason: this.#failure }, exists, options);
   }
 
   async #try(): Promise<void> {
-    const { environment, identity } = this.#context;
-    const { clock, random } = environment;
+    const { environment } = this.#context;
     const { signal } = this.#over;
-    await sleep(environment, random.fraction() * this.#rolling.step.spreadMs, signal);
+    await sleep(environment, environment.random.fraction() * this.#rolling.step.spreadMs, signal);
     while (!signal.aborted) {
-      // The application may open further documents of the release at any time.
+      const known = new Set(this.#reported);
+      // The application may open further documents of the release at any time. Another `Config` of the same documents
+      // does not restart the bake time, or frequent ones would never let it end.
       await this.#adopt();
-      const isBaked = this.#bakedAtMs !== null && clock.nowMs() >= this.#bakedAtMs;
-      if (this.#adopted.size > 0) {
-        await this.#call('the health check failed', async () => {
-          if ((await identity.health()) === false) throw new Error('it returned false');
-        });
-      }
-      if (isBaked) await this.#reportPassed();
-      const untilBakedMs = (this.#bakedAtMs ?? Number.POSITIVE_INFINITY) - clock.nowMs();
-      await sleep(environment, Math.max(0, Math.min(healthIntervalMs, untilBakedMs)), signal);
+      const added = [...this.#reported].filter((key) => !known.has(key));
+      if (added.length > 0) this.#start(this.#bake(added));
+      if (added.length > 0 && known.size === 0) this.#start(this.#watchHealth());
+      await sleep(environment, healthIntervalMs, signal);
     }
+  }
+
+  /** Runs a task beside the others, so that a write that has to wait does not interrupt the health checks. */
+  #start(task: Promise<void>): void {
+    task.catch((error: unknown) => {
+      if (!this.#over.signal.aborted) this.#context.ended.abort(error);
+    });
+  }
+
+  /** The bake time lies between two health checks, both of which see the applied candidates. */
+  async #bake(keys: readonly string[]): Promise<void> {
+    const { signal } = this.#over;
+    await this.#checkHealth();
+    for (let leftMs = this.#rolling.step.bakeMs; leftMs > 0 && !signal.aborted; leftMs -= bakeTickMs)
+      await sleep(this.#context.environment, Math.min(leftMs, bakeTickMs), signal);
+    await this.#checkHealth();
+    // The condition keeps a late write from replacing a failure.
+    const value = this.#encode({ result: 'trying' });
+    const isTrying = (key: string): TxnCompare => ({ key, target: 'value', op: '=', value });
+    await this.#report(keys, { result: 'passed' }, isTrying, this.#writeOptions);
+  }
+
+  async #watchHealth(): Promise<never> {
+    for (;;) {
+      await sleep(this.#context.environment, healthIntervalMs, this.#over.signal);
+      await this.#checkHealth();
+    }
+  }
+
+  async #checkHealth(): Promise<void> {
+    this.#checked = this.#checked.then(async () =>
+      this.#call('the health check failed', callTimeoutMs, async () => {
+        if ((await this.#context.identity.health()) === false) throw new Error('it returned false');
+      }),
+    );
+    await this.#checked;
+  }
+
+  /** A release that restores an older value needs its reports in an emergency too. */
+  get #writeOptions(): WriteOptions {
+    const options = { signal: this.#over.signal, timeoutMs: Number.POSITIVE_INFINITY };
+    const isRollback = emergencyOf(this.#rolling.release.reason) === 'rollback';
+    return isRollback ? { ...options, reason: emergencyReason('rollback') } : options;
   }
 
   /** Gives the candidates to every `Config` that lacks them, or to none. */
   async #adopt(): Promise<void> {
-    const { configs, environment } = this.#context;
-    const { name, release, revision: releaseRevision, step, texts } = this.#rolling;
+    const { configs } = this.#context;
+    const { name, release, revision: releaseRevision, texts } = this.#rolling;
     const joining = [...configs].filter(
       (config) => !this.#adopted.has(config) && config.keys.some((key) => texts.has(key)),
     );
@@ -132,10 +180,9 @@ export class Trial {
     const options = { signal: this.#over.signal, timeoutMs: Number.POSITIVE_INFINITY };
     // The candidates must not overtake a stable value, and must not join documents that are older than the release.
     await Promise.all(joining.map(async (config) => config.reach(releaseRevision, options)));
-    const reportedBefore = this.#reported.size;
     if (!(await this.#reportTrying([...texts.keys()], releaseRevision))) return;
     const revision = this.#startRevision;
-    const validated = await this.#call('the schema failed', async () =>
+    const validated = await this.#call('the schema failed', callTimeoutMs, async () =>
       Promise.all(joining.map(async (config) => ({ config, candidates: await config.validate(texts, revision) }))),
     );
     this.#over.signal.throwIfAborted();
@@ -144,8 +191,9 @@ export class Trial {
       this.#adopted.add(config);
       config.show(name, { candidates, listenerFailed }, { revision, author: release.author, reason: release.reason });
     }
-    // Another `Config` of the same documents does not restart the bake time, or frequent ones would never let it end.
-    if (this.#reported.size > reportedBefore) this.#bakedAtMs = environment.clock.nowMs() + step.bakeMs;
+    await this.#call('a listener failed', applyTimeoutMs, async () =>
+      Promise.all(joining.map(async ({ host }) => host.applied())),
+    );
   }
 
   /**
@@ -167,49 +215,43 @@ export class Trial {
         then: reports.map((report) => ({ put: report, value })),
         else: reports.map((report) => ({ get: report })),
       },
-      { signal: this.#over.signal, timeoutMs: Number.POSITIVE_INFINITY },
+      this.#writeOptions,
     );
     if (result.ok) {
       for (const key of keys) this.#reported.add(key);
-      this.#unbaked = [...this.#unbaked, ...unreported];
       this.#startRevision = result.revision;
     } else if (result.results.some((report) => report !== null)) this.#fail('this ID has already had its attempt');
     return result.ok;
   }
 
   /** Runs application code. If it fails, so does the trial. */
-  async #call<Result>(problem: string, run: () => Promise<Result>): Promise<Result> {
+  async #call<Result>(problem: string, timeoutMs: number, run: () => Promise<Result>): Promise<Result> {
     const { environment } = this.#context;
     const { signal } = this.#over;
     signal.throwIfAborted();
     try {
-      const deadline = { atMs: environment.clock.nowMs() + callTimeoutMs, signal };
-      return await waitFor(environment, run(), { label: `limit of ${callTimeoutMs} ms`, deadline });
+      const deadline = { atMs: environment.clock.nowMs() + timeoutMs, signal };
+      const label = `limit of ${timeoutMs} ms`;
+      const result = await waitFor(environment, run(), { label, deadline });
+      // Code that blocks the event loop returns before the timer can fire.
+      if (environment.clock.nowMs() > deadline.atMs) throw new Error(`${label}: timed out`);
+      return result;
     } catch (error) {
       this.#fail(`${problem}: ${messageOf(error)}`);
       throw error;
     }
   }
 
-  /** The condition keeps a late write from replacing a failure. */
-  async #reportPassed(): Promise<void> {
-    const keys = this.#unbaked;
-    [this.#unbaked, this.#bakedAtMs] = [[], null];
-    const value = this.#encode({ result: 'trying' });
-    const isTrying = (key: string): TxnCompare => ({ key, target: 'value', op: '=', value });
-    await this.#report(keys, { result: 'passed' }, isTrying, this.#over.signal);
-  }
-
   async #report(
     keys: readonly string[],
     report: Omit<Report, 'session'>,
     condition: (report: string) => TxnCompare,
-    signal: AbortSignal = this.#context.ended.signal,
+    options: WriteOptions,
   ): Promise<void> {
     if (keys.length === 0) return;
     const reports = keys.map((key) => this.#reportKey(key));
     const then = reports.map((key) => ({ put: key, value: this.#encode(report) }));
-    await this.#context.root.txn({ if: reports.map(condition), then }, { signal, timeoutMs: Number.POSITIVE_INFINITY });
+    await this.#context.root.txn({ if: reports.map(condition), then }, options);
   }
 
   #encode(report: Omit<Report, 'session'>): string {

@@ -178,6 +178,7 @@ test('a principal without grants under conclave/ can use documents that require 
   await run('rollback own', 0, asApplication);
   assert.equal(await valueOf('own'), '{"n":1}');
   assert.match((await run('list', 0, asApplication)).stdout, /^own +\d+ +- +-$/m);
+  await shop.put('config/own', '{"n":3}');
   await updatePolicy(shop, 'own', () => ({ approval: 'reviewer' }));
   assert.match((await run('rollback own', 7, asApplication)).stderr, /lacks the permission keys read on "conclave\//);
 });

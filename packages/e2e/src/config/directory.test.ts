@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
+import { perform } from '@conclave/client/admin';
 import { inspectDocument, instance, type Policy, rollBackRelease, setDocuments, updatePolicy } from '@conclave/config';
 import { type CommandResult, conclave, readOutput, runConclave } from '@conclave/testkit/processes/conclave-program';
 import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
@@ -176,7 +177,41 @@ test('apply proposes once, follows its release on a second run, and respects ano
   await rollBackRelease(team, 'b');
   assert.equal((await waiting.waitForExit(waitTimeoutMs)).code, 1);
   assert.match(readOutput(waiting, 'stdout'), /^already proposed: a\n[^]*no changes/);
-  assert.match((await apply('team', 0, ' --dry-run')).stderr, /had this same value, and was rolled back/);
+  assert.match((await apply('team', 1)).stderr, /had this same value, and was rolled back/);
+  // A fix in one document is enough.
+  writeFiles('team', { 'documents/a.json': '4' });
+  await apply('team');
+
+  // Reverting one document and its policy withdraws the release, and proposes the other document again.
+  writeFiles('team', { 'documents/a.json': '1', 'policies/a.json': { rollout, schema: true } });
+  assert.match((await apply('team')).stdout, /^roll back the open release of a$/m);
+  const [a, b] = [await inspectDocument(team, 'a'), await inspectDocument(team, 'b')];
+  assert.deepEqual(
+    [a.release?.state, a.policy?.schema, b.release?.documents],
+    ['rolled-back', true, ['team/config/b']],
+  );
+});
+
+test('neither apply nor a second rollback undoes an emergency change (argo-cd#9570)', async () => {
+  const app = client.namespace('urgent/');
+  writeFiles('urgent', { 'documents/managed.json': '{"a":1}', 'policies/managed.json': { rollout } });
+  for (const text of ['1', '2']) await app.put('config/plain', text);
+  writeFiles('urgent', { 'documents/plain.json': '2' });
+  await apply('urgent');
+  await app.put('config/plain', '2');
+  await run('rollback plain --namespace urgent/ --reason slow');
+  assert.match((await run('rollback plain --namespace urgent/', 1)).stderr, /already rolled back/);
+  assert.equal((await app.get('config/plain'))?.text(), '1');
+  await setDocuments(app, [{ name: 'managed', text: '{"a":0}' }], { force: true, reason: 'incident' });
+  writeFiles('urgent', { 'documents/managed.json': '{"a":1,"b":1}' });
+  const { stderr } = await apply('urgent', 1);
+  assert.match(
+    stderr,
+    /^managed: it undoes .*\(forced: incident\).*\nplain: it undoes .*\(rollback to revision \d+: slow\)/,
+  );
+  assert.match((await apply('urgent', 0, ' --reapply --dry-run')).stdout, /would change 2 documents$/);
+  await perform(client, { type: 'compact', revision: (await client.put('later', '')).revision, keepExtended: true });
+  assert.match((await apply('urgent', 1)).stderr, /^managed: it replaces .*\(forced: incident\)/);
 });
 
 test('status --wait outlasts a lost quorum, and reports its own release although a newer one has completed', async () => {

@@ -69,6 +69,7 @@ export function poolLimits(budgetBytes: number): Readonly<Record<PoolName, PoolL
     lists: { ...memory(3 / 16), isStrict: true },
     writes: { total: 120_000 },
     reviews: { total: 16_777_216 },
+    emergencyReviews: { total: 16_777_216 },
     clientHandshakes: handshakes,
     peerHandshakes: handshakes,
     jwts: { total: 2_048 },
@@ -95,6 +96,8 @@ export type PoolName =
   | 'writes'
   /** Bytes of the configuration changes that are being reviewed, and of the stored values that they depend on. */
   | 'reviews'
+  /** The same for rollbacks and forced changes, which must pass a flood of other changes. */
+  | 'emergencyReviews'
   /** TLS handshakes that are about to start. They are few, so that the running ones finish in time. */
   | 'clientHandshakes'
   | 'peerHandshakes'

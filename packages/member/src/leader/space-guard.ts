@@ -1,9 +1,23 @@
 import { type MemberId, votersOf } from '@conclave/core';
-import { decodeOperation, type Operation, ProtocolError } from '@conclave/protocol';
+import {
+  type Command,
+  decodeOperation,
+  FlowShare,
+  isEmergencyWrite,
+  noConnection,
+  type Operation,
+  ProtocolError,
+} from '@conclave/protocol';
 import { asError, type MemberContext } from '../component.ts';
 import { chooseSuccessor } from '../replication/leader-transfers.ts';
 import type { Replication } from '../replication/replication.ts';
 import { bounds } from '../settings.ts';
+
+/** Emergency writes may take a quarter of the leader's free space during one shortage, within these bounds. */
+const minReserveBytes = 1_048_576;
+const maxReserveBytes = 33_554_432;
+/** Estimated disk space of an emergency write beyond its operation. */
+const writeOverheadBytes = 1_024;
 
 /**
  * Rejects writes that would grow the state while the cluster is short of disk space.
@@ -15,7 +29,8 @@ import { bounds } from '../settings.ts';
 export class SpaceGuard {
   readonly #context: MemberContext;
   readonly #replication: Replication;
-  #isOutOfSpace = false;
+  /** Bytes that emergency writes have taken since space became short. `null` while there is space. */
+  #reserve: FlowShare | null = null;
   #lastTransferMs = Number.NEGATIVE_INFINITY;
 
   constructor(context: MemberContext, replication: Replication) {
@@ -33,18 +48,31 @@ export class SpaceGuard {
   }
 
   get isOutOfSpace(): boolean {
-    return this.#isOutOfSpace;
+    return this.#reserve !== null;
   }
 
-  /** Returns whether the encoded operation may be proposed. It is decoded only when space is short. */
-  allows(operation: Uint8Array): boolean {
-    return !this.#isOutOfSpace || !growsState(operation);
+  /** Returns whether the command may be proposed. Its operation is decoded only when space is short. */
+  admit({ flow, operation, reason }: Command): boolean {
+    if (this.#reserve === null) return true;
+    const decoded = decodeKnown(operation);
+    if (decoded === null) return false;
+    if (!growsState(decoded)) return true;
+    // The SDK sends emergency writes without a session. Those with one have no flow, and share one account.
+    const payer = flow ?? { client: '', connection: noConnection };
+    const bytes = operation.length + writeOverheadBytes;
+    if (!isEmergencyWrite(reason, decoded) || !this.#reserve.hasRoom(payer, bytes)) return false;
+    this.#reserve.take(payer, bytes);
+    return true;
   }
 
   #update(): void {
-    const wasOutOfSpace = this.#isOutOfSpace;
-    this.#isOutOfSpace = this.#replication.disk.isLow || !this.#quorumHasSpace();
-    if (wasOutOfSpace || !this.#isOutOfSpace) return;
+    const { freeBytes, isLow } = this.#replication.disk;
+    if (!isLow && this.#quorumHasSpace()) {
+      this.#reserve = null;
+      return;
+    }
+    if (this.#reserve !== null) return;
+    this.#reserve = new FlowShare(Math.max(minReserveBytes, Math.min(maxReserveBytes, freeBytes / 4)));
     const voters = votersOf(this.#context.raft.status().configuration);
     const low = voters.filter((id) => this.#diskOf(id) === 'low');
     const unreachable = voters.filter((id) => this.#diskOf(id) === 'unknown');
@@ -125,15 +153,17 @@ const grows: Readonly<Record<Exclude<Operation['type'], 'txn'>, boolean>> = {
 };
 
 /** A transaction counts as growing if either branch contains a put. */
-function growsState(operation: Uint8Array): boolean {
-  let decoded: Operation;
+function growsState(operation: Operation): boolean {
+  if (operation.type !== 'txn') return grows[operation.type];
+  return [...operation.then, ...operation.else].some(({ type }) => type === 'put');
+}
+
+/** Returns `null` for an operation that a member with a different release has forwarded. */
+function decodeKnown(operation: Uint8Array): Operation | null {
   try {
-    decoded = decodeOperation(operation);
+    return decodeOperation(operation);
   } catch (error) {
-    // A member with a different release forwarded it. Assume the worst.
-    if (error instanceof ProtocolError) return true;
+    if (error instanceof ProtocolError) return null;
     throw error;
   }
-  if (decoded.type !== 'txn') return grows[decoded.type];
-  return [...decoded.then, ...decoded.else].some(({ type }) => type === 'put');
 }

@@ -29,7 +29,7 @@ import { type PlannedDelete, type PlannedPut, WritePlan } from './write-plan.ts'
 export function put(state: State, context: ApplyContext, operation: Put): PutResult {
   const plan = new WritePlan(state);
   const current = plan.put(operation);
-  plan.checkQuotas();
+  plan.checkQuotas(context, operation);
   return runPut(state, context, operation, current);
 }
 
@@ -58,7 +58,7 @@ export function txn(state: State, context: ApplyContext, operation: Txn): TxnRes
   const branch = succeeded ? operation.then : operation.else;
   const plan = new WritePlan(state);
   const planned = branch.map((step) => planStep(plan, step));
-  plan.checkQuotas();
+  plan.checkQuotas(context, operation);
   let bytesLeft = maxTxnResponseBytes - plan.previousBytes;
   let readsLeft = limits.maxReadsPerEntry - plan.previousEntries;
   const results = branch.map((step, i): TxnResult['results'][number] => {

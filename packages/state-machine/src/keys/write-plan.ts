@@ -1,6 +1,17 @@
 // Apply has no rollback. A command is atomic because all its writes are checked against the limits before the first one
 // is made.
-import { type Delete, type LeaseId, limits, overClusterQuota, ProtocolError, type Put } from '@conclave/protocol';
+import {
+  type Delete,
+  isEmergencyWrite,
+  type LeaseId,
+  limits,
+  type Operation,
+  overClusterQuota,
+  ProtocolError,
+  type Put,
+} from '@conclave/protocol';
+import { isHostAdmin } from '../access/host-admin.ts';
+import type { ApplyContext } from '../apply-context.ts';
 import { maxPreviousBytes, overheadBytes } from '../bounds.ts';
 import { spanOf, toLatin1 } from '../encoding/key-bytes.ts';
 import { limitExceeded, tooLarge } from '../errors.ts';
@@ -82,8 +93,11 @@ export class WritePlan {
   }
 
   /** Call this after the last write, because a later delete can make room for an earlier put. */
-  checkQuotas(): void {
-    if (this.#writes !== null) this.#state.prefixQuotas.check(this.#writes);
+  checkQuotas({ principal, reason }: ApplyContext, operation: Operation): void {
+    if (this.#writes === null) return;
+    // The leader's automatic rollbacks must pass even if clients have used up their overdraft.
+    const overdrafts = isEmergencyWrite(reason, operation) ? (isHostAdmin(principal) ? 2 : 1) : 0;
+    this.#state.prefixQuotas.check(this.#writes, overdrafts);
   }
 
   #addDeletions(keys: number): void {

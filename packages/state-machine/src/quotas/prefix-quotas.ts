@@ -2,6 +2,7 @@
 // them over several entries. Its cursor is replicated, so all members reject the same writes in the meantime.
 
 import { type PrefixLimit, type PrefixResource, type PrefixUsage, ProtocolError, printable } from '@conclave/protocol';
+import { emergencyOverdraft } from '../bounds.ts';
 import type { ChangeTracker } from '../checkpoint/change-tracker.ts';
 import { defineTable, type StoredRecord, type Table } from '../checkpoint/table.ts';
 import { latin1, list, nullable, struct, uint } from '../encoding/fields.ts';
@@ -36,6 +37,8 @@ class PrefixQuota {
   readonly limits: Record<PrefixResource, number | null> = { keys: null, bytes: null };
   /** Covers exactly the keys before `cursor`. */
   readonly used: Record<PrefixResource, number> = { keys: 0, bytes: 0 };
+  /** The lowest usage since the quota was set and counted. An overdraft starts here if the limit is lower. */
+  baseline: Record<PrefixResource, number> = { keys: 0, bytes: 0 };
   /** Where counting continues, or `null` once all keys are counted. */
   cursor: string | null;
 
@@ -50,9 +53,11 @@ class PrefixQuota {
   }
 
   /** The error omits the usage, which would reveal the sizes of values that the writer may not read. */
-  check(resource: PrefixResource, added: number): void {
+  check(resource: PrefixResource, added: number, overdrafts: number): void {
     const [used, limit] = [this.used[resource], this.limits[resource]];
     if (limit === null || used + added <= limit) return;
+    const ceiling = Math.max(limit, this.baseline[resource]) + overdrafts * emergencyOverdraft[resource];
+    if (overdrafts > 0 && used + added <= ceiling) return;
     const name = printable(fromLatin1(this.prefix));
     const message = `the prefix "${name}" would exceed its quota of ${limit} ${resource}`;
     throw new ProtocolError('LIMIT_EXCEEDED', message, 'not-applied', { resource, limit });
@@ -92,7 +97,9 @@ export class PrefixQuotas implements StoredRecord {
     for (const { limit, prefix, resource } of changes) {
       const quota = quotas.get(toLatin1(prefix)) ?? new PrefixQuota(toLatin1(prefix));
       quotas.set(quota.prefix, quota);
-      changed ||= quota.limits[resource] !== limit;
+      if (quota.limits[resource] === limit) continue;
+      changed = true;
+      quota.baseline[resource] = quota.used[resource];
       quota.limits[resource] = limit;
     }
     const kept = [...quotas.values()].filter(({ limits }) => limits.keys !== null || limits.bytes !== null);
@@ -117,12 +124,16 @@ export class PrefixQuotas implements StoredRecord {
         return true;
       });
       if (isComplete) quota.cursor = null;
+      quota.baseline = { ...quota.used };
       this.#tracker.markDirty(this);
     }
   }
 
-  /** Throws LIMIT_EXCEEDED if the net effect of the writes increases a prefix's usage to more than its limit. */
-  check(writes: readonly KeyGrowth[]): void {
+  /**
+   * Throws LIMIT_EXCEEDED if the net effect of the writes increases a prefix's usage to more than its limit, plus
+   * `overdrafts` times `emergencyOverdraft`.
+   */
+  check(writes: readonly KeyGrowth[], overdrafts: number): void {
     for (const quota of this.quotas) {
       let keys = 0;
       let bytes = 0;
@@ -131,8 +142,8 @@ export class PrefixQuotas implements StoredRecord {
         keys += write.keys;
         bytes += write.bytes;
       }
-      if (keys > 0) quota.check('keys', keys);
-      if (bytes > 0) quota.check('bytes', bytes);
+      if (keys > 0) quota.check('keys', keys, overdrafts);
+      if (bytes > 0) quota.check('bytes', bytes, overdrafts);
     }
   }
 
@@ -143,6 +154,7 @@ export class PrefixQuotas implements StoredRecord {
       if (!quota.covers(key) || (quota.cursor !== null && key >= quota.cursor)) continue;
       quota.used.keys += keys;
       quota.used.bytes += bytes;
+      for (const name of resources) quota.baseline[name] = Math.min(quota.baseline[name], quota.used[name]);
       this.#tracker.markDirty(this);
     }
   }
@@ -172,6 +184,7 @@ const quotaFields = struct({
   prefix: latin1,
   cursor: nullable(latin1),
   used: struct({ keys: uint, bytes: uint }),
+  baseline: struct({ keys: uint, bytes: uint }),
   limits: struct({ keys: nullable(uint), bytes: nullable(uint) }),
 });
 

@@ -7,6 +7,7 @@ import {
   type Flow,
   FlowShare,
   type Identity,
+  isEmergencyWrite,
   limits,
   type Operation,
   ProtocolError,
@@ -24,7 +25,7 @@ import type { Response } from '../errors.ts';
 import { type CachedResponse, cachedResponse, prepareForKey, replayResponse } from './cached-response.ts';
 
 type KeyIdentity = Extract<Identity, { by: 'key' }>;
-type Sender = Pick<Command, 'author' | 'flow' | 'rulesIndex'>;
+type Sender = Pick<Command, 'author' | 'flow' | 'reason' | 'rulesIndex'>;
 
 /** The cached response to a command with an idempotency key. */
 interface IdempotencyRecord extends StoredRecord {
@@ -106,7 +107,8 @@ export class IdempotencyKeys {
     if (this.#shared.hasRoom(flow)) return false;
     // An intruder with the admin role can fill the reserved quota too.
     if (isHostAdmin(principalOf(sender))) return true;
-    const isAdministrative = administrative.has(decodeOperation(operation).type);
+    const decoded = decodeOperation(operation);
+    const isAdministrative = administrative.has(decoded.type) || isEmergencyWrite(sender.reason, decoded);
     checkShare(isAdministrative ? this.#reserved : this.#shared, flow, 'idempotency keys');
     return true;
   }

@@ -1,5 +1,11 @@
 import { unwrap } from '@conclave/client/internal';
-import { type DocumentChange, type ReleaseStatus, releaseStatus, setDocuments } from '@conclave/config';
+import {
+  type DocumentChange,
+  type ReleaseStatus,
+  releaseStatus,
+  rollBackRelease,
+  setDocuments,
+} from '@conclave/config';
 import { isAt, policyKey, recordsUnchanged } from '@conclave/config/internal';
 import { type Connection, reason, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
@@ -19,6 +25,7 @@ const headings: Readonly<Record<Action, string>> = {
   write: 'write',
   propose: 'propose',
   follow: 'already proposed:',
+  withdraw: 'roll back the open release of',
 };
 
 export const apply: Command = command({
@@ -27,6 +34,8 @@ export const apply: Command = command({
     'DIR has the layout that `config export` writes. The command checks every file and prints a plan first. It then',
     'writes new documents and changed policies one by one. Last, one transaction writes or proposes the changed',
     'values. It deletes nothing, and is safe to run again after an interruption.',
+    'If a file has the stable value while a release is open, the command rolls that release back. It refuses a file',
+    'that would undo a rollback or a forced change.',
   ],
   json: '{changes:[{name,action,differences,policyDifferences}],missing,releases}, with releases as in `config status`',
   arguments: ['DIR'],
@@ -36,13 +45,14 @@ export const apply: Command = command({
       ...toggle('wait for the end of the releases, and exit with 1 if one is rolled back'),
       conflicts: ['dryRun'],
     },
+    reapply: toggle('apply values even if that undoes a rollback or a forced change'),
     reason,
     ...documentFlags,
   },
   async run(flags, directory) {
     const { makePlan } = await import('./plan.ts');
     return withClient(flags, async (connection) => {
-      const { changes, names } = await makePlan(connection, directory);
+      const { changes, names } = await makePlan(connection, directory, flags.reapply);
       const missing = await findMissing(flags, connection, directory, names);
       if (!flags.json) printPlan(changes, missing);
       const proposals = flags.dryRun ? [] : await carryOut(connection, changes);
@@ -65,14 +75,24 @@ interface Proposal {
 async function carryOut({ call, client }: Connection, changes: readonly Change[]): Promise<Proposal[]> {
   const proposals: Proposal[] = [];
   const last: DocumentChange[] = [];
+  /** The revisions at which releases were rolled back, by the keys of their documents. */
+  const withdrawn = new Map<string, number>();
+  for (const { name, stored, value } of changes) {
+    if (value?.action !== 'withdraw' || withdrawn.has(stored.key)) continue;
+    const result = await rollBackRelease(client, name, { ...call, ifRevision: stored.revisions.release });
+    if (!result.ok) throw outdated(name);
+    for (const key of result.documents) withdrawn.set(key, result.revision);
+  }
   for (const { name, policy, stored, value } of changes) {
-    const { key, revision, revisions } = stored;
+    const { key, revision } = stored;
+    const revisions = { ...stored.revisions, release: withdrawn.get(key) ?? stored.revisions.release };
     const then = policy === null ? [] : [{ put: policyKey(key), value: policy.text }];
     if (value?.action === 'create' || value?.action === 'migrate') then.push({ put: key, value: value.text });
     else if (value?.action === 'follow') proposals.push({ name, revision });
-    else if (value !== null) last.push({ name, text: value.text, ifRevision: revisions.text });
+    else if (value !== null && value.action !== 'withdraw')
+      last.push({ name, text: value.text, ifRevision: revisions.text });
     if (then.length === 0) continue;
-    const request = { if: [...recordsUnchanged(stored), isAt(key, revisions.text)], then };
+    const request = { if: [...recordsUnchanged({ ...stored, revisions }), isAt(key, revisions.text)], then };
     if (!(await unwrap(client).root.txn(request, call)).ok) throw outdated(name);
   }
   if (last.length === 0) return proposals;

@@ -8,15 +8,17 @@ import { parsePolicy } from '@conclave/config-server';
 import { validate } from '@conclave/config-server/validate';
 import type { Connection } from '../../client.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
-import { formatError, printError, warnOnce } from '../../output.ts';
+import { formatError, printError } from '../../output.ts';
 import { type Folder, fileOf, namesIn } from './directory.ts';
 import { parseJson } from './document.ts';
+import { findReversal } from './reversals.ts';
 
 /**
  * How a value gets into the cluster. `create` and `migrate` write it in one transaction with its new policy, if it has
  * one. `write` and `propose` are part of the final transaction. `follow` is for a value that is already proposed.
+ * `withdraw` rolls back an open release, because the directory has the stable value.
  */
-export type Action = 'create' | 'migrate' | 'write' | 'propose' | 'follow';
+export type Action = 'create' | 'migrate' | 'write' | 'propose' | 'follow' | 'withdraw';
 
 /** The changes that `apply` makes to one document. A part is `null` if it stays as it is. */
 export interface Change {
@@ -35,15 +37,25 @@ export interface Plan {
   readonly names: Readonly<Record<Folder, ReadonlySet<string>>>;
 }
 
+/** A document, and what the directory has for it. A part without a file is `null`. */
+interface Wanted {
+  readonly name: string;
+  readonly stored: StoredDocument;
+  readonly policy: Policy | null;
+  readonly text: string | null;
+}
+
 /** Prints the problems of all files, and throws if there are any. */
-export async function makePlan({ call, client }: Connection, directory: string): Promise<Plan> {
+export async function makePlan(connection: Connection, directory: string, reapply: boolean): Promise<Plan> {
+  const { call, client } = connection;
   const [documents, policies] = [await namesIn(directory, 'documents'), await namesIn(directory, 'policies')];
   if (documents === null && policies === null)
     throw new UsageError(`${directory} has no folder named documents or policies, as \`config export\` writes them`);
   const names = { documents: new Set(documents), policies: new Set(policies) };
-  const changes: Change[] = [];
-  const problems: string[] = [];
-  for (const name of new Set([...names.documents, ...names.policies])) {
+  const wanted: Wanted[] = [];
+  const problems = new Map<string, string>();
+  const all = new Set([...names.documents, ...names.policies]);
+  for (const name of all) {
     const stored = await inspectDocument(client, name, call);
     const read = async (folder: Folder): Promise<ReturnType<typeof parseJson> | null> => {
       const path = fileOf(directory, folder, name);
@@ -52,20 +64,33 @@ export async function makePlan({ call, client }: Connection, directory: string):
     try {
       const [document, file] = [await read('documents'), await read('policies')];
       const policy = file && parsePolicy(stored.key, Buffer.from(JSON.stringify(file.value)));
-      const change = await planDocument(name, stored, policy ?? stored.policy, document?.text ?? stored.text);
-      if (change.policy !== null || change.value !== null) changes.push(change);
+      wanted.push({ name, stored, policy, text: document?.text ?? null });
     } catch (error) {
-      problems.push(`${name}: ${formatError(error)}`);
+      problems.set(name, formatError(error));
     }
   }
+  const texts = new Map(wanted.map(({ stored, text }) => [stored.key, text]));
+  const withdrawn = new Set(wanted.filter(isReverted).flatMap(({ stored }) => stored.release?.documents ?? []));
+  const changes: Change[] = [];
+  for (const document of wanted) {
+    try {
+      const reversal = reapply ? null : await findReversal(connection, document.name, document.stored, texts);
+      if (reversal !== null) throw new Error(`${reversal}. Update the file, or pass --reapply`);
+      const change = await planDocument(document, withdrawn.has(document.stored.key));
+      if (change.policy !== null || change.value !== null) changes.push(change);
+    } catch (error) {
+      problems.set(document.name, formatError(error));
+    }
+  }
+  const lines = [...all].filter((name) => problems.has(name)).map((name) => `${name}: ${problems.get(name)}`);
   const managed = changes.filter((change) => isFinal(change) && (change.policy ?? change.stored.policy) !== null);
   if (managed.length > limits.maxManagedDocuments)
-    problems.push(`${managed.length} managed documents change at once, the limit is ${limits.maxManagedDocuments}`);
+    lines.push(`${managed.length} managed documents change at once, the limit is ${limits.maxManagedDocuments}`);
   const bytes = changes.filter(isFinal).reduce((sum, { value }) => sum + Buffer.byteLength(value?.text ?? ''), 0);
   if (bytes > limits.maxOperationBytes)
-    problems.push(`${bytes} bytes of values change at once, the limit is ${limits.maxOperationBytes}`);
-  for (const problem of problems) printError(problem);
-  if (problems.length > 0) throw new NegativeResult(`${directory} cannot be applied, so nothing changed`);
+    lines.push(`${bytes} bytes of values change at once, the limit is ${limits.maxOperationBytes}`);
+  for (const line of lines) printError(line);
+  if (lines.length > 0) throw new NegativeResult(`${directory} cannot be applied, so nothing changed`);
   return { changes, names };
 }
 
@@ -74,31 +99,34 @@ function isFinal({ value }: Change): boolean {
   return value?.action === 'write' || value?.action === 'propose';
 }
 
-/** `policy` and `text` are what the document should end up with. */
-async function planDocument(
-  name: string,
-  stored: StoredDocument,
-  policy: Policy | null,
-  text: string | null,
-): Promise<Change> {
+/** Returns whether an open release would replace the value that the directory has. */
+function isReverted({ stored, text }: Wanted): boolean {
+  return isOpen(stored.release) && text === stored.text && text !== stored.release?.text;
+}
+
+/** `isWithdrawn` says that the document's open release is rolled back first. */
+async function planDocument(wanted: Wanted, isWithdrawn: boolean): Promise<Change> {
+  const { name, stored } = wanted;
+  const [policy, text] = [wanted.policy ?? stored.policy, wanted.text ?? stored.text];
   const policyText = JSON.stringify(policy);
   const policyDifferences = policy ? differences(stored.policy && JSON.stringify(stored.policy), policyText) : [];
   const changesPolicy = policyDifferences.length > 0;
   const changesValue = text !== null && text !== stored.text;
   const bytes = Buffer.byteLength(text ?? '');
   if (bytes > limits.maxValueBytes) throw new Error(`it has ${bytes} bytes, the limit is ${limits.maxValueBytes}`);
-  const isProposed = isOpen(stored.release) && stored.release?.text === text;
-  if (isOpen(stored.release) && (changesPolicy || !isProposed)) {
-    if (changesPolicy || changesValue) throw new Error('another release is open: wait for its end, or roll it back');
-    warnOnce(`${name} has an open release with a value that is not in the directory`);
-  }
+  const staysOpen = isOpen(stored.release) && !isWithdrawn;
+  const isProposed = staysOpen && stored.release?.text === text;
+  if (staysOpen && (changesPolicy || (changesValue && !isProposed)))
+    throw new Error('another release is open: wait for its end, or roll it back');
   if (text === null && requiresRelease(policy)) throw new Error('its policy requires releases, so it needs a document');
   const problem = policy !== null && (changesPolicy || changesValue) ? await findProblem(policy, text) : null;
   if (problem !== null) throw new Error(problem);
   const change = { name, stored, policy: changesPolicy ? { text: policyText, differences: policyDifferences } : null };
+  if (isReverted(wanted)) {
+    const undone = differences(stored.release?.text ?? null, text);
+    return { ...change, value: { action: 'withdraw', text: text as string, differences: undone } };
+  }
   if (!changesValue) return { ...change, value: null };
-  if (stored.release?.state === 'rolled-back' && stored.release.text === text)
-    warnOnce(`the last release of ${name} had this same value, and was rolled back: ${stored.release.outcome}`);
   const action = isProposed ? 'follow' : await chooseAction(stored, changesPolicy ? policy : null);
   return { ...change, value: { action, text, differences: differences(stored.text, text) } };
 }

@@ -48,7 +48,7 @@ export class Renderer implements Rollout {
         return document.issues ?? issues();
       },
     }));
-    const guest = this.#instance.attach({ ...host, documents });
+    const guest = this.#instance.attach({ ...host, documents, applied: async () => void (await this.#outcome) });
     this.#guest = guest;
     let shown = host.stable[0] as ValidDocument;
     this.#want({ ...shown, isCandidate: false });

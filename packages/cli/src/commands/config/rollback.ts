@@ -1,6 +1,6 @@
 import { ConclaveError } from '@conclave/client';
-import { configHistory, rollbackConfig } from '@conclave/client/history';
-import { documentKey } from '@conclave/client/internal';
+import { configHistory, type KeyRevision, rollbackConfig } from '@conclave/client/history';
+import { documentKey, emergencyOf, emergencyReason } from '@conclave/client/internal';
 import { inspectDocument, isOpen, requiresRelease, rollBackRelease } from '@conclave/config';
 import { keyOf, policyKey, releaseKey } from '@conclave/config/internal';
 import { type Connection, reason } from '../../client.ts';
@@ -15,7 +15,7 @@ export const rollback: Command = command({
   summary: 'Undo the latest change of the document.',
   details: [
     'If the document requires releases, this withdraws the open one or undoes the completed one, at once and in all of',
-    'its documents. Otherwise it restores the previous value, so a second rollback undoes the first.',
+    'its documents. Otherwise it restores the previous value. It never undoes a rollback or a forced change.',
     'With --to, it acts like `config set` with the value of that revision.',
   ],
   json: [
@@ -29,7 +29,10 @@ export const rollback: Command = command({
     if (flags.force && to === undefined) throw new UsageError('--force requires --to N');
     await withDocument(flags, name, async (connection) => {
       if (to === undefined && (await usesReleases(connection, name))) return undoRelease(flags, connection, name);
-      if (!flags.force && (await restore(flags, connection, name, to ?? (await previousRevision(connection, name)))))
+      if (
+        !flags.force &&
+        (await restore(flags, connection, name, to ?? (await previousRevision(flags, connection, name))))
+      )
         return;
       // The policy was hidden from this principal, so this fails and names the missing permission.
       if (to === undefined) return undoRelease(flags, connection, name);
@@ -37,7 +40,8 @@ export const rollback: Command = command({
       const old = await client.get(documentKey(name), { ...call, revision: to });
       if (old === null) throw new NegativeResult(`${name} did not exist at revision ${to}`);
       const { text } = parseJson(`the value of revision ${to}`, old.value);
-      const explained = { client, call: { reason: `rollback to revision ${old.modRevision}`, ...call } };
+      const label = `rollback to revision ${old.modRevision}` as const;
+      const explained = { client, call: { ...call, reason: emergencyReason(label, call.reason) } };
       await reportWrite(flags, connection, name, await write(flags, explained, { name, text }));
     });
   },
@@ -55,9 +59,7 @@ async function usesReleases(connection: Connection, name: string): Promise<boole
 async function undoRelease(flags: DocumentFlags, { call, client }: Connection, name: string): Promise<void> {
   const result = await rollBackRelease(client, name, call).catch((error: unknown) => {
     if (!ConclaveError.is(error, 'NOT_FOUND')) throw error;
-    throw new NegativeResult(
-      `${error.message}. Pass --to with a revision of \`${formatCommand(flags, 'history', name)}\``,
-    );
+    throw needsRevision(flags, name, error.message);
   });
   if (!result.ok) throw new NegativeResult(`${name} was not rolled back: its release has changed`);
   const { documents, previous, revision } = result;
@@ -65,11 +67,24 @@ async function undoRelease(flags: DocumentFlags, { call, client }: Connection, n
   report(flags, { name, revision, previous, documents }, line);
 }
 
-async function previousRevision({ call, client }: Connection, name: string): Promise<number> {
-  const [latest, earlier] = (await configHistory(client, name, { ...call, limit: 2 })).revisions;
-  if (latest === undefined || earlier === undefined) throw new NegativeResult(`${name} has no earlier value`);
+/** Skips writes that changed nothing. */
+async function previousRevision(flags: DocumentFlags, { call, client }: Connection, name: string): Promise<number> {
+  const { revisions } = await configHistory(client, name, call);
+  const earlier = revisions.findIndex(({ entry }) => entry?.text() !== revisions[0]?.entry?.text());
+  const same = earlier === -1 ? revisions : revisions.slice(0, earlier);
+  const emergency = same.find((item) => emergencyOf(item.reason) !== null);
+  if (emergency !== undefined) {
+    const what = emergencyOf(emergency.reason) === 'forced' ? 'forced' : 'already rolled back';
+    throw needsRevision(flags, name, `${name} was ${what} at revision ${emergency.revision}`);
+  }
+  if (earlier === -1) throw needsRevision(flags, name, `${name} has no earlier value in its recent history`);
   // The earlier value may be readable here even if its own revision has been compacted.
-  return latest.revision - 1;
+  return (same.at(-1) as KeyRevision).revision - 1;
+}
+
+function needsRevision(flags: DocumentFlags, name: string, problem: string): NegativeResult {
+  const history = formatCommand(flags, 'history', name);
+  return new NegativeResult(`${problem}. Pass --to with a revision of \`${history}\`, or set a value with --force`);
 }
 
 /** Writes the value of a revision directly. Returns `false` if the document changes only through releases. */

@@ -1,4 +1,5 @@
 import type { Entry, WriteOptions } from '@conclave/client';
+import { emergencyOf } from '@conclave/client/internal';
 import {
   approveRelease,
   isOpen,
@@ -147,7 +148,8 @@ function Actions({ document: { key, name, namespace }, entry, status }: ActionsP
   const { documents, policy, release, revision } = status;
   const { principal = null, roles = [] } = user.value ?? {};
   const isApprover = principal !== null && principal !== release.author && roles.includes(policy?.approval ?? '');
-  const canRollBack = isOpen(release) || (release.state === 'completed' && entry?.modRevision === revision);
+  const canUndo = entry?.modRevision === revision && emergencyOf(release.reason) !== 'rollback';
+  const canRollBack = isOpen(release) || (release.state === 'completed' && canUndo);
   const candidate = documents.find((item) => item.key === key)?.candidate;
   // Starting from the candidate would silently undo a later change to the document.
   const canRevise = release.state === 'rolled-back' && candidate !== undefined && (entry?.modRevision ?? 0) < revision;

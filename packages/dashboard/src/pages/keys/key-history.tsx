@@ -93,7 +93,7 @@ export function KeyHistory({ entry, name }: { readonly name: string; readonly en
           name={name}
           entry={entry}
           value={restoring.entry?.value ?? new Uint8Array(0)}
-          defaultReason={`Rollback to revision ${restoring.revision}`}
+          restores={restoring.revision}
           onClose={() => setRestoring(null)}
         >
           <p>This writes a new revision. The current value stays in the history.</p>

@@ -1,4 +1,5 @@
 import { ConclaveError, type Entry, type WriteOptions } from '@conclave/client';
+import { emergencyReason } from '@conclave/client/internal';
 import { type Policy, requiresRelease, type SetResult, setDocuments } from '@conclave/config';
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
@@ -73,7 +74,8 @@ async function write(
   const ifRevision = base?.modRevision ?? 0;
   try {
     const lease = base === null || base.lease === null ? {} : { lease: base.lease };
-    const result = await client.put(parseKey(name), value, { ...options, ...lease, ifRevision });
+    const reason = force ? { reason: emergencyReason('forced', options.reason) } : {};
+    const result = await client.put(parseKey(name), value, { ...options, ...reason, ...lease, ifRevision });
     return result.ok ? { ok: true, revision: result.revision, proposed: [] } : result;
   } catch (error) {
     const rule = ConclaveError.is(error, 'POLICY_VIOLATION') ? error.details['rule'] : null;
@@ -90,13 +92,19 @@ export interface SaveDialogProps extends Omit<ChangeDialogProps, 'change'> {
   readonly name: string;
   readonly entry: Entry | null;
   readonly value: Uint8Array;
+  /** The revision that `value` comes from, if the change is a rollback. */
+  readonly restores?: number;
 }
 
 /** Shows how `value` differs from the entry, and saves it once the user confirms. */
-export function SaveDialog({ children, entry, name, value, ...dialog }: SaveDialogProps): JSX.Element {
+export function SaveDialog({ children, entry, name, restores, value, ...dialog }: SaveDialogProps): JSX.Element {
   const { action, notice, save } = useSaving(name, dialog.action);
+  const change: ChangeDialogProps['change'] = async (options) => {
+    if (restores === undefined) return save(entry, value, options);
+    return save(entry, value, { reason: emergencyReason(`rollback to revision ${restores}`, options.reason) });
+  };
   return (
-    <ChangeDialog {...dialog} action={action} change={async (options) => save(entry, value, options)}>
+    <ChangeDialog {...dialog} action={action} change={change}>
       {children}
       <Diff before={entry?.value ?? null} after={value} />
       {notice}

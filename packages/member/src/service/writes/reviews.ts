@@ -1,4 +1,11 @@
-import { decodeOperation, noConnection, ProtocolError, type Review, toErrorBody } from '@conclave/protocol';
+import {
+  decodeOperation,
+  isEmergencyWrite,
+  noConnection,
+  ProtocolError,
+  type Review,
+  toErrorBody,
+} from '@conclave/protocol';
 import type { ReviewSubject } from '@conclave/state-machine';
 import type { Caller } from '../../access/caller.ts';
 import type { Admission } from '../../admission/admission.ts';
@@ -46,13 +53,15 @@ export class Reviews {
 
   async #review({ bytes, intent }: Mutation, caller: Caller, isWanted: () => boolean): Promise<Review | null> {
     const { machine, review } = this.#context;
-    const subject = machine.reviewSubject(decodeOperation(intent.operation));
+    const operation = decodeOperation(intent.operation);
+    const subject = machine.reviewSubject(operation);
     if (subject === null) return null;
     if (review === undefined) throw new ProtocolError('INVALID_ARGUMENT', 'this cluster does not support policies');
     const client = caller.shareName;
     const { pools, scheduler } = this.#admission;
     const flow = { client, connection: noConnection };
-    const account = pools.reviews.open(flow);
+    const isEmergency = isEmergencyWrite(intent.reason, operation);
+    const account = pools[isEmergency ? 'emergencyReviews' : 'reviews'].open(flow);
     const heldBytes = bytes + storedBytes(subject);
     if (!account.take(Math.max(admissionLimits.minReviewBytes, heldBytes)))
       throw new ProtocolError('OVERLOADED', 'too many configuration changes wait for their review');
@@ -61,7 +70,7 @@ export class Reviews {
       const sender = { author: intent.author, principal, roles, permissions };
       const inTurn = async <Result>(work: () => Result): Promise<Result> => scheduler.inTurn(flow, heldBytes, work);
       const { basis, ...changes } = subject;
-      const refusal = await review({ ...changes, sender, client, isWanted, inTurn });
+      const refusal = await review({ ...changes, sender, client, isEmergency, isWanted, inTurn });
       return { basis, refusal: refusal === null ? null : toErrorBody(refusal) };
     } finally {
       account.close();

@@ -22,7 +22,7 @@ function leaderPipeline(clock: Clock, wake: () => void): WritePipeline {
     links: stubLinks(),
     admission: stub<Admission>({}),
   });
-  writes.leadershipChanged(leadership(1, { clock: { stamp: () => stamp }, space: { allows: () => true } }));
+  writes.leadershipChanged(leadership(1, { clock: { stamp: () => stamp }, space: { admit: () => true } }));
   return writes;
 }
 

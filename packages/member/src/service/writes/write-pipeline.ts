@@ -35,7 +35,7 @@ interface WriteDependencies {
 }
 
 const errorMessages = {
-  NO_SPACE: 'disk space is low: only reads and writes that free space are accepted',
+  NO_SPACE: 'disk space is low: only reads, rollbacks and writes that free space are accepted',
   OVERLOADED: 'the leader has too many uncommitted writes',
   DEADLINE_EXCEEDED: 'the write did not complete before its deadline',
   OUTCOME_UNKNOWN: 'contact with the leader was lost before it responded',
@@ -210,7 +210,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
       else mutation.intent = { ...intent, operation: encodeOperation(operation) };
       return operation !== null;
     }
-    if (!leader.space.allows(intent.operation)) {
+    if (!leader.space.admit(intent)) {
       this.#reject(mutation, 'NO_SPACE');
       return false;
     }

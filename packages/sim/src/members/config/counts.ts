@@ -44,7 +44,7 @@ export class ConfigCounts implements ConfigObserver {
   }
 
   onApply({ applied: { repeated, response, review }, command }: AppliedCommand): void {
-    if (repeated && command?.reason?.startsWith(callPrefix) === true) this.counts.writesRepeated++;
+    if (repeated && command?.reason?.includes(callPrefix) === true) this.counts.writesRepeated++;
     const verdict = command?.review ?? null;
     if (verdict === null || repeated) return;
     if (review === 'needed') this.counts.reviewsOutdated++;

@@ -15,6 +15,7 @@ export const reportsPrefix = (name: string, release: number): string => `conclav
 export interface StoredKey {
   readonly text: string;
   readonly lease: number | null;
+  readonly revision: number;
 }
 
 /** A document with its records at one revision. */
@@ -130,7 +131,12 @@ export class ConfigHistory implements MemberObserver {
       const key = textOf(event.type === 'delete' ? event.key : event.entry.key);
       keys.add(key);
       if (event.type === 'delete') this.#keys.delete(key);
-      else this.#keys.set(key, { text: textOf(event.entry.value ?? new Uint8Array()), lease: event.entry.lease });
+      else
+        this.#keys.set(key, {
+          text: textOf(event.entry.value ?? new Uint8Array()),
+          lease: event.entry.lease,
+          revision: event.entry.modRevision,
+        });
     }
     const documents = this.#names.flatMap((name) => this.#update(name, keys, revision) ?? []);
     if (documents.some(({ writes }) => writes.text))

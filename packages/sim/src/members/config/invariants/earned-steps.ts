@@ -8,9 +8,15 @@ import {
   type LoggedRevision,
   livePrefix,
   namesOf,
+  releaseKey,
   reportsPrefix,
 } from '../history.ts';
 import type { ConfigObserver, InstanceIdentity, Texts, Witness } from '../observer.ts';
+
+interface Report {
+  readonly result: string;
+  readonly session: number;
+}
 
 /** Allows for the drift of an instance's clock. */
 const minBakeShare = 0.99;
@@ -73,15 +79,29 @@ export class EarnedSteps implements ConfigObserver {
     const live = this.#history.list(livePrefix(name));
     const reports = this.#history.list(reportsPrefix(name, id));
     let [involved, passed] = [reports.size, 0];
-    for (const [instance, presence] of live)
-      if (!reports.has(instance) && isSelected(step, JSON.parse(presence.text) as InstanceIdentity)) involved++;
+    const began = this.#history.get(releaseKey(name))?.revision ?? 0;
+    // A share below 100% selects no instance that has joined since the step began.
+    const lateStep = step.cutoff === 0xffff_ffff ? step : { ...step, cutoff: -1 };
+    let isAwaited = false;
+    for (const [instance, presence] of live) {
+      const isLate = presence.revision > began;
+      const report = reports.get(instance);
+      if (report === undefined) {
+        if (!isSelected(isLate ? lateStep : step, JSON.parse(presence.text) as InstanceIdentity)) continue;
+        involved++;
+      } else {
+        const { result, session } = JSON.parse(report.text) as Report;
+        if (result !== 'trying' || session !== presence.lease) continue;
+      }
+      isAwaited ||= !isLate;
+    }
     for (const [instance, report] of reports) {
-      const { result, session } = JSON.parse(report.text) as { readonly result: string; readonly session: number };
+      const { result, session } = JSON.parse(report.text) as Report;
       if (result !== 'passed') continue;
       this.#checkBaked(instance, text, step, atMs);
       if (live.get(instance)?.lease === session) passed++;
     }
-    return involved > 0 && (involved - passed) / involved <= policy.rollout.maxFailedPercent / 100;
+    return !isAwaited && involved > 0 && (involved - passed) / involved <= policy.rollout.maxFailedPercent / 100;
   }
 
   #checkBaked(instance: string, text: string, { bakeMs }: Step, atMs: number): void {

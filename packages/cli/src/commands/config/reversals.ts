@@ -1,0 +1,78 @@
+// A directory lags behind what people do in an emergency. Applying it must not bring the bad value back.
+import { configHistory, type Difference, differences, keyHistory } from '@conclave/client/history';
+import { emergencyOf, unwrap } from '@conclave/client/internal';
+import { isOpen, type StoredDocument } from '@conclave/config';
+import { policyKey, readReleased } from '@conclave/config/internal';
+import type { Connection } from '../../client.ts';
+
+/**
+ * Returns how the directory would undo a rollback or a forced change of a document, or `null` if it would not. `texts`
+ * has the directory's values by their whole keys.
+ */
+export async function findReversal(
+  connection: Connection,
+  name: string,
+  stored: StoredDocument,
+  texts: ReadonlyMap<string, string | null>,
+): Promise<string | null> {
+  const { key, release } = stored;
+  const text = texts.get(key) ?? null;
+  if (text === null || (isOpen(release) && text === release?.text)) return null;
+  if (isOpen(release) && emergencyOf(release?.reason) === 'rollback') return `a ${release?.reason} is under way`;
+  if (stored.text === null || isSame(text, stored.text)) return null;
+  if (release?.state === 'rolled-back' && isSame(text, release.text)) {
+    // The fix for a release of several documents may be in just one of them.
+    const released = await readReleased(unwrap(connection.client).root, stored, connection.call);
+    const isRepeated = released.every((other) => {
+      const candidate = other.release?.text ?? null;
+      return (
+        other.revisions.release !== stored.revisions.release || isSame(texts.get(other.key) ?? candidate, candidate)
+      );
+    });
+    if (isRepeated) return `its last release had this same value, and was rolled back (${release.outcome})`;
+  }
+  return findInHistory(connection, name, stored, text);
+}
+
+/** Looks at the rollbacks and forced changes since the last ordinary change. */
+async function findInHistory(
+  { call, client }: Connection,
+  name: string,
+  stored: StoredDocument,
+  text: string,
+): Promise<string | null> {
+  const { revisions } = await configHistory(client, name, call);
+  for (const [index, { entry, reason, revision, wallTimeMs }] of revisions.entries()) {
+    const [after, before] = [entry?.text() ?? null, revisions[index + 1]?.entry?.text() ?? null];
+    if (wallTimeMs === null && revision === stored.revisions.policy) {
+      // The document's history is compacted. A forced change also writes the policy, whose history is kept longer.
+      const [policy] = (await keyHistory(unwrap(client).root, policyKey(stored.key), { ...call, limit: 1 })).revisions;
+      if (emergencyOf(policy?.reason) !== null)
+        return `it replaces the value of revision ${revision} (${policy?.reason})`;
+    }
+    const emergency = emergencyOf(reason);
+    if (emergency === null && after !== before) break;
+    // The release that this change has rolled back, if any.
+    const candidate =
+      revision === stored.revisions.release && stored.release?.state === 'rolled-back' ? stored.release.text : null;
+    // A fix may keep parts of a value that was rolled back, but every field of a forced change was deliberate.
+    const undoes =
+      emergency === 'forced'
+        ? [before, candidate].some((replaced) => replaced !== null && sharesChange(after, replaced, text))
+        : emergency === 'rollback' && candidate === null && isSame(text, before);
+    if (undoes) return `it undoes the change of revision ${revision} (${reason})`;
+  }
+  return null;
+}
+
+function isSame(a: string | null, b: string | null): boolean {
+  return a === b || differences(a, b).length === 0;
+}
+
+/** Returns whether `a` and `b` change some field of `base` in the same way. */
+function sharesChange(base: string | null, a: string, b: string): boolean {
+  const identify = (change: Difference): string =>
+    JSON.stringify([change.path, 'valueText' in change && change.valueText]);
+  const changes = new Set(differences(base, a).map(identify));
+  return differences(base, b).some((change) => changes.has(identify(change)));
+}

@@ -1,0 +1,92 @@
+// Each way back from a bad value is tried while the trouble lasts.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Client } from '@conclave/client';
+import { setPrefixQuota, setPrincipalQuota } from '@conclave/client/admin';
+import { rollbackConfig } from '@conclave/client/history';
+import { inspectDocument, rollBackRelease, setDocuments } from '@conclave/config';
+import { ConfigCluster } from '../testing/cluster.ts';
+import { manage } from '../testing/documents.ts';
+
+const rollout = { steps: ['100%'], bakeMs: 0, maxFailedPercent: 0 };
+/** Longer than the bad value, so that restoring it adds data. */
+const good = '"a good value"';
+
+async function lowerDisks(cluster: ConfigCluster): Promise<void> {
+  for (const id of cluster.members.ids) cluster.members.setDiskLow(id, true);
+  await cluster.timeline.sleep(3_000);
+}
+
+const troubles: Readonly<Record<string, (cluster: ConfigCluster, admin: Client) => Promise<unknown>>> = {
+  'low disks': lowerDisks,
+  'quotas far below the usage': async (_cluster, admin) => {
+    for (let i = 0; i < 5; i++) await admin.put(`ballast/${i}`, new Uint8Array(1_048_576));
+    for (const prefix of ['', 'config/']) await setPrefixQuota(admin, prefix, { keys: 1, bytes: 1 });
+    await setPrincipalQuota(admin, '*', { sessions: 0 });
+  },
+};
+
+for (const [name, begin] of Object.entries(troubles)) {
+  test(`every kind of rollback reaches the instances under ${name}`, async () => {
+    await using cluster = await ConfigCluster.start();
+    const connect = await cluster.secure();
+    const { admin } = cluster;
+    const grants = ['keys read,write con*'];
+    const web = await connect('web', 'web', grants);
+    let isHealthy = true;
+    const names = ['baked', 'completed', 'failing', 'forced', 'open', 'older'];
+    const configs = [];
+    const { revision: to } = await admin.txn({
+      then: [...names, 'plain'].map((item) => ({ put: `config/${item}`, value: good })),
+    });
+    for (const item of names) {
+      const bakeMs = { baked: 12_000, failing: 600_000, open: 600_000 }[item] ?? 0;
+      await manage(admin, item, { rollout: { ...rollout, bakeMs } });
+      configs.push(
+        await cluster.follow(web, { id: item, health: () => !['baked', 'failing'].includes(item) || isHealthy }, item),
+      );
+      await setDocuments(admin, [{ name: item, text: item === 'baked' ? '"a bad value that is longer"' : '0' }]);
+    }
+    await admin.put('config/plain', '0');
+    await cluster.timeline.sleep(2_000);
+    await begin(cluster, admin);
+    // The bake time of `baked` ends now, and its pass or its completion is refused.
+    await cluster.timeline.sleep(12_000);
+    // This client has no session yet, and cannot open one.
+    const ana = await connect('ana', 'editor', grants);
+    await assert.rejects(ana.put('config/plain', good, { timeoutMs: 15_000 }), { code: /NO_SPACE|LIMIT_EXCEEDED/ });
+
+    for (const item of ['open', 'completed']) await rollBackRelease(ana, item);
+    await rollbackConfig(ana, 'plain', { to });
+    await setDocuments(ana, [{ name: 'forced', text: good }], { force: true });
+    await setDocuments(ana, [{ name: 'older', text: good }], { reason: `rollback to revision ${to}` });
+    isHealthy = false;
+    await cluster.timeline.sleep(3_000);
+    assert.equal((await ana.get('config/plain'))?.text(), good);
+    assert.equal((await inspectDocument(ana, 'older')).text, good);
+    assert.match((await inspectDocument(ana, 'failing')).release?.outcome ?? '', /returned false$/);
+    for (const { value } of configs) assert.equal(JSON.stringify(value), good);
+    for (const item of ['older', 'completed']) await assert.rejects(rollBackRelease(ana, item), { code: 'NOT_FOUND' });
+  });
+
+  test(`a client that calls every write a rollback gets only a reserve under ${name}`, async () => {
+    await using cluster = await ConfigCluster.start();
+    const connect = await cluster.secure();
+    const [ana, eve] = [
+      await connect('ana', 'a', ['keys read,write con*']),
+      await connect('eve', 'e', ['keys write *']),
+    ];
+    await manage(cluster.admin, 'limits', { rollout }, good);
+    await setDocuments(cluster.admin, [{ name: 'limits', text: '0' }]);
+    await cluster.timeline.sleep(1_000);
+    await begin(cluster, cluster.admin);
+    const write = async (key: string): Promise<unknown> =>
+      eve.put(key, new Uint8Array(262_144), { reason: 'rollback', timeoutMs: 1_000 });
+    const full = { code: /NO_SPACE|LIMIT_EXCEEDED/ };
+    await assert.rejects(write('elsewhere'), full);
+    await assert.rejects(async () => {
+      for (let i = 0; i < 17; i++) await write(`config/${i}`);
+    }, full);
+    assert.equal((await rollBackRelease(ana, 'limits')).ok, true);
+  });
+}
