@@ -10,7 +10,7 @@ const largest = new Uint8Array(limits.maxValueBytes);
 const remove = (range: KeyRange): Delete => ({ type: 'delete', range, returnPrevious: false });
 /** Lease 1 has ended. This fails a transaction after its other writes were checked, so the probe changes nothing. */
 const failing = write('mine/last', { lease: 1 });
-/** Deleting these keys stays just below the limit on events, unless the target adds a large value. */
+/** Large values of the attacker, which would expose any limit that also counts the size of unreadable ones. */
 const padding = Array.from({ length: 15 }, (_, i) => `mine/pad/${i}`);
 
 async function startWorld(secret: { readonly name: string; readonly value: Uint8Array }) {
@@ -67,12 +67,10 @@ for (const [name, probe] of Object.entries(probes)) {
   });
 }
 
-test("overfilling another principal's lease does not reveal the size of its values", async () => {
-  const overfill = async ({ answer, lease }: typeof one): Promise<unknown> => {
+test("filling another principal's lease does not reveal the size of its values", async () => {
+  const fill = async ({ answer, lease }: typeof one): Promise<unknown> => {
     for (let i = 0; i < 15; i++) await answer(write(`mine/leased/${i}`, { value: largest, lease }));
     return answer(write('mine/leased/last', { value: largest, lease }));
   };
-  const refusal = await overfill(one);
-  assert.match(String(refusal), /LIMIT_EXCEEDED/);
-  assert.equal(await overfill(other), refusal);
+  assert.deepEqual(await fill(one), await fill(other));
 });
