@@ -1,4 +1,3 @@
-import { ProtocolError } from '@conclave/protocol';
 import type { StateMachine } from '@conclave/state-machine';
 import type { Scheduler, Task } from '../admission/scheduler.ts';
 import type { MemberContext } from '../component.ts';
@@ -10,7 +9,7 @@ import type { Watch, Watcher } from './watch.ts';
 export interface DeliveryListener {
   /** The watch has received the revision, or has no events in it. */
   delivered(watch: Watch): void;
-  failed(watch: Watch, error: ProtocolError): void;
+  failed(watch: Watch, error: unknown): void;
 }
 
 /**
@@ -79,24 +78,26 @@ export class LargeRevisions {
   }
 
   /** Sends the next revision of `first` to all watches that wait for it with the same filter. */
-  *#deliver({ filter, next: revision }: Watch): Generator<undefined, void> {
+  *#deliver(first: Watch): Generator<undefined, void> {
+    const { filter, next: revision } = first;
     const isPeer = (watch: Watch): boolean => watch.filter === filter && watch.next === revision;
-    const eventCounts = new Map<Uint8Array, number>();
-    let parts: Uint8Array[];
     try {
-      parts = yield* this.#machine.encodeRevisionInSteps(revision, filter.selectors, (part) => {
-        const fanout = new EventFanout(part, this.#meters);
-        const bytes = fanout.bytesFor(filter);
-        if (bytes !== null) eventCounts.set(bytes, fanout.eventsIn(bytes));
-        return bytes;
-      });
+      yield* this.#encodeAndSend(first, isPeer);
     } catch (error) {
-      if (!(error instanceof ProtocolError)) throw error;
       for (const watch of [...this.#waiting.values()].flatMap((watches) => [...watches].filter(isPeer))) {
         if (this.remove(watch)) this.#listener.failed(watch, error);
       }
-      return;
     }
+  }
+
+  *#encodeAndSend({ filter, next: revision }: Watch, isPeer: (watch: Watch) => boolean): Generator<undefined, void> {
+    const eventCounts = new Map<Uint8Array, number>();
+    const parts = yield* this.#machine.encodeRevisionInSteps(revision, filter.selectors, (part) => {
+      const fanout = new EventFanout(part, this.#meters);
+      const bytes = fanout.bytesFor(filter);
+      if (bytes !== null) eventCounts.set(bytes, fanout.eventsIn(bytes));
+      return bytes;
+    });
     const bytes = parts.reduce((sum, { length }) => sum + length, 0);
     const events = parts.reduce((sum, part) => sum + (eventCounts.get(part) ?? 0), 0);
     // Connections that arrive meanwhile must not prolong this turn.

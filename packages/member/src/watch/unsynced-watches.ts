@@ -1,9 +1,10 @@
-import { encodeEntries, ProtocolError, type Range, type Revision } from '@conclave/protocol';
+import { encodeEntries, type ProtocolError, type Range, type Revision } from '@conclave/protocol';
 import { type HistoryPage, type Response, type StateMachine, toProtocolError } from '@conclave/state-machine';
 import type { Scheduler, Task } from '../admission/scheduler.ts';
 import type { MemberContext } from '../component.ts';
 import type { Clock } from '../environment.ts';
 import type { Meters } from '../meters.ts';
+import { reportUnexpected, toRequestError } from '../service/request-error.ts';
 import { bounds } from '../settings.ts';
 import { deferredEvents, EventFanout } from './event-fanout.ts';
 import { LargeRevisions } from './large-revisions.ts';
@@ -34,6 +35,7 @@ interface UnfinishedRead {
  * share one read. A watcher that falls behind compaction is ended or resynchronized (`#handleReadError`).
  */
 export class UnsyncedWatches {
+  readonly #context: MemberContext;
   readonly #machine: StateMachine;
   readonly #clock: Clock;
   readonly #task: Task;
@@ -48,6 +50,7 @@ export class UnsyncedWatches {
 
   constructor(context: MemberContext, scheduler: Scheduler, listener: SyncListener) {
     const { clock, machine, meters } = context;
+    this.#context = context;
     this.#machine = machine;
     this.#clock = clock;
     this.#task = scheduler.background(() => this.#step());
@@ -165,7 +168,14 @@ export class UnsyncedWatches {
         checks += watches.length;
         // Once the budget is used up, the remaining watches get this revision in a later step.
         const isOverBudget = fanout.isFull || bytes >= bounds.maxDeliveredBytes;
-        const events = isOverBudget ? deferredEvents : fanout.bytesFor(filter);
+        let events: Uint8Array | null = null;
+        try {
+          events = isOverBudget ? deferredEvents : fanout.bytesFor(filter);
+        } catch (thrown) {
+          // The other watches must still get the events that are already recorded as sent.
+          const error = reportUnexpected(this.#context, thrown, 'not-applied');
+          for (const watch of watches.splice(0)) this.#listener.failed(watch, error);
+        }
         if (events === null) continue;
         for (const watch of watches) {
           if (revision.revision < watch.next || stalled.has(watch)) continue;
@@ -260,8 +270,8 @@ export class UnsyncedWatches {
    * After compaction, restarts from a snapshot if the client allows it or is still receiving one. Otherwise ends the
    * watch.
    */
-  #handleReadError(watch: Watch, error: unknown): void {
-    if (!(error instanceof ProtocolError)) throw error;
+  #handleReadError(watch: Watch, thrown: unknown): void {
+    const error = toRequestError(this.#context, thrown, 'not-applied');
     const canResync = watch.onCompaction === 'resync' || watch.phase === 'snapshot';
     if (error.code === 'COMPACTED' && canResync) this.beginSnapshot(watch);
     else this.#listener.failed(watch, error);

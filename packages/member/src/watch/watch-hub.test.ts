@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { DamagedStateError } from '@conclave/state-machine';
 import { compact, put, remove, txn } from '@conclave/state-machine/testing/operations.ts';
 import { key, type WatchConnection, WatchWorld } from '../../testing/watching.ts';
 import { admissionLimits } from '../admission/limits.ts';
 import type { Account } from '../admission/pool.ts';
 import { bounds } from '../settings.ts';
+import { WatchFilter } from './watch-filter.ts';
 import { WatchIndex } from './watch-index.ts';
 
 const singleKey = (name: string) => ({ key: key(name), end: null });
@@ -45,6 +47,39 @@ test('a watch for changes skips puts of the same value, both live and from histo
     changed.filter((line) => !line.includes('-')),
   );
   assert.equal(client.transcript(3)[3], '5: a=2 b=1');
+});
+
+/** Makes the filters that ask for previous entries throw. */
+function plantError({ mock }: TestContext, error: Error): void {
+  mock.getter(WatchFilter.prototype, 'shape', function (this: WatchFilter) {
+    if (this.previous) throw error;
+    return 0;
+  });
+}
+
+test('a bug in the events of one watch ends only that watch, both live and from history', (context) => {
+  plantError(context, new TypeError('a planted bug'));
+  const world = new WatchWorld();
+  const [live, late] = [world.client(), world.client()];
+  const options = [onlyA, { previous: true }, {}];
+  for (const [i, option] of options.entries()) live.watch(i + 1, option);
+  for (const value of ['1', '2']) world.do(put('a', value));
+  for (const [i, option] of options.entries()) late.watch(i + 1, { ...option, from: { at: 'revision', revision: 1 } });
+  world.settle();
+  const all = ['2: a=1', '3: a=2'];
+  for (const client of [live, late]) {
+    assert.deepEqual(
+      options.map((_, i) => client.transcript(i + 1)),
+      [all, ['ended INTERNAL'], all],
+    );
+  }
+});
+
+test('a disk fault in the events of a watch stops the member', (context) => {
+  plantError(context, new DamagedStateError('a planted fault'));
+  const world = new WatchWorld();
+  world.client().watch(1, { previous: true });
+  assert.throws(() => world.do(put('a', '1')), DamagedStateError);
 });
 
 test('progress is sent as soon as the revision is reached, even if no watched key changed', () => {

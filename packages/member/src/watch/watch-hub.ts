@@ -6,6 +6,7 @@ import type { Component, MemberContext } from '../component.ts';
 import { copyViews } from '../copy-views.ts';
 import type { Clock, Timers } from '../environment.ts';
 import type { Meters } from '../meters.ts';
+import { reportUnexpected } from '../service/request-error.ts';
 import { bounds } from '../settings.ts';
 import { deferredEvents, EventFanout } from './event-fanout.ts';
 import { UnsyncedWatches } from './unsynced-watches.ts';
@@ -26,6 +27,7 @@ const maxSharedNameLength = 16_383;
  * catches up from history in `UnsyncedWatches`.
  */
 export class WatchHub implements Component {
+  readonly #context: MemberContext;
   readonly #machine: StateMachine;
   readonly #meters: Pick<Meters, 'events'>;
   readonly #clock: Clock;
@@ -49,6 +51,7 @@ export class WatchHub implements Component {
   #workBytes = 0;
 
   constructor(context: MemberContext, scheduler: Scheduler) {
+    this.#context = context;
     this.#meters = context.meters;
     this.#machine = context.machine;
     this.#clock = context.clock;
@@ -139,7 +142,7 @@ export class WatchHub implements Component {
     this.#checks += filters.size;
     for (const filter of filters) {
       // Watches that exceed this turn's budget read the revision from history later.
-      const bytes = isDeferred || fanout.isFull ? deferredEvents : fanout.bytesFor(filter);
+      const bytes = isDeferred || fanout.isFull ? deferredEvents : this.#encode(fanout, filter);
       if (bytes === null) continue;
       for (const [client, watches] of filter.live) {
         const isCongested = client.isCongested || !client.hasRoomForEvents(bytes.length);
@@ -156,6 +159,17 @@ export class WatchHub implements Component {
     }
     fanout.send();
     this.#workBytes += fanout.workBytes;
+  }
+
+  /** An exception ends only the filter's watches. If the member stopped, they would resume on the next one. */
+  #encode(fanout: EventFanout, filter: SharedFilter): Uint8Array | null {
+    try {
+      return fanout.bytesFor(filter);
+    } catch (thrown) {
+      const error = reportUnexpected(this.#context, thrown, 'not-applied');
+      for (const watches of filter.live.values()) for (const watch of watches) this.end(watch, error);
+      return null;
+    }
   }
 
   /** Returns the filters that select at least one key of the revision. */
