@@ -22,6 +22,18 @@ test('line() matches either stream, including lines printed before the call', as
   assert.equal(await child.line(/ready/, waitTimeoutMs), 'ready on 7401');
 });
 
+test('a bug that a member survives, or a crash under conclave dev, fails the test', async ({ mock }) => {
+  // The runner must not take these lines for real ones.
+  mock.method(console, 'error', () => {});
+  const dispose = async (line: string): Promise<void> => {
+    await using child = new Child(['-c', `echo '${line}'`], { program: 'sh' });
+    await child.waitForExit(waitTimeoutMs);
+  };
+  await assert.rejects(dispose('{"msg":"a request failed because of a bug"}'), /a member has a bug: /);
+  await assert.rejects(dispose('member 2 exited (exit code 1). To restart it:'), /a member has a bug: /);
+  await dispose('member 2 exited (SIGKILL). To restart it:');
+});
+
 test('line() rejects with the output if the process exits or the timeout passes', async () => {
   await using exited = new Child(script(`console.log('so far'); console.error('bad disk'); process.exitCode = 3;`));
   await assert.rejects(

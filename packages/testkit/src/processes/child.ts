@@ -23,10 +23,13 @@ export interface ExitStatus {
   readonly signal: NodeJS.Signals | null;
 }
 
-/** Starts the line that tells the test runner that a member has exited by itself. It then repeats no failed test. */
-export const memberExitPrefix = 'A member exited by itself: ';
+/** Starts the line that tells the test runner about a member's crash or bug. It then repeats no failed test. */
+export const memberExitPrefix = 'A member has failed: ';
 
 const stopSignals: ReadonlySet<NodeJS.Signals> = new Set(['SIGINT', 'SIGKILL', 'SIGTERM']);
+
+/** A member reports a bug that it has survived, or `conclave dev` reports a member that has crashed. */
+const bugReport = /a request failed because of a bug|^member \d+ exited \((?!SIG(?:INT|KILL|TERM)|exit code 0)/;
 
 /** Older lines of output are dropped. */
 const maxKeptLines = 2_000;
@@ -49,6 +52,7 @@ export class Child implements AsyncDisposable {
   readonly #waiters = new Set<Waiter>();
   #end: ExitStatus | undefined;
   #isExitExpected = false;
+  #bug: string | null = null;
   #spawnError: Error | undefined;
 
   constructor(args: readonly string[], options: ChildOptions = {}) {
@@ -87,6 +91,11 @@ export class Child implements AsyncDisposable {
   /** True if the process has exited, although the test has neither stopped it nor waited for its exit. */
   get hasCrashed(): boolean {
     return this.#end !== undefined && !this.#isExitExpected;
+  }
+
+  /** The first line that reports a bug in a member, or `null`. Its clients may see only a failed request. */
+  get bug(): string | null {
+    return this.#bug;
   }
 
   /** Declares that the process may exit by itself. `waitForExit` implies it. */
@@ -166,7 +175,7 @@ export class Child implements AsyncDisposable {
     return shown.length === 0 ? '  (no output)' : shown.join('\n');
   }
 
-  /** Kills the process and all its descendants. */
+  /** Kills the process and all its descendants. Rejects if it has reported a `bug`. */
   async [Symbol.asyncDispose](): Promise<void> {
     if (this.#process.pid === undefined) return;
     this.#isExitExpected = true;
@@ -178,6 +187,7 @@ export class Child implements AsyncDisposable {
       this.#process.stdout?.destroy();
       this.#process.stderr?.destroy();
     }
+    if (this.#bug !== null) throw new Error(`a member has a bug: ${this.#bug}`);
   }
 
   async #waitUntil(check: Waiter['check'], isSatisfied: () => boolean, timeoutMs: number): Promise<void> {
@@ -202,8 +212,7 @@ export class Child implements AsyncDisposable {
     createInterface({ input, crlfDelay: Number.POSITIVE_INFINITY }).on('line', (text) => {
       const line = { stream, text };
       this.#lines.push(line);
-      // `conclave dev` reports the exits of its members.
-      if (/^member \d+ exited \((?!SIGKILL)/.test(text)) reportMemberExit(text);
+      if (this.#bug === null && bugReport.test(text)) reportMemberExit((this.#bug = text));
       if (this.#lines.length > maxKeptLines) this.#lines.shift();
       for (const waiter of this.#waiters) if (waiter.check(line)) waiter.settle();
     });

@@ -328,16 +328,18 @@ export class TestCluster implements AsyncDisposable {
 
   /**
    * Disposes every part even if one fails, because leftovers would hang this test or disturb the next. Rejects if a
-   * member has crashed, which a test cannot notice while a majority is left.
+   * member has crashed or logged a bug, which a test cannot notice while a majority is left.
    */
   async [Symbol.asyncDispose](): Promise<void> {
     const crashed = this.#processes.find(({ child }) => child.hasCrashed);
+    const buggy = this.#processes.find(({ child }) => child.bug !== null);
     const parts = [...this.#running.values(), ...this.peerProxies.values(), ...this.clientProxies.values()];
     const results = await Promise.allSettled(parts.map(async (part) => part[Symbol.asyncDispose]()));
     this.directory[Symbol.dispose]();
     const failed = results.find((result) => result.status === 'rejected');
     if (failed !== undefined) throw failed.reason;
     if (crashed !== undefined) throw new Error(`member ${crashed.id} exited unexpectedly\n${crashed.child.output()}`);
+    if (buggy !== undefined) throw new Error(`a member has a bug: ${buggy.child.bug}`);
   }
 
   async #startProxies({ id, clientPort, peerPort }: MemberSpec, { proxied }: ClusterOptions): Promise<void> {

@@ -110,7 +110,7 @@ test('waits for a member that has crashed', async () => {
   };
   const { code, lines, loaded } = await runFiles(files);
   assert.match(lines.join('\n'), /history\.test\.ts: loses a write\n.*HistoryViolation/);
-  assert.ok(lines.includes('A member exited by itself: fatal'), lines.join('\n'));
+  assert.ok(lines.includes('A member has failed: fatal'), lines.join('\n'));
   assert.deepEqual(loaded.slice(4), [`${separate}/program.test.ts`]);
   assert.equal(lines.at(-1), '1 passed, 4 failed, 0 skipped');
   assert.equal(code, 1);
