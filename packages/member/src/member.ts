@@ -161,7 +161,7 @@ export class Member {
     const { log } = this.#context;
     log.error({ error: error.message }, 'stopping after a fatal error');
     if (error instanceof FailedCommandError) {
-      const advice = 'if all members stop at this entry, see docs/operations/disaster.md#recover-from-a-bad-entry';
+      const advice = 'if a majority stops at this entry, see docs/operations/disaster.md#recover-from-a-bad-entry';
       log.error({ index: error.index, stack: asError(error.cause).stack }, advice);
     }
     this.#halt(new ProtocolError('UNAVAILABLE', 'this member has failed', 'unknown'));
