@@ -1007,6 +1007,9 @@ importers:
       '@conclave/core':
         specifier: workspace:*
         version: link:../core
+      '@conclave/etcd':
+        specifier: workspace:*
+        version: link:../etcd
       '@conclave/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -1022,18 +1025,27 @@ importers:
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
+      '@types/ws':
+        specifier: 'catalog:'
+        version: 8.18.2
       etcd3:
         specifier: 'catalog:'
         version: 1.1.2
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+      msgpackr:
+        specifier: 'catalog:'
+        version: 2.1.3
       playwright-core:
         specifier: 'catalog:'
         version: 1.65.1
       typescript:
         specifier: 'catalog:'
         version: 7.1.2
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.0
 
   packages/tooling:
     devDependencies:

@@ -55,13 +55,19 @@ export function preface(windowBytes: number = maxWindowBytes): Buffer {
   ]);
 }
 
-/** Encodes the headers of a call without compression. Each must be shorter than 127 bytes. */
+/** Encodes the headers of a call. */
 export function headerBlock(path: string, metadata: Readonly<Record<string, string>> = {}): Buffer {
   const request = { ':method': 'POST', ':scheme': 'http', ':authority': 'a', ':path': path };
-  const fields = Object.entries({ ...request, 'content-type': 'application/grpc', ...metadata });
-  return Buffer.concat(
-    fields.map(([name, value]) => Buffer.of(0, name.length, ...Buffer.from(name), value.length, ...Buffer.from(value))),
-  );
+  return headerFields(Object.entries({ ...request, 'content-type': 'application/grpc', ...metadata }));
+}
+
+/** Encodes headers as HPACK literals without compression (RFC 7541, section 6.2.2). */
+export function headerFields(fields: readonly (readonly [name: string, value: string])[]): Buffer {
+  const literal = (text: string): Buffer[] => {
+    const length = Buffer.byteLength(text);
+    return [length < 127 ? Buffer.of(length) : Buffer.of(127, ...varint(length - 127)), Buffer.from(text)];
+  };
+  return Buffer.concat(fields.flatMap(([name, value]) => [Buffer.of(0), ...literal(name), ...literal(value)]));
 }
 
 /** Returns the frames that start a call and send `body`. The stream stays open. */

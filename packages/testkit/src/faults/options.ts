@@ -158,14 +158,14 @@ function parseChoice<Name extends string>(flag: string, text: string, choices: R
   throw new Error(`${flag} must be one of ${Object.keys(choices).join(', ')}, got ${JSON.stringify(text)}`);
 }
 
-function parseInteger(flag: string, text: string, min: number, max: number): number {
+export function parseInteger(flag: string, text: string, min: number, max: number): number {
   const value = Number(text);
   if (/^\d+$/.test(text) && value >= min && value <= max) return value;
   throw new Error(`${flag} must be an integer from ${min} to ${max}, got ${JSON.stringify(text)}`);
 }
 
 /** Derives a seed from HEAD, so that each commit tests a new but repeatable plan. Returns 1 outside a repository. */
-function readCommitSeed(): number {
+export function readCommitSeed(): number {
   try {
     const commit = execFileSync('git', ['rev-parse', 'HEAD'], {
       cwd: import.meta.dirname,
