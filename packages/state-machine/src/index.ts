@@ -16,6 +16,7 @@ export {
 } from './errors.ts';
 export { type AppliedEvents, isRewrite } from './keys/events.ts';
 export type { HistoryPage } from './keys/history.ts';
+export type { FirstByRevision } from './keys/range.ts';
 export type { ReviewSubject } from './keys/review.ts';
 export type { Sweep } from './keys/sweeper.ts';
 export type { Membership } from './members.ts';

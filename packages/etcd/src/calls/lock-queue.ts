@@ -19,7 +19,7 @@ import type { Call, MemberWatch } from '../call.ts';
 import { codes, errors, StatusError, toStatus } from '../status.ts';
 import { noBytes, oneKey, toKeyRange } from './keys.ts';
 import { fromEtcdLease, toEtcdLease } from './lease-id.ts';
-import { readPages, selectAll } from './range.ts';
+import { selectAll } from './range.ts';
 
 export interface LockRequest {
   readonly name: Uint8Array;
@@ -61,14 +61,6 @@ const append = (name: Uint8Array, suffix: string): Uint8Array =>
   Buffer.concat([name.subarray(0, limits.maxKeyBytes + 1), Buffer.from(suffix)]);
 
 export const queueOf = (name: Uint8Array): KeyRange => toKeyRange(append(name, '/'), append(name, '0'));
-
-/** Visits the keys of a queue in key order, without their values. Returns the revision that it read. */
-async function scan(call: Call, queue: KeyRange, visit: (entry: KeyValue) => void): Promise<Revision> {
-  const query = selectAll(queue, null, 'keys');
-  const first = await call.query(query, 'linearizable');
-  for await (const { entries } of readPages(call, query, first)) for (const entry of entries) visit(entry);
-  return first.revision;
-}
 
 /** Waits for the first matching revision after `after`. Returns `null` if it may have been compacted. */
 export function nextChange(
@@ -142,23 +134,19 @@ export async function findHolder(
   call: Call,
   queue: KeyRange,
 ): Promise<{ holder: KeyValue | null; revision: Revision }> {
-  let holder: KeyValue | null = null;
-  const revision = await scan(call, queue, (entry) => {
-    if (holder === null || entry.createRevision < holder.createRevision) holder = entry;
-  });
-  return { holder, revision };
+  const first = { target: 'createRevision', max: Infinity } as const;
+  const { entries, revision } = await call.query(selectAll(queue, null, 'keys'), 'linearizable', first);
+  return { holder: entries[0] ?? null, revision };
 }
 
 /** Finds the contender with this key and create revision, and the last one that was created before it. */
 async function locate(call: Call, queue: KeyRange, key: Uint8Array, createRevision: Revision): Promise<Place> {
-  let own: KeyValue | null = null;
-  let ahead: KeyValue | null = null;
-  const revision = await scan(call, queue, (entry) => {
-    const created = entry.createRevision;
-    if (created === createRevision && Buffer.compare(entry.key, key) === 0) own = entry;
-    else if (created < createRevision && created > (ahead?.createRevision ?? 0)) ahead = entry;
-  });
-  return { own, ahead, revision };
+  const newestFirst = { ...selectAll(queue, null, 'keys'), order: 'descending' } as const;
+  const earlier = { target: 'createRevision', max: createRevision - 1 } as const;
+  const { entries, revision } = await call.query(newestFirst, 'linearizable', earlier);
+  // If the key still exists afterward, it existed at `revision` too.
+  const [own] = (await call.query(selectAll(oneKey(key), null, 'keys'), 'local')).entries;
+  return { own: own?.createRevision === createRevision ? own : null, ahead: entries[0] ?? null, revision };
 }
 
 /** Returns the create revision of the key. */

@@ -113,7 +113,7 @@ test('a canceled waiter leaves the queue, even if its lease held the lock when t
   const { cancel, sent, waiting } = contend((own) => {
     const other = { ...entry, createRevision: 3 };
     // An unlock deletes the key after the first read, so the request creates it again.
-    return [queue({ ...entry, key: own }, other), written, queue({ ...entry, key: own, createRevision: 6 }, other)];
+    return [queue({ ...entry, key: own }), written, queue(other), queue({ ...entry, key: own, createRevision: 6 })];
   });
   await waiting;
   cancel();
@@ -122,7 +122,7 @@ test('a canceled waiter leaves the queue, even if its lease held the lock when t
 
 test("a refused lock request does not remove the key of its lease's earlier request", async () => {
   const refused = new ProtocolError('OVERLOADED', 'no room');
-  const { response, sent } = contend((own) => [queue(entry, { ...entry, key: own, createRevision: 3 }), refused]);
+  const { response, sent } = contend(() => [queue(entry), refused]);
   await assert.rejects(response, refused);
   assert.deepEqual(
     sent.map(({ then }) => then[0]?.type),

@@ -1,4 +1,5 @@
 // The Range call. The member returns pages in key order, so the adapter joins, filters and sorts them.
+import type { CallOf } from '@conclave/member';
 import {
   type KeyValue as Entry,
   type KeyRange,
@@ -12,13 +13,10 @@ import type { Call, Encoded, UnaryHandler } from '../call.ts';
 import { messageType } from '../schema/codec.ts';
 import { type OperationHeader, type RangeRequest, type RangeResponse, sortOrders, sortTargets } from '../schema/kv.ts';
 import { errors } from '../status.ts';
-import { entryOverheadBytes, entrySize, noBytes, oneKey, sizeOf, successor, toKeyRange, toKeyValue } from './keys.ts';
+import { entryOverheadBytes, entrySize, noBytes, sizeOf, successor, toKeyRange, toKeyValue } from './keys.ts';
 
 /** A response with more entries waits for the client's turn to be encoded. */
 const maxImmediateEntries = 64;
-
-/** A sorted read with a limit up to this scans only keys, and then reads the values that it returns. */
-const maxPickedEntries = 16;
 
 const responseType = messageType('etcdserverpb.RangeResponse');
 
@@ -36,7 +34,7 @@ const comparators: Readonly<Record<number, Comparator>> = {
 export const range: UnaryHandler<RangeRequest, RangeResponse> = async (call, request) => {
   checkRange(request);
   const query = toRangeQuery(request);
-  const first = await call.query(query, request.serializable ? 'local' : 'linearizable');
+  const first = await call.query(query, request.serializable ? 'local' : 'linearizable', toFirst(request));
   const header = call.header(query.revision === null ? first.revision : undefined);
   if (first.entries.length <= maxImmediateEntries && isComplete(request, first))
     return toRangeResponse(call, header, first);
@@ -56,9 +54,18 @@ export function needsSorting(request: RangeRequest): boolean {
   return !request.count_only && (hasFilter || request.sort_target !== sortTargets.key);
 }
 
-/** Each waiter for a lock of Go's `concurrency` package sorts the whole queue to get one entry. */
-function picksValues(request: RangeRequest): boolean {
-  return needsSorting(request) && request.sort_target !== sortTargets.value && limitOf(request) <= maxPickedEntries;
+/**
+ * Returns how the member can find the only entry of a sorted read, if it can. Each waiter for a lock of Go's
+ * `concurrency` package sorts the whole queue to get one entry.
+ */
+function toFirst(request: RangeRequest): CallOf<'query'>['first'] {
+  const { count_only, limit, max_create_revision, max_mod_revision, sort_target } = request;
+  if (limit !== 1 || count_only || request.min_create_revision !== 0 || request.min_mod_revision !== 0) return undefined;
+  if (sort_target === sortTargets.create && max_mod_revision === 0)
+    return { target: 'createRevision', max: max_create_revision || Infinity };
+  if (sort_target === sortTargets.mod && max_create_revision === 0)
+    return { target: 'modRevision', max: max_mod_revision || Infinity };
+  return undefined;
 }
 
 /** Returns the query for the first page. */
@@ -70,7 +77,7 @@ export function toRangeQuery(request: RangeRequest): Range {
     revision: request.revision > 0 ? request.revision : null,
     limit: Math.min(needsSorting(request) ? Infinity : limitOf(request), limits.maxRangeEntries),
     order: request.sort_order === sortOrders.descend ? 'descending' : 'ascending',
-    keysOnly: (request.keys_only || picksValues(request)) && !needsValues,
+    keysOnly: request.keys_only && !needsValues,
     countOnly: request.count_only,
     modifiedSince: null,
   };
@@ -110,6 +117,10 @@ export async function encodeRange(
   first?: RangeResult,
 ): Promise<Encoded> {
   try {
+    if (toFirst(request) !== undefined) {
+      const { count, entries, more } = first ?? (await call.query(query, 'local', toFirst(request)));
+      return [responseType.encode({ header, more, count }), await encodeEntries(call, request, entries)];
+    }
     if (needsSorting(request)) return await encodeSorted(call, request, header, readPages(call, query, first));
     const pieces: Uint8Array[] = [];
     const summary = { header, more: false, count: 0 };
@@ -171,9 +182,8 @@ export async function encodeSorted(
     kept.length = Math.min(kept.length, limit);
     last = kept.length === limit ? kept.at(-1) : undefined;
   };
-  const revisions = new WeakMap<Entry, Revision>();
   let [matches, reservedBytes] = [0, 0];
-  for await (const { entries, revision } of pages) {
+  for await (const { entries } of pages) {
     summary.count += entries.length;
     if (request.count_only) continue;
     // `kept` is sorted already, so each step only merges one page into it.
@@ -184,21 +194,12 @@ export async function encodeSorted(
         if ((last === undefined || compare(entry, last) < 0) && kept.push(entry) > 2 * limit) trim();
       }
       trim();
-      if (picksValues(request)) for (const entry of kept) if (!revisions.has(entry)) revisions.set(entry, revision);
       return sizeOf(kept);
     });
     if (keptBytes > reservedBytes) call.reserve(keptBytes - reservedBytes);
     reservedBytes = Math.max(reservedBytes, keptBytes);
   }
   const pieces = [responseType.encode({ ...summary, more: matches > limit })];
-  if (picksValues(request) && !request.keys_only) {
-    for (const entry of kept) {
-      const page = await call.query(selectAll(oneKey(entry.key), revisions.get(entry)!, 'values'), 'local');
-      pieces.push(await encodeEntries(call, request, page.entries));
-      discard(page);
-    }
-    return pieces;
-  }
   for (let start = 0, end = 0; start < kept.length; start = end) {
     for (let bytes = 0; end < kept.length && bytes < limits.maxRangeBytes; ) bytes += entrySize(kept[end++]!);
     pieces.push(await encodeEntries(call, request, kept.slice(start, end)));

@@ -1,11 +1,17 @@
 // The calls and replies of the request service. They are plain objects, and each transport encodes them itself.
-import type { ClientMessage, MemberMessage, Result, StatusMessage } from '@conclave/protocol';
+import type { ClientMessage, QueryRequest, MemberMessage, Result, StatusMessage } from '@conclave/protocol';
+import type { FirstByRevision } from '@conclave/state-machine';
 
 /**
  * A request to the service. docs/reference/protocol.md describes each type. Its `id` is returned in the reply and shown
  * in the log. A call without an `id` controls a stream and has no reply.
  */
-export type Call = Exclude<ClientMessage, { readonly type: 'hello' | 'traced' }>;
+export type Call = Exclude<ClientMessage, { readonly type: 'hello' | 'traced' | 'query' }> | QueryCall;
+
+export interface QueryCall extends QueryRequest {
+  /** For a range without a `limit`. Only an adapter can set it. */
+  readonly first?: FirstByRevision | undefined;
+}
 
 export type CallOf<Type extends Call['type']> = Extract<Call, { readonly type: Type }>;
 

@@ -273,6 +273,26 @@ test('modifiedSince omits unchanged values', () => {
   assert.deepEqual(plain(entries.map(({ value }) => value)), [null, plain(bytes('2'))]);
 });
 
+test('a range can return only its first entry by revision', () => {
+  const member = new Member();
+  member.do(put('d', ''));
+  member.do(txn([put('c', ''), put('b', '')]));
+  member.do(put('a', ''));
+  member.do(put('d', ''));
+  member.do(remove(one('a')));
+  const find = (target: string, max: number, options: Parameters<typeof range>[1] = {}): unknown[] => {
+    const query = { ...range(everything, options), first: { target, max } };
+    const { count, entries, more } = member.machine.query(query) as RangeResult;
+    return [entries.map(({ key }) => text(key)).join(), more, count];
+  };
+  assert.deepEqual(find('createRevision', Infinity), ['d', true, 3]);
+  assert.deepEqual(find('createRevision', Infinity, { order: 'descending' }), ['b', true, 3]);
+  assert.deepEqual(find('createRevision', Infinity, { order: 'descending', revision: 5 }), ['a', true, 4]);
+  assert.deepEqual(find('createRevision', 2, { order: 'descending' }), ['d', false, 3]);
+  assert.deepEqual(find('modRevision', Infinity), ['b', true, 3]);
+  assert.deepEqual(find('modRevision', 2), ['', false, 3]);
+});
+
 function read(member: Member, more: Parameters<typeof range>[1] = {}): RangeResult {
   const result = member.machine.query(range(everything, more));
   assert.ok(result.type === 'range');

@@ -1,6 +1,6 @@
 import { type KeyValue, limits, ProtocolError, type Range, type RangeResult, type Revision } from '@conclave/protocol';
 import { overheadBytes, revisionsPerIncarnation } from '../bounds.ts';
-import { type Span, spanOf } from '../encoding/key-bytes.ts';
+import { fromLatin1, type Span, spanOf } from '../encoding/key-bytes.ts';
 import type { Version } from '../mvcc/version.ts';
 import type { State } from '../state.ts';
 import { runToCompletion, type Steps, visitsPerStep, visitsPerValue } from '../steps.ts';
@@ -9,18 +9,50 @@ import { oldestReadable } from './retention.ts';
 /** Larger ranges bypass the value cache. They are usually one-time scans, such as exports. */
 const maxCachedRangeEntries = 1_000;
 
+/**
+ * Sorts a range by revision, in the range's `order`, and returns only the first entry. Among equals, the lowest key
+ * wins. It is not part of the protocol, because a logged transaction must not scan a range of any size.
+ */
+export interface FirstByRevision {
+  readonly target: 'createRevision' | 'modRevision';
+  /** Entries whose target is above this are left out. */
+  readonly max: number;
+}
+
+type RangeQuery = Range & { readonly first?: FirstByRevision };
+
 /** Reads a range at `operation.revision`, by default the current one. Throws FUTURE_REVISION or COMPACTED. */
-export function queryRange(state: State, operation: Range): RangeResult {
+export function queryRange(state: State, operation: RangeQuery): RangeResult {
+  if (operation.first !== undefined) return runToCompletion(queryRangeInSteps(state, operation));
   const revision = readableRevision(state, operation);
   const range = dropStaleModifiedSince(state, operation);
   return readRange(state, range, revision, revision, Number.POSITIVE_INFINITY).result;
 }
 
 /** Incremental `queryRange`. Entries may be applied between steps, as long as the revision is not compacted. */
-export function* queryRangeInSteps(state: State, operation: Range): Steps<RangeResult> {
+export function* queryRangeInSteps(state: State, operation: RangeQuery): Steps<RangeResult> {
   const revision = readableRevision(state, operation);
   const range = dropStaleModifiedSince(state, operation);
+  if (operation.first !== undefined) return yield* readFirst(state, range, operation.first, revision);
   return (yield* readRangeInSteps(state, range, revision, revision, Number.POSITIVE_INFINITY)).result;
+}
+
+function* readFirst(state: State, operation: Range, first: FirstByRevision, revision: Revision): Steps<RangeResult> {
+  const { keys } = state;
+  const direction = operation.order === 'ascending' ? 1 : -1;
+  let [count, matches, bestRank, bestKey] = [0, 0, Number.POSITIVE_INFINITY, ''];
+  yield* visitPuts(state, spanOf(operation.range), revision, (version) => {
+    count += 1;
+    const target = first.target === 'createRevision' ? keys.createRevision(version) : keys.revision(version);
+    if (target > first.max) return;
+    matches += 1;
+    if (direction * target >= bestRank) return;
+    bestRank = direction * target;
+    bestKey = keys.key(version);
+  });
+  if (matches === 0) return { type: 'range', revision, entries: [], more: false, count };
+  const best = { ...operation, range: { key: fromLatin1(bestKey), end: null } };
+  return { ...readRange(state, best, revision, revision, Number.POSITIVE_INFINITY).result, more: matches > 1, count };
 }
 
 function readableRevision(state: State, { range, revision }: Range): Revision {
@@ -220,17 +252,29 @@ function* countBack({ keys }: State, span: Span, revision: Revision): Steps<numb
   return count;
 }
 
-function* countByScan({ keys }: State, { high, low }: Span, revision: Revision): Steps<number> {
+function* countByScan(state: State, span: Span, revision: Revision): Steps<number> {
   let count = 0;
+  yield* visitPuts(state, span, revision, () => count++);
+  return count;
+}
+
+/** Visits the keys of `span` that existed at `revision`, in ascending order. */
+function* visitPuts(
+  { counters, keys }: State,
+  { high, low }: Span,
+  revision: Revision,
+  onPut: (version: Version) => void,
+): Steps<void> {
   for (let from = low; ; ) {
     let visits = 0;
     let lastKey = from;
     const visit = (latest: Version): boolean => {
-      if (keys.putAt(latest, revision) !== null) count += 1;
+      const version = keys.putAt(latest, revision);
+      if (version !== null) onPut(version);
       lastKey = keys.key(latest);
       return ++visits < visitsPerStep;
     };
-    if (keys.scan({ low: from, high }, visit, { includeDeleted: true })) return count;
+    if (keys.scan({ low: from, high }, visit, { includeDeleted: revision < counters.revision })) return;
     from = `${lastKey}\u0000`;
     yield;
   }

@@ -7,7 +7,6 @@ import {
   missingForOperation,
   ProtocolError,
   type Query,
-  type QueryRequest,
   type Txn,
 } from '@conclave/protocol';
 import type { Response, StateMachine } from '@conclave/state-machine';
@@ -16,6 +15,7 @@ import { costMs } from '../../admission/cost.ts';
 import { admissionLimits } from '../../admission/limits.ts';
 import type { MemberContext } from '../../component.ts';
 import { copyViews } from '../../copy-views.ts';
+import type { QueryCall } from '../calls.ts';
 import type { Job } from '../job.ts';
 import type { Request } from '../request.ts';
 import type { Staleness } from './staleness.ts';
@@ -42,7 +42,7 @@ export class ReadJob implements Job {
   #sweeps = 0;
 
   /** Throws `ProtocolError` if the operation writes. */
-  constructor(services: ReadServices, request: Request, call: QueryRequest, query: ClientOperation) {
+  constructor(services: ReadServices, request: Request, call: QueryCall, query: ClientOperation) {
     if (!isReadOnly(query))
       throw new ProtocolError('INVALID_ARGUMENT', `operation: ${query.type} writes, so send it as a mutation`);
     this.request = request;
@@ -51,6 +51,7 @@ export class ReadJob implements Job {
     this.isPointRead = query.type === 'range' && query.range.end === null;
     this.#services = services;
     this.#query = query.type === 'txn' && call.operation.length > maxDecodedBytes ? copyViews(call.operation) : query;
+    if (query.type === 'range' && call.first !== undefined) this.#query = Object.assign(query, { first: call.first });
     request.link.charge(costMs.read);
   }
 
