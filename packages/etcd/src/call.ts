@@ -42,7 +42,11 @@ export interface Call {
   /** Returns a response header. `revision` defaults to the member's current one. */
   header(revision?: Revision): ResponseHeader;
 
-  query<Query extends ClientOperation>(query: Query, consistency: Consistency, first?: CallOf<'query'>['first']): Promise<ResultOf<Query>>;
+  query<Query extends ClientOperation>(
+    query: Query,
+    consistency: Consistency,
+    first?: CallOf<'query'>['first'],
+  ): Promise<ResultOf<Query>>;
 
   /** Sends a write once. etcd does not deduplicate writes either. */
   mutate<Mutation extends ClientOperation>(mutation: Mutation): Promise<ResultOf<Mutation>>;

@@ -281,6 +281,7 @@ export class Exchange implements ConnectionCall, CallOwner, Turn {
   #finish(status: StatusError | null): void {
     if (this.#status !== undefined) return;
     this.#status = status;
+    if (this.#input === 'queued') this.link?.unschedule(this);
     this.#input = 'done';
     this.#call?.finish();
     if (this.#unsent.length === 0 && !this.#isClosed) this.#wire.end(status);

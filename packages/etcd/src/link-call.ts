@@ -72,7 +72,11 @@ export class LinkCall implements Call {
     return responseHeader(this.#host, revision);
   }
 
-  query<Query extends ClientOperation>(query: Query, consistency: Consistency, first?: CallOf<'query'>['first']): Promise<ResultOf<Query>> {
+  query<Query extends ClientOperation>(
+    query: Query,
+    consistency: Consistency,
+    first?: CallOf<'query'>['first'],
+  ): Promise<ResultOf<Query>> {
     return this.#request((id) => {
       const operation = encodeOperation(query, limits.maxRaisedOperationBytes);
       const deadlineMs = this.#within(consistency === 'local' ? listTimeoutMs : requestTimeoutMs);

@@ -84,6 +84,12 @@ export class Link {
     this.#task.run(turn.backlogBytes + (this.#turns.length - 1) * admissionLimits.requestOverheadBytes);
   }
 
+  /** Forgets a call that has ended. No pool counts its request any more. */
+  unschedule(turn: Turn): void {
+    const index = this.#turns.indexOf(turn);
+    if (index !== -1) this.#turns.splice(index, 1);
+  }
+
   #step(): boolean {
     const { requests } = this.client;
     const [turn] = this.#turns;

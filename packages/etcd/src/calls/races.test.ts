@@ -34,7 +34,8 @@ function callWith(replies: object[], overrides: Partial<Call> = {}): Call {
   };
   const inTurn = async (_: number, work: () => unknown): Promise<unknown> => work();
   const header = (revision = 0): object => ({ revision });
-  return { query: reply, mutate: reply, inTurn, header, reserve: () => {}, ...overrides } as unknown as Call;
+  const cluster = { quotas: { txnOps: 128 } };
+  return { cluster, query: reply, mutate: reply, inTurn, header, reserve: () => {}, ...overrides } as unknown as Call;
 }
 
 test('a compaction between two pages is a timeout, unless the client named the revision', async () => {

@@ -60,7 +60,8 @@ export function needsSorting(request: RangeRequest): boolean {
  */
 function toFirst(request: RangeRequest): CallOf<'query'>['first'] {
   const { count_only, limit, max_create_revision, max_mod_revision, sort_target } = request;
-  if (limit !== 1 || count_only || request.min_create_revision !== 0 || request.min_mod_revision !== 0) return undefined;
+  if (limit !== 1 || count_only || request.min_create_revision !== 0 || request.min_mod_revision !== 0)
+    return undefined;
   if (sort_target === sortTargets.create && max_mod_revision === 0)
     return { target: 'createRevision', max: max_create_revision || Infinity };
   if (sort_target === sortTargets.mod && max_create_revision === 0)

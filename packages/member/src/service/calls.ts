@@ -1,5 +1,5 @@
 // The calls and replies of the request service. They are plain objects, and each transport encodes them itself.
-import type { ClientMessage, QueryRequest, MemberMessage, Result, StatusMessage } from '@conclave/protocol';
+import type { ClientMessage, MemberMessage, QueryRequest, Result, StatusMessage } from '@conclave/protocol';
 import type { FirstByRevision } from '@conclave/state-machine';
 
 /**

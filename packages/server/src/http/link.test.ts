@@ -83,6 +83,20 @@ test('a body whose connection is reset while it waits for room never takes any',
   assert.equal(uploads.used, 0);
 });
 
+test('a body whose client leaves before its turn is not parsed', async (context) => {
+  const { scheduler } = admission;
+  const inTurn = scheduler.inTurn.bind(scheduler);
+  const held: (() => unknown)[] = [];
+  context.mock.method(scheduler, 'inTurn', async (...[flow, bytes, work]: Parameters<typeof inTurn>) =>
+    bytes < largeValue.length ? inTurn(flow, bytes, work) : new Promise(() => held.push(work)),
+  );
+  const socket = send(put('left', largeValue));
+  await until(() => held.length === 1);
+  socket.resetAndDestroy();
+  await until(() => service.counts.connections === 0);
+  assert.equal(held[0]!(), undefined);
+});
+
 test('a chunked body reserves room for the largest value, until its client leaves', async () => {
   send(`${head('PUT', 'chunked', 'Transfer-Encoding: chunked')}1\r\n{\r\n`);
   await until(() => uploads.used > limits.maxValueBytes);

@@ -108,7 +108,7 @@ export class HttpLink {
     const upload = this.#member.admission.pools.uploads.open(this.#link.flow);
     this.#signal.addEventListener('abort', () => upload.close());
     await this.#await(upload.acquire(bytes));
-    const body = await readBody(this.#request);
+    const body = await readBody(this.#request, bytes);
     const parsed = await this.#inTurn(body.length, () => parse(body));
     // A request that waits for a lock must not keep other bodies waiting.
     if (body.length <= admissionLimits.smallBytes) upload.close();
@@ -221,8 +221,11 @@ export class HttpLink {
     this.#rejectPending(error);
   }
 
+  /** Drops the work if the link ends first, because no pool counts the body or the events that it refers to. */
   async #inTurn<T>(bytes: number, work: () => T): Promise<T> {
-    return this.#await(this.#member.admission.scheduler.inTurn(this.#link.flow, bytes, work));
+    let wanted: typeof work | null = work;
+    const turn = this.#member.admission.scheduler.inTurn(this.#link.flow, bytes, () => wanted?.() as T);
+    return this.#await(turn).finally(() => (wanted = null));
   }
 
   async #await<T>(work: Promise<T>): Promise<T> {
@@ -241,7 +244,7 @@ export class HttpLink {
 }
 
 /** Copies the chunks, because each takes a hundred bytes even if it holds one. */
-async function readBody(request: IncomingMessage): Promise<Uint8Array> {
+async function readBody(request: IncomingMessage, reservedBytes: number): Promise<Uint8Array> {
   let body = Buffer.alloc(0);
   let length = 0;
   // Destroying the request would close the connection before the client has the error.
@@ -249,7 +252,7 @@ async function readBody(request: IncomingMessage): Promise<Uint8Array> {
     if (length + chunk.length > maxBodyBytes)
       throw new ProtocolError('TOO_LARGE', `the body must have at most ${maxBodyBytes} bytes`);
     if (length + chunk.length > body.length)
-      body = Buffer.concat([body], Math.min(2 * length + chunk.length, maxBodyBytes));
+      body = Buffer.concat([body], Math.min(2 * length + chunk.length, reservedBytes));
     length += chunk.copy(body, length);
   }
   return body.subarray(0, length);
