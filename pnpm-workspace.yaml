@@ -82,6 +82,7 @@ allowBuilds:
   classic-level: false
   esbuild: false
   msgpackr-extract: false
+  protobufjs: false
 
 # A package can import only the dependencies that it declares.
 hoist: false
