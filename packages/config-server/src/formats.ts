@@ -4,15 +4,17 @@ import { format } from '@cfworker/json-schema';
 
 type Check = (text: string) => boolean;
 
-const { 'date-time': isDateTime, email: isEmail, uri: isUri } = format as Record<'date-time' | 'email' | 'uri', Check>;
-// RFC 3986 allows `http://` and a port of 99999, for which `new URL` throws.
-const isUrl: Check = (text) => isUri(text) && URL.canParse(text);
+const library = { ...format } as Record<'date-time' | 'email' | 'hostname' | 'time', Check>;
+/** RFC 3986 allows a port of 99999, for which `new URL` throws, and forbids `?ids[]=1`, `/{id}` and `/Köln`. */
+const isUrl: Check = (text) => parses(() => new URL(text)) && !/[\s\p{Cc}"<>\\]|%(?![\dA-Fa-f]{2})/u.test(text);
+const isoDuration = /^P(\d+W|(?!$)(\d+Y)?(\d+M)?(\d+D)?(T(?!$)(\d+H)?(\d+M)?(\d+([.,]\d+)?S)?)?)$/;
 /** For formats that only say how to show or use a string. */
 const isAnyText: Check = () => true;
 
-function isJson(text: string): boolean {
+/** `URL.canParse` will not do: in some versions of Node.js, it refuses `https://köln.de` once it has been optimized. */
+function parses(parse: () => unknown): boolean {
   try {
-    JSON.parse(text);
+    parse();
     return true;
   } catch {
     return false;
@@ -26,11 +28,15 @@ export const formats: Readonly<Record<string, Check>> = Object.freeze(
     url: isUrl,
     // The library allows leading zeros, a space instead of `T` and `a@b`, which many applications refuse.
     ipv4: isIPv4,
-    'date-time': (text) => isDateTime(text) && !/\s/.test(text),
-    email: (text) => isEmail(text) && text.slice(text.lastIndexOf('@')).includes('.'),
+    'date-time': (text) => library['date-time'](text) && !/\s/.test(text),
+    email: (text) => library.email(text) && text.slice(text.lastIndexOf('@')).includes('.'),
+    // It refuses `PT0.5S`, `example.com.` and `23:00:00`, which the generators of these formats mean to allow.
+    duration: (text) => isoDuration.test(text),
+    hostname: (text) => library.hostname(text.replace(/\.$/, '')),
+    time: (text) => library.time(text) || library.time(`${text}Z`),
     base64: (text) => text.length % 4 === 0 && /^[A-Za-z\d+/]*={0,2}$/.test(text),
     base64url: (text) => /^[\w-]*={0,2}$/.test(text) && text.replace(/=+$/, '').length % 4 !== 1,
-    'json-string': isJson,
+    'json-string': (text) => parses(() => JSON.parse(text)),
     binary: isAnyText,
     password: isAnyText,
     path: isAnyText,

@@ -15,8 +15,8 @@ export function parseJson(bytes: Uint8Array, maxItems: number = Number.POSITIVE_
 }
 
 /** Like `parseJson`, but also refuses a repeated field, which programs could read differently. */
-export function parseStrictJson(bytes: Uint8Array): unknown {
-  const value = parseJson(bytes);
+export function parseStrictJson(bytes: Uint8Array, maxItems?: number): unknown {
+  const value = parseJson(bytes, maxItems);
   const repeated = findRepeatedField(decode(bytes));
   if (repeated !== null) throw new SyntaxError(`has the field ${JSON.stringify(repeated)} twice`);
   return value;

@@ -3,7 +3,7 @@ import type { Policy, ReleaseRecord } from '@conclave/config';
 import { configLimits, percentOf } from '@conclave/config/internal';
 import { limits, utf8Length } from '@conclave/protocol';
 import * as z from 'zod';
-import { parseJson } from './json.ts';
+import { parseJson, parseStrictJson } from './json.ts';
 import { violation } from './violation.ts';
 
 // The member parses records itself, and each item costs it far more time and memory than a character of a string.
@@ -85,7 +85,7 @@ export function parsePolicy(key: string, bytes: Uint8Array): Policy {
   const { maxPolicyBytes } = configLimits;
   if (bytes.length > maxPolicyBytes)
     throw violation('record', key, `the policy of ${key} has ${bytes.length} bytes, the limit is ${maxPolicyBytes}`);
-  return parseRecord('policy', key, policyShape, () => parseJson(bytes, maxPolicyItems)) as Policy;
+  return parseRecord('policy', key, policyShape, () => parseStrictJson(bytes, maxPolicyItems)) as Policy;
 }
 
 /** Throws POLICY_VIOLATION unless `bytes` is a release record. */

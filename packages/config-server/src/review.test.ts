@@ -121,6 +121,8 @@ test('R2: records match their types exactly', async () => {
     [{ rollout: { ...rollout, maxFailedPercent: 100 } }, /at \/rollout\/maxFailedPercent: .* 0 to 99/],
   ];
   for (const [policy, message] of policies) await refused(write(putPolicy('config/a', policy)), 'record', message);
+  const repeated = '{"schema":{"required":["a"],"required":[]}}';
+  await refused(client.put(policyKey('config/a'), repeated), 'record', /has the field "required" twice/);
   const releases: readonly (readonly [object, RegExp])[] = [
     [{ state: 'done' }, /at \/state/],
     [{ text: '"\ud800"' }, /at \/text/],

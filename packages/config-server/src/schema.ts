@@ -59,11 +59,13 @@ const count = plain('an integer of at least 0', (operand) => Number.isInteger(op
 const typeName = choice('null', 'boolean', 'integer', 'number', 'string', 'array', 'object');
 const dialects = ['https://json-schema.org/draft/2020-12/schema', 'http://json-schema.org/draft-07/schema'];
 
-/** Patterns run in Unicode mode, which lacks needless escapes such as `\-`. Generators and people write them anyway. */
+/** Patterns run in Unicode mode, which refuses `\:` and `[\w-.]`. Generators and people write them anyway. */
 const pattern: Read = (operand, path, subschema) => {
   const toHex = (sequence: string, character: string): string =>
     /[ !"#%&',\-:;<=>@_`~]/.test(character) ? `\\x${character.charCodeAt(0).toString(16)}` : sequence;
-  const source = (text(operand, path, subschema) as string).replaceAll(/\\(.)/g, toHex);
+  const source = (text(operand, path, subschema) as string)
+    .replaceAll(/\\[dsw]-|-(?=\\[dsw])|\\./gi, (part) => (part === '\\-' ? part : part.replace('-', '\\-')))
+    .replaceAll(/\\(.)/g, toHex);
   try {
     RegExp(source, 'u');
     return source;

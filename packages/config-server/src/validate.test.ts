@@ -116,15 +116,18 @@ for (const target of ['draft-2020-12', 'draft-7'] as const) {
     const cases: readonly (readonly [z.ZodType, good: unknown, bad: unknown])[] = [
       [z.url(), 'postgres://db:5432/shop', 'not a url'],
       [z.url(), 'http://localhost', 'http://localhost:99999'],
+      [z.url(), 'https://example.com/Köln/{id}?ids[]=1|2', 'https://example.com/a b'],
+      [z.url(), 'https://example.com/100%25', 'https://example.com/100%'],
       [z.base64(), 'aGk=', 'aGk'],
       [z.string().startsWith('a').endsWith('c'), 'abc', 'ab'],
       [z.email(), 'a@example.com', 'a'],
       [z.uuid(), '123e4567-e89b-42d3-a456-426614174000', '1'],
       [z.iso.datetime(), '2026-01-01T00:00:00Z', '2026'],
-      [z.iso.duration(), 'PT1S', '1s'],
+      [z.iso.duration(), 'PT1H0.5S', '1s'],
       [z.ipv6(), '::1', '1'],
       [z.cidrv4(), '10.0.0.0/8', '10'],
-      [z.hostname(), 'example.com', '-'],
+      [z.hostname(), 'example.com.', '-'],
+      [z.string().regex(/^[\w-.][.-\d][\\d-f]$/), '--e', '---'],
       [z.string().includes('@-.'), 'a@-.', 'a'],
       [z.string().regex(/^\p{L}+$/u), 'Müller', 'p{L}'],
       [z.tuple([z.string(), z.int()]), ['a', 1], [1, 'a']],
@@ -154,6 +157,8 @@ test('the habits of other generators protect as their authors expect', async () 
     'Zod 3 escapes punctuation': [{ pattern: '^https\\:\\/\\/a\\-b\\\\-' }, 'https://a-b\\-', 'https://ab'],
     'Zod 3 has only a format for an address': [{ format: 'ipv4' }, '10.0.0.1', '010.0.0.1'],
     'Valibot has only a format for an email': [{ format: 'email' }, 'a@example.com', 'a@example'],
+    'Pydantic has only a format for a duration': [{ format: 'duration' }, 'P1Y2DT0.5S', 'P1DT'],
+    'Zod 3, Valibot and Pydantic have times without an offset': [{ format: 'time' }, '23:00:00', '24:00:00'],
     'Valibot has only an encoding': [{ contentEncoding: 'base64' }, 'aGk=', 'a Gk'],
     'ArkType has only a media type': [{ contentMediaType: 'application/json' }, '{}', '{'],
     'Pydantic adds a discriminator': [{ oneOf: [named], discriminator: { propertyName: 'kind' } }, 1, ''],
@@ -208,6 +213,11 @@ test('uniqueItems works for a long list next to one with duplicates', async () =
   assert.equal(await check(schema, JSON.stringify({ ids, other: [1, 1] })), null);
   for (const repeated of [JSON.stringify(['id-1', ...ids]), '[{"a":1,"b":0},{"b":-0,"a":1.0}]'])
     assert.match(await messageOf(schema, `{"ids":${repeated}}`), /at \/ids: expected uniqueItems true$/);
+});
+
+test('a URL stays valid however many have been checked before', async () => {
+  const urls = JSON.stringify(Array.from({ length: 30_000 }, () => 'https://köln.de'));
+  assert.equal(await check({ items: { format: 'uri' } }, urls), null);
 });
 
 test('a schema can neither fetch a URL nor read a file', async (context) => {

@@ -73,8 +73,12 @@ export abstract class BaseProvider {
 
   protected resolve<T extends FlagValue>(type: FlagValueType, ...query: Query<T>): ResolutionDetails<T> {
     const [key, value, context, logger] = query;
-    if (this.#flags !== null)
-      return this.#flags.resolve(type, key, value, withoutDates(context) as EvaluationContext, logger);
+    if (this.#flags !== null) {
+      const details = this.#flags.resolve(type, key, value, withoutDates(context) as EvaluationContext, logger);
+      // A caller that modifies its object would otherwise change the variant for all users.
+      const isShared = type === 'object' && details.variant !== undefined;
+      return isShared ? { ...details, value: structuredClone(details.value) } : details;
+    }
     const errorMessage = `the flags document ${this.#name} has not been loaded`;
     return { value, reason: 'ERROR', errorCode: ErrorCode.PROVIDER_NOT_READY, errorMessage };
   }

@@ -6,12 +6,15 @@ interface Context {
   readonly $flagd?: { readonly flagKey: string };
 }
 
-type Operator = (operands: readonly unknown[], context: Context) => unknown;
+/** `scope` is what the engine passes on to the rules inside a list operator. */
+type Operator = (operands: readonly unknown[], context: Context, ...scope: readonly unknown[]) => unknown;
 
 /** The part of json-logic-engine that is used here. */
 interface Engine {
   readonly methods: Readonly<Record<string, Operator | { readonly method: Operator }>>;
-  addMethod(name: string, operator: Operator): void;
+  /** A lazy operator gets its operands as rules. */
+  addMethod(name: string, operator: Operator | { readonly method: Operator; readonly lazy: true }): void;
+  run(rule: unknown, context: Context, options: { readonly above: unknown }): unknown;
 }
 
 /** Two operands, or three for "between". They are compared as in JavaScript, whatever their types. */
@@ -32,7 +35,10 @@ const comparisons: Readonly<Record<string, Operator>> = {
 };
 
 /** These throw for an operand of the wrong type, where flagd requires a falsy result. */
-const throwing = ['in', '+', '-', '*', '/', '%', 'min', 'max', 'substr'];
+const throwing = ['+', '-', '*', '/', '%', 'min', 'max', 'substr'];
+
+/** For something that is not a list, these throw or look at its characters, and `all` is true. */
+const iterating = ['all', 'some', 'none', 'filter', 'map', 'reduce'];
 
 /** flagd's own operators throw unless their context has a logger, and inside `some` or `all` it is a list item. */
 const logging = { [Symbol.for('flagd.logger')]: { debug: (): void => {} } };
@@ -43,24 +49,33 @@ const encoder = new TextEncoder();
 export function correctOperators(flag: FeatureFlag): void {
   const engine = (flag as unknown as { readonly _targeting?: { readonly _engine: Engine } })._targeting?._engine;
   if (engine === undefined) return;
-  const wrap = (name: string, wrapper: (original: Operator) => Operator): void => {
+  const wrap = (name: string, wrapper: (original: Operator) => Parameters<Engine['addMethod']>[1]): void => {
     const original = engine.methods[name] as Engine['methods'][string];
     engine.addMethod(name, wrapper(typeof original === 'function' ? original : original.method));
   };
   for (const [name, operator] of Object.entries(comparisons)) engine.addMethod(name, operator);
-  for (const name of throwing) wrap(name, neverThrowing);
+  // Unlike null, NaN is neither less nor greater than any number.
+  for (const name of throwing) wrap(name, (original) => neverThrowing(original, Number.NaN));
+  wrap('in', (original) => neverThrowing(original, false));
+  for (const name of iterating) wrap(name, (original) => ({ method: onlyForLists(original, engine), lazy: true }));
   for (const name of ['starts_with', 'ends_with', 'sem_ver'])
     wrap(name, (original) => (operands) => original(operands, logging));
   wrap('fractional', hashingUtf8);
 }
 
-function neverThrowing(original: Operator): Operator {
+function onlyForLists(original: Operator, engine: Engine): Operator {
+  return ([list, ...rest], context, above) => {
+    const isList = Array.isArray(engine.run(list, context, { above }));
+    return original([isList ? list : null, ...rest], context, above, engine);
+  };
+}
+
+function neverThrowing(original: Operator, fallback: unknown): Operator {
   return (operands, context) => {
     try {
       return original(operands, context);
     } catch {
-      // Unlike null, it is also neither less nor greater than any number.
-      return Number.NaN;
+      return fallback;
     }
   };
 }

@@ -67,6 +67,8 @@ test('evaluates every type, and a flag that has no answer yields the default wit
   assert.equal(await app.sale(), true);
   assert.equal(await app.flags.getStringValue('text', 'x'), '');
   assert.equal(await app.flags.getNumberValue('count', 1), 0);
+  // What one caller does to an object must not reach the next.
+  ((await app.flags.getObjectValue('shape', { a: [0] })) as { a: number[] }).a.push(2);
   assert.deepEqual(await app.flags.getObjectValue('shape', {}), { a: [1] });
   const outcomes = { disabled: 'DISABLED', open: 'DEFAULT', text: 'TYPE_MISMATCH', toString: 'FLAG_NOT_FOUND' };
   for (const [key, expected] of Object.entries(outcomes)) {
@@ -102,7 +104,14 @@ test('rules see every type of context, and operators behave as flagd specifies',
     [{ '!=': [get('user'), null] }, true],
     [{ '==': [get('missing'), false] }, false],
     [{ '<': [{ '+': [get('plan'), 1] }, 9] }, false],
-    [{ in: ['a', get('seats')] }, false],
+    [{ '===': [{ in: ['a', get('seats')] }, false] }, true],
+    [{ all: [get('user'), { '==': [get(''), 'admin'] }] }, false],
+    [{ some: [get('plan'), { '==': [get(''), 'p'] }] }, false],
+    [{ none: [get('plan'), { '==': [get(''), 'p'] }] }, true],
+    [{ filter: [get('plan'), true] }, false],
+    [{ map: [get('seats'), 1] }, false],
+    [{ reduce: [get('seats'), 1, 0] }, false],
+    [{ some: [{ filter: [get('user.emails'), true] }, { '==': [get(''), 'a@x'] }] }, true],
     [{ substr: [get('missing'), 1] }, false],
   ];
   await updatePolicy(admin, 'operators', () => ({ schema: 'flagd' }));

@@ -267,6 +267,20 @@ test('a check that fails for every file blocks a new value, but not a rollback',
   await host.until('loaded', 'aba');
 });
 
+test('a withdrawal reaches a program that waits for a newer modification time', async () => {
+  const host = new Host('polled');
+  fs.writeFileSync(host.path(), 'stable');
+  fs.utimesSync(host.path(), 0, 0);
+  await manage('polled', 'stable', forever);
+  await using _render = host.start();
+  await set('polled', 'b');
+  await host.until('app.conf', 'b');
+  const { mtimeMs } = fs.statSync(host.path());
+  await rollBackRelease(client, 'polled');
+  await host.until('app.conf', 'stable');
+  assert.ok(fs.statSync(host.path()).mtimeMs > mtimeMs);
+});
+
 test('a candidate and its withdrawal reach every hard link', async () => {
   const host = new Host('linked');
   fs.writeFileSync(host.path(), 'stable');

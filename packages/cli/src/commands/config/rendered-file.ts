@@ -1,5 +1,5 @@
 import type { Stats } from 'node:fs';
-import { link, lstat, readFile, rm, writeFile } from 'node:fs/promises';
+import { link, lstat, lutimes, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { resolveDestination } from '@conclave/trust/files';
 import { UsageError } from '../../exit.ts';
@@ -103,6 +103,8 @@ export class RenderedFile {
     const backup = await resolveDestination(backupOf(path));
     if (backup.stats === null) return false;
     await this.#markReloadDue(path);
+    // A program that polls for a newer modification time would otherwise keep the candidate.
+    await lutimes(backup.path, new Date(), new Date()).catch(() => {});
     const isMoved = (stats === null || isReplaceable(stats)) && (await moveOver(backup.path, path));
     if (!isMoved) await overwrite(path, await readFile(backup.path));
     await rm(backupOf(path), { force: true });
