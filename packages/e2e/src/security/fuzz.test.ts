@@ -1,0 +1,16 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { readCommitSeed } from '@conclave/testkit/faults/options';
+import { fuzz } from '@conclave/testkit/fuzz/fuzzer';
+import { requires } from '@conclave/testkit/processes/requires';
+
+const [requests, timeout] = process.env['CONCLAVE_TEST_SOAK'] ? [1_000_000, 3_600_000] : [20_000, 300_000];
+
+test('no generated request harms a member or another client', { skip: requires('linux'), timeout }, async () => {
+  const { counts } = await fuzz({ requests, seed: readCommitSeed() });
+  // A fuzzer whose requests are all refused would pass too.
+  for (const protocol of ['native put', 'native lockAcquire', 'HTTP PUT', 'gRPC', 'JSON', 'raw HTTP/2']) {
+    const wasAccepted = [...counts].some(([operation, { accepted }]) => operation.startsWith(protocol) && accepted > 0);
+    assert.ok(wasAccepted, `no request of the kind ${protocol} was accepted`);
+  }
+});
