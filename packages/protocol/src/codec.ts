@@ -5,7 +5,7 @@
 import { type Command, commandVersion, EntryPayload } from './command.ts';
 import { type ErrorCode, ProtocolError } from './error.ts';
 import { isPut, readEntryPayload, readOperation } from './frequent/decoders.ts';
-import { entryPayloadEncoder, operationEncoder, resultEncoder } from './frequent/encoders.ts';
+import { clientOperationEncoder, entryPayloadEncoder, operationEncoder, resultEncoder } from './frequent/encoders.ts';
 import { readResult } from './frequent/response-decoders.ts';
 import { limits, wireLimits } from './limits.ts';
 import { RevisionEvents } from './messages/watches.ts';
@@ -21,7 +21,16 @@ const snapshotEntries = list(KeyValue, limits.maxRangeEntries);
 
 /** @throws INVALID_ARGUMENT or TOO_LARGE */
 export function encodeOperation(operation: Operation, maxBytes: number = limits.maxOperationBytes): Uint8Array {
-  const view = encode(operationEncoder, operation, 'INVALID_ARGUMENT', 'operation');
+  return encodeWithin(operationEncoder, operation, maxBytes);
+}
+
+/** Like `encodeOperation`, but keeps the internal operations out of a bundle. */
+export function encodeClientOperation(operation: ClientOperation): Uint8Array {
+  return encodeWithin(clientOperationEncoder, operation, limits.maxOperationBytes);
+}
+
+function encodeWithin<T>(encoder: Encoder<T>, operation: T, maxBytes: number): Uint8Array {
+  const view = encode(encoder, operation, 'INVALID_ARGUMENT', 'operation');
   checkSize(view, maxBytes, 'operation');
   return messageSlabs.copy(view);
 }

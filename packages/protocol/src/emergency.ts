@@ -1,9 +1,9 @@
 // The way back from a bad configuration value must stay open when disks, quotas or tables are full. A write asks for
 // that by its reason, which the history keeps. Any writer can ask, so each resource has only a bounded reserve.
 
+import { configKeys } from './config-keys.ts';
 import { limits } from './limits.ts';
 import type { Operation } from './operations/operation.ts';
-import { configKeys } from './review.ts';
 import { truncateUtf8 } from './schema/utf8.ts';
 
 type Label = 'rollback' | `rollback to revision ${number}` | 'forced';

@@ -2,6 +2,7 @@
 export * from './access/audit.ts';
 export { builtInRoles, describeGrant, nonAdminGrants, Permissions, printable } from './access/permissions.ts';
 export * from './access/required-permissions.ts';
+export * from './cluster-quotas.ts';
 export {
   canShareEntry,
   decodeClientOperation,
@@ -11,6 +12,7 @@ export {
   decodeOperation,
   decodeResult,
   decodeReview,
+  encodeClientOperation,
   encodeEntries,
   encodeEntryPayload,
   encodeEvents,
@@ -20,6 +22,7 @@ export {
 } from './codec.ts';
 export type * from './command.ts';
 export { commandVersion, levelOf, maxEntryCommands, noConnection } from './command.ts';
+export { configKeys } from './config-keys.ts';
 export { emergencyOf, emergencyReason, isEmergencyWrite } from './emergency.ts';
 export * from './error.ts';
 export * from './fair-share.ts';
@@ -42,6 +45,7 @@ export { keepaliveBatchMs } from './messages/sessions.ts';
 export type * from './messages/watches.ts';
 export type * from './operations/cluster.ts';
 export type * from './operations/history.ts';
+export type * from './operations/internal.ts';
 export type * from './operations/keys.ts';
 export { compareBytes, electionKey, electionOf, isReservedKey } from './operations/keys.ts';
 export type * from './operations/leases.ts';
@@ -49,13 +53,11 @@ export type * from './operations/locks.ts';
 export type * from './operations/operation.ts';
 export { isClientOperation, isLeaderOperation, isQuery, isReadOnly } from './operations/operation.ts';
 export type * from './operations/quotas.ts';
-export { overClusterQuota } from './operations/quotas.ts';
 export type * from './operations/rules.ts';
 export type * from './operations/txn.ts';
 export * from './protocol-version.ts';
 export { findRepeatedField } from './repeated-field.ts';
 export type { Review } from './review.ts';
-export { configKeys } from './review.ts';
 export { truncateUtf8, utf8Length } from './schema/utf8.ts';
 export * from './session-metadata.ts';
 export type * from './stats.ts';

@@ -117,13 +117,6 @@ export const limits = {
   maxManagedDocuments: 32,
 } as const;
 
-/** The quotas of the whole cluster, and what an admin can set them to. See docs/operations/quotas.md. */
-export const clusterQuotas = {
-  deleteKeys: { min: 1_024, initial: 100_000, max: 200_000 },
-  txnOps: { min: 128, initial: 128, max: limits.maxRaisedTxnItems / 2 },
-  requestBytes: { min: limits.maxValueBytes, initial: limits.maxValueBytes, max: limits.maxRaisedValueBytes },
-} as const;
-
 /** Limits on one client connection. They are part of the protocol version too. */
 export const wireLimits = {
   maxClientFrameBytes: 2_097_152,

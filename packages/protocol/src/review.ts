@@ -6,16 +6,6 @@ import { ErrorBody } from './messages/requests.ts';
 import { list, nullable, struct } from './schema/composites.ts';
 import type { Infer } from './schema/schema.ts';
 
-/** The parts of the keys that belong to a configuration document. */
-export const configKeys = {
-  /** Follows the namespace in the key of every document. */
-  document: 'config/',
-  /** Each of these prefixes is followed by the document's whole key. */
-  policy: 'conclave/policy/',
-  release: 'conclave/release/',
-  instances: 'conclave/instances/',
-} as const;
-
 /** A review reads at most a document, its policy and its release. */
 const keysPerDocument = 3;
 

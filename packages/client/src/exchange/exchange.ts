@@ -5,7 +5,7 @@ import {
   decodeResult,
   type ErrorBody,
   encodeClientMessage,
-  encodeOperation,
+  encodeClientOperation,
   limits,
   type MemberMessage,
   ProtocolError,
@@ -103,7 +103,7 @@ export interface Encoded<T extends string> {
 
 export function encode<O extends ClientMutation | Query>(operation: O): Encoded<O['type']> {
   try {
-    return { type: operation.type, bytes: encodeOperation(operation) };
+    return { type: operation.type, bytes: encodeClientOperation(operation) };
   } catch (cause) {
     if (cause instanceof ProtocolError) throw asConclaveError(cause);
     // The codec reads some properties before it validates them.

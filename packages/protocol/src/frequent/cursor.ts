@@ -1,11 +1,5 @@
-import { asPlainBytes } from '../schema/reader.ts';
+import { asPlainBytes, maxSafeHigh, noBytes, wordSize } from '../schema/reader.ts';
 
-/** Authors and reasons are usually short. Longer strings are left to the schema decoder. */
-const maxTextBytes = 64;
-
-const maxSafeHigh = 0x1f_ffff;
-const wordSize = 0x1_0000_0000;
-const noBytes = new Uint8Array(0);
 /** The one byte that starts no MessagePack value. */
 const invalidToken = 0xc1;
 
@@ -19,7 +13,6 @@ export class Cursor {
   #bytes: Uint8Array = noBytes;
   #offset = 0;
   #failed = true;
-  #cachedText = '';
 
   begin(bytes: Uint8Array): this {
     this.#bytes = asPlainBytes(bytes);
@@ -80,36 +73,19 @@ export class Cursor {
     return token === 0xc0 ? null : this.#binary(token, min, max);
   }
 
-  /** Reads a short ASCII string. The last one is cached, because consecutive commands often have the same author. */
-  nullableText(maxBytes: number): string | null {
+  /** Moves past a string of up to 255 bytes, and returns what `decode` makes of it. `null` from there is a failure. */
+  nullableText(
+    maxBytes: number,
+    decode: (bytes: Uint8Array, start: number, end: number) => string | null,
+  ): string | null {
     const token = this.#token();
     if (token === 0xc0) return null;
-    const length = token >= 0xa0 && token < 0xc0 ? token & 0x1f : token === 0xd9 ? this.#number(1) : maxTextBytes + 1;
-    if (length > maxBytes || length > maxTextBytes || !this.#has(length)) {
-      this.#failed = true;
-      return null;
-    }
-    const start = this.#offset;
-    this.#offset += length;
-    if (!this.#matchesCache(start, length)) this.#cachedText = this.#ascii(start, length);
-    return this.#cachedText;
-  }
-
-  #matchesCache(start: number, length: number): boolean {
-    if (this.#cachedText.length !== length) return false;
-    for (let i = 0; i < length; i++) if (this.#cachedText.charCodeAt(i) !== this.#bytes[start + i]) return false;
-    return true;
-  }
-
-  #ascii(start: number, length: number): string {
-    let text = '';
-    for (let i = 0; i < length; i++) {
-      const unit = this.#bytes[start + i]!;
-      if (unit >= 0x80) this.#failed = true;
-      text += String.fromCharCode(unit);
-    }
-    // A non-ASCII string was decoded incorrectly above, so it must not enter the cache.
-    return this.#failed ? '' : text;
+    const length = token >= 0xa0 && token < 0xc0 ? token & 0x1f : token === 0xd9 ? this.#number(1) : maxBytes + 1;
+    const text =
+      length <= maxBytes && this.#has(length) ? decode(this.#bytes, this.#offset, this.#offset + length) : null;
+    if (text === null) this.#failed = true;
+    else this.#offset += length;
+    return text;
   }
 
   #binary(token: number, min: number, max: number): Uint8Array {

@@ -46,7 +46,7 @@ function readMutate(input: Cursor): ClientMessage {
     type: 'mutate',
     id: input.integer(1, maxRequestId),
     identity: readIdentity(input),
-    reason: input.nullableText(limits.maxReasonBytes),
+    reason: input.nullableText(limits.maxReasonBytes, shortAscii),
     deadlineMs: input.nullableInteger(0, wireLimits.maxDeadlineMs),
     operation: input.bytes(1, limits.maxRaisedOperationBytes),
   };
@@ -125,8 +125,8 @@ function readCommand(input: Cursor): Command {
   input.array(7);
   return {
     identity: readIdentity(input),
-    author: input.nullableText(limits.maxPrincipalBytes),
-    reason: input.nullableText(limits.maxReasonBytes),
+    author: input.nullableText(limits.maxPrincipalBytes, shortAscii),
+    reason: input.nullableText(limits.maxReasonBytes, shortAscii),
     flow: input.nil(),
     rulesIndex: input.nullableInteger(0),
     review: input.nil(),
@@ -146,4 +146,23 @@ function readIdentity(input: Cursor): Identity {
     acknowledgedBelow: input.integer(1),
     epoch: input.integer(0),
   };
+}
+
+/** Authors and reasons are usually short. Longer strings are left to the schema decoder. */
+const maxTextBytes = 64;
+/** Consecutive commands often have the same author. */
+let lastText = '';
+
+function shortAscii(bytes: Uint8Array, start: number, end: number): string | null {
+  if (end - start > maxTextBytes) return null;
+  let isSame = lastText.length === end - start;
+  for (let i = start; isSame && i < end; i++) isSame = lastText.charCodeAt(i - start) === bytes[i];
+  if (isSame) return lastText;
+  let text = '';
+  for (let i = start; i < end; i++) {
+    if (bytes[i]! >= 0x80) return null;
+    text += String.fromCharCode(bytes[i]!);
+  }
+  lastText = text;
+  return text;
 }

@@ -8,22 +8,27 @@ import { Command, EntryPayload, maxEntryCommands } from '../command.ts';
 import { ClientMessage, MemberMessage } from '../messages/message.ts';
 import { Mutate, QueryRequest, ResultMessage } from '../messages/requests.ts';
 import { KeyRange, KeyValue, Put, PutResult, Range, RangeResult } from '../operations/keys.ts';
-import { Operation, Result } from '../operations/operation.ts';
+import { ClientOperation, Operation, Result } from '../operations/operation.ts';
 import type { Struct } from '../schema/composites.ts';
 import type { Encoder } from '../schema/schema.ts';
 import type { Writer } from '../schema/writer.ts';
 
-export const operationEncoder: Encoder<Operation> = {
-  write: (value, writer) => {
-    try {
-      if (value.type === 'put') return writePut(value, writer);
-      if (value.type === 'range') return writeRange(value, writer);
-    } catch {
-      writer.begin();
-    }
-    Operation.write(value, writer);
-  },
-};
+export const operationEncoder: Encoder<Operation> = /* @__PURE__ */ createOperationEncoder(Operation);
+export const clientOperationEncoder: Encoder<ClientOperation> = createOperationEncoder(ClientOperation);
+
+function createOperationEncoder<T extends Operation>(schema: Encoder<T>): Encoder<T> {
+  return {
+    write: (value, writer) => {
+      try {
+        if (value.type === 'put') return writePut(value, writer);
+        if (value.type === 'range') return writeRange(value, writer);
+      } catch {
+        writer.begin();
+      }
+      schema.write(value, writer);
+    },
+  };
+}
 
 export const resultEncoder: Encoder<Result> = {
   write: (value, writer) => {

@@ -5,12 +5,12 @@ import { memberId } from '../fields.ts';
 import { limits } from '../limits.ts';
 import { memberUrlProblem } from '../member-url.ts';
 import { list, nullable, refine, struct, variant } from '../schema/composites.ts';
-import { boolean, bytes, choice, integer, string } from '../schema/primitives.ts';
+import { boolean, bytes, choice, string } from '../schema/primitives.ts';
 import type { Infer } from '../schema/schema.ts';
 import { SchemaViolation } from '../schema/violation.ts';
 
-const memberName = string(limits.maxMemberNameBytes);
-const memberKey = string(limits.maxMemberKeyBytes);
+export const memberName = string(limits.maxMemberNameBytes);
+export const memberKey = string(limits.maxMemberKeyBytes);
 /** Unchecked, so that one bad record cannot make the whole list undecodable. */
 const recordedUrl = string(limits.maxMemberUrlBytes);
 const recordedRole = choice({ learner: 0, voter: 1, removed: 2 });
@@ -90,43 +90,3 @@ export const MemberListResult = variant('members', 37, {
   /** Empty until the first leader has recorded the initial members. */
   members: list(MemberDescription, limits.maxVoters + limits.maxLearners + limits.maxRemovedMembers),
 });
-
-export interface SeedMember extends Infer<typeof SeedMember> {}
-export const SeedMember = struct({
-  member: memberId,
-  name: memberName,
-  clientUrl: MemberUrl,
-  peerUrl: MemberUrl,
-  role: DesiredRole,
-  /** `null` if the leader has not been in contact with this member. */
-  key: nullable(memberKey),
-});
-
-/** Internal. Records the initial members. Ignored if members are already recorded. */
-export interface MemberSeed extends Infer<typeof MemberSeed> {}
-export const MemberSeed = variant('memberSeed', 51, {
-  members: list(SeedMember, limits.maxVoters + limits.maxLearners),
-});
-
-/** One member's signature over the cluster ID and another member's ID and key. */
-export interface Endorsement extends Infer<typeof Endorsement> {}
-export const Endorsement = struct({
-  /** The signer. */
-  member: memberId,
-  /** The signer's public key. */
-  key: memberKey,
-  signature: bytes(1, limits.maxSignatureBytes),
-});
-
-/** Internal. Records a member's public key and invalidates its join token. Ignored if it already has a key. */
-export interface MemberEnroll extends Infer<typeof MemberEnroll> {}
-export const MemberEnroll = variant('memberEnroll', 60, {
-  member: memberId,
-  key: memberKey,
-  /** Each endorsement covers the signer of the next one. The last one covers `member` and `key`. */
-  endorsements: list(Endorsement, limits.maxEndorsements),
-});
-
-/** Internal. Raises the cluster level once all members support it. A lower level is ignored. */
-export interface ClusterLevel extends Infer<typeof ClusterLevel> {}
-export const ClusterLevel = variant('clusterLevel', 52, { level: integer(1, 0xffff) });

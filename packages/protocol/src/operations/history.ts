@@ -46,10 +46,6 @@ export const RetentionSet = variant('retentionSet', 19, {
 export interface RetentionSetResult extends Infer<typeof RetentionSetResult> {}
 export const RetentionSetResult = variant('retentionSet', 19, { changed: boolean });
 
-/** Internal. Compacts history according to the retention policy. */
-export interface RetentionApply extends Infer<typeof RetentionApply> {}
-export const RetentionApply = variant('retentionApply', 58, {});
-
 export interface RetentionApplyResult extends Infer<typeof RetentionApplyResult> {}
 export const RetentionApplyResult = variant('retentionApply', 58, {
   /** The oldest revision at which all keys can be read. */

@@ -1,13 +1,11 @@
 // Leases and sessions. A session is a lease that also has a secret, metadata, locks and a response cache.
 
-import { author, count, LeaseId, leaseTtlMs, metadata, pageLimit, Revision, term, ttlMs } from '../fields.ts';
+import { author, count, LeaseId, leaseTtlMs, metadata, pageLimit, Revision, ttlMs } from '../fields.ts';
 import { limits } from '../limits.ts';
 import { list, nullable, struct, variant } from '../schema/composites.ts';
-import { boolean, bytes, integer } from '../schema/primitives.ts';
+import { boolean, integer } from '../schema/primitives.ts';
 import type { Infer } from '../schema/schema.ts';
 import { Key } from './keys.ts';
-
-const secretHash = bytes(limits.sessionSecretHashBytes, limits.sessionSecretHashBytes);
 
 /** Creates a lease. */
 export interface LeaseGrant extends Infer<typeof LeaseGrant> {}
@@ -78,22 +76,8 @@ export const LeaseKeysResult = variant('leaseKeys', 39, { keys: list(Key, limits
 
 // Operations that only members propose
 
-/** Internal. The logged form of `SessionOpenRequest`, with the secret replaced by its SHA-256. */
-export interface SessionOpen extends Infer<typeof SessionOpen> {}
-export const SessionOpen = variant('sessionOpen', 48, { ttlMs, secretHash, metadata });
-
 export interface SessionOpenResult extends Infer<typeof SessionOpenResult> {}
 export const SessionOpenResult = variant('sessionOpen', 48, { session: LeaseId, ttlMs });
-
-/** Internal. The logged form of `SessionClaim`. */
-export interface SessionProof extends Infer<typeof SessionProof> {}
-export const SessionProof = struct({ session: LeaseId, secretHash, epoch: integer(1) });
-
-/** Internal. Resumes sessions. After this entry, mutations with an older epoch are fenced. */
-export interface SessionAttach extends Infer<typeof SessionAttach> {}
-export const SessionAttach = variant('sessionAttach', 53, {
-  sessions: list(SessionProof, limits.maxSessionsPerAttach),
-});
 
 /** The outcome of resuming a session. */
 export interface SessionTtl extends Infer<typeof SessionTtl> {}
@@ -108,19 +92,5 @@ export const SessionAttachResult = variant('sessionAttach', 53, {
   sessions: list(SessionTtl, limits.maxSessionsPerAttach),
 });
 
-/** Internal. Expires a lease. Ignored if the term has changed since the leader decided. */
-export interface LeaseExpire extends Infer<typeof LeaseExpire> {}
-export const LeaseExpire = variant('leaseExpire', 49, { lease: LeaseId, term });
-
 export interface LeaseRemaining extends Infer<typeof LeaseRemaining> {}
 export const LeaseRemaining = struct({ lease: LeaseId, remainingMs: nullable(integer(1, limits.maxLeaseTtlMs)) });
-
-/**
- * Internal. Records the time left on idle leases, so that a new leader does not restart their full TTL. A `null` time
- * restores the full TTL after a renewal. Ignored unless the log entry's term equals `term`.
- */
-export interface LeaseCheckpoint extends Infer<typeof LeaseCheckpoint> {}
-export const LeaseCheckpoint = variant('leaseCheckpoint', 54, {
-  term,
-  leases: list(LeaseRemaining, limits.maxLeasesPerCheckpoint),
-});

@@ -8,7 +8,6 @@ import {
   pageLimit,
   Revision,
   sequence,
-  term,
   valueBytes,
   wallTimeMs,
 } from '../fields.ts';
@@ -202,10 +201,6 @@ export const ProclaimResult = variant('proclaim', 10, {
   /** False if the fence is not the current leader's. */
   written: boolean,
 });
-
-/** Internal. Ends the lock delay of an expired or revoked hold. Ignored unless the log entry's term equals `term`. */
-export interface LockDelayEnd extends Infer<typeof LockDelayEnd> {}
-export const LockDelayEnd = variant('lockDelayEnd', 50, { session: LeaseId, sequence, term });
 
 // Queries
 

@@ -4,6 +4,7 @@ import { union } from '../schema/composites.ts';
 import type { Infer, Schema } from '../schema/schema.ts';
 import * as cluster from './cluster.ts';
 import * as history from './history.ts';
+import * as internal from './internal.ts';
 import * as keys from './keys.ts';
 import * as leases from './leases.ts';
 import * as locks from './locks.ts';
@@ -52,15 +53,15 @@ const queries = [
 
 /** Tags 48 to 63. Only members may propose these. */
 const internalMutations = [
-  leases.SessionOpen,
-  leases.SessionAttach,
-  leases.LeaseExpire,
-  leases.LeaseCheckpoint,
-  locks.LockDelayEnd,
-  history.RetentionApply,
-  cluster.MemberSeed,
-  cluster.MemberEnroll,
-  cluster.ClusterLevel,
+  internal.SessionOpen,
+  internal.SessionAttach,
+  internal.LeaseExpire,
+  internal.LeaseCheckpoint,
+  internal.LockDelayEnd,
+  internal.RetentionApply,
+  internal.MemberSeed,
+  internal.MemberEnroll,
+  internal.ClusterLevel,
 ];
 
 /** Each result has the tag of its operation. Most operations that the leader proposes on its own have no result. */
@@ -110,9 +111,12 @@ export type Query = Infer<(typeof queries)[number]>;
 
 /** An operation that a client may send. */
 export type ClientOperation = ClientMutation | Query;
+export const ClientOperation: Schema<ClientOperation> = union('operation', [...clientMutations, ...queries]);
 
 export type Operation = Mutation | Query;
-export const Operation: Schema<Operation> = union('operation', [...clientMutations, ...queries, ...internalMutations]);
+// Only members use this, so bundlers may drop it.
+export const Operation: Schema<Operation> = /* @__PURE__ */ (() =>
+  union('operation', [...clientMutations, ...queries, ...internalMutations]))();
 
 const wireResult = union('result', [...results, locks.LockAcquireResult]);
 

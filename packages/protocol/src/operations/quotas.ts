@@ -1,8 +1,7 @@
 // Quotas: limits that admins set for key prefixes, for principals and for the whole cluster.
 
-import { ProtocolError } from '../error.ts';
 import { principal } from '../fields.ts';
-import { clusterQuotas, limits } from '../limits.ts';
+import { limits } from '../limits.ts';
 import { list, nullable, struct, variant } from '../schema/composites.ts';
 import { boolean, bytes, choice, integer } from '../schema/primitives.ts';
 import type { Infer } from '../schema/schema.ts';
@@ -25,16 +24,6 @@ export const ClusterResource = choice({ deleteKeys: 0, txnOps: 1, requestBytes: 
 /** A limit for all clients. `null` restores the initial one. */
 export interface ClusterLimit extends Infer<typeof ClusterLimit> {}
 export const ClusterLimit = struct({ resource: ClusterResource, limit: nullable(amount) });
-
-/** Returns the error for a request that exceeds a limit which follows from a quota of the cluster. */
-export function overClusterQuota(resource: ClusterResource, problem: string, limit: number): ProtocolError {
-  const flag = resource.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`);
-  const remedy = `An admin can raise it with \`conclave quota set --cluster --${flag} N\`, up to ${clusterQuotas[resource].max}`;
-  return new ProtocolError('TOO_LARGE', `${problem}; the limit is ${limit}. ${remedy}`, 'not-applied', {
-    resource,
-    limit,
-  });
-}
 
 /** A new limit for a prefix. `null` removes the limit. */
 export interface PrefixLimit extends Infer<typeof PrefixLimit> {}

@@ -173,9 +173,7 @@ export function union<V extends Struct>(label: string, variants: readonly V[]): 
   const byTag: (V | undefined)[] = [];
   const property = variants[0]?.shape.tag?.property ?? 'type';
   for (const schema of variants) {
-    const { tag } = schema.shape;
-    if (tag?.property !== property) throw new Error(`${label}: every variant must be discriminated by ${property}`);
-    if (byName.has(tag.name) || tag.number in byTag) throw new Error(`${label}: ${tag.name} reuses a name or tag`);
+    const tag = schema.shape.tag!;
     byName.set(tag.name, schema);
     byTag[tag.number] = schema;
   }

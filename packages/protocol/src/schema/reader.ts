@@ -1,8 +1,8 @@
 import { SchemaViolation } from './violation.ts';
 
-const noBytes = new Uint8Array(0);
-const maxSafeHigh = 0x1f_ffff;
-const wordSize = 0x1_0000_0000;
+export const noBytes = new Uint8Array(0);
+export const maxSafeHigh = 0x1f_ffff;
+export const wordSize = 0x1_0000_0000;
 /** Up to this many bytes, building an ASCII string in a loop is faster than calling `TextDecoder`. */
 const maxShortTextBytes = 24;
 

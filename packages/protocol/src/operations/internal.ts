@@ -1,0 +1,87 @@
+// The operations that only members propose. They have their own file so that browser bundles can leave it out.
+
+import { LeaseId, memberId, metadata, sequence, term, ttlMs } from '../fields.ts';
+import { limits } from '../limits.ts';
+import { list, nullable, struct, variant } from '../schema/composites.ts';
+import { bytes, integer } from '../schema/primitives.ts';
+import type { Infer } from '../schema/schema.ts';
+import { DesiredRole, MemberUrl, memberKey, memberName } from './cluster.ts';
+import { LeaseRemaining } from './leases.ts';
+
+const secretHash = bytes(limits.sessionSecretHashBytes, limits.sessionSecretHashBytes);
+
+/** Internal. The logged form of `SessionOpenRequest`, with the secret replaced by its SHA-256. */
+export interface SessionOpen extends Infer<typeof SessionOpen> {}
+export const SessionOpen = variant('sessionOpen', 48, { ttlMs, secretHash, metadata });
+
+/** Internal. The logged form of `SessionClaim`. */
+export interface SessionProof extends Infer<typeof SessionProof> {}
+export const SessionProof = struct({ session: LeaseId, secretHash, epoch: integer(1) });
+
+/** Internal. Resumes sessions. After this entry, mutations with an older epoch are fenced. */
+export interface SessionAttach extends Infer<typeof SessionAttach> {}
+export const SessionAttach = variant('sessionAttach', 53, {
+  sessions: list(SessionProof, limits.maxSessionsPerAttach),
+});
+
+/** Internal. Expires a lease. Ignored if the term has changed since the leader decided. */
+export interface LeaseExpire extends Infer<typeof LeaseExpire> {}
+export const LeaseExpire = variant('leaseExpire', 49, { lease: LeaseId, term });
+
+/**
+ * Internal. Records the time left on idle leases, so that a new leader does not restart their full TTL. A `null` time
+ * restores the full TTL after a renewal. Ignored unless the log entry's term equals `term`.
+ */
+export interface LeaseCheckpoint extends Infer<typeof LeaseCheckpoint> {}
+export const LeaseCheckpoint = variant('leaseCheckpoint', 54, {
+  term,
+  leases: list(LeaseRemaining, limits.maxLeasesPerCheckpoint),
+});
+
+/** Internal. Ends the lock delay of an expired or revoked hold. Ignored unless the log entry's term equals `term`. */
+export interface LockDelayEnd extends Infer<typeof LockDelayEnd> {}
+export const LockDelayEnd = variant('lockDelayEnd', 50, { session: LeaseId, sequence, term });
+
+/** Internal. Compacts history according to the retention policy. */
+export interface RetentionApply extends Infer<typeof RetentionApply> {}
+export const RetentionApply = variant('retentionApply', 58, {});
+
+export interface SeedMember extends Infer<typeof SeedMember> {}
+export const SeedMember = struct({
+  member: memberId,
+  name: memberName,
+  clientUrl: MemberUrl,
+  peerUrl: MemberUrl,
+  role: DesiredRole,
+  /** `null` if the leader has not been in contact with this member. */
+  key: nullable(memberKey),
+});
+
+/** Internal. Records the initial members. Ignored if members are already recorded. */
+export interface MemberSeed extends Infer<typeof MemberSeed> {}
+export const MemberSeed = variant('memberSeed', 51, {
+  members: list(SeedMember, limits.maxVoters + limits.maxLearners),
+});
+
+/** One member's signature over the cluster ID and another member's ID and key. */
+export interface Endorsement extends Infer<typeof Endorsement> {}
+export const Endorsement = struct({
+  /** The signer. */
+  member: memberId,
+  /** The signer's public key. */
+  key: memberKey,
+  signature: bytes(1, limits.maxSignatureBytes),
+});
+
+/** Internal. Records a member's public key and invalidates its join token. Ignored if it already has a key. */
+export interface MemberEnroll extends Infer<typeof MemberEnroll> {}
+export const MemberEnroll = variant('memberEnroll', 60, {
+  member: memberId,
+  key: memberKey,
+  /** Each endorsement covers the signer of the next one. The last one covers `member` and `key`. */
+  endorsements: list(Endorsement, limits.maxEndorsements),
+});
+
+/** Internal. Raises the cluster level once all members support it. A lower level is ignored. */
+export interface ClusterLevel extends Infer<typeof ClusterLevel> {}
+export const ClusterLevel = variant('clusterLevel', 52, { level: integer(1, 0xffff) });
