@@ -35,6 +35,19 @@ export function estimateResponseBytes(state: State, operation: Operation): numbe
   return overheadBytes;
 }
 
+/** Returns how many keys the ranges of an operation would delete now, or look at before it fails. */
+export function estimateDeletions(state: State, operation: Operation): number {
+  if (operation.type === 'delete' && operation.range.end !== null)
+    return Math.min(state.keys.count(spanOf(operation.range)), state.clusterQuotas.deleteKeys);
+  if (operation.type !== 'txn') return 0;
+  const sum = (steps: readonly Operation[]): number => {
+    let keys = 0;
+    for (const step of steps) keys += estimateDeletions(state, step);
+    return Math.min(keys, state.clusterQuotas.deleteKeys);
+  };
+  return Math.max(sum(operation.then), sum(operation.else));
+}
+
 /** Compares return nothing, but they can take longer than the largest response. */
 function txnBytes(state: State, txn: Txn): number {
   let compared = 0;

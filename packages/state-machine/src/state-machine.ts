@@ -32,7 +32,7 @@ import type { CheckpointToken, ValueSource } from './mvcc/block-store.ts';
 import { createCompactionCheck, oldestRead, runQuery, runQueryInSteps } from './query.ts';
 import type { QuotaGauge } from './quotas/gauge.ts';
 import type { PrincipalQuotas } from './quotas/principal-quotas.ts';
-import { estimateResponseBytes } from './response-size.ts';
+import { estimateDeletions, estimateResponseBytes } from './response-size.ts';
 import { reincarnate } from './restore.ts';
 import { hasRoomForResponse } from './sessions/deduplication.ts';
 import { isSession } from './sessions/lease.ts';
@@ -219,6 +219,12 @@ export class StateMachine {
   estimateResponseBytes(operation: Operation): number {
     this.#assertHealthy();
     return estimateResponseBytes(this.#state, operation);
+  }
+
+  /** Estimates how many keys the operation deletes by ranges. */
+  estimateDeletions(operation: Operation): number {
+    this.#assertHealthy();
+    return estimateDeletions(this.#state, operation);
   }
 
   /** Returns what a review of the operation depends on now, or `null` if it needs none. Throws `ProtocolError`. */

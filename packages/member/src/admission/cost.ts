@@ -29,6 +29,9 @@ export function writeCostMs(bytes: number, steps: number): number {
 /** Extra steps charged for a session, lease or lock operation, because each updates several tables. */
 export const bookkeepingSteps = 3;
 
+/** Steps charged for each key in a deleted range, which takes 2 to 4 µs. */
+export const stepsPerDeletion = 0.15;
+
 /** Returns how much more work than a put it is to apply `operation`, in steps. */
 export function stepsOf(operation: ClientOperation): number {
   if (operation.type === 'put' || operation.type === 'delete') return 0;

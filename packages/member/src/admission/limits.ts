@@ -34,6 +34,11 @@ export const admissionLimits = {
   windowBytes: 8_388_608,
   /** Memory of a pending request, apart from its encoded size. */
   requestOverheadBytes: 1_024,
+  /**
+   * Most that one write takes from its pool. It fills a client's share, so such writes go one at a time. With more, it
+   * would keep the writes of other clients out of the log.
+   */
+  maxWriteUs: 60_000,
   /** Least that a review takes from its pool, so that at most 256 wait. */
   minReviewBytes: 65_536,
 } as const;

@@ -1,6 +1,7 @@
 import { type Flow, ProtocolError } from '@conclave/protocol';
 import type { Admission } from '../admission/admission.ts';
 import { costMs } from '../admission/cost.ts';
+import { admissionLimits } from '../admission/limits.ts';
 import type { Account } from '../admission/pool.ts';
 import type { Task, TaskKind } from '../admission/scheduler.ts';
 import type { Throttle } from '../admission/throttle.ts';
@@ -68,7 +69,8 @@ export class JobQueue {
     if (writeCostMs === undefined) return this.#execute(oldest);
     this.#throttle.charge(this.#task.flow, 'requests', writeCostMs);
     // Every member produces the response when it applies the write, so its size counts as well.
-    const writeUs = Math.ceil((writeCostMs + responseBytes * costMs.writtenByte) * microsecondsPerMs);
+    const workMs = writeCostMs + responseBytes * costMs.writtenByte;
+    const writeUs = Math.min(Math.ceil(workMs * microsecondsPerMs), admissionLimits.maxWriteUs);
     const start = (): boolean => {
       request.writeUs = writeUs;
       return this.#execute(oldest);

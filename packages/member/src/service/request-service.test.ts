@@ -1,8 +1,8 @@
 // The request service behind a third transport, which has neither sockets nor frames. Time is virtual.
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { mock, test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { encodeOperation, type Operation, type ProtocolError } from '@conclave/protocol';
+import { encodeOperation, type Operation, type ProtocolError, type Put } from '@conclave/protocol';
 import { DamagedStateError, StateMachine } from '@conclave/state-machine';
 import { exhaustQuota } from '../../testing/event-loop.ts';
 import { bytes, get, put, someSecret } from '../../testing/raw-client.ts';
@@ -13,6 +13,7 @@ import type { Member } from '../member.ts';
 import { clientUrls, MemberCluster, Random, Scheduler } from '../testing/index.ts';
 import type { Call, CallOf, Notice, Reply } from './calls.ts';
 import type { ClientLink } from './client-link.ts';
+import { WritePipeline } from './writes/write-pipeline.ts';
 
 const largeValue = 'x'.repeat(1_000_000);
 
@@ -23,10 +24,10 @@ class DirectClient {
   endedWith: ProtocolError | null = null;
   readonly #member: Member;
 
-  constructor(member: Member) {
+  constructor(member: Member, client = 'local') {
     this.#member = member;
     this.link = member.service.open({
-      flow: { client: 'local', connection: 1 },
+      flow: { client, connection: 1 },
       notify: (notice) => this.notices.push(notice),
       ended: (error) => (this.endedWith = error),
     });
@@ -112,6 +113,26 @@ test('a transport without frames writes, reads and watches', async () => {
     ['watchCreated', 'watchEvents'],
   );
   assertHoldsNothing(client);
+});
+
+test('large deletes of a client enter the log one at a time, and leave room for another client', async () => {
+  const world = await World.start();
+  const client = new DirectClient(world.member);
+  for (let batch = 0; batch < 20; batch++) {
+    const then = Array.from({ length: 1_000 }, (_, i) => put(`k${batch}/${i}`, '') as Put);
+    client.send(mutate({ type: 'txn', compares: [], then, else: [] }));
+  }
+  await world.advance(2_000);
+  const submit = mock.method(WritePipeline.prototype, 'submit', () => {});
+  const range = { key: bytes('k'), end: bytes('l') };
+  for (let i = 0; i < 5; i++) client.send(mutate({ type: 'delete', range, returnPrevious: false }));
+  await world.advance(2_000);
+  const deletes = submit.mock.callCount();
+  new DirectClient(world.member, 'other').send(mutate(put('other', '')));
+  await world.advance(50);
+  const writes = submit.mock.callCount();
+  submit.mock.restore();
+  assert.deepEqual([deletes, writes], [1, 2]);
 });
 
 test('an invalid call gets one error, and the link stays open', async () => {

@@ -1,6 +1,6 @@
 import { type ClientOperation, isReadOnly, type Mutate, ProtocolError } from '@conclave/protocol';
 import type { Policy } from '../../access/policy.ts';
-import { stepsOf, writeCostMs } from '../../admission/cost.ts';
+import { stepsOf, stepsPerDeletion, writeCostMs } from '../../admission/cost.ts';
 import { assertCommandEnabled, commandsOf } from '../../command-level.ts';
 import type { MemberContext } from '../../component.ts';
 import type { Job } from '../job.ts';
@@ -35,7 +35,8 @@ export class WriteRequests {
       throw new ProtocolError('OVERLOADED', "the client's sessions have too many unacknowledged responses");
     // A session's commands count against the client that opened it.
     const write = { identity, reason, flow: identity.by === 'session' ? null : link.flow, operation };
-    return this.job(request, write, stepsOf(decoded), null, machine.estimateResponseBytes(decoded));
+    const steps = stepsOf(decoded) + stepsPerDeletion * machine.estimateDeletions(decoded);
+    return this.job(request, write, steps, null, machine.estimateResponseBytes(decoded));
   }
 
   /**
