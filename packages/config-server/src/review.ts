@@ -2,7 +2,7 @@
 // docs/internals/configuration.md.
 import { isOpen, requiresRelease, type Schema } from '@conclave/config';
 import type { ReviewRequest } from '@conclave/member';
-import { describeGrant, ProtocolError } from '@conclave/protocol';
+import { describeGrant, limits, ProtocolError } from '@conclave/protocol';
 import { bytesOf, changesOf, type DocumentChanges } from './changes.ts';
 import { checkTransition, type Transition } from './transitions.ts';
 import { violation } from './violation.ts';
@@ -35,6 +35,7 @@ export async function review(request: ReviewRequest, validate: Validate): Promis
     const documents = await changesOf(request, (key) => authorize(request.sender, key));
     const check = (changes: DocumentChanges): { changes: DocumentChanges; transition: Transition | null } => {
       checkLifetime(changes);
+      checkSize(changes);
       const transition = checkTransition(changes, documents, request.sender);
       checkPath(changes, transition);
       return { changes, transition };
@@ -72,6 +73,13 @@ function checkLifetime({ document, key, policy, release }: DocumentChanges): voi
       key,
       `${key} is managed: delete it together with its policy, as \`conclave config delete\` does`,
     );
+}
+
+/** R2. The etcd API can write larger values, but later reviews could not read them, nor a rollback restore them. */
+function checkSize({ document, key, policy, release }: DocumentChanges): void {
+  const bytes = Math.max(policy.after === null ? 0 : document.bytes, release.bytes);
+  if (bytes > limits.maxValueBytes)
+    throw violation('record', key, `${key} or its release has ${bytes} bytes, the limit is ${limits.maxValueBytes}`);
 }
 
 /** R4 and R5. A document that requires releases changes only by one, or together with its policy. */
