@@ -6,7 +6,7 @@ import { etcdLimits } from './limits.ts';
 import type { Link, Turn } from './link.ts';
 import { type CallOwner, LinkCall, responseHeader } from './link-call.ts';
 import type { Method } from './methods.ts';
-import { codes, errors, ownLimitOfEtcd, StatusError, toStatus } from './status.ts';
+import { codes, errors, StatusError, toStatus } from './status.ts';
 
 export interface Metadata {
   /** The credentials, with or without `Bearer`, or `null` if there are none. */
@@ -289,7 +289,7 @@ export class Exchange implements ConnectionCall, CallOwner, Turn {
 
   #toStatus(error: unknown): StatusError {
     const status = toStatus(error);
-    if (error instanceof ProtocolError && status === ownLimitOfEtcd(error))
+    if (error instanceof ProtocolError && status === errors.requestTooLarge)
       this.#connection.host.log.warn({ method: this.#method.path, reason: error.message }, 'rejected an etcd call');
     if (status !== null) return status;
     const fields = { method: this.#method.path, error: error instanceof Error ? error.message : String(error) };

@@ -1,4 +1,4 @@
-// etcd's errors. Clients recognize them by their text, so it must be exact.
+// etcd's errors. Clients recognize them by their text, so it must be exact. Only limits add to it.
 import { type ErrorCode, ProtocolError } from '@conclave/protocol';
 
 /** The gRPC status codes in use. */
@@ -65,7 +65,6 @@ const translations: Readonly<Partial<Record<ErrorCode, StatusError>>> = {
   NOT_FOUND: errors.leaseNotFound,
   NO_SPACE: errors.noSpace,
   OVERLOADED: errors.tooManyRequests,
-  LIMIT_EXCEEDED: errors.tooManyRequests,
   PERMISSION_DENIED: errors.permissionDenied,
   UNAUTHENTICATED: errors.invalidToken,
   UNAVAILABLE: errors.noLeader,
@@ -73,10 +72,14 @@ const translations: Readonly<Partial<Record<ErrorCode, StatusError>>> = {
   DEADLINE_EXCEEDED: errors.timedOut,
 };
 
-/** Returns etcd's error for a limit that etcd has too, or `null`. Its text cannot name the quota. */
-export function ownLimitOfEtcd({ details }: ProtocolError): StatusError | null {
-  if (details['resource'] === 'txnOps') return errors.tooManyOperations;
-  return details['resource'] === 'requestBytes' ? errors.requestTooLarge : null;
+/** Returns one of etcd's errors with an explanation after its text. */
+export function explained({ code, message }: StatusError, explanation: string): StatusError {
+  return new StatusError(code, `${message}: ${explanation}`);
+}
+
+export function tooManyFields(limit: number): StatusError {
+  const remedy = 'It grows with `conclave quota set --cluster --txn-ops N`';
+  return explained(errors.tooManyOperations, `the request has too many fields; the limit is ${limit}. ${remedy}`);
 }
 
 /** Returns the status for an error of a handler or of the member, or `null` for any other error, which is a bug. */
@@ -85,8 +88,12 @@ export function toStatus(error: unknown): StatusError | null {
   if (!(error instanceof ProtocolError)) return null;
   // This status is safe for a write that may have taken effect, because clientv3 retries only reads after it.
   if (error.outcome === 'unknown') return errors.timedOut;
-  if (error.code === 'TOO_LARGE')
-    return ownLimitOfEtcd(error) ?? etcdError(codes.invalidArgument, `request is too large: ${error.message}`);
+  const { resource } = error.details;
+  // Kubernetes compares the whole text of this error, so it cannot name the quota.
+  if (resource === 'requestBytes') return errors.requestTooLarge;
+  if (resource === 'txnOps') return explained(errors.tooManyOperations, error.message);
+  if (error.code === 'TOO_LARGE') return explained(errors.requestTooLarge, error.message);
+  if (error.code === 'LIMIT_EXCEEDED') return explained(errors.tooManyRequests, error.message);
   const isInvalid = error.code === 'INVALID_ARGUMENT' || error.code === 'POLICY_VIOLATION';
   return translations[error.code] ?? new StatusError(isInvalid ? codes.invalidArgument : codes.unknown, error.message);
 }

@@ -90,7 +90,7 @@ test('a quota applies to puts and transactions', async () => {
   await setPrefixQuota(client, 'small/', { keys: 1 });
   assert.equal(await errorOf(put('small/a')), 'no error');
   for (const step of [put('small/b'), atomically(put('small/b')), atomically(atomically(put('small/b')))])
-    assert.equal(await errorOf(step), '8 RESOURCE_EXHAUSTED: etcdserver: too many requests');
+    assert.match(await errorOf(step), /^8 RESOURCE_EXHAUSTED: etcdserver: too many requests: .*quota of 1 keys/);
   assert.equal(await errorOf(atomically(remove('small/a'), put('small/b'))), 'no error');
 });
 

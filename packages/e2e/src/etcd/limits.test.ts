@@ -242,7 +242,7 @@ test("the JSON calls that wait for other clients are exempt from the port's time
 
 test('small requests cannot decode into huge ones', async () => {
   using client = dial();
-  assert.equal(await client.call(paths.txn, wideTransaction()), '3 etcdserver: too many operations in txn request');
+  assert.match(await client.call(paths.txn, wideTransaction()), /^3 etcdserver: too many operations in txn request: /);
   assert.match(await client.call(paths.txn, deepTransaction(5_000)), /^13 .*depth/);
 });
 

@@ -36,17 +36,17 @@ async function allow(quota: Parameters<typeof setClusterQuota>[1]): Promise<void
   await etcd.get('any');
 }
 
-const isLogged = async (flag: string): Promise<void> =>
-  until(() => cluster.member(follower).output().includes(`quota set --cluster ${flag}`));
-
 test('the largest value needs a raised quota, and stays readable after the quota is lowered', async () => {
   const value = Buffer.alloc(requestBytes.max, 7);
   for (const size of [requestBytes.initial + 1, value.length])
     await assert.rejects(etcd.put('large').value(value.subarray(0, size)).exec(), /etcdserver: request is too large$/);
-  await isLogged('--request-bytes');
+  await until(() => cluster.member(follower).output().includes('quota set --cluster --request-bytes'));
   await allow({ requestBytes: value.length });
   const { header } = await etcd.put('large').value(value);
   assert.equal((await etcd.put('large').value(value).getPrevious()).value.length, value.length);
+  // No release could replace or delete such a document.
+  await client.put('conclave/policy/config/large', '{}');
+  await assert.rejects(etcd.put('config/large').value('1'.padEnd(5_000_000)).exec(), /5000000 bytes/);
   await allow({ requestBytes: null });
   await assert.rejects(etcd.put('large').value(value).exec(), /etcdserver: request is too large$/);
 
@@ -80,8 +80,8 @@ test('the longest transaction needs a raised quota, and every API reports the de
       success: keys.map((key) => ({ request_put: { key, value: key } })),
       failure: keys.map((key) => ({ request_delete_range: { key } })),
     });
-  await assert.rejects(create(keysOf('many/a').slice(0, 129)), /etcdserver: too many operations in txn request$/);
-  await isLogged('--txn-ops');
+  for (const length of [129, txnOps.max])
+    await assert.rejects(create(keysOf('many/a').slice(0, length)), /too many operations in txn request: .*--txn-ops/);
   const then = Array.from({ length: limits.maxTxnOperations + 1 }, (_, i) => ({ put: `native/${i}`, value: '' }));
   await assert.rejects(client.txn({ then }), /1025 operations; the limit is 1024.*--txn-ops/);
   await allow({ txnOps: txnOps.max, deleteKeys: txnOps.max });

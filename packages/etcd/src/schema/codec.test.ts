@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { codes, errors } from '../status.ts';
+import { codes } from '../status.ts';
 import { maxRequestFields, messageType, rpc } from './codec.ts';
 import { fromJson, toJson } from './json.ts';
 
@@ -57,7 +57,10 @@ test('a request that is truncated, too deep or has too many fields is refused', 
 
   const emptyOperations = (count: number): Buffer => Buffer.alloc(2 * count, Uint8Array.of(0x12, 0));
   txn.decode(emptyOperations(maxRequestFields));
-  assert.throws(() => txn.decode(emptyOperations(maxRequestFields + 1)), errors.tooManyOperations);
+  assert.throws(
+    () => txn.decode(emptyOperations(maxRequestFields + 1)),
+    /too many operations in txn request: .*--txn-ops/,
+  );
 });
 
 test('calls have the JSON paths of etcd', () => {

@@ -1,7 +1,7 @@
 // Converts between etcd's messages and their binary form. protobufjs generates the code, and is set up here to decode
 // straight into the shape that `messages.ts` describes.
 import protobuf from 'protobufjs';
-import { codes, errors, StatusError } from '../status.ts';
+import { codes, StatusError, tooManyFields } from '../status.ts';
 import { definitions } from './definitions.ts';
 
 /**
@@ -41,15 +41,16 @@ const noBytes = Buffer.alloc(0);
 
 class MessageReader extends protobuf.BufferReader {
   hasUnsafeIntegers = false;
-  #remainingFields: number;
+  readonly #maxFields: number;
+  #fields = 0;
 
   constructor(bytes: Uint8Array, maxFields: number) {
     super(Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
-    this.#remainingFields = maxFields;
+    this.#maxFields = maxFields;
   }
 
   override tag(): number {
-    if (--this.#remainingFields < 0) throw errors.tooManyOperations;
+    if (++this.#fields > this.#maxFields) throw tooManyFields(this.#maxFields);
     return super.tag();
   }
 

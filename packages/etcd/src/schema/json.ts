@@ -1,7 +1,7 @@
 // Converts between JSON and the binary form of etcd's messages, by the proto3 JSON mapping. protobufjs has its own
 // conversion, but it cannot ignore unknown fields and still reject unknown enum names, or work in steps.
 import protobuf from 'protobufjs';
-import { codes, errors, StatusError } from '../status.ts';
+import { codes, StatusError, tooManyFields } from '../status.ts';
 import { type MessageType, maxRequestFields, messageType } from './codec.ts';
 
 type Fields = Record<string, unknown>;
@@ -49,7 +49,7 @@ function splitValues(text: string, maxFields: number): string[] {
     } else if (isInString) {
       if (character === '\\') i++;
     } else if (character === ',' || character === '{' || character === '[') {
-      if (++fields > maxFields) throw errors.tooManyOperations;
+      if (++fields > maxFields) throw tooManyFields(maxFields);
       if (character !== ',' && ++depth > maxJsonDepth) throw malformed(`JSON may have at most ${maxJsonDepth} levels`);
     } else if ((character === '}' || character === ']') && --depth === 0) {
       values.push(text.slice(start, i + 1));

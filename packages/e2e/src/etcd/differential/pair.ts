@@ -5,8 +5,14 @@ import { type EtcdServer, startEtcd } from '@conclave/testkit/processes/etcd-ser
 import { TestCluster } from '@conclave/testkit/processes/test-cluster';
 import { type Difference, differences } from './differences.ts';
 import { Server } from './server.ts';
-import { perform, type Step } from './steps.ts';
+import { type Outcome, perform, type Step } from './steps.ts';
 import type { Transcript } from './transcripts.ts';
+
+/** Removes what follows etcd's text in the error for a long transaction, as docs/etcd.md lists it. */
+function withoutAdvice(outcome: Outcome): Outcome {
+  const error = outcome.error?.replace(/(?<=too many operations in txn request): .*--txn-ops.*/, '');
+  return error === undefined ? outcome : { ...outcome, error };
+}
 
 export class Pair implements AsyncDisposable {
   /** How many steps were compared, how many of them failed on both sides, and how many differed as documented. */
@@ -32,7 +38,7 @@ export class Pair implements AsyncDisposable {
     for (const [index, step] of scenario.entries()) {
       const [etcd = {}, conclave = {}] = await Promise.all(this.#servers.map(async (server) => perform(server, step)));
       this.counts.steps++;
-      if (isDeepStrictEqual(conclave, etcd)) {
+      if (isDeepStrictEqual(withoutAdvice(conclave), etcd)) {
         if (etcd.error !== undefined) this.counts.errors++;
         continue;
       }

@@ -1,7 +1,7 @@
 // Validates writes and transactions in etcd's order, so that a request with several faults gets etcd's error.
 import { type KeyRange, overClusterQuota } from '@conclave/protocol';
 import type { DeleteRangeRequest, PutRequest, RequestOp, TxnRequest } from '../../schema/kv.ts';
-import { errors } from '../../status.ts';
+import { errors, explained } from '../../status.ts';
 import { oneKey, RangeSet, toKeyRange } from '../keys.ts';
 import { checkRange } from '../range.ts';
 import { checkCompare } from './compare.ts';
@@ -29,7 +29,12 @@ export function checkDelete({ key }: DeleteRangeRequest): void {
 /** `maxLength` limits each list. As in etcd, a nested transaction gets what the longest list leaves over. */
 export function checkTxn(request: TxnRequest, maxLength: number): void {
   const isNested = [...request.success, ...request.failure].some(({ request_txn }) => request_txn);
-  if (checkLevel(request, maxLength) > maxNestedItems && isNested) throw errors.tooManyOperations;
+  const items = checkLevel(request, maxLength);
+  if (items > maxNestedItems && isNested)
+    throw explained(
+      errors.tooManyOperations,
+      `the nested transaction has ${items} items; the limit is ${maxNestedItems}`,
+    );
   checkOverlaps(request.success);
   checkOverlaps(request.failure);
 }

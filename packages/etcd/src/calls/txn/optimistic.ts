@@ -12,7 +12,7 @@ import {
 } from '@conclave/protocol';
 import type { Call } from '../../call.ts';
 import type { Compare, PutRequest, RangeRequest, RequestOp, TxnRequest } from '../../schema/kv.ts';
-import { errors } from '../../status.ts';
+import { errors, explained } from '../../status.ts';
 import { entryOverheadBytes, noBytes, oneKey, toKeyRange, toKeyValue } from '../keys.ts';
 import { encodeRange, isCompacted, readPages, selectAll, toRangeQuery } from '../range.ts';
 import { Branch, operationBytes, send, toPut } from './branch.ts';
@@ -85,7 +85,11 @@ class Attempt {
 
   async #commit(): Promise<FlatOutcome | null> {
     const call = this.#call;
-    if (this.#guards.length > limits.maxTxnCompares) throw errors.tooManyOperations;
+    if (this.#guards.length > limits.maxTxnCompares)
+      throw explained(
+        errors.tooManyOperations,
+        `it must read more than ${limits.maxTxnCompares} keys before it writes`,
+      );
     const operations = this.#operations;
     const branch = await call.inTurn(operations.length * operationBytes, () => new Branch(call, operations));
     const txn = { type: 'txn', compares: this.#guards, then: branch.steps, else: [] } as const;
