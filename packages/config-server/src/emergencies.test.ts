@@ -90,3 +90,21 @@ for (const [name, begin] of Object.entries(troubles)) {
     assert.equal((await rollBackRelease(ana, 'limits')).ok, true);
   });
 }
+
+test('a writer that takes every byte of its overdraft cannot block the rollback of a release', async () => {
+  await using cluster = await ConfigCluster.start();
+  const connect = await cluster.secure();
+  const ana = await connect('ana', 'a', ['keys read,write con*']);
+  const eve = await connect('eve', 'e', ['keys write config/*']);
+  await manage(cluster.admin, 'limits', { rollout }, good);
+  await cluster.follow(ana, { id: 'web' });
+  await setDocuments(ana, [{ name: 'limits', text: '0' }]);
+  await cluster.timeline.sleep(2_000);
+  await setPrefixQuota(cluster.admin, 'config/', { bytes: 1 });
+  const write = async (key: string, bytes: number): Promise<unknown> =>
+    eve.put(key, new Uint8Array(bytes), { reason: 'rollback' });
+  for (const key of ['config/a', 'config/b', 'config/c', 'config/d']) await write(key, 1_048_576 - key.length);
+  await assert.rejects(write('config/e', 0), { code: 'LIMIT_EXCEEDED' });
+  await rollBackRelease(ana, 'limits');
+  assert.equal((await inspectDocument(ana, 'limits')).text, good);
+});

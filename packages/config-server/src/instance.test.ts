@@ -111,6 +111,26 @@ test('the bake time and the health checks start once the application has applied
   assert.match(checked.join(''), /^2{6,}3{6,}$/);
 });
 
+test('the bake time waits for a loop that is still busy with an earlier change', async () => {
+  await using fixture = await setUp();
+  const { cluster, outcome, propose } = fixture;
+  let applied: unknown = 1;
+  const checked: unknown[] = [];
+  const { config } = await cluster.app({ id: 'web', health: () => void checked.push(applied) });
+  const loop = (async () => {
+    for await (const { value } of config.changes()) {
+      await cluster.timeline.sleep(20_000);
+      applied = value;
+      if (value === 3) break;
+    }
+  })();
+  await setDocuments(fixture.client, [{ name: 'limits', text: '2' }], { force: true });
+  await propose('3');
+  assert.equal(await outcome(), 'completed');
+  assert.match(checked.join(''), /^3{6,}$/);
+  await loop;
+});
+
 test('the time for which a process is paused does not count as bake time', async () => {
   await using fixture = await setUp();
   const { cluster, outcome, propose } = fixture;

@@ -245,12 +245,12 @@ export class Member {
     return this.stats.status;
   }
 
-  /** Index of the last applied entry. */
   /** Whether this member leads, and rejects writes that would grow the state. */
   get isOutOfSpace(): boolean {
     return this.#leaderRole.current?.space.isOutOfSpace ?? false;
   }
 
+  /** Index of the last applied entry. */
   get applied(): Index {
     return this.#context.machine.applied.index as Index;
   }

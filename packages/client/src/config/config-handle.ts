@@ -94,8 +94,10 @@ export class ConfigHandle<T> implements Config<T> {
   /** The stable versions behind `#current`, which a rollout may have replaced with candidates. */
   #stable: Versions = [];
   #rollout: RolloutGuest | null = null;
-  /** The work that listeners and loops over `changes` have begun since the latest change. */
+  /** The work that listeners have begun since the latest change. */
   readonly #applying = new Set<Promise<unknown>>();
+  /** The current iterations of loops over `changes`, which may be about an earlier change. */
+  readonly #iterations = new Set<Promise<unknown>>();
   /** Why the cluster's documents are unusable. */
   #unusableError: ConclaveError | null = null;
   #cacheError: unknown;
@@ -165,9 +167,11 @@ export class ConfigHandle<T> implements Config<T> {
   }
 
   async #applied(): Promise<void> {
-    // A loop over `changes` gets the value a few microtasks after the listeners.
-    await new Promise<void>((resolve) => this.#core.environment.timers.soon(resolve));
-    await Promise.all(this.#applying);
+    // A loop over `changes` first finishes its current iteration, and gets the value a few microtasks later.
+    for (let round = 0; round < 2; round++) {
+      await new Promise<void>((resolve) => this.#core.environment.timers.soon(resolve));
+      await Promise.all([...this.#applying, ...this.#iterations]);
+    }
   }
 
   /** Waits for the cluster's documents. Records a timeout instead of throwing it. */
@@ -302,10 +306,11 @@ export class ConfigHandle<T> implements Config<T> {
       latest = this.#current as ConfigChange<T>;
       const isSingleChange = latest.previous === delivered.value;
       const handled = createDeferred();
-      this.#track(handled.promise);
+      this.#iterations.add(handled.promise);
       try {
         yield isSingleChange ? { ...latest } : { ...latest, previous: delivered.value, author: null, reason: null };
       } finally {
+        this.#iterations.delete(handled.promise);
         handled.resolve();
       }
     }

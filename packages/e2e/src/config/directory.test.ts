@@ -214,6 +214,22 @@ test('neither apply nor a second rollback undoes an emergency change (argo-cd#95
   assert.match((await apply('urgent', 1)).stderr, /^managed: it replaces .*\(forced: incident\)/);
 });
 
+test('a commit message does not make a change a rollback, and a rollback to the stable value stops a release', async () => {
+  const app = client.namespace('worded/');
+  const { revision } = await app.put('config/a', '1');
+  await updatePolicy(app, 'a', () => ({ rollout }));
+  const state = async (): Promise<unknown> => (await inspectDocument(app, 'a')).release?.state;
+  writeFiles('worded', { 'documents/a.json': '2' });
+  await apply('worded', 0, ' --reason rollback:plan');
+  writeFiles('worded', { 'documents/a.json': '1' });
+  await apply('worded');
+  assert.equal(await state(), 'rolled-back');
+
+  await setDocuments(app, [{ name: 'a', text: '3' }]);
+  await run(`rollback a --to ${revision} --namespace worded/`);
+  assert.equal(await state(), 'rolled-back');
+});
+
 test('status --wait outlasts a lost quorum, and reports its own release although a newer one has completed', async () => {
   const app = client.namespace('wait/');
   await app.put('config/d', '1');

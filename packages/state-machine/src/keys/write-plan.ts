@@ -1,6 +1,7 @@
 // Apply has no rollback. A command is atomic because all its writes are checked against the limits before the first one
 // is made.
 import {
+  configKeys,
   type Delete,
   isEmergencyWrite,
   type LeaseId,
@@ -95,8 +96,12 @@ export class WritePlan {
   /** Call this after the last write, because a later delete can make room for an earlier put. */
   checkQuotas({ principal, reason }: ApplyContext, operation: Operation): void {
     if (this.#writes === null) return;
-    // The leader's automatic rollbacks must pass even if clients have used up their overdraft.
-    const overdrafts = isEmergencyWrite(reason, operation) ? (isHostAdmin(principal) ? 2 : 1) : 0;
+    let overdrafts = 0;
+    if (isEmergencyWrite(reason, operation)) {
+      // Any writer can use up the first overdraft, and any editor of releases the second.
+      const putsRecord = this.#writes.some(({ key, keys }) => keys >= 0 && isRecord(key));
+      overdrafts = isHostAdmin(principal) ? 3 : putsRecord ? 2 : 1;
+    }
     this.#state.prefixQuotas.check(this.#writes, overdrafts);
   }
 
@@ -161,4 +166,8 @@ export function checkLeaseCapacity(lease: Lease, addedChanges: number, addedEven
       limits.maxEventBytesPerEntry,
     );
   }
+}
+
+function isRecord(key: string): boolean {
+  return key.startsWith(configKeys.release) || key.startsWith(configKeys.policy);
 }

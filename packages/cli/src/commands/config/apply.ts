@@ -1,4 +1,4 @@
-import { unwrap } from '@conclave/client/internal';
+import { emergencyOf, unwrap } from '@conclave/client/internal';
 import {
   type DocumentChange,
   type ReleaseStatus,
@@ -6,7 +6,7 @@ import {
   rollBackRelease,
   setDocuments,
 } from '@conclave/config';
-import { isAt, policyKey, recordsUnchanged } from '@conclave/config/internal';
+import { isAt, policyKey, recordsUnchanged, toReason } from '@conclave/config/internal';
 import { type Connection, reason, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { toggle } from '../../command-line/flag.ts';
@@ -51,7 +51,9 @@ export const apply: Command = command({
   },
   async run(flags, directory) {
     const { makePlan } = await import('./plan.ts');
-    return withClient(flags, async (connection) => {
+    // The reason is often a commit message. If it marked the change as a rollback, the change could not be rolled back.
+    const plain = emergencyOf(flags.reason) === null ? flags.reason : toReason(`apply: ${flags.reason}`);
+    return withClient({ ...flags, reason: plain }, async (connection) => {
       const { changes, names } = await makePlan(connection, directory, flags.reapply);
       const missing = await findMissing(flags, connection, directory, names);
       if (!flags.json) printPlan(changes, missing);

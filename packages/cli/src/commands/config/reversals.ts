@@ -59,7 +59,7 @@ async function findInHistory(
     const undoes =
       emergency === 'forced'
         ? [before, candidate].some((replaced) => replaced !== null && sharesChange(after, replaced, text))
-        : emergency === 'rollback' && candidate === null && isSame(text, before);
+        : emergency === 'rollback' && isSame(text, before) && (candidate === null || !isSame(candidate, before));
     if (undoes) return `it undoes the change of revision ${revision} (${reason})`;
   }
   return null;

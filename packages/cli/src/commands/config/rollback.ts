@@ -1,7 +1,7 @@
 import { ConclaveError } from '@conclave/client';
 import { configHistory, type KeyRevision, rollbackConfig } from '@conclave/client/history';
 import { documentKey, emergencyOf, emergencyReason } from '@conclave/client/internal';
-import { inspectDocument, isOpen, requiresRelease, rollBackRelease } from '@conclave/config';
+import { inspectDocument, isOpen, requiresRelease, rollBackRelease, type StoredDocument } from '@conclave/config';
 import { keyOf, policyKey, releaseKey } from '@conclave/config/internal';
 import { type Connection, reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
@@ -28,7 +28,8 @@ export const rollback: Command = command({
     const { to } = flags;
     if (flags.force && to === undefined) throw new UsageError('--force requires --to N');
     await withDocument(flags, name, async (connection) => {
-      if (to === undefined && (await usesReleases(connection, name))) return undoRelease(flags, connection, name);
+      if (to === undefined && usesReleases(await inspectIfReadable(connection, name)))
+        return undoRelease(flags, connection, name);
       if (
         !flags.force &&
         (await restore(flags, connection, name, to ?? (await previousRevision(flags, connection, name))))
@@ -47,17 +48,24 @@ export const rollback: Command = command({
   },
 });
 
-/** Returns `false` if the principal may not read the policy. */
-async function usesReleases(connection: Connection, name: string): Promise<boolean> {
-  const { call, client } = connection;
-  const key = keyOf(client, name);
-  if (!(await mayRead(connection, [policyKey(key), releaseKey(key)]))) return false;
-  const { policy, release } = await inspectDocument(client, name, call);
-  return requiresRelease(policy) || isOpen(release);
+function usesReleases(stored: StoredDocument | null): boolean {
+  return stored !== null && (requiresRelease(stored.policy) || isOpen(stored.release));
 }
 
-async function undoRelease(flags: DocumentFlags, { call, client }: Connection, name: string): Promise<void> {
-  const result = await rollBackRelease(client, name, call).catch((error: unknown) => {
+/** Returns `null` if the principal may not read the policy. */
+async function inspectIfReadable(connection: Connection, name: string): Promise<StoredDocument | null> {
+  const { call, client } = connection;
+  const key = keyOf(client, name);
+  return (await mayRead(connection, [policyKey(key), releaseKey(key)])) ? inspectDocument(client, name, call) : null;
+}
+
+async function undoRelease(
+  flags: DocumentFlags,
+  { call, client }: Connection,
+  name: string,
+  condition: { readonly ifRevision?: number } = {},
+): Promise<void> {
+  const result = await rollBackRelease(client, name, { ...call, ...condition }).catch((error: unknown) => {
     if (!ConclaveError.is(error, 'NOT_FOUND')) throw error;
     throw needsRevision(flags, name, error.message);
   });
@@ -88,7 +96,8 @@ function needsRevision(flags: DocumentFlags, name: string, problem: string): Neg
 }
 
 /** Writes the value of a revision directly. Returns `false` if the document changes only through releases. */
-async function restore(flags: DocumentFlags, { call, client }: Connection, name: string, to: number): Promise<boolean> {
+async function restore(flags: DocumentFlags, connection: Connection, name: string, to: number): Promise<boolean> {
+  const { call, client } = connection;
   const result = await rollbackConfig(client, name, { ...call, to }).catch((error: unknown) => {
     if (ConclaveError.is(error, 'POLICY_VIOLATION') && error.details['rule'] === 'release-required') return null;
     throw error;
@@ -99,6 +108,12 @@ async function restore(flags: DocumentFlags, { call, client }: Connection, name:
     throw new NegativeResult(`${name} was not rolled back: it was ${change} by another client`);
   }
   const { changed, restored, revision } = result;
+  // The document has this value, but an open release is about to replace it.
+  const stored = changed ? null : await inspectIfReadable(connection, name);
+  if (stored !== null && isOpen(stored.release) && stored.release?.text !== stored.text) {
+    await undoRelease(flags, connection, name, { ifRevision: stored.revisions.release });
+    return true;
+  }
   const line = changed
     ? `${name} rolled back to revision ${restored} (new revision ${revision})`
     : `${name} already matches revision ${restored}`;
