@@ -76,6 +76,20 @@ test('members that restart do not replace the cached value with an older one', a
   assert.deepEqual([limits.value.perSecond, seen], [5, []]);
 });
 
+test('a member without a quorum that responds first does not replace a newer cached value', async (context) => {
+  const harness = await Harness.start(context);
+  const { client } = await harness.client();
+  const { revision } = await client.put('config/limits', '{"perSecond":4}');
+  await harness.settled();
+  for (const id of [2, 3]) await harness.cluster.kill(id);
+  await using _connected = await client.mirror({ key: 'config/limits' });
+  const cache = new MemoryCache();
+  cache.text = saved('{"perSecond":5}', 0, revision + 1);
+  const limits = await client.config('limits', limitsSchema, { cache, cacheAfterMs: 200 });
+  await limits.close();
+  assert.deepEqual([limits.value.perSecond, limits.fromCache, cache.saves], [5, true, 0]);
+});
+
 test('a cluster that was restored to a revision before the cache still overrides it', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();

@@ -101,6 +101,8 @@ export class ConfigHandle<T> implements Config<T> {
   /** Why the cluster's documents are unusable. */
   #unusableError: ConclaveError | null = null;
   #cacheError: unknown;
+  /** The revision of the cached value, once the cache has been read. `null` without a cache. */
+  #cachedRevision: Promise<Revision> | null = null;
   /** When the cached value was saved, or `null` if the value comes from the cluster. */
   #savedMs: number | null = null;
   /** Problems that came up before the application could add listeners. */
@@ -127,7 +129,9 @@ export class ConfigHandle<T> implements Config<T> {
   /** Resolves once the cluster, the defaults or the cache provide a valid value. */
   async start(deadline: Deadline, cacheAfterMs: number = bounds.cacheAfterMs): Promise<void> {
     const useCacheAtMs = this.#core.environment.clock.nowMs() + cacheAfterMs;
-    const cached = this.#cache === null ? null : await this.#load(this.#cache);
+    const loading = this.#cache === null ? null : this.#load(this.#cache);
+    this.#cachedRevision = loading?.then((contents) => revisionOf(contents?.documents ?? [])) ?? null;
+    const cached = loading === null ? null : await loading;
     const fallbackAtMs = Math.min(deadline.atMs, useCacheAtMs);
     if (cached !== null) {
       await this.#waitForCluster({ ...deadline, atMs: fallbackAtMs });
@@ -317,7 +321,8 @@ export class ConfigHandle<T> implements Config<T> {
   }
 
   async #validate(view: View, change: MirrorChange | null): Promise<void> {
-    if (this.fromCache && view.revision < this.revision && (await this.#isSuperseded(view))) return;
+    const cachedRevision = this.#current === null || this.fromCache ? this.#cachedRevision : null;
+    if (cachedRevision !== null && view.revision < (await cachedRevision) && (await this.#isSuperseded(view))) return;
     let isNew = this.#current === null;
     for (const document of this.#documents) {
       if (!(await document.update(view.get(document.spec.key)))) continue;
@@ -352,7 +357,8 @@ export class ConfigHandle<T> implements Config<T> {
     for (const { spec } of this.#documents) {
       const options = { timeoutMs: Infinity, signal: this.signal };
       const latest = await read(this.#core, this.#space, spec.key, options).catch(() => null);
-      if ((latest?.entry?.modRevision ?? 0) > revision) return true;
+      // The read fails when the config is closed during an outage, which must not overwrite the cache either.
+      if (latest === null || (latest.entry?.modRevision ?? 0) > revision) return true;
     }
     return false;
   }
@@ -370,7 +376,7 @@ export class ConfigHandle<T> implements Config<T> {
     const before = this.#current;
     const values = this.#shape.documents.map(({ fallback }, index) => (documents[index] ?? fallback)?.value);
     const value = this.#shape.assemble(values);
-    const revision = Math.max(minRevision, ...documents.map((document) => document?.revision ?? 0));
+    const revision = Math.max(minRevision, revisionOf(documents));
     const { author = null, reason = null } = change ?? {};
     const current = { value, previous: before === null ? value : before.value, revision, author, reason };
     this.#current = current;
@@ -397,4 +403,8 @@ export class ConfigHandle<T> implements Config<T> {
     if (this.#deferredEvents === null) emit();
     else this.#deferredEvents.push(emit);
   }
+}
+
+function revisionOf(documents: Versions): Revision {
+  return Math.max(0, ...documents.map((document) => document?.revision ?? 0));
 }
