@@ -11,6 +11,7 @@ const layers = [
   'settings.ts',
   'meters.ts',
   'component.ts',
+  'request-error.ts',
   'peers',
   'replication',
   'admission',

@@ -5,12 +5,12 @@ import type { MemberQuotas, QuotaAccount } from '../access/member-quotas.ts';
 import type { Admission } from '../admission/admission.ts';
 import { admissionLimits } from '../admission/limits.ts';
 import type { Account } from '../admission/pool.ts';
+import { toRequestError } from '../request-error.ts';
 import { WatchClient } from '../watch/watch-client.ts';
 import type { WatchHub } from '../watch/watch-hub.ts';
 import type { Notice } from './calls.ts';
 import { estimateResponseBytes, execute, type Job } from './job.ts';
 import { JobQueue } from './job-queue.ts';
-import { toRequestError } from './request-error.ts';
 import type { Attachments } from './sessions/attachments.ts';
 import { LinkSessions } from './sessions/link-sessions.ts';
 

@@ -2,11 +2,11 @@ import { type Identity, type Permissions, type ProtocolError } from '@conclave/p
 import type { Response } from '@conclave/state-machine';
 import { admissionLimits } from '../admission/limits.ts';
 import type { MemberContext } from '../component.ts';
+import { toRequestError } from '../request-error.ts';
 import { bounds } from '../settings.ts';
 import type { Call, Envelope, Reply } from './calls.ts';
 import type { ClientLink } from './client-link.ts';
 import type { Job, WaitingRequest } from './job.ts';
-import { toRequestError } from './request-error.ts';
 import type { RequestTrace } from './request-trace.ts';
 
 /** The last step of a request. A call without an ID that succeeds has the outcome `null`. */

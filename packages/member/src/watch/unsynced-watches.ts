@@ -4,7 +4,7 @@ import type { Scheduler, Task } from '../admission/scheduler.ts';
 import type { MemberContext } from '../component.ts';
 import type { Clock } from '../environment.ts';
 import type { Meters } from '../meters.ts';
-import { reportUnexpected, toRequestError } from '../service/request-error.ts';
+import { reportUnexpected, toRequestError } from '../request-error.ts';
 import { bounds } from '../settings.ts';
 import { deferredEvents, EventFanout } from './event-fanout.ts';
 import { LargeRevisions } from './large-revisions.ts';

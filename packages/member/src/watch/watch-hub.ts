@@ -6,7 +6,7 @@ import type { Component, MemberContext } from '../component.ts';
 import { copyViews } from '../copy-views.ts';
 import type { Clock, Timers } from '../environment.ts';
 import type { Meters } from '../meters.ts';
-import { reportUnexpected } from '../service/request-error.ts';
+import { reportUnexpected } from '../request-error.ts';
 import { bounds } from '../settings.ts';
 import { deferredEvents, EventFanout } from './event-fanout.ts';
 import { UnsyncedWatches } from './unsynced-watches.ts';

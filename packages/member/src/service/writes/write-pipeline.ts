@@ -18,8 +18,8 @@ import type { Forward, Packed, PeerRequestId, Proposed } from '../../peers/messa
 import type { LeaderTransfers } from '../../replication/leader-transfers.ts';
 import type { RaftDriver } from '../../replication/raft-driver.ts';
 import type { ProposalSource } from '../../replication/replication.ts';
+import { reportUnexpected } from '../../request-error.ts';
 import { bounds } from '../../settings.ts';
-import { reportUnexpected } from '../request-error.ts';
 import { BatchPacer } from './batch-pacer.ts';
 import { type CommitListener, CommitWaiters } from './commit-waiters.ts';
 import { packIntoEntries } from './entry-packing.ts';

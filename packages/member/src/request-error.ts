@@ -1,6 +1,6 @@
 import { type Outcome, ProtocolError } from '@conclave/protocol';
 import { isDiskFault } from '@conclave/state-machine';
-import { asError, type MemberContext } from '../component.ts';
+import { asError, type MemberContext } from './component.ts';
 
 /**
  * Returns the error for a request whose work threw outside the state machine's `apply`.
