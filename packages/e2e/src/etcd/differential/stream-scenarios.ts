@@ -75,9 +75,14 @@ const watchRequest = message(
   },
 );
 
+/** A watch that filters out all events never shows that it has caught up, or whether its start was compacted. */
+function isObservable({ filters = [], start_revision }: Message): boolean {
+  return (filters as unknown[]).length < 2 || !start_revision;
+}
+
 const steps = fc.oneof(
   { weight: 24, arbitrary: kvStep.filter(([call]) => call !== 'compact').map((step) => [step]) },
-  { weight: 6, arbitrary: watchRequest.map((request): Step[] => [['watch', request]]) },
+  { weight: 6, arbitrary: watchRequest.filter(isObservable).map((request): Step[] => [['watch', request]]) },
   { weight: 1, arbitrary: fc.nat({ max: 3 }).map((watch_id): Step[] => [events, ['watchCancel', { watch_id }]]) },
   { weight: 1, arbitrary: evenRevision.map((revision): Step[] => [events, ['compact', { revision }]]) },
   { weight: 2, arbitrary: lease.map((ID) => [describeLease(ID)]) },
