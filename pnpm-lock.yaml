@@ -287,6 +287,9 @@ importers:
       '@conclave/config':
         specifier: workspace:*
         version: link:../config
+      '@conclave/harness':
+        specifier: workspace:*
+        version: link:../harness
       '@conclave/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -296,9 +299,6 @@ importers:
       '@conclave/storage':
         specifier: workspace:*
         version: link:../storage
-      '@conclave/testkit':
-        specifier: workspace:*
-        version: link:../testkit
       classic-level:
         specifier: 'catalog:'
         version: 3.0.0
@@ -547,6 +547,9 @@ importers:
       '@conclave/config':
         specifier: workspace:*
         version: link:../config
+      '@conclave/harness':
+        specifier: workspace:*
+        version: link:../harness
       '@conclave/member':
         specifier: workspace:*
         version: link:../member
@@ -565,9 +568,6 @@ importers:
       '@conclave/testing':
         specifier: workspace:*
         version: link:../testing
-      '@conclave/testkit':
-        specifier: workspace:*
-        version: link:../testkit
       '@conclave/tooling':
         specifier: workspace:*
         version: link:../tooling
@@ -671,6 +671,54 @@ importers:
       typescript:
         specifier: 'catalog:'
         version: 7.1.2
+
+  packages/harness:
+    devDependencies:
+      '@conclave/client':
+        specifier: workspace:*
+        version: link:../client
+      '@conclave/core':
+        specifier: workspace:*
+        version: link:../core
+      '@conclave/etcd':
+        specifier: workspace:*
+        version: link:../etcd
+      '@conclave/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@conclave/server':
+        specifier: workspace:*
+        version: link:../server
+      '@conclave/state-machine':
+        specifier: workspace:*
+        version: link:../state-machine
+      '@conclave/storage':
+        specifier: workspace:*
+        version: link:../storage
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      '@types/ws':
+        specifier: 'catalog:'
+        version: 8.18.2
+      etcd3:
+        specifier: 'catalog:'
+        version: 1.1.2
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      msgpackr:
+        specifier: 'catalog:'
+        version: 2.1.3
+      playwright-core:
+        specifier: 'catalog:'
+        version: 1.65.1
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.0
 
   packages/member:
     dependencies:
@@ -909,12 +957,12 @@ importers:
 
   packages/site:
     devDependencies:
+      '@conclave/harness':
+        specifier: workspace:*
+        version: link:../harness
       '@conclave/playground':
         specifier: workspace:*
         version: link:../playground
-      '@conclave/testkit':
-        specifier: workspace:*
-        version: link:../testkit
       '@conclave/tooling':
         specifier: workspace:*
         version: link:../tooling
@@ -999,65 +1047,17 @@ importers:
         specifier: 'catalog:'
         version: 7.1.2
 
-  packages/testkit:
-    devDependencies:
-      '@conclave/client':
-        specifier: workspace:*
-        version: link:../client
-      '@conclave/core':
-        specifier: workspace:*
-        version: link:../core
-      '@conclave/etcd':
-        specifier: workspace:*
-        version: link:../etcd
-      '@conclave/protocol':
-        specifier: workspace:*
-        version: link:../protocol
-      '@conclave/server':
-        specifier: workspace:*
-        version: link:../server
-      '@conclave/state-machine':
-        specifier: workspace:*
-        version: link:../state-machine
-      '@conclave/storage':
-        specifier: workspace:*
-        version: link:../storage
-      '@types/node':
-        specifier: 'catalog:'
-        version: 20.19.43
-      '@types/ws':
-        specifier: 'catalog:'
-        version: 8.18.2
-      etcd3:
-        specifier: 'catalog:'
-        version: 1.1.2
-      fast-check:
-        specifier: 'catalog:'
-        version: 4.10.2
-      msgpackr:
-        specifier: 'catalog:'
-        version: 2.1.3
-      playwright-core:
-        specifier: 'catalog:'
-        version: 1.65.1
-      typescript:
-        specifier: 'catalog:'
-        version: 7.1.2
-      ws:
-        specifier: 'catalog:'
-        version: 8.23.0
-
   packages/tooling:
     devDependencies:
       '@conclave/cli':
         specifier: workspace:*
         version: link:../cli
+      '@conclave/harness':
+        specifier: workspace:*
+        version: link:../harness
       '@conclave/protocol':
         specifier: workspace:*
         version: link:../protocol
-      '@conclave/testkit':
-        specifier: workspace:*
-        version: link:../testkit
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43

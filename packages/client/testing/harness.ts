@@ -1,6 +1,7 @@
 import type { TestContext } from 'node:test';
+import type { MemberCluster } from '@conclave/member/testing';
 import { Timeline } from '@conclave/member/testing';
-import { TestCluster } from '@conclave/member/testing/cluster.ts';
+import { startMembers } from '@conclave/member/testing/cluster.ts';
 import type { Client } from '../src/client.ts';
 import { type ConnectOptions, createClient } from '../src/connect.ts';
 import { realEnvironment as host } from '../src/real-environment.ts';
@@ -11,7 +12,7 @@ const limitMs = 3_600_000;
 
 /** A cluster in virtual time whose clients each have their own network. Stops when the test ends. */
 export class Harness {
-  readonly cluster: TestCluster;
+  readonly cluster: MemberCluster;
   readonly #clients: Client[] = [];
   readonly #timeline: Timeline;
 
@@ -19,20 +20,20 @@ export class Harness {
     context: TestContext,
     members = 3,
     urls?: readonly string[],
-    settings?: Parameters<typeof TestCluster.start>[2],
+    settings?: Parameters<typeof startMembers>[2],
   ): Promise<Harness> {
     const fail = (error: Error): void => {
       throw error;
     };
     const timeline = new Timeline({ host, seed: 1, time: 'virtual', tick: null, limitMs, wallMs: Date.now(), fail });
-    const cluster = await TestCluster.start(members, urls, settings, timeline.world());
+    const cluster = await startMembers(members, urls, settings, timeline.world());
     const harness = new Harness(cluster, timeline);
     context.after(() => harness.#stop());
     await until(() => harness.cluster.leader !== null);
     return harness;
   }
 
-  private constructor(cluster: TestCluster, timeline: Timeline) {
+  private constructor(cluster: MemberCluster, timeline: Timeline) {
     this.#timeline = timeline;
     this.cluster = cluster;
   }

@@ -1,4 +1,4 @@
-import type { TestCluster } from '@conclave/member/testing/cluster.ts';
+import type { MemberCluster } from '@conclave/member/testing';
 import {
   type ClientMessage,
   decodeMemberFrame,
@@ -35,7 +35,7 @@ interface Filters {
 
 /** Sockets to the members of a cluster in this process. Frames travel in later turns of the event loop, in order. */
 export class TestNetwork {
-  readonly #cluster: TestCluster;
+  readonly #cluster: MemberCluster;
   readonly connections: TestConnection[] = [];
   readonly errors: unknown[] = [];
   readonly warnings: string[] = [];
@@ -52,7 +52,7 @@ export class TestNetwork {
   wallSkippedMs = 0;
   timersRunning = 0;
 
-  constructor(cluster: TestCluster) {
+  constructor(cluster: MemberCluster) {
     this.#cluster = cluster;
   }
 

@@ -1,17 +1,18 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
-import { TestCluster } from '@conclave/member/testing/cluster.ts';
+import type { MemberCluster } from '@conclave/member/testing';
+import { startMembers } from '@conclave/member/testing/cluster.ts';
 import { subprotocol } from '@conclave/protocol';
 import { type WebSocket, WebSocketServer } from 'ws';
 
 /** Starts three in-memory members behind minimal WebSocket servers on localhost. */
-export async function serveCluster(): Promise<{ readonly cluster: TestCluster; stop(): Promise<void> }> {
+export async function serveCluster(): Promise<{ readonly cluster: MemberCluster; stop(): Promise<void> }> {
   const servers = Array.from({ length: 3 }, () => {
     return new WebSocketServer({ host: '127.0.0.1', port: 0, handleProtocols: () => subprotocol });
   });
   await Promise.all(servers.map((server) => once(server, 'listening')));
   const urls = servers.map((server) => `ws://127.0.0.1:${(server.address() as AddressInfo).port}`);
-  const cluster = await TestCluster.start(3, urls);
+  const cluster = await startMembers(3, urls);
   servers.forEach((server, i) => {
     server.on('connection', (socket) => attach(cluster, i + 1, socket));
   });
@@ -27,7 +28,7 @@ export async function serveCluster(): Promise<{ readonly cluster: TestCluster; s
   };
 }
 
-function attach(cluster: TestCluster, id: number, socket: WebSocket): void {
+function attach(cluster: MemberCluster, id: number, socket: WebSocket): void {
   const connection = cluster.member(id)?.connectClient({
     send: (frame) => socket.send(frame),
     get bufferedBytes() {

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MemberId } from '@conclave/core';
+import type { MemberCluster } from '@conclave/member/testing';
 import { commandVersion } from '@conclave/protocol';
-import { TestCluster, until } from '../testing/cluster.ts';
+import { startMembers, until } from '../testing/cluster.ts';
 import { bytes, put, RawClient } from '../testing/raw-client.ts';
 import { type Commands, commandsOf } from './command-level.ts';
 import type { Member } from './member.ts';
@@ -11,7 +12,7 @@ import type { Member } from './member.ts';
 const next = commandVersion + 1;
 const later: Commands = { known: next, levelOf: (type) => (type === 'put' ? next : 1) };
 
-async function connectTo(cluster: TestCluster, id: number): Promise<RawClient> {
+async function connectTo(cluster: MemberCluster, id: number): Promise<RawClient> {
   await until(() => cluster.leader !== null);
   const client = new RawClient(cluster.member(id) as Member);
   await client.wait('welcome');
@@ -21,7 +22,7 @@ async function connectTo(cluster: TestCluster, id: number): Promise<RawClient> {
 const remove = { type: 'delete', range: { key: bytes('k'), end: null }, returnPrevious: false } as const;
 
 test('the cluster level rises automatically when the last member is upgraded, and not before', async (context) => {
-  const cluster = await TestCluster.start();
+  const cluster = await startMembers();
   context.after(() => cluster.stop());
   const levels = (): number[] => cluster.ids.map((id) => cluster.member(id)?.status.level ?? 0);
   const upgrade = async (id: number): Promise<void> => {
@@ -61,7 +62,7 @@ test('the cluster level rises automatically when the last member is upgraded, an
 });
 
 test('a release refuses to start on a state with a higher level than it supports', async (context) => {
-  const cluster = await TestCluster.start(1);
+  const cluster = await startMembers(1);
   context.after(() => cluster.stop());
   cluster.commands.set(1, later);
   await cluster.kill(1);

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { Channel, Member, MemberId } from '@conclave/member';
 import { decodeEvents, limits, type Operation } from '@conclave/protocol';
-import { realTime, TestCluster, until } from '../testing/cluster.ts';
+import { realTime, startMembers, until } from '../testing/cluster.ts';
 import { bytes, get, put, RawClient } from '../testing/raw-client.ts';
 import { decodePeerFrame } from './peers/codec.ts';
 
 /** Starts a cluster for this test, and connects one client to each member. */
 async function clientsOf(context: TestContext): Promise<[RawClient, RawClient, RawClient]> {
-  const cluster = await TestCluster.start();
+  const cluster = await startMembers();
   context.after(() => cluster.stop());
   const [a, b, c] = cluster.ids.map((id) => cluster.member(id)) as [Member, Member, Member];
   const clients: [RawClient, RawClient, RawClient] = [new RawClient(a), new RawClient(b), new RawClient(c)];
@@ -67,7 +67,7 @@ test('a lock passes to the next waiter when it is released or its session expire
 });
 
 test('a stopping member fails pending keepalives before it says goodbye', async (context) => {
-  const cluster = await TestCluster.start();
+  const cluster = await startMembers();
   context.after(() => cluster.stop());
   for (const id of cluster.ids) {
     const other = new RawClient(cluster.member(id) as Member);
@@ -91,7 +91,7 @@ test('a stopping member fails pending keepalives before it says goodbye', async 
 
 test('only the loss of the control channel makes a follower suspect its leader', async (context) => {
   // A long election timeout avoids spurious elections on a busy machine.
-  const cluster = await TestCluster.start(3, undefined, { electionMs: 2_000, heartbeatMs: 200 });
+  const cluster = await startMembers(3, undefined, { electionMs: 2_000, heartbeatMs: 200 });
   context.after(() => cluster.stop());
   const turn = async (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
   while (!cluster.ids.every((id) => (cluster.member(id)?.status.leader ?? null) !== null)) await turn();
@@ -120,7 +120,7 @@ for (const hasClient of [false, true]) {
         if (sent.type === 'raft' && sent.message.type === 'heartbeatResponse') reports.push(sent.message.hasWaiters);
       realTime.carry(path, deliver, frame);
     };
-    const cluster = await TestCluster.start(3, undefined, {}, { ...realTime, carry });
+    const cluster = await startMembers(3, undefined, {}, { ...realTime, carry });
     context.after(() => cluster.stop());
     await cluster.kill(1);
     await until(() => cluster.leader !== null);

@@ -21,23 +21,21 @@ export const realTime: World = {
 };
 
 /** Settings of all members. */
-type TestClusterOptions = Partial<Omit<ConstructorParameters<typeof MemberCluster>[1], 'urls'>>;
+type MemberSettings = Partial<Omit<ConstructorParameters<typeof MemberCluster>[1], 'urls'>>;
 
 /** Polls until `condition` holds. */
 export async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
   while (!(await condition())) await new Promise((resolve) => setTimeout(resolve, 5));
 }
 
-/** An in-process cluster in real time, with short timeouts. */
-export class TestCluster extends MemberCluster {
-  static async start(
-    count = 3,
-    urls: readonly string[] = clientUrls(count),
-    options: TestClusterOptions = {},
-    world: World = realTime,
-  ): Promise<TestCluster> {
-    const cluster = new TestCluster(world, { urls, heartbeatMs, electionMs, ...options });
-    await cluster.start();
-    return cluster;
-  }
+/** Starts members in this process, with short timeouts. They run in real time unless `world` says otherwise. */
+export async function startMembers(
+  count = 3,
+  urls: readonly string[] = clientUrls(count),
+  options: MemberSettings = {},
+  world: World = realTime,
+): Promise<MemberCluster> {
+  const cluster = new MemberCluster(world, { urls, heartbeatMs, electionMs, ...options });
+  await cluster.start();
+  return cluster;
 }

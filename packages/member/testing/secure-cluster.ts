@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { createHash, randomUUID } from 'node:crypto';
 import type { Applicant, AuditEvent, Member } from '@conclave/member';
+import type { MemberCluster } from '@conclave/member/testing';
 import type { ClientMessage, Grant, KeyRange, Permission, RuleChange, WatchCreate } from '@conclave/protocol';
-import { TestCluster, until } from './cluster.ts';
+import { startMembers, until } from './cluster.ts';
 import { bytes, RawClient } from './raw-client.ts';
 
 export function sha256(input: Uint8Array): Uint8Array {
@@ -50,23 +51,23 @@ export interface User {
 
 /** An in-memory cluster that enforces access rules, unless the options say otherwise. */
 export class SecureCluster {
-  readonly members: TestCluster;
+  readonly members: MemberCluster;
   readonly audit: readonly AuditEvent[];
   #users = 0;
 
-  static async start(size: number, options: Parameters<typeof TestCluster.start>[2] = {}): Promise<SecureCluster> {
+  static async start(size: number, options: Parameters<typeof startMembers>[2] = {}): Promise<SecureCluster> {
     const audit: AuditEvent[] = [];
     const defaults = {
       access: 'enforced',
       hash: sha256,
       audit: (event: AuditEvent) => void audit.push(event),
     } as const;
-    const members = await TestCluster.start(size, undefined, { ...defaults, ...options });
+    const members = await startMembers(size, undefined, { ...defaults, ...options });
     await until(() => members.ids.every((id) => members.member(id)?.status.hasQuorum === true));
     return new SecureCluster(members, audit);
   }
 
-  private constructor(members: TestCluster, audit: readonly AuditEvent[]) {
+  private constructor(members: MemberCluster, audit: readonly AuditEvent[]) {
     this.members = members;
     this.audit = audit;
   }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { Pages } from './pages.ts';
 import { sidebarOf } from './sidebar.ts';
 

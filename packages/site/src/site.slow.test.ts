@@ -6,10 +6,10 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { extname, join } from 'node:path';
 import { test } from 'node:test';
-import { collectPageErrors, openBrowser } from '@conclave/testkit/processes/browser';
-import { Child } from '@conclave/testkit/processes/child';
-import { requires } from '@conclave/testkit/processes/requires';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
+import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
+import { Child } from '@conclave/harness/processes/child';
+import { requires } from '@conclave/harness/processes/requires';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { root } from '@conclave/tooling/workspace';
 
 const base = '/conclave/';

@@ -2,7 +2,7 @@
 // sources in a folder of its own, so that they need no build, and a build that runs meanwhile does not disturb them.
 import { chmodSync, cpSync, mkdirSync, mkdtempSync, symlinkSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { guardDirectory } from '@conclave/testkit/processes/guardian';
+import { guardDirectory } from '@conclave/harness/processes/guardian';
 import { bundleCode } from './bundler/code.mjs';
 import { readPackage } from './bundler/package.mjs';
 

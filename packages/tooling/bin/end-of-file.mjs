@@ -11,7 +11,7 @@ const quietMs = 25;
 // Worker threads and programs that a test starts may inherit the flag that loads this.
 const isTestFile = isMainThread && /\.test\.m?ts(\.mjs)?$/.test(process.argv[1] ?? '');
 if (isTestFile && process.env.NODE_TEST_CONTEXT !== undefined) {
-  const { familyOfTestFile, startFamily } = await import('@conclave/testkit/processes/family');
+  const { familyOfTestFile, startFamily } = await import('@conclave/harness/processes/family');
   // Lets the runner attribute a leftover process to this file.
   startFamily(familyOfTestFile(process.argv[1]));
   const { after } = await import('node:test');

@@ -13,7 +13,7 @@ import { mkdtempSync, readdirSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { isAbsolute, join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
-import { guard, guardDirectory } from '@conclave/testkit/processes/guardian';
+import { guard, guardDirectory } from '@conclave/harness/processes/guardian';
 import { bundleCommand } from './bundled-command.mjs';
 import { bundleTests } from './bundled-tests.mjs';
 import { isRepeatable } from './repeatable.mjs';

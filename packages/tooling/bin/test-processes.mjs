@@ -4,14 +4,14 @@ import { run } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
-import { memberExitPrefix } from '@conclave/testkit/processes/child';
+import { memberExitPrefix } from '@conclave/harness/processes/child';
 import {
   describeProcess,
   familyOfTestFile,
   findProcesses,
   killFamily,
   killIfRunning,
-} from '@conclave/testkit/processes/family';
+} from '@conclave/harness/processes/family';
 import { mapOnSpareCpu } from './spare-cpu.mjs';
 
 /**

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { defaultConnections, runLoad } from '@conclave/cli/load';
 import { connect } from '@conclave/client';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { formatMarkdownTable, formatNumber, formatVerdict } from '../harness/format.ts';
 import { RunDirectory } from '../harness/machine.ts';
 
@@ -47,7 +47,12 @@ export interface DistanceReport {
 export async function measureDistance({ directory, progress, seconds }: DistanceOptions): Promise<DistanceReport> {
   using runDirectory = new RunDirectory(directory);
   const directoryOf = (id: number): string => join(runDirectory.path, `member-${id}`);
-  await using cluster = await TestCluster.start({ proxied: 'peers', heartbeatMs: 100, electionMs: 1_000, directoryOf });
+  await using cluster = await ProcessCluster.start({
+    proxied: 'peers',
+    heartbeatMs: 100,
+    electionMs: 1_000,
+    directoryOf,
+  });
   const measure = async (delayMs: number, valueBytes: number, outstanding: number): Promise<Point> => {
     for (const proxy of cluster.peerProxies.values()) proxy.set({ delayMs });
     const endpoints = [cluster.endpoint(await cluster.leader())];

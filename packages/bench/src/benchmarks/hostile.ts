@@ -1,11 +1,11 @@
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
-import type { Attack } from '@conclave/testkit/attacks/attack';
-import { Attacker, type Counts } from '@conclave/testkit/attacks/attacker';
-import { attacks } from '@conclave/testkit/attacks/catalog';
-import { OrdinaryClient } from '@conclave/testkit/attacks/ordinary-client';
-import { attackDuring, fillStore, hostileAddress } from '@conclave/testkit/attacks/trial';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
+import type { Attack } from '@conclave/harness/attacks/attack';
+import { Attacker, type Counts } from '@conclave/harness/attacks/attacker';
+import { attacks } from '@conclave/harness/attacks/catalog';
+import { OrdinaryClient } from '@conclave/harness/attacks/ordinary-client';
+import { attackDuring, fillStore, hostileAddress } from '@conclave/harness/attacks/trial';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { formatNumber, formatTable, formatVerdict } from '../harness/format.ts';
 import { CannotRunError, RunDirectory } from '../harness/machine.ts';
 import { percentile } from '../harness/statistics.ts';
@@ -14,7 +14,7 @@ import { percentile } from '../harness/statistics.ts';
 const maxRatio = 3;
 /** Members that have just started are slow, which would flatter the ratio. */
 const warmUpSeconds = 2;
-/** The production defaults. `TestCluster` would otherwise use shorter timeouts. */
+/** The production defaults. `ProcessCluster` would otherwise use shorter timeouts. */
 const timing = { heartbeatMs: 100, electionMs: 1_000 };
 
 export interface HostileOptions {
@@ -76,7 +76,7 @@ async function measureAttack(
   directory: string,
   { sameAddress, seconds }: HostileOptions,
 ): Promise<Row> {
-  await using cluster = await TestCluster.start({
+  await using cluster = await ProcessCluster.start({
     ...timing,
     etcd: true,
     directoryOf: (id) => join(directory, `${id}`),

@@ -5,20 +5,20 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
 import { inspectLock } from '@conclave/client/admin';
-import { Child } from '@conclave/testkit/processes/child';
-import { conclave, conclaveArguments, readOutput, runConclave } from '@conclave/testkit/processes/conclave-program';
-import { isRunning } from '@conclave/testkit/processes/family';
-import { requires } from '@conclave/testkit/processes/requires';
-import { type TemporaryDirectory, temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { Child } from '@conclave/harness/processes/child';
+import { conclave, conclaveArguments, readOutput, runConclave } from '@conclave/harness/processes/conclave-program';
+import { isRunning } from '@conclave/harness/processes/family';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
+import { type TemporaryDirectory, temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 
 const timeout = 60_000;
 /** Longer than the test timeout, so no test can pass by waiting for the session to expire. */
 const longTtlMs = 120_000;
 
 let directory: TemporaryDirectory;
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 let client: Client;
 let endpoints: readonly string[] = [];
 
@@ -26,7 +26,7 @@ before(async () => {
   directory = temporaryDirectory();
   // One test runs its command as another user.
   chmodSync(directory.path, 0o755);
-  cluster = await TestCluster.start({ members: 1 });
+  cluster = await ProcessCluster.start({ members: 1 });
   client = await cluster.connect();
   endpoints = ['--endpoints', cluster.endpoints.join(',')];
 });

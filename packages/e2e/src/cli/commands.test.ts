@@ -4,21 +4,21 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
 import { perform } from '@conclave/client/admin';
-import { Child } from '@conclave/testkit/processes/child';
-import { conclave, conclaveArguments, readOutput, runConclave } from '@conclave/testkit/processes/conclave-program';
-import { isRunning } from '@conclave/testkit/processes/family';
-import { outlastTtl } from '@conclave/testkit/processes/outlast-ttl';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { Child } from '@conclave/harness/processes/child';
+import { conclave, conclaveArguments, readOutput, runConclave } from '@conclave/harness/processes/conclave-program';
+import { isRunning } from '@conclave/harness/processes/family';
+import { outlastTtl } from '@conclave/harness/processes/outlast-ttl';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 
 const timeout = 60_000;
 
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 let client: Client;
 let endpoints: readonly string[] = [];
 
 before(async () => {
-  cluster = await TestCluster.start();
+  cluster = await ProcessCluster.start();
   client = await cluster.connect();
   endpoints = ['--endpoints', cluster.endpoints.join(',')];
 });

@@ -2,17 +2,17 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
 import { perform } from '@conclave/client/admin';
-import { type CommandResult, runConclave } from '@conclave/testkit/processes/conclave-program';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
+import { type CommandResult, runConclave } from '@conclave/harness/processes/conclave-program';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 
 const timeout = 60_000;
 
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 let client: Client;
 let endpoints: readonly string[] = [];
 
 before(async () => {
-  cluster = await TestCluster.start();
+  cluster = await ProcessCluster.start();
   client = await cluster.connect();
   endpoints = ['--endpoints', cluster.endpoints.join(',')];
 });

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { perform } from '@conclave/client/admin';
-import type { Child } from '@conclave/testkit/processes/child';
-import { conclave as start } from '@conclave/testkit/processes/conclave-program';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import type { Child } from '@conclave/harness/processes/child';
+import { conclave as start } from '@conclave/harness/processes/conclave-program';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 
 const timeoutMs = 20_000;
 
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 before(async () => {
-  cluster = await TestCluster.start();
+  cluster = await ProcessCluster.start();
 });
 after(async () => cluster[Symbol.asyncDispose]());
 

@@ -4,19 +4,19 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
 import { perform } from '@conclave/client/admin';
-import { Child } from '@conclave/testkit/processes/child';
-import { conclave, conclaveArguments, runConclave } from '@conclave/testkit/processes/conclave-program';
-import { requires } from '@conclave/testkit/processes/requires';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
+import { Child } from '@conclave/harness/processes/child';
+import { conclave, conclaveArguments, runConclave } from '@conclave/harness/processes/conclave-program';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
 
 const timeout = 120_000;
 
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 let client: Client;
 let endpoints: readonly string[] = [];
 
 before(async () => {
-  cluster = await TestCluster.start({ members: 1 });
+  cluster = await ProcessCluster.start({ members: 1 });
   client = await cluster.connect();
   endpoints = ['--endpoints', cluster.endpoints.join(',')];
 });

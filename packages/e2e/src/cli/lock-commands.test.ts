@@ -3,26 +3,26 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Client, ConclaveError } from '@conclave/client';
 import { perform } from '@conclave/client/admin';
-import { Child } from '@conclave/testkit/processes/child';
+import { Child } from '@conclave/harness/processes/child';
 import {
   type CommandResult,
   conclave,
   conclaveArguments,
   readOutput,
   runConclave,
-} from '@conclave/testkit/processes/conclave-program';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+} from '@conclave/harness/processes/conclave-program';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 
 const timeout = 60_000;
 const noDefaults = { host: '', pid: '', program: '' };
 
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 let client: Client;
 let endpoints: readonly string[] = [];
 
 before(async () => {
-  cluster = await TestCluster.start();
+  cluster = await ProcessCluster.start();
   client = await cluster.connect();
   endpoints = ['--endpoints', cluster.endpoints.join(',')];
 });
@@ -326,7 +326,7 @@ test('a closed stderr does not change the exit code', {
 test('--try reports unavailability, not contention, if the cluster stops responding', {
   timeout,
 }, async () => {
-  await using proxied = await TestCluster.start({ proxied: 'everything' });
+  await using proxied = await ProcessCluster.start({ proxied: 'everything' });
   await using watcher = await proxied.connect();
   // Delayed responses leave time to pause the followers between opening the session and requesting the lock.
   for (const proxy of proxied.clientProxies.values()) proxy.set({ delayMs: 1_000 }, 'backward');

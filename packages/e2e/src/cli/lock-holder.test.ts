@@ -5,10 +5,10 @@ import { after, test } from 'node:test';
 import { inspectLease, inspectLock } from '@conclave/client/admin';
 import { realEnvironment } from '@conclave/client/internal';
 import { once } from '@conclave/client/jobs';
-import { conclave, runConclave } from '@conclave/testkit/processes/conclave-program';
-import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
-import { waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { conclave, runConclave } from '@conclave/harness/processes/conclave-program';
+import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 
 const cluster = await SecureCluster.start();
 after(async () => cluster[Symbol.asyncDispose]());

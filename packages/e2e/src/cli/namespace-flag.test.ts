@@ -5,18 +5,18 @@ import { after, before, test } from 'node:test';
 import { rootCertificates } from 'node:tls';
 import type { Client } from '@conclave/client';
 import { once } from '@conclave/client/jobs';
-import { type CommandResult, conclaveArguments, runConclave } from '@conclave/testkit/processes/conclave-program';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
+import { type CommandResult, conclaveArguments, runConclave } from '@conclave/harness/processes/conclave-program';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 
 const timeout = 60_000;
 
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 let root: Client;
 /** An application with the namespace `shop/`. */
 let shop: Client;
 
 before(async () => {
-  cluster = await TestCluster.start({ members: 1 });
+  cluster = await ProcessCluster.start({ members: 1 });
   root = await cluster.connect();
   shop = root.namespace('shop/');
 });

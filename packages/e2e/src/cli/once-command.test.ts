@@ -3,18 +3,18 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { perform, setPrefixQuota } from '@conclave/client/admin';
-import { type CommandResult, conclave, runConclave } from '@conclave/testkit/processes/conclave-program';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { type CommandResult, conclave, runConclave } from '@conclave/harness/processes/conclave-program';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 
 const timeout = 60_000;
 
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 let endpoints: readonly string[] = [];
 
 before(async () => {
-  cluster = await TestCluster.start({ members: 1 });
+  cluster = await ProcessCluster.start({ members: 1 });
   endpoints = ['--endpoints', cluster.endpoints.join(',')];
 });
 

@@ -4,23 +4,23 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { type Client, connect } from '@conclave/client';
 import { perform } from '@conclave/client/admin';
-import { callerTag } from '@conclave/testkit/processes/callers';
-import { conclave, readOutput } from '@conclave/testkit/processes/conclave-program';
-import { isRunning } from '@conclave/testkit/processes/family';
-import { type TemporaryDirectory, temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { callerTag } from '@conclave/harness/processes/callers';
+import { conclave, readOutput } from '@conclave/harness/processes/conclave-program';
+import { isRunning } from '@conclave/harness/processes/family';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { type TemporaryDirectory, temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 
 const timeout = 60_000;
 const ttlMs = 2_000;
 const killAfterMs = 500;
 
 let directory: TemporaryDirectory;
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 let client: Client;
 before(async () => {
   directory = temporaryDirectory();
-  cluster = await TestCluster.start({ proxied: 'everything' });
+  cluster = await ProcessCluster.start({ proxied: 'everything' });
   client = await connect({ endpoints: cluster.endpoints });
 });
 after(async () => {

@@ -14,18 +14,18 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { backup } from '@conclave/client/admin';
 import { fileCache } from '@conclave/client/file-cache';
-import { Child } from '@conclave/testkit/processes/child';
-import { conclaveArguments, readOutput, runConclave } from '@conclave/testkit/processes/conclave-program';
-import { requires } from '@conclave/testkit/processes/requires';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
+import { Child } from '@conclave/harness/processes/child';
+import { conclaveArguments, readOutput, runConclave } from '@conclave/harness/processes/conclave-program';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
 
 const timeout = 90_000;
 
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 let endpoints: readonly string[] = [];
 
 before(async () => {
-  cluster = await TestCluster.start({ members: 1 });
+  cluster = await ProcessCluster.start({ members: 1 });
   endpoints = ['--endpoints', cluster.endpoints.join(',')];
   await using client = await cluster.connect();
   for (let index = 0; index < 10; index++) await client.put(`k${index}`, 'v'.repeat(1_000));

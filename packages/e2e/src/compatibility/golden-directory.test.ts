@@ -4,10 +4,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { connect } from '@conclave/client';
+import { hashFiles } from '@conclave/harness/processes/fingerprint';
+import { stablePorts } from '@conclave/harness/processes/stable-ports';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { exportData, inspectSnapshot, startMember, verifyData } from '@conclave/server';
-import { hashFiles } from '@conclave/testkit/processes/fingerprint';
-import { stablePorts } from '@conclave/testkit/processes/stable-ports';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
 import { readGoldenData, unpackDirectory, unpackFile } from './golden-directory.ts';
 
 /** All released formats, and the current one. */

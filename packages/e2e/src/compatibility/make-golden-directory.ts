@@ -3,9 +3,9 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from '@conclave/client';
 import { perform } from '@conclave/client/admin';
+import { runConclave } from '@conclave/harness/processes/conclave-program';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { exportData, inspectSnapshot, verifyData } from '@conclave/server';
-import { runConclave } from '@conclave/testkit/processes/conclave-program';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
 import { goldenPath, packDirectory, packFile } from './golden-directory.ts';
 
 const format = 1;
@@ -15,7 +15,7 @@ if (existsSync(path) && !process.argv.includes('--write')) {
   process.exit(2);
 }
 
-await using cluster = await TestCluster.start({ members: 1 });
+await using cluster = await ProcessCluster.start({ members: 1 });
 const file = join(cluster.directory.path, 'backup');
 await populate('first');
 await cluster.kill(1);

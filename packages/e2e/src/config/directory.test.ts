@@ -5,14 +5,14 @@ import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 import { perform } from '@conclave/client/admin';
 import { inspectDocument, instance, type Policy, rollBackRelease, setDocuments, updatePolicy } from '@conclave/config';
-import { type CommandResult, conclave, readOutput, runConclave } from '@conclave/testkit/processes/conclave-program';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { type CommandResult, conclave, readOutput, runConclave } from '@conclave/harness/processes/conclave-program';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { z } from 'zod';
 
 const cwd = temporaryDirectory().path;
-const cluster = await TestCluster.start();
+const cluster = await ProcessCluster.start();
 const client = await cluster.connect();
 after(async () => {
   await client.close();
@@ -56,7 +56,7 @@ test('export, a new cluster and apply give equal documents and policies, and the
   await run('export copy');
   assert.equal(readFileSync(join(cwd, 'copy/documents/exact.json'), 'utf8'), exact);
 
-  await using second = await TestCluster.start({ members: 1 });
+  await using second = await ProcessCluster.start({ members: 1 });
   await using other = await second.connect();
   assert.match((await run('apply copy --dry-run', 0, second.environment)).stdout, /would change 7 documents$/);
   assert.equal((await other.list({ all: true })).count, 0);

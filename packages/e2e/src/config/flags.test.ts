@@ -9,13 +9,13 @@ import { after, before, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import type { Client } from '@conclave/client';
 import { listInstances } from '@conclave/config';
-import { collectPageErrors, openBrowser } from '@conclave/testkit/processes/browser';
-import { Child } from '@conclave/testkit/processes/child';
-import { runConclave } from '@conclave/testkit/processes/conclave-program';
-import { requires } from '@conclave/testkit/processes/requires';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
+import { Child } from '@conclave/harness/processes/child';
+import { runConclave } from '@conclave/harness/processes/conclave-program';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { root } from '@conclave/tooling/workspace';
 import { type BuildOptions, build, stop as stopEsbuild, transform } from 'esbuild';
 import { readNamedSamples } from '../packaging/samples.ts';
@@ -36,14 +36,14 @@ const site = createServer((request, response) => {
   }
 });
 let origin: string;
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 let client: Client;
 let env: Readonly<Record<string, string>>;
 
 before(async () => {
   await once(site.listen(0, '127.0.0.1'), 'listening');
   origin = `http://127.0.0.1:${(site.address() as AddressInfo).port}`;
-  cluster = await TestCluster.start({ members: 1, allowOrigin: origin });
+  cluster = await ProcessCluster.start({ members: 1, allowOrigin: origin });
   client = await cluster.connect();
   env = { CONCLAVE_ENDPOINTS: cluster.endpoints.join() };
   for (const command of block('sh').trim().split('\n')) {

@@ -2,9 +2,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Client } from '@conclave/client';
 import { listInstances } from '@conclave/config';
-import { Child } from '@conclave/testkit/processes/child';
-import { type TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { Child } from '@conclave/harness/processes/child';
+import { type ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import * as esbuild from 'esbuild';
 
 const size = 20;
@@ -15,12 +15,12 @@ const longTtlMs = 60_000;
 export class Fleet implements AsyncDisposable {
   /** In the order in which rollouts select them. */
   ids: readonly string[] = Array.from({ length: size }, (_, index) => `web-${index}`);
-  readonly #cluster: TestCluster;
+  readonly #cluster: ProcessCluster;
   readonly #client: Client;
   /** Every process that has run under each ID, the latest last. */
   readonly #processes = new Map<string, Child[]>();
 
-  constructor(cluster: TestCluster, client: Client) {
+  constructor(cluster: ProcessCluster, client: Client) {
     this.#cluster = cluster;
     this.#client = client;
   }

@@ -5,10 +5,10 @@ import { after, before, test } from 'node:test';
 import { type Client, connect } from '@conclave/client';
 import { createToken } from '@conclave/client/admin';
 import { rollBackRelease, type Schema, setDocuments, updatePolicy } from '@conclave/config';
-import { isRunning } from '@conclave/testkit/processes/family';
-import { requires } from '@conclave/testkit/processes/requires';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { isRunning } from '@conclave/harness/processes/family';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 
 const options = { timeout: 180_000, skip: requires('linux') };
 /** A write may wait for the validator to start several times. */
@@ -24,12 +24,12 @@ const attacks: Readonly<Record<string, readonly [Schema, unknown]>> = {
   memory: [{ contains: { allOf: Array.from({ length: 500 }, () => false) } }, Array.from({ length: 50_000 }, () => 0)],
 };
 
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 let client: Client;
 let attackerToken: string;
 
 before(async () => {
-  cluster = await TestCluster.start({ members: 1 });
+  cluster = await ProcessCluster.start({ members: 1 });
   client = await cluster.connect();
   ({ token: attackerToken } = await createToken(client, 'mallory', { roles: ['admin'] }));
   for (const [name, [schema]] of Object.entries(attacks)) await updatePolicy(client, name, () => ({ schema }));

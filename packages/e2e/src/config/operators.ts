@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import type { Client } from '@conclave/client';
 import { createToken, setRole } from '@conclave/client/admin';
 import { inspectDocument, isOpen, type Release, type StoredDocument } from '@conclave/config';
-import type { Child } from '@conclave/testkit/processes/child';
-import { type CommandResult, conclave, runConclave } from '@conclave/testkit/processes/conclave-program';
-import { Proxy } from '@conclave/testkit/processes/proxy';
-import { type TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import type { Child } from '@conclave/harness/processes/child';
+import { type CommandResult, conclave, runConclave } from '@conclave/harness/processes/conclave-program';
+import { type ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { Proxy } from '@conclave/harness/processes/proxy';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import type { Fleet } from './fleet.ts';
 import type { Settings } from './service.process.ts';
 
@@ -32,7 +32,7 @@ export async function createReviewers(client: Client): Promise<Tokens> {
 }
 
 interface Site {
-  readonly cluster: TestCluster;
+  readonly cluster: ProcessCluster;
   readonly client: Client;
   readonly fleet: Fleet;
   readonly tokens: Tokens;

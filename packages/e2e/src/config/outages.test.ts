@@ -10,14 +10,14 @@ import {
   rollBackRelease,
   updatePolicy,
 } from '@conclave/config';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { Fleet } from './fleet.ts';
 import { createReviewers, Operators, steps } from './operators.ts';
 import type { Settings } from './service.process.ts';
 
 const stable = JSON.stringify({ name: 'stable' });
-const cluster = await TestCluster.start();
+const cluster = await ProcessCluster.start();
 const client = await cluster.connect();
 const fleet = new Fleet(cluster, client);
 const tokens = await createReviewers(client);

@@ -12,21 +12,21 @@ import {
   setDocuments,
   updatePolicy,
 } from '@conclave/config';
-import { Child } from '@conclave/testkit/processes/child';
+import { Child } from '@conclave/harness/processes/child';
 import {
   type CommandResult,
   conclave,
   conclaveArguments,
   runConclave,
-} from '@conclave/testkit/processes/conclave-program';
-import { requires } from '@conclave/testkit/processes/requires';
-import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
-import { SmallDisk } from '@conclave/testkit/processes/small-disk';
-import { stablePorts } from '@conclave/testkit/processes/stable-ports';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+} from '@conclave/harness/processes/conclave-program';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
+import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
+import { SmallDisk } from '@conclave/harness/processes/small-disk';
+import { stablePorts } from '@conclave/harness/processes/stable-ports';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 
-const cluster = await TestCluster.start({ members: 1 });
+const cluster = await ProcessCluster.start({ members: 1 });
 const client = await cluster.connect();
 after(async () => {
   await client.close();
@@ -109,7 +109,7 @@ http {
   server { include listen.conf; return 200 one; }
 }`;
 
-/** Only a master process can reload. It erases the environment by which testkit finds it, so it dies with this one. */
+/** Only a master process can reload. It erases the environment by which the harness finds it, so it dies with this one. */
 async function startNginx(host: Host): Promise<Child> {
   const args = ['--pdeathsig', 'TERM', 'nginx', '-p', '.', '-e', 'stderr', '-c', 'app.conf'];
   const nginx = new Child(args, { program: 'setpriv', cwd: host.directory });

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import type { StandardSchema } from '@conclave/client';
 import { instance, releaseStatus, rollBackRelease, setDocuments, updatePolicy } from '@conclave/config';
-import { runConclave } from '@conclave/testkit/processes/conclave-program';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { runConclave } from '@conclave/harness/processes/conclave-program';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 
 const anything: StandardSchema<unknown, unknown> = {
   '~standard': { version: 1, vendor: 'test', validate: (value) => ({ value }) },
@@ -18,7 +18,7 @@ async function succeed(...args: readonly string[]): Promise<void> {
 }
 
 test('a restore rolls back the release that was rolling, and keeps policies and instances working', async () => {
-  await using cluster = await TestCluster.start({ members: 1 });
+  await using cluster = await ProcessCluster.start({ members: 1 });
   await using client = await cluster.connect();
   const rollout = { steps: ['100%'], bakeMs: 600_000, maxFailedPercent: 0 };
   await updatePolicy(client, 'limits', () => ({ schema: { type: 'number' }, rollout }), { initialText: '1' });

@@ -6,9 +6,9 @@ import { after, before, test } from 'node:test';
 import { blockPrincipal, createToken, revokeToken, setIssuer, setRole, whoami } from '@conclave/client/admin';
 import { keyHistory } from '@conclave/client/history';
 import { once } from '@conclave/client/jobs';
-import { collectPageErrors, openBrowser } from '@conclave/testkit/processes/browser';
-import { requires } from '@conclave/testkit/processes/requires';
-import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
+import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
+import { requires } from '@conclave/harness/processes/requires';
+import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import type { BrowserContext, Locator, Page } from 'playwright-core';
 import { buildDashboard, checkAppearance, desktop, expectText, submitToken } from './harness.ts';
 

@@ -11,10 +11,10 @@ import {
   setDocuments,
   updatePolicy,
 } from '@conclave/config';
-import { collectPageErrors, openBrowser } from '@conclave/testkit/processes/browser';
-import { requires } from '@conclave/testkit/processes/requires';
-import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
+import { requires } from '@conclave/harness/processes/requires';
+import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import type { BrowserContext, Locator, Page } from 'playwright-core';
 import {
   buildDashboard,

@@ -4,11 +4,11 @@ import { after, before, test } from 'node:test';
 import { type Client, connect } from '@conclave/client';
 import { grantLease, inspectLock, revokeLease, transferLeader } from '@conclave/client/admin';
 import { cron, once } from '@conclave/client/jobs';
-import { collectPageErrors, openBrowser } from '@conclave/testkit/processes/browser';
-import { requires } from '@conclave/testkit/processes/requires';
-import { type TemporaryDirectory, temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
+import { type TemporaryDirectory, temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import type { BrowserContext, Locator, Page } from 'playwright-core';
 import {
   buildDashboard,
@@ -39,7 +39,7 @@ const pages = {
 } as const;
 const manyKeys = 100_000;
 
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 let client: Client;
 let profile: TemporaryDirectory;
 let browser: BrowserContext;
@@ -52,7 +52,7 @@ before(async () => {
   if (skip !== false) return;
   await buildDashboard();
   profile = temporaryDirectory();
-  cluster = await TestCluster.start();
+  cluster = await ProcessCluster.start();
   browser = await openBrowser(profile.path);
   client = await cluster.connect();
   [server = 0] = await cluster.followers();

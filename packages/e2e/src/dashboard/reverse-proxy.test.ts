@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { openBrowser } from '@conclave/testkit/processes/browser';
-import { requires } from '@conclave/testkit/processes/requires';
-import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
-import { stablePorts } from '@conclave/testkit/processes/stable-ports';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
+import { openBrowser } from '@conclave/harness/processes/browser';
+import { requires } from '@conclave/harness/processes/requires';
+import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
+import { stablePorts } from '@conclave/harness/processes/stable-ports';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { issueCertificates, publicName, startProxy } from '../http/documented-proxy.ts';
 import { buildDashboard, expectText, submitToken } from './harness.ts';
 

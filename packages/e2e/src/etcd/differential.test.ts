@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { requires } from '@conclave/testkit/processes/requires';
+import { requires } from '@conclave/harness/processes/requires';
 import { root } from '@conclave/tooling/workspace';
 import * as fc from 'fast-check';
 import { differences } from './differential/differences.ts';

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { conclaveScript, readOutput } from '@conclave/testkit/processes/conclave-program';
-import type { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
-import { waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
+import { conclaveScript, readOutput } from '@conclave/harness/processes/conclave-program';
+import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import type { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { root } from '@conclave/tooling/workspace';
 import { parse } from 'yaml';
 

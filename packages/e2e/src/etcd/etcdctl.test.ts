@@ -1,11 +1,11 @@
 // Runs the same etcdctl commands against a new etcd and a new `conclave dev --etcd`, and compares their output.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { conclave } from '@conclave/testkit/processes/conclave-program';
-import { startEtcd } from '@conclave/testkit/processes/etcd-server';
-import { requires } from '@conclave/testkit/processes/requires';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
-import { waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
+import { conclave } from '@conclave/harness/processes/conclave-program';
+import { startEtcd } from '@conclave/harness/processes/etcd-server';
+import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { runScript } from './documented-setup.ts';
 
 const prelude = String.raw`

@@ -2,9 +2,9 @@
 import { once } from 'node:events';
 import type { SecureClientSessionOptions } from 'node:http2';
 import { type ClientHttp2Session, type ClientHttp2Stream, connect, type OutgoingHttpHeaders } from 'node:http2';
-import { grpcMessage } from '@conclave/testkit/attacks/grpc-frames';
-import { waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { grpcMessage } from '@conclave/harness/attacks/grpc-frames';
+import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 
 const prefixBytes = 5;
 

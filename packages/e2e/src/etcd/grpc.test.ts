@@ -5,11 +5,11 @@ import { connect as connectTcp } from 'node:net';
 import { after, before, test } from 'node:test';
 import { connect as connectTls } from 'node:tls';
 import { createToken, revokeToken } from '@conclave/client/admin';
+import { frameTypes, grpcMessage, preface, protobuf } from '@conclave/harness/attacks/grpc-frames';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
+import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { DiskMonitor } from '@conclave/member/src/replication/disk-monitor.ts';
 import { issueCertificate } from '@conclave/server';
-import { frameTypes, grpcMessage, preface, protobuf } from '@conclave/testkit/attacks/grpc-frames';
-import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
 import { Etcd3 } from 'etcd3';
 import { GrpcClient, paths, until } from './grpc-client.ts';
 
@@ -217,7 +217,7 @@ test('without --etcd, a member tells gRPC clients so, and loads neither protobuf
   const toUrl = (code: string): string => `data:text/javascript,${encodeURIComponent(code)}`;
   const hook = `export const resolve = (name, context, next) => name === "node:http2" ? null : next(name, context)`;
   const env = { NODE_OPTIONS: `--import=${toUrl(`(await import("node:module")).register("${toUrl(hook)}")`)}` };
-  await using cluster = await TestCluster.start({ members: 1, env });
+  await using cluster = await ProcessCluster.start({ members: 1, env });
   const etcd = new Etcd3({ hosts: cluster.endpoint(1).replace('ws', 'http') });
   t.after(() => etcd.close());
   await assert.rejects(etcd.get('key').string(), /12 UNIMPLEMENTED: .* start it with --etcd/);
@@ -235,7 +235,7 @@ test('without --etcd, a member tells gRPC clients so, and loads neither protobuf
 });
 
 test('a member without a leader fails the calls that need one', async () => {
-  await using cluster = await TestCluster.start({ members: 2, etcd: true, electionMs: 1_500 });
+  await using cluster = await ProcessCluster.start({ members: 2, etcd: true, electionMs: 1_500 });
   using isolated = new GrpcClient(cluster.endpoint(1));
   const status = await isolated.call(paths.authenticate, protobuf({ 2: 'any' }));
   assert.equal(status, '9 etcdserver: authentication is not enabled');

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseOptions } from '@conclave/testkit/faults/options';
-import { formatReport, listFailures } from '@conclave/testkit/faults/report';
-import { runFaults } from '@conclave/testkit/faults/runner';
-import { requires } from '@conclave/testkit/processes/requires';
+import { parseOptions } from '@conclave/harness/faults/options';
+import { formatReport, listFailures } from '@conclave/harness/faults/report';
+import { runFaults } from '@conclave/harness/faults/runner';
+import { requires } from '@conclave/harness/processes/requires';
 
 test('histories through the etcd and HTTP APIs pass all checkers when the leader is killed, paused or cut off', {
   skip: requires('python'),

@@ -9,23 +9,23 @@ import { pipeline } from 'node:stream/promises';
 import { after, before, describe, test } from 'node:test';
 import type { Client } from '@conclave/client';
 import { inspectLease, revokeLease } from '@conclave/client/admin';
+import type { Child } from '@conclave/harness/processes/child';
+import { type CommandResult, conclave, readOutput, runConclave } from '@conclave/harness/processes/conclave-program';
+import { type EtcdServer, startEtcd } from '@conclave/harness/processes/etcd-server';
+import { OpensslPki } from '@conclave/harness/processes/openssl-pki';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
 import { limits } from '@conclave/protocol';
-import type { Child } from '@conclave/testkit/processes/child';
-import { type CommandResult, conclave, readOutput, runConclave } from '@conclave/testkit/processes/conclave-program';
-import { type EtcdServer, startEtcd } from '@conclave/testkit/processes/etcd-server';
-import { OpensslPki } from '@conclave/testkit/processes/openssl-pki';
-import { requires } from '@conclave/testkit/processes/requires';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
 import { Etcd3 } from 'etcd3';
 
 describe('import-etcd', { skip: requires('etcd', 'openssl') }, () => {
-  let cluster: TestCluster;
+  let cluster: ProcessCluster;
   let client: Client;
   let server: EtcdServer;
   let etcd: Etcd3;
 
   before(async () => {
-    cluster = await TestCluster.start({ members: 1 });
+    cluster = await ProcessCluster.start({ members: 1 });
     client = await cluster.connect();
     server = await startEtcd({ flags: ['--max-request-bytes=4000000'] });
     etcd = new Etcd3({ hosts: server.url, grpcOptions: { 'grpc.max_receive_message_length': -1 } });

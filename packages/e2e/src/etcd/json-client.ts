@@ -1,7 +1,7 @@
 // A client of etcd's JSON gateway.
 import { type IncomingMessage, request } from 'node:http';
 import { createInterface } from 'node:readline';
-import { waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
+import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 
 // oxlint-disable-next-line no-explicit-any -- the tests check the shape of each response
 export type Json = any;

@@ -1,17 +1,17 @@
 // Tests the behavior that only the JSON gateway has. `differential.test.ts` compares its responses with etcd's.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { requires } from '@conclave/testkit/processes/requires';
-import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
+import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { codeBlocks, runScript } from './documented-setup.ts';
 import { type Json, JsonClient } from './json-client.ts';
 
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 let client: JsonClient;
 
 before(async () => {
-  cluster = await TestCluster.start({ members: 1, etcd: true });
+  cluster = await ProcessCluster.start({ members: 1, etcd: true });
   client = new JsonClient(cluster.endpoint(1));
 });
 after(async () => cluster[Symbol.asyncDispose]());

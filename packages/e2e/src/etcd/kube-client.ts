@@ -1,9 +1,9 @@
 // A client of the Kubernetes API that retries, as Kubernetes' own clients do while the store elects a leader.
 import assert from 'node:assert/strict';
 import { createInterface } from 'node:readline';
-import type { KubeApiserver } from '@conclave/testkit/processes/kube-apiserver';
-import { waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import type { KubeApiserver } from '@conclave/harness/processes/kube-apiserver';
+import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 
 const retryMs = 200;
 

@@ -4,9 +4,9 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Client } from '@conclave/client';
 import { inspectLease } from '@conclave/client/admin';
-import { runConclave } from '@conclave/testkit/processes/conclave-program';
-import { startKubeApiserver } from '@conclave/testkit/processes/kube-apiserver';
-import type { TestCluster } from '@conclave/testkit/processes/test-cluster';
+import { runConclave } from '@conclave/harness/processes/conclave-program';
+import { startKubeApiserver } from '@conclave/harness/processes/kube-apiserver';
+import type { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { eventually, KubeClient, type KubeObject } from './kube-client.ts';
 
 const core = '/api/v1/namespaces/moved';
@@ -38,7 +38,7 @@ const widgetDefinition = {
 };
 
 /** Backs up a new cluster and restores it, which advances its revision. */
-export async function advanceRevision(cluster: TestCluster): Promise<void> {
+export async function advanceRevision(cluster: ProcessCluster): Promise<void> {
   const conclave = async (...args: string[]): Promise<void> => {
     const { code, stderr } = await runConclave(args, { env: cluster.environment });
     assert.equal(code, 0, stderr);

@@ -8,16 +8,16 @@ import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, connect } from '@conclave/client';
 import { createToken, setAccessMode, transferLeader } from '@conclave/client/admin';
+import { Child } from '@conclave/harness/processes/child';
+import { runConclave } from '@conclave/harness/processes/conclave-program';
+import { startEtcd } from '@conclave/harness/processes/etcd-server';
+import { startKubeApiserver } from '@conclave/harness/processes/kube-apiserver';
+import { OpensslPki } from '@conclave/harness/processes/openssl-pki';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { adminSocketPath } from '@conclave/server';
-import { Child } from '@conclave/testkit/processes/child';
-import { runConclave } from '@conclave/testkit/processes/conclave-program';
-import { startEtcd } from '@conclave/testkit/processes/etcd-server';
-import { startKubeApiserver } from '@conclave/testkit/processes/kube-apiserver';
-import { OpensslPki } from '@conclave/testkit/processes/openssl-pki';
-import { requires } from '@conclave/testkit/processes/requires';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
 import { codeBlocks, runScript } from './documented-setup.ts';
 import { eventually, KubeClient, type KubeObject } from './kube-client.ts';
 import { advanceRevision, checkMoved, populate } from './kubernetes-move.ts';
@@ -38,7 +38,7 @@ test('Kubernetes moves from etcd, and keeps working while each member is killed 
   using directory = temporaryDirectory();
   const files = writeCertificates(directory.path);
   const auditLog = join(directory.path, 'audit.log');
-  await using cluster = await TestCluster.start({
+  await using cluster = await ProcessCluster.start({
     env: {
       CONCLAVE_ETCD: 'true',
       CONCLAVE_ETCD_CLIENT_CA: files.clientCa,
@@ -155,14 +155,14 @@ function writeCertificates(directory: string) {
 }
 
 /** Returns an admin token. */
-async function enforceAccess(cluster: TestCluster): Promise<string> {
+async function enforceAccess(cluster: ProcessCluster): Promise<string> {
   await using host = await connect({ endpoints: [`unix:${adminSocketPath(cluster.directoryOf(1))}`] });
   const { token } = await createToken(host, 'root', { roles: ['admin'] });
   await setAccessMode(host, 'enforce');
   return token;
 }
 
-async function killAsLeader(cluster: TestCluster, admin: Client, id: number): Promise<void> {
+async function killAsLeader(cluster: ProcessCluster, admin: Client, id: number): Promise<void> {
   await eventually(async () => {
     const { leader, members } = await admin.status();
     assert.ok(!members.some(({ role }) => role === 'unreachable'), 'a member has not returned');

@@ -4,12 +4,12 @@ import { after, before, test } from 'node:test';
 import { type Client, connect } from '@conclave/client';
 import { createToken, setAccessMode, setPrefixQuota, setRole } from '@conclave/client/admin';
 import { updatePolicy } from '@conclave/config';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { atomically, everything, get, grant, put, remove, times, txn } from './differential/requests.ts';
 import { type Message, Server } from './differential/server.ts';
 import { messagesIn, type Outcome, perform, type Step } from './differential/steps.ts';
 
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 let client: Client;
 let server: Server;
 
@@ -19,7 +19,7 @@ const errorOf = async (step: Step, to = server): Promise<string> => (await perfo
 const entriesOf = async (step: Step): Promise<Message[]> => (await send(step))['kvs'] as Message[];
 
 before(async () => {
-  cluster = await TestCluster.start({ members: 1, etcd: true });
+  cluster = await ProcessCluster.start({ members: 1, etcd: true });
   client = await cluster.connect();
   server = new Server(url());
 });

@@ -1,16 +1,16 @@
 // Streams on a follower, while the cluster changes its leader and then loses its quorum.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Child } from '@conclave/testkit/processes/child';
-import { requires } from '@conclave/testkit/processes/requires';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
+import { Child } from '@conclave/harness/processes/child';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
 import { Etcd3 } from 'etcd3';
 import { until } from './grpc-client.ts';
 
 test('streams outlast a change of leader, and those that need one fail without a quorum', {
   skip: requires('etcdctl'),
 }, async (t) => {
-  await using cluster = await TestCluster.start({ etcd: true });
+  await using cluster = await ProcessCluster.start({ etcd: true });
   for (const id of cluster.ids) await cluster.ready(id);
   const [own, other] = (await cluster.followers()) as [number, number];
   const leader = await cluster.leader();

@@ -11,8 +11,6 @@ import { after, afterEach, before, mock, test } from 'node:test';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { type Member, memberBounds } from '@conclave/member';
-import { ProtocolError } from '@conclave/protocol';
 import {
   callFrames,
   deepTransaction,
@@ -25,8 +23,10 @@ import {
   protobuf,
   repeat,
   wideTransaction,
-} from '@conclave/testkit/attacks/grpc-frames';
-import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
+} from '@conclave/harness/attacks/grpc-frames';
+import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
+import { type Member, memberBounds } from '@conclave/member';
+import { ProtocolError } from '@conclave/protocol';
 import { type GrpcCall, GrpcClient, paths, until } from './grpc-client.ts';
 
 setFlagsFromString('--expose-gc');

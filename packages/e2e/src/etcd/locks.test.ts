@@ -3,17 +3,17 @@ import assert from 'node:assert/strict';
 import { request } from 'node:http';
 import { createInterface } from 'node:readline';
 import { after, before, test } from 'node:test';
-import { Child } from '@conclave/testkit/processes/child';
-import { requires } from '@conclave/testkit/processes/requires';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
+import { Child } from '@conclave/harness/processes/child';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
 import { until } from './grpc-client.ts';
 import { type Json, JsonClient } from './json-client.ts';
 
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 let json: JsonClient;
 
 before(async () => {
-  cluster = await TestCluster.start({ members: 1, etcd: true });
+  cluster = await ProcessCluster.start({ members: 1, etcd: true });
   json = new JsonClient(cluster.endpoint(1));
 });
 after(async () => cluster[Symbol.asyncDispose]());

@@ -2,11 +2,11 @@
 import { spawnSync } from 'node:child_process';
 import { chownSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Child } from '@conclave/testkit/processes/child';
-import { findBinDirectory, serverUser, spawnAs } from '@conclave/testkit/processes/postgres-server';
-import { stablePorts } from '@conclave/testkit/processes/stable-ports';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
-import { waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
+import type { Child } from '@conclave/harness/processes/child';
+import { findBinDirectory, serverUser, spawnAs } from '@conclave/harness/processes/postgres-server';
+import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { stablePorts } from '@conclave/harness/processes/stable-ports';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { Client } from 'pg';
 import { stringify } from 'yaml';
 

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { chmodSync } from 'node:fs';
 import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import { outlastTtl } from '@conclave/testkit/processes/outlast-ttl';
-import { Proxy } from '@conclave/testkit/processes/proxy';
-import { requires } from '@conclave/testkit/processes/requires';
-import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { outlastTtl } from '@conclave/harness/processes/outlast-ttl';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
+import { Proxy } from '@conclave/harness/processes/proxy';
+import { requires } from '@conclave/harness/processes/requires';
+import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { followSetup } from './documented-setup.ts';
 import { leaderTtlMs, type PatroniNode, startPatroni } from './patroni-node.ts';
 
@@ -62,7 +62,7 @@ async function until(condition: () => unknown, ...nodes: readonly PatroniNode[])
 }
 
 test('Patroni fails over with Conclave as its store, and never has two primaries', { skip }, async (context) => {
-  await using cluster = await TestCluster.start({ etcd: true });
+  await using cluster = await ProcessCluster.start({ etcd: true });
   await using client = await cluster.connect();
   const ports = cluster.endpoints.map((url) => Number(new URL(url).port));
   const proxies = await Promise.all(ports.map(async (targetPort) => Proxy.start({ targetPort })));

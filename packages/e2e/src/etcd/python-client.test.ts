@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Child } from '@conclave/testkit/processes/child';
-import { requires } from '@conclave/testkit/processes/requires';
-import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
-import { waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
+import { Child } from '@conclave/harness/processes/child';
+import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
+import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 
 const program = `
 import etcd3, sys

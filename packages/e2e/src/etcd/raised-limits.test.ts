@@ -3,21 +3,21 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
 import { setClusterQuota } from '@conclave/client/admin';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { clusterQuotas, limits } from '@conclave/protocol';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
 import { Etcd3 } from 'etcd3';
 import { until } from './grpc-client.ts';
 
 const { requestBytes, txnOps } = clusterQuotas;
 
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 let client: Client;
 let etcd: Etcd3;
 let follower: number;
 
 before(async () => {
   // As the docs advise for these limits, because the members share their cores.
-  cluster = await TestCluster.start({ etcd: true, electionMs: 3_000, heartbeatMs: 100 });
+  cluster = await ProcessCluster.start({ etcd: true, electionMs: 3_000, heartbeatMs: 100 });
   for (const id of cluster.ids) await cluster.ready(id);
   client = await cluster.connect();
   follower = (await cluster.followers())[0]!;

@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { Child } from '@conclave/testkit/processes/child';
-import { requires } from '@conclave/testkit/processes/requires';
-import { stablePorts } from '@conclave/testkit/processes/stable-ports';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { Child } from '@conclave/harness/processes/child';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
+import { stablePorts } from '@conclave/harness/processes/stable-ports';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 
 const files = 50_000;
 const filesPerTxn = 1_000;
@@ -16,7 +16,7 @@ const folderPrefix = 'seaweedfs./folder\0';
 const content = 'x'.repeat(500);
 
 /** Starts a master, a volume server and a filer. Returns the process and the filer's URL. */
-async function startSeaweed(cluster: TestCluster): Promise<[Child, string]> {
+async function startSeaweed(cluster: ProcessCluster): Promise<[Child, string]> {
   const cwd = join(cluster.directory.path, 'seaweedfs');
   mkdirSync(cwd);
   const servers = cluster.endpoints.map((endpoint) => new URL(endpoint).host);
@@ -37,7 +37,7 @@ test('SeaweedFS deletes a folder of 50,000 files with no election, while another
   skip: requires('seaweedfs'),
 }, async (context) => {
   // The default timeouts of a member.
-  await using cluster = await TestCluster.start({ etcd: true, electionMs: 1_000, heartbeatMs: 100 });
+  await using cluster = await ProcessCluster.start({ etcd: true, electionMs: 1_000, heartbeatMs: 100 });
   for (const id of cluster.ids) await cluster.ready(id);
   await using client = await cluster.connect();
   const [child, filer] = await startSeaweed(cluster);

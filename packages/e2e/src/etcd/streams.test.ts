@@ -2,16 +2,16 @@
 import assert from 'node:assert/strict';
 import type { Duplex } from 'node:stream';
 import { after, before, test } from 'node:test';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { Etcd3, type IWatchRequest, type IWatchResponse } from 'etcd3';
 import { until } from './grpc-client.ts';
 
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 let client: Etcd3;
 
 before(async () => {
-  cluster = await TestCluster.start({ members: 1, etcd: true });
+  cluster = await ProcessCluster.start({ members: 1, etcd: true });
   client = new Etcd3({ hosts: new URL(cluster.endpoint(1)).host });
 });
 

@@ -4,12 +4,12 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { Child } from '@conclave/testkit/processes/child';
-import { requires } from '@conclave/testkit/processes/requires';
-import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
-import { stablePorts } from '@conclave/testkit/processes/stable-ports';
-import { waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { Child } from '@conclave/harness/processes/child';
+import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
+import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
+import { stablePorts } from '@conclave/harness/processes/stable-ports';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { stringify } from 'yaml';
 import { codeBlocks, followSetup, runScript } from './documented-setup.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { program } from './program.ts';
 
 const ttlMs = '1000';
@@ -8,7 +8,7 @@ const ttlMs = '1000';
 test("a paused holder's late write is accepted without the fence, and rejected with it", {
   timeout: 120_000,
 }, async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await ProcessCluster.start();
   await using demo = program('fencing-demo.ts', [ttlMs], cluster.environment);
   assert.equal((await demo.waitForExit(60_000)).code, 0, demo.output());
   const lines = demo.lines.map(({ text }) => text.replace(/fence \d+/, 'fence N'));

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { program, waitForOutput } from './program.ts';
 
 const changeTimeoutMs = 15_000;
 
 test('a service follows its configuration, and keeps the last valid one', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await ProcessCluster.start();
   await using client = await cluster.connect();
   await using service = program('live-config.ts', ['0'], cluster.environment);
   const url = await waitForOutput(service, /the limit is at (\S+)/);

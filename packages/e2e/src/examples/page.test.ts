@@ -1,11 +1,11 @@
 // A browser as a client: Debian's Chromium against a real cluster.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { collectPageErrors, openBrowser, openFreezableBrowser } from '@conclave/testkit/processes/browser';
-import { requires } from '@conclave/testkit/processes/requires';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { collectPageErrors, openBrowser, openFreezableBrowser } from '@conclave/harness/processes/browser';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import type { Page } from 'playwright-core';
 import { program, waitForOutput } from './program.ts';
 
@@ -16,7 +16,7 @@ test('a page mirrors and edits keys, and misses no change when it is frozen or l
 }, async () => {
   await using server = program('page/serve.ts', ['0']);
   const pageUrl = await waitForOutput(server, /the page is at (\S+)/);
-  await using cluster = await TestCluster.start({ allowOrigin: pageUrl });
+  await using cluster = await ProcessCluster.start({ allowOrigin: pageUrl });
   await using client = await cluster.connect();
   await client.put('flags/dark', 'off');
   await client.put('other', 'unseen');
@@ -98,7 +98,7 @@ test('a page from a foreign origin is rejected, and the close reason says why', 
 }, async () => {
   await using server = program('page/serve.ts', ['0']);
   const pageUrl = await waitForOutput(server, /the page is at (\S+)/);
-  await using cluster = await TestCluster.start({ members: 1 });
+  await using cluster = await ProcessCluster.start({ members: 1 });
   using profile = temporaryDirectory();
   const context = await openBrowser(profile.path);
   try {

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { Child } from '@conclave/testkit/processes/child';
+import { Child } from '@conclave/harness/processes/child';
 import { root } from '@conclave/tooling/workspace';
 
 /** Programs run from the packages' sources, as the tests do. */

@@ -2,16 +2,16 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { root } from '@conclave/tooling/workspace';
 import { program } from './program.ts';
 
 const examples = join(root, 'docs/examples');
 const runTimeoutMs = 30_000;
 
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 before(async () => {
-  cluster = await TestCluster.start();
+  cluster = await ProcessCluster.start();
 });
 after(async () => cluster[Symbol.asyncDispose]());
 

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { program } from './program.ts';
 
 const waitTimeoutMs = 30_000;
 const maxAttempts = 10;
 
 /** Kills an instance in the middle of a report and returns that firing. Retries if the report finished first. */
-async function killDuringReport(cluster: TestCluster): Promise<string> {
+async function killDuringReport(cluster: ProcessCluster): Promise<string> {
   for (let attempt = 0; attempt < maxAttempts; attempt++) {
     await using ada = program('scheduled-report.ts', ['ada'], cluster.environment);
     const firing = /^ada begins (\S+), attempt 1/.exec(await ada.line(/^ada begins/, waitTimeoutMs))?.[1] ?? '';
@@ -19,7 +19,7 @@ async function killDuringReport(cluster: TestCluster): Promise<string> {
 }
 
 test('every firing is reported once, and another instance repeats an interrupted one', async () => {
-  await using cluster = await TestCluster.start({ members: 1 });
+  await using cluster = await ProcessCluster.start({ members: 1 });
   await using client = await cluster.connect();
   await using bob = program('scheduled-report.ts', ['bob'], cluster.environment);
   await bob.line(/^bob filed/, waitTimeoutMs);

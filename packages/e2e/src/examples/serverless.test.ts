@@ -3,11 +3,11 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { inspectLease, inspectLock, listLeases } from '@conclave/client/admin';
-import { Child } from '@conclave/testkit/processes/child';
-import type { Proxy } from '@conclave/testkit/processes/proxy';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { Child } from '@conclave/harness/processes/child';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import type { Proxy } from '@conclave/harness/processes/proxy';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { root } from '@conclave/tooling/workspace';
 import { readNamedSamples } from '../packaging/samples.ts';
 import { fromSource, waitForOutput } from './program.ts';
@@ -19,7 +19,7 @@ test('the handler in servers.md reuses its connection, and survives a freeze tha
   const handler = join(project.path, 'handler.mts');
   writeFileSync(handler, readNamedSamples('docs/guides/servers.md')['handler.ts'] ?? '');
 
-  await using cluster = await TestCluster.start({ members: 1, proxied: 'everything' });
+  await using cluster = await ProcessCluster.start({ members: 1, proxied: 'everything' });
   await using client = await cluster.connect();
   const proxy = cluster.clientProxies.get(1) as Proxy;
   await using host = new Child([...fromSource, join(import.meta.dirname, 'function-host.process.ts'), handler], {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Child } from '@conclave/testkit/processes/child';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import type { Child } from '@conclave/harness/processes/child';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { program, waitForOutput } from './program.ts';
 
 const takeoverTimeoutMs = 30_000;
@@ -21,7 +21,7 @@ interface Line {
 test('another worker takes over with a larger fence when the active one is killed, paused or stopped', async () => {
   await using ledger = program('fenced-ledger.ts', ['0']);
   const ledgerUrl = await waitForOutput(ledger, /the ledger is at (\S+)/);
-  await using cluster = await TestCluster.start({ members: 1 });
+  await using cluster = await ProcessCluster.start({ members: 1 });
   const env = { ...cluster.environment, LEDGER_URL: ledgerUrl };
   const start = (name: string): Worker => ({ name, process: program('worker-fleet.ts', [name], env) });
   await using ada = start('ada').process;

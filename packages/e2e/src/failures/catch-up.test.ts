@@ -3,8 +3,8 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { connect } from '@conclave/client';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 
 /** The total size exceeds core's `keptLogBytes`, so the stopped member needs a snapshot. */
 const writes = 20_000;
@@ -15,7 +15,7 @@ const keys = 500;
 test('a member behind the compacted log catches up from a snapshot under load and persists it', {
   timeout: 240_000,
 }, async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await ProcessCluster.start();
   await using client = await cluster.connect();
   const [lagging = 0] = await cluster.followers();
   await client.put('k/0', '0');

@@ -2,15 +2,15 @@
 import assert from 'node:assert/strict';
 import { cpSync, renameSync, rmSync } from 'node:fs';
 import { after, before, test } from 'node:test';
-import type { Child } from '@conclave/testkit/processes/child';
-import { conclave } from '@conclave/testkit/processes/conclave-program';
-import { stablePorts } from '@conclave/testkit/processes/stable-ports';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
+import type { Child } from '@conclave/harness/processes/child';
+import { conclave } from '@conclave/harness/processes/conclave-program';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { stablePorts } from '@conclave/harness/processes/stable-ports';
 
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 
 before(async () => {
-  cluster = await TestCluster.start();
+  cluster = await ProcessCluster.start();
 });
 after(async () => cluster?.[Symbol.asyncDispose]());
 

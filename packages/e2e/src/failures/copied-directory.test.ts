@@ -1,13 +1,13 @@
 import { cpSync } from 'node:fs';
 import { test } from 'node:test';
-import { conclave } from '@conclave/testkit/processes/conclave-program';
-import { stablePorts } from '@conclave/testkit/processes/stable-ports';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
+import { conclave } from '@conclave/harness/processes/conclave-program';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { stablePorts } from '@conclave/harness/processes/stable-ports';
 
 test("a member started on a copy of a running member's directory is rejected, and both sides log why", {
   timeout: 120_000,
 }, async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await ProcessCluster.start();
   const leader = await cluster.leader();
   const [original = 0] = await cluster.followers();
   await cluster.ready(original);

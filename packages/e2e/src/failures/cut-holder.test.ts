@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import type { Direction } from '@conclave/testkit/processes/proxy';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
-import { Contest } from '@conclave/testkit/workers/contest';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
+import type { Direction } from '@conclave/harness/processes/proxy';
+import { Contest } from '@conclave/harness/workers/contest';
 
 const timeout = 60_000;
 
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 before(async () => {
-  cluster = await TestCluster.start({ proxied: 'everything' });
+  cluster = await ProcessCluster.start({ proxied: 'everything' });
 });
 after(async () => cluster[Symbol.asyncDispose]());
 

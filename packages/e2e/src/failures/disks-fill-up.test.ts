@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ConclaveError } from '@conclave/client';
 import { type AlarmKind, alarmDescriptions } from '@conclave/client/admin';
-import { openBrowser } from '@conclave/testkit/processes/browser';
-import { runConclave } from '@conclave/testkit/processes/conclave-program';
-import { requires } from '@conclave/testkit/processes/requires';
-import { mountDisks } from '@conclave/testkit/processes/small-disk';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { openBrowser } from '@conclave/harness/processes/browser';
+import { runConclave } from '@conclave/harness/processes/conclave-program';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
+import { mountDisks } from '@conclave/harness/processes/small-disk';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import type { Page } from 'playwright-core';
 import { buildDashboard, saveScreenshot } from '../dashboard/harness.ts';
 
@@ -24,7 +24,7 @@ test('low disk space on two of three members blocks writes and raises alarms unt
   using folder = temporaryDirectory();
   using disks = mountDisks(folder.path, 2);
   if (disks.reason !== null) return context.skip(disks.reason);
-  await using cluster = await TestCluster.start({ directoryOf: (id) => disks.directoryOf(id) });
+  await using cluster = await ProcessCluster.start({ directoryOf: (id) => disks.directoryOf(id) });
   await using client = await cluster.connect();
   using profile = temporaryDirectory();
   await using browser = await openBrowser(profile.path);
@@ -72,24 +72,24 @@ test('low disk space on two of three members blocks writes and raises alarms unt
   assert.equal(cluster.processes.length, cluster.ids.length, 'a member was restarted');
 });
 
-async function readDashboardAlarms(_: TestCluster, page: Page): Promise<AlarmKind[]> {
+async function readDashboardAlarms(_: ProcessCluster, page: Page): Promise<AlarmKind[]> {
   const shown = await Promise.all(
     diskAlarms.map(async (kind) => page.getByRole('region', { name: alarmDescriptions[kind].title }).isVisible()),
   );
   return diskAlarms.filter((_kind, index) => shown[index]);
 }
 
-async function readCheckAlarms(cluster: TestCluster): Promise<AlarmKind[]> {
+async function readCheckAlarms(cluster: ProcessCluster): Promise<AlarmKind[]> {
   const { stdout } = await runConclave(['check'], { env: cluster.environment });
   return diskAlarms.filter((kind) => stdout.includes(alarmDescriptions[kind].title));
 }
 
-async function readStatusAlarms(cluster: TestCluster): Promise<AlarmKind[]> {
+async function readStatusAlarms(cluster: ProcessCluster): Promise<AlarmKind[]> {
   const { stdout } = await runConclave(['status'], { env: cluster.environment });
   return diskAlarms.filter((kind) => stdout.includes(`${kind} on member`));
 }
 
-async function readMetricAlarms(cluster: TestCluster): Promise<AlarmKind[]> {
+async function readMetricAlarms(cluster: ProcessCluster): Promise<AlarmKind[]> {
   const pages = cluster.endpoints.map(async (endpoint) => {
     const response = await fetch(`${endpoint.replace('ws:', 'http:')}/metrics`);
     return response.text();

@@ -3,11 +3,11 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { connect } from '@conclave/client';
-import { Child } from '@conclave/testkit/processes/child';
-import { conclaveArguments } from '@conclave/testkit/processes/conclave-program';
-import { programPath, requires } from '@conclave/testkit/processes/requires';
-import { stablePorts } from '@conclave/testkit/processes/stable-ports';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
+import { Child } from '@conclave/harness/processes/child';
+import { conclaveArguments } from '@conclave/harness/processes/conclave-program';
+import { programPath, requires } from '@conclave/harness/processes/requires';
+import { stablePorts } from '@conclave/harness/processes/stable-ports';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { parseTrace, type SystemCall } from './system-calls.ts';
 
 const puts = 25;

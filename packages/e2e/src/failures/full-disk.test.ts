@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Client, ConclaveError, connect } from '@conclave/client';
-import type { Child } from '@conclave/testkit/processes/child';
-import { requires } from '@conclave/testkit/processes/requires';
-import { mountDisks } from '@conclave/testkit/processes/small-disk';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import type { Child } from '@conclave/harness/processes/child';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
+import { mountDisks } from '@conclave/harness/processes/small-disk';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 
 /** Exit code of `conclave server` when its disk is full. */
 const unavailableCode = 3;
@@ -21,7 +21,7 @@ test('a member with a full disk exits with 3, restarts on its reserve, and loses
   using disks = mountDisks(folder.path, 1);
   if (disks.reason !== null) return context.skip(disks.reason);
   // With a single member, no replica can hide a lost write.
-  await using cluster = await TestCluster.start({ members: 1, directoryOf: (id) => disks.directoryOf(id) });
+  await using cluster = await ProcessCluster.start({ members: 1, directoryOf: (id) => disks.directoryOf(id) });
   await using client = await connect({ endpoints: cluster.endpoints, identity: 'idempotency-key' });
   const load = new Load(client);
   const fill = (): void => disks.byMember.get(1)?.fill();
@@ -58,7 +58,7 @@ function assertDiskFullExit(code: number | null, member: Child): void {
   );
 }
 
-async function assertKept(cluster: TestCluster, acknowledged: ReadonlyMap<string, string | null>): Promise<void> {
+async function assertKept(cluster: ProcessCluster, acknowledged: ReadonlyMap<string, string | null>): Promise<void> {
   // Use a new client. The old one would wait for the revisions that it has seen instead of revealing a loss.
   await using client = await cluster.connect();
   const keys = [...acknowledged.keys()];

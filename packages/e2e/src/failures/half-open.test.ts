@@ -1,10 +1,10 @@
 import { test } from 'node:test';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 
 test('a leader detects half-open connections to a follower and redials', {
   timeout: 120_000,
 }, async () => {
-  await using cluster = await TestCluster.start({ proxied: 'peers' });
+  await using cluster = await ProcessCluster.start({ proxied: 'peers' });
   const leader = await cluster.leader();
   const [follower = 0] = await cluster.followers();
   const link = cluster.peerProxies.get(follower);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
-import { RecordedLoad } from '@conclave/testkit/workers/recorded-load';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
+import { RecordedLoad } from '@conclave/harness/workers/recorded-load';
 
 const timeout = 120_000;
 const writesBetweenFaults = 150;
@@ -9,7 +9,7 @@ const writesBetweenFaults = 150;
 test('the history passes all checkers when the leader is killed under load', {
   timeout,
 }, async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await ProcessCluster.start();
   await using load = await RecordedLoad.start(cluster);
   await load.waitForProgress(writesBetweenFaults);
   const leader = await cluster.leader();
@@ -28,7 +28,7 @@ test('the history passes all checkers when the leader is killed under load', {
 test('a partitioned leader acknowledges no write that is lost when it is killed', {
   timeout,
 }, async () => {
-  await using cluster = await TestCluster.start({ proxied: 'peers' });
+  await using cluster = await ProcessCluster.start({ proxied: 'peers' });
   await using load = await RecordedLoad.start(cluster);
   await load.waitForProgress(writesBetweenFaults);
   const leader = await cluster.leader();
@@ -52,7 +52,7 @@ test('a partitioned leader acknowledges no write that is lost when it is killed'
 test('the history passes all checkers when a follower is killed under load', {
   timeout,
 }, async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await ProcessCluster.start();
   await using load = await RecordedLoad.start(cluster);
   await load.waitForProgress(writesBetweenFaults);
   const [follower = 0] = await cluster.followers();
@@ -70,7 +70,7 @@ test('the history passes all checkers when a follower is killed under load', {
 test('the history passes all checkers when all members are killed at once under load', {
   timeout,
 }, async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await ProcessCluster.start();
   await using load = await RecordedLoad.start(cluster);
   await load.waitForProgress(writesBetweenFaults);
   const stranded = await load.strand(await cluster.leader());

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Client, ConclaveError } from '@conclave/client';
-import { runConclave } from '@conclave/testkit/processes/conclave-program';
-import { requires } from '@conclave/testkit/processes/requires';
-import { mountDisks } from '@conclave/testkit/processes/small-disk';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { runConclave } from '@conclave/harness/processes/conclave-program';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
+import { mountDisks } from '@conclave/harness/processes/small-disk';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 
 const timeout = 120_000;
 /** Below the watermark of 256 MiB, and far more than this test writes. */
@@ -21,7 +21,7 @@ test('members that are low on disk space accept deletes but no puts until space 
   using disks = mountDisks(folder.path, members);
   if (disks.reason !== null) return context.skip(disks.reason);
   const { byMember } = disks;
-  await using cluster = await TestCluster.start({ members, directoryOf: (id) => disks.directoryOf(id) });
+  await using cluster = await ProcessCluster.start({ members, directoryOf: (id) => disks.directoryOf(id) });
   await using client = await cluster.connect();
   await client.put('k', 'before');
 

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { connect } from '@conclave/client';
 import { perform } from '@conclave/client/admin';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
-import { LockContender } from '@conclave/testkit/workers/lock-contender';
-import { RecordedLoad } from '@conclave/testkit/workers/recorded-load';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { waitFor } from '@conclave/harness/processes/wait-for';
+import { LockContender } from '@conclave/harness/workers/lock-contender';
+import { RecordedLoad } from '@conclave/harness/workers/recorded-load';
 
 const timeout = 120_000;
 const locks = 5;
@@ -15,7 +15,7 @@ const writesBetweenFaults = 100;
 test('killing the leader during grants keeps locks exclusive and leaks no grant', {
   timeout,
 }, async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await ProcessCluster.start();
   await using load = await RecordedLoad.start(cluster);
   await using operator = await connect({ endpoints: cluster.endpoints });
   const stopping = new AbortController();

@@ -2,15 +2,15 @@
 import assert from 'node:assert/strict';
 import { cpSync, renameSync } from 'node:fs';
 import { test } from 'node:test';
-import { runConclave } from '@conclave/testkit/processes/conclave-program';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
+import { runConclave } from '@conclave/harness/processes/conclave-program';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 
 const timeout = 120_000;
 
 test('a member restored from an old copy of its directory is quarantined, even if its vote is needed', {
   timeout,
 }, async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await ProcessCluster.start();
   await using client = await cluster.connect();
   await client.put('old', '1');
   const [rolledBack = 0, other = 0] = await cluster.followers();

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
-import { Contest } from '@conclave/testkit/workers/contest';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
+import { Contest } from '@conclave/harness/workers/contest';
 
 const timeout = 60_000;
 
 test('the fence and the guard reject the writes of a holder that was paused beyond its TTL', {
   timeout,
 }, async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await ProcessCluster.start();
   await using contest = await Contest.start(cluster, { kind: 'lock', subject: 'job', ttlMs: 1_500 });
   const first = contest.startWorker('first');
   const old = await first.waitForUse();

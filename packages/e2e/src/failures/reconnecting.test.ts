@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Client, connect, type Lock, type Session } from '@conclave/client';
-import { Proxy } from '@conclave/testkit/processes/proxy';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { Proxy } from '@conclave/harness/processes/proxy';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 
 const timeout = 120_000;
 const count = 500;
@@ -19,7 +19,7 @@ interface Holder {
 test(`${count} clients keep their sessions and locks when their member dies, and each write applies once`, {
   timeout,
 }, async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await ProcessCluster.start();
   const [member = 0] = await cluster.followers();
   await using proxy = await Proxy.start({ targetPort: Number(new URL(cluster.endpoint(member)).port) });
   const holders = await Promise.all(

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { connect, type Lock } from '@conclave/client';
-import { assertHistory } from '@conclave/testkit/history/checkers';
-import { HistoryRecorder } from '@conclave/testkit/history/recorder';
-import { outlastTtl } from '@conclave/testkit/processes/outlast-ttl';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
-import { isNotApplied } from '@conclave/testkit/workers/key-store';
+import { assertHistory } from '@conclave/harness/history/checkers';
+import { HistoryRecorder } from '@conclave/harness/history/recorder';
+import { outlastTtl } from '@conclave/harness/processes/outlast-ttl';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { waitFor } from '@conclave/harness/processes/wait-for';
+import { isNotApplied } from '@conclave/harness/workers/key-store';
 
 const timeout = 60_000;
 /** Well above the duration of an election, so the session survives a leader change. */
@@ -16,7 +16,7 @@ const reads = 64;
 test('a deposed leader that resumes serves no stale read and expires no live lease, even if reelected (etcd#15247)', {
   timeout,
 }, async () => {
-  await using cluster = await TestCluster.start({ heartbeatMs: 40, electionMs: 400 });
+  await using cluster = await ProcessCluster.start({ heartbeatMs: 40, electionMs: 400 });
   const old = await cluster.leader();
   const [follower = 0] = await cluster.followers();
   const recorder = new HistoryRecorder();
@@ -84,7 +84,7 @@ test('a deposed leader that resumes serves no stale read and expires no live lea
  * this waits for the lock to be confirmed in between. Waiting for the session would not be enough, because a reconnect
  * renews the session before it confirms the lock.
  */
-async function forceReelection(cluster: TestCluster, id: number, lock: Lock): Promise<void> {
+async function forceReelection(cluster: ProcessCluster, id: number, lock: Lock): Promise<void> {
   for (let leader = await cluster.leader(); leader !== id; leader = await cluster.leader()) {
     {
       using _paused = cluster.pause(leader);

@@ -1,9 +1,9 @@
 // This is the longest run. A separate file gives it its own time limit and lets it run in parallel with the others.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseOptions } from '@conclave/testkit/faults/options';
-import { countInjected, formatReport, listFailures } from '@conclave/testkit/faults/report';
-import { runFaults } from '@conclave/testkit/faults/runner';
+import { parseOptions } from '@conclave/harness/faults/options';
+import { countInjected, formatReport, listFailures } from '@conclave/harness/faults/report';
+import { runFaults } from '@conclave/harness/faults/runner';
 
 test('a real cluster keeps every promise under overlapping faults', { timeout: 400_000 }, async () => {
   const report = await runFaults(parseOptions(['--workload', 'mixed', '--seconds', '15']));

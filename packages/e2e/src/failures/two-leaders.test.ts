@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { connect } from '@conclave/client';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
-import { Contest } from '@conclave/testkit/workers/contest';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { waitFor } from '@conclave/harness/processes/wait-for';
+import { Contest } from '@conclave/harness/workers/contest';
 
 const timeout = 120_000;
 const subject = 'scheduler';
@@ -11,7 +11,7 @@ const subject = 'scheduler';
 test('an election has one leader across full cluster restarts, and observers see each (microsoft/etcd3#158, #176)', {
   timeout,
 }, async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await ProcessCluster.start();
   await using contest = await Contest.start(cluster, { kind: 'election', subject, ttlMs: 5_000 });
   await using client = await connect({ endpoints: cluster.endpoints });
   const election = client.election(subject);

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { connect } from '@conclave/client';
-import type { Child } from '@conclave/testkit/processes/child';
-import { outlastTtl } from '@conclave/testkit/processes/outlast-ttl';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { Contest } from '@conclave/testkit/workers/contest';
-import { RecordedLoad } from '@conclave/testkit/workers/recorded-load';
+import type { Child } from '@conclave/harness/processes/child';
+import { outlastTtl } from '@conclave/harness/processes/outlast-ttl';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { Contest } from '@conclave/harness/workers/contest';
+import { RecordedLoad } from '@conclave/harness/workers/recorded-load';
 
 const timeout = 120_000;
 const ttlMs = 2_000;
@@ -44,7 +44,7 @@ test('wall-clock jumps on members and clients neither expire nor extend a lock',
     WallClock,
     WallClock,
   ];
-  await using cluster = await TestCluster.start({ env: members.env });
+  await using cluster = await ProcessCluster.start({ env: members.env });
   await using load = await RecordedLoad.start(cluster);
   await using contest = await Contest.start(cluster, { kind: 'lock', subject: 'job', ttlMs });
   await using client = await connect({ endpoints: cluster.endpoints });

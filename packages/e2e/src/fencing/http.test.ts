@@ -4,9 +4,9 @@ import { createServer, type IncomingMessage, request as openRequest, type Server
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
-import { waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { type Fences, FencesInMemory, fenced, type Next } from '../../../../docs/examples/fencing/http.ts';
 import { program, waitForOutput } from '../examples/program.ts';
 

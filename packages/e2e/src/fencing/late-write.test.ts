@@ -4,10 +4,10 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
-import { Child } from '@conclave/testkit/processes/child';
-import { scriptArguments } from '@conclave/testkit/processes/script';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { Child } from '@conclave/harness/processes/child';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { scriptArguments } from '@conclave/harness/processes/script';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { root } from '@conclave/tooling/workspace';
 import { StaleFence } from '../../../../docs/examples/fencing/stale-fence.ts';
 import { type Account, type Kind, kinds, openAccount } from './accounts.ts';
@@ -15,10 +15,10 @@ import { type Store, skipReason, startStore } from './stores.ts';
 
 const ttlMs = 1_000;
 
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 let client: Client;
 before(async () => {
-  cluster = await TestCluster.start({ members: 1 });
+  cluster = await ProcessCluster.start({ members: 1 });
   client = await cluster.connect();
 });
 after(async () => {

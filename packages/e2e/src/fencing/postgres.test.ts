@@ -1,10 +1,10 @@
 // Tests the PostgreSQL recipe with concurrent transactions under each isolation level.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { PostgresServer } from '@conclave/testkit/processes/postgres-server';
-import { requires } from '@conclave/testkit/processes/requires';
-import { waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { PostgresServer } from '@conclave/harness/processes/postgres-server';
+import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { Pool, type PoolClient } from 'pg';
 import { claim, createFences, withFence } from '../../../../docs/examples/fencing/postgres.ts';
 import { StaleFence } from '../../../../docs/examples/fencing/stale-fence.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { RedisServer } from '@conclave/testkit/processes/redis-server';
-import { requires } from '@conclave/testkit/processes/requires';
+import { RedisServer } from '@conclave/harness/processes/redis-server';
+import { requires } from '@conclave/harness/processes/requires';
 import { createClient } from '@redis/client';
 import { getFenced, setFenced } from '../../../../docs/examples/fencing/redis.ts';
 import { StaleFence } from '../../../../docs/examples/fencing/stale-fence.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import wasm from 'node-sqlite3-wasm';
 import { createFences, withFence } from '../../../../docs/examples/fencing/sqlite.ts';
 import { StaleFence } from '../../../../docs/examples/fencing/stale-fence.ts';

@@ -4,10 +4,10 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { PostgresServer } from '@conclave/testkit/processes/postgres-server';
-import { RedisServer } from '@conclave/testkit/processes/redis-server';
-import { requires } from '@conclave/testkit/processes/requires';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
+import { PostgresServer } from '@conclave/harness/processes/postgres-server';
+import { RedisServer } from '@conclave/harness/processes/redis-server';
+import { requires } from '@conclave/harness/processes/requires';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { FencesInMemory, fenced } from '../../../../docs/examples/fencing/http.ts';
 import type { Kind } from './accounts.ts';
 import { Bucket } from './bucket.ts';

@@ -5,18 +5,18 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { promisify } from 'node:util';
 import { inspectLock, perform, revokeLock } from '@conclave/client/admin';
-import { Child } from '@conclave/testkit/processes/child';
-import { startNginx } from '@conclave/testkit/processes/nginx-server';
-import { requires } from '@conclave/testkit/processes/requires';
-import { stablePorts } from '@conclave/testkit/processes/stable-ports';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { Child } from '@conclave/harness/processes/child';
+import { startNginx } from '@conclave/harness/processes/nginx-server';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
+import { stablePorts } from '@conclave/harness/processes/stable-ports';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { root } from '@conclave/tooling/workspace';
 import { validate } from '@hyperjump/json-schema/openapi-3-1';
 import { CheckedApi, type ServerEvent } from './checked-api.ts';
 
-const cluster = await TestCluster.start();
+const cluster = await ProcessCluster.start();
 const client = await cluster.connect();
 after(async () => {
   await client.close().catch(() => {});

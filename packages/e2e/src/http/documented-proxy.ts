@@ -1,11 +1,11 @@
 // Runs a proxy in front of a cluster, with the settings in docs/operations/proxies.md.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Child } from '@conclave/harness/processes/child';
+import { startNginx } from '@conclave/harness/processes/nginx-server';
+import { programPath } from '@conclave/harness/processes/requires';
+import type { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { issueCertificate } from '@conclave/server';
-import { Child } from '@conclave/testkit/processes/child';
-import { startNginx } from '@conclave/testkit/processes/nginx-server';
-import { programPath } from '@conclave/testkit/processes/requires';
-import type { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
 import { root } from '@conclave/tooling/workspace';
 
 export const proxyNames = ['nginx', 'traefik', 'haproxy'] as const;

@@ -4,10 +4,10 @@ import { once } from 'node:events';
 import { type ClientHttp2Stream, constants, type IncomingHttpHeaders, type OutgoingHttpHeaders } from 'node:http2';
 import { text } from 'node:stream/consumers';
 import { after, test } from 'node:test';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { GrpcClient } from '../etcd/grpc-client.ts';
 
-const cluster = await TestCluster.start({ members: 1, etcd: true });
+const cluster = await ProcessCluster.start({ members: 1, etcd: true });
 await cluster.leader();
 const client = new GrpcClient(cluster.endpoint(1));
 after(async () => {

@@ -4,10 +4,10 @@ import { execFile, execFileSync } from 'node:child_process';
 import { chmodSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { Child } from '@conclave/testkit/processes/child';
-import { conclaveArguments } from '@conclave/testkit/processes/conclave-program';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
-import { waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
+import { Child } from '@conclave/harness/processes/child';
+import { conclaveArguments } from '@conclave/harness/processes/conclave-program';
+import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { root } from '@conclave/tooling/workspace';
 
 export interface ContainerSpec {

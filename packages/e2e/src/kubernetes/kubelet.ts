@@ -4,9 +4,9 @@ import assert from 'node:assert/strict';
 import { chmodSync, chownSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { KubeApiserver } from '@conclave/testkit/processes/kube-apiserver';
-import { programPath } from '@conclave/testkit/processes/requires';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
+import type { KubeApiserver } from '@conclave/harness/processes/kube-apiserver';
+import { programPath } from '@conclave/harness/processes/requires';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import type { ContainerRuntime, RunningContainer } from './container-runtime.ts';
 import type { Metadata, Pod, Service, Variable, Volume } from './objects.ts';
 

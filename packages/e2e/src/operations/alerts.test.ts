@@ -4,8 +4,8 @@ import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { alarmDescriptions } from '@conclave/client/admin';
-import { programPath, requires } from '@conclave/testkit/processes/requires';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
+import { programPath, requires } from '@conclave/harness/processes/requires';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { root } from '@conclave/tooling/workspace';
 
 const folder = join(root, 'deploy/prometheus');

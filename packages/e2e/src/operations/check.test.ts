@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ConclaveError } from '@conclave/client';
 import { transferLeader } from '@conclave/client/admin';
-import { runConclave } from '@conclave/testkit/processes/conclave-program';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { runConclave } from '@conclave/harness/processes/conclave-program';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 
 interface Report {
   readonly ok: boolean;
@@ -14,7 +14,7 @@ interface Report {
 test('check passes on a healthy cluster, and names the member and the runbook when one is down', {
   timeout: 60_000,
 }, async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await ProcessCluster.start();
   const check = async (): Promise<Report & { readonly code: number | null }> => {
     const { code, stdout } = await runConclave(['check', '--json'], { env: cluster.environment });
     return { ...(JSON.parse(stdout) as Report), code };
@@ -47,7 +47,7 @@ test('check passes on a healthy cluster, and names the member and the runbook wh
 test('status and check report the real leader even if their only endpoint is partitioned', {
   timeout: 90_000,
 }, async () => {
-  await using cluster = await TestCluster.start({ proxied: 'peers' });
+  await using cluster = await ProcessCluster.start({ proxied: 'peers' });
   const [isolated = 0, other = 0] = await cluster.followers();
   const leader = await cluster.leader();
   const cut = { forward: { cut: true }, backward: { cut: true } };
@@ -91,7 +91,7 @@ interface Status {
 test('check does not report requested leadership transfers, so it cannot block a rolling restart', {
   timeout: 60_000,
 }, async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await ProcessCluster.start();
   await using client = await cluster.connect();
   // A rolling restart of five members takes up to five transfers.
   for (let transfer = 0; transfer < 5; transfer++) {

@@ -4,17 +4,17 @@ import { existsSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { type Client, ConclaveError, connect, type WatchBatch } from '@conclave/client';
-import type { Child } from '@conclave/testkit/processes/child';
-import { conclave, runConclave } from '@conclave/testkit/processes/conclave-program';
-import { hashFiles } from '@conclave/testkit/processes/fingerprint';
-import { stablePorts } from '@conclave/testkit/processes/stable-ports';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import type { Child } from '@conclave/harness/processes/child';
+import { conclave, runConclave } from '@conclave/harness/processes/conclave-program';
+import { hashFiles } from '@conclave/harness/processes/fingerprint';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { stablePorts } from '@conclave/harness/processes/stable-ports';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 
 const timeout = 120_000;
 const timingFlags = ['--heartbeat-ms', '50', '--election-ms', '500', '--log-level', 'warn'];
 
-/** A cluster that is restored from a backup of a `TestCluster`. Its member IDs are those after a replacement. */
+/** A cluster that is restored from a backup of a `ProcessCluster`. Its member IDs are those after a replacement. */
 class RestoredCluster implements AsyncDisposable {
   readonly ids = [1, 2, 4];
   readonly #directory: string;
@@ -92,7 +92,7 @@ async function describeNextBatch(batches: AsyncIterator<WatchBatch>): Promise<st
 test('a backup taken under load restores all earlier writes into a cluster with a new ID and higher fences', {
   timeout,
 }, async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await ProcessCluster.start();
   await using target = await RestoredCluster.create(cluster.directory.path);
   await using client = await cluster.connect();
   const acknowledged: string[] = [];
@@ -141,7 +141,7 @@ test('a backup taken under load restores all earlier writes into a cluster with 
 test('after two of three members are lost, data and clients move from the survivor to a new cluster', {
   timeout,
 }, async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await ProcessCluster.start();
   await using target = await RestoredCluster.create(cluster.directory.path);
   await using writer = await cluster.connect();
   await using client = await connect({ endpoints: [...cluster.endpoints, ...target.endpoints] });
@@ -200,7 +200,7 @@ test('after two of three members are lost, data and clients move from the surviv
 test('snapshot and data commands explain a bad file or directory and use the right exit code', {
   timeout,
 }, async () => {
-  await using cluster = await TestCluster.start({ members: 1 });
+  await using cluster = await ProcessCluster.start({ members: 1 });
   await using target = await RestoredCluster.create(cluster.directory.path);
   await using client = await cluster.connect();
   await client.put('k', 'v');
@@ -256,7 +256,7 @@ test('snapshot and data commands explain a bad file or directory and use the rig
 test('cluster set changes lease reads and retention, and status and cluster show the settings', {
   timeout,
 }, async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await ProcessCluster.start();
   const run = async (...args: readonly string[]): Promise<string> => {
     const { code, stderr, stdout } = await runConclave(args, { env: cluster.environment });
     assert.equal(code, 0, stderr);
@@ -318,7 +318,7 @@ test('if an entry stops every member, an export keeps all acknowledged writes wh
   timeout,
 }, async () => {
   const env = { NODE_OPTIONS: `--import data:text/javascript,${encodeURIComponent(bug).replaceAll("'", '%27')}` };
-  await using cluster = await TestCluster.start({ members: 1, env });
+  await using cluster = await ProcessCluster.start({ members: 1, env });
   await using target = await RestoredCluster.create(cluster.directory.path);
   await using client = await cluster.connect();
   await client.put('before', 'opens the session');

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { shellBlocks } from './shell-blocks.ts';
 
 /** Runs blocks of a guide while every remote command fails. Returns the calls and the output. */

@@ -3,10 +3,10 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { programPath, requires } from '@conclave/harness/processes/requires';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { type RunningMember, startMember } from '@conclave/server';
-import { programPath, requires } from '@conclave/testkit/processes/requires';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
 import { root } from '@conclave/tooling/workspace';
 
 const directory = temporaryDirectory();

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { test } from 'node:test';
 import { addMember, snapshotDeliveries } from '@conclave/client/admin';
-import { openBrowser } from '@conclave/testkit/processes/browser';
-import { runConclave } from '@conclave/testkit/processes/conclave-program';
-import { requires } from '@conclave/testkit/processes/requires';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { openBrowser } from '@conclave/harness/processes/browser';
+import { runConclave } from '@conclave/harness/processes/conclave-program';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { buildDashboard, saveScreenshot } from '../dashboard/harness.ts';
 
 /** The total size exceeds core's `keptLogBytes`, so a new member needs a snapshot. */
@@ -22,7 +22,7 @@ test('the dashboard and the CLI show the snapshot progress of a joining member',
   skip: requires('chromium'),
 }, async () => {
   await buildDashboard();
-  await using cluster = await TestCluster.start({ members: 1, proxied: 'everything' });
+  await using cluster = await ProcessCluster.start({ members: 1, proxied: 'everything' });
   await using client = await cluster.connect();
   const write = async (writer: number): Promise<void> => {
     for (let index = writer; index < values; index += writers)

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { connect } from '@conclave/client';
-import { runConclave } from '@conclave/testkit/processes/conclave-program';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { RecordedLoad } from '@conclave/testkit/workers/recorded-load';
+import { runConclave } from '@conclave/harness/processes/conclave-program';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { RecordedLoad } from '@conclave/harness/workers/recorded-load';
 
 const timeout = 120_000;
 const writesBetweenMoves = 150;
@@ -11,7 +11,7 @@ const writesBetweenMoves = 150;
 test('leader transfer under load elects the target and loses, repeats or reorders nothing', {
   timeout,
 }, async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await ProcessCluster.start();
   await using load = await RecordedLoad.start(cluster);
   await load.waitForProgress(writesBetweenMoves);
   for (let round = 0; round < 3; round++) {
@@ -37,7 +37,7 @@ test('a leader transfers leadership before it exits on SIGTERM', {
   timeout,
 }, async () => {
   // The election timeout is long enough that only a transfer can produce a new leader in time.
-  await using cluster = await TestCluster.start({ heartbeatMs: 2_000, electionMs: 6_000 });
+  await using cluster = await ProcessCluster.start({ heartbeatMs: 2_000, electionMs: 6_000 });
   const leader = await cluster.leader();
   const others = await cluster.followers();
   const clients = await Promise.all(others.map(async (id) => connect({ endpoints: [cluster.endpoint(id)] })));
@@ -56,7 +56,7 @@ test('a leader transfers leadership before it exits on SIGTERM', {
 });
 
 test('leader transfer explains an invalid target', { timeout }, async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await ProcessCluster.start();
   const run = async (...args: readonly string[]): Promise<{ code: number | null; stderr: string }> =>
     runConclave(['leader', ...args, '--endpoints', cluster.endpoints.join(',')]);
   const unknown = await run('transfer', '9');

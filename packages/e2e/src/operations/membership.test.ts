@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { rm } from 'node:fs/promises';
 import { test } from 'node:test';
 import { type Client, connect } from '@conclave/client';
-import { conclave, runConclave } from '@conclave/testkit/processes/conclave-program';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { conclave, runConclave } from '@conclave/harness/processes/conclave-program';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 
 const timeout = 180_000;
 const writers = 3;
@@ -16,7 +16,7 @@ class Load implements AsyncDisposable {
   readonly #written: number[] = [];
   readonly #loops: Promise<unknown>;
 
-  static async start(cluster: TestCluster): Promise<Load> {
+  static async start(cluster: ProcessCluster): Promise<Load> {
     const clients = Array.from({ length: writers + 1 }, async () => connect({ endpoints: cluster.endpoints }));
     return new Load(await Promise.all(clients));
   }
@@ -49,7 +49,7 @@ class Load implements AsyncDisposable {
   }
 
   /** Waits for 50 more acknowledged writes. Rejects if a client has failed. */
-  async waitForProgress(cluster: TestCluster): Promise<void> {
+  async waitForProgress(cluster: ProcessCluster): Promise<void> {
     const target = this.#total + 50;
     const written = waitFor(
       () => this.#total >= target,
@@ -87,13 +87,13 @@ interface ListedMember {
   readonly membership: string | null;
 }
 
-async function member(cluster: TestCluster, ...args: readonly string[]): Promise<string> {
+async function member(cluster: ProcessCluster, ...args: readonly string[]): Promise<string> {
   const { code, stderr, stdout } = await runConclave(['member', ...args], { env: cluster.environment });
   assert.equal(code, 0, `${args.join(' ')}: ${stderr}\n${cluster.output()}`);
   return stdout;
 }
 
-async function listVoters(cluster: TestCluster): Promise<number[]> {
+async function listVoters(cluster: ProcessCluster): Promise<number[]> {
   const { members } = JSON.parse(await member(cluster, 'list', '--json')) as {
     readonly members: readonly ListedMember[];
   };
@@ -101,7 +101,7 @@ async function listVoters(cluster: TestCluster): Promise<number[]> {
   return isSettled ? members.map(({ id }) => id) : [];
 }
 
-async function waitForVoters(cluster: TestCluster, ids: readonly number[]): Promise<void> {
+async function waitForVoters(cluster: ProcessCluster, ids: readonly number[]): Promise<void> {
   await waitFor(
     async () => JSON.stringify(await listVoters(cluster)) === JSON.stringify(ids),
     waitTimeoutMs,
@@ -109,7 +109,7 @@ async function waitForVoters(cluster: TestCluster, ids: readonly number[]): Prom
   );
 }
 
-async function addMember(cluster: TestCluster, ...flags: readonly string[]): Promise<void> {
+async function addMember(cluster: ProcessCluster, ...flags: readonly string[]): Promise<void> {
   const address = await cluster.allocateAddress();
   await using adding = conclave(['member', 'add', address.urls, '--json', ...flags], { env: cluster.environment });
   const added = JSON.parse(await adding.line(/token/, waitTimeoutMs)) as { id: number; token: string };
@@ -120,7 +120,7 @@ async function addMember(cluster: TestCluster, ...flags: readonly string[]): Pro
 /** Matches the /readyz response of a removed member. */
 const removedResponse = /^503 .*^state: .*this member was removed from the cluster/ms;
 
-async function readiness(cluster: TestCluster, id: number): Promise<string> {
+async function readiness(cluster: ProcessCluster, id: number): Promise<string> {
   const response = await fetch(`${cluster.endpoint(id).replace('ws:', 'http:')}/readyz`);
   return `${response.status} ${await response.text()}`;
 }
@@ -128,7 +128,7 @@ async function readiness(cluster: TestCluster, id: number): Promise<string> {
 test('clients see no error while a cluster grows from one to five, replaces a member and shrinks to three', {
   timeout,
 }, async () => {
-  await using cluster = await TestCluster.start({ members: 1 });
+  await using cluster = await ProcessCluster.start({ members: 1 });
   await using load = await Load.start(cluster);
   await load.waitForProgress(cluster);
   await addMember(cluster, '--wait');
@@ -176,7 +176,7 @@ test('clients see no error while a cluster grows from one to five, replaces a me
 test('a member that was removed while down or has a wiped disk is rejected and logs why', {
   timeout,
 }, async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await ProcessCluster.start();
   await waitForVoters(cluster, [1, 2, 3]);
   const [removed = 0, wiped = 0] = await cluster.followers();
   await cluster.kill(removed);
@@ -200,7 +200,7 @@ test('a member that was removed while down or has a wiped disk is rejected and l
 test('a member that lost its disk is replaced at its address, with one command and token for all servers', {
   timeout,
 }, async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await ProcessCluster.start();
   await waitForVoters(cluster, [1, 2, 3]);
   const replace = ['member', 'replace', '3', '--data', cluster.directoryOf(1)];
   assert.match((await runConclave(replace)).stderr, /member 3 is still running/);
@@ -238,7 +238,7 @@ test('a member that lost its disk is replaced at its address, with one command a
 test('a cluster starts after all addresses have changed, and member update records the new ones', {
   timeout,
 }, async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await ProcessCluster.start();
   await addMember(cluster);
   await waitForVoters(cluster, [1, 2, 3, 4]);
   await cluster.kill(...cluster.ids);
@@ -261,7 +261,7 @@ test('a cluster starts after all addresses have changed, and member update recor
 test('member commands explain invalid arguments and use the right exit code', {
   timeout,
 }, async () => {
-  await using cluster = await TestCluster.start({ members: 1 });
+  await using cluster = await ProcessCluster.start({ members: 1 });
   await waitForVoters(cluster, [1]);
   const assertRejected = async (code: number, message: RegExp, ...args: readonly string[]): Promise<void> => {
     const result = await runConclave(['member', ...args], { env: cluster.environment });

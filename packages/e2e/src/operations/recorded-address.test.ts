@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { addMember, perform } from '@conclave/client/admin';
+import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
+import { stablePorts } from '@conclave/harness/processes/stable-ports';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { type RunningMember, startMember } from '@conclave/server';
-import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
-import { stablePorts } from '@conclave/testkit/processes/stable-ports';
-import { waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
 
 // A member that could not start would never receive the correction.
 test('a joined member restarts although the member table has addresses that it cannot listen on', async () => {

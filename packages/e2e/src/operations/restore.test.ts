@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { exportData, inspectSnapshot, type RestoreOptions, restoreMember, verifyData } from '@conclave/server';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
 import { readGoldenData, unpackFile } from '../compatibility/golden-directory.ts';
 
 const revisionsPerIncarnation = 2 ** 40;

@@ -3,9 +3,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { connect } from '@conclave/client';
+import { runConclave } from '@conclave/harness/processes/conclave-program';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { startMember } from '@conclave/server';
-import { runConclave } from '@conclave/testkit/processes/conclave-program';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
 
 test('scheduled backups are verified by a restore and rotated, and a failed backup erases nothing', {
   timeout: 90_000,

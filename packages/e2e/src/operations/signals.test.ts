@@ -17,22 +17,22 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { type Client, connect } from '@conclave/client';
 import { backup, inspectLock } from '@conclave/client/admin';
-import { Child } from '@conclave/testkit/processes/child';
-import { conclave, conclaveArguments, runConclave } from '@conclave/testkit/processes/conclave-program';
-import { isRunning } from '@conclave/testkit/processes/family';
-import { requires } from '@conclave/testkit/processes/requires';
-import { stablePorts } from '@conclave/testkit/processes/stable-ports';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { Child } from '@conclave/harness/processes/child';
+import { conclave, conclaveArguments, runConclave } from '@conclave/harness/processes/conclave-program';
+import { isRunning } from '@conclave/harness/processes/family';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
+import { stablePorts } from '@conclave/harness/processes/stable-ports';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 
 const linux = { skip: requires('linux') };
 
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 let client: Client;
 let endpoints: readonly string[] = [];
 
 before(async () => {
-  cluster = await TestCluster.start({ members: 1 });
+  cluster = await ProcessCluster.start({ members: 1 });
   client = await cluster.connect();
   endpoints = ['--endpoints', cluster.endpoints.join(',')];
   await client.put('key', 'value');

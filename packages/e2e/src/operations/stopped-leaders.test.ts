@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { connect } from '@conclave/client';
 import { clusterHealth } from '@conclave/client/admin';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 
 before(async () => {
-  cluster = await TestCluster.start();
+  cluster = await ProcessCluster.start();
 });
 after(async () => cluster?.[Symbol.asyncDispose]());
 

@@ -2,11 +2,11 @@
 // deadlines, the leader stays leader, and the memory of members stays bounded. `npm run bench -- hostile` reports
 // the latencies.
 import assert from 'node:assert/strict';
-import { Attacker } from '@conclave/testkit/attacks/attacker';
-import { OrdinaryClient } from '@conclave/testkit/attacks/ordinary-client';
-import { residentMemory } from '@conclave/testkit/attacks/resident-memory';
-import { attackDuring, fillStore, type TrialOptions } from '@conclave/testkit/attacks/trial';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
+import { Attacker } from '@conclave/harness/attacks/attacker';
+import { OrdinaryClient } from '@conclave/harness/attacks/ordinary-client';
+import { residentMemory } from '@conclave/harness/attacks/resident-memory';
+import { attackDuring, fillStore, type TrialOptions } from '@conclave/harness/attacks/trial';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 
 /** No member may exceed its memory budget. At rest it takes about 130 MB. */
 const budgetMib = 512;
@@ -16,17 +16,17 @@ const maxRestingBytes = 230_000_000;
 const seconds = 1.5;
 
 /** Starts a cluster with data for the attacks to read. */
-export async function startTarget(): Promise<TestCluster> {
+export async function startTarget(): Promise<ProcessCluster> {
   // The election timeout is far above the delays of a busy machine, and far below those of a successful attack.
   const env = { CONCLAVE_MEMORY_BUDGET_MIB: `${budgetMib}` };
-  const cluster = await TestCluster.start({ heartbeatMs: 100, electionMs: 3_000, env, etcd: true });
+  const cluster = await ProcessCluster.start({ heartbeatMs: 100, electionMs: 3_000, env, etcd: true });
   await fillStore(cluster);
   return cluster;
 }
 
 /** A cluster and an attacker that the tests of one file share. Both start with the first attack. */
 export class AttackedCluster implements AsyncDisposable {
-  #cluster: TestCluster | null = null;
+  #cluster: ProcessCluster | null = null;
   #attacker: Attacker | null = null;
 
   /** Asserts that an ordinary client can connect and work during an attack, and that the members are unharmed. */
@@ -46,7 +46,7 @@ export class AttackedCluster implements AsyncDisposable {
   }
 
   /** Processes keep freed memory for a while, and one attack must not count against the next. */
-  async #restedCluster(): Promise<TestCluster> {
+  async #restedCluster(): Promise<ProcessCluster> {
     const used = this.#cluster;
     if (used?.ids.every((id) => residentMemory(used.member(id).pid).bytes < maxRestingBytes)) return used;
     await used?.[Symbol.asyncDispose]();

@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
 import { test } from 'node:test';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 
 /** Above Node's default listen backlog of 511, and below the default `net.core.somaxconn` on Linux. */
 const count = 2_000;
@@ -10,7 +10,7 @@ const count = 2_000;
 test(`the listen backlog holds ${count} connections while a member is busy`, {
   timeout: 60_000,
 }, async () => {
-  await using cluster = await TestCluster.start({ members: 1 });
+  await using cluster = await ProcessCluster.start({ members: 1 });
   const [id = 0] = cluster.ids;
   using _paused = cluster.pause(id);
   const port = Number(new URL(cluster.endpoint(id)).port);

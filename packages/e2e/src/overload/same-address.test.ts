@@ -1,7 +1,7 @@
 // The throttle cannot separate clients that share an address, so only fair queuing protects the ordinary one.
 import { after, test } from 'node:test';
-import { findAttack } from '@conclave/testkit/attacks/catalog';
-import { requires } from '@conclave/testkit/processes/requires';
+import { findAttack } from '@conclave/harness/attacks/catalog';
+import { requires } from '@conclave/harness/processes/requires';
 import { AttackedCluster } from './attacked-cluster.ts';
 
 const options = { skip: requires('linux'), timeout: 120_000 };

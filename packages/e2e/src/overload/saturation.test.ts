@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { test } from 'node:test';
-import { Attacker } from '@conclave/testkit/attacks/attacker';
-import { OrdinaryClient } from '@conclave/testkit/attacks/ordinary-client';
-import { attackDuring, hostileAddress } from '@conclave/testkit/attacks/trial';
-import { requires } from '@conclave/testkit/processes/requires';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { Attacker } from '@conclave/harness/attacks/attacker';
+import { OrdinaryClient } from '@conclave/harness/attacks/ordinary-client';
+import { attackDuring, hostileAddress } from '@conclave/harness/attacks/trial';
+import { requires } from '@conclave/harness/processes/requires';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { startTarget } from './attacked-cluster.ts';
 
 const options = { skip: requires('linux'), timeout: 120_000 };

@@ -3,13 +3,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { perform } from '@conclave/client/admin';
-import { Attacker } from '@conclave/testkit/attacks/attacker';
-import { findAttack } from '@conclave/testkit/attacks/catalog';
-import { OrdinaryClient } from '@conclave/testkit/attacks/ordinary-client';
-import { attackDuring } from '@conclave/testkit/attacks/trial';
-import { runConclave } from '@conclave/testkit/processes/conclave-program';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { Attacker } from '@conclave/harness/attacks/attacker';
+import { findAttack } from '@conclave/harness/attacks/catalog';
+import { OrdinaryClient } from '@conclave/harness/attacks/ordinary-client';
+import { attackDuring } from '@conclave/harness/attacks/trial';
+import { runConclave } from '@conclave/harness/processes/conclave-program';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 
 /** Long enough to fill a table on a busy machine. */
 const waitTimeoutMs = 120_000;
@@ -28,7 +28,7 @@ for (const attack of ['idempotency-keys', 'lock-requests']) {
     timeout: 2 * waitTimeoutMs,
   }, async () => {
     // One member fills its tables sooner than three do.
-    await using cluster = await TestCluster.start({ members: 1 });
+    await using cluster = await ProcessCluster.start({ members: 1 });
     using attacker = await Attacker.start();
     const options = { attack, localAddress: operatorAddress };
     const { result } = await attackDuring(cluster, attacker, options, async () => {
@@ -51,7 +51,7 @@ for (const attack of ['idempotency-keys', 'lock-requests']) {
 }
 
 /** Passes a contended lock from one client to another. Only a waiting request needs an entry in the table. */
-async function passLock(cluster: TestCluster): Promise<string[]> {
+async function passLock(cluster: ProcessCluster): Promise<string[]> {
   await using holder = await cluster.connect();
   await using waiter = await cluster.connect();
   const held = await holder.lock('contended');

@@ -1,6 +1,6 @@
 import { after, test } from 'node:test';
-import { transportAttacks } from '@conclave/testkit/attacks/catalog';
-import { requires } from '@conclave/testkit/processes/requires';
+import { transportAttacks } from '@conclave/harness/attacks/catalog';
+import { requires } from '@conclave/harness/processes/requires';
 import { AttackedCluster } from './attacked-cluster.ts';
 
 const options = { skip: requires('linux'), timeout: 120_000 };

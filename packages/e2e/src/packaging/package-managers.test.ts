@@ -5,18 +5,18 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { connect } from '@conclave/client';
 import { updatePolicy } from '@conclave/config';
-import { Child } from '@conclave/testkit/processes/child';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
+import { Child } from '@conclave/harness/processes/child';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { installRuntimes, pack, run } from './install.ts';
 
 const directory = temporaryDirectory();
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 let tarballs: ReadonlyMap<string, string>;
 
 before(async () => {
   tarballs = pack(join(directory.path, 'tarballs'));
-  cluster = await TestCluster.start({ members: 1 });
+  cluster = await ProcessCluster.start({ members: 1 });
   Object.assign(process.env, cluster.environment);
 });
 

@@ -10,12 +10,12 @@ import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/co
 import { connect } from '@conclave/client';
 import { inspectLock } from '@conclave/client/admin';
 import { updatePolicy } from '@conclave/config';
-import { openBrowser } from '@conclave/testkit/processes/browser';
-import { Child } from '@conclave/testkit/processes/child';
-import { killIfRunning } from '@conclave/testkit/processes/family';
-import { requires } from '@conclave/testkit/processes/requires';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { openBrowser } from '@conclave/harness/processes/browser';
+import { Child } from '@conclave/harness/processes/child';
+import { killIfRunning } from '@conclave/harness/processes/family';
+import { requires } from '@conclave/harness/processes/requires';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { root } from '@conclave/tooling/workspace';
 import { build as esbuild, stop as stopEsbuild } from 'esbuild';
 import { publint } from 'publint';

@@ -3,15 +3,15 @@ import assert from 'node:assert/strict';
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
-import { collectPageErrors, openBrowser } from '@conclave/testkit/processes/browser';
-import { Child } from '@conclave/testkit/processes/child';
-import { conclaveArguments } from '@conclave/testkit/processes/conclave-program';
-import { requires } from '@conclave/testkit/processes/requires';
-import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
-import { stablePorts } from '@conclave/testkit/processes/stable-ports';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
+import { Child } from '@conclave/harness/processes/child';
+import { conclaveArguments } from '@conclave/harness/processes/conclave-program';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
+import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
+import { stablePorts } from '@conclave/harness/processes/stable-ports';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { root } from '@conclave/tooling/workspace';
 import { build, context as createBundler, stop as stopEsbuild } from 'esbuild';
 import type { Page } from 'playwright-core';
@@ -100,7 +100,7 @@ test('the tests of the hooks also pass with React 18', async () => {
 });
 
 test('the application in react.md type-checks, and does what the page says', { skip }, async (context) => {
-  await using cluster = await TestCluster.start({ members: 1, allowOrigin: 'http://localhost:*' });
+  await using cluster = await ProcessCluster.start({ members: 1, allowOrigin: 'http://localhost:*' });
   await using client = await cluster.connect();
   const files = readNamedSamples('docs/guides/react.md');
   write({ ...files, 'src/main.tsx': `${files['src/main.tsx']}`.replace('ws://127.0.0.1:7401', cluster.endpoint(1)) });
@@ -124,7 +124,7 @@ test('the application in react.md type-checks, and does what the page says', { s
 test('under next dev, the flag is live, one worker leads, and ten edits leak nothing', { skip }, async (context) => {
   const [port] = await stablePorts(1);
   const url = `http://localhost:${port}`;
-  await using cluster = await TestCluster.start({ members: 1, allowOrigin: url });
+  await using cluster = await ProcessCluster.start({ members: 1, allowOrigin: url });
   const env = { ...cluster.environment, NEXT_PUBLIC_CONCLAVE_ENDPOINTS: cluster.endpoint(1) };
   const setSale = async (sale: boolean): Promise<void> => {
     await using client = await cluster.connect();

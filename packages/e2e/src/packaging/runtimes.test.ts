@@ -3,15 +3,15 @@ import assert from 'node:assert/strict';
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import { Child } from '@conclave/harness/processes/child';
+import { readOutput } from '@conclave/harness/processes/conclave-program';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { programPath, requires } from '@conclave/harness/processes/requires';
+import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
+import { stablePorts } from '@conclave/harness/processes/stable-ports';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { createAuthority } from '@conclave/server';
-import { Child } from '@conclave/testkit/processes/child';
-import { readOutput } from '@conclave/testkit/processes/conclave-program';
-import { programPath, requires } from '@conclave/testkit/processes/requires';
-import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
-import { stablePorts } from '@conclave/testkit/processes/stable-ports';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
 import { installRuntimes, pack, run } from './install.ts';
 import type { TourOptions } from './runtime-tour.ts';
 import { readNamedSamples } from './samples.ts';
@@ -20,7 +20,7 @@ const directory = temporaryDirectory();
 const project = join(directory.path, 'project');
 const node26 = programPath('node26') ?? 'node26';
 let programs: ReturnType<typeof installRuntimes>;
-let plain: TestCluster;
+let plain: ProcessCluster;
 let secure: SecureCluster;
 
 const files = {
@@ -47,7 +47,7 @@ before(async () => {
   copyFileSync(join(import.meta.dirname, 'runtime-tour.ts'), join(project, 'tour.ts'));
   const tarball = pack(join(directory.path, 'tarballs')).get('client') ?? '';
   run('npm', ['install', tarball, '--prefer-offline', '--no-audit', '--no-fund'], project);
-  plain = await TestCluster.start({ members: 1, proxied: 'everything' });
+  plain = await ProcessCluster.start({ members: 1, proxied: 'everything' });
   secure = await SecureCluster.start();
 });
 

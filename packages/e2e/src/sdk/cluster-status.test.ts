@@ -1,9 +1,9 @@
 // `conclave status` describes the whole cluster, regardless of the role or health of the first endpoint.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { runConclave } from '@conclave/testkit/processes/conclave-program';
-import { stablePorts } from '@conclave/testkit/processes/stable-ports';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
+import { runConclave } from '@conclave/harness/processes/conclave-program';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
+import { stablePorts } from '@conclave/harness/processes/stable-ports';
 
 interface Status {
   readonly leader: number | null;
@@ -11,12 +11,12 @@ interface Status {
   readonly unreachable: readonly { readonly url: string }[];
 }
 
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 let leader: number;
 let followers: readonly number[];
 
 before(async () => {
-  cluster = await TestCluster.start();
+  cluster = await ProcessCluster.start();
   leader = await cluster.leader();
   followers = await cluster.followers();
 });

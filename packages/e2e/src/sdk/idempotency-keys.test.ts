@@ -1,12 +1,12 @@
 // An idempotency key is bound to its first request, because any client could guess or reuse another client's key.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 
 before(async () => {
-  cluster = await TestCluster.start({ members: 1 });
+  cluster = await ProcessCluster.start({ members: 1 });
 });
 after(async () => cluster?.[Symbol.asyncDispose]());
 

@@ -2,19 +2,19 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { type Client, ConclaveError, connect, type Lock } from '@conclave/client';
 import { perform } from '@conclave/client/admin';
-import { assertHistory } from '@conclave/testkit/history/checkers';
-import { HistoryRecorder } from '@conclave/testkit/history/recorder';
-import { Proxy } from '@conclave/testkit/processes/proxy';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
-import { FencedResource } from '@conclave/testkit/workers/lock-contender';
+import { assertHistory } from '@conclave/harness/history/checkers';
+import { HistoryRecorder } from '@conclave/harness/history/recorder';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { Proxy } from '@conclave/harness/processes/proxy';
+import { waitFor } from '@conclave/harness/processes/wait-for';
+import { FencedResource } from '@conclave/harness/workers/lock-contender';
 
 const timeout = 60_000;
 const ttlMs = 30_000;
 
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 before(async () => {
-  cluster = await TestCluster.start();
+  cluster = await ProcessCluster.start();
 });
 after(async () => cluster[Symbol.asyncDispose]());
 

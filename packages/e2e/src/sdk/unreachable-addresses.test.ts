@@ -5,22 +5,22 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { ClientRequest } from 'node:http';
 import { after, before, test } from 'node:test';
 import { type Client, connect } from '@conclave/client';
-import { runConclave } from '@conclave/testkit/processes/conclave-program';
-import { Proxy } from '@conclave/testkit/processes/proxy';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { runConclave } from '@conclave/harness/processes/conclave-program';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { Proxy } from '@conclave/harness/processes/proxy';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 
 /** A cluster whose three advertised addresses accept connections and never respond. */
-let hidden: TestCluster;
+let hidden: ProcessCluster;
 /** A cluster that advertises the address of `local`, as a remote cluster on 127.0.0.1 can. */
-let remote: TestCluster;
-let local: TestCluster;
+let remote: ProcessCluster;
+let local: ProcessCluster;
 
 before(async () => {
   [hidden, remote, local] = await Promise.all([
-    TestCluster.start({ proxied: 'everything' }),
-    TestCluster.start({ members: 1 }),
-    TestCluster.start({ members: 1, name: 'local' }),
+    ProcessCluster.start({ proxied: 'everything' }),
+    ProcessCluster.start({ members: 1 }),
+    ProcessCluster.start({ members: 1, name: 'local' }),
   ]);
   for (const proxy of hidden.clientProxies.values()) proxy.cut();
   const update = ['member', 'update', '1', '--client-url', local.endpoint(1), '--endpoints', remote.endpoint(1)];
@@ -57,7 +57,7 @@ class Attempts implements Disposable {
   }
 }
 
-async function proxyTo(cluster: TestCluster): Promise<Proxy> {
+async function proxyTo(cluster: ProcessCluster): Promise<Proxy> {
   return Proxy.start({ targetPort: Number(new URL(cluster.endpoint(1)).port) });
 }
 

@@ -5,8 +5,8 @@ import { lstatSync, mkdirSync, readlinkSync, statSync, symlinkSync, writeFileSyn
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { fileCache } from '@conclave/client/file-cache';
-import { runConclave } from '@conclave/testkit/processes/conclave-program';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
+import { runConclave } from '@conclave/harness/processes/conclave-program';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 
 const directory = temporaryDirectory();
 after(() => directory[Symbol.dispose]());

@@ -11,11 +11,11 @@ import tls from 'node:tls';
 import { promisify } from 'node:util';
 import { connect } from '@conclave/client';
 import { getAccessRules, setIssuer } from '@conclave/client/admin';
+import { runConclave } from '@conclave/harness/processes/conclave-program';
+import { chain, OpensslPki } from '@conclave/harness/processes/openssl-pki';
+import { requires } from '@conclave/harness/processes/requires';
+import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { type KeyedCertificate, startMember } from '@conclave/server';
-import { runConclave } from '@conclave/testkit/processes/conclave-program';
-import { chain, OpensslPki } from '@conclave/testkit/processes/openssl-pki';
-import { requires } from '@conclave/testkit/processes/requires';
-import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
 
 describe('certificates from openssl', { skip: requires('linux', 'openssl', 'curl') }, async () => {
   const cluster = await SecureCluster.start();

@@ -8,12 +8,12 @@ import { join } from 'node:path';
 import { Duplex } from 'node:stream';
 import { after, test } from 'node:test';
 import { connect as connectTls } from 'node:tls';
+import { conclaveWithFileLimit } from '@conclave/harness/processes/conclave-program';
+import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
+import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { encodeClientFrame, subprotocol } from '@conclave/protocol';
-import { conclaveWithFileLimit } from '@conclave/testkit/processes/conclave-program';
-import { requires } from '@conclave/testkit/processes/requires';
-import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
-import { waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
 import { WebSocket } from 'ws';
 
 const cluster = await SecureCluster.start();

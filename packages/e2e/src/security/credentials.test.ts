@@ -19,13 +19,13 @@ import {
   unblockPrincipal,
   whoami,
 } from '@conclave/client/admin';
+import { runConclave } from '@conclave/harness/processes/conclave-program';
+import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { Member } from '@conclave/member';
 import { testRestore } from '@conclave/server';
-import { runConclave } from '@conclave/testkit/processes/conclave-program';
-import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
-import { waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
 
 const scratch = temporaryDirectory();
 const auditLog = join(scratch.path, 'audit.log');

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { openBrowser } from '@conclave/testkit/processes/browser';
-import { requires } from '@conclave/testkit/processes/requires';
-import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
+import { openBrowser } from '@conclave/harness/processes/browser';
+import { requires } from '@conclave/harness/processes/requires';
+import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { buildDashboard, expectText, submitToken } from '../dashboard/harness.ts';
 
 const options = { skip: requires('chromium'), timeout: 180_000 };

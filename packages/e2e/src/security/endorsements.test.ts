@@ -6,13 +6,13 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { type Client, connect } from '@conclave/client';
 import { addMember, setMemberRole } from '@conclave/client/admin';
+import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { stablePorts } from '@conclave/harness/processes/stable-ports';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { encodeHello, endorsementMessage, type MemberId, type PeerHello } from '@conclave/member';
 import { type Endorsement, limits } from '@conclave/protocol';
 import { createAuthority, type RunningMember, startMember } from '@conclave/server';
-import { stablePorts } from '@conclave/testkit/processes/stable-ports';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
-import { waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
 import { WebSocket } from 'ws';
 
 interface Identity {

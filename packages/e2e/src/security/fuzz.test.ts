@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readCommitSeed } from '@conclave/testkit/faults/options';
-import { fuzz } from '@conclave/testkit/fuzz/fuzzer';
-import { requires } from '@conclave/testkit/processes/requires';
+import { readCommitSeed } from '@conclave/harness/faults/options';
+import { fuzz } from '@conclave/harness/fuzz/fuzzer';
+import { requires } from '@conclave/harness/processes/requires';
 
 const [requests, timeout] = process.env['CONCLAVE_TEST_SOAK'] ? [1_000_000, 3_600_000] : [20_000, 300_000];
 

@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { get, type IncomingMessage } from 'node:http';
 import { after, before, test } from 'node:test';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 
-let cluster: TestCluster;
+let cluster: ProcessCluster;
 
 before(async () => {
-  cluster = await TestCluster.start({ members: 1 });
+  cluster = await ProcessCluster.start({ members: 1 });
 });
 after(async () => cluster?.[Symbol.asyncDispose]());
 

@@ -4,7 +4,7 @@ import { after, test } from 'node:test';
 import { connect } from 'node:tls';
 import { perform, setRole } from '@conclave/client/admin';
 import { keyHistory } from '@conclave/client/history';
-import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
+import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 
 const cluster = await SecureCluster.start();
 after(async () => cluster[Symbol.asyncDispose]());

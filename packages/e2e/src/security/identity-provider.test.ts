@@ -20,10 +20,10 @@ import {
   whoami,
 } from '@conclave/client/admin';
 import { keyHistory } from '@conclave/client/history';
+import { runConclave } from '@conclave/harness/processes/conclave-program';
+import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { limits } from '@conclave/protocol';
 import { issueCertificate } from '@conclave/server';
-import { runConclave } from '@conclave/testkit/processes/conclave-program';
-import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
 import OidcProvider, { type Adapter } from 'oidc-provider';
 
 const cluster = await SecureCluster.start({ members: 3 });

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { inspectLock, setAccessMode } from '@conclave/client/admin';
-import { runConclave } from '@conclave/testkit/processes/conclave-program';
-import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
+import { runConclave } from '@conclave/harness/processes/conclave-program';
+import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 
 const cluster = await SecureCluster.start({ member: { enforceAccess: false, insecure: true } });
 after(async () => cluster[Symbol.asyncDispose]());

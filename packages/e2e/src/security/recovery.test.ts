@@ -10,9 +10,9 @@ import {
   setPrefixQuota,
   setPrincipalQuota,
 } from '@conclave/client/admin';
+import { runConclave } from '@conclave/harness/processes/conclave-program';
+import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { limits, type RuleChange } from '@conclave/protocol';
-import { runConclave } from '@conclave/testkit/processes/conclave-program';
-import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
 
 const cluster = await SecureCluster.start();
 after(async () => cluster[Symbol.asyncDispose]());

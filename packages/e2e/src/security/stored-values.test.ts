@@ -14,12 +14,12 @@ import {
   setPrincipal,
   whoami,
 } from '@conclave/client/admin';
+import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
+import { runConclave } from '@conclave/harness/processes/conclave-program';
+import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
+import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { testRestore } from '@conclave/server';
-import { collectPageErrors, openBrowser } from '@conclave/testkit/processes/browser';
-import { runConclave } from '@conclave/testkit/processes/conclave-program';
-import { requires } from '@conclave/testkit/processes/requires';
-import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
-import { waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
 import * as fc from 'fast-check';
 import { buildDashboard, submitToken } from '../dashboard/harness.ts';
 import { extremeOperations, terminalEscapes, texts } from './extreme-operations.ts';

@@ -8,11 +8,11 @@ import { after, test } from 'node:test';
 import { createServer } from 'node:tls';
 import { connect } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
+import { conclave, runConclave } from '@conclave/harness/processes/conclave-program';
+import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { adminSocketPath, createAuthority, issueCertificate, startMember } from '@conclave/server';
-import { conclave, runConclave } from '@conclave/testkit/processes/conclave-program';
-import { SecureCluster } from '@conclave/testkit/processes/secure-cluster';
-import { waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
 
 const host = '127.0.0.1';
 const cluster = await SecureCluster.start();

@@ -1,11 +1,11 @@
 // Runs the watch checker on one member's watches under random writes, flow control, compaction and timing.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { WatchRecord } from '@conclave/harness/history/record';
+import { checkWatches } from '@conclave/harness/history/watches';
 import { key } from '@conclave/member/testing/watching.ts';
 import type { Operation, WatchCreate } from '@conclave/protocol';
 import { compact, one, put, remove, txn } from '@conclave/state-machine/testing/operations.ts';
-import type { WatchRecord } from '@conclave/testkit/history/record';
-import { checkWatches } from '@conclave/testkit/history/watches';
 import * as fc from 'fast-check';
 import { RecordedStream, RecordedWorld } from './recorded-world.ts';
 

@@ -3,10 +3,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, connect, type WatchOptions } from '@conclave/client';
 import { perform } from '@conclave/client/admin';
 import { ConclaveError } from '@conclave/client/internal';
-import { assertHistory } from '@conclave/testkit/history/checkers';
-import type { HistoryRecord, WatchRecord } from '@conclave/testkit/history/record';
-import { TestCluster, waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { assertHistory } from '@conclave/harness/history/checkers';
+import type { HistoryRecord, WatchRecord } from '@conclave/harness/history/record';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 
 const keptRevisions = 48;
 const writesBetweenFaults = 120;
@@ -74,7 +74,7 @@ class SlowReader {
 test('slow watches miss only revisions reported as compacted, while members are killed and paused', {
   timeout: 120_000,
 }, async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await ProcessCluster.start();
   await using writer = await connect({ endpoints: cluster.endpoints });
   const unchanged = { bytes: null, extendedPrefixes: null, extendedAgeMs: null, extendedChanges: null };
   await perform(writer, { type: 'retentionSet', ageMs: 0, revisions: keptRevisions, ...unchanged });

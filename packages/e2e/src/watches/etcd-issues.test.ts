@@ -1,7 +1,7 @@
 // Regression tests for watch and revision bugs that were found in etcd.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { TestCluster } from '@conclave/member/testing/cluster.ts';
+import { startMembers } from '@conclave/member/testing/cluster.ts';
 import { RawClient } from '@conclave/member/testing/raw-client.ts';
 import { key, WatchWorld } from '@conclave/member/testing/watching.ts';
 import { decodeEvents, type WatchStart } from '@conclave/protocol';
@@ -50,7 +50,7 @@ test('etcd #15220: requested progress is sent after the events that it covers', 
 });
 
 test('etcd #15271: installing a snapshot does not move a watch backward', async (context) => {
-  const cluster = await TestCluster.start(3, undefined, { keptLog: { entries: 5, bytes: 1_000 } });
+  const cluster = await startMembers(3, undefined, { keptLog: { entries: 5, bytes: 1_000 } });
   context.after(() => cluster.stop());
   const turn = async (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
   while (cluster.leader === null) await turn();

@@ -1,8 +1,8 @@
 // Records one member's watch streams as a history for the watch checker.
 
+import type { EventRecord, HistoryRecord, Json, WatchRecord } from '@conclave/harness/history/record';
 import { type WatchConnection, WatchWorld } from '@conclave/member/testing/watching.ts';
 import { decodeEvents, type KeyEvent, type Operation, type WatchCreate } from '@conclave/protocol';
-import type { EventRecord, HistoryRecord, Json, WatchRecord } from '@conclave/testkit/history/record';
 
 const decoder = new TextDecoder();
 

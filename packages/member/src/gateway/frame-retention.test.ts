@@ -4,7 +4,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { Member } from '@conclave/member';
 import { type ClientMessage, decodeClientOperation, encodeClientFrame, encodeOperation } from '@conclave/protocol';
-import { TestCluster } from '../../testing/cluster.ts';
+import { startMembers } from '../../testing/cluster.ts';
 import { bytes, get, put, RawClient } from '../../testing/raw-client.ts';
 import { stub } from '../../testing/stubs.ts';
 import { ReadJob, type ReadServices } from '../service/reads/read-job.ts';
@@ -57,7 +57,7 @@ function sendInLargeFrame(client: RawClient, message: ClientMessage): WeakRef<ob
 }
 
 test('a small waiting request does not keep the large frame it arrived in alive', async (context) => {
-  const cluster = await TestCluster.start(3);
+  const cluster = await startMembers(3);
   context.after(() => cluster.stop());
   const client = new RawClient(cluster.member(1) as Member);
   await client.wait('welcome');

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { MemberCluster } from '@conclave/member/testing';
 import { type ClientMessage, encodeOperation, limits, type Operation } from '@conclave/protocol';
-import { TestCluster } from '../../testing/cluster.ts';
+import { startMembers } from '../../testing/cluster.ts';
 import { bytes, get, put, RawClient } from '../../testing/raw-client.ts';
 import { memoryBudgets, poolLimits } from '../admission/limits.ts';
 
@@ -10,11 +11,11 @@ const values = 5;
 const requests = 100;
 
 async function ready(): Promise<{
-  readonly cluster: TestCluster;
+  readonly cluster: MemberCluster;
   readonly greedy: RawClient;
   readonly other: RawClient;
 }> {
-  const cluster = await TestCluster.start(1);
+  const cluster = await startMembers(1);
   const member = cluster.member(1);
   assert.ok(member !== undefined, 'member 1 runs');
   const [greedy, other] = [new RawClient(member), new RawClient(member)];

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { limits } from '@conclave/protocol';
-import { TestCluster, until } from '../../testing/cluster.ts';
+import { startMembers, until } from '../../testing/cluster.ts';
 import { bytes, put, RawClient } from '../../testing/raw-client.ts';
 import { stubContext } from '../../testing/stubs.ts';
 import type { Member } from '../member.ts';
@@ -9,7 +9,7 @@ import { ClusterClock } from './cluster-clock.ts';
 import { Compactor } from './compactor.ts';
 
 test('history is compacted on the disks of all members, even if a slow watcher still needs it', async (context) => {
-  const cluster = await TestCluster.start();
+  const cluster = await startMembers();
   context.after(() => cluster.stop());
   await until(() => cluster.leader !== null);
   const client = new RawClient(cluster.member(1) as Member);

@@ -1,14 +1,15 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { Member } from '@conclave/member';
+import type { MemberCluster } from '@conclave/member/testing';
 import type { Operation, Result, TxnOperation } from '@conclave/protocol';
-import { TestCluster } from '../../testing/cluster.ts';
+import { startMembers } from '../../testing/cluster.ts';
 import { bytes, get, put, RawClient } from '../../testing/raw-client.ts';
 
 /** Starts a cluster, and connects one client to each member. */
-async function setUp(context: TestContext, count = 3): Promise<{ cluster: TestCluster; clients: RawClient[] }> {
+async function setUp(context: TestContext, count = 3): Promise<{ cluster: MemberCluster; clients: RawClient[] }> {
   // These tests check which member leads, so a busy machine must not cause elections.
-  const cluster = await TestCluster.start(count, undefined, { electionMs: 500, heartbeatMs: 50 });
+  const cluster = await startMembers(count, undefined, { electionMs: 500, heartbeatMs: 50 });
   context.after(() => cluster.stop());
   const clients = cluster.ids.map((id) => new RawClient(cluster.member(id) as Member));
   for (const client of clients) await client.wait('welcome');

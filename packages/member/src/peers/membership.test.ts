@@ -2,21 +2,22 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { MemberId } from '@conclave/core';
 import type { Member } from '@conclave/member';
+import type { MemberCluster } from '@conclave/member/testing';
 import type { MembershipState, Mutation, Operation } from '@conclave/protocol';
-import { TestCluster, until } from '../../testing/cluster.ts';
+import { startMembers, until } from '../../testing/cluster.ts';
 import { bytes, RawClient } from '../../testing/raw-client.ts';
 import { fingerprint } from '../testing/fingerprint.ts';
 import { clientUrlOf, peerUrlOf } from '../testing/member-cluster.ts';
 
 /** A cluster with a background writer and operations that change its membership. */
 class Fixture {
-  readonly cluster: TestCluster;
+  readonly cluster: MemberCluster;
   readonly #stopping = new AbortController();
   #acknowledged: string[] = [];
   #loop: Promise<void> = Promise.resolve();
 
   static async start(context: TestContext, count: number): Promise<Fixture> {
-    const fixture = new Fixture(await TestCluster.start(count));
+    const fixture = new Fixture(await startMembers(count));
     context.after(async () => {
       fixture.#stopping.abort();
       await fixture.#loop;
@@ -26,7 +27,7 @@ class Fixture {
     return fixture;
   }
 
-  private constructor(cluster: TestCluster) {
+  private constructor(cluster: MemberCluster) {
     this.cluster = cluster;
   }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Index, MemberId, Message, Term } from '@conclave/core';
-import { TestCluster } from '../../testing/cluster.ts';
+import { startMembers } from '../../testing/cluster.ts';
 import { stubContext } from '../../testing/stubs.ts';
 import { encodePeerFrames } from './codec.ts';
 import { StartupVoteDelay } from './startup-vote-delay.ts';
@@ -63,7 +63,7 @@ test('a single voter has no delay', () => {
 });
 
 test('a dropped vote request does not advance the term', async (context) => {
-  const cluster = await TestCluster.start(3, undefined, { electionMs: 60_000 });
+  const cluster = await startMembers(3, undefined, { electionMs: 60_000 });
   context.after(() => cluster.stop());
   for (const id of [one, two, three]) await cluster.kill(id);
   await cluster.restart(one);

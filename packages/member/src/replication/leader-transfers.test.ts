@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { Input } from '@conclave/core';
 import type { Member, MemberId } from '@conclave/member';
-import { TestCluster } from '../../testing/cluster.ts';
+import type { MemberCluster } from '@conclave/member/testing';
+import { startMembers } from '../../testing/cluster.ts';
 import { put, RawClient } from '../../testing/raw-client.ts';
 import { idleDriver, leadership, stubContext, stubLinks } from '../../testing/stubs.ts';
 import type { PeerMessage } from '../peers/messages.ts';
@@ -12,9 +13,9 @@ async function until(holds: () => boolean): Promise<void> {
   while (!holds()) await new Promise((resolve) => setImmediate(resolve));
 }
 
-async function startCluster(context: TestContext): Promise<TestCluster> {
+async function startCluster(context: TestContext): Promise<MemberCluster> {
   // A long election timeout avoids spurious elections on a busy machine.
-  const cluster = await TestCluster.start(3, undefined, { electionMs: 1_000, heartbeatMs: 50 });
+  const cluster = await startMembers(3, undefined, { electionMs: 1_000, heartbeatMs: 50 });
   context.after(() => cluster.stop());
   await until(() => cluster.leader !== null);
   return cluster;

@@ -1,23 +1,24 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { Member } from '@conclave/member';
+import type { MemberCluster } from '@conclave/member/testing';
 import { wireLimits } from '@conclave/protocol';
 import type { StateMachine } from '@conclave/state-machine';
 import type { SnapshotStore } from '@conclave/storage';
-import { TestCluster, until } from '../../testing/cluster.ts';
+import { startMembers, until } from '../../testing/cluster.ts';
 import { put, RawClient } from '../../testing/raw-client.ts';
 import { stubContext } from '../../testing/stubs.ts';
 import { bounds } from '../settings.ts';
 import { Backups } from './backups.ts';
 
-async function start(context: TestContext): Promise<TestCluster> {
-  const cluster = await TestCluster.start();
+async function start(context: TestContext): Promise<MemberCluster> {
+  const cluster = await startMembers();
   context.after(() => cluster.stop());
   await until(() => cluster.leader !== null);
   return cluster;
 }
 
-async function connectTo(cluster: TestCluster, id: number): Promise<RawClient> {
+async function connectTo(cluster: MemberCluster, id: number): Promise<RawClient> {
   const client = new RawClient(cluster.member(id) as Member);
   await client.wait('welcome');
   return client;

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Member } from '@conclave/member';
 import { encodeOperation } from '@conclave/protocol';
-import { TestCluster } from '../../testing/cluster.ts';
+import { startMembers } from '../../testing/cluster.ts';
 import { bytes, get, put, RawClient } from '../../testing/raw-client.ts';
 import { grant, outcomeOf, SecureCluster, scope, watch } from '../../testing/secure-cluster.ts';
 import { bounds } from '../settings.ts';
 
 test('slow and rejected requests are logged with their IDs, but without keys or values', async (context) => {
-  const cluster = await TestCluster.start(1);
+  const cluster = await startMembers(1);
   context.after(() => cluster.stop());
   const client = new RawClient(cluster.member(1) as Member);
   const { revision } = await client.wait('welcome');

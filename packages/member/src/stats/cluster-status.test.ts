@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { limits, wireLimits } from '@conclave/protocol';
-import { TestCluster, until } from '../../testing/cluster.ts';
+import { startMembers, until } from '../../testing/cluster.ts';
 import { RawClient } from '../../testing/raw-client.ts';
 import type { Member } from '../member.ts';
 
 test('the status fits into its message while many removed learners linger', async (context) => {
   // Removed members linger for two election timeouts.
-  const cluster = await TestCluster.start(1, undefined, { electionMs: 20_000 });
+  const cluster = await startMembers(1, undefined, { electionMs: 20_000 });
   context.after(async () => cluster.stop());
   const member = cluster.member(1) as Member;
   const client = new RawClient(member);

@@ -127,7 +127,7 @@ export class Cluster {
     while (this.#timeline.scheduler.step(untilMs));
     await this.#observe();
     this.flights = this.flights.filter((flight) => flight.arrivesMs > this.nowMs && !this.#isDropped(flight));
-    // The test kit keeps every warning of its members.
+    // The test cluster keeps every warning of its members.
     this.#hosts.logs.length = 0;
   }
 

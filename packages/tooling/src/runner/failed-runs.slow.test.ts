@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { Child } from '@conclave/testkit/processes/child';
-import { readOutput } from '@conclave/testkit/processes/conclave-program';
-import { isRunning } from '@conclave/testkit/processes/family';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { Child } from '@conclave/harness/processes/child';
+import { readOutput } from '@conclave/harness/processes/conclave-program';
+import { isRunning } from '@conclave/harness/processes/family';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 
 const runner = join(import.meta.dirname, '../../bin/run-tests.mjs');
 const runTimeoutMs = 60_000;
@@ -27,7 +27,7 @@ interface Run {
 
 /** Starts a cluster and pauses its followers. */
 const cluster = `
-  const cluster = await TestCluster.start();
+  const cluster = await ProcessCluster.start();
   cluster.pause(...(await cluster.followers()));
   const members = cluster.ids.map((id) => cluster.member(id).pid);
 `;
@@ -58,7 +58,7 @@ function startRun(folder: string, body: string, ...flags: readonly string[]): Ne
   const file = join(folder, 'nested.test.mts');
   const resources = join(folder, 'facts.json');
   const specifier = (name: string): string =>
-    JSON.stringify(import.meta.resolve(`@conclave/testkit/processes/${name}`));
+    JSON.stringify(import.meta.resolve(`@conclave/harness/processes/${name}`));
   writeFileSync(
     file,
     `import assert from 'node:assert/strict';
@@ -67,7 +67,7 @@ function startRun(folder: string, body: string, ...flags: readonly string[]): Ne
     import { test } from 'node:test';
     import { Child } from ${specifier('child')};
     import { temporaryDirectory } from ${specifier('temporary-directory')};
-    import { TestCluster } from ${specifier('test-cluster')};
+    import { ProcessCluster } from ${specifier('process-cluster')};
     const report = (pids, directory) => {
       writeFileSync(${JSON.stringify(`${resources}.new`)}, JSON.stringify({ pids, directory }));
       renameSync(${JSON.stringify(`${resources}.new`)}, ${JSON.stringify(resources)});

@@ -4,10 +4,10 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { Child } from '@conclave/testkit/processes/child';
-import { readOutput } from '@conclave/testkit/processes/conclave-program';
-import { requires } from '@conclave/testkit/processes/requires';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
+import { Child } from '@conclave/harness/processes/child';
+import { readOutput } from '@conclave/harness/processes/conclave-program';
+import { requires } from '@conclave/harness/processes/requires';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 
 const bin = join(import.meta.dirname, '../../bin');
 const count = 300;

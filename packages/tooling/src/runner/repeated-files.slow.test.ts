@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { Child } from '@conclave/testkit/processes/child';
-import { readOutput } from '@conclave/testkit/processes/conclave-program';
-import { temporaryDirectory } from '@conclave/testkit/processes/temporary-directory';
+import { Child } from '@conclave/harness/processes/child';
+import { readOutput } from '@conclave/harness/processes/conclave-program';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 
 const tooling = join(import.meta.dirname, '../..');
 const nodeFlags = process.execArgv.filter((flag) => !flag.startsWith('--test'));
@@ -88,7 +88,7 @@ test('a flaky test fails a soak run, and therefore a release', { timeout }, asyn
 });
 
 test('a broken promise fails the run even if it would not occur again', { timeout }, async () => {
-  const processes = join(tooling, '../testkit/src/processes');
+  const processes = join(tooling, '../harness/src/processes');
   const thirdParty = `import { requires } from '${processes}/requires.ts';\nconst skip = requires('npm');`;
   const files = {
     [`${separate}/history.test.ts`]: `${thirdParty}

@@ -4,7 +4,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { run } from 'node:test';
-import { guard } from '@conclave/testkit/processes/guardian';
+import { guard } from '@conclave/harness/processes/guardian';
 import { root } from '../workspace/packages.ts';
 import { type Fault, type Outcome, outcomeOf, parseFaults } from './fault-table.ts';
 

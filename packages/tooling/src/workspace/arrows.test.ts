@@ -29,7 +29,7 @@ const mayImport: Readonly<Record<string, readonly string[] | typeof everything>>
   playground: ['client', 'core', 'member', 'protocol', 'testing'],
   sim: ['member', 'client', 'config', 'config-server', 'core', 'state-machine', 'protocol', 'storage'],
   site: [],
-  testkit: everything,
+  harness: everything,
   tooling: everything,
   e2e: everything,
   bench: everything,
@@ -59,7 +59,7 @@ const nodeOnlyFiles = new Set([
   'packages/client/src/file-cache.ts',
 ]);
 
-const privateToTests = new Set(['sim', 'testkit', 'tooling', 'e2e', 'bench', 'site']);
+const privateToTests = new Set(['sim', 'harness', 'tooling', 'e2e', 'bench', 'site']);
 
 const packages = workspacePackages();
 

@@ -1,8 +1,8 @@
 // A real etcd and a Conclave member, which get the same requests.
 import assert from 'node:assert/strict';
 import { inspect, isDeepStrictEqual } from 'node:util';
-import { type EtcdServer, startEtcd } from '@conclave/testkit/processes/etcd-server';
-import { TestCluster } from '@conclave/testkit/processes/test-cluster';
+import { type EtcdServer, startEtcd } from '@conclave/harness/processes/etcd-server';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { type Difference, differences } from './differences.ts';
 import { Server } from './server.ts';
 import { type Outcome, perform, type Step } from './steps.ts';
@@ -20,13 +20,13 @@ export class Pair implements AsyncDisposable {
   readonly #processes: readonly AsyncDisposable[];
   readonly #servers: readonly Server[];
 
-  private constructor(etcd: EtcdServer, cluster: TestCluster) {
+  private constructor(etcd: EtcdServer, cluster: ProcessCluster) {
     this.#processes = [etcd, cluster];
     this.#servers = [new Server(etcd.url), new Server(cluster.endpoint(1).replace('ws:', 'http:'))];
   }
 
   static async start(): Promise<Pair> {
-    return new Pair(...(await Promise.all([startEtcd(), TestCluster.start({ members: 1, etcd: true })])));
+    return new Pair(...(await Promise.all([startEtcd(), ProcessCluster.start({ members: 1, etcd: true })])));
   }
 
   /**

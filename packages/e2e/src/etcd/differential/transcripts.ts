@@ -1,6 +1,6 @@
 // The calls that `etcd3` cannot make. Each function returns the responses of one server.
 import assert from 'node:assert/strict';
-import { protobuf } from '@conclave/testkit/attacks/grpc-frames';
+import { protobuf } from '@conclave/harness/attacks/grpc-frames';
 import { GrpcClient, until } from '../grpc-client.ts';
 import { type Json, JsonClient } from '../json-client.ts';
 

@@ -1,6 +1,6 @@
 // The watch stream of one scenario. etcd and Conclave may split events into responses differently, so they are joined.
-import { waitTimeoutMs } from '@conclave/testkit/processes/test-cluster';
-import { waitFor } from '@conclave/testkit/processes/wait-for';
+import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { Etcd3, type IDuplexStream, type IWatchCreateRequest, type IWatchRequest, type IWatchResponse } from 'etcd3';
 
 interface Watch {

@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { Member } from '@conclave/member';
+import type { MemberCluster } from '@conclave/member/testing';
 import { decodeStatsResult, encodeStatsQuery, type SnapshotDelivery } from '@conclave/protocol';
-import { TestCluster } from '../../../testing/cluster.ts';
+import { startMembers } from '../../../testing/cluster.ts';
 import { get, put, RawClient } from '../../../testing/raw-client.ts';
 
 /** Starts three members that keep only five entries of their log. */
-async function startCluster(context: TestContext): Promise<TestCluster> {
-  const cluster = await TestCluster.start(3, undefined, { keptLog: { entries: 5, bytes: 1_000_000 } });
+async function startCluster(context: TestContext): Promise<MemberCluster> {
+  const cluster = await startMembers(3, undefined, { keptLog: { entries: 5, bytes: 1_000_000 } });
   context.after(() => cluster.stop());
   await until(() => cluster.leader !== null);
   return cluster;
@@ -17,7 +18,7 @@ async function until(holds: () => boolean): Promise<void> {
   while (!holds()) await new Promise((resolve) => setImmediate(resolve));
 }
 
-function leaderOf(cluster: TestCluster): Member {
+function leaderOf(cluster: MemberCluster): Member {
   return cluster.member(cluster.leader ?? 0) as Member;
 }
 

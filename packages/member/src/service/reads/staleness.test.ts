@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decodeResult, encodeOperation } from '@conclave/protocol';
-import { TestCluster, until } from '../../../testing/cluster.ts';
+import { startMembers, until } from '../../../testing/cluster.ts';
 import { get, put, RawClient } from '../../../testing/raw-client.ts';
 
 interface LocalRead {
@@ -25,7 +25,7 @@ async function readLocally(client: RawClient): Promise<LocalRead> {
 }
 
 test('the staleness bound holds on a follower that receives heartbeats while its disk is stalled', async (context) => {
-  const cluster = await TestCluster.start();
+  const cluster = await startMembers();
   context.after(() => cluster.stop());
   await until(() => cluster.leader !== null);
   const { leader } = cluster;
@@ -60,7 +60,7 @@ test('the staleness bound holds on a follower that receives heartbeats while its
 });
 
 test('without a quorum, local reads succeed with growing staleness', async (context) => {
-  const cluster = await TestCluster.start();
+  const cluster = await startMembers();
   context.after(() => cluster.stop());
   await until(() => cluster.leader !== null);
   const { leader } = cluster;

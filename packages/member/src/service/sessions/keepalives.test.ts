@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Member } from '@conclave/member';
 import type { HoldRef, LeaseId } from '@conclave/protocol';
-import { TestCluster } from '../../../testing/cluster.ts';
+import { startMembers } from '../../../testing/cluster.ts';
 import { bytes, RawClient } from '../../../testing/raw-client.ts';
 import { stubContext } from '../../../testing/stubs.ts';
 import type { TtlCallback } from '../../component.ts';
@@ -160,7 +160,7 @@ test('keepalives fail if no leader confirms them or the member stops', () => {
 
 test('a keepalive through any member reports a lost hold once the revocation is acknowledged', async (context) => {
   // A long election timeout avoids spurious elections on a busy machine.
-  const cluster = await TestCluster.start(3, undefined, { electionMs: 1_000, heartbeatMs: 50 });
+  const cluster = await startMembers(3, undefined, { electionMs: 1_000, heartbeatMs: 50 });
   context.after(() => cluster.stop());
   const clients: RawClient[] = [];
   for (const id of cluster.ids) {

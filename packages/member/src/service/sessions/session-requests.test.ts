@@ -1,17 +1,18 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { Member, MemberId } from '@conclave/member';
-import { TestCluster } from '../../../testing/cluster.ts';
+import type { MemberCluster } from '@conclave/member/testing';
+import { startMembers } from '../../../testing/cluster.ts';
 import { get, put, RawClient, someSecret } from '../../../testing/raw-client.ts';
 
-async function setUp(context: TestContext): Promise<TestCluster> {
+async function setUp(context: TestContext): Promise<MemberCluster> {
   // A long election timeout avoids spurious elections on a busy machine.
-  const cluster = await TestCluster.start(3, undefined, { electionMs: 1_000, heartbeatMs: 50 });
+  const cluster = await startMembers(3, undefined, { electionMs: 1_000, heartbeatMs: 50 });
   context.after(() => cluster.stop());
   return cluster;
 }
 
-async function clientOf(cluster: TestCluster, id: MemberId): Promise<RawClient> {
+async function clientOf(cluster: MemberCluster, id: MemberId): Promise<RawClient> {
   const client = new RawClient(cluster.member(id) as Member);
   await client.wait('welcome');
   // A claim fails immediately without a leader. This read waits until the member knows one.

@@ -1,0 +1,379 @@
+// A cluster of real `conclave server` processes in a temporary directory.
+import { join } from 'node:path';
+import { type Client, connect } from '@conclave/client';
+import { identifyClient, identifyPeer } from './callers.ts';
+import type { Child } from './child.ts';
+import { conclave, conclaveWithFileLimit } from './conclave-program.ts';
+import { Proxy } from './proxy.ts';
+import { stablePorts } from './stable-ports.ts';
+import { type TemporaryDirectory, temporaryDirectory } from './temporary-directory.ts';
+import { waitFor } from './wait-for.ts';
+
+export interface ClusterOptions {
+  /** Cluster name. Clusters with the same name and the same two or more initial members have the same ID. */
+  readonly name?: string;
+  readonly members?: number;
+  readonly heartbeatMs?: number;
+  readonly electionMs?: number;
+  /**
+   * Routes traffic through proxies, whose addresses the members advertise. `peers` covers the links between the initial
+   * members. `everything` also covers clients and members that join later.
+   */
+  readonly proxied?: 'peers' | 'everything';
+  /** Overrides the data directory of an initial member. */
+  readonly directoryOf?: (id: number) => string | undefined;
+  readonly logLevel?: 'info' | 'warn';
+  /** Open file limit for each member process (`ulimit -n`). */
+  readonly maxOpenFiles?: number;
+  /** Additional environment variables for the members. */
+  readonly env?: Readonly<Record<string, string>>;
+  /** Browser origin that may connect. */
+  readonly allowOrigin?: string;
+  /** Also serves the etcd API. */
+  readonly etcd?: boolean;
+}
+
+interface MemberSpec {
+  readonly id: number;
+  readonly clientPort: number;
+  readonly peerPort: number;
+  readonly directory: string;
+  /** Join token, or `null` for an initial member. */
+  readonly token: string | null;
+}
+
+/** Ports and proxies allocated for a member that is about to join. */
+export interface MemberAddress {
+  readonly clientPort: number;
+  readonly peerPort: number;
+  /** Client and peer URL, in the format of `conclave member add`. */
+  readonly urls: string;
+  readonly peerProxy?: Proxy;
+  readonly clientProxy?: Proxy;
+}
+
+export const defaultElectionMs = 500;
+
+/** Default timeout for waits in tests. Far longer than an election takes on a loaded machine. */
+export const waitTimeoutMs = 30_000;
+
+export class ProcessCluster implements AsyncDisposable {
+  readonly name: string;
+  readonly directory: TemporaryDirectory;
+  /** Proxy in front of each member's peer port. Callers are identified by their member ID. */
+  readonly peerProxies: Map<number, Proxy> = new Map();
+  /** Proxy in front of each member's client port. */
+  readonly clientProxies: Map<number, Proxy> = new Map();
+  readonly #specs: MemberSpec[];
+  readonly #commonFlags: readonly string[];
+  /** `--member` flags of the initial members. Removed ones stay, because the cluster ID derives from the list. */
+  #initialMemberFlags: readonly string[] = [];
+  /** `--member` flags that give joined members the new addresses after `move`. */
+  #movedMemberFlags: readonly string[] = [];
+  readonly #running = new Map<number, Child>();
+  readonly #env: Readonly<Record<string, string>>;
+  readonly #maxOpenFiles: number | undefined;
+  readonly #processes: { readonly id: number; readonly child: Child }[] = [];
+
+  private constructor(
+    directory: TemporaryDirectory,
+    specs: MemberSpec[],
+    {
+      allowOrigin,
+      electionMs = defaultElectionMs,
+      env = {},
+      etcd = false,
+      heartbeatMs = 50,
+      logLevel = 'warn',
+      maxOpenFiles,
+      name = 'test',
+    }: ClusterOptions,
+  ) {
+    this.name = name;
+    this.directory = directory;
+    this.#specs = specs;
+    this.#env = env;
+    this.#maxOpenFiles = maxOpenFiles;
+    const timingFlags = ['--heartbeat-ms', `${heartbeatMs}`, '--election-ms', `${electionMs}`];
+    const origins = allowOrigin === undefined ? [] : ['--allow-origin', allowOrigin];
+    this.#commonFlags = [...timingFlags, ...origins, ...(etcd ? ['--etcd'] : []), '--log-level', logLevel];
+  }
+
+  /** Starts all members and waits for a leader. */
+  static async start(options: ClusterOptions = {}): Promise<ProcessCluster> {
+    const count = options.members ?? 3;
+    const directory = temporaryDirectory();
+    const ports = await stablePorts(2 * count);
+    const specs = Array.from({ length: count }, (_, index) => ({
+      id: index + 1,
+      clientPort: ports[2 * index] ?? 0,
+      peerPort: ports[2 * index + 1] ?? 0,
+      directory: options.directoryOf?.(index + 1) ?? join(directory.path, `member-${index + 1}`),
+      token: null,
+    }));
+    const cluster = new ProcessCluster(directory, specs, options);
+    try {
+      for (const spec of specs) await cluster.#startProxies(spec, options);
+      cluster.#initialMemberFlags = cluster.#memberFlags(specs);
+      for (const id of cluster.ids) cluster.run(id);
+      await cluster.leader();
+      return cluster;
+    } catch (error) {
+      await cluster[Symbol.asyncDispose]();
+      throw error;
+    }
+  }
+
+  get ids(): number[] {
+    return this.#specs.map(({ id }) => id);
+  }
+
+  /** Client URLs that bypass the proxies. */
+  get endpoints(): string[] {
+    return this.ids.map((id) => this.endpoint(id));
+  }
+
+  /** Client URLs that lead through the proxies, if there are any. */
+  get advertisedEndpoints(): string[] {
+    return this.ids.map((id) => this.urlsOf(id)[0]);
+  }
+
+  /** Environment that points the CLI and the examples at this cluster. */
+  get environment(): Readonly<Record<string, string>> {
+    return { CONCLAVE_ENDPOINTS: this.endpoints.join(',') };
+  }
+
+  async connect(): Promise<Client> {
+    return connect({ endpoints: this.endpoints, author: 'test', timeoutMs: 10_000 });
+  }
+
+  endpoint(id: number): string {
+    return `ws://127.0.0.1:${this.#spec(id).clientPort}`;
+  }
+
+  directoryOf(id: number): string {
+    return this.#spec(id).directory;
+  }
+
+  /** Returns the `conclave` arguments that start or restart the member. */
+  commandOf(id: number): string[] {
+    const { clientPort, directory, peerPort, token } = this.#spec(id);
+    const listen = [
+      ...(this.peerProxies.has(id) ? ['--listen-peer', `127.0.0.1:${peerPort}`] : []),
+      ...(this.clientProxies.has(id) ? ['--listen', `127.0.0.1:${clientPort}`] : []),
+    ];
+    if (token !== null) {
+      return [
+        'server',
+        '--data',
+        directory,
+        '--join',
+        token,
+        ...this.#movedMemberFlags,
+        ...this.#commonFlags,
+        ...listen,
+      ];
+    }
+    const cluster = ['--cluster', this.name, ...this.#initialMemberFlags];
+    return ['server', '--data', directory, '--id', `${id}`, ...cluster, ...this.#commonFlags, ...listen];
+  }
+
+  #memberFlags(specs: readonly MemberSpec[]): string[] {
+    return specs.flatMap(({ id }) => ['--member', `${id}=${this.urlsOf(id).join(',')}`]);
+  }
+
+  /** Returns the member's advertised client and peer URLs. Unlike `endpoint`, they lead through the proxies. */
+  urlsOf(id: number): [string, string] {
+    const spec = this.#spec(id);
+    const clientPort = this.clientProxies.get(id)?.port ?? spec.clientPort;
+    const peerPort = this.peerProxies.get(id)?.port ?? spec.peerPort;
+    return [`ws://127.0.0.1:${clientPort}`, `ws://127.0.0.1:${peerPort}`];
+  }
+
+  async allocateAddress(): Promise<MemberAddress> {
+    const [clientPort = 0, peerPort = 0] = await stablePorts(2);
+    if (this.clientProxies.size === 0) {
+      return { clientPort, peerPort, urls: `ws://127.0.0.1:${clientPort},ws://127.0.0.1:${peerPort}` };
+    }
+    const peerProxy = await startPeerProxy(peerPort);
+    const clientProxy = await startClientProxy(clientPort);
+    return {
+      clientPort,
+      peerPort,
+      urls: `ws://127.0.0.1:${clientProxy.port},ws://127.0.0.1:${peerProxy.port}`,
+      peerProxy,
+      clientProxy,
+    };
+  }
+
+  /** Starts a member with the token from `conclave member add`. */
+  join(id: number, token: string, { clientPort, clientProxy, peerProxy, peerPort }: MemberAddress): Child {
+    if (peerProxy !== undefined) this.peerProxies.set(id, peerProxy);
+    if (clientProxy !== undefined) this.clientProxies.set(id, clientProxy);
+    this.#specs.push({ id, clientPort, peerPort, directory: join(this.directory.path, `member-${id}`), token });
+    return this.run(id);
+  }
+
+  /** Kills and forgets a member that was removed from the cluster. */
+  async discard(id: number): Promise<void> {
+    if (this.#running.has(id)) await this.kill(id);
+    this.#specs.splice(this.#specs.indexOf(this.#spec(id)), 1);
+    for (const proxies of [this.peerProxies, this.clientProxies]) {
+      await proxies.get(id)?.[Symbol.asyncDispose]();
+      proxies.delete(id);
+    }
+  }
+
+  /** Assigns new ports to all members. They must be stopped, and no initial member may have been removed. */
+  async move(): Promise<void> {
+    const ports = await stablePorts(2 * this.#specs.length);
+    for (const [index, spec] of this.#specs.entries()) {
+      this.#specs[index] = { ...spec, clientPort: ports[2 * index] ?? 0, peerPort: ports[2 * index + 1] ?? 0 };
+    }
+    this.#initialMemberFlags = this.#memberFlags(this.#specs.filter(({ token }) => token === null));
+    this.#movedMemberFlags = this.#memberFlags(this.#specs);
+  }
+
+  isRunning(id: number): boolean {
+    return this.#running.has(id) && this.member(id).end === undefined;
+  }
+
+  member(id: number): Child {
+    const child = this.#running.get(id);
+    if (child === undefined) throw new Error(`member ${id} is not running`);
+    return child;
+  }
+
+  /** Starts the member. Use `ready` or `leader` to wait for it. */
+  run(id: number): Child {
+    const options = { env: this.#env };
+    const child =
+      this.#maxOpenFiles === undefined
+        ? conclave(this.commandOf(id), options)
+        : conclaveWithFileLimit(this.#maxOpenFiles, this.commandOf(id), options);
+    this.#running.set(id, child);
+    this.#processes.push({ id, child });
+    return child;
+  }
+
+  /** Pauses the members with SIGSTOP until the result is disposed. */
+  pause(...ids: readonly number[]): Disposable {
+    const paused = ids.map((id) => this.member(id).pause());
+    return {
+      [Symbol.dispose]: () => {
+        for (const pause of paused) pause[Symbol.dispose]();
+      },
+    };
+  }
+
+  /** Kills the members simultaneously with SIGKILL. */
+  async kill(...ids: readonly number[]): Promise<void> {
+    for (const id of ids) this.member(id).signal('SIGKILL');
+    await Promise.all(ids.map(async (id) => this.member(id).kill()));
+    for (const id of ids) this.#running.delete(id);
+  }
+
+  /** Waits until a majority, including the leader itself, agrees on a leader other than `except`. */
+  async leader(except?: number): Promise<number> {
+    return waitFor(
+      async () => {
+        const views = await Promise.all(
+          [...this.#running.keys()].map(async (id) => [id, await this.#leaderSeenBy(id)] as const),
+        );
+        const leader = views.find(([id, reportedLeader]) => id === reportedLeader && id !== except)?.[0];
+        return leader !== undefined &&
+          2 * views.filter(([, reportedLeader]) => reportedLeader === leader).length > this.#specs.length
+          ? leader
+          : null;
+      },
+      waitTimeoutMs,
+      () => `no leader\n${this.output()}`,
+      probeIntervalMs,
+    );
+  }
+
+  /** Returns the first of these members that considers itself the leader, without waiting. It may be stale. */
+  async leaderAmong(ids: readonly number[]): Promise<number | null> {
+    const views = await Promise.all(ids.map(async (id) => [id, await this.#leaderSeenBy(id)] as const));
+    return views.find(([id, reportedLeader]) => id === reportedLeader)?.[0] ?? null;
+  }
+
+  async followers(): Promise<number[]> {
+    const leader = await this.leader();
+    return this.ids.filter((id) => id !== leader && this.#running.has(id));
+  }
+
+  /** Waits until the member knows a leader and serves requests. */
+  async ready(id: number): Promise<void> {
+    await waitFor(
+      async () => this.isReady(id),
+      waitTimeoutMs,
+      () => `member ${id} is not ready\n${this.output()}`,
+      probeIntervalMs,
+    );
+  }
+
+  async isReady(id: number): Promise<boolean> {
+    return (await this.#leaderSeenBy(id)) !== null;
+  }
+
+  /** All member processes in start order, including those that have exited. */
+  get processes(): readonly { readonly id: number; readonly child: Child }[] {
+    return this.#processes;
+  }
+
+  output(): string {
+    return [...this.#running].map(([id, child]) => `member ${id}:\n${child.output()}`).join('\n');
+  }
+
+  /**
+   * Disposes every part even if one fails, because leftovers would hang this test or disturb the next. Rejects if a
+   * member has crashed or logged a bug, which a test cannot notice while a majority is left.
+   */
+  async [Symbol.asyncDispose](): Promise<void> {
+    const crashed = this.#processes.find(({ child }) => child.hasCrashed);
+    const buggy = this.#processes.find(({ child }) => child.bug !== null);
+    const parts = [...this.#running.values(), ...this.peerProxies.values(), ...this.clientProxies.values()];
+    const results = await Promise.allSettled(parts.map(async (part) => part[Symbol.asyncDispose]()));
+    this.directory[Symbol.dispose]();
+    const failed = results.find((result) => result.status === 'rejected');
+    if (failed !== undefined) throw failed.reason;
+    if (crashed !== undefined) throw new Error(`member ${crashed.id} exited unexpectedly\n${crashed.child.output()}`);
+    if (buggy !== undefined) throw new Error(`a member has a bug: ${buggy.child.bug}`);
+  }
+
+  async #startProxies({ id, clientPort, peerPort }: MemberSpec, { proxied }: ClusterOptions): Promise<void> {
+    if (proxied !== undefined) this.peerProxies.set(id, await startPeerProxy(peerPort));
+    if (proxied === 'everything') this.clientProxies.set(id, await startClientProxy(clientPort));
+  }
+
+  #spec(id: number): MemberSpec {
+    const spec = this.#specs.find((candidate) => candidate.id === id);
+    if (spec === undefined) throw new Error(`there is no member ${id}`);
+    return spec;
+  }
+
+  async #leaderSeenBy(id: number): Promise<number | null> {
+    try {
+      const url = `http://127.0.0.1:${this.#spec(id).clientPort}/readyz`;
+      const response = await fetch(url, { signal: AbortSignal.timeout(probeTimeoutMs) });
+      const match = /leader: member (\d+)/.exec(await response.text());
+      return match === null || !response.ok ? null : Number(match[1]);
+    } catch {
+      // The member is down, paused or still starting.
+      return null;
+    }
+  }
+}
+
+const probeTimeoutMs = 1_000;
+/** A probe takes about 2 ms of CPU time per member, which starting members compete for. */
+const probeIntervalMs = 50;
+
+async function startClientProxy(targetPort: number): Promise<Proxy> {
+  return Proxy.start({ targetPort, identifyCaller: identifyClient });
+}
+
+async function startPeerProxy(targetPort: number): Promise<Proxy> {
+  return Proxy.start({ targetPort, identifyCaller: identifyPeer });
+}
