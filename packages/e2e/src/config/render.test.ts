@@ -109,7 +109,7 @@ http {
   server { include listen.conf; return 200 one; }
 }`;
 
-/** Only a master process can reload. It erases the environment by which the harness finds it, so it dies with this one. */
+/** Only a master can reload. It erases the environment by which the harness finds it, so it dies with this process. */
 async function startNginx(host: Host): Promise<Child> {
   const args = ['--pdeathsig', 'TERM', 'nginx', '-p', '.', '-e', 'stderr', '-c', 'app.conf'];
   const nginx = new Child(args, { program: 'setpriv', cwd: host.directory });
