@@ -95,7 +95,7 @@ export function handleTimeoutNow(raft: Raft, message: TimeoutNow): void {
  * A follower that loses its leader campaigns early, since the leader has probably crashed. Followers still in contact
  * with the leader ignore that campaign. The shortcut is off with lease reads, because a lease outlives a connection.
  */
-export function linkClosed(raft: Raft, member: MemberId): void {
+export function peerDisconnected(raft: Raft, member: MemberId): void {
   const progress = raft.progress.get(member);
   if (progress !== undefined) progress.isDisconnected = true;
   if (raft.role !== 'follower' || raft.leader !== member || raft.configuration.leaseReads) return;

@@ -64,6 +64,6 @@ export type Input =
   /** The transport dropped messages to `member`. */
   | { readonly type: 'unreachable'; readonly member: MemberId }
   /** The connection to `member` broke, a hint that it may have crashed. */
-  | { readonly type: 'linkClosed'; readonly member: MemberId }
+  | { readonly type: 'peerDisconnected'; readonly member: MemberId }
   /** Starts an election now. Ignored by a leader, a non-voter, and a member bound by a leader's lease. */
   | { readonly type: 'campaign' };

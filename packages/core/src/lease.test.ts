@@ -154,14 +154,14 @@ test('a voter that has entered a higher term votes in it only after the lease or
   );
 });
 
-test('a follower campaigns early when its link to the leader closes, but connected followers ignore it', () => {
+test('a follower campaigns early when its connection to the leader closes, but connected followers ignore it', () => {
   const lost = new Member({ random: () => 0.5 });
   lost.now = 5_000;
   lost.receive('append', append(2, 1, [0, 0]));
   lost.persist();
-  lost.step({ type: 'linkClosed', member: m(3) });
+  lost.step({ type: 'peerDisconnected', member: m(3) });
   assert.ok(lost.node.nextDeadline() >= 5_000 + electionMs, 'member 3 is not the leader');
-  lost.step({ type: 'linkClosed', member: m(2) });
+  lost.step({ type: 'peerDisconnected', member: m(2) });
   assert.ok(lost.node.nextDeadline() <= 5_000 + heartbeatMs);
   lost.advance(heartbeatMs);
   assert.equal(lost.role, 'pre-candidate');
@@ -171,7 +171,7 @@ test('a follower campaigns early when its link to the leader closes, but connect
     const voter = new Member({ id: 3 });
     voter.receive('append', append(2, 1, [0, 0]));
     voter.persist();
-    if (isLost) voter.step({ type: 'linkClosed', member: m(2) });
+    if (isLost) voter.step({ type: 'peerDisconnected', member: m(2) });
     voter.receive('preVote', request);
     voter.persist();
     return voter.takeSent('preVoteResponse').filter(({ granted }) => granted).length;
@@ -179,11 +179,11 @@ test('a follower campaigns early when its link to the leader closes, but connect
   assert.deepEqual([grants(true), grants(false)], [1, 0]);
 });
 
-test('a closed link has no effect when lease reads are on', () => {
+test('a closed connection has no effect when lease reads are on', () => {
   const member = new Member({ leaseReads: true });
   member.receive('append', append(2, 1, [0, 0]));
   const deadline = member.node.nextDeadline();
-  member.step({ type: 'linkClosed', member: m(2) });
+  member.step({ type: 'peerDisconnected', member: m(2) });
   assert.equal(member.node.nextDeadline(), deadline);
   member.receive('vote', voteRequest);
   assert.equal(member.term, 1);

@@ -5,7 +5,7 @@ import type { Millis } from './types.ts';
 const maxRounds = 64;
 
 /** Send times of recent heartbeat rounds. A lease starts at the send time, the earliest a voter could receive it. */
-export class Lease {
+export class LeaderLease {
   #rounds: { readonly sequence: ReadSequence; readonly sentAtMs: Millis }[] = [];
   #isRevoked = false;
 

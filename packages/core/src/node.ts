@@ -10,17 +10,17 @@ import {
   handleTimeoutNow,
   handleVote,
   handleVoteResponse,
-  linkClosed,
+  peerDisconnected,
 } from './election.ts';
 import { handleAppend, handleCommitNotice, handleHeartbeat, setWaiters } from './follower.ts';
 import type { Input } from './input.ts';
 import { handleHeartbeatResponse, handleLocalWrite, heartbeatTimeout, propose } from './leader.ts';
-import { Lease } from './lease.ts';
+import { LeaderLease } from './lease.ts';
 import { RaftLog } from './log.ts';
 import { changeConfiguration, leaveJoint, retireRemovedMembers } from './membership.ts';
 import type { Message } from './message.ts';
 import { checkOptions, type RaftOptions } from './options.ts';
-import { Outbox, type Output } from './output.ts';
+import { type Output, OutputBuilder } from './output.ts';
 import type { Prng } from './prng.ts';
 import { tally } from './quorum.ts';
 import { acknowledge, becomeFollower, hardStateOf, type Raft, resetElectionTimer, sendWhenDurable } from './raft.ts';
@@ -57,8 +57,8 @@ export class RaftNode {
       log: new RaftLog(boot),
       durability: new Durability(boot.tail),
       reads: new Reads(prng),
-      outbox: new Outbox(),
-      lease: new Lease(),
+      outbox: new OutputBuilder(),
+      lease: new LeaderLease(),
       configurations,
       get configuration() {
         return configurations.latest;
@@ -204,8 +204,8 @@ export class RaftNode {
         return restored(raft, input.id);
       case 'unreachable':
         return unreachable(raft, input.member);
-      case 'linkClosed':
-        return linkClosed(raft, input.member);
+      case 'peerDisconnected':
+        return peerDisconnected(raft, input.member);
       case 'campaign':
         return campaignNow(raft);
     }

@@ -62,7 +62,7 @@ export interface Leadership {
 }
 
 /** Accumulates the next Output. */
-export class Outbox {
+export class OutputBuilder {
   messages: Message[] = [];
   reads: { id: ReadId; index: Index }[] = [];
   loads: LoadRequest[] = [];

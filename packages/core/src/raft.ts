@@ -1,11 +1,11 @@
 import { assert, fail } from './assertion.ts';
 import type { ConfigurationHistory } from './configuration-history.ts';
 import type { Durability } from './durability.ts';
-import type { Lease } from './lease.ts';
+import type { LeaderLease } from './lease.ts';
 import type { RaftLog } from './log.ts';
 import type { DurableMessage, Message } from './message.ts';
 import type { RaftOptions } from './options.ts';
-import type { Outbox } from './output.ts';
+import type { OutputBuilder } from './output.ts';
 import { integerBetween, type Prng } from './prng.ts';
 import type { Progress } from './progress.ts';
 import type { Reads } from './reads.ts';
@@ -37,8 +37,8 @@ export interface Raft {
   readonly log: RaftLog;
   readonly durability: Durability;
   readonly reads: Reads;
-  readonly outbox: Outbox;
-  readonly lease: Lease;
+  readonly outbox: OutputBuilder;
+  readonly lease: LeaderLease;
   readonly configurations: ConfigurationHistory;
   /** The configuration in effect, which is the latest one in the log. */
   readonly configuration: Configuration;

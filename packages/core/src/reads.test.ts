@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Outbox } from './output.ts';
+import { OutputBuilder } from './output.ts';
 import { Reads } from './reads.ts';
 import type { Index, MemberId } from './types.ts';
 
@@ -66,7 +66,7 @@ test('queued requests are deduplicated and bounded', () => {
 
 test('a leadership change fails each local read once and clears all queues', () => {
   const subject = reads();
-  const outbox = new Outbox();
+  const outbox = new OutputBuilder();
   subject.waiting.push(1);
   subject.startRound(subject.nextSequence(), i(1));
   subject.waiting.push(2);

@@ -1,6 +1,6 @@
 import { assert } from './assertion.ts';
 import type { ReadRequestId, ReadSequence } from './message.ts';
-import type { Outbox } from './output.ts';
+import type { OutputBuilder } from './output.ts';
 import { integerBetween, type Prng } from './prng.ts';
 import type { Index, MemberId, Millis, ReadId } from './types.ts';
 
@@ -109,7 +109,7 @@ export class Reads {
   }
 
   /** Fails all local reads after a leadership change. Followers fail their own when they notice the change. */
-  failAll(outbox: Outbox, leaderHint: MemberId | null): void {
+  failAll(outbox: OutputBuilder, leaderHint: MemberId | null): void {
     const asLeader = [...this.rounds.flatMap((round) => round.local), ...this.waiting];
     for (const id of [...asLeader, ...[...this.inFlight.values()].flat(), ...this.unsent]) {
       outbox.failed.push({ what: 'read', id, reason: 'leadership-lost', detail: null, leaderHint });

@@ -228,13 +228,13 @@ test('a transfer to a member that is receiving or restoring a snapshot is reject
   assert.equal(member.node.state.transfer?.to, 3);
 });
 
-test('a closed link aborts the transfer and rules out the target until it responds again', () => {
+test('a closed connection aborts the transfer and rules out the target until it responds again', () => {
   const member = leaderOf();
   member.propose(1);
   member.transfer(7, 2);
-  member.step({ type: 'linkClosed', member: m(3) });
+  member.step({ type: 'peerDisconnected', member: m(3) });
   assert.deepEqual(failures(member), [], 'member 3 is not the target');
-  member.step({ type: 'linkClosed', member: m(2) });
+  member.step({ type: 'peerDisconnected', member: m(2) });
   assert.deepEqual(failures(member), [[7, 'target-unreachable']]);
   member.propose(2);
   assert.equal(member.accepted.at(-1)?.id, 2);
@@ -268,7 +268,7 @@ test("the leader's heartbeats do not interrupt the target's pre-vote", () => {
 
 test('a target that has the no-op of an aborted transfer ignores a late timeoutNow', () => {
   const { cluster, leader, request } = startTransfer();
-  leader.step({ type: 'linkClosed', member: m(3) });
+  leader.step({ type: 'peerDisconnected', member: m(3) });
   cluster.settle();
   assert.deepEqual(failures(leader), [[7, 'target-unreachable']]);
   const target = cluster.member(3);
@@ -288,7 +288,7 @@ test('a target that has the no-op of an aborted transfer ignores a late timeoutN
 test('a target that lacks the no-op of an aborted transfer loses the pre-vote', () => {
   const { cluster, leader, request } = startTransfer();
   cluster.cut(1, 3);
-  leader.step({ type: 'linkClosed', member: m(3) });
+  leader.step({ type: 'peerDisconnected', member: m(3) });
   cluster.settle();
   const target = cluster.member(3);
   assert.equal(target.lastIndex, 1);
@@ -311,7 +311,7 @@ test('a leader rejects the pre-vote of an aborted transfer, even from a longer l
   target.deliver(request);
   const preVote = target.takeSent('preVote').find(({ to }) => to === 1);
   assert.ok(preVote !== undefined);
-  leader.step({ type: 'linkClosed', member: m(3) });
+  leader.step({ type: 'peerDisconnected', member: m(3) });
   leader.deliver({ ...preVote, lastIndex: i(99) });
   leader.persist();
   assert.deepEqual(

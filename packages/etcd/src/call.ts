@@ -56,7 +56,7 @@ export interface Call {
   /**
    * Creates a watch. `onNotice` receives only the notices that concern it, possibly within this call.
    *
-   * @throws ProtocolError if the link has too many watches.
+   * @throws ProtocolError if the login has too many watches.
    */
   watch(options: Omit<CallOf<'watchCreate'>, 'type' | 'watch'>, onNotice: (notice: WatchNotice) => void): MemberWatch;
 
@@ -78,7 +78,7 @@ export interface Call {
 
   /**
    * Calls `listener` if the call ends before its handler has responded: the client canceled it, its deadline passed or
-   * its link closed. Within the listener, `mutate` still reaches the member while the link is open.
+   * its login closed. Within the listener, `mutate` still reaches the member while the login is open.
    */
   onAbort(listener: () => void): void;
 }

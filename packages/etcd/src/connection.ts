@@ -2,7 +2,7 @@ import type { Account } from '@conclave/member';
 import type { ProtocolError } from '@conclave/protocol';
 import type { Host } from './host.ts';
 import { etcdLimits } from './limits.ts';
-import { Link, type LinkEvents, type Origin } from './link.ts';
+import { Login, type LoginEvents, type Origin } from './login.ts';
 import { codes, errors, StatusError, toStatus } from './status.ts';
 
 /** The transport's side of a connection. */
@@ -20,32 +20,32 @@ export interface Peer extends Origin {
 /** A call as its connection sees it. */
 export interface ConnectionCall {
   /** `null` for `Authenticate` until its request has arrived. */
-  link: Link | null;
+  login: Login | null;
   readonly isLasting: boolean;
-  /** Its link is authenticated. */
+  /** Its login is authenticated. */
   opened(): void;
   abort(status: StatusError): void;
   /** Checks its timeouts. */
   sweep(nowMs: number, isLeaderless: boolean): void;
 }
 
-const { linkBytes, maxCallsPerConnection, maxLastingCalls, maxLinksPerConnection, maxUnauthenticated } = etcdLimits;
-const displaced = new StatusError(codes.unavailable, `a connection can use ${maxLinksPerConnection} tokens at a time`);
+const { loginBytes, maxCallsPerConnection, maxLastingCalls, maxLoginsPerConnection, maxUnauthenticated } = etcdLimits;
+const displaced = new StatusError(codes.unavailable, `a connection can use ${maxLoginsPerConnection} tokens at a time`);
 
-/** The calls of one HTTP/2 connection or one JSON request, and their links. */
-export class Connection implements LinkEvents {
+/** The calls of one HTTP/2 connection or one JSON request, and their logins. */
+export class EtcdConnection implements LoginEvents {
   readonly host: Host;
   readonly peer: Peer;
   /** The memory of the calls that are not authenticated yet. The address pays for it. */
   readonly memory: Account;
   readonly #onReleased: () => void;
   readonly #calls = new Set<ConnectionCall>();
-  /** The link of each token, oldest first. */
-  readonly #links = new Map<string | null, Link>();
-  /** The links whose credentials are being verified. */
-  readonly #unverified = new Set<Link>();
-  /** The links that hold `linkBytes` of their memory. */
-  readonly #charged = new WeakSet<Link>();
+  /** The login of each token, oldest first. */
+  readonly #logins = new Map<string | null, Login>();
+  /** The logins whose credentials are being verified. */
+  readonly #unverified = new Set<Login>();
+  /** The logins that hold `loginBytes` of their memory. */
+  readonly #charged = new WeakSet<Login>();
   /** Who pays for the connection while it belongs to no single principal. */
   readonly #anonymous: string;
   #lastingCalls = 0;
@@ -78,82 +78,82 @@ export class Connection implements LinkEvents {
 
   /** Returns the account that pays for a new call with this token. */
   memoryFor(token: string | null): Account {
-    const link = this.#links.get(token);
-    return link?.wasOpened === true ? link.memory : this.memory;
+    const login = this.#logins.get(token);
+    return login?.wasOpened === true ? login.memory : this.memory;
   }
 
-  /** Gives a call the link for `token`. The call is then opened or aborted, possibly within this call. */
+  /** Gives a call the login for `token`. The call is then opened or aborted, possibly within this call. */
   attach(call: ConnectionCall, token: string | null): void {
-    call.link = this.#links.get(token) ?? null;
-    if (call.link !== null) return call.link.wasOpened ? call.opened() : undefined;
+    call.login = this.#logins.get(token) ?? null;
+    if (call.login !== null) return call.login.wasOpened ? call.opened() : undefined;
     if (this.#unverified.size >= maxUnauthenticated) return call.abort(errors.tooManyRequests);
-    const link = new Link(this.host, this.peer, token, this);
-    call.link = link;
-    this.#links.set(token, link);
-    if (this.#unverified.add(link).size === 1) this.peer.verifying?.(true);
-    link.authenticate();
+    const login = new Login(this.host, this.peer, token, this);
+    call.login = login;
+    this.#logins.set(token, login);
+    if (this.#unverified.add(login).size === 1) this.peer.verifying?.(true);
+    login.authenticate();
   }
 
-  opened(link: Link): void {
+  opened(login: Login): void {
     if (!this.#isWelcomed) {
       this.#isWelcomed = true;
-      // Parsing belongs to no single link. A principal pays for it only while no other one shares the connection.
-      this.peer.flow.client = link.client.flow.client;
+      // Parsing belongs to no single login. A principal pays for it only while no other one shares the connection.
+      this.peer.flow.client = login.client.flow.client;
       this.peer.welcomed?.();
-    } else if (this.peer.flow.client !== link.client.flow.client) {
+    } else if (this.peer.flow.client !== login.client.flow.client) {
       this.peer.flow.client = this.#anonymous;
     }
-    this.#verified(link);
-    const count = this.#links.size - this.#unverified.size;
+    this.#verified(login);
+    const count = this.#logins.size - this.#unverified.size;
     if (count > 1) {
-      // Refusing the newcomer keeps a principal without room from displacing the links of others.
-      if (!link.memory.take(linkBytes)) return this.#close(link, errors.tooManyRequests);
-      this.#charged.add(link);
+      // Refusing the newcomer keeps a principal without room from displacing the logins of others.
+      if (!login.memory.take(loginBytes)) return this.#close(login, errors.tooManyRequests);
+      this.#charged.add(login);
     }
-    if (count > maxLinksPerConnection) this.#displaceOneExcept(link);
-    if (link.client.isClosed) return;
-    for (const call of this.#callsOf(link)) call.opened();
+    if (count > maxLoginsPerConnection) this.#displaceOneExcept(login);
+    if (login.client.isClosed) return;
+    for (const call of this.#callsOf(login)) call.opened();
   }
 
-  ended(link: Link, error: ProtocolError): void {
-    const lacksToken = error.code === 'UNAUTHENTICATED' && link.token === null;
+  ended(login: Login, error: ProtocolError): void {
+    const lacksToken = error.code === 'UNAUTHENTICATED' && login.token === null;
     // Only a new connection can present a renewed certificate.
     const needsHandshake = lacksToken && this.peer.hasCertificate === true;
-    const isUnavailable = error.code === 'UNAVAILABLE' && (link.wasOpened || this.host.member.unready !== null);
+    const isUnavailable = error.code === 'UNAVAILABLE' && (login.wasOpened || this.host.member.unready !== null);
     // clientv3 resumes a watch after `server stopped`, but gives it up after `no leader`.
-    const isRedirect = isUnavailable || (needsHandshake && link.wasOpened);
-    this.#remove(link, isRedirect ? errors.stopped : lacksToken ? errors.userEmpty : (toStatus(error) as StatusError));
+    const isRedirect = isUnavailable || (needsHandshake && login.wasOpened);
+    this.#remove(login, isRedirect ? errors.stopped : lacksToken ? errors.userEmpty : (toStatus(error) as StatusError));
     if (isRedirect || needsHandshake) this.peer.redirected?.();
   }
 
-  /** Closes the oldest link without calls, or else the new one. */
-  #displaceOneExcept(newest: Link): void {
-    const busy = new Set([...this.#calls].map(({ link }) => link));
-    this.#close([...this.#links.values()].find((link) => link.wasOpened && !busy.has(link)) ?? newest, displaced);
+  /** Closes the oldest login without calls, or else the new one. */
+  #displaceOneExcept(newest: Login): void {
+    const busy = new Set([...this.#calls].map(({ login }) => login));
+    this.#close([...this.#logins.values()].find((login) => login.wasOpened && !busy.has(login)) ?? newest, displaced);
   }
 
-  #close(link: Link, status: StatusError): void {
-    this.#remove(link, status);
-    link.client.close();
+  #close(login: Login, status: StatusError): void {
+    this.#remove(login, status);
+    login.client.close();
   }
 
-  #remove(link: Link, status: StatusError): void {
-    this.#links.delete(link.token);
-    this.#uncharge(link);
-    this.#verified(link);
-    for (const call of this.#callsOf(link)) call.abort(status);
+  #remove(login: Login, status: StatusError): void {
+    this.#logins.delete(login.token);
+    this.#uncharge(login);
+    this.#verified(login);
+    for (const call of this.#callsOf(login)) call.abort(status);
   }
 
-  #uncharge(link: Link): void {
-    if (this.#charged.delete(link)) link.memory.add(-linkBytes);
+  #uncharge(login: Login): void {
+    if (this.#charged.delete(login)) login.memory.add(-loginBytes);
   }
 
-  #verified(link: Link): void {
-    if (this.#unverified.delete(link) && this.#unverified.size === 0) this.peer.verifying?.(false);
+  #verified(login: Login): void {
+    if (this.#unverified.delete(login) && this.#unverified.size === 0) this.peer.verifying?.(false);
   }
 
-  #callsOf(link: Link): ConnectionCall[] {
-    return [...this.#calls].filter((call) => call.link === link);
+  #callsOf(login: Login): ConnectionCall[] {
+    return [...this.#calls].filter((call) => call.login === login);
   }
 
   sweep(nowMs: number, isLeaderless: boolean): void {
@@ -166,12 +166,12 @@ export class Connection implements LinkEvents {
     this.#closeIfIdle();
   }
 
-  /** The links outlive the socket until the member has responded, because an aborted `Lock` still deletes its key. */
+  /** The logins outlive the socket until the member has responded, because an aborted `Lock` still deletes its key. */
   #closeIfIdle(): void {
     if (this.#calls.size > 0) return;
-    for (const link of this.#links.values()) {
-      this.#uncharge(link);
-      link.client.close();
+    for (const login of this.#logins.values()) {
+      this.#uncharge(login);
+      login.client.close();
     }
     this.#onReleased();
   }

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from '@conclave/member';
-import { Connection, type Peer } from './connection.ts';
+import { EtcdConnection, type Peer } from './connection.ts';
 import { type JsonRequest, serveJson } from './gateway.ts';
 import { GrpcConnection, type GrpcSocket, type Liveness } from './grpc-connection.ts';
 import type { Host } from './host.ts';
@@ -13,7 +13,7 @@ const stopPollMs = 10;
 export class EtcdApi {
   readonly #host: Host;
   readonly #liveness: Liveness;
-  readonly #connections = new Set<Connection>();
+  readonly #connections = new Set<EtcdConnection>();
   readonly #grpc = new Set<GrpcConnection>();
   readonly #timer: NodeJS.Timeout;
   #leaderlessMs = 0;
@@ -43,8 +43,8 @@ export class EtcdApi {
   }
 
   /** Returns a connection for the calls of one client. The transport must close it. */
-  connect(peer: Peer): Connection {
-    const connection = new Connection(this.#host, peer, () => this.#connections.delete(connection));
+  connect(peer: Peer): EtcdConnection {
+    const connection = new EtcdConnection(this.#host, peer, () => this.#connections.delete(connection));
     this.#connections.add(connection);
     return connection;
   }

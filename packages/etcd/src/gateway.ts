@@ -2,13 +2,13 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Encoded } from './call.ts';
 import { etcdVersion } from './calls/cluster.ts';
-import type { Connection, Peer } from './connection.ts';
-import { Exchange, type Metadata, type Wire } from './exchange.ts';
+import type { EtcdConnection, Peer } from './connection.ts';
 import { readMetadata } from './grpc-call.ts';
 import type { Host } from './host.ts';
-import type { Origin } from './link.ts';
+import type { Origin } from './login.ts';
 import { type Method, methodsByJsonPath } from './methods.ts';
 import { type RequestLimits, requestLimits } from './request-limits.ts';
+import { type Metadata, Rpc, type Wire } from './rpc.ts';
 import { fromJson, toJson } from './schema/json.ts';
 import { type Code, codes, errors, StatusError } from './status.ts';
 
@@ -42,7 +42,12 @@ const httpStatuses: Readonly<Record<Code, number>> = {
 };
 
 /** Serves a request. Returns `false` if its path does not belong to the etcd API. */
-export function serveJson(host: Host, connect: (peer: Peer) => Connection, path: string, http: JsonRequest): boolean {
+export function serveJson(
+  host: Host,
+  connect: (peer: Peer) => EtcdConnection,
+  path: string,
+  http: JsonRequest,
+): boolean {
   const { request, response } = http;
   if (path === '/version') {
     sendWhole(response, 200, { etcdserver: etcdVersion, etcdcluster: etcdVersion.replace(/\d+$/, '0') });
@@ -57,7 +62,7 @@ export function serveJson(host: Host, connect: (peer: Peer) => Connection, path:
       const metadata = metadataOf(request);
       // Patroni tries another member only if the connection fails. It would repeat the request here after any status.
       const connection = connect({ ...http.identify(), redirected: () => response.destroy() });
-      new JsonCall(connection, method, metadata, http).exchange.start();
+      new JsonCall(connection, method, metadata, http).rpc.start();
     } catch (error) {
       if (!(error instanceof StatusError)) throw error;
       sendError(response, error, false);
@@ -74,9 +79,9 @@ function metadataOf({ headers, rawHeaders }: IncomingMessage): Metadata {
 }
 
 class JsonCall implements Wire {
-  readonly exchange: Exchange;
+  readonly rpc: Rpc;
   backlogBytes = 0;
-  readonly #connection: Connection;
+  readonly #connection: EtcdConnection;
   readonly #method: Method;
   readonly #limits: RequestLimits;
   readonly #http: JsonRequest;
@@ -86,14 +91,14 @@ class JsonCall implements Wire {
   #responses: Encoded[] = [];
   #lastWrite: Promise<void> = Promise.resolve();
 
-  constructor(connection: Connection, method: Method, metadata: Metadata, http: JsonRequest) {
-    this.exchange = new Exchange(connection, method, metadata, this);
+  constructor(connection: EtcdConnection, method: Method, metadata: Metadata, http: JsonRequest) {
+    this.rpc = new Rpc(connection, method, metadata, this);
     this.#connection = connection;
     this.#method = method;
     this.#http = http;
     this.#limits = requestLimits(connection.host, method, 'json');
     http.response.once('close', () => {
-      this.exchange.closed();
+      this.rpc.closed();
       connection.close();
     });
   }
@@ -108,7 +113,7 @@ class JsonCall implements Wire {
         // The chunks are copied, because each takes a hundred bytes even if it holds one.
         if (this.backlogBytes > body.length) {
           const size = Math.max(this.backlogBytes, 2 * body.length);
-          this.exchange.reserve(size - body.length);
+          this.rpc.reserve(size - body.length);
           body = Buffer.concat([body], size);
         }
         chunk.copy(body, this.backlogBytes - chunk.length);
@@ -119,16 +124,16 @@ class JsonCall implements Wire {
         // A stream of keepalives ends with its body.
         if (isLasting && !path.endsWith('KeepAlive')) this.#http.keepOpen();
         this.#requests = fromJson(type, body.subarray(0, this.backlogBytes), this.#limits.maxFields);
-        this.exchange.wake();
+        this.rpc.wake();
       }),
     );
   }
 
   #receive(work: () => void): void {
     try {
-      if (!this.exchange.isInputDone) work();
+      if (!this.rpc.isInputDone) work();
     } catch (error) {
-      this.exchange.abort(error);
+      this.rpc.abort(error);
     }
   }
 
@@ -152,7 +157,7 @@ class JsonCall implements Wire {
   /** Ignores the bytes, and sends the responses that they were made from. */
   write(_bytes: Uint8Array, onWritten: () => void): void {
     this.#lastWrite = this.#send(this.#responses.splice(0)).then(onWritten, (error: unknown) => {
-      this.exchange.abort(error);
+      this.rpc.abort(error);
       this.reset();
     });
   }
@@ -174,7 +179,7 @@ class JsonCall implements Wire {
 
   /** The text counts as output besides its binary form, which can be many times smaller. */
   async #write(text: string): Promise<void> {
-    const output = this.exchange.link?.client.output;
+    const output = this.rpc.login?.client.output;
     output?.add(text.length);
     await new Promise((resolve) => this.#http.response.write(text, resolve));
     output?.add(-text.length);

@@ -1,12 +1,12 @@
 // One gRPC call on an HTTP/2 stream. The protocol is in PROTOCOL-HTTP2.md of the gRPC project.
 import { constants, type IncomingHttpHeaders, type OutgoingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
 import type { Encoded } from './call.ts';
-import type { Connection } from './connection.ts';
-import { Exchange, type Metadata, type Wire } from './exchange.ts';
+import type { EtcdConnection } from './connection.ts';
 import { compressionError, frameMessage, MessageBuffer } from './grpc-messages.ts';
 import { etcdLimits } from './limits.ts';
 import { type Method, methodsByGrpcPath } from './methods.ts';
 import { type RequestLimits, requestLimits } from './request-limits.ts';
+import { type Metadata, Rpc, type Wire } from './rpc.ts';
 import { codes, StatusError } from './status.ts';
 
 const responseHeaders = { ':status': 200, 'content-type': 'application/grpc' } as const;
@@ -28,7 +28,7 @@ export function isGrpc({ ':method': method, 'content-type': type = '', origin }:
 
 /** Serves a new stream. Returns its method, or `null` if it was refused. */
 export function serveCall(
-  connection: Connection,
+  connection: EtcdConnection,
   stream: ServerHttp2Stream,
   headers: IncomingHttpHeaders,
   rawHeaders: readonly string[],
@@ -40,7 +40,7 @@ export function serveCall(
         codes.unimplemented,
         `Conclave does not serve ${headers[':path']?.slice(0, maxEchoedLength)}`,
       );
-    new GrpcCall(connection, method, readMetadata(headers, rawHeaders), stream).exchange.start();
+    new GrpcCall(connection, method, readMetadata(headers, rawHeaders), stream).rpc.start();
     return method;
   } catch (error) {
     if (!(error instanceof StatusError)) throw error;
@@ -90,38 +90,38 @@ function toTrailers(status: StatusError | null): OutgoingHttpHeaders {
 }
 
 class GrpcCall implements Wire {
-  readonly exchange: Exchange;
+  readonly rpc: Rpc;
   readonly #method: Method;
   readonly #stream: ServerHttp2Stream;
   readonly #limits: RequestLimits;
   readonly #messages: MessageBuffer;
   #hasInputEnded = false;
 
-  constructor(connection: Connection, method: Method, metadata: Metadata, stream: ServerHttp2Stream) {
+  constructor(connection: EtcdConnection, method: Method, metadata: Metadata, stream: ServerHttp2Stream) {
     this.#limits = requestLimits(connection.host, method, 'binary');
-    this.exchange = new Exchange(connection, method, metadata, this);
+    this.rpc = new Rpc(connection, method, metadata, this);
     this.#method = method;
     this.#stream = stream;
-    this.#messages = new MessageBuffer(this.#limits, this.exchange);
-    stream.on('close', () => this.exchange.closed());
+    this.#messages = new MessageBuffer(this.#limits, this.rpc);
+    stream.on('close', () => this.rpc.closed());
   }
 
   start(): void {
     this.#stream.on('data', (chunk: Buffer) => this.#receive(chunk));
     this.#stream.on('end', () => {
       this.#hasInputEnded = true;
-      this.exchange.wake();
+      this.rpc.wake();
     });
     // Some clients wait for the headers of a stream before they send its first request.
     if (this.#method.kind === 'stream' && this.#isOpen) this.#stream.respond(responseHeaders, withTrailers);
   }
 
   #receive(chunk: Buffer): void {
-    if (this.exchange.isInputDone) return;
+    if (this.rpc.isInputDone) return;
     try {
-      if (this.#messages.push(chunk)) this.exchange.wake();
+      if (this.#messages.push(chunk)) this.rpc.wake();
     } catch (error) {
-      this.exchange.abort(error);
+      this.rpc.abort(error);
     }
   }
 

@@ -6,7 +6,7 @@ import {
   type ServerOptions,
 } from 'node:http2';
 import type { Duplex } from 'node:stream';
-import type { Connection, Peer } from './connection.ts';
+import type { EtcdConnection, Peer } from './connection.ts';
 import { isGrpc, serveCall } from './grpc-call.ts';
 import { etcdLimits } from './limits.ts';
 
@@ -54,7 +54,7 @@ export class GrpcConnection {
   #silentMs = 0;
   #unaryCalls = 0;
 
-  constructor(socket: GrpcSocket, connect: (peer: Peer) => Connection) {
+  constructor(socket: GrpcSocket, connect: (peer: Peer) => EtcdConnection) {
     const { address, certificate, flow, hasCertificate } = socket;
     const connection = connect({
       address,

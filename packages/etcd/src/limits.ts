@@ -1,4 +1,4 @@
-// Limits on what comes before a link. The member limits everything behind it. See docs/internals/overload.md.
+// Limits on what comes before a login. The member limits everything behind it. See docs/internals/overload.md.
 import { memberBounds } from '@conclave/member';
 
 export const etcdLimits = {
@@ -7,10 +7,10 @@ export const etcdLimits = {
   /** Calls that can last indefinitely. Further ones fail, so that the client's queue always moves. */
   maxLastingCalls: 4_096,
   /** Tokens in use on one connection. A proxy sends the calls of all its clients over a few connections. */
-  maxLinksPerConnection: 1_024,
-  /** Memory of a link, with what the pools guarantee it. A connection's first link is part of the connection. */
-  linkBytes: 32_768,
-  /** Tokens that are being verified for one connection. Also its calls without a link, until its first welcome. */
+  maxLoginsPerConnection: 1_024,
+  /** Memory of a login, with what the pools guarantee it. A connection's first login is part of the connection. */
+  loginBytes: 32_768,
+  /** Tokens that are being verified for one connection. Also its calls without a login, until its first welcome. */
   maxUnauthenticated: 16,
   maxMetadataBytes: 32_768,
   /** A request may exceed the quota `requestBytes` by this much, as in etcd. */
@@ -39,7 +39,7 @@ export const etcdLimits = {
   listTimeoutMs: memberBounds.maxClientStallMs / 2,
   /** Time for a client to read one write. */
   writeTimeoutMs: memberBounds.maxClientStallMs,
-  /** Replaces `writeTimeoutMs` once the link is closed, because no pool counts the unsent bytes any more. */
+  /** Replaces `writeTimeoutMs` once the login is closed, because no pool counts the unsent bytes any more. */
   closeTimeoutMs: 1_000,
   /** Calls with the metadata `hasleader` fail after this long without a leader. */
   leaderlessMs: 3_000,

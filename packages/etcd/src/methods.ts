@@ -14,7 +14,7 @@ import { type Rpc, rpc } from './schema/codec.ts';
 export type Method = Rpc & { readonly path: string; readonly isLasting: boolean } & (
     | { readonly kind: 'unary'; readonly handler: UnaryHandler<object, object> }
     | { readonly kind: 'stream'; readonly handler: StreamHandler<object, object> }
-    // The only call that needs no link, so the transports serve it without a handler.
+    // The only call that needs no login, so the transports serve it without a handler.
     | { readonly kind: 'authenticate' }
   );
 

@@ -67,7 +67,7 @@ export const channels: readonly Channel[] = ['control', 'bulk', 'snapshot'];
 export interface PeerRoute {
   readonly id: MemberId;
   readonly urls: readonly string[];
-  /** The peer's recorded key, or `null` if it is unknown. Links that use another key must be closed. */
+  /** The peer's recorded key, or `null` if it is unknown. Connections that use another key must be closed. */
   readonly key: string | null;
 }
 
@@ -82,8 +82,8 @@ export interface PeerConnection {
 /**
  * Sends frames to other members. The frames of one channel arrive whole and in order, or not at all.
  *
- * On a new link, each side first sends `Member.hello`, and delivers frames only after `Member.admit` has resolved. When
- * a link breaks, both sides must call `Member.peerLost`, even if it reconnects immediately.
+ * On a new connection, each side first sends `Member.hello`, and delivers frames only once `Member.admit` has resolved.
+ * When a connection breaks, both sides must call `Member.peerLost`, even if it reconnects immediately.
  */
 export interface PeerTransport {
   /** Returns false if the frame was dropped because the peer is not connected or the buffer is full. */
@@ -92,7 +92,7 @@ export interface PeerTransport {
   bufferedBytes(to: MemberId, channel: Channel): number;
   /** Returns why the last attempt to connect to the peer failed, or `null`. Alarms show it. */
   failure?(peer: MemberId): string | null;
-  /** Sets the peers to stay connected to, and closes the links to all others. */
+  /** Sets the peers to stay connected to, and closes the connections to all others. */
   setPeers(peers: readonly PeerRoute[]): void;
 }
 

@@ -54,8 +54,8 @@ export {
   writeState,
 } from './replication/restore.ts';
 export type { Call, CallOf, Envelope, Notice, Reply } from './service/calls.ts';
-export type { ClientLink, LinkTransport } from './service/client-link.ts';
 export type { RequestService } from './service/request-service.ts';
+export type { ClientTransport, ServiceClient } from './service/service-client.ts';
 export type { JoinedSession } from './service/sessions/joined-sessions.ts';
 export {
   bounds as memberBounds,
@@ -64,6 +64,6 @@ export {
   type LeaseCheckpointSchedule,
   type MemberAddress,
   type MemberSettings,
-  minLinkBytesPerSecond,
+  minNetworkBytesPerSecond,
 } from './settings.ts';
 export type { Stats } from './stats/stats.ts';

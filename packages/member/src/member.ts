@@ -92,7 +92,7 @@ export class Member {
     });
     const leaderRole = new LeaderRole(context, replication, service.writes, peers.enrollment);
     this.stats = new Stats(context, { ...parts, service, leaderRole });
-    peers.links.on('usage', (peer, report) => admission.throttle.receive(peer, report));
+    peers.messenger.on('usage', (peer, report) => admission.throttle.receive(peer, report));
     replication.attach(service.writes, gateway.flusher);
 
     // The leader precedes the service, so a lease has its deadline before the client learns that it was granted.
@@ -208,7 +208,7 @@ export class Member {
   acceptedBy(peer: MemberId): void {
     this.#peers.voteDelay.acceptedBy(peer);
     // If this member is behind, the peer responds with the keys that it lacks.
-    this.#peers.links.send(peer, this.#replication.reports.local);
+    this.#peers.messenger.send(peer, this.#replication.reports.local);
   }
 
   /** Reports that `peer` permanently rejected this member. Ignored unless the connection uses the peer's key. */
@@ -216,18 +216,18 @@ export class Member {
     this.#peers.rejectedBy(peer, verdict, connection);
   }
 
-  /** Handles a frame from an admitted peer. If it throws `PeerProtocolError`, the caller must close the link. */
+  /** Handles a frame from an admitted peer. If it throws `PeerProtocolError`, the caller must close the connection. */
   receivePeer(from: MemberId, frame: Uint8Array): void {
-    if (!this.#isStopped) this.#peers.links.receive(from, frame);
+    if (!this.#isStopped) this.#peers.messenger.receive(from, frame);
   }
 
-  /** Reports a broken link. Only the control channel decides whether a peer is alive. */
+  /** Reports a broken connection. Only the control channel decides whether a peer is alive. */
   peerLost(peer: MemberId, channel: Channel): void {
     if (channel === 'control') {
       this.#replication.peerDisconnected(peer);
       this.stats.terms.disconnected(peer);
     }
-    this.#peers.links.reportLoss(peer, channel);
+    this.#peers.messenger.reportLoss(peer, channel);
   }
 
   /** Transfers leadership to `to`, or to the most up-to-date voter. Rejects with `TransferError`. */

@@ -80,8 +80,8 @@ const forwardWindowBytes = 4_194_304;
 /** Time for a peer to respond to a request. */
 const peerTimeoutMs = 3_000;
 
-/** The slowest supported link. Timeouts grow by the time that data in flight needs at this rate. */
-export const minLinkBytesPerSecond = 131_072;
+/** The slowest supported network. Timeouts grow by the time that data in flight needs at this rate. */
+export const minNetworkBytesPerSecond = 131_072;
 
 const maxProposalsPerTurn = 1_024;
 
@@ -97,7 +97,7 @@ export const bounds = {
   maxSharedEntryBytes: batchBytes,
   /** Queued writes of this size are proposed at once. Each counts with its fixed overhead. */
   fullBatchBytes: batchBytes,
-  /** Time for which a batch in flight holds back the next one. On slower links and disks, batches overlap. */
+  /** Time for which a batch in flight holds back the next one. On slower networks and disks, batches overlap. */
   batchHold: { perWriteMs: 0.25, minMs: 5, maxMs: 20 },
   /** Time for which the leader waits for busy clients to write again, if it expects at least `minLingerWrites`. */
   batchLinger: { perWriteMs: 0.0625, minMs: 1, maxMs: 4 },
@@ -161,7 +161,7 @@ export const bounds = {
   accessCatchUpMs: 1_000,
   /** Concurrent `issuerCheck` requests. Each takes a file descriptor from those reserved for storage. */
   maxIssuerChecks: 4,
-  /** Calls per link that wait while the member catches up: those of one frame. */
+  /** Calls per client that wait while the member catches up: those of one frame. */
   maxParkedCalls: wireLimits.maxFrameMessages,
   /** Cached permissions, one for each set of roles. */
   maxCompiledRoleSets: 4_096,
@@ -176,8 +176,8 @@ export const bounds = {
   forwardWindowRequests: 2 * maxProposalsPerTurn,
   /** A forwarded write is retried if the leader is silent for this long after it should have arrived. */
   forwardTimeoutMs: peerTimeoutMs,
-  /** The slowest link on which forwarded writes do not time out. */
-  minForwardBytesPerSecond: minLinkBytesPerSecond,
+  /** The slowest network on which forwarded writes do not time out. */
+  minForwardBytesPerSecond: minNetworkBytesPerSecond,
   /** Time for the leader to confirm a renewal or a session claim. */
   renewalTimeoutMs: peerTimeoutMs,
   /** Batching delay for the keepalives of plain leases. Sessions use `keepaliveBatchMs`. */

@@ -12,7 +12,7 @@ interface Timer {
 }
 
 /** An event loop in virtual time that a test turns by hand. Work takes time only if it calls `work`. */
-export class EventLoop {
+export class ManualEventLoop {
   nowMs = 0;
   readonly clock: Clock = { nowMs: () => this.nowMs, wallMs: () => 0 };
   readonly timers: Timers = {
@@ -58,7 +58,7 @@ export class EventLoop {
 }
 
 /** The admission control of one member, with the default memory budget. */
-export class AdmissionWorld extends EventLoop {
+export class AdmissionWorld extends ManualEventLoop {
   readonly context: MemberContext = stubContext({ clock: this.clock, timers: this.timers });
   readonly admission: Admission = createAdmission(
     { ...this.context, isEnabled: true, broadcast: () => {} },

@@ -2,8 +2,8 @@ import { type Admission, createAdmission } from '../src/admission/admission.ts';
 import { memoryBudgets } from '../src/admission/limits.ts';
 import type { Leadership, LocalLeader, MemberContext } from '../src/component.ts';
 import { Meters } from '../src/meters.ts';
-import type { PeerLinks } from '../src/peers/links.ts';
 import type { PeerMessage } from '../src/peers/messages.ts';
+import type { PeerMessenger } from '../src/peers/messenger.ts';
 import type { RaftDriver } from '../src/replication/raft-driver.ts';
 
 type DeepPartial<T> = T extends (...args: never[]) => unknown ? T : { [Key in keyof T]?: DeepPartial<T[Key]> };
@@ -32,9 +32,9 @@ export function stubContext(overrides: DeepPartial<MemberContext> = {}): MemberC
   });
 }
 
-/** Returns links that pass each outgoing message to `onSend`. Every request has ID 1. */
-export function stubLinks(onSend: (message: PeerMessage) => void = ignore): PeerLinks {
-  return stub<PeerLinks>({ on: ignore, nextRequestId: () => 1, send: (_, message) => onSend(message) });
+/** Returns a messenger that passes each outgoing message to `onSend`. Every request has ID 1. */
+export function stubMessenger(onSend: (message: PeerMessage) => void = ignore): PeerMessenger {
+  return stub<PeerMessenger>({ on: ignore, nextRequestId: () => 1, send: (_, message) => onSend(message) });
 }
 
 export const idleDriver: Pick<RaftDriver, 'push' | 'wake'> = { push: ignore, wake: ignore };

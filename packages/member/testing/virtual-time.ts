@@ -1,8 +1,8 @@
 import type { Environment } from '../src/environment.ts';
-import type { Scheduler } from '../src/testing/scheduler.ts';
+import type { VirtualScheduler } from '../src/testing/scheduler.ts';
 
 /** Returns a clock and timers that follow the scheduler. Computing takes no time. */
-export function virtualTime(scheduler: Scheduler): Pick<Environment, 'clock' | 'timers'> {
+export function virtualTime(scheduler: VirtualScheduler): Pick<Environment, 'clock' | 'timers'> {
   return {
     clock: { nowMs: () => scheduler.now, wallMs: () => Math.floor(scheduler.now) },
     timers: {

@@ -16,7 +16,7 @@ import { Outbox, OutboxFlusher } from '../src/gateway/outbox.ts';
 import { Meters } from '../src/meters.ts';
 import { WatchClient } from '../src/watch/watch-client.ts';
 import { WatchHub } from '../src/watch/watch-hub.ts';
-import { EventLoop } from './event-loop.ts';
+import { ManualEventLoop } from './event-loop.ts';
 import { stubAdmission, stubContext } from './stubs.ts';
 
 const enoughBytes = 1_000_000;
@@ -33,7 +33,7 @@ function formatEvent(event: KeyEvent): string {
   return `${text(event.entry.key)}=${text(event.entry.value)}${before}`;
 }
 
-export class WatchWorld extends EventLoop {
+export class WatchWorld extends ManualEventLoop {
   /** The state machine and its store. */
   readonly state: StoredMachine = new StoredMachine();
   readonly hub: WatchHub;

@@ -7,12 +7,12 @@ const tlsRecordBytes = 16_384;
 
 /** Limits and timeouts of the server package. */
 export const bounds = {
-  // Peer links
+  // Peer connections
 
   /** Sanity limit, far above the `peerFrameBytes` at which members start a new frame. */
   maxPeerFrameBytes: 67_108_864,
   /**
-   * Unsent bytes per link. Further frames are dropped, and Raft resends them. This is more than twice
+   * Unsent bytes per connection. Further frames are dropped, and Raft resends them. This is more than twice
    * `forwardWindowBytes`, so a member that respects that window never drops a forwarded write. It also caps the data in
    * flight that can extend the silence timeout of any connection.
    */
@@ -22,11 +22,11 @@ export const bounds = {
   /** First delay of the backoff between attempts to connect. It grows up to `peerProbeMs`. */
   minReconnectMs: 50,
   /** A peer that cannot be reached is logged after `peerSilenceMs`, and again at this interval. */
-  linkFailureReminderMs: 60_000,
+  dialFailureReminderMs: 60_000,
 
   // Detecting dead connections (net/liveness.ts)
 
-  /** Interval for probing a peer: with a ping if its link is up, and with a new connection if it is down. */
+  /** Interval for probing a peer: with a ping if its connection is up, and with a new connection if it is down. */
   peerProbeMs: 1_000,
   /** A peer counts as down after this long without a response, whether to a connection, a hello or a ping. */
   peerSilenceMs: 5_000,

@@ -165,14 +165,14 @@ test('an outdated address is not blamed on a disk, and the recovery is logged', 
   };
   await leadTo(two.peerPort, /"peer":3,"url":.*the address of member 3 is member 2: check DNS/);
   await leadTo(plain.peerPort, /"peer":3,"url":.*has a different key than before: check DNS/);
-  await leadTo(three.peerPort, /"peer":3.*linked/);
+  await leadTo(three.peerPort, /"peer":3.*connected to a peer/);
 });
 
 test('the log and the alarm say why each peer cannot be reached', { timeout }, async () => {
   await lonely.logged(/"peer":2,"url":"ws:..typo.invalid:1","reason":".+cannot reach a peer/);
   await lonely.logged(/"peer":3.*ECONNREFUSED.*cannot reach a peer/);
   await lonely.logged(/"peer":4.*TLS error: .*cannot reach a peer/);
-  await lonely.logged(/"alarm":"noLeader".*link to member 3: connect ECONNREFUSED.*raised an alarm/);
-  assert.match(lonely.member.stats.alarms[0]?.detail ?? '', /link to member 3: connect ECONNREFUSED/);
+  await lonely.logged(/"alarm":"noLeader".*connection to member 3: connect ECONNREFUSED.*raised an alarm/);
+  assert.match(lonely.member.stats.alarms[0]?.detail ?? '', /connection to member 3: connect ECONNREFUSED/);
   assert.equal(lonely.lines.filter((line) => /"peer":3.*cannot reach a peer/.test(line)).length, 1);
 });

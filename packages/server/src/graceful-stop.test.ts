@@ -28,7 +28,7 @@ class FakeMember {
 
 function options(overrides: Partial<GracefulStopOptions> = {}): GracefulStopOptions {
   const log = { info: () => {} };
-  return { isLinked: () => true, log, majorityWaitMs: longMs, transferTimeoutMs: longMs, ...overrides };
+  return { isConnected: () => true, log, majorityWaitMs: longMs, transferTimeoutMs: longMs, ...overrides };
 }
 
 test('a stuck leadership transfer times out', { timeout: 10_000 }, async () => {
@@ -53,27 +53,27 @@ test('a leader retries the transfer after transient errors only', {
 });
 
 test('a member that the majority depends on waits until another one is back', { timeout: 10_000 }, async () => {
-  const linked = new Set([third]);
+  const connected = new Set([third]);
   let checks = 0;
-  const isLinked = (peer: MemberId): boolean => {
-    if (++checks === 10) linked.add(second);
-    return linked.has(peer);
+  const isConnected = (peer: MemberId): boolean => {
+    if (++checks === 10) connected.add(second);
+    return connected.has(peer);
   };
-  await prepareToStop(new FakeMember('follower'), options({ isLinked }));
-  assert.equal(linked.size, 2);
+  await prepareToStop(new FakeMember('follower'), options({ isConnected }));
+  assert.equal(connected.size, 2);
   assert.ok(checks > 10, `${checks} checks`);
 });
 
 test('a member does not wait if the majority is already lost or can never survive its stop', {
   timeout: 10_000,
 }, async () => {
-  const isLinked = (): boolean => false;
-  await prepareToStop(new FakeMember('follower'), options({ isLinked }));
+  const isConnected = (): boolean => false;
+  await prepareToStop(new FakeMember('follower'), options({ isConnected }));
   await prepareToStop(new FakeMember('follower', async () => {}, [own, second]), options());
-  await prepareToStop(new FakeMember('follower', async () => {}, [own]), options({ isLinked }));
+  await prepareToStop(new FakeMember('follower', async () => {}, [own]), options({ isConnected }));
 });
 
 test('the wait for a majority ends after its time limit', { timeout: 10_000 }, async () => {
-  const isLinked = (peer: MemberId): boolean => peer === third;
-  await prepareToStop(new FakeMember('follower'), options({ isLinked, majorityWaitMs: 30 }));
+  const isConnected = (peer: MemberId): boolean => peer === third;
+  await prepareToStop(new FakeMember('follower'), options({ isConnected, majorityWaitMs: 30 }));
 });

@@ -7,7 +7,7 @@ type StoppingMember = Pick<Member, 'raft' | 'transferLeader'>;
 
 export interface GracefulStopOptions {
   /** Whether this member is connected to a peer. */
-  readonly isLinked: (peer: MemberId) => boolean;
+  readonly isConnected: (peer: MemberId) => boolean;
   readonly log: Pick<Logger, 'info'>;
   readonly majorityWaitMs?: number;
   readonly transferTimeoutMs?: number;
@@ -26,17 +26,17 @@ export async function prepareToStop(
   member: StoppingMember,
   {
     transferTimeoutMs = bounds.transferTimeoutMs,
-    isLinked,
+    isConnected,
     log,
     majorityWaitMs = bounds.majorityWaitMs,
   }: GracefulStopOptions,
 ): Promise<void> {
-  if (isMajorityLostWithout(member, isLinked)) {
+  if (isMajorityLostWithout(member, isConnected)) {
     log.info(
       { upToMs: majorityWaitMs },
       'waiting for another member before stopping: without this one the cluster has no majority',
     );
-    await waitUntil(() => !isMajorityLostWithout(member, isLinked), majorityWaitMs);
+    await waitUntil(() => !isMajorityLostWithout(member, isConnected), majorityWaitMs);
   }
   await transferLeadership(member, transferTimeoutMs);
 }
@@ -44,13 +44,13 @@ export async function prepareToStop(
 /** Returns whether stopping now would lose a majority that one returning peer could preserve. */
 function isMajorityLostWithout(
   { raft: { configuration, id } }: StoppingMember,
-  isLinked: (peer: MemberId) => boolean,
+  isConnected: (peer: MemberId) => boolean,
 ): boolean {
   const { voters } = configuration;
   if (!voters.includes(id)) return false;
   const majority = Math.floor(voters.length / 2) + 1;
   const others = voters.filter((voter) => voter !== id);
-  return others.length >= majority && others.filter(isLinked).length === majority - 1;
+  return others.length >= majority && others.filter(isConnected).length === majority - 1;
 }
 
 async function transferLeadership(member: StoppingMember, timeoutMs: number): Promise<void> {

@@ -384,8 +384,8 @@ test('a paused connection that gets a goodbye completes its closing handshake', 
   await once(socket, 'open');
   socket.send(encodeClientFrame([hello]));
   await once(socket, 'message');
-  const link = opening.mock.calls[0]?.result;
-  link?.requests.add(admission.pools.requests.limits.perAccount);
+  const client = opening.mock.calls[0]?.result;
+  client?.requests.add(admission.pools.requests.limits.perAccount);
   const pausing = context.mock.method(WebSocket.prototype, 'pause');
   socket.send(encodeClientFrame([{ type: 'statusRequest', id: 1 }]));
   await until(() => pausing.mock.callCount() > 0);

@@ -28,7 +28,7 @@ import { ManagedConfig } from './managed-config.ts';
 import { type ConnectionLimits, connectionLimits, descriptorLimit } from './net/connection-limits.ts';
 import { eventLoop } from './net/event-loop.ts';
 import { signAsMember, verifyMemberSignature } from './peers/member-key.ts';
-import { PeerLinks } from './peers/peer-links.ts';
+import { PeerDialer } from './peers/peer-dialer.ts';
 import { PeerListener } from './peers/peer-listener.ts';
 import { dialerOptions } from './peers/peer-tls.ts';
 import { AuditLog } from './telemetry/audit-log.ts';
@@ -127,7 +127,7 @@ async function run(
 ): Promise<RunningMember> {
   for (const note of storage.notes) log.warn(note);
   const { clusterId, id } = identity;
-  const links = new PeerLinks(() => member, log, dialerOptions(key.certificate, id));
+  const dialer = new PeerDialer(() => member, log, dialerOptions(key.certificate, id));
   let fail: (error: Error) => void = () => {};
   const failed = new Promise<never>((_resolve, reject) => (fail = reject));
   // Avoids an unhandled rejection before startup attaches its handler.
@@ -157,11 +157,11 @@ async function run(
     prng: { next: Math.random },
     log,
     transport: {
-      send: (to, channel, frame) => links.send(to, channel, frame),
-      bufferedBytes: (to, channel) => links.bufferedBytes(to, channel),
-      failure: (peer) => links.failure(peer),
+      send: (to, channel, frame) => dialer.send(to, channel, frame),
+      bufferedBytes: (to, channel) => dialer.bufferedBytes(to, channel),
+      failure: (peer) => dialer.failure(peer),
       setPeers: (members) => {
-        links.setPeers(members);
+        dialer.setPeers(members);
         peers.setPeers(members);
       },
     },
@@ -203,7 +203,7 @@ async function run(
     member,
     key.certificate,
     log,
-    (peer) => links.retryNow(peer),
+    (peer) => dialer.retryNow(peer),
     limits.peers,
   );
   const etcd = adapter === null ? null : new adapter.EtcdApi(member, log, clientLiveness);
@@ -217,7 +217,7 @@ async function run(
     await fatalHandling;
     await etcd?.close();
     await clients.close();
-    links.close();
+    dialer.close();
     await peers.close();
     host.stop();
     await auditLog?.flush();
@@ -238,7 +238,8 @@ async function run(
     'member is running',
   );
 
-  const prepare = async (): Promise<void> => prepareToStop(member, { isLinked: (peer) => links.isLinked(peer), log });
+  const prepare = async (): Promise<void> =>
+    prepareToStop(member, { isConnected: (peer) => dialer.isConnected(peer), log });
   const reloadCertificate = async (): Promise<void> => clients.certificate?.reload();
   return createRunningMember({ member, clientPort, peerPort, reloadCertificate }, failed, prepare, async () => {
     await close();

@@ -1,4 +1,4 @@
-import type { Random, Scheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/testing';
 import { agreedLeader, type Cluster, catchUpMs, currentMembers, currentVoters, isSettled } from './cluster.ts';
 import type { Host } from './host.ts';
 import type { Settings } from './swarm.ts';
@@ -19,7 +19,7 @@ const stableElections = 10;
  */
 export function surviveLastingPartition(
   cluster: Cluster,
-  scheduler: Scheduler,
+  scheduler: VirtualScheduler,
   random: Random,
   settings: Settings,
 ): void {
@@ -60,7 +60,7 @@ export function surviveLastingPartition(
 }
 
 /** Waits for any membership change in progress to complete. */
-function finishChanges({ hosts }: Cluster, scheduler: Scheduler, settings: Settings): void {
+function finishChanges({ hosts }: Cluster, scheduler: VirtualScheduler, settings: Settings): void {
   const { disk, electionMs } = settings;
   const deadline = scheduler.now + maxElections * electionMs + disk.maxStallMs + catchUpMs(hosts, settings);
   while (!isSettled(hosts)) {

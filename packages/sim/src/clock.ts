@@ -1,12 +1,12 @@
-import type { Scheduler } from '@conclave/member/testing';
+import type { VirtualScheduler } from '@conclave/member/testing';
 
 /** A member's monotonic clock, with an arbitrary origin and a drifting rate. */
 export class Clock {
-  readonly #scheduler: Scheduler;
+  readonly #scheduler: VirtualScheduler;
   readonly #rate: number;
   readonly #origin: number;
 
-  constructor(scheduler: Scheduler, rate: number, origin: number) {
+  constructor(scheduler: VirtualScheduler, rate: number, origin: number) {
     this.#scheduler = scheduler;
     this.#rate = rate;
     this.#origin = origin;

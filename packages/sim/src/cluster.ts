@@ -9,7 +9,7 @@ import {
   membersOf,
 } from '@conclave/core';
 import { createDiskImage } from '@conclave/core/testing/disk-image.ts';
-import type { Random, Scheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/testing';
 import { Clock } from './clock.ts';
 import { Host } from './host.ts';
 import { Network } from './network.ts';
@@ -28,7 +28,7 @@ export interface Cluster {
 
 export function createCluster(
   settings: Settings,
-  scheduler: Scheduler,
+  scheduler: VirtualScheduler,
   random: Random,
   trace: Trace,
   observers: readonly Observer[],
@@ -41,14 +41,14 @@ export function createCluster(
     trace.record(scheduler.now, kindOf(message), message.from, message.to, message.term, () => describe(message));
     hosts[message.to - 1]?.enqueue({ type: 'message', message });
   };
-  const { linkClosedRate } = settings.network;
+  const { disconnectRate } = settings.network;
   const links = random.fork('links');
-  const closeLink = (host: Host | undefined, member: MemberId): void => {
-    if (links.chance(linkClosedRate)) host?.enqueue({ type: 'linkClosed', member });
+  const disconnect = (host: Host | undefined, member: MemberId): void => {
+    if (links.chance(disconnectRate)) host?.enqueue({ type: 'peerDisconnected', member });
   };
   const reportUnreachable = (message: Message): void => {
     hosts[message.from - 1]?.enqueue({ type: 'unreachable', member: message.to });
-    closeLink(hosts[message.from - 1], message.to);
+    disconnect(hosts[message.from - 1], message.to);
   };
   const network = new Network(scheduler, random.fork('network'), settings.network, deliver, reportUnreachable);
   const snapshots = new Snapshots(scheduler, random.fork('snapshots'), settings.snapshots, (from, to) =>
@@ -84,8 +84,8 @@ export function createCluster(
         const [from, to] = [hosts[id - 1], hosts[send.member - 1]];
         if (from?.node && to !== undefined) snapshots.send(from, to, from.node.state.term, send);
       },
-      closeLinks: () => {
-        for (const other of hosts) if (other.id !== id) closeLink(other, id);
+      disconnectPeers: () => {
+        for (const other of hosts) if (other.id !== id) disconnect(other, id);
       },
     });
   });

@@ -1,7 +1,7 @@
 import type { Input } from '@conclave/core';
 import type { Checkpoint } from '@conclave/core/testing/disk-image.ts';
 import type { Driver } from '@conclave/core/testing/driver.ts';
-import type { Random, Scheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/testing';
 import type { DiskSettings } from './swarm.ts';
 
 /**
@@ -11,7 +11,7 @@ import type { DiskSettings } from './swarm.ts';
 export class DiskScheduler {
   readonly counts: { writes: number; stalls: number; lostWrites: number } = { writes: 0, stalls: 0, lostWrites: 0 };
   readonly #driver: Driver;
-  readonly #scheduler: Scheduler;
+  readonly #scheduler: VirtualScheduler;
   readonly #random: Random;
   readonly #settings: DiskSettings;
   #jobsInFlight = 0;
@@ -21,7 +21,7 @@ export class DiskScheduler {
   #stalledUntil = 0;
   #nextStall: number;
 
-  constructor(driver: Driver, scheduler: Scheduler, random: Random, settings: DiskSettings) {
+  constructor(driver: Driver, scheduler: VirtualScheduler, random: Random, settings: DiskSettings) {
     this.#driver = driver;
     this.#scheduler = scheduler;
     this.#random = random;

@@ -13,7 +13,7 @@ import type {
 } from '@conclave/core';
 import type { DiskImage } from '@conclave/core/testing/disk-image.ts';
 import { Driver } from '@conclave/core/testing/driver.ts';
-import type { Random, Scheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/testing';
 import type { Clock } from './clock.ts';
 import { DiskScheduler } from './disk.ts';
 import type { Observer } from './observer.ts';
@@ -37,7 +37,7 @@ export interface HostCounts {
 }
 
 export interface HostEnvironment {
-  readonly scheduler: Scheduler;
+  readonly scheduler: VirtualScheduler;
   readonly random: Random;
   readonly clock: Clock;
   readonly settings: Settings;
@@ -45,7 +45,7 @@ export interface HostEnvironment {
   readonly send: (message: Message) => void;
   readonly sendSnapshot: (send: SnapshotSend) => void;
   /** Called after a crash, so that peers can notice their broken connections. */
-  readonly closeLinks: () => void;
+  readonly disconnectPeers: () => void;
 }
 
 /** A simulated process. It runs core's test driver with random delays and batch sizes, and can pause and crash. */
@@ -104,7 +104,7 @@ export class Host extends Driver {
     this.#isBatchScheduled = false;
     this.#pausedUntil = 0;
     this.#timerAt = Number.POSITIVE_INFINITY;
-    this.#env.closeLinks();
+    this.#env.disconnectPeers();
   }
 
   pause(durationMs: number): void {

@@ -1,4 +1,4 @@
-import type { Random, Scheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/testing';
 import type { Host } from './host.ts';
 import type { Observer } from './observer.ts';
 import type { LoadSettings } from './swarm.ts';
@@ -18,7 +18,7 @@ const timeoutMs = 3_000;
 export class Load {
   readonly counts: LoadCounts = { writes: 0, acknowledged: 0, unknown: 0, reads: 0, served: 0 };
   readonly #hosts: readonly Host[];
-  readonly #scheduler: Scheduler;
+  readonly #scheduler: VirtualScheduler;
   readonly #random: Random;
   readonly #settings: LoadSettings;
   readonly #observers: readonly Observer[];
@@ -28,7 +28,7 @@ export class Load {
 
   constructor(
     hosts: readonly Host[],
-    scheduler: Scheduler,
+    scheduler: VirtualScheduler,
     random: Random,
     settings: LoadSettings,
     observers: readonly Observer[],

@@ -1,5 +1,5 @@
 import type { Message } from '@conclave/core';
-import type { Random, Scheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/testing';
 import type { Observer } from './observer.ts';
 import type { FaultSettings } from './swarm.ts';
 
@@ -52,12 +52,12 @@ export class Nemesis implements Observer {
     bridge: 0,
   };
   readonly #cluster: TargetCluster;
-  readonly #scheduler: Scheduler;
+  readonly #scheduler: VirtualScheduler;
   readonly #random: Random;
   readonly #settings: FaultSettings;
   #stopped = false;
 
-  constructor(cluster: TargetCluster, scheduler: Scheduler, random: Random, settings: FaultSettings) {
+  constructor(cluster: TargetCluster, scheduler: VirtualScheduler, random: Random, settings: FaultSettings) {
     this.#cluster = cluster;
     this.#scheduler = scheduler;
     this.#random = random;

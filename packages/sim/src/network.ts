@@ -1,5 +1,5 @@
 import type { Message } from '@conclave/core';
-import type { Random, Scheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/testing';
 import type { NetworkSettings } from './swarm.ts';
 
 export interface NetworkCounts {
@@ -13,7 +13,7 @@ export interface NetworkCounts {
 
 /** Directed links that delay, reorder, lose and duplicate messages, and shorten appends. */
 export class Network {
-  readonly #scheduler: Scheduler;
+  readonly #scheduler: VirtualScheduler;
   readonly #random: Random;
   readonly #deliver: (message: Message) => void;
   readonly #reportUnreachable: (message: Message) => void;
@@ -22,7 +22,7 @@ export class Network {
   readonly counts: NetworkCounts = { sent: 0, lost: 0, duplicated: 0, cut: 0, straggled: 0, shortened: 0 };
 
   constructor(
-    scheduler: Scheduler,
+    scheduler: VirtualScheduler,
     random: Random,
     settings: NetworkSettings,
     deliver: (message: Message) => void,

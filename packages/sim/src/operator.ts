@@ -1,5 +1,5 @@
 import type { Configuration, ConfigurationChange, MemberId } from '@conclave/core';
-import type { Random, Scheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/testing';
 import type { Host } from './host.ts';
 import type { MembershipSettings } from './swarm.ts';
 
@@ -20,11 +20,11 @@ const maxVoters = 7;
 export class Operator {
   readonly counts: OperatorCounts = { changes: 0, changed: 0, rejected: 0, transfers: 0, transferred: 0 };
   readonly #hosts: readonly Host[];
-  readonly #scheduler: Scheduler;
+  readonly #scheduler: VirtualScheduler;
   readonly #random: Random;
   #stopped = false;
 
-  constructor(hosts: readonly Host[], scheduler: Scheduler, random: Random, settings: MembershipSettings) {
+  constructor(hosts: readonly Host[], scheduler: VirtualScheduler, random: Random, settings: MembershipSettings) {
     this.#hosts = hosts;
     this.#scheduler = scheduler;
     this.#random = random;

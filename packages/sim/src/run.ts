@@ -1,4 +1,4 @@
-import { Random, Scheduler } from '@conclave/member/testing';
+import { Random, VirtualScheduler } from '@conclave/member/testing';
 import { surviveLastingPartition } from './availability.ts';
 import {
   agreedLeader,
@@ -52,7 +52,7 @@ const healingElections = 60;
  */
 export function simulate(seed: number, settings: Settings, print: ((line: string) => void) | null = null): RunReport {
   const random = new Random(seed);
-  const scheduler = new Scheduler();
+  const scheduler = new VirtualScheduler();
   const trace = new Trace(print);
   const observers = invariants();
   const cluster = createCluster(settings, scheduler, random.fork('cluster'), trace, observers);
@@ -94,7 +94,7 @@ function invariants(): Observer[] {
 }
 
 /** Checks liveness: the cluster must elect a leader, serve a write and a read, and bring every member up to date. */
-function heal(cluster: Cluster, scheduler: Scheduler, settings: Settings): void {
+function heal(cluster: Cluster, scheduler: VirtualScheduler, settings: Settings): void {
   const { disk, electionMs } = settings;
   const slowMs = disk.maxStallMs + snapshotMs(settings) + catchUpMs(cluster.hosts, settings);
   const deadline = scheduler.now + healingElections * electionMs + slowMs;
@@ -137,7 +137,12 @@ interface Actors {
   readonly operator: Operator;
 }
 
-function report(cluster: Cluster, scheduler: Scheduler, trace: Trace, { load, nemesis, operator }: Actors): RunReport {
+function report(
+  cluster: Cluster,
+  scheduler: VirtualScheduler,
+  trace: Trace,
+  { load, nemesis, operator }: Actors,
+): RunReport {
   const { hosts, network } = cluster;
   const sum = (select: (host: Host) => number): number => hosts.reduce((total, host) => total + select(host), 0);
   return {

@@ -1,5 +1,5 @@
 import type { MemberId, SnapshotSend, Term } from '@conclave/core';
-import type { Random, Scheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/testing';
 import type { Host } from './host.ts';
 import type { SnapshotSettings } from './swarm.ts';
 import { assertInvariant } from './violation.ts';
@@ -17,14 +17,14 @@ export interface SnapshotCounts {
 /** Simulates snapshot transfers, which can be slow, fail, go unreported or arrive twice. */
 export class Snapshots {
   readonly counts: SnapshotCounts = { begun: 0, delivered: 0, failed: 0, unreported: 0, repeated: 0 };
-  readonly #scheduler: Scheduler;
+  readonly #scheduler: VirtualScheduler;
   readonly #random: Random;
   readonly #settings: SnapshotSettings;
   readonly #connects: (from: MemberId, to: MemberId) => boolean;
   #next = 1;
 
   constructor(
-    scheduler: Scheduler,
+    scheduler: VirtualScheduler,
     random: Random,
     settings: SnapshotSettings,
     connects: (from: MemberId, to: MemberId) => boolean,

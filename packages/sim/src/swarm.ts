@@ -35,7 +35,7 @@ export interface NetworkSettings {
   /** Fraction of appends that arrive with only a prefix of their entries. */
   readonly shortenRate: number;
   /** Probability that a peer notices a broken connection or a crash. */
-  readonly linkClosedRate: number;
+  readonly disconnectRate: number;
 }
 
 export interface DiskSettings {
@@ -172,7 +172,7 @@ export function settingsFor(seed: number, members: number | null, faultPhaseMs: 
   const base = leaseReads && random.chance(0.6) ? withStaleLeaders(settings, random) : settings;
   return {
     ...base,
-    network: { ...base.network, linkClosedRate: random.pick([0, 0.5, 1]) },
+    network: { ...base.network, disconnectRate: random.pick([0, 0.5, 1]) },
     membership: {
       spares: isChanging ? random.integer(0, 4) : 0,
       changeEveryMs: isChanging ? random.pick([100, 500, 2_000]) : Number.POSITIVE_INFINITY,
@@ -193,7 +193,7 @@ export function settingsFor(seed: number, members: number | null, faultPhaseMs: 
 }
 
 type BaseSettings = Omit<Settings, 'membership' | 'snapshots' | 'network'> & {
-  readonly network: Omit<NetworkSettings, 'linkClosedRate'>;
+  readonly network: Omit<NetworkSettings, 'disconnectRate'>;
 };
 
 /**

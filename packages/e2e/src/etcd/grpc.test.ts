@@ -84,7 +84,7 @@ test('revoking a token ends its streams', async () => {
   assert.equal(await client.call(paths.range, key), '16 etcdserver: invalid auth token');
 });
 
-test('a token beyond the limit displaces an idle link, but never a busy one', async () => {
+test('a token beyond the limit displaces an idle login, but never a busy one', async () => {
   using client = dial();
   const create = async (_: unknown, i: number) =>
     (await createToken(secure.admin, `tenant-${i}`, { roles: ['admin'] })).token;

@@ -11,7 +11,7 @@ test('a leader detects half-open connections to a follower and redials', {
   await cluster.ready(follower);
   // The follower's side is reset. The leader's side stays open and swallows all data.
   link?.halfOpen('target', `${leader}`);
-  await cluster.member(leader).line(/link lost/, waitTimeoutMs);
+  await cluster.member(leader).line(/lost a peer connection/, waitTimeoutMs);
   // The follower has no leader until the link is redialed.
   await cluster.ready(follower);
 });

@@ -1,7 +1,7 @@
 // Operations for the tests of access control.
 import assert from 'node:assert/strict';
 import { bytes, type RawClient } from '@conclave/member/testing/raw-client.ts';
-import { scope } from '@conclave/member/testing/secure-cluster.ts';
+import { scope } from '@conclave/member/testing/secure-members.ts';
 import type { KeyRange, LockAcquire, LockKind, LockName, Put, Range, Txn } from '@conclave/protocol';
 
 export function write(key: string, options: Partial<Put> = {}): Put {

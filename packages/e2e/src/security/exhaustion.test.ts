@@ -5,7 +5,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { WatchFilter } from '@conclave/member/src/watch/watch-filter.ts';
 import { bytes, someSecret } from '@conclave/member/testing/raw-client.ts';
-import { grant, outcomeOf, SecureCluster, scope } from '@conclave/member/testing/secure-cluster.ts';
+import { grant, outcomeOf, SecureMembers, scope } from '@conclave/member/testing/secure-members.ts';
 import { WatchWorld } from '@conclave/member/testing/watching.ts';
 import { type ClientMessage, type Compare, encodeOperation, FairShare, limits } from '@conclave/protocol';
 import { Member } from '@conclave/state-machine/testing/member.ts';
@@ -14,7 +14,7 @@ import { acquire, between, named, txn, write } from './access-requests.ts';
 setFlagsFromString('--expose-gc');
 const collect = runInNewContext('gc') as () => void;
 
-const cluster = await SecureCluster.start(1);
+const cluster = await SecureMembers.start(1);
 after(async () => cluster.members.stop());
 
 const ping = (id: number) => ({ type: 'ping', id }) as const;

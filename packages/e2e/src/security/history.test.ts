@@ -1,7 +1,7 @@
 // Attacks that fill memory and disks with old versions, while the current keys stay within any quota.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { scope } from '@conclave/member/testing/secure-cluster.ts';
+import { scope } from '@conclave/member/testing/secure-members.ts';
 import type { Operation } from '@conclave/protocol';
 import { Member } from '@conclave/state-machine/testing/member.ts';
 import { txn, write } from './access-requests.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { bytes } from '@conclave/member/testing/raw-client.ts';
-import { grant, grantLease, SecureCluster, scope } from '@conclave/member/testing/secure-cluster.ts';
+import { grant, grantLease, SecureMembers, scope } from '@conclave/member/testing/secure-members.ts';
 import { type ClientOperation, type Delete, type KeyRange, limits, type Put } from '@conclave/protocol';
 import { acquire, named, read, txn, write } from './access-requests.ts';
 
@@ -14,7 +14,7 @@ const failing = write('mine/last', { lease: 1 });
 const padding = Array.from({ length: 15 }, (_, i) => `mine/pad/${i}`);
 
 async function startWorld(secret: { readonly name: string; readonly value: Uint8Array }) {
-  const cluster = await SecureCluster.start(1);
+  const cluster = await SecureMembers.start(1);
   after(async () => cluster.members.stop());
   const admin = cluster.admin();
   await admin.call({ type: 'leaseRevoke', lease: await grantLease(admin) });

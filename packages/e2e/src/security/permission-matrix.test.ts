@@ -7,11 +7,11 @@ import {
   grant,
   grantLease,
   outcomeOf,
-  SecureCluster,
+  SecureMembers,
   scope,
   type User,
   watch,
-} from '@conclave/member/testing/secure-cluster.ts';
+} from '@conclave/member/testing/secure-members.ts';
 import {
   type ClientMessage,
   type ClientOperation,
@@ -246,7 +246,7 @@ function byOwner<Request>(others: RoleName[], build: (lease: number, id: number)
   ];
 }
 
-const cluster = await SecureCluster.start(1);
+const cluster = await SecureMembers.start(1);
 after(async () => cluster.members.stop());
 const stranger = await cluster.user();
 const users = await Promise.all(everyone.map(async (role) => cluster.user(...roles[role])));

@@ -7,11 +7,11 @@ import {
   grantLease,
   handshakeOf,
   outcomeOf,
-  SecureCluster,
+  SecureMembers,
   scope,
   sha256,
   watch,
-} from '@conclave/member/testing/secure-cluster.ts';
+} from '@conclave/member/testing/secure-members.ts';
 import {
   auditKey,
   decodeResult,
@@ -23,7 +23,7 @@ import {
 } from '@conclave/protocol';
 import { acquire, assertDenied, between, count, named, read, txn, write } from './access-requests.ts';
 
-const cluster = await SecureCluster.start(1);
+const cluster = await SecureMembers.start(1);
 after(async () => cluster.members.stop());
 const { client: victim } = await cluster.user(grant('keys write'), grant('locks hold'), grant('elections hold'));
 const { client: attacker } = await cluster.user(grant('keys read', 'mine/'), grant('keys write', 'mine/'));

@@ -7,15 +7,15 @@ import {
   grantLease,
   handshakeOf,
   outcomeOf,
-  SecureCluster,
+  SecureMembers,
   scope,
   watch,
-} from '@conclave/member/testing/secure-cluster.ts';
+} from '@conclave/member/testing/secure-members.ts';
 import { encodeOperation, type RuleChange } from '@conclave/protocol';
 import { acquire, assertDenied, count, named, read, write } from './access-requests.ts';
 
 // The members are open, so that only the replicated state makes them enforce the rules.
-const cluster = await SecureCluster.start(3, {
+const cluster = await SecureMembers.start(3, {
   access: 'open',
   electionMs: 1_000,
   keptLog: { entries: 4, bytes: 65_536 },

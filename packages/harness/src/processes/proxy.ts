@@ -10,7 +10,7 @@ export interface Impairment {
   /** Upper bound of a random additional delay. */
   readonly jitterMs?: number;
   readonly bytesPerSecond?: number;
-  /** Holds back all data and the end of the stream until the link heals, like an unplugged cable. */
+  /** Holds back all data and the end of the stream until the network heals, like an unplugged cable. */
   readonly cut?: boolean;
 }
 
@@ -26,7 +26,7 @@ export interface ProxyOptions {
   readonly identifyCaller?: (sent: Buffer) => string | null;
 }
 
-/** A direction stops reading at this limit, so the sender gets backpressure as on a dead link. */
+/** A direction stops reading at this limit, so the sender gets backpressure as on a dead network. */
 const maxHeldBytes = 4 * 1024 * 1024;
 const chunkBytes = 16 * 1024;
 /** A caller that is not identified within this many bytes stays anonymous. */
@@ -37,7 +37,7 @@ export type Side = 'caller' | 'target';
 export class Proxy implements AsyncDisposable {
   readonly #server: Server;
   readonly #options: ProxyOptions;
-  readonly #links = new Set<Link>();
+  readonly #connections = new Set<Connection>();
   readonly #impairment: Record<Direction, Impairment> = { forward: {}, backward: {} };
   readonly #impairmentByCaller = new Map<string, Readonly<Record<Direction, Impairment>>>();
   #refusing = false;
@@ -67,7 +67,7 @@ export class Proxy implements AsyncDisposable {
   }
 
   get connections(): number {
-    return this.#links.size;
+    return this.#connections.size;
   }
 
   /** Total number of incoming connections, including refused ones. */
@@ -80,13 +80,13 @@ export class Proxy implements AsyncDisposable {
     for (const direction of directions.length > 0 ? directions : (['forward', 'backward'] as const)) {
       this.#impairment[direction] = impairment;
     }
-    for (const link of this.#links) link.flush();
+    for (const connection of this.#connections) connection.flush();
   }
 
   /** Overrides `set` for the current and future connections of one caller. */
   setFor(caller: string, impairment: Readonly<Record<Direction, Impairment>>): void {
     this.#impairmentByCaller.set(caller, impairment);
-    for (const link of this.#links) link.flush();
+    for (const connection of this.#connections) connection.flush();
   }
 
   /** Cuts the given directions (default: both). Connections stay open but silent. */
@@ -97,8 +97,8 @@ export class Proxy implements AsyncDisposable {
   /** Resets all connections, or those of one caller. `refuse` also resets new ones, as if the target were down. */
   drop(options: { readonly refuse?: boolean; readonly caller?: string } = {}): void {
     this.#refusing = options.refuse ?? this.#refusing;
-    for (const link of this.#links) {
-      if (options.caller === undefined || link.caller === options.caller) link.reset();
+    for (const connection of this.#connections) {
+      if (options.caller === undefined || connection.caller === options.caller) connection.reset();
     }
   }
 
@@ -107,7 +107,8 @@ export class Proxy implements AsyncDisposable {
    * had lost power.
    */
   halfOpen(side: Side, caller?: string): void {
-    for (const link of this.#links) if (caller === undefined || link.caller === caller) link.halfOpen(side);
+    for (const connection of this.#connections)
+      if (caller === undefined || connection.caller === caller) connection.halfOpen(side);
   }
 
   /** Removes all impairments and delivers the data that was held back. */
@@ -119,7 +120,7 @@ export class Proxy implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#refusing = true;
-    for (const link of this.#links) link.reset();
+    for (const connection of this.#connections) connection.reset();
     await new Promise<void>((resolve) => this.#server.close(() => resolve()));
   }
 
@@ -145,8 +146,8 @@ export class Proxy implements AsyncDisposable {
       ),
       new Pipe(target, client, () => impairment('backward'), random),
     ];
-    const link = new Link([client, target], pipes, sniffer, () => this.#links.delete(link));
-    this.#links.add(link);
+    const connection = new Connection([client, target], pipes, sniffer, () => this.#connections.delete(connection));
+    this.#connections.add(connection);
   }
 
   #impairmentFor(caller: string | null): Readonly<Record<Direction, Impairment>> {
@@ -176,7 +177,7 @@ class CallerSniffer {
 }
 
 /** One connection through the proxy. */
-class Link {
+class Connection {
   readonly #sockets: readonly [client: Socket, target: Socket];
   readonly #pipes: readonly [forward: Pipe, backward: Pipe];
   readonly #sniffer: CallerSniffer;

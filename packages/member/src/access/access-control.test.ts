@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { type Issuer, ProtocolError } from '@conclave/protocol';
 import { bytes, get, put, someSecret } from '../../testing/raw-client.ts';
-import { grant, handshakeOf, outcomeOf, SecureCluster, scope, sha256, watch } from '../../testing/secure-cluster.ts';
+import { grant, handshakeOf, outcomeOf, SecureMembers, scope, sha256, watch } from '../../testing/secure-members.ts';
 import type { VerifiedJwt } from '../environment.ts';
 import { bounds } from '../settings.ts';
 import { rolesForClaims } from './claims.ts';
@@ -32,8 +32,8 @@ async function verifyJwt(text: string, [first]: readonly Issuer[]): Promise<Veri
   return { issuer: first.name, claims: JSON.parse(text.slice(1)) as VerifiedJwt['claims'] };
 }
 
-async function start(t: TestContext, access: 'open' | 'insecure' | 'enforced' = 'enforced'): Promise<SecureCluster> {
-  const cluster = await SecureCluster.start(1, { access, verifyJwt, electionMs: 50, heartbeatMs: 5 });
+async function start(t: TestContext, access: 'open' | 'insecure' | 'enforced' = 'enforced'): Promise<SecureMembers> {
+  const cluster = await SecureMembers.start(1, { access, verifyJwt, electionMs: 50, heartbeatMs: 5 });
   t.after(async () => cluster.members.stop());
   return cluster;
 }
@@ -176,7 +176,7 @@ test('the client ID is the subject only if the JWT has no sub', async (t) => {
 test('a member tries the keys of only a few issuers at once', async (t) => {
   const finishers: (() => void)[] = [];
   const checkIssuer = async (): Promise<void> => new Promise((resolve) => finishers.push(resolve));
-  const cluster = await SecureCluster.start(1, { checkIssuer, electionMs: 50, heartbeatMs: 5 });
+  const cluster = await SecureMembers.start(1, { checkIssuer, electionMs: 50, heartbeatMs: 5 });
   t.after(async () => cluster.members.stop());
   const admin = cluster.admin();
   const check = async (): Promise<string> => outcomeOf(admin, (id) => ({ type: 'issuerCheck', id, issuer }));

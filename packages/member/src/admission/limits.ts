@@ -3,7 +3,7 @@ import { wireLimits } from '@conclave/protocol';
 import type { PoolLimits } from './pool.ts';
 
 export const admissionLimits = {
-  /** Time for client work in one turn of the event loop. Raft and the peer links get the time in between. */
+  /** Time for client work in one turn of the event loop. Raft and the peer connections get the time in between. */
   turnMs: 2,
   /** Time for which a task runs while others are waiting. */
   quantumMs: 0.25,

@@ -8,7 +8,7 @@ import { Meters } from '../meters.ts';
 import { decodePeerFrame, encodePeerFrames } from '../peers/codec.ts';
 import type { Packed, PeerMessage } from '../peers/messages.ts';
 import { bounds } from '../settings.ts';
-import { Scheduler } from '../testing/scheduler.ts';
+import { VirtualScheduler } from '../testing/scheduler.ts';
 import { admissionLimits } from './limits.ts';
 import { Throttle } from './throttle.ts';
 
@@ -28,7 +28,7 @@ interface Demand {
 
 /** The throttles of three members in virtual time. Their event loops lag unless a test says otherwise. */
 class Cluster {
-  readonly time = new Scheduler();
+  readonly time = new VirtualScheduler();
   readonly meters = new Meters();
   readonly warnings: unknown[] = [];
   lagMs = 2 * maxLoopLagMs;

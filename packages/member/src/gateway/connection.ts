@@ -16,9 +16,9 @@ import type { MemberContext } from '../component.ts';
 import type { Cancel, ClientSocket } from '../environment.ts';
 import { toRequestError } from '../request-error.ts';
 import type { Notice, Reply } from '../service/calls.ts';
-import type { ClientLink } from '../service/client-link.ts';
-import { leaderlessRetryMs } from '../service/links.ts';
 import type { RequestService } from '../service/request-service.ts';
+import type { ServiceClient } from '../service/service-client.ts';
+import { leaderlessRetryMs } from '../service/service-clients.ts';
 import { bounds } from '../settings.ts';
 import { Activity } from './activity.ts';
 import { Inbox } from './inbox.ts';
@@ -33,7 +33,7 @@ export interface ConnectionServices extends OutboxServices {
 
 /** Adapts one socket to the request service: its frames become calls, and the replies become frames. */
 export class ClientConnection {
-  readonly link: ClientLink;
+  readonly client: ServiceClient;
   readonly outbox: Outbox;
   readonly activity: Activity = new Activity();
   readonly #services: ConnectionServices;
@@ -52,21 +52,21 @@ export class ClientConnection {
     const { address, isHostAdmin, flow = { client: clientIdentity(address), connection: number } } = socket;
     this.#services = services;
     this.#socket = socket;
-    this.link = service.open({
+    this.client = service.open({
       address,
       isHostAdmin,
       flow,
       notify: (notice) => this.notify(notice),
       ended: (error, retryAfterMs) => this.#goodbye(error, retryAfterMs),
     });
-    this.outbox = new Outbox(services, socket, this.link.output);
+    this.outbox = new Outbox(services, socket, this.client.output);
     this.#inbox = new Inbox({
       clock: context.clock,
       scheduler,
       socket,
-      requests: this.link.requests,
+      requests: this.client.requests,
       handle: (message, bytes, arrivedMs) => this.#handle(message, bytes, arrivedMs),
-      failed: (error) => this.link.abort(toRequestError(context, error, 'unknown')),
+      failed: (error) => this.client.abort(toRequestError(context, error, 'unknown')),
     });
     this.#cancelHelloTimer = context.timers.after(bounds.helloTimeoutMs, () => this.#handshakeTimedOut());
   }
@@ -91,7 +91,7 @@ export class ClientConnection {
     if (this.#state === 'closed') return;
     this.#state = 'closed';
     this.#cancelHelloTimer();
-    for (const part of [this.#inbox, this.outbox, this.link]) part.close();
+    for (const part of [this.#inbox, this.outbox, this.client]) part.close();
     this.#services.onClosed(this);
   }
 
@@ -103,7 +103,7 @@ export class ClientConnection {
       this.activity.count();
     const traced = this.#traced;
     const traceparent = traced !== null && 'id' in message && message.id === traced.id ? traced.traceparent : null;
-    this.#services.service.submit(this.link, message, { bytes, arrivedMs, traceparent, respond: this.#reply });
+    this.#services.service.submit(this.client, message, { bytes, arrivedMs, traceparent, respond: this.#reply });
   }
 
   readonly #reply = (reply: Reply): void => {
@@ -119,10 +119,10 @@ export class ClientConnection {
     this.#state = 'handshake';
     const respond = (reply: Reply): void => {
       if (reply.type === 'sessionsResumed') this.#welcome(version, reply.sessions);
-      else this.link.end(new ProtocolError('UNAVAILABLE', 'no leader confirmed the sessions'), leaderlessRetryMs);
+      else this.client.end(new ProtocolError('UNAVAILABLE', 'no leader confirmed the sessions'), leaderlessRetryMs);
     };
-    service.authenticate(this.link, hello, () =>
-      service.submit(this.link, { type: 'sessionResume', id: 1, sessions: hello.sessions }, { bytes, respond }),
+    service.authenticate(this.client, hello, () =>
+      service.submit(this.client, { type: 'sessionResume', id: 1, sessions: hello.sessions }, { bytes, respond }),
     );
   }
 
@@ -146,17 +146,17 @@ export class ClientConnection {
       windowBytes: admissionLimits.windowBytes,
       maxFrameBytes: wireLimits.maxClientFrameBytes,
       sessions,
-      access: this.link.caller.describe(),
+      access: this.client.caller.describe(),
     });
     for (const notice of this.#deferred.splice(0)) this.outbox.add(notice);
   }
 
   #handshakeTimedOut(): void {
-    const { link } = this;
+    const { client } = this;
     if (this.#state === 'new')
-      return link.abort(new ProtocolError('PROTOCOL', `no hello within ${bounds.helloTimeoutMs} ms`));
-    const message = `the ${link.state === 'new' ? 'credentials' : 'sessions'} could not be confirmed in time`;
-    link.abort(new ProtocolError('UNAVAILABLE', message), leaderlessRetryMs);
+      return client.abort(new ProtocolError('PROTOCOL', `no hello within ${bounds.helloTimeoutMs} ms`));
+    const message = `the ${client.state === 'new' ? 'credentials' : 'sessions'} could not be confirmed in time`;
+    client.abort(new ProtocolError('UNAVAILABLE', message), leaderlessRetryMs);
   }
 
   notify(notice: Notice): void {
@@ -167,7 +167,7 @@ export class ClientConnection {
   sweep(nowMs: number): void {
     this.#inbox.sweep(nowMs);
     const stall = this.outbox.checkProgress(nowMs);
-    if (stall !== null) this.link.abort(new ProtocolError('OVERLOADED', stall));
+    if (stall !== null) this.client.abort(new ProtocolError('OVERLOADED', stall));
   }
 
   #goodbye(error: ProtocolError, retryAfterMs: number | null): void {

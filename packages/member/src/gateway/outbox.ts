@@ -18,7 +18,7 @@ export interface OutboxServices {
 /**
  * Sends the messages of each turn to one client in as few frames as possible.
  *
- * Unsent bytes count in the link's `output` account. While it is full, responses wait and watches fall behind.
+ * Unsent bytes count in the client's `output` account. While it is full, responses wait and watches fall behind.
  */
 export class Outbox {
   readonly #services: OutboxServices;

@@ -101,9 +101,9 @@ export class Placement {
   }
 
   /** Returns whether to suggest a move now, to a member that may collect the watches of `members` members. */
-  #isMovable({ activity, isOpen, link }: ClientConnection, members: number, nowMs: number): boolean {
-    if (!isOpen || !activity.isDue(nowMs) || link.sessions.count > bounds.maxMovedSessions) return false;
-    return this.#quotas.fitsOnOneMember(link.caller.principal, members);
+  #isMovable({ activity, isOpen, client }: ClientConnection, members: number, nowMs: number): boolean {
+    if (!isOpen || !activity.isDue(nowMs) || client.sessions.count > bounds.maxMovedSessions) return false;
+    return this.#quotas.fitsOnOneMember(client.caller.principal, members);
   }
 
   stop(): void {

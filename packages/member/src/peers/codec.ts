@@ -15,7 +15,7 @@ import { readRaft, writeRaft } from './raft-codec.ts';
 import { type Fields, keyOf, object } from './shape.ts';
 import { FrameReader, FrameWriter, PeerProtocolError } from './wire.ts';
 
-/** Sent in the hello. Both ends of a link must have the same version. */
+/** Sent in the hello. Both ends of a connection must have the same version. */
 export const peerProtocolVersion = 1;
 
 /** Part of the wire format: never renumber. */

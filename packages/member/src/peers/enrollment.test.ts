@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MemberId } from '@conclave/core';
 import type { EnrollmentMethod, Member } from '@conclave/member';
-import { clientUrlOf, clientUrls, MemberCluster, peerUrlOf, Random, Scheduler } from '@conclave/member/testing';
+import { clientUrlOf, clientUrls, MemberCluster, peerUrlOf, Random, VirtualScheduler } from '@conclave/member/testing';
 import { limits } from '@conclave/protocol';
 import { RawClient } from '../../testing/raw-client.ts';
 import { fingerprint } from '../testing/fingerprint.ts';
@@ -16,11 +16,11 @@ const maxSimulatedMs = 60_000;
 class Fixture {
   readonly cluster: MemberCluster;
   wallOffsetMs = 0;
-  /** Links, as `from>to`, that lose their frames. */
+  /** Connections, as `from>to`, that lose their frames. */
   readonly lossy = new Set<string>();
-  /** Links that have carried a frame. */
+  /** Connections that have carried a frame. */
   readonly used = new Set<string>();
-  readonly #scheduler = new Scheduler();
+  readonly #scheduler = new VirtualScheduler();
 
   constructor() {
     const scheduler = this.#scheduler;

@@ -4,7 +4,7 @@ import type { Leadership, MemberContext } from '../component.ts';
 import type { Cancel, PeerConnection } from '../environment.ts';
 import type { Directory } from './directory.ts';
 import { endorse, verifyChain } from './endorsements.ts';
-import type { PeerLinks } from './links.ts';
+import type { PeerMessenger } from './messenger.ts';
 import { EnrollmentPendingError, PeerRefusedError, type Verdict } from './refusal.ts';
 import { FrameWriter } from './wire.ts';
 
@@ -27,7 +27,7 @@ interface Introduction {
 export class Enrollment {
   readonly #context: MemberContext;
   readonly #directory: Directory;
-  readonly #links: PeerLinks;
+  readonly #messenger: PeerMessenger;
   /** Unrecorded keys of admitted founders, which may include this member. */
   readonly #founders = new Map<MemberId, string>();
   /** Unrecorded keys that came with a valid join secret. */
@@ -38,13 +38,13 @@ export class Enrollment {
   #timer: Cancel | null = null;
   #isStopped = false;
 
-  constructor(context: MemberContext, directory: Directory, links: PeerLinks) {
+  constructor(context: MemberContext, directory: Directory, messenger: PeerMessenger) {
     const { enrollment, id, key } = context.settings;
     this.#context = context;
     this.#directory = directory;
-    this.#links = links;
+    this.#messenger = messenger;
     if (enrollment.by !== 'token') this.#founders.set(id, key);
-    links.on('enroll', (_from, request) => this.#leadership?.local?.reconciler.enroll(request));
+    messenger.on('enroll', (_from, request) => this.#leadership?.local?.reconciler.enroll(request));
   }
 
   /** Returns the only key that this member accepts for `member`, or `null` if it knows none. */
@@ -205,7 +205,7 @@ export class Enrollment {
     if (own === null || own.key === null) return;
     const request = { member, key, endorsements: endorse(this.#context, own.endorsements, { member, key }) };
     const local = this.#leadership?.local ?? null;
-    if (local === null) this.#links.send(leaderId, { type: 'enroll', ...request });
+    if (local === null) this.#messenger.send(leaderId, { type: 'enroll', ...request });
     else local.reconciler.enroll(request);
   }
 

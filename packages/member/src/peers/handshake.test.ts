@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { type Acknowledged, configurationOf, type Index, type MemberId, type Term } from '@conclave/core';
 import type { LogStore } from '@conclave/storage';
 import { initMemoryStorage, MemoryDisk, openMemoryStorage } from '@conclave/storage/memory';
-import { stubContext, stubLinks } from '../../testing/stubs.ts';
+import { stubContext, stubMessenger } from '../../testing/stubs.ts';
 import { Directory } from './directory.ts';
 import { Enrollment } from './enrollment.ts';
 import { decodeHello, encodeHello, PeerHandshake, type PeerHello } from './handshake.ts';
@@ -62,7 +62,7 @@ async function createHandshake(
 function handshakeFor(log: LogStore, directory: Directory, level: number): Handshake {
   const settings = { clusterId: 'c', id: self, key: 'key-1', enrollment: { by: 'network' } } as const;
   const context = stubContext({ hash, settings, machine: { level }, store: { log } });
-  const handshake = new PeerHandshake(context, directory, new Enrollment(context, directory, stubLinks()));
+  const handshake = new PeerHandshake(context, directory, new Enrollment(context, directory, stubMessenger()));
   return {
     witness: (...args) => handshake.witness(...args),
     admit: async (sent, key = `key-${sent.memberId}`) => handshake.admit(sent, { key, binding: new Uint8Array(0) }),
@@ -205,7 +205,7 @@ test('a key that a member passed on stops working when that member is removed', 
   await assert.rejects(handshake.admit(hello({ memberId: planted })), /is not a member/);
   assert.ok(
     directory.routes.every(({ id }) => id !== planted),
-    'its links stay open',
+    'its connections stay open',
   );
 });
 

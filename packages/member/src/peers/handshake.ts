@@ -9,7 +9,7 @@ import type { Enrollment } from './enrollment.ts';
 import { PeerRefusedError } from './refusal.ts';
 import { FrameReader, FrameWriter, PeerProtocolError } from './wire.ts';
 
-/** The first frame of each link between members, in both directions. */
+/** The first frame of each connection between members, in both directions. */
 export interface PeerHello {
   readonly clusterId: string;
   readonly memberId: MemberId;

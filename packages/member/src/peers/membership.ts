@@ -113,7 +113,7 @@ export class Membership {
     if (JSON.stringify(routes) === JSON.stringify(this.#routes)) return;
     const hadKey = new Set(this.#routes?.filter(({ key }) => key !== null).map(({ id }) => id));
     this.#routes = routes;
-    // A route without a key keeps its links, so first close those whose key is no longer trusted.
+    // A route without a key keeps its connections, so first close those whose key is no longer trusted.
     const trusted = routes.filter(({ id, key }) => key !== null || !hadKey.has(id));
     if (trusted.length < routes.length) this.#context.transport.setPeers(trusted);
     this.#context.transport.setPeers(routes);

@@ -4,15 +4,15 @@ import type { Component, Leadership, MemberContext } from '../component.ts';
 import type { PeerConnection } from '../environment.ts';
 import { Enrollment } from './enrollment.ts';
 import { encodeHello, PeerHandshake, type PeerHello } from './handshake.ts';
-import { PeerLinks } from './links.ts';
 import { Membership } from './membership.ts';
 import type { PeerMessage } from './messages.ts';
+import { PeerMessenger } from './messenger.ts';
 import { LostAcknowledgedError, PeerRefusedError, type Verdict } from './refusal.ts';
 import { StartupVoteDelay } from './startup-vote-delay.ts';
 
-/** The other members: who they are, whether they may connect, and the links to them. */
+/** The other members: who they are, whether they may connect, and the connections to them. */
 export class Peers implements Component {
-  readonly links: PeerLinks;
+  readonly messenger: PeerMessenger;
   readonly membership: Membership;
   readonly enrollment: Enrollment;
   readonly voteDelay: StartupVoteDelay;
@@ -26,20 +26,20 @@ export class Peers implements Component {
   constructor(context: MemberContext, storeUuid: string) {
     this.#context = context;
     this.#storeUuid = storeUuid;
-    this.links = new PeerLinks(context);
+    this.messenger = new PeerMessenger(context);
     this.#bootId = integerBetween(context.prng, 1, 2 ** 48);
     this.membership = new Membership(context);
     this.voteDelay = new StartupVoteDelay(context, this.membership);
     const { directory } = this.membership;
-    this.enrollment = new Enrollment(context, directory, this.links);
+    this.enrollment = new Enrollment(context, directory, this.messenger);
     this.#handshake = new PeerHandshake(context, directory, this.enrollment);
     this.#assertOwnKey();
     // A peer that is behind may not know the leader's key, and then cannot catch up through the log.
-    this.links.on('report', (peer, { applied }) => {
+    this.messenger.on('report', (peer, { applied }) => {
       const { changedAt } = directory;
-      if (applied < changedAt) this.links.send(peer, { type: 'memberKeys', changedAt, keys: directory.keys });
+      if (applied < changedAt) this.messenger.send(peer, { type: 'memberKeys', changedAt, keys: directory.keys });
     });
-    this.links.on('memberKeys', (peer, { changedAt, keys }) => {
+    this.messenger.on('memberKeys', (peer, { changedAt, keys }) => {
       directory.learnKeys(peer, changedAt, keys);
       this.membership.refresh();
     });
@@ -111,7 +111,7 @@ export class Peers implements Component {
 
   /** Passes incoming Raft messages to `deliver`, after the checks that protect against lost disk writes. */
   onRaftMessage(deliver: (message: RaftMessage) => void): void {
-    this.links.on('raft', (from, { message }) => {
+    this.messenger.on('raft', (from, { message }) => {
       if (message.type === 'appendAccepted')
         this.#handshake.witness(from, { term: message.term, index: message.match });
       if (!this.voteDelay.shouldDrop(message)) deliver(message);
@@ -119,6 +119,6 @@ export class Peers implements Component {
   }
 
   broadcast(message: PeerMessage): void {
-    for (const { id } of this.membership.directory.routes) this.links.send(id, message);
+    for (const { id } of this.membership.directory.routes) this.messenger.send(id, message);
   }
 }

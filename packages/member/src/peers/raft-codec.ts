@@ -22,7 +22,7 @@ const tags = {
 const minEntryBytes = 13;
 const maxEntryKind = 2;
 
-/** Omits `from` and `to`, which the link implies. */
+/** Omits `from` and `to`, which the connection implies. */
 export function writeRaft(writer: FrameWriter, message: Message): void {
   writer.byte(tags[message.type]);
   writer.number(message.term);

@@ -69,7 +69,7 @@ export class FrameWriter {
   }
 }
 
-/** A peer sent a malformed frame. The link must be closed. */
+/** A peer sent a malformed frame. The connection must be closed. */
 export class PeerProtocolError extends Error {
   override readonly name = 'PeerProtocolError';
 }

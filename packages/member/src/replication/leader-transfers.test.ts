@@ -5,7 +5,7 @@ import type { Member, MemberId } from '@conclave/member';
 import type { MemberCluster } from '@conclave/member/testing';
 import { startMembers } from '../../testing/cluster.ts';
 import { put, RawClient } from '../../testing/raw-client.ts';
-import { idleDriver, leadership, stubContext, stubLinks } from '../../testing/stubs.ts';
+import { idleDriver, leadership, stubContext, stubMessenger } from '../../testing/stubs.ts';
 import type { PeerMessage } from '../peers/messages.ts';
 import { LeaderTransfers } from './leader-transfers.ts';
 
@@ -88,7 +88,7 @@ function setUp(isLeader: boolean): {
   const transfers = new LeaderTransfers(
     context,
     driver,
-    stubLinks((message) => sent.push(message)),
+    stubMessenger((message) => sent.push(message)),
   );
   transfers.leadershipChanged(isLeader ? leadership(1, {}) : leadership(2));
   return { transfers, pushed, sent, timers };

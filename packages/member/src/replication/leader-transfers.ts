@@ -1,7 +1,6 @@
 import type { Failure, MemberId, RaftStatus, TransferId } from '@conclave/core';
 import type { Outcome } from '@conclave/protocol';
 import type { Leadership, MemberContext } from '../component.ts';
-import type { PeerLinks } from '../peers/links.ts';
 import {
   type Packed,
   type PeerRequestId,
@@ -9,6 +8,7 @@ import {
   type TransferFailure,
   transferFailures,
 } from '../peers/messages.ts';
+import type { PeerMessenger } from '../peers/messenger.ts';
 import { bounds } from '../settings.ts';
 import type { RaftDriver } from './raft-driver.ts';
 
@@ -37,7 +37,7 @@ export class TransferError extends Error {
 export class LeaderTransfers {
   readonly #context: MemberContext;
   readonly #driver: Pick<RaftDriver, 'push' | 'wake'>;
-  readonly #links: PeerLinks;
+  readonly #messenger: PeerMessenger;
   readonly #inFlight = new Map<TransferId, Waiter & { readonly cause: TransferCause }>();
   readonly #forwarded = new Map<PeerRequestId, Waiter & { readonly leader: MemberId }>();
   /** Requests for which the old leader has stepped down, and the new one is not known yet. */
@@ -48,12 +48,12 @@ export class LeaderTransfers {
   #isInProgress = false;
   #nextId = 1;
 
-  constructor(context: MemberContext, driver: Pick<RaftDriver, 'push' | 'wake'>, links: PeerLinks) {
+  constructor(context: MemberContext, driver: Pick<RaftDriver, 'push' | 'wake'>, messenger: PeerMessenger) {
     this.#context = context;
     this.#driver = driver;
-    this.#links = links;
-    links.on('transferRequest', (from, message) => this.#handleRequest(from, message));
-    links.on('transferResponse', (_, message) => this.handleResponse(message));
+    this.#messenger = messenger;
+    messenger.on('transferRequest', (from, message) => this.#handleRequest(from, message));
+    messenger.on('transferResponse', (_, message) => this.handleResponse(message));
   }
 
   /** True while this leader is transferring leadership. New writes wait for the outcome. */
@@ -92,7 +92,7 @@ export class LeaderTransfers {
     // Without a request, Raft resigns only if this member is no longer a voter or its disk has stalled.
     const { configuration, id } = this.#context.raft.status();
     const cause = transfer?.cause ?? (configuration.voters.includes(id) ? 'diskStalled' : 'leaving');
-    this.#links.send(successor, { type: 'transferCause', cause });
+    this.#messenger.send(successor, { type: 'transferCause', cause });
   }
 
   leadershipChanged({ leaderId: leader, local }: Leadership): void {
@@ -107,9 +107,9 @@ export class LeaderTransfers {
 
   async #forward(leader: MemberId, to: MemberId | null): Promise<void> {
     return this.#withTimeout((waiter) => {
-      const request = this.#links.nextRequestId();
+      const request = this.#messenger.nextRequestId();
       this.#forwarded.set(request, { ...waiter, leader });
-      this.#links.send(leader, { type: 'transferRequest', request, to });
+      this.#messenger.send(leader, { type: 'transferRequest', request, to });
       return () => this.#forwarded.delete(request);
     });
   }
@@ -130,7 +130,7 @@ export class LeaderTransfers {
 
   #handleRequest(from: MemberId, { request, to }: Packed<'transferRequest'>): void {
     const respond = (failure: TransferFailure | null): void =>
-      this.#links.send(from, { type: 'transferResponse', request, failure });
+      this.#messenger.send(from, { type: 'transferResponse', request, failure });
     this.begin(to, 'requested').then(
       () => respond(null),
       (error: TransferError) => respond(error.reason),

@@ -26,7 +26,7 @@ export class MemberReports {
     this.#context = context;
     this.#peers = peers;
     this.#disk = disk;
-    peers.links.on('report', (peer, report) => this.#received.set(peer, { report, atMs: context.clock.nowMs() }));
+    peers.messenger.on('report', (peer, report) => this.#received.set(peer, { report, atMs: context.clock.nowMs() }));
   }
 
   start(): void {

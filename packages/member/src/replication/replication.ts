@@ -14,7 +14,7 @@ import type {
 } from '@conclave/core';
 import type { Applied } from '@conclave/state-machine';
 import type { Component, Leadership, MemberContext } from '../component.ts';
-import type { PeerLinks } from '../peers/links.ts';
+import type { PeerMessenger } from '../peers/messenger.ts';
 import type { Peers } from '../peers/peers.ts';
 import { Applier } from './applier.ts';
 import { Checkpointer } from './checkpointer.ts';
@@ -58,7 +58,7 @@ export class Replication implements Component, TurnHandler {
   readonly reports: MemberReports;
   readonly snapshotSender: SnapshotSender;
   readonly #context: MemberContext;
-  readonly #links: PeerLinks;
+  readonly #messenger: PeerMessenger;
   readonly #persister: Persister;
   readonly #applier: Applier;
   readonly #snapshotReceiver: SnapshotReceiver;
@@ -69,10 +69,10 @@ export class Replication implements Component, TurnHandler {
   #onChangeResult: ((failure: Failure | null) => void) | null = null;
 
   constructor(context: MemberContext, node: RaftNode, peers: Peers) {
-    const { links } = peers;
+    const { messenger } = peers;
     const driver = new RaftDriver(context, node, this);
     this.#context = context;
-    this.#links = links;
+    this.#messenger = messenger;
     this.driver = driver;
     this.#persister = new Persister(context, driver);
     this.#applier = new Applier(context);
@@ -80,9 +80,9 @@ export class Replication implements Component, TurnHandler {
     this.disk = new DiskMonitor(context);
     this.checkpointer = new Checkpointer(context, driver, this.disk);
     this.reports = new MemberReports(context, peers, this.disk);
-    this.transfers = new LeaderTransfers(context, driver, links);
-    this.snapshotSender = new SnapshotSender(context, driver, links);
-    this.#snapshotReceiver = new SnapshotReceiver(context, driver, links);
+    this.transfers = new LeaderTransfers(context, driver, messenger);
+    this.snapshotSender = new SnapshotSender(context, driver, messenger);
+    this.#snapshotReceiver = new SnapshotReceiver(context, driver, messenger);
     this.#installer = new SnapshotInstaller(context, driver, this.#applier, this.checkpointer);
     peers.onRaftMessage((message) => driver.push({ type: 'message', message }));
   }
@@ -101,7 +101,7 @@ export class Replication implements Component, TurnHandler {
   beginTurn(): void {
     this.barrier.sealRound();
     this.#responses?.cork();
-    this.#links.cork();
+    this.#messenger.cork();
   }
 
   takeProposals(max: number): readonly Proposal[] {
@@ -123,9 +123,9 @@ export class Replication implements Component, TurnHandler {
     // Send before persisting, so that the leader and its followers write in parallel (Raft thesis §10.2.1).
     for (const message of output.messages) {
       if (message.type === 'timeoutNow') this.transfers.explainTo(message.to);
-      this.#links.sendRaft(message);
+      this.#messenger.sendRaft(message);
     }
-    this.#links.flush();
+    this.#messenger.flush();
     if (output.persist !== null) this.#persist(output.persist);
 
     this.#handleSnapshots(output);
@@ -138,7 +138,7 @@ export class Replication implements Component, TurnHandler {
   }
 
   endTurn(): void {
-    this.#links.uncork();
+    this.#messenger.uncork();
     this.#responses?.uncork();
   }
 
@@ -227,7 +227,7 @@ export class Replication implements Component, TurnHandler {
   }
 
   peerDisconnected(peer: MemberId): void {
-    this.driver.push({ type: 'linkClosed', member: peer });
+    this.driver.push({ type: 'peerDisconnected', member: peer });
     this.reports.forget(peer);
   }
 

@@ -20,9 +20,9 @@ import { TransferError } from '../replication/leader-transfers.ts';
 import type { Replication } from '../replication/replication.ts';
 import { Backups } from './backups.ts';
 import type { Reply } from './calls.ts';
-import type { ClientLink } from './client-link.ts';
 import type { Job } from './job.ts';
 import type { Request } from './request.ts';
+import type { ServiceClient } from './service-client.ts';
 
 /** The statistics that clients can read. */
 export interface StatsService {
@@ -30,8 +30,8 @@ export interface StatsService {
   readonly disk: { readonly stateBytes: number | null };
   /** Evaluates an encoded `StatsQuery`. Rejects with `ProtocolError`. */
   query(encoded: Uint8Array): Promise<StatsResult>;
-  subscribe(link: ClientLink): void;
-  unsubscribe(link: ClientLink): void;
+  subscribe(client: ServiceClient): void;
+  unsubscribe(client: ServiceClient): void;
 }
 
 /** Room for a reply of a few fields. Even such replies wait, so a client that does not read cannot pile them up. */
@@ -65,8 +65,8 @@ export class AdminRequests {
   }
 
   describeAccess(request: Request): Job {
-    const { id, link } = request;
-    return this.#job(request, shortReplyBytes, () => ({ type: 'access', id, access: link.caller.describe() }));
+    const { id, client } = request;
+    return this.#job(request, shortReplyBytes, () => ({ type: 'access', id, access: client.caller.describe() }));
   }
 
   status(request: Request, call: StatusRequest): Job {
@@ -82,7 +82,7 @@ export class AdminRequests {
     const reply = async (): Promise<Reply> => {
       const stats = await this.#stats().query(call.query);
       // The names and addresses of other clients require `sessions read`.
-      const mustRedact = stats.about === 'member' && !request.link.caller.permissions.allows('sessions read');
+      const mustRedact = stats.about === 'member' && !request.client.caller.permissions.allows('sessions read');
       const result = encodeStatsResult(mustRedact ? { ...stats, details: { ...stats.details, clients: [] } } : stats);
       return { type: 'statsResponse', id: call.id, result };
     };
@@ -92,18 +92,18 @@ export class AdminRequests {
 
   readBackup(request: Request, call: BackupRead): Job {
     const { chunk, id } = call;
-    const { link } = request;
-    if (chunk === 0) link.caller.audit('action', 'backupRead', ['start a backup']);
+    const { client } = request;
+    if (chunk === 0) client.caller.audit('action', 'backupRead', ['start a backup']);
     const reply = async (): Promise<Reply> => ({
       type: 'backupChunk',
       id,
-      bytes: await this.#backups.read(link, chunk),
+      bytes: await this.#backups.read(client, chunk),
     });
     return { ...this.#job(request, wireLimits.maxBackupChunkBytes, reply), recheck: () => recheck(request, call) };
   }
 
   transferLeader(request: Request, { id, to }: TransferLeader): Job {
-    const audit = (action: string): void => request.link.caller.audit('action', 'transferLeader', [action]);
+    const audit = (action: string): void => request.client.caller.audit('action', 'transferLeader', [action]);
     return this.#job(request, 0, async () => {
       const leaderId = await this.#transfers.request(to as MemberId | null).catch((error: unknown) => {
         const isInvalid = error instanceof TransferError && error.reason === 'invalid-target';
@@ -118,14 +118,14 @@ export class AdminRequests {
 
   checkIssuer(request: Request, { id, issuer }: IssuerCheck): Job {
     return this.#job(request, 0, async () => {
-      await this.#access.checkIssuer(request.link.caller, issuer);
+      await this.#access.checkIssuer(request.client.caller, issuer);
       return { type: 'issuerChecked', id };
     });
   }
 
-  subscribeToStats(link: ClientLink, isOn: boolean): void {
-    if (isOn) this.#stats().subscribe(link);
-    else this.#stats().unsubscribe(link);
+  subscribeToStats(client: ServiceClient, isOn: boolean): void {
+    if (isOn) this.#stats().subscribe(client);
+    else this.#stats().unsubscribe(client);
   }
 
   /** Returns the job that completes a request with the result of `reply`, which may reject with `ProtocolError`. */
@@ -142,9 +142,9 @@ export class AdminRequests {
     this.#hasLeader = leaderId !== null;
   }
 
-  linkClosed(link: ClientLink): void {
-    this.#backups.connectionClosed(link);
-    this.#stats().unsubscribe(link);
+  clientClosed(client: ServiceClient): void {
+    this.#backups.connectionClosed(client);
+    this.#stats().unsubscribe(client);
   }
 
   stop(): void {
@@ -152,6 +152,6 @@ export class AdminRequests {
   }
 }
 
-function recheck({ link }: Request, call: BackupRead | StatsRequest | StatusRequest): ProtocolError | null {
-  return link.caller.recheck(missingForMessage, call);
+function recheck({ client }: Request, call: BackupRead | StatsRequest | StatusRequest): ProtocolError | null {
+  return client.caller.recheck(missingForMessage, call);
 }

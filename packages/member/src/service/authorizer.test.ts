@@ -5,14 +5,14 @@ import { stub, stubContext } from '../../testing/stubs.ts';
 import type { AccessControl } from '../access/access-control.ts';
 import { Authorizer } from './authorizer.ts';
 import type { Call } from './calls.ts';
-import type { ClientLink } from './client-link.ts';
 import type { Request } from './request.ts';
+import type { ServiceClient } from './service-client.ts';
 
 test('a call that is submitted from the reply to a parked call gets a read barrier of its own', () => {
   const barriers: ((isCurrent: boolean) => void)[] = [];
   const denied: number[] = [];
   const access = stub<AccessControl>({ context: stubContext(), catchUp: (done) => void barriers.push(done) });
-  const link = stub<ClientLink>({
+  const client = stub<ServiceClient>({
     caller: {
       check: () => ({ permission: 'cluster read', range: null }),
       deny: () => new ProtocolError('PERMISSION_DENIED', 'no'),
@@ -26,7 +26,7 @@ test('a call that is submitted from the reply to a parked call gets a read barri
       if (denied.push(request.id) === 1) submit(2);
     }
   };
-  const submit = (id: number): void => serve(stub<Request>({ id, link }), { type: 'statusRequest', id });
+  const submit = (id: number): void => serve(stub<Request>({ id, client }), { type: 'statusRequest', id });
   const authorizer = new Authorizer(access, serve);
 
   submit(1);

@@ -2,8 +2,8 @@ import { type ClientOperation, missingForMessage, ProtocolError } from '@conclav
 import type { AccessControl } from '../access/access-control.ts';
 import { bounds } from '../settings.ts';
 import type { Call } from './calls.ts';
-import type { ClientLink } from './client-link.ts';
 import type { Request } from './request.ts';
+import type { ServiceClient } from './service-client.ts';
 
 interface Parked {
   readonly request: Request;
@@ -22,8 +22,8 @@ interface Parked {
 export class Authorizer {
   readonly #access: AccessControl;
   readonly #retry: (request: Request, call: Call) => void;
-  readonly #parked = new Map<ClientLink, Parked[]>();
-  readonly #catchingUp = new Set<ClientLink>();
+  readonly #parked = new Map<ServiceClient, Parked[]>();
+  readonly #catchingUp = new Set<ServiceClient>();
   #replaying: Parked | null = null;
 
   /** `retry` takes a parked call through its steps again. */
@@ -34,9 +34,9 @@ export class Authorizer {
 
   /** Returns true if the call is allowed, and false if it was parked. Throws `ProtocolError` if it is refused. */
   allows(request: Request, call: Call, operation: ClientOperation | null): boolean {
-    const { link } = request;
-    const { caller } = link;
-    if (!('id' in call) && this.#parked.has(link)) return this.#park(request, call);
+    const { client } = request;
+    const { caller } = client;
+    if (!('id' in call) && this.#parked.has(client)) return this.#park(request, call);
     const missing =
       operation === null
         ? caller.check(missingForMessage, call, call.type)
@@ -50,43 +50,43 @@ export class Authorizer {
   }
 
   #park(request: Request, call: Call): false {
-    const { link } = request;
-    const parked = this.#parked.get(link) ?? [];
-    this.#parked.set(link, parked);
+    const { client } = request;
+    const parked = this.#parked.get(client) ?? [];
+    this.#parked.set(client, parked);
     parked.push({ request, call, isCurrent: null });
     if (this.#replaying?.request === request) return false;
-    // Calls without an ID are submitted even if the link has no room, so decide now rather than let the queue grow.
-    const isFull = parked.length >= bounds.maxParkedCalls || !('id' in call || link.requests.hasRoom(0));
-    if (isFull) this.#replay(link, parked, false);
-    else this.#catchUp(link);
+    // Calls without an ID are submitted even if the client has no room, so decide now rather than let the queue grow.
+    const isFull = parked.length >= bounds.maxParkedCalls || !('id' in call || client.requests.hasRoom(0));
+    if (isFull) this.#replay(client, parked, false);
+    else this.#catchUp(client);
     return false;
   }
 
-  #catchUp(link: ClientLink): void {
-    if (this.#catchingUp.has(link) || !this.#parked.has(link)) return;
-    this.#catchingUp.add(link);
-    const covered = [...(this.#parked.get(link) ?? [])];
+  #catchUp(client: ServiceClient): void {
+    if (this.#catchingUp.has(client) || !this.#parked.has(client)) return;
+    this.#catchingUp.add(client);
+    const covered = [...(this.#parked.get(client) ?? [])];
     this.#access.catchUp((isCurrent) => {
-      this.#catchingUp.delete(link);
+      this.#catchingUp.delete(client);
       const { clock } = this.#access.context;
       const startedMs = clock.nowMs();
-      this.#replay(link, covered, isCurrent);
-      link.charge(clock.nowMs() - startedMs);
+      this.#replay(client, covered, isCurrent);
+      client.charge(clock.nowMs() - startedMs);
     });
   }
 
   /** Retries all parked calls. The decision is final for those in `covered`, and the others may be parked again. */
-  #replay(link: ClientLink, covered: readonly Parked[], isCurrent: boolean): void {
+  #replay(client: ServiceClient, covered: readonly Parked[], isCurrent: boolean): void {
     for (const item of covered) item.isCurrent = isCurrent;
-    const parked = this.#parked.get(link) ?? [];
-    this.#parked.delete(link);
+    const parked = this.#parked.get(client) ?? [];
+    this.#parked.delete(client);
     for (const item of parked) {
-      if (link.isClosed) break;
+      if (client.isClosed) break;
       this.#replaying = item;
-      link.caller.sawUnknownLease = false;
+      client.caller.sawUnknownLease = false;
       this.#retry(item.request, item.call);
     }
     this.#replaying = null;
-    this.#catchUp(link);
+    this.#catchUp(client);
   }
 }

@@ -14,22 +14,22 @@ const megabyte = 1_000_000;
 /** A request that stays in flight until the test completes it. */
 class TestRequest implements WaitingRequest {
   readonly bytes: number;
-  readonly #link: Link;
+  readonly #client: Client;
   deadlineMs = Number.POSITIVE_INFINITY;
   outputBytes = 0;
   writeUs = 0;
   /** `waiting`, `started`, `completed` or an error code. */
   state = 'waiting';
 
-  constructor(link: Link, bytes: number) {
-    this.#link = link;
+  constructor(client: Client, bytes: number) {
+    this.#client = client;
     this.bytes = bytes;
   }
 
   complete(state = 'completed'): void {
     this.state = state;
-    this.#link.output.add(-this.outputBytes);
-    this.#link.writes.add(-this.writeUs);
+    this.#client.output.add(-this.outputBytes);
+    this.#client.writes.add(-this.writeUs);
   }
 
   fail({ code }: ProtocolError): void {
@@ -38,7 +38,7 @@ class TestRequest implements WaitingRequest {
 }
 
 /** One connection's queue and accounts. */
-class Link {
+class Client {
   readonly flow: Flow;
   readonly output: Account;
   readonly writes: Account;
@@ -96,9 +96,9 @@ function commit(world: AdmissionWorld, requests: readonly TestRequest[]): void {
 }
 
 test('the log has room for many small writes, but for few large values, long transactions or large responses', () => {
-  const inFlight = (...write: Parameters<Link['write']>): number => {
-    const link = new Link(new AdmissionWorld());
-    return started(times(2_000, () => link.write(...write))).length;
+  const inFlight = (...write: Parameters<Client['write']>): number => {
+    const client = new Client(new AdmissionWorld());
+    return started(times(2_000, () => client.write(...write))).length;
   };
   assert.ok(inFlight(100) > 500 && inFlight(100) < 2_000, `${inFlight(100)} small writes`);
   const large = [inFlight(megabyte), inFlight(20_000, { steps: 1_000 }), inFlight(100, { responseBytes: megabyte })];
@@ -107,7 +107,7 @@ test('the log has room for many small writes, but for few large values, long tra
 
 test('writes with large responses are limited across connections, and the next starts when one completes', () => {
   const world = new AdmissionWorld();
-  const writes = times(20, () => new Link(world).write(100, { responseBytes: limits.maxRangeBytes }));
+  const writes = times(20, () => new Client(world).write(100, { responseBytes: limits.maxRangeBytes }));
   const { length } = started(writes);
   assert.ok(length <= 4, `${length} in flight`);
   commit(world, writes.slice(0, 1));
@@ -116,8 +116,8 @@ test('writes with large responses are limited across connections, and the next s
 
 test('the writes of a connection start in order, so a small one does not overtake', () => {
   const world = new AdmissionWorld();
-  const link = new Link(world);
-  const writes = [...times(10, () => link.write(megabyte)), link.write(100)];
+  const client = new Client(world);
+  const writes = [...times(10, () => client.write(megabyte)), client.write(100)];
   const order: TestRequest[] = [];
   while (started(writes).length > 0) {
     order.push(...started(writes));
@@ -129,8 +129,8 @@ test('the writes of a connection start in order, so a small one does not overtak
 
 test('a small write of another connection passes a flood, and a large one waits for one round', () => {
   const world = new AdmissionWorld();
-  const flood = times(4, () => new Link(world)).flatMap((link) => times(100, () => link.write(megabyte)));
-  const [small, large] = [new Link(world).write(100), new Link(world).write(megabyte)];
+  const flood = times(4, () => new Client(world)).flatMap((client) => times(100, () => client.write(megabyte)));
+  const [small, large] = [new Client(world).write(100), new Client(world).write(megabyte)];
   assert.deepEqual([small.state, large.state], ['started', 'waiting']);
   for (let round = 0; round < 2; round++) commit(world, flood);
   assert.equal(large.state, 'started');
@@ -138,15 +138,15 @@ test('a small write of another connection passes a flood, and a large one waits 
 
 test('ten thousand connections of one client leave room for the writes of another client', () => {
   const world = new AdmissionWorld();
-  const flood = times(10_000, () => new Link(world, 'a').write(100));
-  const other = new Link(world, 'b');
+  const flood = times(10_000, () => new Client(world, 'a').write(100));
+  const other = new Client(world, 'b');
   assert.ok(started(flood).length < flood.length / 2);
   assert.deepEqual([other.write(100).state, other.write(100_000).state], ['started', 'started']);
 });
 
 test('clients share the log by cost, so small writes are not crowded out by large ones', () => {
   const world = new AdmissionWorld();
-  const [a, b] = [new Link(world, 'a'), new Link(world, 'b')];
+  const [a, b] = [new Client(world, 'a'), new Client(world, 'b')];
   const [large, small] = [times(100, () => a.write(megabyte)), times(5_000, () => b.write(100))];
   for (let round = 0; round < 3; round++) {
     commit(world, [...large, ...small]);
@@ -157,7 +157,7 @@ test('clients share the log by cost, so small writes are not crowded out by larg
 
 test('the writes of a throttled connection wait for its quota, and others overtake them, also from its address', () => {
   const world = new AdmissionWorld();
-  const [throttled, neighbor, other] = [new Link(world, 'proxy'), new Link(world, 'proxy'), new Link(world, 'b')];
+  const [throttled, neighbor, other] = [new Client(world, 'proxy'), new Client(world, 'proxy'), new Client(world, 'b')];
   exhaustQuota(world.admission, throttled.flow, 'requests');
   const writes = [throttled.write(100), neighbor.write(100), other.write(100_000)];
   world.advance(usageWindowMs / 2);
@@ -171,71 +171,74 @@ test('the writes of a throttled connection wait for its quota, and others overta
 
 test('a connection with a hundred long reads does not delay a connection with one', () => {
   const world = new AdmissionWorld();
-  const greedy = new Link(world);
+  const greedy = new Client(world);
   world.fillTurn();
   times(100, () => greedy.read(10_000, 40));
-  const other = new Link(world).read(10_000, 40);
+  const other = new Client(world).read(10_000, 40);
   world.advance(2 * 40 * quantumMs + turnMs);
   assert.equal(other.state, 'started');
 });
 
 test('the reads of a client that does not read wait until it has room', () => {
   const world = new AdmissionWorld();
-  const link = new Link(world);
-  const readAgain = link.stopReading();
-  const read = link.read(megabyte);
+  const client = new Client(world);
+  const readAgain = client.stopReading();
+  const read = client.read(megabyte);
   world.advance(1_000);
   assert.equal(read.state, 'waiting');
   readAgain();
   world.settle();
-  assert.deepEqual([read.state, link.output.used], ['started', megabyte]);
+  assert.deepEqual([read.state, client.output.used], ['started', megabyte]);
 });
 
 test('unread responses are bounded across connections, and small responses and other clients still have room', () => {
   const world = new AdmissionWorld();
-  const reads = times(1_000, () => new Link(world, 'a').read(megabyte));
+  const reads = times(1_000, () => new Client(world, 'a').read(megabyte));
   world.settle();
   const { length } = started(reads);
   assert.ok(length > 100 && length * megabyte <= world.admission.pools.output.limits.total, `${length} responses`);
-  const others = [new Link(world, 'a').read(1_000), new Link(world, 'b').read(megabyte)];
+  const others = [new Client(world, 'a').read(1_000), new Client(world, 'b').read(megabyte)];
   world.settle();
   assert.equal(started(others).length, 2);
 });
 
 test('a job that waits past its deadline fails, releases its room, and lets the next one start', () => {
   const world = new AdmissionWorld();
-  const flood = times(10, () => new Link(world).write(megabyte));
-  const link = new Link(world);
-  const [overdue, next] = [link.write(megabyte, { responseBytes: megabyte }), link.write(100)];
+  const flood = times(10, () => new Client(world).write(megabyte));
+  const client = new Client(world);
+  const [overdue, next] = [client.write(megabyte, { responseBytes: megabyte }), client.write(100)];
   overdue.deadlineMs = 100;
-  link.queue.sweep(99);
-  assert.deepEqual([overdue.state, next.state, link.output.used], ['waiting', 'waiting', megabyte]);
-  link.queue.sweep(100);
+  client.queue.sweep(99);
+  assert.deepEqual([overdue.state, next.state, client.output.used], ['waiting', 'waiting', megabyte]);
+  client.queue.sweep(100);
   world.settle();
-  assert.deepEqual([overdue.state, next.state, link.output.used], ['DEADLINE_EXCEEDED', 'started', 0]);
+  assert.deepEqual([overdue.state, next.state, client.output.used], ['DEADLINE_EXCEEDED', 'started', 0]);
   commit(world, [...flood, next]);
-  assert.equal(link.writes.used, 0);
+  assert.equal(client.writes.used, 0);
 });
 
 test('failed jobs never start, and take nothing once there is room', () => {
   const world = new AdmissionWorld();
-  const link = new Link(world);
-  const readAgain = link.stopReading();
-  const reads = times(2, () => link.read(megabyte));
-  link.queue.fail(new ProtocolError('UNAVAILABLE', 'this member is stopping'));
+  const client = new Client(world);
+  const readAgain = client.stopReading();
+  const reads = times(2, () => client.read(megabyte));
+  client.queue.fail(new ProtocolError('UNAVAILABLE', 'this member is stopping'));
   readAgain();
   world.settle();
-  assert.deepEqual([...reads.map(({ state }) => state), link.output.used], ['UNAVAILABLE', 'UNAVAILABLE', 0]);
+  assert.deepEqual([...reads.map(({ state }) => state), client.output.used], ['UNAVAILABLE', 'UNAVAILABLE', 0]);
 });
 
-test('a job whose response closes the link is not failed with the jobs behind it', () => {
+test('a job whose response closes the client is not failed with the jobs behind it', () => {
   const world = new AdmissionWorld();
-  const link = new Link(world);
+  const client = new Client(world);
   world.fillTurn();
-  const closing = new TestRequest(link, 100);
-  link.queue.add({ request: closing, execute: () => link.queue.fail(new ProtocolError('UNAVAILABLE', 'closed')) }, 100);
-  link.queue.start();
-  const behind = link.read(100);
+  const closing = new TestRequest(client, 100);
+  client.queue.add(
+    { request: closing, execute: () => client.queue.fail(new ProtocolError('UNAVAILABLE', 'closed')) },
+    100,
+  );
+  client.queue.start();
+  const behind = client.read(100);
   world.settle();
-  assert.deepEqual([closing.state, behind.state, link.queue.length], ['waiting', 'UNAVAILABLE', 0]);
+  assert.deepEqual([closing.state, behind.state, client.queue.length], ['waiting', 'UNAVAILABLE', 0]);
 });

@@ -8,7 +8,7 @@ import type { Throttle } from '../admission/throttle.ts';
 import type { Cancel } from '../environment.ts';
 import { estimateResponseBytes, execute, type Job } from './job.ts';
 
-/** The accounts from which the jobs of one link take what they need. */
+/** The accounts from which the jobs of one client take what they need. */
 interface Accounts {
   readonly output: Account;
   readonly writes: Account;
@@ -22,7 +22,7 @@ interface Waiting {
 const microsecondsPerMs = 1_000;
 
 /**
- * Starts the jobs of one link in order. The oldest waits for three things: its turn in the scheduler, room for its
+ * Starts the jobs of one client in order. The oldest waits for three things: its turn in the scheduler, room for its
  * response and, if it writes, room in the log. A waiting job takes far less memory than its response would.
  */
 export class JobQueue {
@@ -91,7 +91,7 @@ export class JobQueue {
   /** Returns whether jobs are left. */
   #execute(oldest: Waiting): boolean {
     const { job, responseBytes } = oldest;
-    // Remove the job first, because its response can close the link, which fails all waiting jobs.
+    // Remove the job first, because its response can close the client, which fails all waiting jobs.
     this.#waiting.shift();
     if (execute(job)) this.#waiting.unshift(oldest);
     else this.#backlogBytes -= job.request.bytes + responseBytes;

@@ -12,15 +12,15 @@ import type { FenceClaims } from '../environment.ts';
 import { decodeUtf8 } from '../peers/wire.ts';
 import { bounds } from '../settings.ts';
 import type { Reply } from './calls.ts';
-import { type ClientLink, closedError } from './client-link.ts';
 import type { Job } from './job.ts';
 import type { Request } from './request.ts';
+import { closedError, type ServiceClient } from './service-client.ts';
 
 /** Serves the requests for signed fences (docs/guides/fencing.md). */
 export class ProofRequests {
   readonly #context: MemberContext;
-  /** A link has one signature in progress at a time, so links take turns. Its pending requests bound the queue. */
-  readonly #last = new WeakMap<ClientLink, Promise<unknown>>();
+  /** A client has one signature in progress at a time, so clients take turns. Its pending requests bound the queue. */
+  readonly #last = new WeakMap<ServiceClient, Promise<unknown>>();
 
   constructor(context: MemberContext) {
     this.#context = context;
@@ -28,30 +28,30 @@ export class ProofRequests {
 
   /** The job waits for a current state. The hold is checked when it is the request's turn to be signed. */
   sign(request: Request, message: ProofRequest): Job {
-    const { link } = request;
+    const { client } = request;
     const call = copyViews(message);
-    link.charge(costMs.jwt);
+    client.charge(costMs.jwt);
     const execute = (): void => {
-      const sign = async (): Promise<Reply> => this.#sign(link, call);
-      const reply = Promise.resolve(this.#last.get(link)).then(sign, sign);
-      this.#last.set(link, reply);
+      const sign = async (): Promise<Reply> => this.#sign(client, call);
+      const reply = Promise.resolve(this.#last.get(client)).then(sign, sign);
+      this.#last.set(client, reply);
       request.completeWhen(reply);
     };
     return { request, consistency: 'linearizable', execute };
   }
 
-  async #sign(link: ClientLink, call: ProofRequest): Promise<Reply> {
-    const refusal = link.isClosed ? closedError : link.caller.recheck(missingForMessage, call);
+  async #sign(client: ServiceClient, call: ProofRequest): Promise<Reply> {
+    const refusal = client.isClosed ? closedError : client.caller.recheck(missingForMessage, call);
     if (refusal !== null) throw refusal;
-    const claims = this.#claimsFor(link, call);
+    const claims = this.#claimsFor(client, call);
     return { type: 'proof', id: call.id, jwt: claims === null ? null : await this.#context.signFence(claims) };
   }
 
   /** Returns `null` if the hold is not active. */
-  #claimsFor(link: ClientLink, { audience, holder, name: { kind, name } }: ProofRequest): FenceClaims | null {
+  #claimsFor(client: ServiceClient, { audience, holder, name: { kind, name } }: ProofRequest): FenceClaims | null {
     const { clock, machine, settings } = this.#context;
     // Session IDs are not secret. Only a client that knows the session's secret can attach it.
-    if (!link.sessions.has(holder.session)) {
+    if (!client.sessions.has(holder.session)) {
       throw new ProtocolError('FENCED', `session ${holder.session} is not attached to this connection`);
     }
     const hold = machine.describeHold(holder);
@@ -59,7 +59,7 @@ export class ProofRequests {
     const lock = `${kind}:${decodeName(name)}`;
     const claim = hold.claims.find((held) => held.name.kind === kind && compareBytes(held.name.name, name) === 0);
     if (claim === undefined) throw new ProtocolError('INVALID_ARGUMENT', `${lock} is not one of the held locks`);
-    const { principal } = link.caller;
+    const { principal } = client.caller;
     const iat = Math.floor(clock.wallMs() / 1_000);
     return {
       iss: originalClusterId(settings.clusterId),

@@ -4,7 +4,7 @@ import type { Member } from '@conclave/member';
 import { encodeOperation } from '@conclave/protocol';
 import { startMembers } from '../../testing/cluster.ts';
 import { bytes, get, put, RawClient } from '../../testing/raw-client.ts';
-import { grant, outcomeOf, SecureCluster, scope, watch } from '../../testing/secure-cluster.ts';
+import { grant, outcomeOf, SecureMembers, scope, watch } from '../../testing/secure-members.ts';
 import { bounds } from '../settings.ts';
 
 test('slow and rejected requests are logged with their IDs, but without keys or values', async (context) => {
@@ -39,7 +39,7 @@ test('slow and rejected requests are logged with their IDs, but without keys or 
 });
 
 test('a write, a watch and a connection over a quota are logged with the reason', async (context) => {
-  const cluster = await SecureCluster.start(1);
+  const cluster = await SecureMembers.start(1);
   context.after(() => cluster.members.stop());
   const { client, name: principal, token } = await cluster.user(grant('keys read'), grant('keys write'));
   await client.wait('welcome');

@@ -13,7 +13,7 @@ export function recordOutcome(context: MemberContext, request: Request, outcome:
   const isRejected = outcome instanceof ProtocolError;
   const error = isRejected ? outcome : outcome?.type === 'error' ? outcome.error : null;
   request.trace?.end(error?.code ?? null);
-  if (request.link.isClosed) return;
+  if (request.client.isClosed) return;
   if (request.operationType !== null) {
     const tookMs = clock.nowMs() - request.startedMs;
     if (!isRejected) (request.callType === 'query' ? meters.reads : meters.writes).record(tookMs);
@@ -30,7 +30,7 @@ export function recordOutcome(context: MemberContext, request: Request, outcome:
 }
 
 /** Returns identifiers that the client also knows, so that the logs of both can be correlated. */
-function describe({ id, link, session }: Request): Readonly<Record<string, unknown>> {
+function describe({ id, client, session }: Request): Readonly<Record<string, unknown>> {
   const sender = session === null ? {} : { session: session.session, sequence: session.sequence };
-  return { ...sender, author: link.author, address: link.transport.address, request: id };
+  return { ...sender, author: client.author, address: client.transport.address, request: id };
 }

@@ -6,39 +6,39 @@ import { encodeOperation, type Operation, type ProtocolError, type Put } from '@
 import { DamagedStateError, StateMachine } from '@conclave/state-machine';
 import { exhaustQuota } from '../../testing/event-loop.ts';
 import { bytes, get, put, someSecret } from '../../testing/raw-client.ts';
-import { watch } from '../../testing/secure-cluster.ts';
+import { watch } from '../../testing/secure-members.ts';
 import { virtualTime } from '../../testing/virtual-time.ts';
 import { admissionLimits } from '../admission/limits.ts';
 import type { Member } from '../member.ts';
-import { clientUrls, MemberCluster, Random, Scheduler } from '../testing/index.ts';
+import { clientUrls, MemberCluster, Random, VirtualScheduler } from '../testing/index.ts';
 import type { Call, CallOf, Notice, Reply } from './calls.ts';
-import type { ClientLink } from './client-link.ts';
+import type { ServiceClient } from './service-client.ts';
 import { WritePipeline } from './writes/write-pipeline.ts';
 
 const largeValue = 'x'.repeat(1_000_000);
 
 /** The whole transport: calls and replies are plain objects. */
 class DirectClient {
-  readonly link: ClientLink;
+  readonly client: ServiceClient;
   readonly notices: Notice[] = [];
   endedWith: ProtocolError | null = null;
   readonly #member: Member;
 
   constructor(member: Member, client = 'local') {
     this.#member = member;
-    this.link = member.service.open({
+    this.client = member.service.open({
       flow: { client, connection: 1 },
       notify: (notice) => this.notices.push(notice),
       ended: (error) => (this.endedWith = error),
     });
-    member.service.authenticate(this.link, { credentials: null, author: 'direct', clusterId: null }, () => {});
+    member.service.authenticate(this.client, { credentials: null, author: 'direct', clusterId: null }, () => {});
   }
 
   /** Returns the list that receives the call's replies. */
   send(call: Call): Reply[] {
     const replies: Reply[] = [];
     const size = 'operation' in call ? call.operation.length : 0;
-    this.#member.service.submit(this.link, call, { bytes: size, respond: (reply) => replies.push(reply) });
+    this.#member.service.submit(this.client, call, { bytes: size, respond: (reply) => replies.push(reply) });
     return replies;
   }
 }
@@ -63,7 +63,7 @@ function outcome(replies: readonly Reply[]): string {
 
 /** A cluster of one member. */
 class World {
-  readonly #time = new Scheduler();
+  readonly #time = new VirtualScheduler();
   readonly cluster = new MemberCluster(
     { ...virtualTime(this.#time), carry: () => {}, prng: (id) => new Random(id) },
     { urls: clientUrls(1), heartbeatMs: 10, electionMs: 100 },
@@ -94,8 +94,11 @@ class World {
   }
 }
 
-function assertHoldsNothing({ link }: DirectClient): void {
-  assert.deepEqual([link.pendingRequests, link.requests.used, link.output.used, link.writes.used], [0, 0, 0, 0]);
+function assertHoldsNothing({ client }: DirectClient): void {
+  assert.deepEqual(
+    [client.pendingRequests, client.requests.used, client.output.used, client.writes.used],
+    [0, 0, 0, 0],
+  );
 }
 
 test('a transport without frames writes, reads and watches', async () => {
@@ -135,7 +138,7 @@ test('large deletes of a client enter the log one at a time, and leave room for 
   assert.deepEqual([deletes, writes], [1, 2]);
 });
 
-test('an invalid call gets one error, and the link stays open', async () => {
+test('an invalid call gets one error, and the client stays open', async () => {
   const world = await World.start();
   const client = new DirectClient(world.member);
   for (const call of [mutate(get('k')), query(put('k', 'v'))])
@@ -162,13 +165,13 @@ for (const [event, code] of [
   });
 }
 
-test('a closed link gets no reply, and keeps its room in the log only until its writes are applied', async () => {
+test('a closed client gets no reply, and keeps its room in the log only until its writes are applied', async () => {
   const world = await World.start();
   const { pools } = world.member.admission;
   const client = new DirectClient(world.member);
   const resumeDisk = world.cluster.stallDisk(1);
   const writes = await world.flood(client);
-  client.link.close();
+  client.client.close();
   assert.deepEqual([pools.requests.used, pools.writes.used > 0], [0, true]);
   resumeDisk();
   await world.advance(50);
@@ -182,7 +185,7 @@ test('a client that does not read can still write, but gets no large response', 
   const client = new DirectClient(world.member);
   client.send(mutate(put('large', largeValue)));
   await world.advance(50);
-  client.link.output.add(world.member.admission.pools.output.limits.perAccount);
+  client.client.output.add(world.member.admission.pools.output.limits.perAccount);
   const calls = [client.send(query(get('large'))), client.send(mutate(put('k', 'v')))];
   await world.advance(50);
   assert.deepEqual(calls.map(outcome), ['', 'put']);
@@ -194,7 +197,7 @@ test('a client whose unsent output overdraws the pool is evicted, and the others
   const [slow, other] = [new DirectClient(world.member), new DirectClient(world.member)];
   other.send(mutate(put('large', largeValue)));
   await world.advance(50);
-  slow.link.output.add(2 * output.limits.total);
+  slow.client.output.add(2 * output.limits.total);
   const read = other.send(query(get('large'), 'local'));
   assert.equal(outcome(read), '');
   await world.advance(50);
@@ -202,14 +205,14 @@ test('a client whose unsent output overdraws the pool is evicted, and the others
   assert.equal(output.used, 0);
 });
 
-test('the sessions of a throttled address are renewed, and can be resumed on a new link', async () => {
+test('the sessions of a throttled address are renewed, and can be resumed on a new connection', async () => {
   const world = await World.start();
   const [flooding, secret] = [new DirectClient(world.member), someSecret()];
   const opening = flooding.send({ type: 'sessionOpen', id: 1, ttlMs: 10_000, secret, metadata: {} });
   await world.advance(50);
   assert.ok(opening[0]?.type === 'result' && opening[0].result.type === 'sessionOpen');
   const { session } = opening[0].result;
-  exhaustQuota(world.member.admission, flooding.link.flow, 'requests');
+  exhaustQuota(world.member.admission, flooding.client.flow, 'requests');
   const write = flooding.send(mutate(put('k', 'v')));
   const keepalive = flooding.send({ type: 'keepalive', id: 1, leases: [session], holds: [] });
   await world.advance(admissionLimits.usageWindowMs / 4);
@@ -217,14 +220,14 @@ test('the sessions of a throttled address are renewed, and can be resumed on a n
   const resume = fresh.send({ type: 'sessionResume', id: 1, sessions: [{ session, secret, epoch: 1 }] });
   await world.advance(admissionLimits.usageWindowMs / 4);
   assert.deepEqual([write, keepalive, resume].map(outcome), ['', 'keepaliveResponse', 'sessionsResumed']);
-  assert.ok(fresh.link.sessions.has(session));
+  assert.ok(fresh.client.sessions.has(session));
 });
 
 // A client disconnects from a member that does not answer its ping, which leaves the outcome of its writes unknown.
 test('pings and small reads do not wait for the quota that writes have used up', async () => {
   const world = await World.start();
   const client = new DirectClient(world.member);
-  exhaustQuota(world.member.admission, client.link.flow, 'requests');
+  exhaustQuota(world.member.admission, client.client.flow, 'requests');
   const calls = [mutate(put('k', 'v')), { type: 'ping', id: 1 } as const, query(get('k'))].map((c) => client.send(c));
   await world.advance(admissionLimits.usageWindowMs / 2);
   assert.deepEqual(calls.map(outcome), ['', 'pong', 'range']);
@@ -248,7 +251,7 @@ test('a call that the protocol forbids is refused, whatever its transport', asyn
 test('a write that cannot be encoded fails alone, and the puts that share its entry succeed', async () => {
   const world = await World.start();
   const [client, broken] = [new DirectClient(world.member), new DirectClient(world.member)];
-  broken.link.author = '\ufeff';
+  broken.client.author = '\ufeff';
   const writes = [client, broken, client].map((sender) => sender.send(mutate(put('k', 'v'))));
   await world.advance(50);
   assert.deepEqual(writes.map(outcome), ['put', 'INTERNAL not-applied', 'put']);
@@ -271,14 +274,14 @@ test('a bug in a read fails only that read, but a disk fault stops the member', 
   assert.equal(world.member.unready, 'this member is stopping');
 });
 
-test('a bug in a transport fails its request or ends its link, and an applied write is not denied', async () => {
+test('a bug in a transport fails its request or ends its client, and an applied write is not denied', async () => {
   const world = await World.start();
   const watcher = new DirectClient(world.member);
   watcher.send(watch({ key: bytes('k'), end: null })(1));
   Object.freeze(watcher.notices);
   const replies: Reply[] = [];
   const respond = (reply: Reply): void => void (reply.type === 'error' ? replies.push(reply) : assert.fail('a bug'));
-  world.member.service.submit(new DirectClient(world.member).link, mutate(put('k', 'v')), { bytes: 0, respond });
+  world.member.service.submit(new DirectClient(world.member).client, mutate(put('k', 'v')), { bytes: 0, respond });
   await world.advance(50);
   assert.deepEqual(
     [outcome(replies), watcher.endedWith?.code, world.member.unready],

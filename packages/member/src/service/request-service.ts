@@ -21,10 +21,8 @@ import type { WatchHub } from '../watch/watch-hub.ts';
 import { AdminRequests, type StatsService } from './admin-requests.ts';
 import { Authorizer } from './authorizer.ts';
 import type { Call, Envelope, Reply } from './calls.ts';
-import { ClientLink, type LinkServices, type LinkTransport } from './client-link.ts';
 import { ClusterView } from './cluster-view.ts';
 import type { Job } from './job.ts';
-import { type Credentials, Links } from './links.ts';
 import { ProofRequests } from './proof-requests.ts';
 import { ReadJob, type ReadServices } from './reads/read-job.ts';
 import { ReadPipeline } from './reads/read-pipeline.ts';
@@ -33,6 +31,8 @@ import { Request } from './request.ts';
 import { recordOutcome } from './request-log.ts';
 import { checkRequestSize } from './request-size.ts';
 import { RequestTrace } from './request-trace.ts';
+import { type ClientServices, type ClientTransport, ServiceClient } from './service-client.ts';
+import { type Credentials, ServiceClients } from './service-clients.ts';
 import { type JoinedSession, JoinedSessions } from './sessions/joined-sessions.ts';
 import { SessionRequests } from './sessions/session-requests.ts';
 import { WritePipeline } from './writes/write-pipeline.ts';
@@ -51,8 +51,8 @@ interface ServiceDependencies {
 /**
  * Serves the requests of all clients, whatever their transport.
  *
- * A transport calls `open` and `authenticate` for each client, `submit` for each call, and `ClientLink.close` at the
- * end. `gateway/connection.ts` does that for WebSocket, and `http/link.ts` in the server for HTTP.
+ * A transport calls `open` and `authenticate` for each client, `submit` for each call, and `ServiceClient.close` at the
+ * end. `gateway/connection.ts` does that for WebSocket, and `http/context.ts` in the server for HTTP.
  *
  * Every request takes the same five steps (`#serve`), except that a call which controls a stream has no job to admit
  * and execute. This is the path of a put:
@@ -73,8 +73,8 @@ export class RequestService implements Component {
   readonly #context: MemberContext;
   readonly #admission: Admission;
   readonly #watches: WatchHub;
-  readonly #linkServices: LinkServices;
-  readonly #links: Links;
+  readonly #clientServices: ClientServices;
+  readonly #clients: ServiceClients;
   readonly #authorizer: Authorizer;
   readonly #readServices: ReadServices;
   readonly #reads: ReadPipeline;
@@ -83,7 +83,7 @@ export class RequestService implements Component {
   readonly #joined: JoinedSessions;
   readonly #proofs: ProofRequests;
   readonly #admin: AdminRequests;
-  #nextLink = 1;
+  #nextClient = 1;
   #sweepTimer: Cancel | null = null;
 
   constructor(context: MemberContext, dependencies: ServiceDependencies) {
@@ -95,53 +95,53 @@ export class RequestService implements Component {
     this.access = new AccessControl(context, barrier);
     this.cluster = new ClusterView(context, peers.membership, this.access.policy);
     this.quotas = new MemberQuotas(context);
-    this.writes = new WritePipeline(context, { driver, transfers, links: peers.links, admission });
+    this.writes = new WritePipeline(context, { driver, transfers, messenger: peers.messenger, admission });
     this.#authorizer = new Authorizer(this.access, (request, call) => this.#serve(request, call));
     const staleness = new Staleness(context, barrier);
     this.#readServices = { clock: context.clock, machine: context.machine, quotas: this.quotas, staleness };
     this.#reads = new ReadPipeline(context, barrier);
     this.#writeRequests = new WriteRequests(context, this.writes, this.access.policy);
-    this.#sessions = new SessionRequests(context, this.#writeRequests, peers.links, barrier);
+    this.#sessions = new SessionRequests(context, this.#writeRequests, peers.messenger, barrier);
     this.#joined = new JoinedSessions(this.access);
     this.#proofs = new ProofRequests(context);
     this.#admin = new AdminRequests(context, replication, this.access, stats);
-    this.#links = new Links(this.access, unready, (present) => {
+    this.#clients = new ServiceClients(this.access, unready, (present) => {
       // Only a member with clients needs prompt entries, commit notices and a recent staleness bound.
       driver.push({ type: 'waiters', present });
       if (present) staleness.start();
       else staleness.stop();
     });
-    const onClosed = (link: ClientLink): void => {
-      for (const part of [this.#links, this.writes, this.#admin]) part.linkClosed(link);
+    const onClosed = (client: ServiceClient): void => {
+      for (const part of [this.#clients, this.writes, this.#admin]) part.clientClosed(client);
     };
     const { attachments } = this.#sessions;
-    this.#linkServices = { access: this.access, admission, attachments, quotas: this.quotas, watches, onClosed };
+    this.#clientServices = { access: this.access, admission, attachments, quotas: this.quotas, watches, onClosed };
   }
 
-  /** Opens a link for a new client. It accepts calls once `authenticate` has succeeded. */
-  open(transport: LinkTransport): ClientLink {
-    return this.#links.add(new ClientLink(this.#linkServices, transport, this.#nextLink++));
+  /** Registers a new client. It accepts calls once `authenticate` has succeeded. */
+  open(transport: ClientTransport): ServiceClient {
+    return this.#clients.add(new ServiceClient(this.#clientServices, transport, this.#nextClient++));
   }
 
-  /** Calls `done` if the client is accepted, possibly within this call. Otherwise ends the link. */
-  authenticate(link: ClientLink, credentials: Credentials, done: () => void): void {
-    this.#links.authenticate(link, credentials, done);
+  /** Calls `done` if the client is accepted, possibly within this call. Otherwise disconnects it. */
+  authenticate(client: ServiceClient, credentials: Credentials, done: () => void): void {
+    this.#clients.authenticate(client, credentials, done);
   }
 
-  /** Lets an authenticated link use the session that has this secret. Rejects with `ProtocolError`. */
-  async joinSession(link: ClientLink, secret: Uint8Array): Promise<JoinedSession> {
-    return this.#joined.join(link, secret);
+  /** Lets an authenticated client use the session that has this secret. Rejects with `ProtocolError`. */
+  async joinSession(client: ServiceClient, secret: Uint8Array): Promise<JoinedSession> {
+    return this.#joined.join(client, secret);
   }
 
   /**
-   * Serves one call. A call with an ID gets exactly one reply, unless the link closes first.
+   * Serves one call. A call with an ID gets exactly one reply, unless the client closes first.
    *
    * The call is checked against the protocol's schema here, so no transport can pass on a value that the log or a
    * peer would reject.
    */
-  submit(link: ClientLink, call: Call, envelope: Envelope): void {
-    if (link.state === 'new') throw new Error(`${call.type} was submitted on a link that is not authenticated`);
-    if (!link.isClosed) this.#serve(new Request(this.#context, link, call, envelope, this.#respond), call);
+  submit(client: ServiceClient, call: Call, envelope: Envelope): void {
+    if (client.state === 'new') throw new Error(`${call.type} was submitted on a client that is not authenticated`);
+    if (!client.isClosed) this.#serve(new Request(this.#context, client, call, envelope, this.#respond), call);
   }
 
   #serve(request: Request, call: Call): void {
@@ -170,7 +170,7 @@ export class RequestService implements Component {
 
   /** Returns the job for a call, or throws `ProtocolError`. A call that controls a stream takes effect at once. */
   #validate(request: Request, call: Call, operation: ClientOperation): Job | null {
-    const { link } = request;
+    const { client } = request;
     switch (call.type) {
       case 'mutate':
         return this.#writeRequests.mutate(request, call, operation);
@@ -187,7 +187,7 @@ export class RequestService implements Component {
       case 'proofRequest':
         return this.#proofs.sign(request, call);
       case 'authenticate':
-        return this.#links.renewCredentials(request, call, () => link.admit(this.#admin.describeAccess(request)));
+        return this.#clients.renewCredentials(request, call, () => client.admit(this.#admin.describeAccess(request)));
       case 'accessRequest':
         return this.#admin.describeAccess(request);
       case 'ping':
@@ -203,25 +203,25 @@ export class RequestService implements Component {
       case 'issuerCheck':
         return this.#admin.checkIssuer(request, call);
       case 'statsSubscribe':
-        this.#admin.subscribeToStats(link, call.on);
+        this.#admin.subscribeToStats(client, call.on);
         return null;
       case 'watchCreate':
       case 'watchCredit':
       case 'watchCancel':
       case 'progressRequest':
-        link.watches.handle(call);
+        client.watches.handle(call);
         return null;
     }
   }
 
-  /** A read first waits for a state that is recent enough. The link then executes each job when it has room for it. */
+  /** A read first waits for a state that is recent enough. Each job then runs when its client has room for it. */
   #admit(request: Request, job: Job): void {
-    const { link } = request;
+    const { client } = request;
     const isRead = job.consistency !== undefined;
     if (job.recheck !== undefined) request.toRecheck = job;
-    if (isRead || job.writeCostMs !== undefined) this.#admission.throttle.requested(link.flow.client);
-    if (isRead) this.#reads.wait(link, job);
-    else link.admit(job);
+    if (isRead || job.writeCostMs !== undefined) this.#admission.throttle.requested(client.flow.client);
+    if (isRead) this.#reads.wait(client, job);
+    else client.admit(job);
   }
 
   readonly #respond = (request: Request, result: Reply | ProtocolError | null): void => {
@@ -238,33 +238,33 @@ export class RequestService implements Component {
       );
       request.trace = null;
       request.toRecheck = null;
-      if (result instanceof ProtocolError) request.link.abort(failure);
+      if (result instanceof ProtocolError) request.client.abort(failure);
       else this.#respond(request, failure);
     }
   };
 
   #reply(request: Request, result: Reply | ProtocolError | null): void {
-    const { callType, envelope, id, link } = request;
+    const { callType, envelope, id, client } = request;
     // The rules in the state that was read decide, so a linearizable read respects every acknowledged revocation.
-    const mustRecheck = !link.isClosed && link.caller.permissions !== request.permissions;
+    const mustRecheck = !client.isClosed && client.caller.permissions !== request.permissions;
     const outcome = (mustRecheck ? request.toRecheck?.recheck?.() : null) ?? result;
     recordOutcome(this.#context, request, outcome);
-    if (link.isClosed || outcome === null) return;
+    if (client.isClosed || outcome === null) return;
     if (!(outcome instanceof ProtocolError)) envelope.respond(outcome);
     else if (request.expectsReply) envelope.respond({ type: 'error', id, error: toErrorBody(outcome) });
-    else if (outcome.code === 'PROTOCOL' || outcome.code === 'INTERNAL') link.end(outcome, null);
-    else if (callType === 'watchCreate') link.notify({ type: 'watchEnded', watch: id, error: toErrorBody(outcome) });
+    else if (outcome.code === 'PROTOCOL' || outcome.code === 'INTERNAL') client.end(outcome, null);
+    else if (callType === 'watchCreate') client.notify({ type: 'watchEnded', watch: id, error: toErrorBody(outcome) });
   }
 
   get counts(): Record<'connections' | 'sessions' | 'watches' | 'pending', number> {
     let pending = this.writes.pendingCount;
-    for (const link of this.#links.all) pending += link.waitingWrites;
-    const connections = this.#links.all.size;
+    for (const client of this.#clients.all) pending += client.waitingWrites;
+    const connections = this.#clients.all.size;
     return { connections, sessions: this.#sessions.attachments.count, watches: this.#watches.count, pending };
   }
 
   get clients(): ClientDetails[] {
-    return [...this.#links.all].map(({ author, output, pendingRequests, sessions, sinceMs, transport, watches }) => ({
+    return [...this.#clients.all].map(({ author, output, pendingRequests, sessions, sinceMs, transport, watches }) => ({
       author,
       address: transport.address ?? null,
       sinceMs,
@@ -276,7 +276,7 @@ export class RequestService implements Component {
   }
 
   start(): void {
-    this.#links.start();
+    this.#clients.start();
     this.#scheduleSweep();
   }
 
@@ -284,7 +284,7 @@ export class RequestService implements Component {
   #scheduleSweep(): void {
     this.#sweepTimer = this.#context.timers.after(bounds.sweepMs, () => {
       const nowMs = this.#context.clock.nowMs();
-      for (const part of [this.writes, this.#reads, this.#links]) part.sweep(nowMs);
+      for (const part of [this.writes, this.#reads, this.#clients]) part.sweep(nowMs);
       this.#scheduleSweep();
     });
   }
@@ -303,7 +303,7 @@ export class RequestService implements Component {
       if (result.action !== null) this.access.auditor.committed(result.action);
       for (const notice of result.notifications) if (notice.type === 'revoked') this.access.auditor.revoked(notice);
     }
-    this.#links.applyRules();
+    this.#clients.applyRules();
   }
 
   appliedUpTo(index: Index): void {
@@ -313,28 +313,28 @@ export class RequestService implements Component {
 
   snapshotInstalled(index: Index): void {
     this.writes.waiters.skipTo(index);
-    this.#links.applyRules();
+    this.#clients.applyRules();
   }
 
   messagesLost(peer: MemberId, channel: Channel): void {
     if (peer !== this.cluster.leaderId) return;
-    this.#sessions.renewals.leaderLinkLost(channel);
-    this.writes.leaderLinkLost(channel);
+    this.#sessions.renewals.leaderDisconnected(channel);
+    this.writes.leaderDisconnected(channel);
   }
 
-  /** Ends all links, so that their clients move to another member. */
+  /** Disconnects all clients, so that they move to another member. */
   redirectClients(reason: string): void {
-    this.#links.redirect(reason);
+    this.#clients.redirect(reason);
   }
 
   stop(reason: ProtocolError): void {
     this.#sweepTimer?.();
-    // Fail pending requests before their links end, so that each client learns their exact outcome.
+    // Fail pending requests before disconnecting, so that each client learns their exact outcome.
     this.#readServices.staleness.stop();
     for (const part of [this.#admin, this.writes, this.#sessions, this.#reads]) part.stop();
-    for (const link of this.#links.all) {
-      link.failWaiting(new ProtocolError('UNAVAILABLE', 'this member is stopping'));
-      link.end(reason, 0);
+    for (const client of this.#clients.all) {
+      client.failWaiting(new ProtocolError('UNAVAILABLE', 'this member is stopping'));
+      client.end(reason, 0);
     }
   }
 }

@@ -5,9 +5,9 @@ import type { MemberContext } from '../component.ts';
 import { toRequestError } from '../request-error.ts';
 import { bounds } from '../settings.ts';
 import type { Call, Envelope, Reply } from './calls.ts';
-import type { ClientLink } from './client-link.ts';
 import type { Job, WaitingRequest } from './job.ts';
 import type { RequestTrace } from './request-trace.ts';
+import type { ServiceClient } from './service-client.ts';
 
 /** The last step of a request. A call without an ID that succeeds has the outcome `null`. */
 type Respond = (request: Request, outcome: Reply | ProtocolError | null) => void;
@@ -17,7 +17,7 @@ type Respond = (request: Request, outcome: Reply | ProtocolError | null) => void
  * It does not keep the call itself, whose byte arrays are views that would keep a whole frame in memory.
  */
 export class Request implements WaitingRequest {
-  readonly link: ClientLink;
+  readonly client: ServiceClient;
   readonly callType: Call['type'];
   /** The ID of the call, or of the watch that it creates. */
   readonly id: number;
@@ -40,9 +40,9 @@ export class Request implements WaitingRequest {
   readonly #context: MemberContext;
   #respond: Respond | null;
 
-  constructor(context: MemberContext, link: ClientLink, call: Call, envelope: Envelope, respond: Respond) {
+  constructor(context: MemberContext, client: ServiceClient, call: Call, envelope: Envelope, respond: Respond) {
     this.#context = context;
-    this.link = link;
+    this.client = client;
     this.callType = call.type;
     this.expectsReply = 'id' in call;
     this.id = 'id' in call ? call.id : call.type === 'watchCreate' ? call.watch : 0;
@@ -53,8 +53,8 @@ export class Request implements WaitingRequest {
     const timeoutMs = call.type === 'mutate' || call.type === 'query' ? call.deadlineMs : null;
     this.deadlineMs = (envelope.arrivedMs ?? this.startedMs) + (timeoutMs ?? bounds.defaultDeadlineMs);
     this.#respond = respond;
-    link.pendingRequests++;
-    link.requests.add(this.bytes);
+    client.pendingRequests++;
+    client.requests.add(this.bytes);
   }
 
   /** Only the first call has an effect. */
@@ -62,17 +62,17 @@ export class Request implements WaitingRequest {
     const respond = this.#respond;
     if (respond === null) return;
     this.#respond = null;
-    const { link } = this;
-    link.pendingRequests--;
-    link.requests.add(-this.bytes);
-    link.output.add(-this.outputBytes);
+    const { client } = this;
+    client.pendingRequests--;
+    client.requests.add(-this.bytes);
+    client.output.add(-this.outputBytes);
     this.leaveWriteWindow();
     respond(this, outcome);
   }
 
   /** Returns the request's room in the log to the other writes. */
   leaveWriteWindow(): void {
-    this.link.writes.add(-this.writeUs);
+    this.client.writes.add(-this.writeUs);
     this.writeUs = 0;
   }
 

@@ -95,7 +95,7 @@ export class AlarmMonitor {
     const { current: leader, expiryAlarm } = this.#sources.leaderRole;
     this.#leaderlessSinceMs = this.#context.raft.status().leader === null ? (this.#leaderlessSinceMs ?? nowMs) : null;
     const isLeaderless = nowMs - (this.#leaderlessSinceMs ?? nowMs) >= leaderlessElections * electionMs;
-    this.#set('noLeader', id, isLeaderless ? this.#withLinkFailures('no leader is known', peers) : null);
+    this.#set('noLeader', id, isLeaderless ? this.#withDialFailures('no leader is known', peers) : null);
     this.#set('diskLow', id, disk.isLow ? `${mebibytes(disk.freeBytes)} MiB are free` : null);
     const isOutOfSpace = leader?.space.isOutOfSpace ?? false;
     this.#set('writesRefused', id, isOutOfSpace ? 'disks are low: only writes that free space are accepted' : null);
@@ -116,7 +116,7 @@ export class AlarmMonitor {
     const isSettled = this.#leaderSinceMs !== null && nowMs - this.#leaderSinceMs >= settlingMs;
     for (const member of members) {
       const isDown = isSettled && replication.reports.get(member) === null;
-      this.#set('memberDown', member, isDown ? this.#withLinkFailures('the leader cannot reach it', [member]) : null);
+      this.#set('memberDown', member, isDown ? this.#withDialFailures('the leader cannot reach it', [member]) : null);
       this.#set('dataLost', member, peers.withDataLoss.has(member) ? 'its disk has lost acknowledged entries' : null);
       this.#set('clockSkew', member, isLeader ? this.#describeSkew(member) : null);
     }
@@ -135,10 +135,10 @@ export class AlarmMonitor {
     this.#alarms.set(key, { kind, member, sinceMs: raised?.sinceMs ?? clock.wallMs(), detail: fitDetail(detail) });
   }
 
-  #withLinkFailures(problem: string, peers: readonly MemberId[]): string {
+  #withDialFailures(problem: string, peers: readonly MemberId[]): string {
     const failures = peers.flatMap((peer) => {
       const reason = this.#context.transport.failure?.(peer) ?? null;
-      return reason === null ? [] : [`link to member ${peer}: ${reason}`];
+      return reason === null ? [] : [`connection to member ${peer}: ${reason}`];
     });
     return [problem, ...failures].join('; ');
   }

@@ -49,16 +49,16 @@ export class Inspections {
     this.#id = context.settings.id;
     this.#alarmMonitor = alarmMonitor;
     this.#startedMs = context.clock.wallMs();
-    const { links } = sources.peers;
-    links.on('inspect', (from, { request }) =>
+    const { messenger } = sources.peers;
+    messenger.on('inspect', (from, { request }) =>
       this.#respond(from, request, { about: 'member', details: this.#localDetails() }),
     );
-    links.on('inspectSnapshots', (from, { request }) => {
+    messenger.on('inspectSnapshots', (from, { request }) => {
       void sources.replication.snapshotSender
         .deliveries()
         .then((deliveries) => this.#respond(from, request, { about: 'snapshots', deliveries }));
     });
-    links.on('inspected', (_, message) => this.#handleResponse(message));
+    messenger.on('inspected', (_, message) => this.#handleResponse(message));
   }
 
   /** Returns the details of `member`, or of this member if it is `null`. Rejects with `ProtocolError`. */
@@ -88,21 +88,21 @@ export class Inspections {
   }
 
   async #send(member: MemberId, type: 'inspect' | 'inspectSnapshots'): Promise<StatsResult> {
-    const { links } = this.#sources.peers;
+    const { messenger } = this.#sources.peers;
     const { timers } = this.#context;
     return new Promise((resolve, reject) => {
-      const request = links.nextRequestId();
+      const request = messenger.nextRequestId();
       const message = `member ${member} did not respond to member ${this.#id}`;
       const cancelTimeout = timers.after(bounds.inspectionTimeoutMs, () =>
         this.#take(request)?.reject(new ProtocolError('UNAVAILABLE', message)),
       );
       this.#pending.set(request, { resolve, reject, cancelTimeout });
-      links.send(member, { type, request });
+      messenger.send(member, { type, request });
     });
   }
 
   #respond(to: MemberId, request: PeerRequestId, result: StatsResult): void {
-    this.#sources.peers.links.send(to, { type: 'inspected', request, result: encodeStatsResult(result) });
+    this.#sources.peers.messenger.send(to, { type: 'inspected', request, result: encodeStatsResult(result) });
   }
 
   #handleResponse({ result: bytes, request }: Packed<'inspected'>): void {

@@ -25,8 +25,8 @@ import type { Peers } from '../peers/peers.ts';
 import type { Replication } from '../replication/replication.ts';
 import { contentsOf, type StateContents } from '../replication/restore.ts';
 import type { StatsService } from '../service/admin-requests.ts';
-import type { ClientLink } from '../service/client-link.ts';
 import type { RequestService } from '../service/request-service.ts';
+import type { ServiceClient } from '../service/service-client.ts';
 import { AlarmMonitor } from './alarm-monitor.ts';
 import { describeCluster } from './cluster-status.ts';
 import { Inspections } from './inspections.ts';
@@ -67,10 +67,10 @@ export class Stats implements Component, StatsService {
   /** Samples that subscribers have not received yet. */
   readonly #unpublished = new Map<number, Samples>();
   readonly #alarms = new Map<number, MemberStats['alarms']>();
-  readonly #subscribers = new Set<ClientLink>();
+  readonly #subscribers = new Set<ServiceClient>();
   readonly #sender: Task;
   /** The latest update, and the subscribers that have not received it yet. */
-  #outgoing: { readonly update: Uint8Array; readonly to: ClientLink[] } = { update: new Uint8Array(), to: [] };
+  #outgoing: { readonly update: Uint8Array; readonly to: ServiceClient[] } = { update: new Uint8Array(), to: [] };
   #timer: Cancel | null = null;
   #leaderId: MemberId | null = null;
 
@@ -82,8 +82,8 @@ export class Stats implements Component, StatsService {
     this.#sender = sources.admission.scheduler.background(() => this.#sendNext());
     const nowMs = context.clock.nowMs();
     this.#samplers = new Map(spans.map((span) => [span, new Sampler(span, context.meters, nowMs)]));
-    sources.peers.links.on('stats', (from, { update }) => this.#handleUpdate(from, update));
-    sources.peers.links.on('transferCause', (_, { cause }) =>
+    sources.peers.messenger.on('stats', (from, { update }) => this.#handleUpdate(from, update));
+    sources.peers.messenger.on('transferCause', (_, { cause }) =>
       this.terms.transferOffered(cause, context.clock.wallMs()),
     );
   }
@@ -146,7 +146,7 @@ export class Stats implements Component, StatsService {
 
   #collect(host: Host): void {
     const { clock } = this.#context;
-    const { links, membership } = this.#sources.peers;
+    const { messenger, membership } = this.#sources.peers;
     const { id } = this.#context.settings;
     const memberIds = membership.directory.participants.map((member) => member.id);
     const fresh = this.#sample(host, clock.nowMs(), clock.wallMs());
@@ -155,7 +155,7 @@ export class Stats implements Component, StatsService {
     this.#record(id, fresh, this.alarmMonitor.alarms);
     const memberStats = { member: id, ...fresh, alarms: this.alarmMonitor.alarms };
     const update = encodeStatsUpdate({ members: [memberStats], terms: this.terms.latest });
-    for (const peer of memberIds) if (peer !== id) links.send(peer, { type: 'stats', update });
+    for (const peer of memberIds) if (peer !== id) messenger.send(peer, { type: 'stats', update });
     for (const member of this.#samples.keys()) if (!memberIds.includes(member as MemberId)) this.#forget(member);
     this.#publish();
   }
@@ -216,11 +216,11 @@ export class Stats implements Component, StatsService {
     }
   }
 
-  unsubscribe(subscriber: ClientLink): void {
+  unsubscribe(subscriber: ServiceClient): void {
     this.#subscribers.delete(subscriber);
   }
 
-  subscribe(subscriber: ClientLink): void {
+  subscribe(subscriber: ServiceClient): void {
     if (this.#subscribers.has(subscriber)) return;
     this.#subscribers.add(subscriber);
     const members = [...this.#samples].map(([member, samples]) => {
@@ -244,10 +244,10 @@ export class Stats implements Component, StatsService {
 
   /** Sends the update to one subscriber. A congested one is skipped, and can query the samples later. */
   #sendNext(): boolean {
-    const link = this.#outgoing.to.pop();
-    if (link === undefined) return false;
-    const isAllowed = this.#subscribers.has(link) && link.caller.permissions.allows('cluster read');
-    if (isAllowed && link.output.hasRoom(0)) link.notify({ type: 'statsUpdate', update: this.#outgoing.update });
+    const client = this.#outgoing.to.pop();
+    if (client === undefined) return false;
+    const isAllowed = this.#subscribers.has(client) && client.caller.permissions.allows('cluster read');
+    if (isAllowed && client.output.hasRoom(0)) client.notify({ type: 'statsUpdate', update: this.#outgoing.update });
     return true;
   }
 

@@ -12,5 +12,5 @@ export {
 } from './member-cluster.ts';
 export { VirtualProcess } from './process.ts';
 export { Random } from './random.ts';
-export { type ScheduledEvent, Scheduler } from './scheduler.ts';
+export { type ScheduledEvent, VirtualScheduler } from './scheduler.ts';
 export { type Packet, type Path, Timeline } from './timeline.ts';

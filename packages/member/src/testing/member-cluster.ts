@@ -65,7 +65,7 @@ interface Host {
   readonly disk: MemoryDisk;
 }
 
-/** Real members in one process, with memory disks and in-memory links that perform the real handshake. */
+/** Real members in one process, with memory disks and in-memory connections that perform the real handshake. */
 export class MemberCluster {
   readonly world: World;
   readonly #members = new Map<number, Member>();
@@ -76,11 +76,11 @@ export class MemberCluster {
   readonly enrollments: Map<number, EnrollmentMethod> = new Map();
   /** The partition of each isolated member. Members can reach each other only within a partition. */
   readonly #partitions = new Map<number, object>();
-  /** Links that are cut, as `from>to`. */
+  /** Connections that are cut, as `from>to`. */
   readonly #cut = new Set<string>();
   /** The peers that each member wants to be connected to. */
   readonly #routes = new Map<number, ReadonlySet<number>>();
-  /** Open links and links that are being dialed, as `from>to`. */
+  /** Connections that are open or being dialed, as `from>to`. */
   readonly #open = new Set<string>();
   readonly #opening = new Set<string>();
   readonly logs: LogRecord[] = [];
@@ -257,15 +257,15 @@ export class MemberCluster {
     for (const to of peerIds) void this.#dial(from, to);
   }
 
-  /** Retries until the link is open or no longer wanted. */
+  /** Retries until the connection is open or no longer wanted. */
   async #dial(from: MemberId, to: MemberId): Promise<void> {
-    const link = `${from}>${to}`;
-    if (this.#open.has(link) || this.#opening.has(link)) return;
-    this.#opening.add(link);
+    const connection = `${from}>${to}`;
+    if (this.#open.has(connection) || this.#opening.has(connection)) return;
+    this.#opening.add(connection);
     while (this.#members.has(from) && this.#routes.get(from)?.has(to) === true && !(await this.#handshake(from, to))) {
       await new Promise<void>((resolve) => void this.world.timers.after(retryMs, resolve));
     }
-    this.#opening.delete(link);
+    this.#opening.delete(connection);
   }
 
   async #handshake(from: MemberId, to: MemberId): Promise<boolean> {
@@ -319,10 +319,10 @@ export class MemberCluster {
   }
 
   #cutOff(id: number): void {
-    for (const link of this.#open) {
-      const ends = endsOf(link);
+    for (const connection of this.#open) {
+      const ends = endsOf(connection);
       if (!ends.includes(id as MemberId)) continue;
-      this.#open.delete(link);
+      this.#open.delete(connection);
       void this.#dial(...ends);
     }
   }
@@ -333,9 +333,9 @@ export class MemberCluster {
 
   /** Silently drops the traffic between two members. Both still reach the others. */
   cut(one: number, other: number): void {
-    for (const link of [`${one}>${other}`, `${other}>${one}`]) {
-      this.#cut.add(link);
-      if (this.#open.delete(link)) void this.#dial(...endsOf(link));
+    for (const connection of [`${one}>${other}`, `${other}>${one}`]) {
+      this.#cut.add(connection);
+      if (this.#open.delete(connection)) void this.#dial(...endsOf(connection));
     }
   }
 
@@ -374,9 +374,9 @@ export class MemberCluster {
   }
 }
 
-/** Returns the members of a link that is written as `from>to`. */
-export function endsOf(link: string): [MemberId, MemberId] {
-  return link.split('>').map(Number) as [MemberId, MemberId];
+/** Returns the members of a connection that is written as `from>to`. */
+export function endsOf(connection: string): [MemberId, MemberId] {
+  return connection.split('>').map(Number) as [MemberId, MemberId];
 }
 
 export function clientUrlOf(id: number): string {

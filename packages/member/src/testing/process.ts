@@ -1,4 +1,4 @@
-import type { Scheduler } from './scheduler.ts';
+import type { VirtualScheduler } from './scheduler.ts';
 
 /** A monotonic clock that may drift. */
 interface LocalClock {
@@ -14,7 +14,7 @@ type Kind = (typeof kinds)[number];
 /** A process in virtual time that can be paused and killed. Each callback is one turn of its event loop. */
 export class VirtualProcess {
   readonly clock: LocalClock;
-  readonly #scheduler: Scheduler;
+  readonly #scheduler: VirtualScheduler;
   readonly #touch: () => void;
   readonly #fail: (error: unknown) => void;
   #isAlive = true;
@@ -24,7 +24,7 @@ export class VirtualProcess {
   timersRunning = 0;
 
   /** `touch` is called before any code runs that may queue microtasks. `fail` receives the errors of `spawn`. */
-  constructor(scheduler: Scheduler, touch: () => void, clock: LocalClock, fail: (error: unknown) => void) {
+  constructor(scheduler: VirtualScheduler, touch: () => void, clock: LocalClock, fail: (error: unknown) => void) {
     this.#scheduler = scheduler;
     this.#touch = touch;
     this.clock = clock;

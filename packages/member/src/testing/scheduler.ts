@@ -9,7 +9,7 @@ export interface ScheduledEvent {
 const maxCancelled = 64;
 
 /** Runs events in virtual time. Events with the same time run in the order in which they were scheduled. */
-export class Scheduler {
+export class VirtualScheduler {
   readonly #heap: ScheduledEvent[] = [];
   #order = 0;
   #now = 0;

@@ -2,7 +2,7 @@ import type { Clock, Timers } from '../environment.ts';
 import { endsOf, type World } from './member-cluster.ts';
 import type { VirtualProcess } from './process.ts';
 import { Random } from './random.ts';
-import { Scheduler } from './scheduler.ts';
+import { VirtualScheduler } from './scheduler.ts';
 
 /** One end of a network path: a member's ID or an application's process. */
 export type Endpoint = number | VirtualProcess;
@@ -49,7 +49,7 @@ export type Path = (deliver: () => void, frame?: Uint8Array) => void;
  * promises settle between events and a run is deterministic.
  */
 export class Timeline {
-  readonly scheduler: Scheduler = new Scheduler();
+  readonly scheduler: VirtualScheduler = new VirtualScheduler();
   readonly random: Random;
   readonly #options: TimelineOptions;
   readonly #startedMs: number;

@@ -20,30 +20,30 @@ import { bounds } from '../settings.ts';
 import type { Watch, Watcher, WatchMessage } from './watch.ts';
 import type { WatchHub } from './watch-hub.ts';
 
-/** The part of a link that its watches use. */
-export interface WatchLink {
+/** The part of a client that its watches use. */
+export interface WatchOwner {
   readonly flow: Flow;
   readonly output: Account;
   readonly transport?: Partial<Pick<Watcher, 'transcodeEvents'>>;
   notify(message: WatchMessage): void;
 }
 
-/** The watches of one link, by the IDs that the client chose. */
+/** The watches of one client, by the IDs that the client chose. */
 export class WatchClient implements Watcher {
   readonly #hub: WatchHub;
   readonly #throttle: Throttle;
-  readonly #link: WatchLink;
+  readonly #owner: WatchOwner;
   readonly #watches = new Map<number, Watch>();
   readonly #memory: Account;
   readonly #quota: QuotaAccount;
-  /** Whether the last revision exceeded `maxUnthrottledFanOut` on this link, which throttles live events. */
+  /** Whether the last revision exceeded `maxUnthrottledFanOut` on this client, which throttles live events. */
   #hasLargeFanout = false;
 
-  constructor(hub: WatchHub, { pools, throttle }: Admission, link: WatchLink, quota: QuotaAccount) {
+  constructor(hub: WatchHub, { pools, throttle }: Admission, owner: WatchOwner, quota: QuotaAccount) {
     this.#hub = hub;
     this.#throttle = throttle;
-    this.#link = link;
-    this.#memory = pools.watches.open(link.flow);
+    this.#owner = owner;
+    this.#memory = pools.watches.open(owner.flow);
     this.#quota = quota;
   }
 
@@ -55,27 +55,27 @@ export class WatchClient implements Watcher {
   }
 
   get transcodeEvents(): Watcher['transcodeEvents'] {
-    return this.#link.transport?.transcodeEvents;
+    return this.#owner.transport?.transcodeEvents;
   }
 
   get isCongested(): boolean {
-    return !this.#link.output.hasRoom(0) || (this.#hasLargeFanout && this.isThrottled);
+    return !this.#owner.output.hasRoom(0) || (this.#hasLargeFanout && this.isThrottled);
   }
 
   get isThrottled(): boolean {
-    return this.#throttle.holds(this.#link.flow, 'requests', 0);
+    return this.#throttle.holds(this.#owner.flow, 'requests', 0);
   }
 
   hasRoomForEvents(bytes: number): boolean {
-    return this.#link.output.hasRoom(bytes);
+    return this.#owner.output.hasRoom(bytes);
   }
 
   send(message: WatchMessage): void {
-    this.#link.notify(message);
+    this.#owner.notify(message);
   }
 
   charge(workMs: number): void {
-    this.#throttle.charge(this.#link.flow, 'requests', workMs);
+    this.#throttle.charge(this.#owner.flow, 'requests', workMs);
   }
 
   notified(watches: number): void {

@@ -23,9 +23,9 @@ interface Snapshot {
 
 export type WatchMessage = Extract<MemberMessage, { readonly type: `watch${string}` }>;
 
-/** The link that receives the events of a watch. */
+/** The client that receives the events of a watch. */
 export interface Watcher {
-  /** See `LinkTransport.transcodeEvents`. */
+  /** See `ClientTransport.transcodeEvents`. */
   readonly transcodeEvents: ((part: Uint8Array) => void) | undefined;
   /** True while events must wait. */
   readonly isCongested: boolean;

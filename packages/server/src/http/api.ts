@@ -2,8 +2,8 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Member } from '@conclave/member';
 import { ProtocolError } from '@conclave/protocol';
+import { HttpContext, type HttpResponse } from './context.ts';
 import { keyRoutes } from './keys.ts';
-import { HttpLink, type HttpResponse } from './link.ts';
 import { lockRoutes } from './locks.ts';
 import { describeApi } from './openapi.ts';
 import { callRoute, matchPath } from './route.ts';
@@ -31,12 +31,12 @@ export async function serveApi(
   if (matches.length === 0) {
     throw new ProtocolError('NOT_FOUND', `${documentPath} lists no path ${JSON.stringify(path)}`);
   }
-  const link = await HttpLink.open(member, request, response, signal);
+  const http = await HttpContext.open(member, request, response, signal);
   // A stream would never end without a body to write.
   const route = matches.find((match) => match.method === (method === 'HEAD' && !match.events ? 'GET' : method));
-  if (route !== undefined) return callRoute(route, link, request, matchPath(route, path) ?? '');
+  if (route !== undefined) return callRoute(route, http, request, matchPath(route, path) ?? '');
   const allowed = matches.map((match) => match.method).join(', ');
   response.setHeader('allow', allowed);
   const message = `the method for ${matches[0]?.path} must be one of ${allowed}, got ${method}`;
-  return link.json(405, { error: 'INVALID_ARGUMENT', message, outcome: 'not-applied' });
+  return http.json(405, { error: 'INVALID_ARGUMENT', message, outcome: 'not-applied' });
 }

@@ -9,6 +9,7 @@ import {
   type Put,
 } from '@conclave/protocol';
 import * as z from 'zod';
+import type { HttpContext, HttpResponse } from './context.ts';
 import {
   Entry,
   encoding,
@@ -22,7 +23,6 @@ import {
   text,
 } from './fields.ts';
 import { prefixRange, readRange } from './key-ranges.ts';
-import type { HttpLink, HttpResponse } from './link.ts';
 import { invalid, toBytes } from './request.ts';
 import { route } from './route.ts';
 import { longPoll, readKey } from './watch.ts';
@@ -69,13 +69,13 @@ const list = route({
       .object({ revision, entries: z.array(Entry), next: cursor.nullable() })
       .describe('`next` is null on the last page.'),
   },
-  async handle({ link, query, respond }) {
+  async handle({ http, query, respond }) {
     const prefix = toBytes('prefix', query.prefix, query.keyEncoding);
     const [at, suffix] = query.cursor?.split('.') ?? [];
     // Appending a zero byte yields the smallest key after the last one.
     const key = suffix === undefined ? prefix : Buffer.concat([prefix, Buffer.from(suffix, 'base64url'), Buffer.of(0)]);
     const read = readRange({ ...prefixRange(prefix), key }, query.limit, at === undefined ? null : Number(at));
-    return link.query(read, query.consistency, ({ entries, more, revision: listed }) => {
+    return http.query(read, query.consistency, ({ entries, more, revision: listed }) => {
       const last = Buffer.from(entries.at(-1)?.key.subarray(prefix.length) ?? []);
       const next = more ? `${listed}.${last.toString('base64url')}` : null;
       return respond(200, { revision: listed, entries: entries.map(jsonEntry), next });
@@ -91,8 +91,8 @@ const get = route({
   name: keyName,
   query: z.object({ ...longPoll, consistency, keyEncoding }),
   responses: { 200: Entry.describe('The key exists.'), 404: refusal('NOT_FOUND').describe('The key does not exist.') },
-  async handle({ link, name, query, respond }) {
-    return readKey(link, toBytes('key', name, query.keyEncoding), query, (entry) =>
+  async handle({ http, name, query, respond }) {
+    return readKey(http, toBytes('key', name, query.keyEncoding), query, (entry) =>
       entry === undefined
         ? respond(404, { error: 'NOT_FOUND', message: 'the key does not exist' })
         : respond(200, jsonEntry(entry)),
@@ -122,19 +122,19 @@ const put = route({
       .extend({ current: Entry.nullable().optional() })
       .describe('`ifRevision` or `fence` did not match. `CHANGED` comes with the `current` entry.'),
   },
-  async handle({ body, headers, link, name, query, respond }) {
+  async handle({ body, headers, http, name, query, respond }) {
     const key = toBytes('key', name, query.keyEncoding);
     const value = toBytes('value', body.value, body.encoding);
     const { ifRevision, reason = null, ttlMs } = body;
     const compares = guardOf(body);
     const identity = identityOf(headers);
     if (ttlMs !== undefined && body.lease !== undefined) throw invalid('ttlMs and lease exclude each other');
-    const lease = ttlMs === undefined ? (body.lease ?? null) : await grantLease(link, ttlMs, identity);
+    const lease = ttlMs === undefined ? (body.lease ?? null) : await grantLease(http, ttlMs, identity);
     const write: Put = { type: 'put', key, value, lease, returnPrevious: false };
     if (ifRevision !== undefined) compares.push({ target: 'mod', key, relation: '=', operand: ifRevision });
     const reads = ifRevision === undefined ? [] : [readRange({ key, end: null })];
     const operation = compares.length === 0 ? write : ({ type: 'txn', compares, then: [write], else: reads } as const);
-    const response = link.mutate(operation, { identity, reason }, (result) => {
+    const response = http.mutate(operation, { identity, reason }, (result) => {
       if (result.type === 'put' || result.succeeded) return respond(200, { revision: result.revision });
       const [entry] = result.results[0]?.type === 'range' ? result.results[0].entries : [];
       const modRevision = entry?.modRevision ?? 0;
@@ -142,7 +142,7 @@ const put = route({
       const message = `the key has revision ${modRevision}, not ${ifRevision}`;
       return respond(412, { error: 'CHANGED', message, current: entry === undefined ? null : jsonEntry(entry) });
     });
-    if (ttlMs !== undefined && lease !== null && (await isRefused(response))) await revokeIfUnused(link, lease);
+    if (ttlMs !== undefined && lease !== null && (await isRefused(response))) await revokeIfUnused(http, lease);
     return response;
   },
 });
@@ -159,12 +159,12 @@ const remove = route({
     200: z.object({ revision, deleted: integer(0, 1) }).describe('The key is gone. `deleted` is 1 if it existed.'),
     412: refusal('LOCK_LOST').describe('`fence` did not match.'),
   },
-  async handle({ headers, link, name, query, respond }) {
+  async handle({ headers, http, name, query, respond }) {
     const range = { key: toBytes('key', name, query.keyEncoding), end: null };
     const write = { type: 'delete', range, returnPrevious: false } as const;
     const compares = guardOf(query);
     const operation = compares.length === 0 ? write : ({ type: 'txn', compares, then: [write], else: [] } as const);
-    return link.mutate(operation, { identity: identityOf(headers), reason: query.reason ?? null }, (result) => {
+    return http.mutate(operation, { identity: identityOf(headers), reason: query.reason ?? null }, (result) => {
       const step = result.type === 'txn' ? result.results[0] : result;
       if (step?.type !== 'delete') return respond(412, lockLost);
       return respond(200, { revision: result.revision, deleted: step.deleted });
@@ -185,10 +185,10 @@ function guardOf({ fence, lock }: z.output<z.ZodObject<typeof writeOptions>>): C
 }
 
 /** A retry must get the same lease, or its put would not be recognized as a duplicate. */
-async function grantLease(link: HttpLink, ttlMs: number, write: Identity): Promise<LeaseId> {
+async function grantLease(http: HttpContext, ttlMs: number, write: Identity): Promise<LeaseId> {
   const identity: Identity =
     write.by === 'key' ? { by: 'key', key: createHash('sha256').update(write.key).digest() } : write;
-  return link.mutate({ type: 'leaseGrant', ttlMs }, { identity, reason: null }, ({ lease }) => lease);
+  return http.mutate({ type: 'leaseGrant', ttlMs }, { identity, reason: null }, ({ lease }) => lease);
 }
 
 /** Any other error invites a retry, which needs the lease if it has the same `Idempotency-Key`. */
@@ -208,11 +208,11 @@ async function isRefused(write: Promise<HttpResponse>): Promise<boolean> {
 }
 
 /** Refused writes would otherwise use up the quota of sessions. */
-async function revokeIfUnused(link: HttpLink, lease: LeaseId): Promise<void> {
+async function revokeIfUnused(http: HttpContext, lease: LeaseId): Promise<void> {
   try {
     // An earlier request with the same `Idempotency-Key` may have written a key with this lease.
-    if (await link.query({ type: 'lease', lease }, 'linearizable', (result) => result.lease?.keys !== 0)) return;
-    await link.mutate({ type: 'leaseRevoke', lease }, { identity: { by: 'none' }, reason: null }, () => {});
+    if (await http.query({ type: 'lease', lease }, 'linearizable', (result) => result.lease?.keys !== 0)) return;
+    await http.mutate({ type: 'leaseRevoke', lease }, { identity: { by: 'none' }, reason: null }, () => {});
   } catch {
     // The lease expires instead. The client needs the response to its write, not this error.
   }

@@ -10,8 +10,8 @@ import {
   unnumbered,
 } from '@conclave/protocol';
 import * as z from 'zod';
+import type { HttpContext } from './context.ts';
 import { encoding, integer, jsonValue, lockName, refusal, revision, sequence, waitMs } from './fields.ts';
-import type { HttpLink } from './link.ts';
 import { invalid } from './request.ts';
 import { route } from './route.ts';
 import { expired, join, renew, sentBy, sessionHeaders } from './sessions.ts';
@@ -41,18 +41,18 @@ const acquire = route({
       '`LOCKED` is final. A `QUEUED` request keeps its place: repeat it to go on waiting, or release it.',
     ),
   },
-  async handle({ body, headers, link, name, respond }) {
+  async handle({ body, headers, http, name, respond }) {
     const number = body.sequence;
-    const session = await join(link, headers);
+    const session = await join(http, headers);
     const claim = { mode: body.mode, name: toLockName(name) };
-    if (body.waitMs > 0) link.keepOpen();
-    if (!(await request(link, session, number, claim, body.waitMs > 0))) {
+    if (body.waitMs > 0) http.keepOpen();
+    if (!(await request(http, session, number, claim, body.waitMs > 0))) {
       return respond(423, { error: 'LOCKED', message: 'the lock is taken: use a new sequence to try again' });
     }
     checkSameLock(session, number, claim.name);
     const isDecided = (): boolean => session.holdOf(number) !== null || session.lockOf(number) === null;
-    const stopListening = session.onChange(number, link.wake);
-    await link.waitUntil(isDecided, body.waitMs).finally(stopListening);
+    const stopListening = session.onChange(number, http.wake);
+    await http.waitUntil(isDecided, body.waitMs).finally(stopListening);
     if (!isDecided()) {
       return respond(423, { error: 'QUEUED', message: 'the request stays queued: repeat it, or release it' });
     }
@@ -69,7 +69,7 @@ const acquire = route({
  * member has the current state of the request.
  */
 async function request(
-  link: HttpLink,
+  http: HttpContext,
   session: JoinedSession,
   number: number,
   claim: LockClaim,
@@ -78,11 +78,11 @@ async function request(
   const options = { priority: 0, value: null, lockDelayMs: 0, heldLocks: [] };
   const operation = { type: 'lockAcquire', claims: [claim], wait, ...options } as const;
   try {
-    return await link.mutate(operation, sentBy(session.id, number, number), ({ state }) => state !== 'refused');
+    return await http.mutate(operation, sentBy(session.id, number, number), ({ state }) => state !== 'refused');
   } catch (error) {
     if (!(error instanceof ProtocolError) || error.code !== 'STALE_SEQUENCE') throw error;
     // Later acquires have evicted the response. The request may still be waiting or granted, but can no longer begin.
-    await renew(link, session, [number]);
+    await renew(http, session, [number]);
     return true;
   }
 }
@@ -107,11 +107,11 @@ const release = route({
   query: z.object({ sequence: sequence.describe('The `sequence` of the acquire.') }),
   headers: sessionHeaders,
   responses: { 200: z.object({ was: z.enum(['held', 'queued', 'ended']) }).describe('The request has ended.') },
-  async handle({ headers, link, name, query, respond }) {
-    const session = await join(link, headers);
+  async handle({ headers, http, name, query, respond }) {
+    const session = await join(http, headers);
     checkSameLock(session, query.sequence, toLockName(name));
     const sender = sentBy(session.id, unnumbered, query.sequence);
-    return link.mutate({ type: 'lockCancel', sequence: query.sequence }, sender, ({ was }) => respond(200, { was }));
+    return http.mutate({ type: 'lockCancel', sequence: query.sequence }, sender, ({ was }) => respond(200, { was }));
   },
 });
 
@@ -139,8 +139,8 @@ const inspect = route({
       .object({ holding: integer(0), holders: z.array(Holder), waiting: integer(0), queue: z.array(Waiter) })
       .describe('The counts, and the first 1,000 of each.'),
   },
-  async handle({ link, name, respond }) {
-    return link.query({ type: 'lock', name: toLockName(name) }, 'linearizable', ({ lock }) => {
+  async handle({ http, name, respond }) {
+    return http.query({ type: 'lock', name: toLockName(name) }, 'linearizable', ({ lock }) => {
       const holders = lock.holders.map((held) => ({ ...jsonWaiter(held), fence: held.fence, delayMs: held.delayMs }));
       return respond(200, { holding: lock.holding, holders, waiting: lock.waiting, queue: lock.queue.map(jsonWaiter) });
     });
@@ -170,8 +170,8 @@ const leader = route({
       .describe('The leader and the value that it publishes.'),
     404: refusal('NOT_FOUND').describe('The election has no leader.'),
   },
-  async handle({ link, name, query, respond }) {
-    return readKey(link, electionKey(Buffer.from(name)), { ...query, consistency: 'linearizable' }, (entry) => {
+  async handle({ http, name, query, respond }) {
+    return readKey(http, electionKey(Buffer.from(name)), { ...query, consistency: 'linearizable' }, (entry) => {
       if (entry === undefined) return respond(404, { error: 'NOT_FOUND', message: 'the election has no leader' });
       const { createRevision, lease, modRevision, value } = entry;
       return respond(200, { ...jsonValue(value), fence: createRevision, session: lease, modRevision });

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import * as z from 'zod';
-import type { HttpLink, HttpResponse } from './link.ts';
+import type { HttpContext, HttpResponse } from './context.ts';
 import { invalid, parseBody, parseHeaders, parseQuery, percentDecode, validate } from './request.ts';
 
 type Responses = Readonly<Record<number, z.ZodType>>;
@@ -29,7 +29,7 @@ export interface Route<
   readonly events?: Readonly<Record<string, z.ZodType>>;
   /** Resolves to `null` if it has streamed its response. */
   handle(call: {
-    readonly link: HttpLink;
+    readonly http: HttpContext;
     readonly name: string;
     readonly query: z.output<Query>;
     readonly headers: z.output<Headers>;
@@ -68,7 +68,7 @@ const noFields = z.object({});
 /** Validates a request and passes it to the handler. `encodedName` is the result of `matchPath`. */
 export async function callRoute(
   declaration: Route,
-  link: HttpLink,
+  http: HttpContext,
   request: IncomingMessage,
   encodedName: string,
 ): Promise<HttpResponse | null> {
@@ -78,8 +78,8 @@ export async function callRoute(
   const query = parseQuery(declaration.query ?? noFields, request.url ?? '');
   const headers = parseHeaders(declaration.headers ?? noFields, request);
   if (declaration.method !== 'GET') rejectConditionHeaders(request);
-  const body = await readBody(declaration, link, request);
-  return declaration.handle({ link, name, query, headers, body, respond: (status, json) => link.json(status, json) });
+  const body = await readBody(declaration, http, request);
+  return declaration.handle({ http, name, query, headers, body, respond: (status, json) => http.json(status, json) });
 }
 
 /** Ignoring one of these headers would turn a conditional write into an unconditional one. */
@@ -90,7 +90,7 @@ function rejectConditionHeaders({ headers }: IncomingMessage): void {
 
 async function readBody(
   { body, method }: Route,
-  link: HttpLink,
+  http: HttpContext,
   { headers }: IncomingMessage,
 ): Promise<Record<string, unknown>> {
   const isEmpty = headers['transfer-encoding'] === undefined && Number(headers['content-length'] ?? 0) === 0;
@@ -102,5 +102,5 @@ async function readBody(
   if (!/^application\/json\b/i.test(type)) {
     throw invalid(`content-type must be application/json, got ${JSON.stringify(type)}`);
   }
-  return link.parseBody((json) => parseBody(body, json));
+  return http.parseBody((json) => parseBody(body, json));
 }

@@ -2,8 +2,8 @@ import { randomBytes } from 'node:crypto';
 import type { JoinedSession } from '@conclave/member';
 import { type LeaseId, limits, type Mutate, ProtocolError, unnumbered, wireLimits } from '@conclave/protocol';
 import * as z from 'zod';
+import type { HttpContext } from './context.ts';
 import { integer, refusal, sequence, text } from './fields.ts';
-import type { HttpLink } from './link.ts';
 import { route } from './route.ts';
 
 const path = '/v1/session';
@@ -22,8 +22,8 @@ export const sessionHeaders = z.object({
     .describe('The `secret` of the session.'),
 });
 
-export async function join(link: HttpLink, headers: z.output<typeof sessionHeaders>): Promise<JoinedSession> {
-  return link.joinSession(Buffer.from(headers['Conclave-Session'], 'hex'));
+export async function join(http: HttpContext, headers: z.output<typeof sessionHeaders>): Promise<JoinedSession> {
+  return http.joinSession(Buffer.from(headers['Conclave-Session'], 'hex'));
 }
 
 /** Returns the identity of a command with the sequence number `own` that concerns the acquire `acquire`. */
@@ -33,13 +33,13 @@ export function sentBy(session: LeaseId, own: number, acquire: number): Pick<Mut
 }
 
 /** Renews the session and returns its TTL. Afterward, this member knows every earlier change to the given holds. */
-export async function renew(link: HttpLink, { id }: JoinedSession, sequences: readonly number[]): Promise<number> {
+export async function renew(http: HttpContext, { id }: JoinedSession, sequences: readonly number[]): Promise<number> {
   const holds = sequences.map((held) => ({ session: id, sequence: held, fence: 1 }));
   const call = { type: 'keepalive', id: 1, leases: [id], holds } as const;
-  const { leases, lost } = await link.call(call, 'keepaliveResponse', (reply) => reply);
+  const { leases, lost } = await http.call(call, 'keepaliveResponse', (reply) => reply);
   const renewedMs = leases[0]?.ttlMs ?? null;
   if (renewedMs === null) throw expired(id);
-  if (lost === null) await link.catchUp();
+  if (lost === null) await http.catchUp();
   return renewedMs;
 }
 
@@ -57,9 +57,9 @@ const open = route({
     metadata: z.record(text, text, 'an object of strings').default({}).describe('Labels that operators see.'),
   }),
   responses: { 200: z.object({ id: integer(1), secret: z.string(), ttlMs }).describe('The session is open.') },
-  async handle({ body, link, respond }) {
+  async handle({ body, http, respond }) {
     const secret = randomBytes(wireLimits.sessionSecretBytes);
-    return link.call({ type: 'sessionOpen', id: 1, secret, ...body }, 'result', ({ result }) => {
+    return http.call({ type: 'sessionOpen', id: 1, secret, ...body }, 'result', ({ result }) => {
       if (result.type !== 'sessionOpen') throw new ProtocolError('INTERNAL', `sessionOpen returned ${result.type}`);
       return respond(200, { id: result.session, secret: secret.toString('hex'), ttlMs: result.ttlMs });
     });
@@ -86,9 +86,9 @@ const keepalive = route({
       .extend({ ttlMs, lost: z.array(sequence) })
       .describe('The session was renewed, but does not hold the locks in `lost`.'),
   },
-  async handle({ body: { holds }, headers, link, respond }) {
-    const session = await join(link, headers);
-    const renewed = { ttlMs: await renew(link, session, holds) };
+  async handle({ body: { holds }, headers, http, respond }) {
+    const session = await join(http, headers);
+    const renewed = { ttlMs: await renew(http, session, holds) };
     const lost = holds.filter((held) => session.holdOf(held) === null);
     if (lost.length === 0) return respond(200, renewed);
     return respond(412, { error: 'LOCK_LOST', message: `sequence ${lost[0]} holds no lock`, ...renewed, lost });
@@ -102,9 +102,9 @@ const close = route({
   summary: 'Close a session, release its locks and delete its keys',
   headers: sessionHeaders,
   responses: { 200: z.object({}).describe('The session has ended.') },
-  async handle({ headers, link, respond }) {
-    const { id } = await join(link, headers);
-    return link.mutate({ type: 'sessionClose', session: id }, sentBy(id, unnumbered, 1), () => respond(200, {}));
+  async handle({ headers, http, respond }) {
+    const { id } = await join(http, headers);
+    return http.mutate({ type: 'sessionClose', session: id }, sentBy(id, unnumbered, 1), () => respond(200, {}));
   },
 });
 

@@ -12,13 +12,13 @@ import {
 import * as z from 'zod';
 import { bounds } from '../bounds.ts';
 import { Change, renderChanges } from './changes.ts';
+import type { HttpContext, HttpResponse, WatchNotice } from './context.ts';
 import { Entry, ErrorResponse, jsonEntry, keyEncoding, revision, text, waitMs } from './fields.ts';
 import { prefixRange, readRange } from './key-ranges.ts';
-import type { HttpLink, HttpResponse, WatchNotice } from './link.ts';
 import { invalid, toBytes } from './request.ts';
 import { route } from './route.ts';
 
-/** The ID of a link's only watch. */
+/** The ID of a request's only watch. */
 const watch = 1;
 
 const watchDefaults = {
@@ -42,7 +42,7 @@ export const longPoll = {
  * history makes a long poll immune to compaction and restores.
  */
 export async function readKey(
-  link: HttpLink,
+  http: HttpContext,
   key: Uint8Array,
   options: z.output<z.ZodObject<typeof longPoll>> & { readonly consistency: Consistency },
   render: (entry: KeyValue | undefined) => HttpResponse,
@@ -53,18 +53,18 @@ export async function readKey(
   }
   const range = { key, end: null };
   if (timeoutMs !== undefined) {
-    const current = await link.query({ ...readRange(range), keysOnly: true }, consistency, (result) => result);
+    const current = await http.query({ ...readRange(range), keysOnly: true }, consistency, (result) => result);
     if ((current.entries[0]?.modRevision ?? 0) === seenRevision) {
-      link.keepOpen();
+      http.keepOpen();
       const from = { at: 'revision', revision: current.revision + 1 } as const;
-      link.control({ ...watchDefaults, selectors: [range], from, keysOnly: true, creditBytes: 1 });
-      await link.waitUntil(() => link.notices.some(({ type }) => type !== 'watchCreated'), timeoutMs);
-      const notice = link.notices.at(-1);
+      http.control({ ...watchDefaults, selectors: [range], from, keysOnly: true, creditBytes: 1 });
+      await http.waitUntil(() => http.notices.some(({ type }) => type !== 'watchCreated'), timeoutMs);
+      const notice = http.notices.at(-1);
       // Responding normally to a refused watch would make the client poll in a tight loop.
       if (notice?.type === 'watchEnded' && notice.error?.code !== 'COMPACTED') throw endOf(notice);
     }
   }
-  return link.query(readRange(range), consistency, ({ entries }) => render(entries[0]));
+  return http.query(readRange(range), consistency, ({ entries }) => render(entries[0]));
 }
 
 const events = {
@@ -101,19 +101,19 @@ export const watchRoute = route({
   }),
   responses: {},
   events,
-  async handle({ headers, link, query }) {
+  async handle({ headers, http, query }) {
     if (query.snapshot && query.after !== undefined) throw invalid('after and snapshot exclude each other');
     const selectors = [selectorOf(query)];
-    link.keepOpen();
+    http.keepOpen();
     // Without this, a lagging member would start in the past, and one that is cut off would stay silent.
-    const current = await link.catchUp();
+    const current = await http.catchUp();
     const lastId = headers['Last-Event-ID'];
     const from = startOf(lastId === '' ? query.after : lastId, current, query.snapshot);
     const onCompaction = query.snapshot ? 'resync' : 'error';
-    link.control({ ...watchDefaults, selectors, from, onCompaction, progressMs: bounds.watchHeartbeatMs });
+    http.control({ ...watchDefaults, selectors, from, onCompaction, progressMs: bounds.watchHeartbeatMs });
     // The response gives the client an ID to resume from, even if no key ever changes.
-    link.control({ type: 'progressRequest', watches: [watch], revision: 0 });
-    await new EventStream(link).run();
+    http.control({ type: 'progressRequest', watches: [watch], revision: 0 });
+    await new EventStream(http).run();
     return null;
   },
 });
@@ -143,28 +143,28 @@ function endOf({ error }: Extract<WatchNotice, { type: 'watchEnded' }>): Protoco
 
 /** Sends the notices of a watch as server-sent events. One event holds a whole revision, which is its ID. */
 class EventStream {
-  readonly #link: HttpLink;
+  readonly #http: HttpContext;
   readonly #parts: string[] = [];
   /** The revision of the snapshot that is being sent, or `null`. */
   #snapshot: number | null = null;
   #failure: ProtocolError | null = null;
 
-  constructor(link: HttpLink) {
-    this.#link = link;
+  constructor(http: HttpContext) {
+    this.#http = http;
   }
 
   /** Rejects if the watch fails before its first event. An error status stops an `EventSource` from reconnecting. */
   async run(): Promise<void> {
-    const link = this.#link;
+    const http = this.#http;
     try {
       while (this.#failure === null) {
-        const bytes = await link.stream((notices) => notices.map((notice) => this.#render(notice)).join(''));
-        if (bytes > 0) link.control({ type: 'watchCredit', watch, bytes });
+        const bytes = await http.stream((notices) => notices.map((notice) => this.#render(notice)).join(''));
+        if (bytes > 0) http.control({ type: 'watchCredit', watch, bytes });
       }
       throw this.#failure;
     } catch (error) {
-      if (!(error instanceof ProtocolError) || !link.response.headersSent) throw error;
-      link.response.end(
+      if (!(error instanceof ProtocolError) || !http.response.headersSent) throw error;
+      http.response.end(
         this.#event('failure', null, { error: error.code, message: error.message, outcome: error.outcome }),
       );
     }
@@ -180,7 +180,7 @@ class EventStream {
         return this.#frame('change', id, `{"revision":${id},"changes":[${this.#parts.splice(0).join()}],${origin}}`);
       }
       case 'watchProgress':
-        if (this.#link.hasLeader) return this.#event('progress', notice.revision, { revision: notice.revision });
+        if (this.#http.hasLeader) return this.#event('progress', notice.revision, { revision: notice.revision });
         // The other members may be accepting writes that this one never sees.
         this.#failure = new ProtocolError('UNAVAILABLE', 'this member has no leader');
         return '';
@@ -217,7 +217,7 @@ class EventStream {
   }
 
   #frame(name: keyof typeof events, id: number | '' | null, json: string): string {
-    const { response } = this.#link;
+    const { response } = this.#http;
     if (!response.headersSent) {
       // Chunked encoding would take four writes per event.
       response.removeHeader('transfer-encoding');

@@ -6,7 +6,7 @@ import { connectionsWithin, memoryBudgets } from '@conclave/member';
 import { bounds } from '../bounds.ts';
 import { ConnectionTable, connectionLimits, descriptorLimit, ReconnectDelay } from './connection-limits.ts';
 
-test('connections leave the file descriptors that storage and links to peers need', () => {
+test('client connections leave the file descriptors that storage and peer connections need', () => {
   for (const descriptors of [200, 256, 1_024, 4_096, 16_384, 1_048_576]) {
     const { clients, peers } = connectionLimits(descriptors, memoryBudgets.default);
     const tables = Math.min(1_000, Math.floor(descriptors / 5));

@@ -21,7 +21,7 @@ export function connectionLimits(descriptors: number, memoryBudgetBytes: number)
   const peers = Math.min(bounds.maxPeerConnections, Math.floor(descriptors / 8));
   // LevelDB memory-maps its first 1,000 tables. For further tables, it keeps up to a fifth of all descriptors open.
   const tables = Math.min(bounds.maxTableDescriptors, Math.floor(descriptors / 5));
-  // A member opens as many links as it accepts.
+  // A member opens as many peer connections as it accepts.
   const clients = Math.min(bounds.maxClientConnections, descriptors - bounds.fileDescriptors - tables - 2 * peers);
   if (clients < bounds.minClientConnections) {
     throw new OptionError(

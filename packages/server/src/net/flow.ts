@@ -3,8 +3,8 @@ import type { Socket } from 'node:net';
 import {
   type Account,
   type Admission,
+  type ClientTransport,
   clientIdentity,
-  type LinkTransport,
   type Pool,
   type TaskKind,
 } from '@conclave/member';
@@ -21,11 +21,11 @@ export function portAdmission(admission: Admission, port: 'clients' | 'peers'): 
   return { ...admission, connectKind: 'peerConnect', handshakes: peerHandshakes };
 }
 
-const flows = new WeakMap<Socket, LinkTransport['flow']>();
+const flows = new WeakMap<Socket, ClientTransport['flow']>();
 let unnumbered = 0;
 
 /** Returns who pays for a connection. All its layers share the object, so authentication names the client for all. */
-export function flowOf(socket: Socket): LinkTransport['flow'] {
+export function flowOf(socket: Socket): ClientTransport['flow'] {
   const flow = flows.get(socket) ?? {
     client: clientIdentity(socket.remoteAddress),
     // A Unix socket has no port.

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { minLinkBytesPerSecond } from '@conclave/member';
+import { minNetworkBytesPerSecond } from '@conclave/member';
 import type { WebSocket } from 'ws';
 import { bounds } from '../bounds.ts';
 import { failWebSocket } from './web-socket.ts';
@@ -40,7 +40,7 @@ export class LivenessMonitor {
 
   constructor({ pingIntervalMs, silenceMs }: LivenessOptions) {
     this.#maxSilentChecks = Math.max(1, Math.floor(silenceMs / pingIntervalMs));
-    this.#minBytesPerCheck = (minLinkBytesPerSecond * pingIntervalMs) / 1_000;
+    this.#minBytesPerCheck = (minNetworkBytesPerSecond * pingIntervalMs) / 1_000;
     this.#bytesBetweenPings = checksBetweenPings * this.#minBytesPerCheck;
     // After a stall, timers run before I/O. `setImmediate` lets pending input be read first.
     this.#timer = setInterval(() => setImmediate(() => this.#check()), pingIntervalMs);
@@ -61,7 +61,7 @@ export class LivenessMonitor {
     socket.once('close', () => this.#sockets.delete(socket));
   }
 
-  /** Call after sending. Interleaves pings with bulk data, so that a large transfer cannot hide a dead link. */
+  /** Call after sending. Interleaves pings with bulk data, so that a large transfer cannot hide a dead connection. */
   sent(socket: WebSocket): void {
     const state = this.#sockets.get(socket);
     if (state === undefined) return;
@@ -90,7 +90,7 @@ export class LivenessMonitor {
   }
 }
 
-/** Bulk data gets a ping after as many bytes as the slowest link transfers in this many checks. */
+/** Bulk data gets a ping after as many bytes as the slowest network transfers in this many checks. */
 const checksBetweenPings = 2;
 
 function ping(socket: WebSocket, { pingOffsets, transport }: SocketState): void {

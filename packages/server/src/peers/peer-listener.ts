@@ -38,35 +38,35 @@ export const peerLiveness: LivenessOptions = {
 
 const wrongPort = 'this port is for the other members';
 
-interface AdmittedLink {
+interface AdmittedConnection {
   readonly peer: MemberId;
   readonly connection: PeerConnection;
 }
 
-/** Accepts links from other members. After the handshake they only carry input. Replies go out through `PeerLinks`. */
+/** Accepts peer connections. After the handshake they only carry input. Replies go out through `PeerDialer`. */
 export class PeerListener {
   readonly #member: Member;
   readonly #log: Logger;
-  readonly #onLink: (peer: MemberId) => void;
+  readonly #onConnected: (peer: MemberId) => void;
   readonly #tls: TlsAcceptor;
   readonly #port: HttpPort;
   readonly #sockets: WebSocketServer;
-  readonly #admitted = new Map<WebSocket, AdmittedLink>();
+  readonly #admitted = new Map<WebSocket, AdmittedConnection>();
   readonly #addresses = new WeakMap<WebSocket, string | undefined>();
   readonly #liveness = new LivenessMonitor(peerLiveness);
   readonly #duplicates = new DuplicateDetector();
 
-  /** `onLink` is called for each accepted link. */
+  /** `onConnected` is called for each accepted connection. */
   constructor(
     member: Member,
     certificate: KeyedCertificate,
     log: Logger,
-    onLink: (peer: MemberId) => void,
+    onConnected: (peer: MemberId) => void,
     maxConnections: number = bounds.maxPeerConnections,
   ) {
     this.#member = member;
     this.#log = log;
-    this.#onLink = onLink;
+    this.#onConnected = onConnected;
     this.#sockets = new WebSocketServer({
       ...webSocketServerOptions,
       noServer: true,
@@ -108,7 +108,7 @@ export class PeerListener {
     await this.#port.close();
   }
 
-  /** Closes the links from members that are not in `peers`, or whose recorded key turned out to be another. */
+  /** Closes the connections from members that are not in `peers`, or whose recorded key turned out to be another. */
   setPeers(peers: readonly PeerRoute[]): void {
     for (const [socket, { connection, peer }] of this.#admitted) {
       const route = peers.find(({ id }) => id === peer);
@@ -117,7 +117,7 @@ export class PeerListener {
         continue;
       }
       const reason = 'one of the two members has left the cluster';
-      this.#log.info({ peer, reason }, 'closed a link from a peer');
+      this.#log.info({ peer, reason }, 'closed a connection from a peer');
       closeWebSocket(socket, leftClusterCode, reason);
     }
   }
@@ -139,14 +139,14 @@ export class PeerListener {
       bounds.peerSilenceMs,
     );
     socket.on('error', ({ message }) =>
-      this.#log.warn({ peer: from, address, reason: message }, 'a link from a peer failed'),
+      this.#log.warn({ peer: from, address, reason: message }, 'a connection from a peer failed'),
     );
     socket.on('close', () => {
       clearTimeout(timer);
       this.#admitted.delete(socket);
     });
     socket.on('message', (data: Buffer) => {
-      // Ignore messages that arrive while the link is closing.
+      // Ignore messages that arrive while the connection is closing.
       if (socket.readyState !== socket.OPEN) return;
       if (from !== null) return this.#receive(socket, from, data);
       if (hasSentHello) return this.#drop(socket, 'received a second message before the hello was accepted');
@@ -155,27 +155,27 @@ export class PeerListener {
       // Pause until the handshake is decided. The peer's store UUID must be durable before its messages count.
       socket.pause();
       this.#admit(socket, transport, data)
-        .then((link) => {
+        .then((admitted) => {
           if (socket.readyState !== socket.OPEN) return;
-          socket.send(this.#member.hello(link.peer, link.connection));
-          from = link.peer;
+          socket.send(this.#member.hello(admitted.peer, admitted.connection));
+          from = admitted.peer;
           transport.off('data', limitHello);
-          this.#admitted.set(socket, link);
+          this.#admitted.set(socket, admitted);
           this.#port.connections.establish(transport);
           this.#tls.trust(transport);
           socket.resume();
-          this.#onLink(link.peer);
+          this.#onConnected(admitted.peer);
         })
         .catch((error: unknown) => this.#reject(socket, error));
     });
   }
 
-  async #admit(socket: WebSocket, transport: TLSSocket, data: Buffer): Promise<AdmittedLink> {
+  async #admit(socket: WebSocket, transport: TLSSocket, data: Buffer): Promise<AdmittedConnection> {
     const connection = describeConnection(transport);
     const hello = decodeHello(data);
     await this.#duplicates.rejectDuplicate(hello, connection);
     await this.#member.admit(hello, connection);
-    this.#duplicates.linked(socket, hello, connection);
+    this.#duplicates.connected(socket, hello, connection);
     return { peer: hello.memberId, connection };
   }
 
@@ -195,7 +195,7 @@ export class PeerListener {
   }
 
   #drop(socket: WebSocket, reason: string, code = policyViolation): void {
-    this.#log.warn({ address: this.#addresses.get(socket), reason }, 'dropped a link from a peer');
+    this.#log.warn({ address: this.#addresses.get(socket), reason }, 'dropped a connection from a peer');
     closeWebSocket(socket, code, reason);
   }
 }
@@ -203,24 +203,24 @@ export class PeerListener {
 /**
  * Detects two processes running as the same member, as happens when a copied data directory is started.
  *
- * When a new process sends its hello, the old process's links are pinged. A pong proves that both are alive, and the
- * new process is rejected.
+ * When a new process sends its hello, the old process's connections are pinged. A pong proves that both are alive, and
+ * the new process is rejected.
  */
 class DuplicateDetector {
-  readonly #links = new Map<WebSocket, { readonly bootId: number; readonly key: string }>();
+  readonly #connections = new Map<WebSocket, { readonly bootId: number; readonly key: string }>();
 
   /** Rejects with PeerRefusedError if another process with the same key is alive. */
   async rejectDuplicate({ bootId, memberId }: PeerHello, { key }: PeerConnection): Promise<void> {
-    const others = [...this.#links].filter(([, other]) => other.key === key && other.bootId !== bootId);
-    const responses = await Promise.all(others.map(async ([link]) => respondsToPing(link)));
+    const others = [...this.#connections].filter(([, other]) => other.key === key && other.bootId !== bootId);
+    const responses = await Promise.all(others.map(async ([socket]) => respondsToPing(socket)));
     if (responses.includes(true)) throw new PeerRefusedError(describeDuplicate(memberId));
   }
 
-  /** Remembers the link until it closes. */
-  linked(link: WebSocket, { bootId }: PeerHello, { key }: PeerConnection): void {
-    if (link.readyState !== link.OPEN) return;
-    this.#links.set(link, { bootId, key });
-    link.once('close', () => this.#links.delete(link));
+  /** Remembers the connection until it closes. */
+  connected(socket: WebSocket, { bootId }: PeerHello, { key }: PeerConnection): void {
+    if (socket.readyState !== socket.OPEN) return;
+    this.#connections.set(socket, { bootId, key });
+    socket.once('close', () => this.#connections.delete(socket));
   }
 }
 
@@ -232,13 +232,13 @@ function describeDuplicate(memberId: MemberId): string {
 /** Distinct from the 8-byte pings of `LivenessMonitor`. */
 const probe = Buffer.from('are you still there?');
 
-/** Resolves to false if the link closes first, or stays silent for `bounds.peerProbeMs`. */
-async function respondsToPing(link: WebSocket): Promise<boolean> {
+/** Resolves to false if the connection closes first, or stays silent for `bounds.peerProbeMs`. */
+async function respondsToPing(socket: WebSocket): Promise<boolean> {
   return new Promise((resolve) => {
     const settle = (isAlive: boolean): void => {
       clearTimeout(timer);
-      link.off('pong', onPong);
-      link.off('close', onClose);
+      socket.off('pong', onPong);
+      socket.off('close', onClose);
       resolve(isAlive);
     };
     const onPong = (data: Buffer): void => {
@@ -246,9 +246,9 @@ async function respondsToPing(link: WebSocket): Promise<boolean> {
     };
     const onClose = (): void => settle(false);
     const timer = setTimeout(onClose, bounds.peerProbeMs);
-    link.on('pong', onPong);
-    link.on('close', onClose);
-    if (link.readyState === link.OPEN) link.ping(probe, undefined, () => {});
+    socket.on('pong', onPong);
+    socket.on('close', onClose);
+    if (socket.readyState === socket.OPEN) socket.ping(probe, undefined, () => {});
     else settle(false);
   });
 }

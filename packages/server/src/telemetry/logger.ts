@@ -28,7 +28,7 @@ export function createLogger({ log, logFormat, logLevel }: MemberOptions, id: Me
 
 const levels: Readonly<Record<number, string>> = { 20: 'debug', 30: 'info', 40: 'warning', 50: 'error', 60: 'error' };
 
-/** Formats a JSON log line as `15:50:44 member 3: warning: link lost, peer 1`. Other lines are left unchanged. */
+/** Formats a JSON log line as `15:50:44 member 3: warning: lost a peer connection`. Other lines stay unchanged. */
 export function formatLine(line: string, member: number): string {
   let fields: Record<string, unknown>;
   try {

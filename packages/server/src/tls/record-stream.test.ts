@@ -31,7 +31,7 @@ test('trusted input is passed on as it arrives', async () => {
   assert.deepEqual(await chunkLengths((records) => records.trust()), [17, 4]);
 });
 
-test("a member's link does not compete with clients for the input pool", async () => {
+test("a member's connection does not compete with clients for the input pool", async () => {
   const admission = clientAdmission();
   const socket = new PassThrough();
   const records = new RecordStream(socket as unknown as Socket, admission, Buffer.alloc(0), 0);

@@ -1,6 +1,6 @@
 import type { Client, Session } from '@conclave/client';
 import { ConclaveError, createClient, type Environment } from '@conclave/client/internal';
-import { type Random, type Scheduler, VirtualProcess } from '@conclave/member/testing';
+import { type Random, VirtualProcess, type VirtualScheduler } from '@conclave/member/testing';
 import type { Clock } from '../clock.ts';
 import { Violation } from '../violation.ts';
 import { SimulatedSocket, type SocketWorld } from './client-socket.ts';
@@ -26,7 +26,7 @@ export interface ClientAccess {
 export interface ClientWorld {
   /** `null` in a run without access rules. */
   readonly access: ClientAccess | null;
-  readonly scheduler: Scheduler;
+  readonly scheduler: VirtualScheduler;
   readonly microtasks: Microtasks;
   readonly sockets: SocketWorld;
   readonly hosts: readonly MemberHost[];

@@ -1,13 +1,13 @@
 import type { Socket, SocketEvents } from '@conclave/client/internal';
 import type { ClientConnection, ClientSocket } from '@conclave/member';
-import type { Random, Scheduler, VirtualProcess } from '@conclave/member/testing';
+import type { Random, VirtualProcess, VirtualScheduler } from '@conclave/member/testing';
 import type { Trace } from '../trace.ts';
 import { assertInvariant } from '../violation.ts';
 import { tap, type WireObserver } from './access/wiretap.ts';
 import type { MemberHost } from './host.ts';
 
 export interface SocketWorld {
-  readonly scheduler: Scheduler;
+  readonly scheduler: VirtualScheduler;
   readonly random: Random;
   readonly trace: Trace;
   readonly minDelayMs: number;

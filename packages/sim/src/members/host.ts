@@ -8,7 +8,7 @@ import {
   type PeerTransport,
   type Store,
 } from '@conclave/member';
-import { fakeSignatures, type Random, type ScheduledEvent, type Scheduler } from '@conclave/member/testing';
+import { fakeSignatures, type Random, type ScheduledEvent, type VirtualScheduler } from '@conclave/member/testing';
 import type { Checkpoint, LogStore, StateStore, Storage } from '@conclave/storage';
 import { initMemoryStorage, MemoryDisk, openMemoryStorage, type PendingWrite } from '@conclave/storage/memory';
 import type { Clock } from '../clock.ts';
@@ -25,7 +25,7 @@ const wallBaseMs = 1_700_000_000_000;
 type EventKind = 'timers' | 'arrivals';
 
 export interface HostWorld {
-  readonly scheduler: Scheduler;
+  readonly scheduler: VirtualScheduler;
   readonly microtasks: Microtasks;
   readonly trace: Trace;
   readonly settings: MemberRunSettings;

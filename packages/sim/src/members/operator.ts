@@ -3,7 +3,7 @@ import type { Client } from '@conclave/client';
 import { perform, transferLeader } from '@conclave/client/admin';
 import { ConclaveError } from '@conclave/client/internal';
 import { type Configuration, isJoint, type MemberId, membersOf } from '@conclave/core';
-import type { Random, Scheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/testing';
 import type { ClientMutation } from '@conclave/protocol';
 import { Violation } from '../violation.ts';
 import type { ClientProcess } from './client-process.ts';
@@ -23,7 +23,7 @@ export interface Joiner {
 interface World {
   readonly settings: OperatorSettings;
   readonly electionMs: number;
-  readonly scheduler: Scheduler;
+  readonly scheduler: VirtualScheduler;
   readonly random: Random;
   readonly hosts: readonly MemberHost[];
   readonly clients: readonly ClientProcess[];

@@ -9,7 +9,7 @@ import {
   type PeerTransport,
   type Verdict,
 } from '@conclave/member';
-import type { Random, Scheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/testing';
 import type { Trace } from '../trace.ts';
 import { Violation } from '../violation.ts';
 import type { MemberHost } from './host.ts';
@@ -48,7 +48,7 @@ interface Link {
 }
 
 export interface PeerWorld {
-  readonly scheduler: Scheduler;
+  readonly scheduler: VirtualScheduler;
   readonly microtasks: Microtasks;
   readonly random: Random;
   readonly trace: Trace;

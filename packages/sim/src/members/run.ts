@@ -1,6 +1,6 @@
 import { type Configuration, configurationOf, emptyConfiguration, type MemberId, membersOf } from '@conclave/core';
 import type { EnrollmentMethod, MemberAddress } from '@conclave/member';
-import { Random, Scheduler, VirtualProcess } from '@conclave/member/testing';
+import { Random, VirtualProcess, VirtualScheduler } from '@conclave/member/testing';
 import { Clock } from '../clock.ts';
 import { Nemesis } from '../nemesis.ts';
 import { Trace } from '../trace.ts';
@@ -64,7 +64,7 @@ export async function simulateMembers(
 
 class MemberRun {
   readonly #settings: MemberRunSettings;
-  readonly #scheduler = new Scheduler();
+  readonly #scheduler = new VirtualScheduler();
   readonly #microtasks = new Microtasks();
   readonly #trace: Trace;
   readonly #oracle: Oracle;

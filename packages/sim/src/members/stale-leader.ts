@@ -1,4 +1,4 @@
-import type { Random, Scheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/testing';
 import type { ClientProcess } from './client-process.ts';
 import type { MemberHost } from './host.ts';
 import type { PeerNetwork } from './peer-network.ts';
@@ -25,12 +25,12 @@ const meanClientDelayMs = 30;
 export class StaleLeader {
   readonly counts: { staleLeaders: number; severedLeaders: number } = { staleLeaders: 0, severedLeaders: 0 };
   readonly #cluster: Cluster;
-  readonly #scheduler: Scheduler;
+  readonly #scheduler: VirtualScheduler;
   readonly #random: Random;
   readonly #timing: Timing;
   #isStopped = false;
 
-  constructor(cluster: Cluster, scheduler: Scheduler, random: Random, timing: Timing) {
+  constructor(cluster: Cluster, scheduler: VirtualScheduler, random: Random, timing: Timing) {
     this.#cluster = cluster;
     this.#scheduler = scheduler;
     this.#random = random;

@@ -1,7 +1,7 @@
 import type { Client, Entry } from '@conclave/client';
 import { perform } from '@conclave/client/admin';
 import { EntryKind } from '@conclave/core';
-import type { Random, Scheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/testing';
 import { type Calls, expectedError } from './calls.ts';
 import type { ClientProcess } from './client-process.ts';
 import type { Holders } from './holders.ts';
@@ -22,7 +22,7 @@ const maxBurstWriters = 20;
 interface World {
   readonly clients: readonly ClientProcess[];
   readonly settings: ClientSettings;
-  readonly scheduler: Scheduler;
+  readonly scheduler: VirtualScheduler;
   readonly random: Random;
   readonly oracle: Oracle;
   readonly keys: LinearizableKeys;

@@ -37,7 +37,7 @@ export const commands: Readonly<Record<string, Command>> = {
   },
   waiters: (world, line) =>
     world.member(line.member()).step({ type: 'waiters', present: line.word('on or off') === 'on' }),
-  'link-closed': (world, line) => world.member(line.member()).step({ type: 'linkClosed', member: line.member() }),
+  disconnected: (world, line) => world.member(line.member()).step({ type: 'peerDisconnected', member: line.member() }),
   unreachable: (world, line) => world.member(line.member()).step({ type: 'unreachable', member: line.member() }),
 
   stabilize: (world, line) => world.stabilize(line.members(world.ids)),

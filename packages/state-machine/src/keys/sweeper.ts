@@ -1,7 +1,7 @@
 import type { Revision } from '@conclave/protocol';
 import { slotsPerBlock } from '../mvcc/block-format.ts';
 import type { BlockStore } from '../mvcc/block-store.ts';
-import { Timeline } from '../mvcc/timeline.ts';
+import { RevisionTimeline } from '../mvcc/timeline.ts';
 import type { Version } from '../mvcc/version.ts';
 import type { VersionStore } from '../mvcc/version-store.ts';
 import { type ExtendedPrefix, hasExtendedRetention, type RetentionRecord } from './retention.ts';
@@ -29,7 +29,7 @@ export class Sweeper {
   readonly #keys: VersionStore;
   readonly #blocks: BlockStore;
   /** Versions of extended-retention keys that have left the store's timeline. */
-  readonly #extended: Timeline;
+  readonly #extended: RevisionTimeline;
   /** The horizon of the current or last pass. */
   #horizon: Horizon = { floor: 0, extendedFloor: 0, prefixes: [] };
   #pass: Iterator<number, void> | null = null;
@@ -37,7 +37,7 @@ export class Sweeper {
   constructor(keys: VersionStore, blocks: BlockStore) {
     this.#keys = keys;
     this.#blocks = blocks;
-    this.#extended = new Timeline((version) => keys.revision(version));
+    this.#extended = new RevisionTimeline((version) => keys.revision(version));
   }
 
   /** Continues sweeping until about `maxVersions` have been visited or removed. */

@@ -128,11 +128,11 @@ export interface Requester {
   readonly ttlMs: number;
   readonly flow: Flow;
   readonly owner: string | null;
-  readonly session: SessionRequests & { readonly metadata: SessionMetadata };
+  readonly session: SessionLocks & { readonly metadata: SessionMetadata };
 }
 
 /** The waiting and granted lock requests of one session. */
-export class SessionRequests {
+export class SessionLocks {
   /** By sequence number. The client chooses those numbers, and could make all of them collide in a hash table. */
   readonly requests: SortedMap<number, LockRequest> = sortedMap();
   /** Upper bounds on the changes and event bytes needed to end all `requests`. */

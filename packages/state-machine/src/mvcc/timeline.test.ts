@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { Timeline } from './timeline.ts';
+import { RevisionTimeline } from './timeline.ts';
 import type { Version } from './version.ts';
 
 test('versions keep their positions while the timeline grows and shrinks across pages', () => {
@@ -9,7 +9,7 @@ test('versions keep their positions while the timeline grows and shrinks across 
   fc.assert(
     fc.property(fc.array(fc.tuple(many, many), { maxLength: 6 }), (steps) => {
       // Each version equals its position, and each revision has three versions.
-      const timeline = new Timeline((version) => Math.floor(version / 3));
+      const timeline = new RevisionTimeline((version) => Math.floor(version / 3));
       let [start, end] = [0, 0];
       for (const [pushed, shifted] of steps) {
         for (let i = 0; i < pushed; i++) timeline.push(end++ as Version);

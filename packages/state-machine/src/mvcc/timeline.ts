@@ -8,7 +8,7 @@ const pageLength = 4_096;
  * A queue of versions in revision order, at 4 bytes each. Watches use it to resume, and compaction uses it to find
  * garbage without scanning all keys. A version keeps its position while earlier ones leave.
  */
-export class Timeline {
+export class RevisionTimeline {
   readonly #revisionOf: (version: Version) => Revision;
   readonly #pages: Int32Array[] = [];
   /** Position of the first element of the first page. */

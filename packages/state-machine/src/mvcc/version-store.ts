@@ -8,7 +8,7 @@
 //                                3  │ 1   │ 13       │ put    │ 1        │ 8.0 ──┐   └─────────────────┘
 //     OrderedKeys: IDs by key    4  │ 2   │ 14       │ delete │ 2        │ 8.1 ──┴─▶ block 8, in memory until
 //     [1, 2]                                                                         its checkpoint is durable
-//                               Timeline: rows by revision
+//                               RevisionTimeline: rows by revision
 //                               [1, 2, 3, 4]
 //
 // A version is a row of numbers in typed arrays, not an object. Values and authors exist only in the blocks. Rows never
@@ -24,7 +24,7 @@ import { ColumnTable } from './column-table.ts';
 import { type KeyId, KeyTable } from './key-table.ts';
 import { OrderedKeys, type ScanOptions } from './ordered-keys.ts';
 import { Shortcuts } from './shortcuts.ts';
-import { Timeline } from './timeline.ts';
+import { RevisionTimeline } from './timeline.ts';
 import { maxPackedBytes, ValueCache } from './value-cache.ts';
 import { type Origin, type Version, type VersionFields, type VersionKind, versionKinds } from './version.ts';
 
@@ -57,7 +57,7 @@ export class VersionStore {
   readonly #digest: RunningDigest;
 
   /** Complete from the compacted revision on. The sweep takes older versions from its front. */
-  readonly timeline: Timeline = new Timeline((version) => this.revision(version));
+  readonly timeline: RevisionTimeline = new RevisionTimeline((version) => this.revision(version));
 
   /** The store keeps each key's current put in `digest`. Older versions are left out, so sweeping does not show. */
   constructor(blocks: BlockStore, digest: RunningDigest) {

@@ -1,7 +1,7 @@
 import type { Flow, LeaseId } from '@conclave/protocol';
 import type { StoredRecord } from '../checkpoint/table.ts';
 import type { Hash64 } from '../encoding/hash.ts';
-import { SessionRequests } from '../locks/lock.ts';
+import { SessionLocks } from '../locks/lock.ts';
 import type { Version } from '../mvcc/version.ts';
 import { ResponseRing } from './response-ring.ts';
 
@@ -38,7 +38,7 @@ export class Lease implements StoredRecord {
   }
 }
 
-export class Session extends SessionRequests {
+export class Session extends SessionLocks {
   readonly secretHash: Uint8Array;
   readonly metadata: Readonly<Record<string, string>>;
   /** Epoch of the last resumption, initially 0. New commands with an older epoch are rejected. */

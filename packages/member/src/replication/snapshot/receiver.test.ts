@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Index, MemberId, SnapshotMeta, Term } from '@conclave/core';
 import type { SnapshotStore } from '@conclave/storage';
-import { stubContext, stubLinks } from '../../../testing/stubs.ts';
+import { stubContext, stubMessenger } from '../../../testing/stubs.ts';
 import type { PeerMessage } from '../../peers/messages.ts';
 import { SnapshotReceiver } from './receiver.ts';
 
@@ -48,7 +48,7 @@ class Fixture {
         events: { unavailable: () => this.calls.push('fell behind') },
       }),
       { push: (input) => input.type === 'snapshotReceived' && this.calls.push(`received ${input.snapshot.id}`) },
-      stubLinks((message) => this.calls.push(describe(message))),
+      stubMessenger((message) => this.calls.push(describe(message))),
     );
   }
 

@@ -1,8 +1,8 @@
 import type { MemberId, Term } from '@conclave/core';
 import type { SnapshotStaging } from '@conclave/storage';
 import { asError, type MemberContext } from '../../component.ts';
-import type { PeerLinks } from '../../peers/links.ts';
 import type { Packed, SnapshotChunk } from '../../peers/messages.ts';
+import type { PeerMessenger } from '../../peers/messenger.ts';
 import { bounds } from '../../settings.ts';
 import type { RaftInbox } from '../raft-driver.ts';
 import { installingSnapshot } from './installer.ts';
@@ -23,7 +23,7 @@ interface QueuedMessage {
 export class SnapshotReceiver {
   readonly #context: MemberContext;
   readonly #driver: RaftInbox;
-  readonly #links: PeerLinks;
+  readonly #messenger: PeerMessenger;
   #staging: SnapshotStaging | null = null;
   /** ID of a complete snapshot that Raft has not yet installed or discarded. */
   #completedId: string | null = null;
@@ -35,12 +35,12 @@ export class SnapshotReceiver {
   #waiting: QueuedMessage[] = [];
   #isStopped = false;
 
-  constructor(context: MemberContext, driver: RaftInbox, links: PeerLinks) {
+  constructor(context: MemberContext, driver: RaftInbox, messenger: PeerMessenger) {
     this.#context = context;
     this.#driver = driver;
-    this.#links = links;
+    this.#messenger = messenger;
     for (const type of ['snapshotOffer', 'snapshotChunk', 'snapshotEnd'] as const) {
-      links.on(type, (from, message) => this.receive(from, message));
+      messenger.on(type, (from, message) => this.receive(from, message));
     }
   }
 
@@ -131,7 +131,7 @@ export class SnapshotReceiver {
    */
   #skipOffer(from: MemberId, id: string): void {
     if (this.#staging?.meta.id === id && this.#completedId !== id) this.discard(id);
-    this.#links.send(from, { type: 'snapshotProgress', id, next: 0, done: true, failure: null });
+    this.#messenger.send(from, { type: 'snapshotProgress', id, next: 0, done: true, failure: null });
   }
 
   async #handleChunk(from: MemberId, { bytes, id, number }: SnapshotChunk): Promise<void> {
@@ -157,7 +157,7 @@ export class SnapshotReceiver {
   #sendProgress(to: MemberId, id: string): void {
     if (this.#isStopped || this.#staging?.meta.id !== id) return;
     const { finished, next } = this.#staging;
-    this.#links.send(to, { type: 'snapshotProgress', id, next, done: finished, failure: null });
+    this.#messenger.send(to, { type: 'snapshotProgress', id, next, done: finished, failure: null });
   }
 
   /** A corrupt chunk is requested again. Any other error aborts the transfer, but leaves log and state intact. */
@@ -168,6 +168,6 @@ export class SnapshotReceiver {
     if ((error as { readonly code?: unknown }).code === 'bad-chunk') return this.#sendProgress(from, id);
     const next = this.#staging?.next ?? 0;
     this.#staging = null;
-    this.#links.send(from, { type: 'snapshotProgress', id, next, done: false, failure: reason });
+    this.#messenger.send(from, { type: 'snapshotProgress', id, next, done: false, failure: reason });
   }
 }

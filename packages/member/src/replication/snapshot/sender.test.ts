@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Index, Input, MemberId, Term } from '@conclave/core';
 import type { SnapshotExport } from '@conclave/storage';
-import { stubContext, stubLinks } from '../../../testing/stubs.ts';
+import { stubContext, stubMessenger } from '../../../testing/stubs.ts';
 import type { Timers } from '../../environment.ts';
 import type { PeerMessage } from '../../peers/messages.ts';
 import { bounds } from '../../settings.ts';
@@ -45,7 +45,7 @@ class Fixture {
     this.sender = new SnapshotSender(
       context,
       { push },
-      stubLinks((message) => this.sent.push(message)),
+      stubMessenger((message) => this.sent.push(message)),
     );
   }
 

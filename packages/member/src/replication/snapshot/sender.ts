@@ -3,8 +3,8 @@ import type { SnapshotDelivery } from '@conclave/protocol';
 import type { SnapshotExport } from '@conclave/storage';
 import { asError, type MemberContext } from '../../component.ts';
 import type { Cancel } from '../../environment.ts';
-import type { PeerLinks } from '../../peers/links.ts';
 import type { Packed } from '../../peers/messages.ts';
+import type { PeerMessenger } from '../../peers/messenger.ts';
 import { bounds } from '../../settings.ts';
 import type { RaftInbox } from '../raft-driver.ts';
 
@@ -46,17 +46,17 @@ interface Stream {
 export class SnapshotSender {
   readonly #context: MemberContext;
   readonly #driver: RaftInbox;
-  readonly #links: PeerLinks;
+  readonly #messenger: PeerMessenger;
   readonly #streams = new Map<SnapshotToken, Stream>();
   /** Backoff per member. Exports are expensive, so it applies after successful transfers too. */
   readonly #backoffs = new Map<MemberId, { readonly atMs: Millis; readonly delayMs: Millis }>();
   #sources: Source[] = [];
 
-  constructor(context: MemberContext, driver: RaftInbox, links: PeerLinks) {
+  constructor(context: MemberContext, driver: RaftInbox, messenger: PeerMessenger) {
     this.#context = context;
     this.#driver = driver;
-    this.#links = links;
-    links.on('snapshotProgress', (from, message) => this.handleProgress(from, message));
+    this.#messenger = messenger;
+    messenger.on('snapshotProgress', (from, message) => this.handleProgress(from, message));
   }
 
   get count(): number {
@@ -180,7 +180,7 @@ export class SnapshotSender {
   #sendOffer(stream: Stream): void {
     if (stream.source === null) return;
     const { meta } = stream.source.export;
-    this.#links.send(stream.member, { type: 'snapshotOffer', term: stream.term, meta });
+    this.#messenger.send(stream.member, { type: 'snapshotOffer', term: stream.term, meta });
   }
 
   /** Repeats the offer while the receiver is silent, which makes it report its position. Gives up at the timeout. */
@@ -231,10 +231,10 @@ export class SnapshotSender {
     const { id } = stream.source.export.meta;
     if (done === true) {
       stream.allSent = true;
-      this.#links.send(stream.member, { type: 'snapshotEnd', id, chunks: stream.next });
+      this.#messenger.send(stream.member, { type: 'snapshotEnd', id, chunks: stream.next });
       return;
     }
-    this.#links.send(stream.member, { type: 'snapshotChunk', id, number: stream.next++, bytes: value });
+    this.#messenger.send(stream.member, { type: 'snapshotChunk', id, number: stream.next++, bytes: value });
     this.#advance(stream);
   }
 

@@ -52,7 +52,7 @@ export class ReadJob implements Job {
     this.#services = services;
     this.#query = query.type === 'txn' && call.operation.length > maxDecodedBytes ? copyViews(call.operation) : query;
     if (query.type === 'range' && call.first !== undefined) this.#query = Object.assign(query, { first: call.first });
-    request.link.charge(costMs.read);
+    request.client.charge(costMs.read);
   }
 
   estimateResponseBytes(): number {
@@ -82,7 +82,7 @@ export class ReadJob implements Job {
   }
 
   recheck(): ProtocolError | null {
-    return this.request.link.caller.recheck(missingForOperation, this.#decoded);
+    return this.request.client.caller.recheck(missingForOperation, this.#decoded);
   }
 
   /** Most reads complete before their second sweep, so copying on the first would be wasted. */

@@ -3,16 +3,16 @@ import { test } from 'node:test';
 import type { Index, ReadId } from '@conclave/core';
 import type { Leadership, MemberContext } from '../../component.ts';
 import { ReadBarrier } from '../../replication/read-barrier.ts';
-import type { ClientLink } from '../client-link.ts';
 import type { Job } from '../job.ts';
+import type { ServiceClient } from '../service-client.ts';
 import { ReadPipeline } from './read-pipeline.ts';
 
-/** A pipeline with one link and the real barrier. The test plays the part of Raft. */
+/** A pipeline with one client and the real barrier. The test plays the part of Raft. */
 class Reads {
   readonly outcomes: string[] = [];
   readonly barrier: ReadBarrier;
   readonly pipeline: ReadPipeline;
-  readonly #link = { isClosed: false, admitReads: (jobs: Job[]) => jobs.map((job) => job.execute()) };
+  readonly #client = { isClosed: false, admitReads: (jobs: Job[]) => jobs.map((job) => job.execute()) };
 
   constructor() {
     const context = { clock: { nowMs: () => 0 }, machine: { applied: { index: 0 }, revision: 0 } } as MemberContext;
@@ -27,7 +27,7 @@ class Reads {
 
   read(name: string, deadlineMs = 1_000): void {
     const fail = (): void => void this.outcomes.push(`${name} failed`);
-    this.pipeline.wait(this.#link as unknown as ClientLink, {
+    this.pipeline.wait(this.#client as unknown as ServiceClient, {
       request: { bytes: 0, deadlineMs, outputBytes: 0, writeUs: 0, fail },
       consistency: 'linearizable',
       execute: () => void this.outcomes.push(name),

@@ -1,13 +1,13 @@
 import { IdMap, ProtocolError } from '@conclave/protocol';
 import type { Leadership, MemberContext } from '../../component.ts';
 import type { ReadBarrier } from '../../replication/read-barrier.ts';
-import { type ClientLink, closedError } from '../client-link.ts';
 import type { Job } from '../job.ts';
+import { closedError, type ServiceClient } from '../service-client.ts';
 
-/** Consecutive reads of one link that wait for the same state. */
+/** Consecutive reads of one client that wait for the same state. */
 interface Batch {
   readonly id: number;
-  readonly link: ClientLink;
+  readonly client: ServiceClient;
   readonly minRevision: number;
   jobs: Job[];
   /** The round of the barrier that it last joined. */
@@ -15,7 +15,7 @@ interface Batch {
 }
 
 /**
- * Holds each read until this member's state is recent enough, and then passes it to its link.
+ * Holds each read until this member's state is recent enough, and then passes it to its client.
  *
  * A linearizable read first passes the read barrier. Every read then waits until the state has reached `minRevision`.
  */
@@ -36,16 +36,16 @@ export class ReadPipeline {
     this.#barrier = barrier;
   }
 
-  wait(link: ClientLink, job: Job): void {
+  wait(client: ServiceClient, job: Job): void {
     const { consistency, minRevision = 0 } = job;
     const latest = this.#latest;
     // A read may join only a round that has not started, or it could miss a newer write.
     const isOpen = latest !== null && latest.round !== null && latest.round === this.#barrier.openRound;
-    if (isOpen && consistency !== 'local' && latest.link === link && latest.minRevision === minRevision) {
+    if (isOpen && consistency !== 'local' && latest.client === client && latest.minRevision === minRevision) {
       latest.jobs.push(job);
       return;
     }
-    const batch = { id: this.#nextId++, link, minRevision, jobs: [job], round: null };
+    const batch = { id: this.#nextId++, client, minRevision, jobs: [job], round: null };
     this.#pending.set(batch.id, batch);
     if (consistency === 'local') this.#release(batch);
     else this.#confirm(batch);
@@ -62,7 +62,7 @@ export class ReadPipeline {
 
   #release(batch: Batch): void {
     if (this.#context.machine.revision < batch.minRevision) this.#awaitingRevision.push(batch);
-    else if (this.#pending.delete(batch.id) !== undefined) batch.link.admitReads(batch.jobs);
+    else if (this.#pending.delete(batch.id) !== undefined) batch.client.admitReads(batch.jobs);
   }
 
   stateAdvanced(): void {
@@ -78,17 +78,17 @@ export class ReadPipeline {
     if (this.#hasLeader) for (const batch of this.#unconfirmed.splice(0)) this.#confirm(batch);
   }
 
-  /** Fails overdue reads, drops those of closed links, and retries the unconfirmed ones. */
+  /** Fails overdue reads, drops those of closed clients, and retries the unconfirmed ones. */
   sweep(nowMs: number): void {
     this.#latest = null;
     for (const batch of this.#pending.values()) {
-      const { jobs, link } = batch;
-      const isDue = ({ request }: Job): boolean => link.isClosed || request.deadlineMs <= nowMs;
+      const { jobs, client } = batch;
+      const isDue = ({ request }: Job): boolean => client.isClosed || request.deadlineMs <= nowMs;
       const due = jobs.filter(isDue);
       batch.jobs = jobs.filter((job) => !isDue(job));
       if (batch.jobs.length === 0) this.#pending.delete(batch.id);
       for (const job of batch.jobs) job.onSweep?.();
-      for (const { request } of due) request.fail(link.isClosed ? closedError : this.#timedOut());
+      for (const { request } of due) request.fail(client.isClosed ? closedError : this.#timedOut());
     }
     this.#unconfirmed = this.#unconfirmed.filter(this.#isPending);
     this.#awaitingRevision = this.#awaitingRevision.filter(this.#isPending);

@@ -2,7 +2,7 @@ import { type LeaseId, type LockName, ProtocolError } from '@conclave/protocol';
 import type { Notification, StateMachine } from '@conclave/state-machine';
 import type { AccessControl } from '../../access/access-control.ts';
 import type { Cancel } from '../../environment.ts';
-import type { ClientLink } from '../client-link.ts';
+import type { ServiceClient } from '../service-client.ts';
 
 /** A session and its lock requests, as far as this member has applied the log. */
 export interface JoinedSession {
@@ -18,11 +18,11 @@ export interface JoinedSession {
 }
 
 /**
- * Sessions that are used by links that last for one request, such as HTTP requests.
+ * Sessions that are used by clients that last for one request, such as HTTP requests.
  *
  * Resuming a session would cost a log entry per request, and a keepalive would fence the request that waits for a lock.
- * A link joins the session instead: it proves that it knows the secret, and sends its commands with epoch 0. Any number
- * of links on any member can do that at once. The client orders its commands by their sequence numbers.
+ * Such a client joins the session: it proves that it knows the secret, and sends its commands with epoch 0. Any number
+ * of clients on any member can do that at once. The client orders its commands by their sequence numbers.
  */
 export class JoinedSessions {
   readonly #access: AccessControl;
@@ -33,17 +33,17 @@ export class JoinedSessions {
     this.#access = access;
   }
 
-  async join(link: ClientLink, secret: Uint8Array): Promise<JoinedSession> {
+  async join(client: ServiceClient, secret: Uint8Array): Promise<JoinedSession> {
     const { machine } = this.#access.context;
     const session = await this.#find(secret);
     const owner = machine.ownerOf(session) ?? null;
-    if (owner !== null && owner !== link.caller.principal) {
+    if (owner !== null && owner !== client.caller.principal) {
       throw new ProtocolError('PERMISSION_DENIED', 'the session belongs to another principal');
     }
     if ((machine.session(session)?.epoch ?? 0) > 0) {
       throw new ProtocolError('FENCED', `session ${session} was resumed on a WebSocket connection`);
     }
-    link.sessions.joined = session;
+    client.sessions.joined = session;
     return {
       id: session,
       ttlMs: () => machine.sessionTtlMs(session),

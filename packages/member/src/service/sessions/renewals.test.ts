@@ -4,8 +4,8 @@ import type { MemberId } from '@conclave/core';
 import { leadership, stubContext } from '../../../testing/stubs.ts';
 import type { Timers } from '../../environment.ts';
 import { decodePeerFrame, encodePeerFrames } from '../../peers/codec.ts';
-import { PeerLinks } from '../../peers/links.ts';
 import type { Packed, PeerMessage } from '../../peers/messages.ts';
+import { PeerMessenger } from '../../peers/messenger.ts';
 import { Renewals } from './renewals.ts';
 
 const [leader, member] = [1 as MemberId, 2 as MemberId];
@@ -30,10 +30,10 @@ function startFollower(): Follower {
     setPeers: () => {},
   };
   const context = stubContext({ timers, transport, settings: { id: member } });
-  const links = new PeerLinks(context);
-  const renewals = new Renewals(context, links);
+  const messenger = new PeerMessenger(context);
+  const renewals = new Renewals(context, messenger);
   const receive = (message: PeerMessage): void => {
-    for (const frame of encodePeerFrames([message], 1)) links.receive(leader, frame);
+    for (const frame of encodePeerFrames([message], 1)) messenger.receive(leader, frame);
   };
   renewals.leadershipChanged(leadership(leader));
   const results: unknown[] = [];

@@ -2,8 +2,8 @@ import type { MemberId } from '@conclave/core';
 import { IdMap, type LeaseId } from '@conclave/protocol';
 import type { Leadership, LocalLeader, MemberContext, TtlCallback } from '../../component.ts';
 import type { Cancel, Channel, Timers } from '../../environment.ts';
-import { channelOf, type PeerLinks } from '../../peers/links.ts';
 import type { Packed, PeerRequestId } from '../../peers/messages.ts';
+import { channelOf, type PeerMessenger } from '../../peers/messenger.ts';
 import { bounds } from '../../settings.ts';
 
 interface InFlight {
@@ -18,18 +18,18 @@ interface InFlight {
  * messages of one turn still share a frame and a round of heartbeats.
  */
 export class Renewals {
-  readonly #links: PeerLinks;
+  readonly #messenger: PeerMessenger;
   readonly #timers: Timers;
   readonly #inFlight = new IdMap<InFlight>();
   #leaderId: MemberId | null = null;
   #localLeader: LocalLeader | null = null;
   #isStopped = false;
 
-  constructor({ timers }: MemberContext, links: PeerLinks) {
-    this.#links = links;
+  constructor({ timers }: MemberContext, messenger: PeerMessenger) {
+    this.#messenger = messenger;
     this.#timers = timers;
-    links.on('renew', (peer, message) => this.#handleRequest(peer, message));
-    links.on('renewed', (_, { request, ttlsMs }) => this.#settle(request, ttlsMs));
+    messenger.on('renew', (peer, message) => this.#handleRequest(peer, message));
+    messenger.on('renewed', (_, { request, ttlsMs }) => this.#settle(request, ttlsMs));
   }
 
   renew(leases: readonly LeaseId[], done: TtlCallback): void {
@@ -44,14 +44,14 @@ export class Renewals {
   #send(leases: readonly LeaseId[], isReadOnly: boolean, done: TtlCallback): void {
     if (this.#isStopped || this.#leaderId === null) return done(null);
     if (this.#localLeader !== null) return this.#callLessor(leases, isReadOnly, done);
-    const request = this.#links.nextRequestId();
+    const request = this.#messenger.nextRequestId();
     const cancelTimeout = this.#timers.after(bounds.renewalTimeoutMs, () => this.#settle(request, null));
     this.#inFlight.set(request, { done, cancelTimeout });
-    this.#links.send(this.#leaderId, { type: 'renew', request, isReadOnly, leases });
+    this.#messenger.send(this.#leaderId, { type: 'renew', request, isReadOnly, leases });
   }
 
   #handleRequest(peer: MemberId, { leases, isReadOnly, request }: Packed<'renew'>): void {
-    this.#callLessor(leases, isReadOnly, (ttlsMs) => this.#links.send(peer, { type: 'renewed', request, ttlsMs }));
+    this.#callLessor(leases, isReadOnly, (ttlsMs) => this.#messenger.send(peer, { type: 'renewed', request, ttlsMs }));
   }
 
   #callLessor(leases: readonly LeaseId[], isReadOnly: boolean, done: TtlCallback): void {
@@ -66,7 +66,7 @@ export class Renewals {
     this.#failInFlight();
   }
 
-  leaderLinkLost(channel: Channel): void {
+  leaderDisconnected(channel: Channel): void {
     if (channel === channelOf('renew')) this.#failInFlight();
   }
 

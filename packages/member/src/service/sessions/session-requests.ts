@@ -11,7 +11,7 @@ import {
 } from '@conclave/protocol';
 import { bookkeepingSteps, costMs } from '../../admission/cost.ts';
 import type { Leadership, MemberContext } from '../../component.ts';
-import type { PeerLinks } from '../../peers/links.ts';
+import type { PeerMessenger } from '../../peers/messenger.ts';
 import type { ReadBarrier } from '../../replication/read-barrier.ts';
 import { bounds } from '../../settings.ts';
 import type { Job } from '../job.ts';
@@ -19,8 +19,8 @@ import type { Request } from '../request.ts';
 import type { MutationResult } from '../writes/mutation.ts';
 import { completeWrite, type WriteRequests } from '../writes/write-requests.ts';
 import { Attachments } from './attachments.ts';
+import { expiredError } from './client-sessions.ts';
 import { type KeepaliveResult, Keepalives } from './keepalives.ts';
-import { expiredError } from './link-sessions.ts';
 import { Renewals } from './renewals.ts';
 
 const anonymous = { identity: { by: 'none' }, reason: null } as const;
@@ -34,15 +34,15 @@ export class SessionRequests {
   readonly #keepalives: Keepalives;
   #hasLeader = false;
 
-  constructor(context: MemberContext, writes: WriteRequests, links: PeerLinks, barrier: ReadBarrier) {
+  constructor(context: MemberContext, writes: WriteRequests, messenger: PeerMessenger, barrier: ReadBarrier) {
     this.#context = context;
     this.#writes = writes;
-    this.renewals = new Renewals(context, links);
+    this.renewals = new Renewals(context, messenger);
     this.#keepalives = new Keepalives(context, this.renewals, barrier);
   }
 
   open(request: Request, { metadata, secret, ttlMs }: SessionOpenRequest): Job {
-    const { flow, sessions } = request.link;
+    const { flow, sessions } = request.client;
     const limit = wireLimits.maxSessionsPerConnection;
     if (sessions.count >= limit) {
       const message = `this connection has ${sessions.count} sessions, the limit is ${limit}`;
@@ -58,8 +58,8 @@ export class SessionRequests {
   #opened(request: Request, result: MutationResult): void {
     if ('error' in result || result.response.type !== 'sessionOpen') return completeWrite(request, result);
     const { session } = result.response;
-    // A retried open must not take the session from a link that has resumed it in the meantime.
-    if (this.#context.machine.session(session)?.epoch === 0) request.link.sessions.attach(session, 0);
+    // A retried open must not take the session from a client that has resumed it in the meantime.
+    if (this.#context.machine.session(session)?.epoch === 0) request.client.sessions.attach(session, 0);
     if (!result.repeated) return completeWrite(request, result);
     // The TTL has been running since the first attempt, but the client counts from this one. Renew before responding.
     this.renewals.renew([session], (ttlsMs) => {
@@ -70,8 +70,8 @@ export class SessionRequests {
   }
 
   /**
-   * Moves sessions to this link and renews them. The new epochs go through the log, so a command with an older epoch is
-   * rejected no matter which member received it.
+   * Moves sessions to this client and renews them. The new epochs go through the log, so a command with an older epoch
+   * is rejected no matter which member received it.
    */
   resume(request: Request, { id, sessions: claims }: SessionResume): Job {
     if (claims.length === 0)
@@ -89,7 +89,7 @@ export class SessionRequests {
   #claimed(request: Request, claims: readonly { session: LeaseId; epoch: number }[], result: MutationResult): void {
     if ('error' in result || result.response.type !== 'sessionAttach')
       return request.fail(unconfirmedError('sessions'));
-    const { sessions } = request.link;
+    const { sessions } = request.client;
     const outcomes = result.response.sessions;
     const granted = claims
       .filter(({ epoch, session }, i) => (outcomes[i]?.ttlMs ?? null) !== null && sessions.attach(session, epoch))
@@ -106,15 +106,15 @@ export class SessionRequests {
   }
 
   keepalive(request: Request, { holds, id, leases }: Keepalive): Job {
-    const { link } = request;
-    link.charge(leases.length * costMs.lease);
-    // A link that has lost a session must not renew it, or the session could outlive its new owner.
+    const { client } = request;
+    client.charge(leases.length * costMs.lease);
+    // A client that has lost a session must not renew it, or the session could outlive its new owner.
     const isForeign = (lease: LeaseId): boolean =>
-      !link.sessions.has(lease) && this.#context.machine.session(lease) !== null;
+      !client.sessions.has(lease) && this.#context.machine.session(lease) !== null;
     let renewable = leases;
     if (leases.some(isForeign)) {
       for (const session of new Set(leases.filter(isForeign)))
-        link.notify({ type: 'sessionEnded', session, cause: 'fenced' });
+        client.notify({ type: 'sessionEnded', session, cause: 'fenced' });
       renewable = leases.filter((lease) => !isForeign(lease));
     }
     const done = (result: KeepaliveResult | null): void => {
@@ -126,7 +126,7 @@ export class SessionRequests {
   }
 
   leaseTimes(request: Request, { id, leases }: LeaseTimes): Job {
-    request.link.charge(costMs.read + leases.length * costMs.lease);
+    request.client.charge(costMs.read + leases.length * costMs.lease);
     const done = (remainingMs: readonly (number | null)[] | null): void => {
       if (remainingMs === null) return request.fail(unconfirmedError('read'));
       const times = leases.map((lease, i) => ({ lease, remainingMs: remainingMs[i] ?? null }));

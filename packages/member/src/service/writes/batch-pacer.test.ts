@@ -4,7 +4,7 @@ import type { Index } from '@conclave/core';
 import { stubContext } from '../../../testing/stubs.ts';
 import { virtualTime } from '../../../testing/virtual-time.ts';
 import { bounds } from '../../settings.ts';
-import { Scheduler } from '../../testing/scheduler.ts';
+import { VirtualScheduler } from '../../testing/scheduler.ts';
 import { BatchPacer } from './batch-pacer.ts';
 
 const [first, second] = [1 as Index, 2 as Index];
@@ -12,8 +12,8 @@ const { batchHold: hold, batchLinger: linger } = bounds;
 const busy = 16;
 
 /** Returns a pacer that has a batch in flight, and the times at which it wakes the driver. */
-function proposing(writes: number): { pacer: BatchPacer; scheduler: Scheduler; wakes: number[] } {
-  const scheduler = new Scheduler();
+function proposing(writes: number): { pacer: BatchPacer; scheduler: VirtualScheduler; wakes: number[] } {
+  const scheduler = new VirtualScheduler();
   const wakes: number[] = [];
   const pacer = new BatchPacer(stubContext(virtualTime(scheduler)), () => wakes.push(scheduler.now));
   assert.equal(pacer.isDue(writes, 0), true);

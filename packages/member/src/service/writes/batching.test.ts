@@ -6,7 +6,7 @@ import { get, put, RawClient } from '../../../testing/raw-client.ts';
 import { virtualTime } from '../../../testing/virtual-time.ts';
 import type { Member } from '../../member.ts';
 import { bounds } from '../../settings.ts';
-import { clientUrls, MemberCluster, Random, Scheduler } from '../../testing/index.ts';
+import { clientUrls, MemberCluster, Random, VirtualScheduler } from '../../testing/index.ts';
 
 const syncMs = 1;
 const roundingMs = 1e-6;
@@ -16,7 +16,7 @@ const timeoutMs = 30_000;
 type Put = (key: string, valueBytes?: number) => Promise<number>;
 
 class Fixture {
-  readonly #scheduler = new Scheduler();
+  readonly #scheduler = new VirtualScheduler();
   readonly cluster: MemberCluster;
 
   constructor(oneWayMs: number) {

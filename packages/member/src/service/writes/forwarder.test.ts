@@ -8,8 +8,8 @@ import type { Caller } from '../../access/caller.ts';
 import type { Admission } from '../../admission/admission.ts';
 import type { Channel, PeerTransport, Timers } from '../../environment.ts';
 import { decodePeerFrame } from '../../peers/codec.ts';
-import { PeerLinks } from '../../peers/links.ts';
 import type { Forward } from '../../peers/messages.ts';
+import { PeerMessenger } from '../../peers/messenger.ts';
 import { bounds } from '../../settings.ts';
 import type { Request } from '../request.ts';
 import { Mutation, type MutationResult } from './mutation.ts';
@@ -24,7 +24,7 @@ const maxBufferedBytes = 16_777_216;
 const maxFrameBytes = 67_108_864;
 const [sweepMs, heartbeatMs, latencyMs] = [250, 100, 1];
 
-/** A follower's write pipeline in virtual time, with a rate-limited link to a leader that responds immediately. */
+/** A follower's write pipeline in virtual time, with a rate-limited network to a leader that responds immediately. */
 class World {
   nowMs = 0;
   readonly writes: WritePipeline;
@@ -39,11 +39,11 @@ class World {
   /** If true, the follower receives no entries. */
   isBehind = false;
   readonly #bytesPerMs: number;
-  readonly #links: PeerLinks;
+  readonly #messenger: PeerMessenger;
   readonly #events: { readonly atMs: number; readonly run: () => void }[] = [];
   #turnScheduled = false;
   #isConnected = true;
-  /** When the link will have transmitted everything that was written so far. */
+  /** When the network will have transmitted everything that was written so far. */
   #drainedAtMs = 0;
 
   constructor(bytesPerSecond: number) {
@@ -62,11 +62,11 @@ class World {
       machine: { applied: { index: 0 } },
       events: { messagesLost: (_, channel) => this.lose(channel) },
     });
-    this.#links = new PeerLinks(context);
+    this.#messenger = new PeerMessenger(context);
     this.writes = new WritePipeline(context, {
       driver: { wake: () => this.#wake() },
       transfers: { isInProgress: false },
-      links: this.#links,
+      messenger: this.#messenger,
       admission: stub<Admission>({}),
     });
     const sweep = (): void => {
@@ -78,7 +78,7 @@ class World {
 
   write(
     name: string,
-    link: object,
+    client: object,
     bytes: number,
     then: () => void = () => {},
     deadlineMs: number = Number.POSITIVE_INFINITY,
@@ -99,7 +99,7 @@ class World {
     };
     const mutation = new Mutation(
       intent,
-      { from: 'client', caller: stub<Caller>({}), request: stub<Request>({}), link, respond },
+      { from: 'client', caller: stub<Caller>({}), request: stub<Request>({}), client, respond },
       deadlineMs,
     );
     this.writes.limitDeadline(mutation);
@@ -131,7 +131,7 @@ class World {
 
   /** Reports lost messages on a channel. */
   lose(channel: Channel): void {
-    this.writes.leaderLinkLost(channel);
+    this.writes.leaderDisconnected(channel);
   }
 
   /** Fills the socket's send buffer. */
@@ -157,9 +157,9 @@ class World {
     this.#turnScheduled = true;
     this.#after(0, () => {
       this.#turnScheduled = false;
-      this.#links.cork();
+      this.#messenger.cork();
       assert.deepEqual(this.writes.takeProposals(bounds.maxProposalsPerTurn), []);
-      this.#links.uncork();
+      this.#messenger.uncork();
     });
   }
 
@@ -207,18 +207,19 @@ class World {
   }
 }
 
-/** The pipeline uses a link only to tell whose writes keep their order. */
-const newLink = (): object => ({});
+/** The pipeline uses a client only to tell whose writes keep their order. */
+const newClient = (): object => ({});
 
-function links(count: number): object[] {
-  return Array.from({ length: count }, () => newLink());
+function clients(count: number): object[] {
+  return Array.from({ length: count }, () => newClient());
 }
 
 test('a backlog of 70 MB is forwarded once, in bounded frames, and a small write overtakes most of it', () => {
   const world = new World(125 * megabyte);
-  for (const [i, link] of links(10).entries()) for (let n = 0; n < 7; n++) world.write(`${i}/${n}`, link, megabyte);
+  for (const [i, client] of clients(10).entries())
+    for (let n = 0; n < 7; n++) world.write(`${i}/${n}`, client, megabyte);
   world.writes.leadershipChanged(leadership(leader));
-  world.write('small', newLink(), 100);
+  world.write('small', newClient(), 100);
   world.run(30_000, () => world.applied === 71);
   assert.equal(world.applied, 71);
   assert.ok(world.nowMs < 1_000, `70 MB at 125 MB/s took ${world.nowMs} ms`);
@@ -229,26 +230,28 @@ test('a backlog of 70 MB is forwarded once, in bounded frames, and a small write
 
 test('a backlog of 35 MB and a trickle of small writes cause no duplicates and no dropped frames', () => {
   const world = new World(125 * megabyte);
-  for (const [i, link] of links(5).entries()) for (let n = 0; n < 7; n++) world.write(`${i}/${n}`, link, megabyte);
+  for (const [i, client] of clients(5).entries())
+    for (let n = 0; n < 7; n++) world.write(`${i}/${n}`, client, megabyte);
   world.writes.leadershipChanged(leadership(leader));
-  const link = newLink();
+  const client = newClient();
   let submitted = 0;
   for (; submitted < 100; submitted++) {
-    world.write(`small ${submitted}`, link, 100);
+    world.write(`small ${submitted}`, client, 100);
     world.run(20);
   }
   world.run(30_000, () => world.applied === 35 + submitted);
   assert.deepEqual([world.applied, world.duplicates, world.rejected], [135, 0, 0]);
 });
 
-test('four clients saturate a 6 MB/s link, and a small write of a fifth completes within two seconds', () => {
+test('four clients saturate a 6 MB/s network, and a small write of a fifth completes within two seconds', () => {
   const world = new World(6 * megabyte);
   world.writes.leadershipChanged(leadership(leader));
   let submitted = 0;
-  const keepWriting = (link: object): void => world.write(`${submitted++}`, link, megabyte, () => keepWriting(link));
-  for (const link of links(4)) for (let n = 0; n < 7; n++) keepWriting(link);
+  const keepWriting = (client: object): void =>
+    world.write(`${submitted++}`, client, megabyte, () => keepWriting(client));
+  for (const client of clients(4)) for (let n = 0; n < 7; n++) keepWriting(client);
   world.run(8_000);
-  const fifth = newLink();
+  const fifth = newClient();
   const since = world.nowMs;
   let smallMs = 0;
   world.write('small', fifth, 100, () => {
@@ -260,11 +263,11 @@ test('four clients saturate a 6 MB/s link, and a small write of a fifth complete
   assert.ok(smallMs > 0 && smallMs < 2_000, `${smallMs} ms`);
 });
 
-test('large writes do not time out on the slowest supported link', () => {
+test('large writes do not time out on the slowest supported network', () => {
   const world = new World(bounds.minForwardBytesPerSecond);
   world.writes.leadershipChanged(leadership(leader));
-  const link = newLink();
-  for (let n = 0; n < 8; n++) world.write(`${n}`, link, 1_500_000);
+  const client = newClient();
+  for (let n = 0; n < 8; n++) world.write(`${n}`, client, 1_500_000);
   world.run(120_000, () => world.applied === 8);
   assert.deepEqual([world.applied, world.duplicates], [8, 0]);
 });
@@ -273,7 +276,7 @@ test('writes wait while the socket buffer is full, and continue when it has drai
   const world = new World(4 * megabyte);
   world.clog(maxBufferedBytes + megabyte);
   world.writes.leadershipChanged(leadership(leader));
-  world.write('one', newLink(), 100);
+  world.write('one', newClient(), 100);
   world.run(2_000);
   assert.deepEqual([world.frameBytes.length, world.rejected], [0, 0]);
   world.run(3_000, () => world.applied === 1);
@@ -285,7 +288,7 @@ test('a write whose response is lost is retried, whether or not other responses 
     const world = new World(125 * megabyte);
     world.losesResponse = isLost;
     world.writes.leadershipChanged(leadership(leader));
-    for (const [i, link] of links(10).entries()) world.write(`${i}`, link, 100);
+    for (const [i, client] of clients(10).entries()) world.write(`${i}`, client, 100);
     world.run(2 * bounds.forwardTimeoutMs, () => world.applied === 10);
     assert.equal(world.applied, 10);
     assert.equal(world.duplicates, isLost(1) ? 10 : 1);
@@ -295,8 +298,9 @@ test('a write whose response is lost is retried, whether or not other responses 
   world.losesResponse = (index) => index === 3;
   world.writes.leadershipChanged(leadership(leader));
   let submitted = 0;
-  const keepWriting = (link: object): void => world.write(`${submitted++}`, link, megabyte, () => keepWriting(link));
-  for (const link of links(10)) keepWriting(link);
+  const keepWriting = (client: object): void =>
+    world.write(`${submitted++}`, client, megabyte, () => keepWriting(client));
+  for (const client of clients(10)) keepWriting(client);
   world.run(8_000, () => world.responses.some(({ name }) => name === '2'));
   assert.ok(world.nowMs < bounds.forwardTimeoutMs + 2_500, `${world.nowMs} ms`);
   assert.equal(world.duplicates, 1);
@@ -306,7 +310,7 @@ test('a loss on the bulk channel retries forwarded writes, and a loss on the con
   for (const channel of ['control', 'bulk'] as const) {
     const world = new World(megabyte);
     world.writes.leadershipChanged(leadership(leader));
-    world.write('one', newLink(), megabyte);
+    world.write('one', newClient(), megabyte);
     world.run(500);
     world.lose(channel);
     world.run(10_000);
@@ -317,7 +321,7 @@ test('a loss on the bulk channel retries forwarded writes, and a loss on the con
 test('a write whose entry arrives in a snapshot fails with an unknown outcome', () => {
   const world = new World(125 * megabyte);
   world.isBehind = true;
-  for (const name of ['first', 'second']) world.write(name, newLink(), 100);
+  for (const name of ['first', 'second']) world.write(name, newClient(), 100);
   world.writes.leadershipChanged(leadership(leader));
   world.run(1_000, () => world.log.length === 2);
   world.run(10);
@@ -337,7 +341,7 @@ test('a write is not retried after its idempotency key may have expired, whateve
   world.losesResponse = () => true;
   world.isBehind = true;
   world.writes.leadershipChanged(leadership(leader));
-  world.write('once', newLink(), 100);
+  world.write('once', newClient(), 100);
   world.run(1_000, () => world.log.length === 1);
   world.writes.leadershipChanged(leadership(null));
   world.run(limits.idempotencyTtlMs);
@@ -355,10 +359,10 @@ test('after a long process pause, old requests with idempotency keys are not for
   world.writes.leadershipChanged(leadership(leader));
   world.run(1_000);
   world.nowMs += limits.idempotencyTtlMs;
-  world.write('long ago', newLink(), 100, undefined, world.nowMs + bounds.defaultDeadlineMs);
+  world.write('long ago', newClient(), 100, undefined, world.nowMs + bounds.defaultDeadlineMs);
   world.run(10_000);
   assert.deepEqual([world.log.length, world.responses.length], [0, 1]);
-  world.write('now', newLink(), 100, undefined, world.nowMs + bounds.defaultDeadlineMs);
+  world.write('now', newClient(), 100, undefined, world.nowMs + bounds.defaultDeadlineMs);
   world.run(10_000, () => world.applied === 1);
   assert.deepEqual([world.log.length, world.applied], [1, 1]);
 });

@@ -1,8 +1,8 @@
 import type { MemberId } from '@conclave/core';
 import { IdMap, limits } from '@conclave/protocol';
 import type { Clock } from '../../environment.ts';
-import type { PeerLinks } from '../../peers/links.ts';
 import type { PeerRequestId } from '../../peers/messages.ts';
+import type { PeerMessenger } from '../../peers/messenger.ts';
 import { bounds } from '../../settings.ts';
 import type { Mutation } from './mutation.ts';
 
@@ -20,10 +20,10 @@ const largestFrameBytes = bounds.peerFrameBytes + limits.maxOperationBytes;
  * Sends writes to the leader, and tracks each until the leader reports its log index or declines it.
  *
  * A window limits the writes in flight. The rest stay in the fair queue rather than in a socket buffer, which preserves
- * fairness and limits how many writes a broken link can lose.
+ * fairness and limits how many writes a broken connection can lose.
  */
 export class Forwarder {
-  readonly #links: PeerLinks;
+  readonly #messenger: PeerMessenger;
   readonly #clock: Clock;
   readonly #inFlight = new IdMap<Forwarded>();
   #bytes = 0;
@@ -31,25 +31,25 @@ export class Forwarder {
   #lastResponseMs = Number.NEGATIVE_INFINITY;
   #newestAcknowledged: PeerRequestId = 0;
 
-  constructor(links: PeerLinks, clock: Clock) {
-    this.#links = links;
+  constructor(messenger: PeerMessenger, clock: Clock) {
+    this.#messenger = messenger;
     this.#clock = clock;
   }
 
   /** Returns the free space in the window. It can be negative, because the last write may exceed the window. */
   availableBytes(leader: MemberId): number {
     // Abandoned requests may still fill the socket buffer, and the transport would drop new frames behind them.
-    if (this.#links.bulkBacklogBytes(leader) > bounds.forwardWindowBytes) return 0;
+    if (this.#messenger.bulkBacklogBytes(leader) > bounds.forwardWindowBytes) return 0;
     return this.#inFlight.size >= bounds.forwardWindowRequests ? 0 : bounds.forwardWindowBytes - this.#bytes;
   }
 
   send(leader: MemberId, mutation: Mutation): void {
-    const request = this.#links.nextRequestId();
+    const request = this.#messenger.nextRequestId();
     mutation.trace?.enter('forward');
     mutation.unresolvedAttempts++;
     this.#bytes += mutation.bytes;
     this.#inFlight.set(request, { mutation, sentAtMs: this.#clock.nowMs(), overtakenMs: null });
-    this.#links.send(leader, { type: 'forward', request, ...mutation.intent });
+    this.#messenger.send(leader, { type: 'forward', request, ...mutation.intent });
   }
 
   /** Records the leader's response. Returns the write, or `null` if it is no longer in flight. */
@@ -72,7 +72,7 @@ export class Forwarder {
   }
 
   /**
-   * Removes and returns the retryable writes whose request or response was probably lost. A slow link can delay a
+   * Removes and returns the retryable writes whose request or response was probably lost. A slow network can delay a
    * request for a long time, so the timeout restarts with each response, until a later request overtakes this one.
    */
   takeTimedOut(nowMs: number): Mutation[] {

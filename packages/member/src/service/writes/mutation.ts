@@ -11,8 +11,8 @@ import type { RequestTrace } from '../request-trace.ts';
 export type Origin =
   | {
       readonly from: 'client';
-      /** Identifies the link, whose writes keep their order. */
-      readonly link: object;
+      /** Identifies the client, whose writes keep their order. */
+      readonly client: object;
       readonly caller: Caller;
       readonly request: { leaveWriteWindow(): void };
       readonly respond: (result: MutationResult) => void;

@@ -18,7 +18,7 @@ import type { Mutation } from './mutation.ts';
 type Reviewed = (mutation: Mutation, outcome: Review | ProtocolError | null) => void;
 
 /**
- * Writes for which the state machine has asked for a review. The host reviews one write of each link at a time.
+ * Writes for which the state machine has asked for a review. The host reviews one write of each client at a time.
  *
  * A refusal goes through the log as well, because another attempt of the same write may have passed on another member.
  */
@@ -26,7 +26,7 @@ export class Reviews {
   readonly #context: MemberContext;
   readonly #admission: Admission;
   readonly #reviewed: Reviewed;
-  readonly #byLink = new Map<object, Set<Mutation>>();
+  readonly #byClient = new Map<object, Set<Mutation>>();
 
   constructor(context: MemberContext, admission: Admission, reviewed: Reviewed) {
     this.#context = context;
@@ -34,21 +34,21 @@ export class Reviews {
     this.#reviewed = reviewed;
   }
 
-  add(mutation: Mutation, link: object, caller: Caller): void {
-    const queue = this.#byLink.get(link);
+  add(mutation: Mutation, client: object, caller: Caller): void {
+    const queue = this.#byClient.get(client);
     if (queue !== undefined) queue.add(mutation);
-    else this.#drain(link, caller, new Set([mutation])).catch((error: unknown) => this.#context.events.failed(error));
+    else this.#drain(client, caller, new Set([mutation])).catch((error: unknown) => this.#context.events.failed(error));
   }
 
-  async #drain(link: object, caller: Caller, queue: Set<Mutation>): Promise<void> {
-    this.#byLink.set(link, queue);
+  async #drain(client: object, caller: Caller, queue: Set<Mutation>): Promise<void> {
+    this.#byClient.set(client, queue);
     for (const mutation of queue) {
       const outcome = await this.#review(mutation, caller, () => queue.has(mutation)).catch((error: unknown) =>
         toRequestError(this.#context, error, 'not-applied'),
       );
       if (queue.delete(mutation)) this.#reviewed(mutation, outcome);
     }
-    this.#byLink.delete(link);
+    this.#byClient.delete(client);
   }
 
   async #review({ bytes, intent }: Mutation, caller: Caller, isWanted: () => boolean): Promise<Review | null> {
@@ -78,17 +78,17 @@ export class Reviews {
   }
 
   *items(): Iterable<Mutation> {
-    for (const queue of this.#byLink.values()) yield* queue;
+    for (const queue of this.#byClient.values()) yield* queue;
   }
 
   remove(matches: (mutation: Mutation) => boolean): Mutation[] {
-    return [...this.#byLink.values()].flatMap((queue) =>
+    return [...this.#byClient.values()].flatMap((queue) =>
       [...queue].filter((item) => matches(item) && queue.delete(item)),
     );
   }
 
-  removeSource(link: object): Mutation[] {
-    const queue = this.#byLink.get(link);
+  removeSource(client: object): Mutation[] {
+    const queue = this.#byClient.get(client);
     const removed = [...(queue ?? [])];
     queue?.clear();
     return removed;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MemberId } from '@conclave/core';
-import { leadership, stub, stubContext, stubLinks } from '../../../testing/stubs.ts';
+import { leadership, stub, stubContext, stubMessenger } from '../../../testing/stubs.ts';
 import type { Caller } from '../../access/caller.ts';
 import type { Admission } from '../../admission/admission.ts';
 import type { Clock } from '../../environment.ts';
@@ -19,7 +19,7 @@ function leaderPipeline(clock: Clock, wake: () => void): WritePipeline {
   const writes = new WritePipeline(context, {
     driver: { wake },
     transfers: { isInProgress: false },
-    links: stubLinks(),
+    messenger: stubMessenger(),
     admission: stub<Admission>({}),
   });
   writes.leadershipChanged(leadership(1, { clock: { stamp: () => stamp }, space: { admit: () => true } }));
@@ -46,7 +46,7 @@ function submit(
   writes.submit(
     new Mutation(
       intent,
-      { from: 'client', caller: stub<Caller>({}), request: stub<Request>({}), link: {}, respond },
+      { from: 'client', caller: stub<Caller>({}), request: stub<Request>({}), client: {}, respond },
       deadlineMs,
     ),
   );

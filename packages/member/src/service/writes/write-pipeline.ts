@@ -13,8 +13,8 @@ import type { Admission } from '../../admission/admission.ts';
 import { FairQueue, type Source } from '../../admission/fair-queue.ts';
 import { type Leadership, type LocalLeader, type MemberContext, type Timestamps } from '../../component.ts';
 import type { Cancel, Channel } from '../../environment.ts';
-import { channelOf, type PeerLinks } from '../../peers/links.ts';
 import type { Forward, Packed, PeerRequestId, Proposed } from '../../peers/messages.ts';
+import { channelOf, type PeerMessenger } from '../../peers/messenger.ts';
 import type { LeaderTransfers } from '../../replication/leader-transfers.ts';
 import type { RaftDriver } from '../../replication/raft-driver.ts';
 import type { ProposalSource } from '../../replication/replication.ts';
@@ -30,7 +30,7 @@ import { Reviews } from './reviews.ts';
 interface WriteDependencies {
   readonly driver: Pick<RaftDriver, 'wake'>;
   readonly transfers: Pick<LeaderTransfers, 'isInProgress'>;
-  readonly links: PeerLinks;
+  readonly messenger: PeerMessenger;
   readonly admission: Admission;
 }
 
@@ -72,7 +72,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
   readonly #context: MemberContext;
   readonly #driver: WriteDependencies['driver'];
   readonly #transfers: WriteDependencies['transfers'];
-  readonly #links: PeerLinks;
+  readonly #messenger: PeerMessenger;
   readonly #queue = new FairQueue<Mutation>(({ bytes }) => bytes);
   /** Proposals of the current turn that Raft has not accepted or rejected yet. */
   #proposing = new IdMap<readonly Mutation[]>();
@@ -82,23 +82,23 @@ export class WritePipeline implements ProposalSource, CommitListener {
   readonly #idempotencyDeadline: IdempotencyDeadline;
   #leaderId: MemberId | null = null;
   #localLeader: LocalLeader | null = null;
-  #isLinkDown = false;
-  #linkRetryTimer: Cancel | null = null;
+  #isDisconnected = false;
+  #reconnectTimer: Cancel | null = null;
   #nextProposalId = 1;
   #pendingCount = 0;
 
-  constructor(context: MemberContext, { admission, driver, links, transfers }: WriteDependencies) {
+  constructor(context: MemberContext, { admission, driver, messenger, transfers }: WriteDependencies) {
     this.#context = context;
     this.#driver = driver;
     this.#transfers = transfers;
-    this.#links = links;
+    this.#messenger = messenger;
     this.#pacer = new BatchPacer(context, () => driver.wake());
-    this.#forwarder = new Forwarder(links, context.clock);
+    this.#forwarder = new Forwarder(messenger, context.clock);
     this.#reviews = new Reviews(context, admission, (mutation, outcome) => this.#reviewed(mutation, outcome));
     this.#idempotencyDeadline = new IdempotencyDeadline(context.clock);
-    links.on('forward', (peer, message) => this.handleForward(peer, message));
-    links.on('proposed', (peer, message) => this.handleProposed(peer, message));
-    links.on('declined', (peer, message) => this.#handleDeclined(peer, message));
+    messenger.on('forward', (peer, message) => this.handleForward(peer, message));
+    messenger.on('proposed', (peer, message) => this.handleProposed(peer, message));
+    messenger.on('declined', (peer, message) => this.#handleDeclined(peer, message));
   }
 
   get pendingCount(): number {
@@ -234,7 +234,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
     }
     this.#pendingCount--;
     if (origin.from === 'peer')
-      this.#links.send(origin.peer, { type: 'proposed', request: origin.request, index, term, position });
+      this.#messenger.send(origin.peer, { type: 'proposed', request: origin.request, index, term, position });
   }
 
   rejected(id: ProposalId, reason: Failure['reason']): void {
@@ -266,7 +266,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
   }
 
   #forward(leaderId: MemberId, max: number): void {
-    const availableBytes = this.#isLinkDown ? 0 : this.#forwarder.availableBytes(leaderId);
+    const availableBytes = this.#isDisconnected ? 0 : this.#forwarder.availableBytes(leaderId);
     // The leader's next response wakes the driver again, and so does the next sweep.
     if (availableBytes <= 0) return;
     for (const mutation of this.#dequeue(max, availableBytes)) {
@@ -303,19 +303,19 @@ export class WritePipeline implements ProposalSource, CommitListener {
     this.#leaderId = leaderId;
     this.#localLeader = local;
     this.#pacer.reset();
-    this.#isLinkDown = false;
+    this.#isDisconnected = false;
     this.#retryForwarded();
     this.#wakeIfQueued();
   }
 
-  /** Retries forwarded writes after one heartbeat interval. An immediate retry would spin while the link is down. */
-  leaderLinkLost(channel: Channel): void {
+  /** Retries forwarded writes after one heartbeat interval. An immediate retry would spin while disconnected. */
+  leaderDisconnected(channel: Channel): void {
     if (channel !== channelOf('forward')) return;
-    this.#isLinkDown = true;
+    this.#isDisconnected = true;
     this.#retryForwarded();
-    this.#linkRetryTimer ??= this.#context.timers.after(this.#context.settings.heartbeatMs, () => {
-      this.#linkRetryTimer = null;
-      this.#isLinkDown = false;
+    this.#reconnectTimer ??= this.#context.timers.after(this.#context.settings.heartbeatMs, () => {
+      this.#reconnectTimer = null;
+      this.#isDisconnected = false;
       this.#wakeIfQueued();
     });
   }
@@ -339,10 +339,10 @@ export class WritePipeline implements ProposalSource, CommitListener {
 
   /** A review can take seconds, during which the write must not keep others out of the log. */
   unreviewed(mutation: Mutation): void {
-    const { caller, link, request } = clientOf(mutation);
+    const { caller, client, request } = clientOf(mutation);
     mutation.unresolvedAttempts--;
     request.leaveWriteWindow();
-    this.#reviews.add(mutation, link, caller);
+    this.#reviews.add(mutation, client, caller);
   }
 
   #reviewed(mutation: Mutation, outcome: Review | ProtocolError | null): void {
@@ -368,10 +368,10 @@ export class WritePipeline implements ProposalSource, CommitListener {
     if (this.#queue.length > 0) this.#driver.wake();
   }
 
-  /** Drops the queued writes of a closed link. Writes that are already in flight continue. */
-  linkClosed(link: object): void {
+  /** Drops the queued writes of a closed client. Writes that are already in flight continue. */
+  clientClosed(client: object): void {
     for (const stage of [this.#queue, this.#reviews])
-      for (const mutation of stage.removeSource(link)) this.#reject(mutation, 'UNAVAILABLE');
+      for (const mutation of stage.removeSource(client)) this.#reject(mutation, 'UNAVAILABLE');
   }
 
   /** Fails overdue writes, and retries forwarded writes that the leader has not acknowledged in time. */
@@ -387,11 +387,11 @@ export class WritePipeline implements ProposalSource, CommitListener {
   }
 
   stop(): void {
-    this.#linkRetryTimer?.();
+    this.#reconnectTimer?.();
     this.#pacer.reset();
     const pending = [...this.#stages.flatMap((stage) => stage.remove(() => true)), ...this.#proposing.values().flat()];
     this.#proposing = new IdMap();
-    // Forwarded writes are not declined. Their senders retry them when they lose the link to this member.
+    // Forwarded writes are not declined. Their senders retry them when they lose the connection to this member.
     for (const mutation of pending) this.complete(mutation, mutation.failure('UNAVAILABLE', errorMessages.UNAVAILABLE));
   }
 
@@ -415,7 +415,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
   /** Drops a forwarded write or an internal command that did not reach the log. */
   #decline({ origin }: Mutation, code: ErrorCode): void {
     this.#pendingCount--;
-    if (origin.from === 'peer') this.#links.send(origin.peer, { type: 'declined', request: origin.request, code });
+    if (origin.from === 'peer') this.#messenger.send(origin.peer, { type: 'declined', request: origin.request, code });
   }
 }
 
@@ -425,8 +425,8 @@ function clientOf({ origin }: Mutation): Extract<Origin, { readonly from: 'clien
   throw new Error(`a write from the ${origin.from} waited for its result`);
 }
 
-/** Each link is a source of the fair queue. So is each peer, which has already interleaved its own clients. */
+/** Each client is a source of the fair queue. So is each peer, which has already interleaved its own clients. */
 function sourceOf({ origin }: Mutation): Source {
-  if (origin.from === 'client') return origin.link;
+  if (origin.from === 'client') return origin.client;
   return origin.from === 'peer' ? origin.peer : 'leader';
 }

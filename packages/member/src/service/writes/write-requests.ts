@@ -8,7 +8,7 @@ import type { Request } from '../request.ts';
 import { type Intent, Mutation, type MutationResult } from './mutation.ts';
 import type { WritePipeline } from './write-pipeline.ts';
 
-/** The part of a command that depends on the call. The link supplies the rest. */
+/** The part of a command that depends on the call. The client supplies the rest. */
 type Write = Omit<Intent, 'author' | 'rulesIndex' | 'review'>;
 
 /** Validates writes, and turns them into jobs for the write pipeline. */
@@ -25,16 +25,16 @@ export class WriteRequests {
 
   mutate(request: Request, { identity, operation, reason }: Mutate, decoded: ClientOperation): Job {
     const { machine, settings } = this.#context;
-    const { link } = request;
+    const { client } = request;
     if (isReadOnly(decoded))
       throw new ProtocolError('INVALID_ARGUMENT', `operation: ${decoded.type} only reads, so send it as a query`);
     if (decoded.type === 'rulesSet') this.#policy.assertModeAllowed(decoded);
     assertCommandEnabled(decoded.type, machine.level, commandsOf(settings));
-    if (identity.by === 'session') link.sessions.assertAttached(identity);
+    if (identity.by === 'session') client.sessions.assertAttached(identity);
     if (!machine.hasRoomForResponse(identity, decoded))
       throw new ProtocolError('OVERLOADED', "the client's sessions have too many unacknowledged responses");
     // A session's commands count against the client that opened it.
-    const write = { identity, reason, flow: identity.by === 'session' ? null : link.flow, operation };
+    const write = { identity, reason, flow: identity.by === 'session' ? null : client.flow, operation };
     const steps = stepsOf(decoded) + stepsPerDeletion * machine.estimateDeletions(decoded);
     return this.job(request, write, steps, null, machine.estimateResponseBytes(decoded));
   }
@@ -50,8 +50,8 @@ export class WriteRequests {
     onResult: ((result: MutationResult) => void) | null,
     responseBytes = 0,
   ): Job {
-    const { link } = request;
-    const { author, caller } = link;
+    const { client } = request;
+    const { author, caller } = client;
     const intent = {
       identity,
       author,
@@ -63,7 +63,7 @@ export class WriteRequests {
       isIdempotent,
     };
     const respond = onResult ?? ((result) => completeWrite(request, result));
-    const mutation = new Mutation(intent, { from: 'client', link, caller, request, respond }, request.deadlineMs);
+    const mutation = new Mutation(intent, { from: 'client', client, caller, request, respond }, request.deadlineMs);
     mutation.trace = request.trace;
     this.#pipeline.limitDeadline(mutation);
     return {

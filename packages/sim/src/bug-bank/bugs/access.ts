@@ -19,9 +19,9 @@ const planted: readonly Bug[] = [
     seenIn: 'ZooKeeper CVE-2024-23944',
     edits: [
       {
-        file: 'member/src/service/links.ts',
+        file: 'member/src/service/service-clients.ts',
         find: 'else if (mayForbidWatches)',
-        replace: 'else if (mayForbidWatches && link.isClosed)',
+        replace: 'else if (mayForbidWatches && client.isClosed)',
       },
     ],
   },
@@ -31,8 +31,8 @@ const planted: readonly Bug[] = [
     seenIn: 'nats-server#5477',
     edits: [
       {
-        file: 'member/src/service/links.ts',
-        find: '      link.end(refusal, null);\n    } else if (mayForbidWatches)',
+        file: 'member/src/service/service-clients.ts',
+        find: '      client.end(refusal, null);\n    } else if (mayForbidWatches)',
         replace: '    } else if (mayForbidWatches)',
       },
     ],
@@ -45,21 +45,21 @@ const planted: readonly Bug[] = [
       // A snapshot disconnects all clients, which masks the bug. Admins are still disconnected: otherwise their watches
       // would miss events, and the bug would be caught for a reason other than access.
       {
-        file: 'member/src/service/links.ts',
-        find: '  redirect(reason: string): void {\n    for (const link of this.all)\n',
+        file: 'member/src/service/service-clients.ts',
+        find: '  redirect(reason: string): void {\n    for (const client of this.all)\n',
         replace: `  skipRules(): void {
     this.#rules = this.#access.context.machine.rules;
   }
 
   redirect(reason: string): void {
-    for (const link of this.all)
-      if (!reason.includes('snapshot') || link.state === 'new' || link.caller.permissions.isAdmin)
+    for (const client of this.all)
+      if (!reason.includes('snapshot') || client.state === 'new' || client.caller.permissions.isAdmin)
 `,
       },
       {
         file: 'member/src/service/request-service.ts',
-        find: 'skipTo(index);\n    this.#links.applyRules();',
-        replace: 'skipTo(index);\n    this.#links.skipRules();',
+        find: 'skipTo(index);\n    this.#clients.applyRules();',
+        replace: 'skipTo(index);\n    this.#clients.skipRules();',
       },
     ],
   },

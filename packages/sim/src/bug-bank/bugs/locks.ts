@@ -20,7 +20,7 @@ const planted: readonly Bug[] = [
     seenIn: 'ZooKeeper, session moved (ZOOKEEPER-710)',
     edits: [
       {
-        file: 'member/src/service/sessions/link-sessions.ts',
+        file: 'member/src/service/sessions/client-sessions.ts',
         find: '    if (current === epoch) return;\n',
         replace: '    if (current === epoch || epoch >= 0) return;\n',
       },

@@ -1,4 +1,4 @@
-import type { Random, Scheduler, VirtualProcess } from '@conclave/member/testing';
+import type { Random, VirtualProcess, VirtualScheduler } from '@conclave/member/testing';
 import type { ClientAccess, ClientProcess } from '../client-process.ts';
 import type { SocketWorld } from '../client-socket.ts';
 import type { MemberHost } from '../host.ts';
@@ -19,7 +19,7 @@ import type { AccessSettings } from './settings.ts';
 import type { WireObserver } from './wiretap.ts';
 
 interface World {
-  readonly scheduler: Scheduler;
+  readonly scheduler: VirtualScheduler;
   readonly process: VirtualProcess;
   readonly sockets: SocketWorld;
   readonly hosts: readonly MemberHost[];

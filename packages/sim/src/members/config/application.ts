@@ -1,6 +1,6 @@
 import { ConclaveError, type ConfigCache, type Rollout, type StandardSchema } from '@conclave/client';
 import { instance } from '@conclave/config';
-import type { Random, Scheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/testing';
 import { assertInvariant } from '../../violation.ts';
 import { expectedError } from '../calls.ts';
 import { ApplicationError, type ClientProcess } from '../client-process.ts';
@@ -11,7 +11,7 @@ import { type Harm, isJson, type Values } from './values.ts';
 
 interface World {
   readonly settings: ConfigSettings;
-  readonly scheduler: Scheduler;
+  readonly scheduler: VirtualScheduler;
   readonly values: Values;
   readonly observers: readonly ConfigObserver[];
   readonly counts: Record<'applicationRestarts' | 'applicationPauses' | 'cacheStarts', number>;

@@ -1,4 +1,4 @@
-import type { Random, Scheduler, VirtualProcess } from '@conclave/member/testing';
+import type { Random, VirtualProcess, VirtualScheduler } from '@conclave/member/testing';
 import { AccessHistory } from '../access/history.ts';
 import { root } from '../access/rules-admin.ts';
 import type { ClientAccess, ClientProcess } from '../client-process.ts';
@@ -24,7 +24,7 @@ import type { ConfigSettings } from './settings.ts';
 import { Values } from './values.ts';
 
 interface World {
-  readonly scheduler: Scheduler;
+  readonly scheduler: VirtualScheduler;
   readonly process: VirtualProcess;
   readonly sockets: SocketWorld;
   readonly hosts: readonly MemberHost[];

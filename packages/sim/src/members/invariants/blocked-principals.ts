@@ -55,7 +55,7 @@ export class BlockedPrincipals implements WireObserver {
   }
 
   #checkConnections(member: number, applied: number, connections: Set<TappedConnection>): void {
-    for (const tapped of connections) if (tapped.connection.link.isClosed) connections.delete(tapped);
+    for (const tapped of connections) if (tapped.connection.client.isClosed) connections.delete(tapped);
     for (const { token } of connections) {
       const refusal = this.#history.refusal(applied, token, []);
       assertInvariant(

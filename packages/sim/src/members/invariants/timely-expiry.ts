@@ -1,5 +1,5 @@
 import type { Member } from '@conclave/member';
-import type { Scheduler } from '@conclave/member/testing';
+import type { VirtualScheduler } from '@conclave/member/testing';
 import type { ClientMessage, MemberMessage } from '@conclave/protocol';
 import { assertInvariant } from '../../violation.ts';
 import { type AccessHistory, sessionsUsedBy } from '../access/history.ts';
@@ -10,7 +10,7 @@ import type { AppliedCommand } from '../oracle.ts';
 import type { PeerNetwork } from '../peer-network.ts';
 
 interface Cluster {
-  readonly scheduler: Scheduler;
+  readonly scheduler: VirtualScheduler;
   readonly hosts: readonly MemberHost[];
   readonly network: Pick<PeerNetwork, 'isPartitioned'>;
 }

@@ -50,12 +50,12 @@ export interface User {
 }
 
 /** An in-memory cluster that enforces access rules, unless the options say otherwise. */
-export class SecureCluster {
+export class SecureMembers {
   readonly members: MemberCluster;
   readonly audit: readonly AuditEvent[];
   #users = 0;
 
-  static async start(size: number, options: Parameters<typeof startMembers>[2] = {}): Promise<SecureCluster> {
+  static async start(size: number, options: Parameters<typeof startMembers>[2] = {}): Promise<SecureMembers> {
     const audit: AuditEvent[] = [];
     const defaults = {
       access: 'enforced',
@@ -64,7 +64,7 @@ export class SecureCluster {
     } as const;
     const members = await startMembers(size, undefined, { ...defaults, ...options });
     await until(() => members.ids.every((id) => members.member(id)?.status.hasQuorum === true));
-    return new SecureCluster(members, audit);
+    return new SecureMembers(members, audit);
   }
 
   private constructor(members: MemberCluster, audit: readonly AuditEvent[]) {

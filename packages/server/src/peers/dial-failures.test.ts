@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MemberId } from '@conclave/member';
 import { bounds } from '../bounds.ts';
-import { type LinkFailure, LinkFailures } from './link-failures.ts';
+import { type DialFailure, DialFailures } from './dial-failures.ts';
 
-const { peerSilenceMs: graceMs, linkFailureReminderMs: reminderMs } = bounds;
+const { peerSilenceMs: graceMs, dialFailureReminderMs: reminderMs } = bounds;
 
 /** Fails an attempt every second, alternating between the URLs, and returns the times of the log lines. */
-function loggedAt(failure: LinkFailure, untilMs: number, urls = ['ws://a:1']): number[] {
+function loggedAt(failure: DialFailure, untilMs: number, urls = ['ws://a:1']): number[] {
   const times: number[] = [];
   let nowMs = 0;
-  const failures = new LinkFailures(2 as MemberId, { warn: () => void times.push(nowMs) });
+  const failures = new DialFailures(2 as MemberId, { warn: () => void times.push(nowMs) });
   for (; nowMs <= untilMs; nowMs += 1_000) failures.record(urls[(nowMs / 1_000) % urls.length] ?? '', failure, nowMs);
   return times;
 }

@@ -1,10 +1,10 @@
 import { type Account, costMs } from '@conclave/member';
 import { ProtocolError } from '@conclave/protocol';
 import type { Encoded, Requests, Responses, UnaryHandler } from './call.ts';
-import type { Connection, ConnectionCall } from './connection.ts';
+import { CallContext, type CallOwner, responseHeader } from './call-context.ts';
+import type { ConnectionCall, EtcdConnection } from './connection.ts';
 import { etcdLimits } from './limits.ts';
-import type { Link, Turn } from './link.ts';
-import { type CallOwner, LinkCall, responseHeader } from './link-call.ts';
+import type { Login, Turn } from './login.ts';
 import type { Method } from './methods.ts';
 import { codes, errors, StatusError, toStatus } from './status.ts';
 
@@ -20,7 +20,7 @@ export interface Metadata {
 
 /** The transport's side of one call. */
 export interface Wire {
-  /** The call is accepted. The transport now reads its requests, and calls `Exchange.wake` as they arrive. */
+  /** The call is accepted. The transport now reads its requests, and calls `Rpc.wake` as they arrive. */
   start(): void;
   /** Bytes of requests that have arrived, in whole or in part, and that `read` has not returned. */
   readonly backlogBytes: number;
@@ -30,7 +30,7 @@ export interface Wire {
   frame(response: object | Encoded): Encoded;
   /** Only one write is in progress at a time. `done` need not be called if the client is gone. */
   write(bytes: Uint8Array, done: () => void): void;
-  /** Ends the response after the write in progress. The transport then calls `Exchange.closed`, or has already. */
+  /** Ends the response after the write in progress. The transport then calls `Rpc.closed`, or has already. */
   end(status: StatusError | null): void;
   /** Drops everything that is unsent, because the client does not read it. */
   reset(): void;
@@ -47,14 +47,14 @@ function countObjects(value: unknown): number {
 }
 
 /** Runs one call from its metadata to its status, for any transport. */
-export class Exchange implements ConnectionCall, CallOwner, Turn {
+export class Rpc implements ConnectionCall, CallOwner, Turn {
   readonly deadlineMs: number;
-  link: Link | null = null;
-  readonly #connection: Connection;
+  login: Login | null = null;
+  readonly #connection: EtcdConnection;
   readonly #method: Method;
   readonly #metadata: Metadata;
   readonly #wire: Wire;
-  #call: LinkCall | null = null;
+  #call: CallContext | null = null;
   /** The handler of a stream, once it runs. */
   #requests: Requests<object> | null = null;
   /** `idle` means that the next request can be handled, but has not arrived or has no room for its response. */
@@ -68,12 +68,12 @@ export class Exchange implements ConnectionCall, CallOwner, Turn {
   #unsent: Uint8Array[] = [];
   #onWritten: (() => void)[] = [];
   #isWriting = false;
-  /** Bytes of the link's `output` that the unsent responses and the write in progress hold. */
+  /** Bytes of the login's `output` that the unsent responses and the write in progress hold. */
   #outputBytes = 0;
   #inputWaitMs = 0;
   #outputWaitMs = 0;
 
-  constructor(connection: Connection, method: Method, metadata: Metadata, wire: Wire) {
+  constructor(connection: EtcdConnection, method: Method, metadata: Metadata, wire: Wire) {
     this.deadlineMs = metadata.timeoutMs === null ? Number.POSITIVE_INFINITY : performance.now() + metadata.timeoutMs;
     this.#connection = connection;
     this.#method = method;
@@ -104,16 +104,16 @@ export class Exchange implements ConnectionCall, CallOwner, Turn {
 
   opened(): void {
     const method = this.#method;
-    const link = this.link as Link;
+    const login = this.login as Login;
     const { host } = this.#connection;
     if (this.#status !== undefined) return;
-    if (method.kind === 'authenticate') return this.#respond({ header: responseHeader(host), token: link.token });
-    if (this.#memory !== link.memory) {
-      if (!link.memory.take(this.#reservedBytes)) return this.abort(errors.tooManyRequests);
+    if (method.kind === 'authenticate') return this.#respond({ header: responseHeader(host), token: login.token });
+    if (this.#memory !== login.memory) {
+      if (!login.memory.take(this.#reservedBytes)) return this.abort(errors.tooManyRequests);
       this.#memory.add(-this.#reservedBytes);
-      this.#memory = link.memory;
+      this.#memory = login.memory;
     }
-    this.#call = new LinkCall(host, link, this);
+    this.#call = new CallContext(host, login, this);
     this.#input = 'idle';
     this.#wire.start();
     if (method.kind === 'unary') return;
@@ -144,10 +144,10 @@ export class Exchange implements ConnectionCall, CallOwner, Turn {
   wake(): void {
     if (this.#input !== 'idle') return;
     // A client that does not read its responses must not cause more of them.
-    if (this.#outputBytes > 0 && this.link?.client.output.hasRoom(0) === false) return;
+    if (this.#outputBytes > 0 && this.login?.client.output.hasRoom(0) === false) return;
     this.#input = 'queued';
     const { host, peer } = this.#connection;
-    if (this.link !== null) this.link.schedule(this);
+    if (this.login !== null) this.login.schedule(this);
     else void host.member.admission.scheduler.inTurn(peer.flow, this.backlogBytes, () => this.step());
   }
 
@@ -169,7 +169,7 @@ export class Exchange implements ConnectionCall, CallOwner, Turn {
   }
 
   #runUnary(handler: UnaryHandler<object, object>, request: object): void {
-    const call = this.#call as LinkCall;
+    const call = this.#call as CallContext;
     // A transaction can take a hundred times its size once it is decoded.
     this.reserve(countObjects(request) * etcdLimits.objectBytes);
     call
@@ -243,7 +243,7 @@ export class Exchange implements ConnectionCall, CallOwner, Turn {
 
   #addOutput(bytes: number): void {
     this.#outputBytes += bytes;
-    this.link?.client.output.add(bytes);
+    this.login?.client.output.add(bytes);
   }
 
   #flush(): void {
@@ -254,7 +254,7 @@ export class Exchange implements ConnectionCall, CallOwner, Turn {
     this.#onWritten = [];
     this.#isWriting = true;
     // A client is not charged for watch events, because it does not control their size.
-    if (this.#requests === null) this.link?.client.charge(batch.length * costMs.sentByte);
+    if (this.#requests === null) this.login?.client.charge(batch.length * costMs.sentByte);
     this.#wire.write(batch, () => {
       if (this.#isClosed) return;
       this.#isWriting = false;
@@ -281,7 +281,7 @@ export class Exchange implements ConnectionCall, CallOwner, Turn {
   #finish(status: StatusError | null): void {
     if (this.#status !== undefined) return;
     this.#status = status;
-    if (this.#input === 'queued') this.link?.unschedule(this);
+    if (this.#input === 'queued') this.login?.unschedule(this);
     this.#input = 'done';
     this.#call?.finish();
     if (this.#unsent.length === 0 && !this.#isClosed) this.#wire.end(status);
@@ -318,7 +318,7 @@ export class Exchange implements ConnectionCall, CallOwner, Turn {
     if (this.#isClosed) return this.settled();
     if (this.#isWriting || this.#status !== undefined) {
       this.#outputWaitMs += sweepMs;
-      const isUncounted = this.link === null || this.link.client.isClosed;
+      const isUncounted = this.login === null || this.login.client.isClosed;
       if (this.#outputWaitMs > (isUncounted ? closeTimeoutMs : writeTimeoutMs)) return this.#wire.reset();
     }
     if (this.#status !== undefined) return;

@@ -2,12 +2,12 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import {
   admissionLimits,
   type Call,
-  type ClientLink,
   clientIdentity,
   type JoinedSession,
   type Member,
   type Notice,
   type Reply,
+  type ServiceClient,
 } from '@conclave/member';
 import {
   type ClientOperation,
@@ -40,14 +40,14 @@ type Render<Type, T> = (result: Extract<Result, { type: Type }>) => T;
 
 /**
  * Adapts one HTTP request to the member's request service. Its handler awaits one method at a time. All of them reject
- * with `ProtocolError`, at the latest when the service ends the link or the client disconnects.
+ * with `ProtocolError`, at the latest when the service ends the client or the client disconnects.
  */
-export class HttpLink {
+export class HttpContext {
   readonly response: ServerResponse;
   /** Notices that were not streamed yet. The credit of the watch bounds them. */
   readonly notices: WatchNotice[] = [];
   readonly #member: Member;
-  readonly #link: ClientLink;
+  readonly #client: ServiceClient;
   readonly #request: IncomingMessage;
   readonly #signal: AbortSignal;
   #noticeBytes = 0;
@@ -63,11 +63,11 @@ export class HttpLink {
     request: IncomingMessage,
     response: ServerResponse,
     signal: AbortSignal,
-  ): Promise<HttpLink> {
+  ): Promise<HttpContext> {
     signal.throwIfAborted();
     const applicant = { credentials: bearerCredentials(request), author: 'http', clusterId: null };
-    const http = new HttpLink(member, request, response, signal);
-    await http.#unlessEnded<void>((done) => member.service.authenticate(http.#link, applicant, done));
+    const http = new HttpContext(member, request, response, signal);
+    await http.#unlessEnded<void>((done) => member.service.authenticate(http.#client, applicant, done));
     return http;
   }
 
@@ -78,21 +78,21 @@ export class HttpLink {
     this.#member = member;
     this.#request = request;
     this.#signal = signal;
-    this.#link = member.service.open({
+    this.#client = member.service.open({
       address,
       // In the replicated shares, all requests of one HTTP client count as one connection.
       flow: { client: clientIdentity(address), connection: noConnection },
       transcodeEvents: renderChanges,
       notify: (notice) => (notice.type.startsWith('watch') ? this.#receive(notice as WatchNotice) : undefined),
       ended: (error) => {
-        // The output pool has evicted this link. Only closing the connection frees the unsent response.
+        // The output pool has evicted this client. Only closing the connection frees the unsent response.
         if (this.#hasResponse && error.code === 'OVERLOADED') socket.destroy();
         // A write that is already in the log can still take effect, as when its token expires meanwhile.
         this.#end(this.#isWriting ? new ProtocolError(error.code, error.message, 'unknown') : error);
       },
     });
     signal.addEventListener('abort', () => {
-      this.#link.close();
+      this.#client.close();
       this.#end(new ProtocolError('UNAVAILABLE', 'the client disconnected'));
     });
   }
@@ -105,7 +105,7 @@ export class HttpLink {
   async parseBody<T>(parse: (body: Uint8Array) => T): Promise<T> {
     this.#signal.throwIfAborted();
     const bytes = Math.min(Number(this.#request.headers['content-length'] ?? maxBodyBytes), maxBodyBytes);
-    const upload = this.#member.admission.pools.uploads.open(this.#link.flow);
+    const upload = this.#member.admission.pools.uploads.open(this.#client.flow);
     this.#signal.addEventListener('abort', () => upload.close());
     await this.#await(upload.acquire(bytes));
     const body = await readBody(this.#request, bytes);
@@ -121,7 +121,7 @@ export class HttpLink {
   }
 
   async joinSession(secret: Uint8Array): Promise<JoinedSession> {
-    return this.#await(this.#member.service.joinSession(this.#link, secret));
+    return this.#await(this.#member.service.joinSession(this.#client, secret));
   }
 
   async query<Query extends ClientOperation, T>(
@@ -145,7 +145,7 @@ export class HttpLink {
     render: Render<Mutation['type'], T>,
   ): Promise<T> {
     const operation = encodeOperation(mutation);
-    this.#isWriting ||= !this.#link.isClosed;
+    this.#isWriting ||= !this.#client.isClosed;
     const call = { type: 'mutate', id: 1, deadlineMs: null, identity, reason, operation } as const;
     return this.call(call, 'result', ({ result }) => render(result as Parameters<typeof render>[0]));
   }
@@ -161,13 +161,13 @@ export class HttpLink {
         else if (reply.type === type) resolve(render(reply as Parameters<typeof render>[0]));
       };
       const bytes = 'operation' in call ? call.operation.length : 0;
-      this.#member.service.submit(this.#link, call, { bytes, respond });
+      this.#member.service.submit(this.#client, call, { bytes, respond });
     });
   }
 
   /** Submits a call that controls a watch. It has no reply. */
   control(call: Exclude<Call, { readonly id: number }>): void {
-    this.#member.service.submit(this.#link, call, { bytes: 0, respond: () => {} });
+    this.#member.service.submit(this.#client, call, { bytes: 0, respond: () => {} });
   }
 
   /** Resolves once `isDone` returns true, or after `waitMs`. Each notice and each call of `wake` triggers a check. */
@@ -192,7 +192,7 @@ export class HttpLink {
     this.#noticeBytes = 0;
     const chunk = await this.#inTurn(bytes, () => this.#encode(render(notices)));
     if (chunk.length > 0) await this.#unlessEnded((done) => this.response.write(chunk, done));
-    this.#link.output.add(-bytes - chunk.length);
+    this.#client.output.add(-bytes - chunk.length);
     return bytes;
   }
 
@@ -204,7 +204,7 @@ export class HttpLink {
   #encode(text: string): Buffer {
     const bytes = Buffer.from(text);
     this.#hasResponse = true;
-    this.#link.output.add(bytes.length);
+    this.#client.output.add(bytes.length);
     return bytes;
   }
 
@@ -212,7 +212,7 @@ export class HttpLink {
     const bytes = 'bytes' in notice ? notice.bytes.length : 'entries' in notice ? notice.entries.length : 0;
     this.notices.push(notice);
     this.#noticeBytes += bytes;
-    this.#link.output.add(bytes);
+    this.#client.output.add(bytes);
     this.wake();
   }
 
@@ -221,10 +221,10 @@ export class HttpLink {
     this.#rejectPending(error);
   }
 
-  /** Drops the work if the link ends first, because no pool counts the body or the events that it refers to. */
+  /** Drops the work if the client ends first, because no pool counts the body or the events that it refers to. */
   async #inTurn<T>(bytes: number, work: () => T): Promise<T> {
     let wanted: typeof work | null = work;
-    const turn = this.#member.admission.scheduler.inTurn(this.#link.flow, bytes, () => wanted?.() as T);
+    const turn = this.#member.admission.scheduler.inTurn(this.#client.flow, bytes, () => wanted?.() as T);
     return this.#await(turn).finally(() => (wanted = null));
   }
 
@@ -233,7 +233,7 @@ export class HttpLink {
     return this.#unlessEnded((resolve, reject) => void work.then(resolve, reject));
   }
 
-  /** `Promise.race` with one promise for the end of the link would retain every step of a long stream. */
+  /** `Promise.race` with one promise for the end of the client would retain every step of a long stream. */
   async #unlessEnded<T>(start: (resolve: (value: T) => void, reject: (error: Error) => void) => void): Promise<T> {
     if (this.#endedBy !== null) throw this.#endedBy;
     return new Promise((resolve, reject) => {

@@ -12,36 +12,36 @@ import type { Notice } from './calls.ts';
 import { estimateResponseBytes, execute, type Job } from './job.ts';
 import { JobQueue } from './job-queue.ts';
 import type { Attachments } from './sessions/attachments.ts';
-import { LinkSessions } from './sessions/link-sessions.ts';
+import { ClientSessions } from './sessions/client-sessions.ts';
 
-/** The transport's side of one link. */
-export interface LinkTransport extends Omit<Applicant, 'credentials'> {
-  /** The flow that is charged for the link. Authentication replaces `client` with the principal, in place. */
+/** The transport's side of one client. */
+export interface ClientTransport extends Omit<Applicant, 'credentials'> {
+  /** The flow that is charged for the client. Authentication replaces `flow.client` with the principal, in place. */
   readonly flow: { client: string; readonly connection: number };
   /**
    * Set if the transport decodes watch events, and writes a copy of them for each watch. Each copy then counts against
-   * the budget of a turn. Each notice has a whole `RevisionEvents`, and all such links get the same `bytes` for the
+   * the budget of a turn. Each notice has a whole `RevisionEvents`, and all such clients get the same `bytes` for the
    * same events. The parts of a large revision are passed to this function beforehand, one per step, so that the
    * transport can cache its work.
    */
   readonly transcodeEvents?: (part: Uint8Array) => void;
   notify(notice: Notice): void;
-  /** The service has ended the link. `retryAfterMs` is `null` if it has no advice on when to try again. */
+  /** The service has disconnected the client. `retryAfterMs` is `null` if it has no advice on when to try again. */
   ended(error: ProtocolError, retryAfterMs: number | null): void;
 }
 
-export interface LinkServices {
+export interface ClientServices {
   readonly access: CallerServices;
   readonly admission: Admission;
   readonly attachments: Attachments;
   readonly quotas: MemberQuotas;
   readonly watches: WatchHub;
-  readonly onClosed: (link: ClientLink) => void;
+  readonly onClosed: (client: ServiceClient) => void;
 }
 
-/** One WebSocket connection or HTTP request, and the resources that it holds. */
-export class ClientLink {
-  readonly transport: LinkTransport;
+/** One WebSocket connection, HTTP request or etcd login, and the resources that it holds. */
+export class ServiceClient {
+  readonly transport: ClientTransport;
   readonly flow: Flow;
   readonly caller: Caller;
   /** Pending requests. A transport that carries many submits a call with an ID only while this account has room. */
@@ -50,7 +50,7 @@ export class ClientLink {
   readonly output: Account;
   readonly writes: Account;
   readonly quota: QuotaAccount;
-  readonly sessions: LinkSessions;
+  readonly sessions: ClientSessions;
   readonly watches: WatchClient;
   /** Unix time. */
   readonly sinceMs: number;
@@ -58,11 +58,11 @@ export class ClientLink {
   author: string | null = null;
   state: 'new' | 'authenticated' | 'closed' = 'new';
   pendingRequests = 0;
-  readonly #services: LinkServices;
+  readonly #services: ClientServices;
   /** Separate, so that small reads overtake large ones and neither waits for writes. */
   readonly #queues: Readonly<Record<'writes' | 'small' | 'large', JobQueue>>;
 
-  constructor(services: LinkServices, transport: LinkTransport, order: number) {
+  constructor(services: ClientServices, transport: ClientTransport, order: number) {
     const { access, admission, attachments, quotas } = services;
     const { pools } = admission;
     const { flow } = transport;
@@ -83,7 +83,7 @@ export class ClientLink {
       large: new JobQueue(admission, flow, this),
     };
     this.quota = quotas.account('connections', this.caller);
-    this.sessions = new LinkSessions(attachments, order, (notice) => this.notify(notice));
+    this.sessions = new ClientSessions(attachments, order, (notice) => this.notify(notice));
     this.watches = new WatchClient(services.watches, admission, this, quotas.account('watches', this.caller));
   }
 
@@ -131,7 +131,7 @@ export class ClientLink {
     this.#services.admission.throttle.charge(this.flow, 'input', costMs);
   }
 
-  /** Ends the link if its transport throws, because the client must not miss a notice. */
+  /** Disconnects the client if its transport throws, because it must not miss a notice. */
   notify(notice: Notice): void {
     if (this.isClosed) return;
     try {
@@ -153,7 +153,7 @@ export class ClientLink {
     this.end(error, retryAfterMs);
   }
 
-  /** Closes the link, and tells the client why. */
+  /** Closes the client, and tells it why. */
   end(error: ProtocolError, retryAfterMs: number | null): void {
     if (this.isClosed) return;
     this.close();
@@ -165,7 +165,7 @@ export class ClientLink {
     for (const queue of Object.values(this.#queues)) queue.fail(error);
   }
 
-  /** Releases the link's resources. No reply follows. Its sessions stay alive until they expire, and can be resumed. */
+  /** Releases the client's resources. No reply follows. Its sessions can be resumed until they expire. */
   close(): void {
     if (this.isClosed) return;
     this.state = 'closed';
@@ -177,5 +177,5 @@ export class ClientLink {
   }
 }
 
-/** Completes the requests of a closed link. No client receives it. */
+/** Completes the requests of a closed client. It is never sent. */
 export const closedError: ProtocolError = new ProtocolError('UNAVAILABLE', 'the connection is closed');

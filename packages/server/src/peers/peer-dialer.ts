@@ -16,28 +16,28 @@ import { bounds } from '../bounds.ts';
 import { LivenessMonitor } from '../net/liveness.ts';
 import { describeNetworkError } from '../net/network-error.ts';
 import { failWebSocket, sendFrame } from '../net/web-socket.ts';
-import { type LinkFailure, LinkFailures } from './link-failures.ts';
+import { type DialFailure, DialFailures } from './dial-failures.ts';
 import { enrollingCode, leftClusterCode, peerLiveness, peerSubprotocol, verdictCodes } from './peer-listener.ts';
 import { type DialerOptions, describeConnection } from './peer-tls.ts';
 
-/** State that the links to one peer share. */
-interface LinkContext {
+/** State that the connections to one peer share. */
+interface ConnectionContext {
   readonly peer: MemberId;
   readonly member: () => Member;
   readonly log: Logger;
   readonly liveness: LivenessMonitor;
   readonly tls: DialerOptions;
-  readonly failures: LinkFailures;
+  readonly failures: DialFailures;
 }
 
-type LinksToPeer = Readonly<Record<Channel, PeerLink>> & Pick<LinkContext, 'failures'>;
+type ConnectionsToPeer = Readonly<Record<Channel, OutboundConnection>> & Pick<ConnectionContext, 'failures'>;
 
-/** This member's outgoing links: one per channel to each peer. */
-export class PeerLinks {
+/** This member's outgoing connections: one per channel to each peer. */
+export class PeerDialer {
   readonly #member: () => Member;
   readonly #log: Logger;
   readonly #tls: DialerOptions;
-  readonly #links = new Map<MemberId, LinksToPeer>();
+  readonly #connections = new Map<MemberId, ConnectionsToPeer>();
   readonly #liveness = new LivenessMonitor(peerLiveness);
   #isClosed = false;
 
@@ -48,62 +48,62 @@ export class PeerLinks {
   }
 
   send(to: MemberId, channel: Channel, frame: Uint8Array): boolean {
-    return this.#links.get(to)?.[channel].send(frame) ?? false;
+    return this.#connections.get(to)?.[channel].send(frame) ?? false;
   }
 
   bufferedBytes(to: MemberId, channel: Channel): number {
-    return this.#links.get(to)?.[channel].bufferedBytes ?? 0;
+    return this.#connections.get(to)?.[channel].bufferedBytes ?? 0;
   }
 
   failure(peer: MemberId): string | null {
-    return this.#links.get(peer)?.failures.latest ?? null;
+    return this.#connections.get(peer)?.failures.latest ?? null;
   }
 
   /** Whether Raft messages can be sent to the peer. */
-  isLinked(peer: MemberId): boolean {
-    return this.#links.get(peer)?.control.isReady ?? false;
+  isConnected(peer: MemberId): boolean {
+    return this.#connections.get(peer)?.control.isReady ?? false;
   }
 
-  /** Opens and closes links to match the given peers. */
+  /** Opens and closes connections to match the given peers. */
   setPeers(peers: readonly PeerRoute[]): void {
     if (this.#isClosed) return;
     const peerIds = new Set(peers.map(({ id }) => id));
-    for (const [id, links] of this.#links) {
+    for (const [id, connections] of this.#connections) {
       if (peerIds.has(id)) continue;
-      this.#links.delete(id);
-      for (const channel of channels) links[channel].close();
+      this.#connections.delete(id);
+      for (const channel of channels) connections[channel].close();
     }
     for (const route of peers) {
       const { id } = route;
-      const links = this.#links.get(id) ?? this.#createLinks(id);
-      this.#links.set(id, links);
-      for (const channel of channels) links[channel].setRoute(route);
+      const connections = this.#connections.get(id) ?? this.#createConnections(id);
+      this.#connections.set(id, connections);
+      for (const channel of channels) connections[channel].setRoute(route);
     }
   }
 
-  /** Retries any broken links to a peer that has just connected to this member. */
+  /** Retries any broken connections to a peer that has just connected to this member. */
   retryNow(from: MemberId): void {
-    const links = this.#links.get(from);
-    if (links !== undefined) for (const channel of channels) links[channel].retryNow();
+    const connections = this.#connections.get(from);
+    if (connections !== undefined) for (const channel of channels) connections[channel].retryNow();
   }
 
-  #createLinks(peer: MemberId): LinksToPeer {
-    const failures = new LinkFailures(peer, this.#log);
+  #createConnections(peer: MemberId): ConnectionsToPeer {
+    const failures = new DialFailures(peer, this.#log);
     const context = { peer, member: this.#member, log: this.#log, liveness: this.#liveness, tls: this.#tls, failures };
-    const link = (channel: Channel): PeerLink => new PeerLink(channel, context);
-    return { control: link('control'), bulk: link('bulk'), snapshot: link('snapshot'), failures };
+    const connection = (channel: Channel): OutboundConnection => new OutboundConnection(channel, context);
+    return { control: connection('control'), bulk: connection('bulk'), snapshot: connection('snapshot'), failures };
   }
 
   close(): void {
     this.#isClosed = true;
     this.#liveness.close();
-    for (const links of this.#links.values()) for (const channel of channels) links[channel].close();
-    this.#links.clear();
+    for (const connections of this.#connections.values()) for (const channel of channels) connections[channel].close();
+    this.#connections.clear();
   }
 }
 
 /** The outgoing WebSocket for one channel to one peer. It connects, handshakes, and reconnects with backoff. */
-export class PeerLink {
+export class OutboundConnection {
   readonly #peer: MemberId;
   readonly #channel: Channel;
   /** Tried in turn, most likely first. */
@@ -112,10 +112,10 @@ export class PeerLink {
   readonly #log: Logger;
   readonly #liveness: LivenessMonitor;
   readonly #tls: DialerOptions;
-  readonly #failures: LinkFailures;
+  readonly #failures: DialFailures;
   #socket: WebSocket | null = null;
   /** The first thing that went wrong with `#socket`. */
-  #failure: LinkFailure | null = null;
+  #failure: DialFailure | null = null;
   /** The TLS socket under `#socket`. */
   #transport: Socket | null = null;
   /** Set once the hello was sent on `#socket`. */
@@ -127,7 +127,7 @@ export class PeerLink {
   /** Earliest time at which `retryNow` may skip the backoff again. */
   #nextEarlyRetryMs = 0;
 
-  constructor(channel: Channel, { failures, liveness, log, member, peer, tls }: LinkContext) {
+  constructor(channel: Channel, { failures, liveness, log, member, peer, tls }: ConnectionContext) {
     this.#tls = tls;
     this.#liveness = liveness;
     this.#peer = peer;
@@ -170,12 +170,12 @@ export class PeerLink {
     this.#retryTimer = null;
     const url = this.#urls[this.#attempts % Math.max(1, this.#urls.length)];
     if (this.#isClosed || url === undefined) return;
-    // Links use TLS whatever the scheme of the peer URL.
+    // Connections use TLS whatever the scheme of the peer URL.
     const socket = new WebSocket(new URL(`/${this.#channel}`, url.replace(/^ws:/i, 'wss:')).href, peerSubprotocol, {
       ...this.#tls,
       perMessageDeflate: false,
       handshakeTimeout: bounds.peerSilenceMs,
-      // The peer sends only its hello on this link.
+      // The peer sends only its hello on this connection.
       maxPayload: bounds.maxPeerHelloBytes,
       // Masking only protects proxies from browsers. A zero mask saves a copy of every frame.
       generateMask: (mask) => mask.fill(0),
@@ -205,7 +205,7 @@ export class PeerLink {
       const connection = describeConnection(this.#transport as TLSSocket);
       socket.send(this.#member().hello(this.#peer, connection));
       this.#connection = connection;
-      // A stranger at this address must not keep the link from trying the peer's other addresses.
+      // A stranger at this address must not keep the connection from trying the peer's other addresses.
       const timeoutMs = bounds.peerSilenceMs;
       const timer = setTimeout(() => failWebSocket(socket, `no hello within ${timeoutMs} ms`), timeoutMs);
       socket.once('close', () => clearTimeout(timer));
@@ -224,7 +224,7 @@ export class PeerLink {
     socket.terminate();
   }
 
-  /** Returns `false` if the frame was dropped because the link is down or its buffer is full. */
+  /** Returns `false` if the frame was dropped because the connection is down or its buffer is full. */
   send(frame: Uint8Array): boolean {
     const socket = this.#socket;
     const transport = this.#transport;
@@ -235,7 +235,7 @@ export class PeerLink {
     return true;
   }
 
-  /** Whether the peer has accepted this link. */
+  /** Whether the peer has accepted this connection. */
   get isReady(): boolean {
     return this.#isReady;
   }
@@ -251,7 +251,7 @@ export class PeerLink {
     this.#socket?.terminate();
   }
 
-  /** Verifies the peer's hello, which also means that it accepted this member. The link is unusable until then. */
+  /** Verifies the peer's hello, which also means that it accepted this member. No frame is sent before that. */
   async #onHello(socket: WebSocket, connection: PeerConnection, data: Buffer): Promise<void> {
     const hello = decodeHello(data);
     if (hello.memberId !== this.#peer) {
@@ -262,8 +262,8 @@ export class PeerLink {
     this.#isReady = true;
     this.#member().acceptedBy(this.#peer);
     this.#attempts = 0;
-    this.#failures.linked();
-    this.#log.info({ peer: this.#peer, channel: this.#channel }, 'linked');
+    this.#failures.connected();
+    this.#log.info({ peer: this.#peer, channel: this.#channel }, 'connected to a peer');
   }
 
   #onClose(socket: WebSocket, url: string, code: number, closeReason: string): void {
@@ -276,8 +276,8 @@ export class PeerLink {
     this.#isReady = false;
     if (wasReady) {
       const fields = { peer: this.#peer, channel: this.#channel, reason: failure.reason };
-      if (code === leftClusterCode) this.#log.info(fields, 'the peer closed the link');
-      else this.#log.warn(fields, 'link lost');
+      if (code === leftClusterCode) this.#log.info(fields, 'the peer closed the connection');
+      else this.#log.warn(fields, 'lost a peer connection');
       this.#member().peerLost(this.#peer, this.#channel);
     } else this.#failures.record(url, failure, performance.now());
     const ceiling = Math.min(bounds.peerProbeMs, bounds.minReconnectMs * 2 ** this.#attempts++);
@@ -285,7 +285,7 @@ export class PeerLink {
   }
 }
 
-function describeClose(code: number, reason: string): LinkFailure {
+function describeClose(code: number, reason: string): DialFailure {
   if (reason === '') return { kind: 'unreachable', reason: 'the other end closed the connection' };
   return { kind: code === enrollingCode ? 'enrolling' : 'refusedByPeer', reason };
 }

@@ -15,8 +15,8 @@ import { LivenessMonitor } from '../net/liveness.ts';
 import { type RunningMember, startMember } from '../start-member.ts';
 import { createSelfSigned } from '../tls/certificates.ts';
 import { RecordStream } from '../tls/record-stream.ts';
-import { LinkFailures } from './link-failures.ts';
-import { PeerLink } from './peer-links.ts';
+import { DialFailures } from './dial-failures.ts';
+import { OutboundConnection } from './peer-dialer.ts';
 import { peerSubprotocol } from './peer-listener.ts';
 import { dialerOptions } from './peer-tls.ts';
 
@@ -25,11 +25,11 @@ const log = pino({ level: 'silent' });
 
 /** Starts one member of a two-member cluster. `farPort` is the peer port configured for member 2. */
 async function startOne(id: MemberId, farPort: number): Promise<RunningMember> {
-  const directory = await mkdtemp(join(tmpdir(), 'conclave-link-'));
+  const directory = await mkdtemp(join(tmpdir(), 'conclave-connection-'));
   const running = await startMember({
     directory: join(directory, 'member'),
     id,
-    cluster: 'link',
+    cluster: 'connection',
     members: [
       { id: near, clientUrl: 'ws://127.0.0.1:7401', peerUrl: 'ws://127.0.0.1:7501' },
       { id: far, clientUrl: 'ws://127.0.0.1:7402', peerUrl: `ws://127.0.0.1:${farPort}` },
@@ -45,7 +45,7 @@ async function startOne(id: MemberId, farPort: number): Promise<RunningMember> {
 const certificate = await createSelfSigned('member 2');
 
 const hello = encodeHello({
-  clusterId: deriveClusterId('link', [near, far], null),
+  clusterId: deriveClusterId('connection', [near, far], null),
   memberId: far,
   to: near,
   storeUuid: '00000000-0000-4000-8000-000000000002',
@@ -64,7 +64,7 @@ async function listen(): Promise<WebSocketServer> {
   return new WebSocketServer({ server, handleProtocols: () => peerSubprotocol }).on('close', () => server.close());
 }
 
-test('a link interleaves pings with bulk data', {
+test('a connection interleaves pings with bulk data', {
   timeout: 20_000,
 }, async (context) => {
   // The periodic check never runs during this test.
@@ -77,10 +77,10 @@ test('a link interleaves pings with bulk data', {
       acceptedBy: () => resolve(),
       peerLost: () => {},
     };
-    const shared = { log, liveness, tls: dialerOptions(certificate, near), failures: new LinkFailures(far, log) };
-    const link = new PeerLink('snapshot', { peer: far, member: () => member as Member, ...shared });
+    const shared = { log, liveness, tls: dialerOptions(certificate, near), failures: new DialFailures(far, log) };
+    const connection = new OutboundConnection('snapshot', { peer: far, member: () => member as Member, ...shared });
     context.after(() => {
-      link.close();
+      connection.close();
       liveness.close();
       for (const socket of server.clients) socket.terminate();
       server.close();
@@ -96,15 +96,15 @@ test('a link interleaves pings with bulk data', {
         seen.changed();
       });
     });
-    link.setRoute({ id: far, key: null, urls: [`ws://127.0.0.1:${(server.address() as AddressInfo).port}`] });
-    sending.link = link;
+    connection.setRoute({ id: far, key: null, urls: [`ws://127.0.0.1:${(server.address() as AddressInfo).port}`] });
+    sending.connection = connection;
   });
   await accepted;
   const frame = new Uint8Array(1_048_576);
   // With this interval, there is a ping after every 16 MB.
   const frames = 40;
   for (let sent = 0; sent < frames; sent++) {
-    while (sending.link?.send(frame) === false) await new Promise((resolve) => setImmediate(resolve));
+    while (sending.connection?.send(frame) === false) await new Promise((resolve) => setImmediate(resolve));
   }
   while (seen.bytes < frames * frame.length) await new Promise<void>((resolve) => (seen.changed = resolve));
   assert.ok(seen.pings >= 2, `${seen.pings} pings`);
@@ -151,7 +151,7 @@ test('a returning peer is dialed at once, without waiting for the backoff', {
     peer.terminate();
   };
   while (dialed.length < channels.length) await connectAsPeer();
-  // The peer now drops our links but keeps dialing. Its attempts must not each trigger one of ours.
+  // The peer now drops our connections but keeps dialing. Its attempts must not each trigger one of ours.
   server.on('connection', (socket) => socket.terminate());
   for (const socket of dialed) socket.terminate();
   const startedMs = performance.now();
@@ -163,5 +163,5 @@ test('a returning peer is dialed at once, without waiting for the backoff', {
   server.close();
 });
 
-const sending: { link: PeerLink | null } = { link: null };
+const sending: { connection: OutboundConnection | null } = { connection: null };
 const seen = { bytes: 0, pings: 0, changed: (): void => {} };

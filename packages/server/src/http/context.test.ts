@@ -13,7 +13,7 @@ import { until } from '../../testing/admission.ts';
 import { memoryBudgetsMib } from '../config/memory-budget.ts';
 import { startMember } from '../start-member.ts';
 
-const directory = await mkdtemp(join(tmpdir(), 'conclave-http-link-'));
+const directory = await mkdtemp(join(tmpdir(), 'conclave-http-'));
 const running = await startMember({
   directory: join(directory, 'member'),
   id: 1,
@@ -108,7 +108,7 @@ test('pipelined requests get their responses in order, whether they succeed or n
   assert.deepEqual(responses.match(/(?<=HTTP\/1.1 )\d+/g), ['404', '405', '200', '200']);
 });
 
-test('a write whose link ends before it is submitted is reported as not applied', async () => {
+test('a write whose client ends before it is submitted is reported as not applied', async () => {
   const request = put('unsent', largeValue);
   const socket = send(request.slice(0, -1));
   await until(() => uploads.used > 0);
@@ -117,11 +117,11 @@ test('a write whose link ends before it is submitted is reported as not applied'
   assert.match(await text(socket), /^HTTP\/1.1 503 .*"go elsewhere","outcome":"not-applied"/s);
 });
 
-test('a write whose link ends after it was submitted has an unknown outcome', async (context) => {
+test('a write whose client ends after it was submitted has an unknown outcome', async (context) => {
   const submit = service.submit.bind(service);
-  context.mock.method(service, 'submit', (...[link, ...rest]: Parameters<typeof submit>) => {
-    submit(link, ...rest);
-    link.end(new ProtocolError('UNAUTHENTICATED', 'the token has expired'), null);
+  context.mock.method(service, 'submit', (...[client, ...rest]: Parameters<typeof submit>) => {
+    submit(client, ...rest);
+    client.end(new ProtocolError('UNAUTHENTICATED', 'the token has expired'), null);
   });
   assert.match(await text(send(put('sent', 'x'))), /^HTTP\/1.1 401 .*"outcome":"unknown"/s);
 });

@@ -2,11 +2,11 @@ import { type Authenticate, originalClusterId, ProtocolError } from '@conclave/p
 import type { AccessRules } from '@conclave/state-machine';
 import type { AccessControl } from '../access/access-control.ts';
 import { costMs } from '../admission/cost.ts';
-import type { ClientLink } from './client-link.ts';
 import type { Job } from './job.ts';
 import type { Request } from './request.ts';
+import type { ServiceClient } from './service-client.ts';
 
-/** The identity that a client presents when it opens a link. */
+/** The identity that a client presents when it connects. */
 export interface Credentials {
   /** An access token or a JWT, or `null` if the client has neither. */
   readonly credentials: string | null;
@@ -24,14 +24,14 @@ const overQuotaRetryMs = 1_000;
 /** Replaces the specific reason, which may name other members, for a client that is not authenticated. */
 const notReady = 'this member is not ready';
 
-/** The open links of a member. It authenticates them, and ends those whose credentials are no longer valid. */
-export class Links {
-  readonly all: Set<ClientLink> = new Set();
+/** The open clients of a member. It authenticates them, and ends those whose credentials are no longer valid. */
+export class ServiceClients {
+  readonly all: Set<ServiceClient> = new Set();
   readonly #access: AccessControl;
   readonly #unready: () => string | null;
   readonly #onPresence: (hasClients: boolean) => void;
-  readonly #renewing = new WeakSet<ClientLink>();
-  /** The access rules that all links were last checked against. */
+  readonly #renewing = new WeakSet<ServiceClient>();
+  /** The access rules that all clients were last checked against. */
   #rules: AccessRules;
 
   constructor(access: AccessControl, unready: () => string | null, onPresence: (hasClients: boolean) => void) {
@@ -46,18 +46,18 @@ export class Links {
     if (this.all.size === 0) this.#onPresence(false);
   }
 
-  add(link: ClientLink): ClientLink {
-    if (this.all.add(link).size === 1) this.#onPresence(true);
-    return link;
+  add(client: ServiceClient): ServiceClient {
+    if (this.all.add(client).size === 1) this.#onPresence(true);
+    return client;
   }
 
-  linkClosed(link: ClientLink): void {
-    if (this.all.delete(link) && this.all.size === 0) this.#onPresence(false);
+  clientClosed(client: ServiceClient): void {
+    if (this.all.delete(client) && this.all.size === 0) this.#onPresence(false);
   }
 
-  authenticate(link: ClientLink, { author, clusterId, credentials }: Credentials, done: () => void): void {
+  authenticate(client: ServiceClient, { author, clusterId, credentials }: Credentials, done: () => void): void {
     const { log, meters, settings } = this.#access.context;
-    const { address, isHostAdmin } = link.transport;
+    const { address, isHostAdmin } = client.transport;
     const counted = (error: ProtocolError): ProtocolError => {
       meters.countRejection(error.code);
       return error;
@@ -66,40 +66,40 @@ export class Links {
     if (reason !== null) {
       log.info({ address, reason }, 'turned a client away');
       const isPrivate = this.#access.policy.mode === 'enforce' && isHostAdmin !== true;
-      return link.end(counted(new ProtocolError('UNAVAILABLE', isPrivate ? notReady : reason)), null);
+      return client.end(counted(new ProtocolError('UNAVAILABLE', isPrivate ? notReady : reason)), null);
     }
-    this.#verify(link, credentials, 'hello', (error) => {
-      if (error !== null) return link.end(counted(error), error.code === 'UNAVAILABLE' ? leaderlessRetryMs : null);
+    this.#verify(client, credentials, 'hello', (error) => {
+      if (error !== null) return client.end(counted(error), error.code === 'UNAVAILABLE' ? leaderlessRetryMs : null);
       // A restored cluster accepts the clients of the original. They detect the restore from the incarnation.
       if (clusterId !== null && originalClusterId(clusterId) !== originalClusterId(settings.clusterId)) {
         const message = `this is cluster ${settings.clusterId}, not ${clusterId}: check the endpoints, or restart the client`;
-        return link.abort(counted(new ProtocolError('INVALID_ARGUMENT', message)));
+        return client.abort(counted(new ProtocolError('INVALID_ARGUMENT', message)));
       }
-      const refusal = link.quota.refusal();
-      if (refusal !== null) return link.abort(counted(refusal), overQuotaRetryMs);
-      link.quota.use(1);
-      link.transport.flow.client = link.caller.shareName;
-      link.author = link.caller.principal ?? author;
-      link.state = 'authenticated';
+      const refusal = client.quota.refusal();
+      if (refusal !== null) return client.abort(counted(refusal), overQuotaRetryMs);
+      client.quota.use(1);
+      client.transport.flow.client = client.caller.shareName;
+      client.author = client.caller.principal ?? author;
+      client.state = 'authenticated';
       done();
     });
   }
 
-  /** Returns the job that replaces a link's credentials. It calls `done` if they are accepted. */
+  /** Returns the job that replaces a client's credentials. It calls `done` if they are accepted. */
   renewCredentials(request: Request, { credentials }: Authenticate, done: () => void): Job {
-    const { link } = request;
-    const { permissions, principal } = link.caller;
-    if (principal === null || this.#renewing.has(link)) {
+    const { client } = request;
+    const { permissions, principal } = client.caller;
+    if (principal === null || this.#renewing.has(client)) {
       const problem = principal === null ? 'the hello had no credentials' : 'another one is in progress';
       throw new ProtocolError('INVALID_ARGUMENT', `authenticate: ${problem}`);
     }
     const execute = (): void => {
-      this.#renewing.add(link);
-      this.#verify(link, credentials, 'authenticate', (error) => {
-        this.#renewing.delete(link);
+      this.#renewing.add(client);
+      this.#verify(client, credentials, 'authenticate', (error) => {
+        this.#renewing.delete(client);
         if (error !== null) return request.fail(error);
         // A new JWT may give fewer roles than the old one.
-        if (link.caller.permissions !== permissions) link.watches.recheck(link.caller);
+        if (client.caller.permissions !== permissions) client.watches.recheck(client.caller);
         done();
       });
     };
@@ -107,46 +107,46 @@ export class Links {
   }
 
   #verify(
-    link: ClientLink,
+    client: ServiceClient,
     credentials: string | null,
     type: string,
     done: (error: ProtocolError | null) => void,
   ): void {
-    if (credentials?.includes('.') === true) link.charge(costMs.jwt);
-    const { certificate, isHostAdmin } = link.transport;
-    this.#access.authenticate(link.caller, { certificate, credentials, isHostAdmin }, type, (error) => {
-      if (!link.isClosed) done(error);
+    if (credentials?.includes('.') === true) client.charge(costMs.jwt);
+    const { certificate, isHostAdmin } = client.transport;
+    this.#access.authenticate(client.caller, { certificate, credentials, isHostAdmin }, type, (error) => {
+      if (!client.isClosed) done(error);
     });
   }
 
   sweep(nowMs: number): void {
     const wallMs = this.#access.context.clock.wallMs();
-    for (const link of this.all) {
-      link.sweep(nowMs);
-      if (link.caller.hasExpired(wallMs)) this.#recheck(link, false);
+    for (const client of this.all) {
+      client.sweep(nowMs);
+      if (client.caller.hasExpired(wallMs)) this.#recheck(client, false);
     }
   }
 
-  /** Applies changed access rules to all links and their watches. */
+  /** Applies changed access rules to all clients and their watches. */
   applyRules(): void {
     const { rules } = this.#access.context.machine;
     if (rules === this.#rules) return;
     const mayForbidWatches = rules.revokedAt !== this.#rules.revokedAt || rules.mode !== this.#rules.mode;
     this.#rules = rules;
-    for (const link of this.all) this.#recheck(link, mayForbidWatches);
+    for (const client of this.all) this.#recheck(client, mayForbidWatches);
   }
 
-  #recheck(link: ClientLink, mayForbidWatches: boolean): void {
-    if (link.state !== 'authenticated') return;
-    const refusal = link.caller.refresh();
+  #recheck(client: ServiceClient, mayForbidWatches: boolean): void {
+    if (client.state !== 'authenticated') return;
+    const refusal = client.caller.refresh();
     if (refusal !== null) {
-      link.caller.auditRefusal(refusal, 'connection');
-      link.end(refusal, null);
-    } else if (mayForbidWatches) link.watches.recheck(link.caller);
+      client.caller.auditRefusal(refusal, 'connection');
+      client.end(refusal, null);
+    } else if (mayForbidWatches) client.watches.recheck(client.caller);
   }
 
   redirect(reason: string): void {
-    for (const link of this.all)
-      link.end(new ProtocolError('UNAVAILABLE', link.state === 'new' ? notReady : reason), 0);
+    for (const client of this.all)
+      client.end(new ProtocolError('UNAVAILABLE', client.state === 'new' ? notReady : reason), 0);
   }
 }

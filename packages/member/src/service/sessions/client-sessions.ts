@@ -2,12 +2,12 @@ import { type Identity, type LeaseId, ProtocolError, type SessionEndCause, wireL
 import type { Notice } from '../calls.ts';
 import type { Attachments, SessionOwner } from './attachments.ts';
 
-/** The sessions that are attached to one link. */
-export class LinkSessions implements SessionOwner {
+/** The sessions that are attached to one client. */
+export class ClientSessions implements SessionOwner {
   readonly order: number;
   readonly notify: (notice: Notice) => void;
   isClosed = false;
-  /** The session that this link uses without owning it. See `JoinedSessions`. */
+  /** The session that this client uses without owning it. See `JoinedSessions`. */
   joined: LeaseId | null = null;
   readonly #attachments: Attachments;
   readonly #attached = new Set<LeaseId>();
@@ -24,7 +24,7 @@ export class LinkSessions implements SessionOwner {
     return this.#attached.size;
   }
 
-  /** Returns false if the link is closed or a newer one owns the session. */
+  /** Returns false if the client is closed or a newer one owns the session. */
   attach(session: LeaseId, epoch: number): boolean {
     const isAttached = this.#attachments.attach(session, epoch, this);
     if (isAttached) this.#attached.add(session);
@@ -40,7 +40,7 @@ export class LinkSessions implements SessionOwner {
     return session === this.joined || this.#attachments.isAttached(session, this);
   }
 
-  /** Throws unless the session is attached to this link with the given epoch. */
+  /** Throws unless the session is attached to this client with the given epoch. */
   assertAttached({ epoch, session }: Extract<Identity, { by: 'session' }>): void {
     const current = session === this.joined ? 0 : this.#attachments.epochOf(session, this);
     if (current === epoch) return;

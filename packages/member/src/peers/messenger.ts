@@ -13,7 +13,7 @@ type Outgoing = Record<Channel, PeerMessage[]>;
 type Handler<Received = PeerMessage> = (from: MemberId, message: Received) => void;
 
 /** Sends and receives peer messages. The messages of one turn are batched into few frames per peer and channel. */
-export class PeerLinks {
+export class PeerMessenger {
   readonly #context: MemberContext;
   readonly #handlers = new Map<PeerMessage['type'], Handler[]>();
   readonly #outgoing = new Map<MemberId, Outgoing>();

@@ -1,11 +1,11 @@
 import {
   type Account,
   admissionLimits,
-  type ClientLink,
-  type LinkTransport,
+  type ClientTransport,
   type Call as MemberCall,
   type Notice,
   type Reply,
+  type ServiceClient,
   type Task,
 } from '@conclave/member';
 import { ProtocolError, wireLimits } from '@conclave/protocol';
@@ -14,13 +14,13 @@ import { transcodeEvents } from './calls/watch-events.ts';
 import type { Host } from './host.ts';
 
 /** A client, as far as its connection identifies it. */
-export type Origin = Pick<LinkTransport, 'address' | 'certificate' | 'flow'>;
+export type Origin = Pick<ClientTransport, 'address' | 'certificate' | 'flow'>;
 
-export interface LinkEvents {
+export interface LoginEvents {
   /** The member has accepted the credentials. */
-  opened(link: Link): void;
-  /** The member has refused the credentials, or has ended the link. */
-  ended(link: Link, error: ProtocolError): void;
+  opened(login: Login): void;
+  /** The member has refused the credentials, or has ended the login. */
+  ended(login: Login, error: ProtocolError): void;
 }
 
 /** A call that has requests to handle. */
@@ -33,15 +33,15 @@ export interface Turn {
 const maxId = 0xffff_ffff;
 
 /** One token of one connection, as a client of the member's request service. */
-export class Link {
+export class Login {
   readonly token: string | null;
-  readonly client: ClientLink;
-  /** The memory of its calls. They can outlast the link, so each releases its own. */
+  readonly client: ServiceClient;
+  /** The memory of its calls. They can outlast the login, so each releases its own. */
   readonly memory: Account;
   /** Whether the member has ever accepted the token. */
   wasOpened = false;
   readonly #host: Host;
-  readonly #events: LinkEvents;
+  readonly #events: LoginEvents;
   readonly #task: Task;
   /** The calls that wait for their turn, oldest first. */
   readonly #turns: Turn[] = [];
@@ -51,7 +51,7 @@ export class Link {
   #isNotifying = false;
   #awaitsRoom = false;
 
-  constructor(host: Host, { address, certificate, flow }: Origin, token: string | null, events: LinkEvents) {
+  constructor(host: Host, { address, certificate, flow }: Origin, token: string | null, events: LoginEvents) {
     const { admission, service } = host.member;
     this.token = token;
     this.#host = host;
@@ -59,7 +59,7 @@ export class Link {
     this.client = service.open({
       address,
       certificate,
-      // A proxy sends the calls of different principals over one connection, so each link needs its own flow.
+      // A proxy sends the calls of different principals over one connection, so each login needs its own flow.
       flow: { ...flow },
       transcodeEvents: (part) => void transcodeEvents(service, part),
       notify: (notice) => this.#notify(notice),
@@ -78,7 +78,7 @@ export class Link {
     });
   }
 
-  /** Runs one step of a call in the client's turn, once the link has room for another request. */
+  /** Runs one step of a call in the client's turn, once the login has room for another request. */
   schedule(turn: Turn): void {
     this.#turns.push(turn);
     this.#task.run(turn.backlogBytes + (this.#turns.length - 1) * admissionLimits.requestOverheadBytes);
@@ -121,7 +121,7 @@ export class Link {
   /**
    * Returns the ID for a new watch, whose notices go to `onNotice` until it has ended.
    *
-   * @throws ProtocolError at the limit of watches, beyond which the member would close the link.
+   * @throws ProtocolError at the limit of watches, beyond which the member would close the login.
    */
   addWatch(onNotice: (notice: WatchNotice) => void): number {
     const limit = wireLimits.maxWatchesPerConnection;

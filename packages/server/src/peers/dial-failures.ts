@@ -2,21 +2,21 @@ import type { MemberId } from '@conclave/member';
 import type { Logger } from 'pino';
 import { bounds } from '../bounds.ts';
 
-/** Why an attempt to open a link failed. */
-export interface LinkFailure {
+/** Why an attempt to open a connection failed. */
+export interface DialFailure {
   readonly kind: keyof typeof messages;
   readonly reason: string;
 }
 
 const messages = {
   unreachable: 'cannot reach a peer',
-  enrolling: 'a link is waiting for an enrollment',
+  enrolling: 'a connection is waiting for an enrollment',
   refusedHere: 'refused a peer',
-  refusedByPeer: 'the peer refused the link',
+  refusedByPeer: 'the peer refused the connection',
 } as const;
 
-/** The failed attempts of all links to one peer. A lasting failure is logged when it changes, and once a minute. */
-export class LinkFailures {
+/** The failed attempts to connect to one peer. A lasting failure is logged when it changes, and once a minute. */
+export class DialFailures {
   readonly #peer: MemberId;
   readonly #log: Pick<Logger, 'warn'>;
   /** The last logged failure of each URL. */
@@ -29,24 +29,24 @@ export class LinkFailures {
     this.#log = log;
   }
 
-  /** The latest reason, or `null` if no attempt has failed since a link opened. */
+  /** The latest reason, or `null` if no attempt has failed since a connection opened. */
   get latest(): string | null {
     return this.#latest;
   }
 
-  record(url: string, { kind, reason }: LinkFailure, nowMs: number): void {
+  record(url: string, { kind, reason }: DialFailure, nowMs: number): void {
     this.#latest = reason;
     this.#sinceMs ??= nowMs;
     // These two are normal for a moment while members start or join.
     const mayPass = kind === 'unreachable' || kind === 'enrolling';
     if (mayPass && nowMs - this.#sinceMs < bounds.peerSilenceMs) return;
     const logged = this.#logged.get(url);
-    if (logged?.reason === reason && nowMs - logged.atMs < bounds.linkFailureReminderMs) return;
+    if (logged?.reason === reason && nowMs - logged.atMs < bounds.dialFailureReminderMs) return;
     this.#logged.set(url, { reason, atMs: nowMs });
     this.#log.warn({ peer: this.#peer, url, reason }, messages[kind]);
   }
 
-  linked(): void {
+  connected(): void {
     this.#logged.clear();
     this.#sinceMs = null;
     this.#latest = null;

@@ -13,11 +13,11 @@ import type { Call, ClusterView, ControlReply, ControlType, MemberWatch, ResultO
 import { sizeOfResult } from './calls/keys.ts';
 import type { Host } from './host.ts';
 import { etcdLimits } from './limits.ts';
-import type { Link } from './link.ts';
 import { ListMemory } from './list-memory.ts';
+import type { Login } from './login.ts';
 import type { ResponseHeader } from './schema/messages.ts';
 
-/** The exchange that a call belongs to. */
+/** The RPC that a call belongs to. */
 export interface CallOwner {
   /** Monotonic time at which the client stops waiting. */
   readonly deadlineMs: number;
@@ -38,10 +38,10 @@ export function responseHeader({ clusterId, member }: Host, revision?: Revision)
 }
 
 /** Passes the requests of one handler to the member. */
-export class LinkCall implements Call {
+export class CallContext implements Call {
   readonly cluster: ClusterView;
   readonly #host: Host;
-  readonly #link: Link;
+  readonly #login: Login;
   readonly #owner: CallOwner;
   /** Rejects each request that the member has not responded to. */
   readonly #pending = new Set<(error: ProtocolError) => void>();
@@ -52,10 +52,10 @@ export class LinkCall implements Call {
   #writes = 0;
   #state: 'active' | 'aborting' | 'aborted' | 'finished' = 'active';
 
-  constructor(host: Host, link: Link, owner: CallOwner) {
+  constructor(host: Host, login: Login, owner: CallOwner) {
     this.cluster = host.member.service.cluster;
     this.#host = host;
-    this.#link = link;
+    this.#login = login;
     this.#owner = owner;
   }
 
@@ -65,7 +65,7 @@ export class LinkCall implements Call {
 
   /** Whether the member has yet to respond to a request. */
   get isPending(): boolean {
-    return this.#pending.size > 0 && !this.#link.client.isClosed;
+    return this.#pending.size > 0 && !this.#login.client.isClosed;
   }
 
   header(revision?: Revision): ResponseHeader {
@@ -110,10 +110,10 @@ export class LinkCall implements Call {
   #request<T>(build: (id: number) => MemberCall): Promise<T> {
     return new Promise((resolve, reject) => {
       this.#assertActive();
-      const call = build(this.#link.nextRequestId());
+      const call = build(this.#login.nextRequestId());
       const isWrite = call.type === 'mutate';
       this.#pending.add(reject);
-      this.#link.submit(call, 'operation' in call ? call.operation.length : 0, (reply: Reply) => {
+      this.#login.submit(call, 'operation' in call ? call.operation.length : 0, (reply: Reply) => {
         if (reply.type === 'error') {
           if (isWrite && reply.error.outcome === 'not-applied') this.#writes--;
           reject(fromErrorBody(reply.error));
@@ -130,7 +130,7 @@ export class LinkCall implements Call {
   #hold(result: Result): Result {
     const bytes = sizeOfResult(result);
     if (bytes <= admissionLimits.smallBytes) return result;
-    const { output } = this.#link.client;
+    const { output } = this.#login.client;
     output.add(bytes);
     setImmediate(() => output.add(-bytes));
     return result;
@@ -142,14 +142,14 @@ export class LinkCall implements Call {
   }
 
   #assertActive(): void {
-    if (this.#state === 'aborted' || this.#state === 'finished' || this.#link.client.isClosed) throw endedError;
+    if (this.#state === 'aborted' || this.#state === 'finished' || this.#login.client.isClosed) throw endedError;
   }
 
   watch(options: Omit<CallOf<'watchCreate'>, 'type' | 'watch'>, onNotice: (notice: WatchNotice) => void): MemberWatch {
     this.#assertActive();
-    const link = this.#link;
+    const login = this.#login;
     const watches = (this.#watches ??= new Set());
-    const watch = link.addWatch((notice) => {
+    const watch = login.addWatch((notice) => {
       if (!(notice.type === 'watchEnded' ? watches.delete(watch) : watches.has(watch))) return;
       try {
         onNotice(notice);
@@ -159,23 +159,23 @@ export class LinkCall implements Call {
       }
     });
     watches.add(watch);
-    link.submit({ ...options, type: 'watchCreate', watch });
+    login.submit({ ...options, type: 'watchCreate', watch });
     return {
-      grant: (bytes) => link.submit({ type: 'watchCredit', watch, bytes }),
+      grant: (bytes) => login.submit({ type: 'watchCredit', watch, bytes }),
       cancel: () => {
-        if (watches.delete(watch)) link.cancelWatch(watch);
+        if (watches.delete(watch)) login.cancelWatch(watch);
       },
     };
   }
 
   requestProgress(): void {
-    this.#link.submit({ type: 'progressRequest', watches: [...(this.#watches ?? [])], revision: 0 });
+    this.#login.submit({ type: 'progressRequest', watches: [...(this.#watches ?? [])], revision: 0 });
   }
 
   reserve(bytes: number): void {
     this.#assertActive();
     const { lists } = this.#host.member.admission.pools;
-    this.#memory ??= new ListMemory(lists.open(this.#link.client.flow), lists.limits.total / 2);
+    this.#memory ??= new ListMemory(lists.open(this.#login.client.flow), lists.limits.total / 2);
     this.#memory.reserve(bytes);
   }
 
@@ -211,7 +211,7 @@ export class LinkCall implements Call {
         this.#settle(reject);
         return false;
       };
-      this.#host.member.admission.scheduler.task(this.#link.client.flow, 'requests', step).wake(bytes);
+      this.#host.member.admission.scheduler.task(this.#login.client.flow, 'requests', step).wake(bytes);
     });
   }
 
@@ -242,6 +242,6 @@ export class LinkCall implements Call {
     for (const reject of this.#pending) reject(endedError);
     const watches = this.#watches;
     if (watches === null) return;
-    for (const watch of watches) if (watches.delete(watch)) this.#link.cancelWatch(watch);
+    for (const watch of watches) if (watches.delete(watch)) this.#login.cancelWatch(watch);
   }
 }

@@ -1,4 +1,4 @@
-// Attacks on the links between members. The attacker can reach every peer port and can listen at a member's address.
+// Attacks on peer connections. The attacker can reach every peer port and can listen at a member's address.
 import assert from 'node:assert/strict';
 import { randomBytes, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
@@ -36,7 +36,7 @@ async function start(
   options: Pick<FoundingOptions, 'id'> & Partial<FoundingOptions>,
 ): Promise<RunningMember> {
   const timing = { electionMs: 300, heartbeatMs: 30 };
-  const common = { cluster: 'links', members, foundingSecret, listen: '127.0.0.1:0', log: { write: () => {} } };
+  const common = { cluster: 'connections', members, foundingSecret, listen: '127.0.0.1:0', log: { write: () => {} } };
   const member = await startMember({ ...common, ...timing, directory: join(directory.path, name), ...options });
   running.push(member);
   return member;
@@ -93,9 +93,11 @@ async function introduce(hello: Uint8Array, options: ClientOptions): Promise<str
 }
 
 /** Listens at a member's address with the stranger's key. */
-function squat(id: number, onLink: (socket: WebSocket) => void): AsyncDisposable {
+function squat(id: number, onConnection: (socket: WebSocket) => void): AsyncDisposable {
   const server = createServer(certificateOf('stranger')).listen(ports[id - 1], '127.0.0.1');
-  const sockets = new WebSocketServer({ server }).on('connection', (socket) => onLink(socket.on('error', () => {})));
+  const sockets = new WebSocketServer({ server }).on('connection', (socket) =>
+    onConnection(socket.on('error', () => {})),
+  );
   return {
     [Symbol.asyncDispose]: async () => {
       sockets.close();
@@ -156,7 +158,8 @@ test("reflected-proof: a founder's proof is refused if it is sent back or relaye
   await using _mirror = squat(late, (socket) =>
     socket.once('message', (data: Buffer) => socket.send(helloAs(late, decodeHello(data).proof))),
   );
-  const findOutcome = (): string | undefined => logs.find((line) => /"peer":4.*(refused a peer|linked)/.test(line));
+  const findOutcome = (): string | undefined =>
+    logs.find((line) => /"peer":4.*(refused a peer|connected to a peer)/.test(line));
   await until(() => findOutcome() !== undefined);
   assert.match(findOutcome() ?? '', /wrong founding secret/);
 
