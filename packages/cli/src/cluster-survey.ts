@@ -1,7 +1,7 @@
 import { connect as openSocket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, type ClusterStatus, ConclaveError, connect } from '@conclave/client';
-import { connectedMember, type SnapshotDelivery, snapshotDeliveries } from '@conclave/client/admin';
+import { connectedMember, type SnapshotDelivery, snapshotDeliveries } from '@conclave/client/internal';
 import { isAccessError, type Target } from './client.ts';
 
 /** How long to wait for the other members after the first response. A frozen member never responds. */

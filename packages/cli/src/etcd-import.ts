@@ -1,7 +1,7 @@
 // Copies keys and their leases from etcd, and then compares both sides.
 import { ConclaveError, type Entry, type Selector } from '@conclave/client';
-import { grantLease, inspectLease } from '@conclave/client/admin';
-import { limits } from '@conclave/client/internal';
+import { grantLease } from '@conclave/client/admin';
+import { describeLease, limits } from '@conclave/client/internal';
 import type { EtcdEntry, EtcdReader, EtcdSnapshot } from '@conclave/etcd/reader';
 import type { Connection } from './client.ts';
 import { given } from './command-line/flag.ts';
@@ -110,7 +110,7 @@ export class EtcdImport {
   async #hasEnded(lease: string): Promise<boolean> {
     const { call, client } = this.#target;
     const copy = this.#leases.get(lease);
-    if (typeof copy === 'number' && (await inspectLease(client, copy, call)) === null) this.#leases.set(lease, null);
+    if (typeof copy === 'number' && (await describeLease(client, copy, call)) === null) this.#leases.set(lease, null);
     return this.#leases.get(lease) === null;
   }
 }

@@ -1,7 +1,7 @@
-import type { MemberRecord } from '@conclave/client/admin';
+import type { MemberInfo } from '@conclave/client/admin';
 import { UsageError } from './exit.ts';
 
-export type Urls = Pick<MemberRecord, 'clientUrl' | 'peerUrl'>;
+export type Urls = Pick<MemberInfo, 'clientUrl' | 'peerUrl'>;
 
 export function parseUrls(label: string, value: string): Urls {
   const [clientUrl, peerUrl, ...extra] = value.split(',');

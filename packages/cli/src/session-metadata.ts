@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
-import { inspectLease, type LeaseInfo, type LockRequestInfo, whoami } from '@conclave/client/admin';
+import { type LeaseInfo, type LockRequestInfo, whoami } from '@conclave/client/admin';
+import { describeLease } from '@conclave/client/internal';
 import type { Connection } from './client.ts';
 import { quoteForShell } from './output.ts';
 
@@ -23,7 +24,7 @@ export async function fetchSessions({ call, client }: Connection, requests: read
   const { allows, principal } = await whoami(client, call);
   const readable = requests.filter(({ owner }) => owner === principal || allows('sessions read'));
   const ids = [...new Set(readable.map(({ session }) => session))].slice(0, maxLookups);
-  return new Map(await Promise.all(ids.map(async (id) => [id, await inspectLease(client, id, call)] as const)));
+  return new Map(await Promise.all(ids.map(async (id) => [id, await describeLease(client, id, call)] as const)));
 }
 
 /** A client chooses its labels. Print them last in a row, so that they cannot pass for another column. */

@@ -1,82 +1,52 @@
-// `@conclave/client/admin`: access rules, quotas, leases, lock inspection, membership, backups and monitoring.
+// `@conclave/client/admin`: access rules, quotas, sessions, leases, lock inspection, membership and backups.
 
-/** The policy for how long history is kept. Change it with the `retentionSet` operation. */
-export type {
-  AccessMode,
-  AuditSubject,
-  ClaimRule,
-  Issuer,
-  Permission,
-  PrefixUsage,
-  Principal,
-  PrincipalUsage,
-  Retention,
-} from '@conclave/protocol';
-export { type AuditEntry, type AuditTrailOptions, auditTrail } from './admin/audit-trail.ts';
-export { backup } from './admin/backup.ts';
+export { type AuditEntry, listAuditEntries } from './admin/audit.ts';
+export { type ClusterInfo, compact, inspectCluster, setCluster } from './admin/cluster.ts';
 export {
-  type GrantLeaseOptions,
   grantLease,
   inspectLease,
+  inspectSession,
   type LeaseInfo,
-  type ListLeasesOptions,
-  leaseTimesLeft,
   listLeaseKeys,
   listLeases,
+  listSessions,
   renewLease,
   revokeLease,
+  revokeSession,
 } from './admin/leases.ts';
 export {
   inspectLock,
-  type KindOptions,
-  type ListLocksOptions,
   type LockHolderInfo,
   type LockInfo,
   type LockListing,
   type LockRequestInfo,
-  type LockWaiterInfo,
   listLocks,
-  type PastHoldInfo,
-  type RevokeLockOptions,
-  type RevokeLockResult,
   revokeLock,
 } from './admin/locks.ts';
 export {
   type AddedMember,
-  type AddMemberOptions,
   addMember,
-  type ClusterRecord,
-  connectedMember,
-  type LeaderTransfer,
+  demoteMember,
   listMembers,
-  type MemberRecord,
-  setMemberRole,
+  type MemberInfo,
+  promoteMember,
+  removeMember,
   transferLeader,
+  updateMember,
 } from './admin/members.ts';
-export { perform } from './admin/perform.ts';
-export { findProblems, type Problem } from './admin/problems.ts';
+export { deleteQuota, listQuotas, type Quota, type Quotas, setQuota } from './admin/quotas.ts';
 export {
-  type ClusterQuota,
-  type GetQuotasOptions,
-  getQuotas,
-  type PrefixQuota,
-  type PrincipalQuota,
-  type Quotas,
-  setClusterQuota,
-  setPrefixQuota,
-  setPrincipalQuota,
-} from './admin/quotas.ts';
-export {
-  type AccessRules,
   blockPrincipal,
   type CreatedToken,
-  type CreateTokenOptions,
   createToken,
   deleteIssuer,
   deletePrincipal,
   deleteRole,
-  getAccessRules,
   type IssuerDefinition,
+  listIssuers,
+  listPrincipals,
+  listRoles,
+  listTokens,
   type RoleInfo,
   revokeToken,
   setAccessMode,
@@ -86,33 +56,5 @@ export {
   type TokenInfo,
   unblockPrincipal,
 } from './admin/rules.ts';
-export {
-  clusterHealth,
-  inspectMember,
-  type MemberStatsOptions,
-  memberStats,
-  snapshotDeliveries,
-  watchStats,
-} from './admin/stats.ts';
-export { type AccessInfo, compileGrants, whoami } from './admin/whoami.ts';
-
-// The types and tables of the statistics.
-
-export {
-  type Alarm,
-  type AlarmDescription,
-  type AlarmKind,
-  alarmDescriptions,
-  type ClientDetails,
-  type ClusterHealth,
-  type MemberDetails,
-  type MemberSample,
-  type MemberStats,
-  type SnapshotDelivery,
-  type StatsSpan,
-  type StatsUpdate,
-  statsSpans,
-  type TermCause,
-  type TermRecord,
-  type Timings,
-} from '@conclave/protocol';
+export { saveSnapshot } from './admin/snapshot.ts';
+export { type AccessInfo, whoami } from './admin/whoami.ts';

@@ -5,21 +5,20 @@ import { limitsSchema as anySchema } from '../testing/documents.ts';
 import { Harness } from '../testing/harness.ts';
 import {
   addMember,
-  backup,
   grantLease,
-  inspectMember,
   listLeases,
   listLocks,
-  perform,
   revokeLease,
   revokeLock,
+  saveSnapshot,
   transferLeader,
 } from './admin.ts';
 import { checkOptions, integer, needsValue } from './argument.ts';
 import type { Client } from './client.ts';
 import { fileCache } from './file-cache.ts';
 import { configDiff, configHistory, keyHistory, rollbackConfig } from './history.ts';
-import { cron, forgetOnce, once } from './jobs.ts';
+import { inspectMember, perform } from './internal.ts';
+import { cron, deleteOnce, once } from './jobs.ts';
 import { toBytes } from './text.ts';
 
 /** The client without type checks, as plain JavaScript sees it. */
@@ -174,7 +173,7 @@ const wrongCalls: readonly (readonly [(client: Untyped, typed: Client) => unknow
   [(_, client) => perform(client, undefined as never), 'operation must be an object, got undefined'],
   [(client) => client.status({ timeoutMs: -1 }), 'timeoutMs must be a number of at least 0, got -1'],
   [
-    (_, client) => backup(client, { timeoutMs: Number.NaN }).next(),
+    (_, client) => saveSnapshot(client, { timeoutMs: Number.NaN }).next(),
     'timeoutMs must be a number of at least 0, got NaN',
   ],
   [(_, client) => grantLease(client, { ttl: 5_000 } as never), 'unknown option ttl: did you mean ttlMs?'],
@@ -198,7 +197,7 @@ const wrongCalls: readonly (readonly [(client: Untyped, typed: Client) => unknow
     'name must be a well-formed string of 1 to 4096 bytes, got undefined',
   ],
   [(_, client) => once(client, 'n', undefined as never), 'run must be a function, got undefined'],
-  [(_, client) => forgetOnce(client, ''), 'name must be a well-formed string of 1 to 4096 bytes, got ""'],
+  [(_, client) => deleteOnce(client, ''), 'name must be a well-formed string of 1 to 4096 bytes, got ""'],
   [
     (_, client) => cron(client, 'n', undefined as never, () => {}),
     'schedule must be a well-formed string of 1 to 1024 bytes, got undefined',

@@ -1,6 +1,33 @@
 // The parts of the client that this project's other packages need. Not a stable API.
 
-export { electionKey, emergencyOf, emergencyReason, findRepeatedField, limits } from '@conclave/protocol';
+export {
+  type Alarm,
+  type AlarmKind,
+  alarmDescriptions,
+  type ClientDetails,
+  electionKey,
+  emergencyOf,
+  emergencyReason,
+  findRepeatedField,
+  limits,
+  type MemberDetails,
+  type MemberSample,
+  type MemberStats,
+  type SnapshotDelivery,
+  type StatsSpan,
+  type StatsUpdate,
+  statsSpans,
+  type TermCause,
+  type TermRecord,
+  type Timings,
+} from '@conclave/protocol';
+export { describeLease, leaseTimesLeft } from './admin/leases.ts';
+export { connectedMember } from './admin/members.ts';
+export { perform } from './admin/perform.ts';
+export { findProblems, type Problem } from './admin/problems.ts';
+export { type AccessRules, getAccessRules } from './admin/rules.ts';
+export { clusterHealth, inspectMember, memberStats, snapshotDeliveries, watchStats } from './admin/stats.ts';
+export { compileGrants } from './admin/whoami.ts';
 export {
   array,
   boolean,

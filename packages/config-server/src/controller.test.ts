@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Client } from '@conclave/client';
-import { setPrefixQuota } from '@conclave/client/admin';
+import { setQuota } from '@conclave/client/admin';
 import {
   approveRelease,
   deleteDocument,
@@ -161,7 +161,7 @@ test('a completion that a quota refuses rolls back with that error', async () =>
   await using cluster = await ConfigCluster.start();
   const client = await manage(cluster, ['100%']);
   const [app] = await fleet(cluster, 1);
-  await setPrefixQuota(client, 'config/', { bytes: 1_000 });
+  await setQuota(client, { prefix: 'config/', bytes: 1_000 });
   await propose(client, JSON.stringify('x'.repeat(2_000)));
   assert.match((await cluster.ended(client)).release.outcome ?? '', /config\/.*1000/);
   assert.equal(app?.config.value, 1);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Client } from '@conclave/client';
-import { setPrefixQuota, setPrincipalQuota } from '@conclave/client/admin';
+import { setQuota } from '@conclave/client/admin';
 import { rollbackConfig } from '@conclave/client/history';
 import { inspectDocument, rollBackRelease, setDocuments } from '@conclave/config';
 import { ConfigCluster } from '../testing/cluster.ts';
@@ -21,8 +21,8 @@ const troubles: Readonly<Record<string, (cluster: ConfigCluster, admin: Client) 
   'low disks': lowerDisks,
   'quotas far below the usage': async (_cluster, admin) => {
     for (let i = 0; i < 5; i++) await admin.put(`ballast/${i}`, new Uint8Array(1_048_576));
-    for (const prefix of ['', 'config/']) await setPrefixQuota(admin, prefix, { keys: 1, bytes: 1 });
-    await setPrincipalQuota(admin, '*', { sessions: 0 });
+    for (const prefix of ['', 'config/']) await setQuota(admin, { prefix, keys: 1, bytes: 1 });
+    await setQuota(admin, { principal: '*', sessions: 0 });
   },
 };
 
@@ -100,7 +100,7 @@ test('a writer that takes every byte of its overdraft cannot block the rollback 
   await cluster.follow(ana, { id: 'web' });
   await setDocuments(ana, [{ name: 'limits', text: '0' }]);
   await cluster.timeline.sleep(2_000);
-  await setPrefixQuota(cluster.admin, 'config/', { bytes: 1 });
+  await setQuota(cluster.admin, { prefix: 'config/', bytes: 1 });
   const write = async (key: string, bytes: number): Promise<unknown> =>
     eve.put(key, new Uint8Array(bytes), { reason: 'rollback' });
   for (const key of ['config/a', 'config/b', 'config/c', 'config/d']) await write(key, 1_048_576 - key.length);

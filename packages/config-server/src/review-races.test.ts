@@ -1,7 +1,7 @@
 // What happens to a write, and to other writes, while its review takes time.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { connectedMember } from '@conclave/client/admin';
+import { connectedMember } from '@conclave/client/internal';
 import { rollBackRelease, setDocuments } from '@conclave/config';
 import { policyKey, releaseKey } from '@conclave/config/internal';
 import { Permissions, ProtocolError } from '@conclave/protocol';

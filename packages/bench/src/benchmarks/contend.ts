@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, connect, type Session } from '@conclave/client';
-import { perform } from '@conclave/client/admin';
+import { perform } from '@conclave/client/internal';
 import { DevCluster } from '../harness/dev-cluster.ts';
 import { formatNumber, formatTable, formatVerdict } from '../harness/format.ts';
 import { measureFor, type RunResult, type RunSize, warmUp } from '../harness/load.ts';

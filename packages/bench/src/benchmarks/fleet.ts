@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, connect } from '@conclave/client';
-import { memberStats } from '@conclave/client/admin';
+import { memberStats } from '@conclave/client/internal';
 import { formatMarkdownTable, formatNumber, formatVerdict } from '../harness/format.ts';
 import { RunDirectory } from '../harness/machine.ts';
 import { readMemory, trackCpuPercent } from '../harness/process-usage.ts';

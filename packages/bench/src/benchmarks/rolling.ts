@@ -2,7 +2,7 @@ import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type LoadOptions, type LoadReport, runLoad } from '@conclave/cli/load';
 import type { Client } from '@conclave/client';
-import { clusterHealth, type TermRecord } from '@conclave/client/admin';
+import { clusterHealth, type TermRecord } from '@conclave/client/internal';
 import { formatNumber, formatTable, formatVerdict } from '../harness/format.ts';
 import { RunDirectory } from '../harness/machine.ts';
 import { ExitError } from '../harness/running-process.ts';

@@ -192,7 +192,7 @@ async function measureWrites({ client, endpoints, instances }: Run): Promise<Wri
   const perSecond = new Map<number, number>();
   const count = (batch: WatchBatch): void => {
     if (batch.type !== 'events') return;
-    const second = Math.floor(batch.wallTimeMs / 1_000);
+    const second = Math.floor(batch.time.getTime() / 1_000);
     perSecond.set(second, (perSecond.get(second) ?? 0) + batch.events.length);
   };
   const prefix = `conclave/instances/config/${name}@`;

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Client, connect } from '@conclave/client';
-import { createToken, setAccessMode, setPrincipalQuota, setRole } from '@conclave/client/admin';
+import { createToken, setAccessMode, setQuota, setRole } from '@conclave/client/admin';
 import { conclave, ServerCluster } from './server-cluster.ts';
 
 const timeoutMs = 120_000;
@@ -53,7 +53,7 @@ export async function startWithAccessRules(
   await using admin = await connect(adminAccess);
   await setRole(admin, 'bench', grants);
   const { token } = await createToken(admin, 'bench', { roles: ['bench'] });
-  await setPrincipalQuota(admin, 'bench', { connections: quota, sessions: quota });
+  await setQuota(admin, { principal: 'bench', connections: quota, sessions: quota });
   await setAccessMode(admin, 'enforce');
   return { ...started, access: { ...started.access, credentials: token }, adminAccess };
 }

@@ -6,7 +6,7 @@ import {
   inspectMember,
   type MemberDetails,
   type Problem,
-} from '@conclave/client/admin';
+} from '@conclave/client/internal';
 import { clientFlags, defaultTimeoutMs, isAccessError, parseTarget, type Target } from '../client.ts';
 import { agree, describeCatchUp, describeDisagreement, type Survey, surveyCluster } from '../cluster-survey.ts';
 import { type Command, command } from '../command-line/command.ts';

@@ -1,8 +1,8 @@
-import { perform } from '@conclave/client/admin';
+import { inspectCluster, setCluster } from '@conclave/client/admin';
 import { base64, clientFlags, defaultTimeoutMs, parseKey, parseTarget, reason, withClient } from '../client.ts';
 import { surveyCluster } from '../cluster-survey.ts';
 import { type Command, command } from '../command-line/command.ts';
-import { choice, integer, parsed, parseSize, repeatable, text, toggle } from '../command-line/flag.ts';
+import { choice, given, integer, parsed, parseSize, repeatable, text, toggle } from '../command-line/flag.ts';
 import { UsageError } from '../exit.ts';
 import { checkFullPrefix } from '../namespace.ts';
 import { formatKey, jsonBytes, report } from '../output.ts';
@@ -16,11 +16,11 @@ const show = command({
   async run(flags) {
     const { timeoutMs = defaultTimeoutMs } = flags;
     await using survey = await surveyCluster(await parseTarget(flags), timeoutMs);
-    const history = { type: 'history', key: null, before: null, limit: 0 } as const;
-    const { oldest, retention } = await perform(survey.client, history, { timeoutMs, consistency: 'local' });
-    const { ageMs, bytes, extendedAgeMs, extendedChanges, extendedPrefixes, revisions } = retention;
+    const info = await inspectCluster(survey.client, { timeoutMs });
+    const { extendedChanges, extendedMs, extendedPrefixes, oldestRevision: oldest } = info;
+    const { historyBytes: bytes, historyMs: ageMs, historyRevisions: revisions } = info;
     const prefixes = extendedPrefixes.map((prefix) => jsonBytes('prefix', prefix));
-    const extended = { prefixes, ms: extendedAgeMs, changes: extendedChanges };
+    const extended = { prefixes, ms: extendedMs, changes: extendedChanges };
     const { clusterId, incarnation, leaseReads, level } = survey.status;
     const retained = { oldest, ms: ageMs, revisions, bytes, extended };
     report(flags, { clusterId, incarnation, level, leaseReads, history: retained }, [
@@ -31,7 +31,7 @@ const show = command({
       ['history', `starts at revision ${oldest}, ${formatRetention(ageMs, revisions, 'revisions', bytes)}`],
       ...extendedPrefixes.map((prefix) => [
         `  ${formatKey(prefix)}`,
-        formatRetention(extendedAgeMs, extendedChanges, 'changes', bytes),
+        formatRetention(extendedMs, extendedChanges, 'changes', bytes),
       ]),
     ]);
   },
@@ -65,23 +65,22 @@ const set = command({
   async run(flags) {
     if (!flags.base64) for (const prefix of flags.extendedPrefix) checkFullPrefix('--extended-prefix', prefix);
     const prefixes = flags.extendedPrefix.map((prefix) => Buffer.from(parseKey(flags, prefix)));
-    const retention = {
-      ageMs: flags.historyMs ?? null,
-      revisions: flags.historyRevisions ?? null,
-      bytes: flags.historyBytes ?? null,
-      extendedPrefixes: flags.noExtendedPrefix || prefixes.length > 0 ? prefixes : null,
-      extendedAgeMs: flags.extendedMs ?? null,
-      extendedChanges: flags.extendedChanges ?? null,
-    };
-    const setsRetention = Object.values(retention).some((value) => value !== null);
+    const { extendedChanges, extendedMs, historyBytes, historyMs, historyRevisions } = flags;
+    const extendedPrefixes = flags.noExtendedPrefix || prefixes.length > 0 ? prefixes : undefined;
+    const retention = given({
+      historyMs,
+      historyRevisions,
+      historyBytes,
+      extendedPrefixes,
+      extendedMs,
+      extendedChanges,
+    });
+    const setsRetention = Object.keys(retention).length > 0;
     const leaseReads = flags.leaseReads === undefined ? undefined : flags.leaseReads === 'on';
     if (!setsRetention && leaseReads === undefined)
       throw new UsageError('set requires at least one setting, such as --lease-reads on');
     await withClient(flags, async ({ call, client }) => {
-      let changed =
-        leaseReads !== undefined && (await perform(client, { type: 'clusterSet', leaseReads }, call)).changed;
-      if (setsRetention)
-        changed = (await perform(client, { type: 'retentionSet', ...retention }, call)).changed || changed;
+      const changed = await setCluster(client, { ...retention, ...given({ leaseReads }) }, call);
       const line = setsRetention
         ? `settings ${changed ? 'updated' : 'unchanged'}`
         : `lease reads ${changed ? 'set to' : 'already'} ${flags.leaseReads}`;

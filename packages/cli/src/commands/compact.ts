@@ -1,4 +1,4 @@
-import { perform } from '@conclave/client/admin';
+import { compact as compactHistory } from '@conclave/client/admin';
 import { clientFlags, reason, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { integer, parseInteger } from '../command-line/flag.ts';
@@ -24,7 +24,7 @@ export const compact: Command = command({
       throw new UsageError('this discards the history of all namespaces: unset $CONCLAVE_NAMESPACE if you mean it');
     await withClient(flags, async ({ call, client }) => {
       const revision = explicit ?? Math.max(1, (await client.status(call)).revision - (flags.keep ?? 0));
-      await perform(client, { type: 'compact', revision, keepExtended: false }, call);
+      await compactHistory(client, revision, call);
       report(flags, { compacted: revision }, `compacted history before revision ${revision}`);
     });
   },

@@ -3,13 +3,12 @@ import {
   grantLease,
   inspectLease,
   type LeaseInfo,
-  leaseTimesLeft,
   listLeaseKeys,
   listLeases,
   renewLease,
   revokeLease,
 } from '@conclave/client/admin';
-import { limits } from '@conclave/client/internal';
+import { leaseTimesLeft, limits } from '@conclave/client/internal';
 import { clientFlags, reason, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { integer, parseInteger, required, toggle } from '../command-line/flag.ts';
@@ -113,11 +112,9 @@ const show = command({
     await withClient(flags, async ({ call, client }) => {
       const info = await inspectLease(client, id, call);
       if (info === null || info.isSession) throw notFound(id, info);
-      const [remainingMs = null] = await leaseTimesLeft(client, [id], call);
-      if (remainingMs === null) throw notFound(id, null);
       const attached: Uint8Array[] = [];
       if (flags.keys) for await (const key of listLeaseKeys(client, id, call)) attached.push(key);
-      const { keys, ttlMs } = info;
+      const { keys, remainingMs, ttlMs } = info;
       report(flags, { id, ttlMs, remainingMs, keys, attached: flags.keys ? attached.map(jsonKey) : undefined }, [
         ['lease', id],
         ['ttl', `${ttlMs} ms`],

@@ -1,6 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterStatus } from '@conclave/client';
-import { addMember, listMembers, perform, setMemberRole } from '@conclave/client/admin';
+import {
+  addMember,
+  demoteMember,
+  listMembers,
+  promoteMember,
+  removeMember,
+  updateMember,
+} from '@conclave/client/admin';
 import type { Progress } from '@conclave/server';
 import {
   type ClientFlags,
@@ -26,6 +33,7 @@ const maxMemberId = 2 ** 32 - 1;
 
 type Role = 'voter' | 'learner' | 'removed';
 
+const requestRole = { voter: promoteMember, learner: demoteMember, removed: removeMember };
 const roleMessages: Readonly<Record<Role, string>> = {
   voter: 'is a voter',
   learner: 'is a learner',
@@ -49,13 +57,13 @@ const list = command({
     const { client, status } = survey;
     const recorded = await listMembers(client, { timeoutMs });
     const catchUp = await describeCatchUp(client, status, timeoutMs);
-    const members = recorded.members.flatMap(({ clientUrl, id, peerUrl, role: desiredRole, ...record }) => {
+    const members = recorded.flatMap(({ clientUrl, id, peerUrl, role: desiredRole, ...record }) => {
       const { membership = null, role = null } = status.members.find((current) => current.id === id) ?? {};
       // Keep showing a removed member until it has left the Raft configuration.
       if (desiredRole === 'removed' && role === null) return [];
       return [{ id, name: record.name, desiredRole, membership, role, clientUrl, peerUrl }];
     });
-    report(flags, { leaseReads: recorded.leaseReads, members }, [
+    report(flags, { leaseReads: status.leaseReads, members }, [
       ['ID', 'NAME', 'DESIRED', 'CURRENT', 'ROLE', 'CLIENT URL', 'PEER URL', 'CATCH-UP'],
       ...members.map((row) => [...Object.values(row), catchUp.get(row.id) ?? null]),
     ]);
@@ -90,12 +98,9 @@ const update = command({
   },
   async run(flags, operand) {
     const id = parseId(operand);
-    const changes = { name: flags.name ?? null, clientUrl: flags.clientUrl ?? null, peerUrl: flags.peerUrl ?? null };
-    if (Object.values(changes).every((value) => value === null))
-      throw new UsageError('update requires --name, --client-url or --peer-url');
-    const { changed } = await withClient(flags, async ({ call, client }) =>
-      perform(client, { type: 'memberUpdate', member: id, ...changes }, call),
-    );
+    const changes = given({ name: flags.name, clientUrl: flags.clientUrl, peerUrl: flags.peerUrl });
+    if (Object.keys(changes).length === 0) throw new UsageError('update requires --name, --client-url or --peer-url');
+    const changed = await withClient(flags, async ({ call, client }) => updateMember(client, id, changes, call));
     report(flags, { id, changed }, `member ${id} ${changed ? 'updated' : 'unchanged'}`);
   },
 });
@@ -108,7 +113,7 @@ function setRole(role: Role, summary: string): Command {
     async run(flags, operand) {
       const id = parseId(operand);
       await withClient(flags, async ({ call, client }) => {
-        const changed = await setMemberRole(client, id, role, call);
+        const changed = await requestRole[role](client, id, call);
         if (flags.wait) await waitForRole(flags, { call, client }, id, role);
         const desired = `member ${id}: desired role ${changed ? 'set to' : 'is already'} ${role}`;
         report(flags, { id, changed }, flags.wait ? `member ${id} ${roleMessages[role]}` : desired);
@@ -127,7 +132,7 @@ const replace = command({
     const newUrls = urlsOperand === undefined ? null : parseUrls('the address', urlsOperand);
     await withClient(flags, async (connection) => {
       const { call, client } = connection;
-      const { members } = await listMembers(client, call);
+      const members = await listMembers(client, call);
       const oldRecord = members.find((record) => record.id === oldId && record.role !== 'removed');
       if (oldRecord === undefined) throw new NegativeResult(`member ${oldId} not found`);
       const role = oldRecord.role === 'learner' ? 'learner' : 'voter';
@@ -138,7 +143,7 @@ const replace = command({
       const newId = await register(flags, connection, urls, role);
       const advice = ` Once member ${newId} has caught up, finish with \`conclave member remove ${oldId}\`.`;
       await waitForRole(flags, connection, newId, role, isInPlace ? '' : advice);
-      await setMemberRole(client, oldId, 'removed', call);
+      await removeMember(client, oldId, call);
       await waitForRole(flags, connection, oldId, 'removed');
       report(flags, { id: newId, replaced: oldId }, `member ${newId} has replaced member ${oldId}`);
     });
@@ -180,7 +185,7 @@ async function removeStopped({ call, client }: Connection, memberId: number): Pr
   if (members.some(({ id, role }) => id === memberId && role !== 'unreachable')) {
     throw new UsageError(`member ${memberId} is still running: stop it first, or give the new member other URLs`);
   }
-  await setMemberRole(client, memberId, 'removed', call);
+  await removeMember(client, memberId, call);
 }
 
 /** Polls until the member has the role. The error after a timeout ends with `advice`. */

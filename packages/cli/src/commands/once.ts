@@ -1,8 +1,8 @@
 import { ConclaveError } from '@conclave/client';
 import {
-  forgetOnce,
+  deleteOnce,
+  type JobContext,
   JobNotStartedError,
-  type OnceContext,
   type OnceOutcome,
   once as runOnce,
 } from '@conclave/client/jobs';
@@ -59,7 +59,7 @@ function outcomeKey(name: string): string {
 async function forget(flags: SessionFlags, name: string): Promise<number> {
   const forgotten = await withClient(flags, async ({ call, client }) => {
     await checkStoredName(flags, { call, client }, name, outcomeKey);
-    return forgetOnce(client, name, call);
+    return deleteOnce(client, name, call);
   });
   if (!forgotten && !flags.json) throw new NegativeResult(`${name}: no outcome recorded`);
   report(flags, { name, forgotten }, `deleted the outcome of ${name}, so it can run again`);
@@ -91,7 +91,7 @@ async function runJob(
   };
   onTerminationSignal(interrupt);
   let code: number = exitCode.ok;
-  const run = async ({ attempt, fence, remainingMs, signal }: OnceContext): Promise<{ exitCode: number }> => {
+  const run = async ({ attempt, fence, remainingMs, signal }: JobContext): Promise<{ exitCode: number }> => {
     running = true;
     const environment = {
       ...namespaceEnvironment(flags),

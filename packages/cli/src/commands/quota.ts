@@ -1,11 +1,5 @@
-import {
-  connectedMember,
-  getQuotas,
-  type Quotas,
-  setClusterQuota,
-  setPrefixQuota,
-  setPrincipalQuota,
-} from '@conclave/client/admin';
+import { listQuotas, type Quotas, setQuota } from '@conclave/client/admin';
+import { connectedMember } from '@conclave/client/internal';
 import { base64, clientFlags, parseKey, reason, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { flagName, parsed, parseInteger, parseSize, text, toggle, type ValuesOf } from '../command-line/flag.ts';
@@ -114,11 +108,11 @@ async function changeAndShow(
 ): Promise<void> {
   await withClient(flags, async ({ call, client }) => {
     if (target !== null && limits !== null) {
-      if (target.kind === 'prefix') await setPrefixQuota(client, target.name, limits, call);
-      else if (target.kind === 'principal') await setPrincipalQuota(client, target.name, limits, call);
-      else await setClusterQuota(client, limits, call);
+      if (target.kind === 'prefix') await setQuota(client, { prefix: target.name, ...limits }, call);
+      else if (target.kind === 'principal') await setQuota(client, { principal: target.name, ...limits }, call);
+      else await setQuota(client, { cluster: true, ...limits }, call);
     }
-    const all = await getQuotas(client, target?.kind === 'principal' ? { ...call, principal: target.name } : call);
+    const all = await listQuotas(client, target?.kind === 'principal' ? { ...call, principal: target.name } : call);
     const [quotas, member] = [select(all, target), connectedMember(client)];
     if (!flags.json) return printQuotas(quotas, member);
     const prefixes = quotas.prefixes.map(({ prefix, ...usage }) => ({ ...jsonBytes('prefix', prefix), ...usage }));

@@ -1,4 +1,4 @@
-import { inspectLease, type LeaseInfo, listLeases, revokeLease } from '@conclave/client/admin';
+import { inspectLease, type LeaseInfo, listSessions, revokeLease } from '@conclave/client/admin';
 import { clientFlags, reason, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { parseInteger } from '../command-line/flag.ts';
@@ -13,7 +13,7 @@ const list = command({
   async run(flags) {
     const sessions: LeaseInfo[] = [];
     await withClient(flags, async ({ call, client }) => {
-      for await (const info of listLeases(client, call)) if (info.isSession) sessions.push(info);
+      for await (const info of listSessions(client, call)) sessions.push(info);
     });
     report(flags, { sessions: sessions.map(jsonSession) }, [
       ['ID', 'TTL MS', 'KEYS', 'HOLDS', 'PRINCIPAL', 'CLIENT'],

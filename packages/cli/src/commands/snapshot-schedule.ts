@@ -2,7 +2,7 @@ import { readdir, readFile, rename, rm } from 'node:fs/promises';
 import { constants, setPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { backup } from '@conclave/client/admin';
+import { saveSnapshot } from '@conclave/client/admin';
 import { testRestore } from '@conclave/server';
 import { writeSnapshotFile } from '@conclave/storage';
 import { makeDirectory, temporaryPath, writeOutputFile } from '@conclave/trust/files';
@@ -92,7 +92,9 @@ async function tryBackup(flags: ScheduleFlags, directory: string): Promise<Backu
   const name = `backup-${new Date().toISOString().replaceAll(/[-:.]/g, '')}.snapshot`;
   try {
     await using unverified = temporaryPath(join(directory, `.${name}.unverified`));
-    await withClient(flags, async ({ client }) => writeSnapshotFile(unverified.path, backup(client, { timeoutMs })));
+    await withClient(flags, async ({ client }) =>
+      writeSnapshotFile(unverified.path, saveSnapshot(client, { timeoutMs })),
+    );
     const { saved } = await testRestore(unverified.path, scratch);
     const file = join(directory, name);
     await rename(unverified.path, file);

@@ -1,4 +1,4 @@
-import { backup } from '@conclave/client/admin';
+import { saveSnapshot } from '@conclave/client/admin';
 import { type InspectedSnapshot, inspectSnapshot, restoreMember } from '@conclave/server';
 import { StorageError, writeSnapshotFile } from '@conclave/storage';
 import { withClient } from '../client.ts';
@@ -21,7 +21,7 @@ const save = command({
     lowerCpuPriority();
     const saved = await withProgress(flags, async (onProgress) => {
       const written = await withClient(flags, async ({ client }) =>
-        writeSnapshotFile(file, backup(client, { timeoutMs: flags.timeoutMs ?? chunkTimeoutMs }), (done, total) =>
+        writeSnapshotFile(file, saveSnapshot(client, { timeoutMs: flags.timeoutMs ?? chunkTimeoutMs }), (done, total) =>
           onProgress?.({ phase: 'saving', done, total, unit: 'bytes' }),
         ),
       );

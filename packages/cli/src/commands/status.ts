@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { clusterHealth } from '@conclave/client/admin';
+import { clusterHealth } from '@conclave/client/internal';
 import { clientFlags, defaultTimeoutMs, parseTarget } from '../client.ts';
 import { agree, describeCatchUp, describeDisagreement, type Survey, surveyCluster } from '../cluster-survey.ts';
 import { type Command, command } from '../command-line/command.ts';

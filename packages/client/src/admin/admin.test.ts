@@ -5,7 +5,6 @@ import {
   grantLease,
   inspectLease,
   inspectLock,
-  leaseTimesLeft,
   listLeaseKeys,
   listLeases,
   listLocks,
@@ -13,6 +12,7 @@ import {
   revokeLease,
   revokeLock,
 } from '../admin.ts';
+import { leaseTimesLeft } from '../internal.ts';
 
 test('inspectLock shows the holders, waiters and past holds', async (context) => {
   const harness = await Harness.start(context);

@@ -5,7 +5,7 @@ import {
   limits,
   wireLimits,
 } from '@conclave/protocol';
-import { array, check, checkOptions, integer, type Rules } from '../argument.ts';
+import { check, checkOptions, integer, type Rules } from '../argument.ts';
 import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
 import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';
@@ -27,7 +27,7 @@ export interface LeaseInfo {
   readonly holds: number;
 }
 
-/** Options for `listLeases`. */
+/** Options for `listLeases` and `listSessions`. */
 export interface ListLeasesOptions extends CallOptions {
   /** Lists only leases with a larger ID. Default: 0. */
   readonly after?: number;
@@ -79,8 +79,47 @@ export async function revokeLease(client: Client, lease: number, options: WriteO
   return existed;
 }
 
-/** Returns a lease or session, or `null` if it does not exist. */
+/**
+ * Revokes a session, notifies its client and deletes its keys. Its locks become free after its TTL. Returns `false` if
+ * no session has this ID.
+ */
+export async function revokeSession(client: Client, session: number, options: WriteOptions = {}): Promise<boolean> {
+  checkOptions(options, writeRules);
+  const { reason: _reason, ...call } = options;
+  return (await inspectSession(client, session, call)) !== null && revokeLease(client, session, options);
+}
+
+/** Returns a session, or `null` if no session has this ID. */
+export async function inspectSession(
+  client: Client,
+  session: number,
+  options: CallOptions = {},
+): Promise<LeaseInfo | null> {
+  check('session', session, leaseId);
+  const info = await describeLease(client, session, options);
+  return info?.isSession === true ? info : null;
+}
+
+/** The result of `inspectLease`. */
+export interface LeaseDetails extends LeaseInfo {
+  /** The minimum time until it expires. */
+  readonly remainingMs: number;
+}
+
+/** Returns a lease or session with the minimum time that it has left, or `null` if it does not exist. */
 export async function inspectLease(
+  client: Client,
+  lease: number,
+  options: CallOptions = {},
+): Promise<LeaseDetails | null> {
+  const info = await describeLease(client, lease, options);
+  if (info === null) return null;
+  const [remainingMs = null] = await leaseTimesLeft(client, [lease], options);
+  return remainingMs === null ? null : { ...info, remainingMs };
+}
+
+/** Like `inspectLease`, but saves the request for the time left. */
+export async function describeLease(
   client: Client,
   lease: number,
   options: CallOptions = {},
@@ -106,6 +145,14 @@ export async function* listLeases(
   }
 }
 
+/** Yields all sessions in ID order. */
+export async function* listSessions(
+  client: Client,
+  options: ListLeasesOptions = {},
+): AsyncGenerator<LeaseInfo, void, void> {
+  for await (const info of listLeases(client, options)) if (info.isSession) yield info;
+}
+
 /**
  * Returns the minimum remaining milliseconds of each lease or session, or `null` for one that does not exist. Does not
  * renew them.
@@ -115,9 +162,6 @@ export async function leaseTimesLeft(
   leases: readonly number[],
   options: CallOptions = {},
 ): Promise<(number | null)[]> {
-  check('leases', leases, array);
-  for (const [index, lease] of leases.entries()) check(`leases[${index}]`, lease, leaseId);
-  checkOptions(options, callRules);
   const core = getCore(client);
   const times: (number | null)[] = [];
   for (let from = 0; from < leases.length; from += wireLimits.maxLeasesPerKeepalive) {

@@ -1,35 +1,31 @@
-import {
-  type DesiredRole,
-  encodeJoinToken,
-  joinSecretBytes,
-  limits,
-  type MemberDescription,
-  memberUrlProblem,
-} from '@conclave/protocol';
+import { encodeJoinToken, joinSecretBytes, limits, type MemberDescription, memberUrlProblem } from '@conclave/protocol';
 import { sha256 } from '@noble/hashes/sha2.js';
-import { check, checkOptions, integer, oneOf, orNull, type Rule, type Rules, shortText } from '../argument.ts';
+import {
+  check,
+  checkOptions,
+  checkPart,
+  integer,
+  oneOf,
+  orNull,
+  type Rule,
+  type Rules,
+  shortText,
+} from '../argument.ts';
 import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
 import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';
 import { perform } from './perform.ts';
 
 /** A member's desired configuration. `client.status()` shows its current state. */
-export interface MemberRecord {
+export interface MemberInfo {
   readonly id: number;
   readonly name: string;
   readonly clientUrl: string;
   readonly peerUrl: string;
   /** The ID of a `removed` member is never reused. */
-  readonly role: DesiredRole | 'removed';
+  readonly role: 'voter' | 'learner' | 'removed';
   /** The public key that identifies the member to its peers, or `null` if it has never contacted them. */
   readonly key: string | null;
-}
-
-/** The result of `listMembers`. */
-export interface ClusterRecord {
-  readonly leaseReads: boolean;
-  /** In ID order, including removed members. Empty until the first leader has recorded the initial members. */
-  readonly members: readonly MemberRecord[];
 }
 
 /** Options for `addMember`. */
@@ -41,20 +37,21 @@ export interface AddMemberOptions extends WriteOptions {
   /** Display name, up to 128 bytes. Default: `member-ID`. */
   readonly name?: string;
   /** Default: `voter`. A new voter starts as a learner and is promoted once it has caught up. */
-  readonly role?: DesiredRole;
+  readonly role?: 'voter' | 'learner';
 }
 
 const url: Rule = {
   expected: 'a URL with a valid host and a port, like ws://127.0.0.1:7401',
   accepts: (value) => typeof value === 'string' && memberUrlProblem(value) === null,
 };
-const addRules: Rules<AddMemberOptions> = {
-  ...writeRules,
-  clientUrl: url,
-  peerUrl: url,
-  name: shortText(limits.maxMemberNameBytes),
-  role: oneOf('voter', 'learner'),
-};
+const memberRules = { clientUrl: url, peerUrl: url, name: shortText(limits.maxMemberNameBytes) };
+const addRules: Rules<AddMemberOptions> = { ...writeRules, ...memberRules, role: oneOf('voter', 'learner') };
+
+/** The result of `transferLeader`. */
+export interface LeaderTransfer {
+  /** The ID of the new leader. */
+  readonly leader: number;
+}
 
 /** The result of `addMember`. */
 export interface AddedMember {
@@ -66,16 +63,13 @@ export interface AddedMember {
   readonly token: string;
 }
 
-/** The result of `transferLeader`. */
-export interface LeaderTransfer {
-  /** ID of the new leader. */
-  readonly leader: number;
-}
-
-/** Returns the desired membership of the cluster. */
-export async function listMembers(client: Client, options: CallOptions = {}): Promise<ClusterRecord> {
-  const { leaseReads, members } = await perform(client, { type: 'members' }, options);
-  return { leaseReads, members: members.map(toMemberRecord) };
+/**
+ * Returns the desired membership in ID order, including removed members. It is empty until the first leader has
+ * recorded the initial members.
+ */
+export async function listMembers(client: Client, options: CallOptions = {}): Promise<MemberInfo[]> {
+  const { members } = await perform(client, { type: 'members' }, options);
+  return members.map(toMemberInfo);
 }
 
 /** Registers a new member. It joins when a server is started with the returned token. */
@@ -87,7 +81,7 @@ export async function addMember(client: Client, options: AddMemberOptions): Prom
   const { clientUrl, name = null, peerUrl, role = 'voter', ...write } = options;
   const { reason: _reason, ...call } = write;
   const { clusterId } = await client.status(call);
-  const { members } = await listMembers(client, call);
+  const members = await listMembers(client, call);
   const secret = random.bytes(joinSecretBytes);
   // Web Crypto is not an option, because browsers provide its digests only in secure contexts.
   const joinSecretHash = sha256(secret);
@@ -97,30 +91,54 @@ export async function addMember(client: Client, options: AddMemberOptions): Prom
     write,
   );
   // The first list is empty if the founding members were recorded between the two requests.
-  const known = members.length > 0 ? members : (await listMembers(client, call)).members;
+  const known = members.length > 0 ? members : await listMembers(client, call);
   const others = known.filter((other) => other.role !== 'removed' && other.id !== member && hasValidUrls(other));
   return { id: member, token: encodeJoinToken({ clusterId, member, secret, clientUrl, peerUrl, members: others }) };
 }
 
-/**
- * Promotes, demotes or permanently removes a member. Resolves once the desired role is recorded, and the leader then
- * applies it in the background. Returns `false` if that role was already recorded.
- */
-export async function setMemberRole(
+/** Changes the given name or URLs of a member. Returns `false` if it already has them. */
+export async function updateMember(
   client: Client,
   member: number,
-  role: DesiredRole | 'removed',
+  changes: Partial<Pick<MemberInfo, 'clientUrl' | 'name' | 'peerUrl'>>,
   options: WriteOptions = {},
 ): Promise<boolean> {
   check('member', member, integer(1));
-  check('role', role, oneOf('voter', 'learner', 'removed'));
+  checkPart('changes', changes, memberRules);
+  const { clientUrl = null, name = null, peerUrl = null } = changes;
+  const { changed } = await perform(client, { type: 'memberUpdate', member, name, clientUrl, peerUrl }, options);
+  return changed;
+}
+
+/** Makes a learner a voter, in the background, once it has caught up. Returns `false` if that was already requested. */
+export async function promoteMember(client: Client, member: number, options: WriteOptions = {}): Promise<boolean> {
+  return recordRole(client, member, 'voter', options);
+}
+
+/** Makes a voter a learner, in the background. Returns `false` if that was already requested. */
+export async function demoteMember(client: Client, member: number, options: WriteOptions = {}): Promise<boolean> {
+  return recordRole(client, member, 'learner', options);
+}
+
+/** Removes a member permanently, in the background. Returns `false` if that was already requested. */
+export async function removeMember(client: Client, member: number, options: WriteOptions = {}): Promise<boolean> {
+  return recordRole(client, member, 'removed', options);
+}
+
+async function recordRole(
+  client: Client,
+  member: number,
+  role: MemberInfo['role'],
+  options: WriteOptions,
+): Promise<boolean> {
+  check('member', member, integer(1));
   const { changed } = await perform(client, { type: 'memberRole', member, role }, options);
   return changed;
 }
 
 /**
- * Transfers Raft leadership to member `to`, or by default to the most up-to-date voter. Writes are delayed during the
- * transfer.
+ * Transfers Raft leadership to member `to`, or by default to the most up-to-date voter. Returns the new leader's ID.
+ * Writes are delayed during the transfer.
  * @throws `INVALID_ARGUMENT` if there is no such voter.
  * @throws `UNAVAILABLE` if the transfer did not complete. If `outcome` is `unknown`, leadership may still move.
  */
@@ -143,10 +161,10 @@ export function connectedMember(client: Client): number | null {
 }
 
 /** One invalid URL would make the whole join token invalid. */
-function hasValidUrls({ clientUrl, peerUrl }: MemberRecord): boolean {
+function hasValidUrls({ clientUrl, peerUrl }: MemberInfo): boolean {
   return url.accepts(clientUrl) && url.accepts(peerUrl);
 }
 
-function toMemberRecord({ clientUrl, key, member, name, peerUrl, role }: MemberDescription): MemberRecord {
+function toMemberInfo({ clientUrl, key, member, name, peerUrl, role }: MemberDescription): MemberInfo {
   return { id: member, name, clientUrl, peerUrl, role, key };
 }

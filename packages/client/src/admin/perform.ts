@@ -8,7 +8,7 @@ import { type ReadOptions, readRules } from '../keys/read.ts';
 
 const performRules: Rules<WriteOptions & ReadOptions> = { ...readRules, ...writeRules };
 
-/** Sends a raw protocol operation, such as a compaction. Ignores the client's namespace. */
+/** Sends a raw protocol operation. Ignores the client's namespace. */
 export async function perform<O extends ClientMutation | Query>(
   client: Client,
   operation: O,

@@ -1,17 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
-import {
-  clusterHealth,
-  findProblems,
-  memberStats,
-  type Problem,
-  setMemberRole,
-  setPrefixQuota,
-  type TermCause,
-  transferLeader,
-} from '../admin.ts';
+import { demoteMember, setQuota, transferLeader } from '../admin.ts';
 import type { Client } from '../client.ts';
+import { clusterHealth, findProblems, memberStats, type Problem, type TermCause } from '../internal.ts';
 
 async function problemsOf(client: Client): Promise<Problem[]> {
   return findProblems(await client.status(), (await clusterHealth(client)).alarms);
@@ -36,7 +28,7 @@ test('a lost quorum names the members that are down, although no leader can rais
 test('rejected connections and writes over a quota are counted, and raise an alarm that clears', async (context) => {
   const harness = await Harness.start(context, 1, ['wss://m1:1']);
   const { client } = await harness.client();
-  await setPrefixQuota(client, 'small/', { keys: 1 });
+  await setQuota(client, { prefix: 'small/', keys: 1 });
   await client.put('small/a', '');
   await assert.rejects(client.put('small/b', ''), { code: 'LIMIT_EXCEEDED' });
   for (let attempt = 0; attempt < 5; attempt++)
@@ -73,7 +65,7 @@ test('each leadership transfer records its reason, and none counts as a lost lea
     await write;
   };
   assert.equal(await causeOf(stall), 'diskStalled');
-  assert.equal(await causeOf(async (leader) => setMemberRole(client, leader, 'learner')), 'leaving');
+  assert.equal(await causeOf(async (leader) => demoteMember(client, leader)), 'leaving');
   assert.deepEqual(await problemsOf(client), []);
 });
 

@@ -1,22 +1,38 @@
 // Administration of quotas. Every function ignores the client's namespace.
 
 import { limits, type PrefixUsage, type PrincipalUsage, type QuotaSet } from '@conclave/protocol';
-import { check, checkOptions, checkPart, checkSize, integer, orNull, type Rules, shortText } from '../argument.ts';
+import {
+  check,
+  checkOptions,
+  checkPart,
+  checkSize,
+  integer,
+  invalidArgument,
+  object,
+  orNull,
+  type Rule,
+  type Rules,
+  shortText,
+} from '../argument.ts';
 import { type CallOptions, callRules, type WriteOptions, writeRules } from '../call.ts';
 import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';
 import { toBytes } from '../text.ts';
 
-/** Limits for `setPrefixQuota`. `null` removes a limit. */
+/** Limits on the keys under a prefix. `null` removes a limit. */
 export interface PrefixQuota {
+  /** Up to 256 bytes. The empty prefix covers all keys. */
+  readonly prefix: string | Uint8Array;
   /** Number of keys. Default: unchanged. */
   readonly keys?: number | null;
   /** Total size of the keys and their current values. History does not count. Default: unchanged. */
   readonly bytes?: number | null;
 }
 
-/** Limits for `setPrincipalQuota`. `null` restores the limit of `*`, or else the initial one. */
+/** Limits of a principal. `null` restores the limit of `*`, or else the initial one. */
 export interface PrincipalQuota {
+  /** A name, `ISSUER/SUBJECT`, or `*` for each principal that has no limits of its own. */
+  readonly principal: string;
   /** Connections to one member, initially 2,000. Default: unchanged. */
   readonly connections?: number | null;
   /** Watches on one member, initially 20,000. Default: unchanged. */
@@ -27,8 +43,9 @@ export interface PrincipalQuota {
   readonly waiters?: number | null;
 }
 
-/** Limits for `setClusterQuota`. `null` restores the initial one. */
+/** Limits on the size of one request, for all clients. `null` restores the initial one. */
 export interface ClusterQuota {
+  readonly cluster: true;
   /** Keys that one request deletes, 1,024 to 200,000, initially 100,000. Default: unchanged. */
   readonly deleteKeys?: number | null;
   /** Operations in one branch of an etcd transaction, 128 to 10,000, initially 128. Default: unchanged. */
@@ -37,95 +54,92 @@ export interface ClusterQuota {
   readonly requestBytes?: number | null;
 }
 
-/** Options for `getQuotas`. */
-export interface GetQuotasOptions extends CallOptions {
+export type Quota = PrefixQuota | PrincipalQuota | ClusterQuota;
+
+/** Options for `listQuotas`. */
+export interface ListQuotasOptions extends CallOptions {
   /** The only principal to report. Default: `*` and all principals that have limits of their own. */
   readonly principal?: string;
 }
 
-/** The result of `getQuotas`, with one element per name and resource. */
+/** The result of `listQuotas`, with one element per name and resource. */
 export interface Quotas {
   readonly prefixes: readonly PrefixUsage[];
   /** Connections and watches are those on the member that this client is connected to. */
   readonly principals: readonly PrincipalUsage[];
-  readonly cluster: readonly { readonly resource: keyof ClusterQuota; readonly limit: number }[];
+  readonly cluster: readonly { readonly resource: Exclude<keyof ClusterQuota, 'cluster'>; readonly limit: number }[];
 }
 
 const limitRule = orNull(integer(0));
 const nameRule = shortText(limits.maxPrincipalBytes, 1);
-const prefixRules: Rules<PrefixQuota> = { keys: limitRule, bytes: limitRule };
-const principalRules: Rules<PrincipalQuota> = {
-  connections: limitRule,
-  watches: limitRule,
-  sessions: limitRule,
-  waiters: limitRule,
-};
-const clusterRules: Rules<ClusterQuota> = { deleteKeys: limitRule, txnOps: limitRule, requestBytes: limitRule };
-const getRules: Rules<GetQuotasOptions> = { ...callRules, principal: nameRule };
+const prefixRules = { keys: limitRule, bytes: limitRule };
+const principalRules = { connections: limitRule, watches: limitRule, sessions: limitRule, waiters: limitRule };
+const clusterRules = { deleteKeys: limitRule, txnOps: limitRule, requestBytes: limitRule };
+const listRules: Rules<ListQuotasOptions> = { ...callRules, principal: nameRule };
 const noChanges: QuotaSet = { type: 'quotaSet', prefixes: [], principals: [], cluster: [] };
 
 /** Returns limits and their usage. Requires `cluster read`. */
-export async function getQuotas(client: Client, options: GetQuotasOptions = {}): Promise<Quotas> {
-  checkOptions(options, getRules);
+export async function listQuotas(client: Client, options: ListQuotasOptions = {}): Promise<Quotas> {
+  checkOptions(options, listRules);
   const { principal = null, ...call } = options;
-  const { result } = await getCore(client).query('getQuotas', { type: 'quotas', principal }, call);
+  const { result } = await getCore(client).query('listQuotas', { type: 'quotas', principal }, call);
   return { prefixes: result.prefixes, principals: result.principals, cluster: result.cluster };
 }
 
 /**
- * Limits the keys under a prefix of up to 256 bytes. The empty prefix covers all keys. Requires `admin`.
+ * Changes the given limits of a prefix, a principal or the cluster. Requires `admin`.
  *
- * Resolves once the existing keys are counted, which takes one request per 10,000 keys. `timeoutMs` applies to each. If
- * the count is interrupted, the quota stays set, and it is safe to call this again.
- * @throws `LIMIT_EXCEEDED` if 64 other prefixes have quotas.
+ * For a prefix, it resolves once the existing keys are counted, which takes one request per 10,000 keys. `timeoutMs`
+ * applies to each. If the count is interrupted, the quota stays set, and it is safe to call this again.
+ * @throws `NOT_FOUND` if the principal or issuer does not exist.
+ * @throws `LIMIT_EXCEEDED` if 64 other prefixes or 1,024 other principals have quotas.
  */
-export async function setPrefixQuota(
+export async function setQuota(client: Client, quota: Quota, options: WriteOptions = {}): Promise<void> {
+  await change(client, 'setQuota', quota, undefined, options);
+}
+
+/** Resets all limits of a prefix, a principal or the cluster. Requires `admin`. */
+export async function deleteQuota(
   client: Client,
-  prefix: string | Uint8Array,
-  quota: PrefixQuota,
+  quota: Pick<PrefixQuota, 'prefix'> | Pick<PrincipalQuota, 'principal'> | Pick<ClusterQuota, 'cluster'>,
   options: WriteOptions = {},
+): Promise<void> {
+  await change(client, 'deleteQuota', quota, null, options);
+}
+
+/** `omitted` stands for each limit that `quota` lacks: `null` resets it, and `undefined` keeps it. */
+async function change(
+  client: Client,
+  label: string,
+  quota: Quota,
+  omitted: null | undefined,
+  options: WriteOptions,
 ): Promise<void> {
   const core = getCore(client);
-  const bytes = toBytes(prefix, 'prefix');
-  checkSize('prefix', bytes, 0, limits.maxQuotaPrefixBytes);
-  checkPart('quota', quota, prefixRules);
+  check('quota', quota, object);
   checkOptions(options, writeRules);
-  const prefixes = changesOf(quota).map((change) => ({ prefix: bytes, ...change }));
-  let { counting } = await core.mutate('setPrefixQuota', { ...noChanges, prefixes }, options);
-  while (counting) ({ counting } = await core.mutate('setPrefixQuota', noChanges, options));
-}
-
-/**
- * Changes the limits of a principal, which may be `ISSUER/SUBJECT`. The name `*` changes the limits of each principal
- * that has none of its own. Requires `admin`.
- * @throws `NOT_FOUND` if the principal or issuer does not exist.
- * @throws `LIMIT_EXCEEDED` if 1,024 other principals have quotas.
- */
-export async function setPrincipalQuota(
-  client: Client,
-  principal: string,
-  quota: PrincipalQuota,
-  options: WriteOptions = {},
-): Promise<void> {
-  check('principal', principal, nameRule);
-  checkPart('quota', quota, principalRules);
-  checkOptions(options, writeRules);
-  const principals = changesOf(quota).map((change) => ({ principal, ...change }));
-  await getCore(client).mutate('setPrincipalQuota', { ...noChanges, principals }, options);
-}
-
-/** Changes the limits on the size of one request, for all clients. Requires `admin`. */
-export async function setClusterQuota(client: Client, quota: ClusterQuota, options: WriteOptions = {}): Promise<void> {
-  checkPart('quota', quota, clusterRules);
-  checkOptions(options, writeRules);
-  await getCore(client).mutate('setClusterQuota', { ...noChanges, cluster: changesOf(quota) }, options);
-}
-
-function changesOf<Resource extends string>(
-  quota: Partial<Record<Resource, number | null>>,
-): { resource: Resource; limit: number | null }[] {
-  return (Object.keys(quota) as Resource[]).flatMap((resource) => {
-    const limit = quota[resource];
-    return limit === undefined ? [] : [{ resource, limit }];
-  });
+  const changesOf = <R extends string>(given: Partial<Record<NoInfer<R>, number | null>>, rules: Record<R, Rule>) => {
+    checkPart('quota', given, rules);
+    return (Object.keys(rules) as R[]).flatMap((resource) => {
+      const limit = given[resource] === undefined ? omitted : given[resource];
+      return limit === undefined ? [] : [{ resource, limit }];
+    });
+  };
+  if ('prefix' in quota) {
+    const { prefix: name, ...given } = quota;
+    const prefix = toBytes(name, 'quota.prefix');
+    checkSize('quota.prefix', prefix, 0, limits.maxQuotaPrefixBytes);
+    const prefixes = changesOf(given, prefixRules).map((limit) => ({ prefix, ...limit }));
+    let { counting } = await core.mutate(label, { ...noChanges, prefixes }, options);
+    while (counting) ({ counting } = await core.mutate(label, noChanges, options));
+  } else if ('principal' in quota) {
+    const { principal, ...given } = quota;
+    check('quota.principal', principal, nameRule);
+    const principals = changesOf(given, principalRules).map((limit) => ({ principal, ...limit }));
+    await core.mutate(label, { ...noChanges, principals }, options);
+  } else {
+    const { cluster, ...given } = quota;
+    if (!cluster) throw invalidArgument('quota', 'an object with prefix, principal or cluster: true', quota);
+    await core.mutate(label, { ...noChanges, cluster: changesOf(given, clusterRules) }, options);
+  }
 }

@@ -4,9 +4,10 @@ import { test } from 'node:test';
 import { z } from 'zod';
 import { until } from '../../testing/harness.ts';
 import { startSecured } from '../../testing/secured.ts';
-import { auditTrail, getAccessRules, revokeToken, setIssuer, setRole, watchStats, whoami } from '../admin.ts';
+import { listAuditEntries, revokeToken, setIssuer, setRole, whoami } from '../admin.ts';
 import type { Client } from '../client.ts';
 import { configHistory } from '../history.ts';
+import { getAccessRules, watchStats } from '../internal.ts';
 import { cron, once } from '../jobs.ts';
 
 /** Keyed by the first name in each row of the table in docs/operations/security.md. */
@@ -67,9 +68,9 @@ test('whoami respects the namespace, and the audit trail ignores it', async (con
     [grants, allows('keys read', { all: true }), allows('keys read')],
     [['keys read shop/'], true, false],
   );
-  const [latest, previous] = await auditTrail(admin.namespace('shop/'));
+  const [latest, previous] = await listAuditEntries(admin.namespace('shop/'));
   assert.deepEqual([latest?.principal, latest?.subject, latest?.reason], ['ana', 'rules', 'freeze']);
-  assert.deepEqual(await auditTrail(admin, { before: latest?.revision ?? 0, limit: 1 }), [previous]);
+  assert.deepEqual(await listAuditEntries(admin, { before: latest?.revision ?? 0, limit: 1 }), [previous]);
 });
 
 test('a secret in the wrong argument, or a key URL without TLS, is not sent to the cluster', async (context) => {

@@ -41,6 +41,13 @@ export interface RoleInfo {
   readonly builtIn: boolean;
 }
 
+/** A person, a service or a blocked workload. */
+export interface PrincipalInfo {
+  readonly name: string;
+  readonly roles: readonly string[];
+  readonly blocked: boolean;
+}
+
 /** An access token, without its secret. */
 export interface TokenInfo {
   readonly id: string;
@@ -131,7 +138,7 @@ const issuerRules: Rules<IssuerDefinition> = {
   rules: array,
 };
 
-/** Returns all roles, principals, tokens and issuers. */
+/** Returns all roles, principals, tokens and issuers from one read. */
 export async function getAccessRules(client: Client, options: CallOptions = {}): Promise<AccessRules> {
   checkOptions(options, callRules);
   const { result } = await getCore(client).query('getAccessRules', { type: 'rules' }, options);
@@ -149,7 +156,31 @@ export async function getAccessRules(client: Client, options: CallOptions = {}):
   return { index, mode, roles, principals, blocked, tokens, issuers };
 }
 
-/** Sets how the rules are applied. `enforce` disconnects every client that has no credentials. */
+/** Returns all roles, including the built-in ones. */
+export async function listRoles(client: Client, options: CallOptions = {}): Promise<readonly RoleInfo[]> {
+  return (await getAccessRules(client, options)).roles;
+}
+
+/** Returns all people and services, and the blocked workloads of issuers, which have no roles of their own. */
+export async function listPrincipals(client: Client, options: CallOptions = {}): Promise<readonly PrincipalInfo[]> {
+  const rules = await getAccessRules(client, options);
+  const roles = new Map(rules.principals.map((principal) => [principal.name, principal.roles]));
+  const blocked = new Set(rules.blocked);
+  const names = new Set([...roles.keys(), ...blocked]);
+  return Array.from(names, (name) => ({ name, roles: roles.get(name) ?? [], blocked: blocked.has(name) }));
+}
+
+/** Returns all access tokens, without their secrets. Some may have expired. */
+export async function listTokens(client: Client, options: CallOptions = {}): Promise<readonly TokenInfo[]> {
+  return (await getAccessRules(client, options)).tokens;
+}
+
+/** Returns all issuers of JWTs. */
+export async function listIssuers(client: Client, options: CallOptions = {}): Promise<readonly IssuerDefinition[]> {
+  return (await getAccessRules(client, options)).issuers;
+}
+
+/** Sets how the rules apply, which `whoami` reports. `enforce` disconnects every client that has no credentials. */
 export async function setAccessMode(client: Client, mode: AccessMode, options: WriteOptions = {}): Promise<void> {
   check('mode', mode, oneOf('off', 'observe', 'enforce'));
   await change(client, 'setAccessMode', [{ type: 'modeSet', mode }], options);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
-import { perform } from '../admin.ts';
+import { perform } from '../internal.ts';
 import type { LeaderInfo } from './election.ts';
 
 test('observe yields the current leader, then every new leader and value in order', async (context) => {

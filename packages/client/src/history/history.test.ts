@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { limitsSchema } from '../../testing/documents.ts';
 import { Harness } from '../../testing/harness.ts';
-import { perform } from '../admin.ts';
+import { compact } from '../admin.ts';
 import { configDiff, configHistory, rollbackConfig } from './config-history.ts';
 import { type Difference, differences, type Json } from './difference.ts';
 import { keyHistory } from './key-history.ts';
@@ -45,7 +45,7 @@ test('keyHistory returns every change that was not compacted, across pages', asy
           else if (changes[0] !== undefined) {
             const revision = changes[0].revision + (i % 2);
             await client.put(`${key}/other`, '');
-            await perform(client, { type: 'compact', revision, keepExtended: false });
+            await compact(client, revision);
             // The compaction point never moves backward.
             compacted = Math.max(compacted, revision);
           }
@@ -63,9 +63,9 @@ test('keyHistory returns every change that was not compacted, across pages', asy
         while (before !== null) {
           const page = await keyHistory(reader, key, { limit, before });
           assert.ok(page.revisions.length <= limit && (page.next === null || page.revisions.length === limit));
-          for (const { author, entry, reason, revision, wallTimeMs } of page.revisions) {
+          for (const { author, entry, reason, revision, time } of page.revisions) {
             found.push({ revision, text: entry?.text() ?? null, reason });
-            assert.deepEqual([author, wallTimeMs === null], reason === null ? [null, true] : ['ann', false]);
+            assert.deepEqual([author, time === null], reason === null ? [null, true] : ['ann', false]);
           }
           before = page.next;
           oldest = page.compacted;
@@ -154,7 +154,7 @@ test('configDiff compares versions, and rollbackConfig writes a new revision wit
     code: 'INVALID_ARGUMENT',
   });
   await assert.rejects(rollbackConfig(later, 'limits', { to: first - 1 }), { code: 'NOT_FOUND' });
-  await perform(client, { type: 'compact', revision: broken, keepExtended: false });
+  await compact(client, broken);
   await assert.rejects(rollbackConfig(later, 'limits', { to: second }), { code: 'COMPACTED' });
 });
 

@@ -14,7 +14,7 @@ export interface KeyRevision {
   /** The writer's `author` and `reason`, and the leader's wall-clock time. `null` if not set or already compacted. */
   readonly author: string | null;
   readonly reason: string | null;
-  readonly wallTimeMs: number | null;
+  readonly time: Date | null;
 }
 
 /** One page of a key's history. */
@@ -64,5 +64,6 @@ export async function keyHistory(client: Client, key: Key, options: HistoryOptio
 }
 
 function toKeyRevision({ author, entry, reason, revision, wallTimeMs }: KeyChange, space: KeySpace): KeyRevision {
-  return { revision, entry: toEntryOrNull(entry, space), author, reason, wallTimeMs };
+  const time = wallTimeMs === null ? null : new Date(wallTimeMs);
+  return { revision, entry: toEntryOrNull(entry, space), author, reason, time };
 }

@@ -147,7 +147,7 @@ export async function trimRuns(client: Client, lock: Lock, path: string, keep: n
  * Repairs a job whose record is invalid, or in which an instance with a fast clock marked future firings as handled.
  * Fix that clock first. The job resumes with the next firing from now. Returns `false` if there was nothing to repair.
  */
-export async function resetCron(client: Client, name: string, options: CallOptions = {}): Promise<boolean> {
+export async function repairCron(client: Client, name: string, options: CallOptions = {}): Promise<boolean> {
   checkClient(client);
   const key = `jobs/cron/${escapeName(name)}`;
   for (;;) {

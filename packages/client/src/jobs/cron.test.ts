@@ -3,15 +3,14 @@ import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
 import type { Client } from '../client.ts';
 import {
-  type CatchUp,
   type CronContext,
   type CronOptions,
   type CronRun,
   cron,
-  cronRuns,
   inspectCron,
   JobNotStartedError,
-  resetCron,
+  listCronRuns,
+  repairCron,
 } from '../jobs.ts';
 import { now } from './run.ts';
 import { parseSchedule } from './schedule.ts';
@@ -81,7 +80,7 @@ test('instances whose clocks differ run each firing once, in turn', async (conte
 
 async function runCatchUp(
   context: Parameters<typeof Harness.start>[0],
-  catchUp: CatchUp,
+  catchUp: NonNullable<CronOptions['catchUp']>,
   options: Partial<CronOptions> = {},
 ): Promise<{ readonly firings: number[]; readonly last: Date; readonly runs: CronRun[]; readonly state: string }> {
   const harness = await Harness.start(context, 1);
@@ -238,7 +237,7 @@ test('cron throws on invalid options', async (context) => {
   const { client } = await harness.client();
   const wrong: readonly CronOptions[] = [
     { ttlMs: 5 },
-    { catchUp: 'sometimes' as CatchUp },
+    { catchUp: 'sometimes' as 'all' },
     { graceMs: Number.NaN },
     { graceMs: -1 },
     { maxAttempts: 0 },
@@ -278,7 +277,7 @@ test('an exception in a listener fails neither the job nor stop', async (context
   await damaged.stop();
 });
 
-test('a firing recorded far in the future is reported, and resetCron repairs it', async (context) => {
+test('a firing recorded far in the future is reported, and repairCron repairs it', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client, network } = await harness.client();
   const ahead = new Date(Date.now() + 365 * 24 * hourMs);
@@ -300,19 +299,19 @@ test('a firing recorded far in the future is reported, and resetCron repairs it'
   });
   // The instance polls the state repeatedly but reports the problem once.
   await until(() => errors.length > 0 && polls > 3);
-  assert.match(errors.join(), new RegExp(`paused until ${ahead.toISOString()}.*resetCron`));
-  assert.equal(await resetCron(client, 'job'), true);
+  assert.match(errors.join(), new RegExp(`paused until ${ahead.toISOString()}.*repairCron`));
+  assert.equal(await repairCron(client, 'job'), true);
   const reset = (await client.get('jobs/cron/job'))?.json() as { running: unknown } | undefined;
   assert.equal(reset?.running, null);
-  assert.equal(await resetCron(client, 'job'), false);
-  assert.equal(await resetCron(client, 'unknown'), false);
+  assert.equal(await repairCron(client, 'job'), false);
+  assert.equal(await repairCron(client, 'unknown'), false);
   await until(() => firings.length > 0);
   await handle.stop();
   assert.equal(errors.length, 1);
   assert.ok((firings[0]?.getTime() ?? 0) < Date.now() + hourMs);
 });
 
-test('inspectCron and cronRuns show a job without registering it, and follow a new schedule', async (context) => {
+test('inspectCron and listCronRuns show a job without registering it, and follow a new schedule', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();
   assert.equal(await inspectCron(client, 'job'), null);
@@ -324,9 +323,9 @@ test('inspectCron and cronRuns show a job without registering it, and follow a n
     return [job?.running?.by, job?.next];
   };
   const handle = cron(client, 'job', schedule, inspectSelf, { by: 'web-1', catchUp: 'all' });
-  await until(async () => (await cronRuns(client, 'job')).length > 0);
+  await until(async () => (await listCronRuns(client, 'job')).length > 0);
   await handle.stop();
-  const [run] = await cronRuns(client, 'job');
+  const [run] = await listCronRuns(client, 'job');
   assert.deepEqual(run?.state === 'done' && run.result, ['web-1', next.toISOString()]);
   assert.deepEqual(await inspectCron(client, 'job'), { schedule, timezone: 'UTC', last, running: null, next });
 
@@ -474,7 +473,7 @@ test('JobNotStartedError uses up no attempt of a firing', async (context) => {
   );
 });
 
-test('whatever is stored in its keys, a job runs again after resetCron', async (context) => {
+test('whatever is stored in its keys, a job runs again after repairCron', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await clientAt(harness, '2027-01-04T12:00:00Z');
   const running = { by: 'a', fence: 1, attempt: 1, startedAt: new Date(0), firing: '2027-01-04T11:00:00.000Z' };
@@ -494,7 +493,7 @@ test('whatever is stored in its keys, a job runs again after resetCron', async (
   for (const record of records) {
     const label = JSON.stringify(record).slice(0, 200);
     await client.put('jobs/cron/job', JSON.stringify(record));
-    await resetCron(client, 'job');
+    await repairCron(client, 'job');
     const seen: unknown[] = [];
     const handle = cron(client, 'job', everySecond, () => {}, {
       onRun: ({ firing, state }) => seen.push(`${state} ${firing.toISOString().slice(0, 10)}`),

@@ -73,8 +73,8 @@ export interface CronOptions {
   readonly onError?: (error: unknown) => void;
 }
 
-/** Options for `cronRuns` and `CronHandle.runs`. */
-export interface RunsOptions extends CallOptions {
+/** Options for `listCronRuns` and `CronHandle.runs`. */
+export interface ListCronRunsOptions extends CallOptions {
   /** Maximum number of runs to return, at least 1. Default: 100. */
   readonly limit?: number;
 }
@@ -83,7 +83,7 @@ export interface RunsOptions extends CallOptions {
 export interface CronHandle extends AsyncDisposable {
   readonly name: string;
   /** Returns the recent runs of all instances, newest first. */
-  runs(options?: RunsOptions): Promise<CronRun[]>;
+  runs(options?: ListCronRunsOptions): Promise<CronRun[]>;
   /**
    * Stops scheduling on this instance, and waits until its current run has finished and is recorded. The job itself
    * must therefore not await it. Never rejects.
@@ -133,10 +133,14 @@ const cronRules: Rules<CronOptions> = {
   onRun: callback,
   onError: callback,
 };
-const runsRules: Rules<RunsOptions> = { ...callRules, limit: integer(1) };
+const runsRules: Rules<ListCronRunsOptions> = { ...callRules, limit: integer(1) };
 
 /** Returns the recent runs of a scheduled job on all instances, newest first. */
-export async function cronRuns(client: Client, name: string, options: RunsOptions = {}): Promise<CronRun[]> {
+export async function listCronRuns(
+  client: Client,
+  name: string,
+  options: ListCronRunsOptions = {},
+): Promise<CronRun[]> {
   checkClient(client);
   checkOptions(options, runsRules);
   const { limit = defaultKeep, ...call } = options;
@@ -172,8 +176,8 @@ class CronInstance implements CronHandle {
     this.#stopped = this.#runLoop().finally(stopListening);
   }
 
-  async runs(options: RunsOptions = {}): Promise<CronRun[]> {
-    return cronRuns(this.#client, this.name, options);
+  async runs(options: ListCronRunsOptions = {}): Promise<CronRun[]> {
+    return listCronRuns(this.#client, this.name, options);
   }
 
   async stop(): Promise<void> {
@@ -280,7 +284,7 @@ class CronInstance implements CronHandle {
       const message =
         `cron ${this.name}: paused until ${until.toISOString()}, because the job has already run up to that time. ` +
         `This instance's clock says ${currentTime.toISOString()}. If that is right, another clock was ahead: ` +
-        'fix it, then call resetCron()';
+        'fix it, then call repairCron()';
       this.#handleError(new ConclaveError('UNAVAILABLE', message));
     }
     this.#hasReportedAhead = isAhead;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness } from '../../testing/harness.ts';
 import { ConclaveError } from '../error.ts';
-import { forgetOnce, inspectOnce, JobNotStartedError, type OnceContext, once, onceOutcome } from '../jobs.ts';
+import { deleteOnce, inspectOnce, type JobContext, JobNotStartedError, once } from '../jobs.ts';
 
 const ttlMs = 1_000;
 
@@ -35,7 +35,7 @@ test('one of many concurrent callers runs the job, and all receive its outcome',
   assert.equal((await clients[0]?.get('migrated'))?.text(), `${first.fence}`);
 });
 
-test('every caller sees a failure until forgetOnce is called', async (context) => {
+test('every caller sees a failure until deleteOnce is called', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: other } = await harness.client();
@@ -49,8 +49,8 @@ test('every caller sees a failure until forgetOnce is called', async (context) =
   );
   const seen = await once(other, 'job', () => assert.fail('the job ran again'));
   assert.deepEqual([seen.state, seen.state === 'failed' && seen.error, seen.ran], ['failed', 'no such table', false]);
-  assert.equal(await forgetOnce(other, 'job'), true);
-  assert.equal(await forgetOnce(other, 'job'), false);
+  assert.equal(await deleteOnce(other, 'job'), true);
+  assert.equal(await deleteOnce(other, 'job'), false);
   const again = await once(other, 'job', () => undefined);
   assert.deepEqual([again.state, again.state === 'done' && again.result, again.ran], ['done', null, true]);
 });
@@ -78,7 +78,7 @@ test('a result that cannot be recorded fails the job, and a corrupt record is re
 
 /** Starts the job on an instance where it blocks until `resume` is called. */
 async function startBlockedJob(harness: Harness): Promise<{
-  readonly context: OnceContext;
+  readonly context: JobContext;
   readonly resume: () => void;
   readonly outcome: Promise<unknown>;
   readonly network: Awaited<ReturnType<Harness['client']>>['network'];
@@ -107,7 +107,7 @@ test('another instance retries an interrupted job with a larger fence, and the l
   const harness = await Harness.start(context);
   const first = await startBlockedJob(harness);
   const { client } = await harness.client();
-  assert.equal(await onceOutcome(client, 'job'), null);
+  assert.equal((await inspectOnce(client, 'job'))?.state, 'running');
   first.network.cutOff();
   const outcome = await once(client, 'job', ({ attempt, fence }) => {
     assert.ok(first.context.signal.aborted, 'the first run must abort before the retry starts');
@@ -120,7 +120,7 @@ test('another instance retries an interrupted job with a larger fence, and the l
   assert.throws(() => first.context.assertHeld(), { code: 'LOCK_LOST' });
   first.resume();
   await assert.rejects(first.outcome, { code: 'LOCK_LOST' });
-  assert.deepEqual(await onceOutcome(client, 'job'), { ...outcome, ran: false });
+  assert.deepEqual({ ...(await inspectOnce(client, 'job')), ran: true, cause: null }, outcome);
 });
 
 test('another instance retries a canceled job', async (context) => {
@@ -198,7 +198,7 @@ test('maxAttempts must be positive, and a job may throw any value', async (conte
     throw Object.create(null);
   });
   assert.deepEqual(
-    [outcome.state, (await onceOutcome(client, 'job'))?.state],
+    [outcome.state, (await inspectOnce(client, 'job'))?.state],
     ['failed', 'failed'],
     'recorded for the others, too',
   );
@@ -214,7 +214,7 @@ test('a job that was interrupted maxAttempts times is recorded as failed', async
     [outcome.state === 'failed' && outcome.error, outcome.by, outcome.ran],
     ['the job was interrupted 3 times', 'crashed', false],
   );
-  assert.deepEqual((await onceOutcome(client, 'job'))?.state, 'failed');
+  assert.deepEqual((await inspectOnce(client, 'job'))?.state, 'failed');
 });
 
 test('inspectOnce shows a job before, during and after its run', async (context) => {

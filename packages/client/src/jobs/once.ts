@@ -23,8 +23,6 @@ import {
 /** A running job's record is padded by this much, so that a short outcome can replace it even at a full quota. */
 const reservedBytes = 256;
 
-export type OnceContext = JobContext;
-
 /** Options for `once`. */
 export interface OnceOptions extends CallOptions {
   /** Milliseconds until another instance takes over from a crashed one, 1,000 to 300,000. Default: 15,000. */
@@ -49,7 +47,7 @@ export type OnceOutcome = JobOutcome & {
 
 /**
  * Runs a job on one instance, unless it already has an outcome. Other callers wait and receive the same outcome, even a
- * failure. Call `forgetOnce` to allow another run.
+ * failure. Call `deleteOnce` to allow another run.
  *
  * If the instance crashes during the run, another one retries with a larger fence, so the job should be idempotent. The
  * result must be JSON of at most 64 KiB. `timeoutMs` limits the wait for other instances, not the job.
@@ -60,7 +58,7 @@ export type OnceOutcome = JobOutcome & {
 export async function once<T>(
   client: Client,
   name: string,
-  run: (context: OnceContext) => T | Promise<T>,
+  run: (context: JobContext) => T | Promise<T>,
   options: OnceOptions = {},
 ): Promise<OnceOutcome> {
   checkClient(client);
@@ -68,11 +66,12 @@ export async function once<T>(
   checkOptions(options, onceRules);
   const { session, signal, timeoutMs, ttlMs } = options;
   const key = recordKey(name);
-  const recorded = await onceOutcome(client, name, options);
-  if (recorded !== null) return recorded;
+  const call = { ...(signal !== undefined && { signal }), ...(timeoutMs !== undefined && { timeoutMs }) };
+  const stored = await client.get(key, call);
+  const recorded = stored && parseOutcome(stored);
+  if (recorded !== null) return { ...recorded, ran: false, cause: null };
   const lock = await client.lock(key, {
-    ...(signal !== undefined && { signal }),
-    ...(timeoutMs !== undefined && { timeoutMs }),
+    ...call,
     ...(ttlMs !== undefined && { ttlMs }),
     ...(session !== undefined && { session }),
   });
@@ -103,23 +102,6 @@ export async function once<T>(
   }
 }
 
-/** Returns the outcome of a job, or `null` if it has not started or not finished. */
-export async function onceOutcome(
-  client: Client,
-  name: string,
-  options: CallOptions = {},
-): Promise<OnceOutcome | null> {
-  checkClient(client);
-  checkOptions(options, callRules);
-  const { signal, timeoutMs } = options;
-  const entry = await client.get(recordKey(name), {
-    ...(signal !== undefined && { signal }),
-    ...(timeoutMs !== undefined && { timeoutMs }),
-  });
-  const outcome = entry === null ? null : parseOutcome(entry);
-  return outcome === null ? null : { ...outcome, ran: false, cause: null };
-}
-
 /** The result of `inspectOnce`. An interrupted job stays `running` until another instance finishes it. */
 export type OnceInfo = JobOutcome | (RunStart & { readonly state: 'running' });
 
@@ -142,7 +124,7 @@ function parseRecord(entry: Entry): OnceInfo {
  * Deletes a job's record so that it can run again. A run in progress still records its outcome. Returns `false` if
  * there was no record.
  */
-export async function forgetOnce(client: Client, name: string, options: CallOptions = {}): Promise<boolean> {
+export async function deleteOnce(client: Client, name: string, options: CallOptions = {}): Promise<boolean> {
   checkClient(client);
   const { deleted } = await client.delete(recordKey(name), options);
   return deleted > 0;

@@ -3,14 +3,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
 import { startSecured } from '../../testing/secured.ts';
-import { getQuotas, setPrefixQuota, setRole } from '../admin.ts';
+import { listQuotas, setQuota, setRole } from '../admin.ts';
 import type { Client } from '../client.ts';
-import { cron, once, onceOutcome } from '../jobs.ts';
+import { cron, inspectOnce, once } from '../jobs.ts';
 
 async function fillByteQuota(client: Client): Promise<void> {
-  await setPrefixQuota(client, 'jobs/', { bytes: 1_000_000 });
-  const used = (await getQuotas(client)).prefixes.find(({ resource }) => resource === 'bytes')?.used ?? 0;
-  await setPrefixQuota(client, 'jobs/', { bytes: used });
+  await setQuota(client, { prefix: 'jobs/', bytes: 1_000_000 });
+  const used = (await listQuotas(client)).prefixes.find(({ resource }) => resource === 'bytes')?.used ?? 0;
+  await setQuota(client, { prefix: 'jobs/', bytes: used });
 }
 
 /** Runs a job every second, with `refuse` as its first run. Asserts that no firing repeats, and returns the errors. */
@@ -34,7 +34,7 @@ async function runThreeFirings(client: Client, refuse: () => Promise<unknown>): 
 
 test('a scheduled job continues without its history at a key quota', async (context) => {
   const { client } = await (await Harness.start(context, 1)).client();
-  const errors = await runThreeFirings(client, () => setPrefixQuota(client, 'jobs/', { keys: 1 }));
+  const errors = await runThreeFirings(client, () => setQuota(client, { prefix: 'jobs/', keys: 1 }));
   assert.match(errors, /missing from the history: .* quota of 1 keys/);
 });
 
@@ -64,10 +64,11 @@ test('once records a short outcome at a full byte quota, and a failure in place 
     ['result', () => long, 'the job succeeded, but a quota left no room for its result'],
     ['error', () => Promise.reject(new Error(long)), 'the job failed, and a quota left no room for its error'],
   ] as const) {
-    await setPrefixQuota(client, 'jobs/', { bytes: null });
+    await setQuota(client, { prefix: 'jobs/', bytes: null });
     const outcome = await once(client, name, async () => fillByteQuota(client).then<unknown>(end));
     assert.equal(outcome.state === 'failed' ? outcome.error : outcome.state, expected);
-    assert.deepEqual(await onceOutcome(client, name), { ...outcome, ran: false, cause: null });
+    const { cause: _cause, ran: _ran, ...recorded } = outcome;
+    assert.deepEqual(await inspectOnce(client, name), recorded);
   }
   await assert.rejects(
     once(client, 'new', () => assert.fail('the job started without room for its outcome')),
@@ -110,7 +111,7 @@ test('once waits for a lost permission, until its caller cancels or ten minutes 
   const restored = await start('restored');
   await allow('read,write');
   await restored.outcome;
-  assert.equal((await onceOutcome(client, 'restored'))?.state, 'done');
+  assert.equal((await inspectOnce(client, 'restored'))?.state, 'done');
 
   const canceled = await start('canceled');
   controller.abort();

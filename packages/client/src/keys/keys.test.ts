@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness } from '../../testing/harness.ts';
-import { perform } from '../admin.ts';
+import { compact } from '../admin.ts';
 import type { CompareFailed, Entry, KeyEntry, PutDone } from '../index.ts';
 import { KeySpace } from './key-space.ts';
 
@@ -161,7 +161,7 @@ test('a slow iteration does not time out, but fails if its revision is compacted
     for await (const { key } of client.list({ prefix: 'k/' })) {
       if (key !== 'k/0') continue;
       const { revision } = await client.put('other', '');
-      await perform(client, { type: 'compact', revision, keepExtended: false });
+      await compact(client, revision);
     }
   };
   await assert.rejects(reading(), { code: 'COMPACTED', message: /list: revision 9 was compacted between two pages/ });

@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { Harness } from '../../testing/harness.ts';
 import { startSecured } from '../../testing/secured.ts';
-import { connectedMember, setPrincipalQuota } from '../admin.ts';
+import { setQuota } from '../admin.ts';
 import type { ConnectOptions } from '../connect.ts';
+import { connectedMember } from '../internal.ts';
 
 async function start(context: TestContext) {
   const harness = await Harness.start(context);
@@ -63,7 +64,7 @@ test('a client keeps its lock if the disk of its new member has only just stalle
 test('clients leave a crowded member if they use less than half of their watch quota', async (context) => {
   const { admin, harness, issue } = await startSecured(context);
   const options = { endpoints: harness.cluster.endpoints.slice(0, 1), credentials: (await issue()).token };
-  await setPrincipalQuota(admin, 'app', { watches: 5 });
+  await setQuota(admin, { principal: 'app', watches: 5 });
   const { client } = await harness.client(options);
   for (const key of ['a', 'b']) await client.mirror(key);
   await Promise.all(Array.from({ length: 1_000 }, async () => harness.client({ ...options, preferLeader: false })));

@@ -3,9 +3,10 @@ import { type TestContext, test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
 import type { TestNetwork } from '../../testing/network.ts';
 import { startSecured } from '../../testing/secured.ts';
-import { backup, connectedMember, perform, transferLeader } from '../admin.ts';
+import { compact, saveSnapshot, transferLeader } from '../admin.ts';
 import type { Client } from '../client.ts';
 import { type ConnectOptions, createClient } from '../connect.ts';
+import { connectedMember } from '../internal.ts';
 
 /** The harness runs in virtual time. */
 async function sleep({ cluster }: Harness, delayMs: number): Promise<void> {
@@ -71,7 +72,7 @@ test('a quiet watch survives a move after its last position was compacted', asyn
   const { client, harness } = await startOnFollower(context);
   const next = client.watch('quiet', { progressMs: null })[Symbol.asyncIterator]().next();
   for (let i = 0; i < 3; i++) await client.put('k', 'v');
-  await perform(client, { type: 'compact', revision: (await client.put('k', 'v')).revision, keepExtended: false });
+  await compact(client, (await client.put('k', 'v')).revision);
   await keepBusy(harness, client);
   assert.equal(connectedMember(client), harness.cluster.leader);
   const { revision } = await client.put('quiet', 'v');
@@ -226,7 +227,7 @@ test('a move gives up on a slow response, and the requests that it held back are
 
 test('a client moves only after its backup has finished', async (context) => {
   const { client, harness } = await startOnFollower(context);
-  const chunks = backup(client);
+  const chunks = saveSnapshot(client);
   await chunks.next();
   await keepBusy(harness, client);
   for await (const _ of chunks) assert.notEqual(connectedMember(client), harness.cluster.leader);

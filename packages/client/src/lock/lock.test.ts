@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type ClientMessage, decodeOperation, limits } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
-import { perform } from '../admin.ts';
 import type { Client } from '../client.ts';
 import { ConclaveError, type ConclaveErrorCode } from '../error.ts';
+import { perform } from '../internal.ts';
 
 async function holderOf(client: Client, name: string): Promise<{ fence: number | null; waiting: number }> {
   const operation = { type: 'lock', name: { kind: 'lock', name: new TextEncoder().encode(name) } } as const;

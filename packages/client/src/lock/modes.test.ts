@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
 import { inspectLock } from '../admin/locks.ts';
-import { perform } from '../admin.ts';
 import type { Client } from '../client.ts';
+import { perform } from '../internal.ts';
 
 async function waiting(client: Client, name: string, kind: 'lock' | 'semaphore' = 'lock'): Promise<number> {
   const operation = { type: 'lock', name: { kind, name: new TextEncoder().encode(name) } } as const;

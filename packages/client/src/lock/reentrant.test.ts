@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
-import { perform } from '../admin.ts';
 import { bounds } from '../bounds.ts';
 import type { Client } from '../client.ts';
 import { ConclaveError } from '../error.ts';
+import { perform } from '../internal.ts';
 
 async function describeLock(client: Client): Promise<string> {
   const name = { kind: 'lock', name: new TextEncoder().encode('l') } as const;

@@ -5,9 +5,9 @@ import { fillQueue } from '../../testing/full-queue.ts';
 import { Harness, until } from '../../testing/harness.ts';
 import type { TestNetwork } from '../../testing/network.ts';
 import { inspectLock } from '../admin/locks.ts';
-import { perform } from '../admin.ts';
 import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';
+import { perform } from '../internal.ts';
 import { getIdentity } from '../session/session.ts';
 
 async function countWaiters(client: Client, name: string): Promise<number> {

@@ -21,7 +21,7 @@ export interface MirrorChange {
   /** The writer's `author` and `reason`, and the leader's wall-clock time. `null` for a synthetic change. */
   readonly author: string | null;
   readonly reason: string | null;
-  readonly wallTimeMs: number | null;
+  readonly time: Date | null;
 }
 
 export function applyEvents(batch: EventsBatch, draft: Draft): MirrorChange {
@@ -36,8 +36,8 @@ export function applyEvents(batch: EventsBatch, draft: Draft): MirrorChange {
       if (previous !== null) events.push({ type: 'delete', key: event.key, previous });
     }
   }
-  const { author, reason, revision, wallTimeMs } = batch;
-  return { revision, events, synthetic: null, author, reason, wallTimeMs };
+  const { author, reason, revision, time } = batch;
+  return { revision, events, synthetic: null, author, reason, time };
 }
 
 export function diffEntries(
@@ -63,5 +63,5 @@ export function diffEntries(
     if (previous?.modRevision !== entry.modRevision) events.push({ type: 'put', key: entry.key, entry, previous });
   }
   deleteBelow(null);
-  return { revision, events, synthetic, author: null, reason: null, wallTimeMs: null };
+  return { revision, events, synthetic, author: null, reason: null, time: null };
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { limitsSchema } from '../../testing/documents.ts';
 import { Harness, until } from '../../testing/harness.ts';
-import { perform } from '../admin.ts';
+import { compact } from '../admin.ts';
 import { ConclaveError } from '../error.ts';
 import type { MirrorChange } from './change.ts';
 
@@ -121,7 +121,7 @@ test('after a compaction or restore, the mirror reports the net difference', asy
   await writer.put('k/b', '2');
   await writer.put('k/d', '1');
   const { revision } = await writer.put('k/d', '2');
-  await perform(writer, { type: 'compact', revision, keepExtended: false });
+  await compact(writer, revision);
   await harness.settled();
   network.down.clear();
   network.current?.cut();

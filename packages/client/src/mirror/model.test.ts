@@ -5,8 +5,8 @@ import * as fc from 'fast-check';
 import { type Limits, limitsSchema, slowLimitsSchema } from '../../testing/documents.ts';
 import { Harness } from '../../testing/harness.ts';
 import type { TestNetwork } from '../../testing/network.ts';
-import { perform } from '../admin.ts';
 import type { Client } from '../client.ts';
+import { perform } from '../internal.ts';
 import type { MirrorChange } from './change.ts';
 
 type Fault = 'cut' | 'partition' | 'heal' | 'compact' | 'restore';

@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import type { ClientMessage, MemberMessage } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
 import type { TestNetwork } from '../../testing/network.ts';
-import { perform } from '../admin.ts';
 import { ConclaveError } from '../error.ts';
+import { perform } from '../internal.ts';
 import type { Lock } from '../lock/handle.ts';
 
 const shortTtlMs = 1_500;

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ErrorBody } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
-import { perform } from '../admin.ts';
 import { ConclaveError } from '../error.ts';
+import { perform } from '../internal.ts';
 import { SequenceLedger } from './identity.ts';
 import { driftMarginMs, LocalLease } from './local-lease.ts';
 

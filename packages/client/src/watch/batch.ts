@@ -46,7 +46,7 @@ export interface EventsBatch<E extends KeyEntry = Entry> {
   readonly author: string | null;
   readonly reason: string | null;
   /** The leader's wall-clock time of the write, in milliseconds since the Unix epoch. */
-  readonly wallTimeMs: number;
+  readonly time: Date;
 }
 
 /** Confirms that every change up to this revision has been delivered. */
@@ -93,7 +93,7 @@ function toEventsBatch(revision: RevisionEvents, space: KeySpace): EventsBatch {
     events: revision.events.map((event) => toEvent(event, space)),
     author: revision.author,
     reason: revision.reason,
-    wallTimeMs: revision.wallTimeMs,
+    time: new Date(revision.wallTimeMs),
   };
 }
 

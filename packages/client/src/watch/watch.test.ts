@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
-import { perform } from '../admin.ts';
+import { compact } from '../admin.ts';
 import { ConclaveError } from '../error.ts';
 import type { SnapshotBatch, WatchBatch } from './batch.ts';
 
@@ -129,7 +129,7 @@ test('a snapshot that is overtaken by a compaction restarts without mixing in ol
   // Delete keys from the first chunks, and compact the snapshot's revision.
   for (const key of keys.slice(0, 50)) await client.delete(key);
   const { revision } = await client.put('k/last', value);
-  await perform(client, { type: 'compact', revision, keepExtended: false });
+  await compact(client, revision);
   for await (const batch of watcher) {
     if (batch.type !== 'snapshot') continue;
     if (batch.first) chunks.length = 0;
@@ -149,7 +149,7 @@ test('a watch from a compacted revision fails or resyncs, depending on onCompact
   const { client } = await harness.client();
   await client.put('k', '1');
   const { revision } = await client.put('k', '2');
-  await perform(client, { type: 'compact', revision, keepExtended: false });
+  await compact(client, revision);
   const strict = client.watch('k', { from: 1 });
   await assert.rejects(strict.next(), { code: 'COMPACTED', details: { oldest: revision, revision: 1 } });
   const lenient = client.watch('k', { from: 1, onCompacted: 'resync' });

@@ -1,5 +1,5 @@
 import { type Client, type ClientState, connect } from '@conclave/client';
-import { connectedMember } from '@conclave/client/admin';
+import { connectedMember } from '@conclave/client/internal';
 import { type ReadonlySignal, signal } from '@preact/signals';
 import { token } from '../auth/token.ts';
 

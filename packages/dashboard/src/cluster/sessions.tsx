@@ -1,4 +1,5 @@
-import { inspectLease, type LeaseInfo } from '@conclave/client/admin';
+import type { LeaseInfo } from '@conclave/client/admin';
+import { describeLease } from '@conclave/client/internal';
 import { type Signal, signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { may } from '../auth/user.ts';
@@ -17,7 +18,7 @@ export function loadSession(id: number): LeaseInfo | null | undefined {
   const session = signal<LeaseInfo | null | undefined>(undefined);
   if (cache.size >= maxCached) cache.clear();
   cache.set(id, session);
-  inspectLease(client, id).then(
+  describeLease(client, id).then(
     (info) => {
       session.value = info;
     },

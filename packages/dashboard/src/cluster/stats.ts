@@ -1,4 +1,4 @@
-import { type MemberSample, type StatsSpan, type TermRecord, watchStats } from '@conclave/client/admin';
+import { type MemberSample, type StatsSpan, type TermRecord, watchStats } from '@conclave/client/internal';
 import { effect, type ReadonlySignal, signal } from '@preact/signals';
 import { may } from '../auth/user.ts';
 import { client } from './connection.ts';

@@ -1,5 +1,5 @@
 import type { Client } from '@conclave/client';
-import { clusterHealth, findProblems, type Problem } from '@conclave/client/admin';
+import { clusterHealth, findProblems, type Problem } from '@conclave/client/internal';
 import { computed, type ReadonlySignal, signal } from '@preact/signals';
 import { may } from '../auth/user.ts';
 import { nowMs } from '../design/time.tsx';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
-import { perform } from '@conclave/client/admin';
+import { compact } from '@conclave/client/admin';
 import { type CommandResult, runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 
@@ -122,7 +122,7 @@ test('config uses the standard exit codes for missing documents, usage errors an
     ]),
     [1, 1, 1, 2, 2, 2],
   );
-  await perform(client, { type: 'compact', revision: revision + 1, keepExtended: false });
+  await compact(client, revision + 1);
   const forgotten = await run('rollback', 'codes', '--to', `${revision}`);
   assert.equal(forgotten.code, 1);
   assert.match(forgotten.stderr, /COMPACTED/);

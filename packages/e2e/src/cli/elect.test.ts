@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { perform } from '@conclave/client/admin';
+import { perform } from '@conclave/client/internal';
 import type { Child } from '@conclave/harness/processes/child';
 import { conclave as start } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster } from '@conclave/harness/processes/process-cluster';

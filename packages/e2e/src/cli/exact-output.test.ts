@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
-import { perform } from '@conclave/client/admin';
+import { perform } from '@conclave/client/internal';
 import { Child } from '@conclave/harness/processes/child';
 import { conclave, conclaveArguments, runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { perform, setPrefixQuota } from '@conclave/client/admin';
+import { setQuota } from '@conclave/client/admin';
+import { perform } from '@conclave/client/internal';
 import { type CommandResult, conclave, runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
@@ -118,7 +119,7 @@ test('a command is recorded as done even if a quota fills up while it runs', { t
     waitTimeoutMs,
     () => 'the command has not started',
   );
-  await setPrefixQuota(client, key, { bytes: 1 });
+  await setQuota(client, { prefix: key, bytes: 1 });
   await writeFile(gate, '');
   const result = await running;
   assert.equal(result.code, 0, result.stderr);

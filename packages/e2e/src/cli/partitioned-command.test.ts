@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { type Client, connect } from '@conclave/client';
-import { perform } from '@conclave/client/admin';
+import { perform } from '@conclave/client/internal';
 import { callerTag } from '@conclave/harness/processes/callers';
 import { conclave, readOutput } from '@conclave/harness/processes/conclave-program';
 import { isRunning } from '@conclave/harness/processes/family';

@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { backup } from '@conclave/client/admin';
+import { saveSnapshot } from '@conclave/client/admin';
 import { fileCache } from '@conclave/client/file-cache';
 import { Child } from '@conclave/harness/processes/child';
 import { conclaveArguments, readOutput, runConclave } from '@conclave/harness/processes/conclave-program';
@@ -97,7 +97,7 @@ test('a backup rejected by the cluster is not reported as a permission error', {
   timeout,
 }, async () => {
   await using client = await cluster.connect();
-  const other = backup(client);
+  const other = saveSnapshot(client);
   await other.next();
   const { code, stderr } = await runConclave(['snapshot', 'save', file('second'), '--timeout-ms', '500', ...endpoints]);
   await other.return();

@@ -2,7 +2,8 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from '@conclave/client';
-import { perform } from '@conclave/client/admin';
+import { compact } from '@conclave/client/admin';
+import { perform } from '@conclave/client/internal';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { exportData, inspectSnapshot, verifyData } from '@conclave/server';
@@ -63,7 +64,7 @@ async function populate(name: string): Promise<void> {
   const { lease } = await perform(client, { type: 'leaseGrant', ttlMs: 300_000 });
   await client.put(`${name}/leased`, '1', { lease });
   if (name === 'second') return;
-  await perform(client, { type: 'compact', revision: revision - 2, keepExtended: false });
+  await compact(client, revision - 2);
 }
 
 async function writeAfterBackup(): Promise<void> {

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import type { ConclaveError } from '@conclave/client';
-import { perform } from '@conclave/client/admin';
+import { perform } from '@conclave/client/internal';
 import { inspectDocument, instance, listInstances, type Policy, setDocuments, updatePolicy } from '@conclave/config';
 import { Child } from '@conclave/harness/processes/child';
 import { type CommandResult, conclaveArguments, runConclave } from '@conclave/harness/processes/conclave-program';

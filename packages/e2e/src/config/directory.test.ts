@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
-import { perform } from '@conclave/client/admin';
+import { perform } from '@conclave/client/internal';
 import { inspectDocument, instance, type Policy, rollBackRelease, setDocuments, updatePolicy } from '@conclave/config';
 import { type CommandResult, conclave, readOutput, runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { type Client, connect } from '@conclave/client';
-import { createToken, setAccessMode, setPrefixQuota, setRole } from '@conclave/client/admin';
+import { createToken, setAccessMode, setQuota, setRole } from '@conclave/client/admin';
 import { updatePolicy } from '@conclave/config';
 import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { atomically, everything, get, grant, put, remove, times, txn } from './differential/requests.ts';
@@ -87,7 +87,7 @@ test('a configuration policy applies to every way of writing its document', asyn
 });
 
 test('a quota applies to puts and transactions', async () => {
-  await setPrefixQuota(client, 'small/', { keys: 1 });
+  await setQuota(client, { prefix: 'small/', keys: 1 });
   assert.equal(await errorOf(put('small/a')), 'no error');
   for (const step of [put('small/b'), atomically(put('small/b')), atomically(atomically(put('small/b')))])
     assert.match(await errorOf(step), /^8 RESOURCE_EXHAUSTED: etcdserver: too many requests: .*quota of 1 keys/);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
-import { setClusterQuota } from '@conclave/client/admin';
+import { setQuota } from '@conclave/client/admin';
 import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { clusterQuotas, limits } from '@conclave/protocol';
 import { Etcd3 } from 'etcd3';
@@ -31,8 +31,8 @@ after(async () => {
 });
 
 /** Returns once the follower has applied the change. */
-async function allow(quota: Parameters<typeof setClusterQuota>[1]): Promise<void> {
-  await setClusterQuota(client, quota);
+async function allow(quota: Readonly<Record<string, number | null>>): Promise<void> {
+  await setQuota(client, { cluster: true, ...quota });
   await etcd.get('any');
 }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ConclaveError } from '@conclave/client';
-import { type AlarmKind, alarmDescriptions } from '@conclave/client/admin';
+import { type AlarmKind, alarmDescriptions } from '@conclave/client/internal';
 import { openBrowser } from '@conclave/harness/processes/browser';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { promisify } from 'node:util';
-import { inspectLock, perform, revokeLock } from '@conclave/client/admin';
+import { compact, inspectLock, revokeLock } from '@conclave/client/admin';
 import { Child } from '@conclave/harness/processes/child';
 import { startNginx } from '@conclave/harness/processes/nginx-server';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
@@ -161,7 +161,7 @@ test('a key ends with its TTL or session, and a long poll sees that even after c
   assert.equal((await poll()).status, 404);
   const session = await openSession();
   const { body } = await api.request('PUT', url('keys/mine'), { body: { value: 'a', lease: session.id } });
-  await perform(client, { type: 'compact', revision: body.revision, keepExtended: false });
+  await compact(client, body.revision);
   assert.equal((await poll()).status, 404);
   const unchanged = await api.request('GET', url(`keys/mine?seenRevision=${body.revision}&waitMs=1`));
   assert.equal(unchanged.body.lease, session.id);
@@ -189,7 +189,7 @@ test('the pages of a list show one revision, whatever the bytes and lengths of i
     keys.map((key) => [key, 'old', pages[0].revision]),
   );
   assert.match((await page('&cursor=p/a')).body.message, /^cursor must be the "next" of an earlier response/);
-  await perform(client, { type: 'compact', revision: (await page()).body.revision, keepExtended: false });
+  await compact(client, (await page()).body.revision);
   assert.equal((await page(`&cursor=${pages[0].next}`)).status, 410);
 });
 
@@ -222,7 +222,7 @@ test('a watch resumes on another member, with each revision in one event however
 test('a watch that cannot resume is refused, unless it accepts a snapshot', async () => {
   await client.put('s/a', '1');
   const { revision } = (await api.request('PUT', url('keys/s/b'), { body: { value: '2' } })).body;
-  await perform(client, { type: 'compact', revision, keepExtended: false });
+  await compact(client, revision);
   for (const [id, status] of [
     ['1', 410],
     ['999999', 409],

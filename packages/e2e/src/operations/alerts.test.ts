@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { alarmDescriptions } from '@conclave/client/admin';
+import { alarmDescriptions } from '@conclave/client/internal';
 import { programPath, requires } from '@conclave/harness/processes/requires';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { root } from '@conclave/tooling/workspace';

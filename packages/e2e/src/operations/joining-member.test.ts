@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { test } from 'node:test';
-import { addMember, snapshotDeliveries } from '@conclave/client/admin';
+import { addMember } from '@conclave/client/admin';
+import { snapshotDeliveries } from '@conclave/client/internal';
 import { openBrowser } from '@conclave/harness/processes/browser';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { addMember, perform } from '@conclave/client/admin';
+import { addMember } from '@conclave/client/admin';
+import { perform } from '@conclave/client/internal';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { stablePorts } from '@conclave/harness/processes/stable-ports';

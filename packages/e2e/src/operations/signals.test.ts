@@ -16,7 +16,7 @@ import {
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { type Client, connect } from '@conclave/client';
-import { backup, inspectLock } from '@conclave/client/admin';
+import { inspectLock, saveSnapshot } from '@conclave/client/admin';
 import { Child } from '@conclave/harness/processes/child';
 import { conclave, conclaveArguments, runConclave } from '@conclave/harness/processes/conclave-program';
 import { isRunning } from '@conclave/harness/processes/family';
@@ -196,7 +196,7 @@ test('an interrupted backup, test restore or export leaves no files behind', lin
   };
   await interrupt(['snapshot', 'schedule', backups, ...endpoints], scratch, 'SIGTERM');
   // A member serves one backup at a time, so the command waits with its file open.
-  const other = backup(client);
+  const other = saveSnapshot(client);
   await other.next();
   await interrupt(['snapshot', 'save', join(backups, 'file'), ...endpoints], backups, 'SIGINT');
   await other.return();

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { connect } from '@conclave/client';
-import { clusterHealth } from '@conclave/client/admin';
+import { clusterHealth } from '@conclave/client/internal';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 
 let cluster: ProcessCluster;

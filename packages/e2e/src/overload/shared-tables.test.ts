@@ -2,7 +2,7 @@
 // entries until it is rejected. The operator and other clients must still be served.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { perform } from '@conclave/client/admin';
+import { perform } from '@conclave/client/internal';
 import { Attacker } from '@conclave/harness/attacks/attacker';
 import { findAttack } from '@conclave/harness/attacks/catalog';
 import { OrdinaryClient } from '@conclave/harness/attacks/ordinary-client';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Client, StandardSchema } from '@conclave/client';
-import { backup, listLeases, listMembers, perform } from '@conclave/client/admin';
+import { compact, listLeases, listMembers, saveSnapshot } from '@conclave/client/admin';
 import { configDiff, keyHistory, rollbackConfig } from '@conclave/client/history';
 import { once } from '@conclave/client/jobs';
 import { createTestCluster, type TestCluster } from '@conclave/testing';
@@ -25,7 +25,7 @@ async function drain(items: AsyncIterable<unknown>): Promise<void> {
 test('every read of a compacted revision reports the oldest readable revision', async () => {
   for (const value of ['1', '2', '3']) await client.put('config/d', value);
   const { revision: oldest } = await client.put('config/d', '4');
-  await perform(client, { type: 'compact', revision: oldest, keepExtended: false });
+  await compact(client, oldest);
   const reads = {
     get: async () => client.get('config/d', { revision: 1 }),
     list: async () => client.list({ all: true }, { revision: 1 }),
@@ -59,7 +59,7 @@ const calls: Readonly<Record<string, (caller: Client, signal?: AbortSignal) => P
   watch: async (caller, signal) => drain(caller.watch('k', withSignal(signal))),
   mirror: async (caller, signal) => caller.mirror('k', withSignal(signal)),
   config: async (caller, signal) => caller.config('d', anything, withSignal(signal)),
-  backup: async (caller, signal) => drain(backup(caller, withSignal(signal))),
+  backup: async (caller, signal) => drain(saveSnapshot(caller, withSignal(signal))),
   once: async (caller, signal) => once(caller, 'k', async () => {}, withSignal(signal)),
   history: async (caller, signal) => keyHistory(caller, 'k', withSignal(signal)),
   members: async (caller, signal) => listMembers(caller, withSignal(signal)),

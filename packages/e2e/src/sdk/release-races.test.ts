@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { type Client, ConclaveError, connect, type Lock } from '@conclave/client';
-import { perform } from '@conclave/client/admin';
+import { perform } from '@conclave/client/internal';
 import { assertHistory } from '@conclave/harness/history/checkers';
 import { HistoryRecorder } from '@conclave/harness/history/recorder';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';

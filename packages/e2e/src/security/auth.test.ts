@@ -3,7 +3,8 @@ import { mkdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync }
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { connect } from '@conclave/client';
-import { createToken, getAccessRules, inspectLock, revokeToken } from '@conclave/client/admin';
+import { createToken, inspectLock, revokeToken } from '@conclave/client/admin';
+import { getAccessRules } from '@conclave/client/internal';
 import { Child } from '@conclave/harness/processes/child';
 import { conclave, conclaveScript, readOutput, runConclave } from '@conclave/harness/processes/conclave-program';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';

@@ -8,17 +8,17 @@ import { after, test } from 'node:test';
 import { connect } from '@conclave/client';
 import {
   addMember,
-  backup,
   blockPrincipal,
   createToken,
-  getAccessRules,
+  demoteMember,
   revokeToken,
+  saveSnapshot,
   setAccessMode,
   setIssuer,
-  setMemberRole,
   unblockPrincipal,
   whoami,
 } from '@conclave/client/admin';
+import { getAccessRules } from '@conclave/client/internal';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
@@ -72,7 +72,7 @@ test('planted-admin: before enforcement, a client without credentials cannot cha
       async () => createToken(attacker, 'root'),
       async () => setIssuer(attacker, issuer),
       async () => addMember(attacker, { clientUrl: 'wss://evil:1', peerUrl: 'wss://evil:2' }),
-      async () => setMemberRole(attacker, 1, 'learner'),
+      async () => demoteMember(attacker, 1),
     ]) {
       await assert.rejects(attempt, { code: 'PERMISSION_DENIED' });
     }
@@ -83,7 +83,7 @@ test('planted-admin: before enforcement, a client without credentials cannot cha
 test('trial-restore: checking a backup does not open it to the other users of the machine', async (context) => {
   await using open = await SecureCluster.start({ member: { enforceAccess: false } });
   const file = join(open.directory.path, 'backup');
-  await writeFile(file, backup(open.admin));
+  await writeFile(file, saveSnapshot(open.admin));
   const { mock } = context.mock.method(Member, 'open');
   await testRestore(file, open.directory.path);
   assert.equal((await mock.calls[0]?.result)?.accessMode, 'enforce');
@@ -93,7 +93,7 @@ test('spoiled-backup: a key that is attached to a session does not make the chec
   await using client = await cluster.connect(await cluster.tokenFor('service', 'keys read,write services/'));
   await client.announce('services/a', 'here');
   const file = join(cluster.directory.path, 'backup');
-  await writeFile(file, backup(admin));
+  await writeFile(file, saveSnapshot(admin));
   const { restored, saved } = await testRestore(file, cluster.directory.path);
   assert.equal(restored.keys, saved.keys - 1);
 });
@@ -148,7 +148,7 @@ test('leaked-secrets: logs, metrics, backups and data directories contain no cre
     /"denied","principal":"billing","tokenId":"\w+","address":"127[^"]*","request":"put".*keys write/,
   );
   await waitForAuditLine(/"denied","principal":"idp\/api"/);
-  await writeFile(join(scratch.path, 'backup'), backup(admin));
+  await writeFile(join(scratch.path, 'backup'), saveSnapshot(admin));
   outputs.set('log', cluster.log.join(''));
   for (const directory of [scratch.path, cluster.optionsOf(1).directory]) {
     const paths = readdirSync(directory, { recursive: true, encoding: 'utf8' }).map((name) => join(directory, name));

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { type Client, connect } from '@conclave/client';
-import { addMember, setMemberRole } from '@conclave/client/admin';
+import { addMember, removeMember } from '@conclave/client/admin';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { stablePorts } from '@conclave/harness/processes/stable-ports';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
@@ -160,7 +160,7 @@ test('removed-endorser: a removal locks out every key that depends on the stolen
     [squatter, [endorse(stolen, squatter)]],
   ]);
   for (const [identity, chain] of planted) assert.equal(await introduce(identity, chain), 'admitted');
-  await setMemberRole(admin, stolen.member, 'removed');
+  await removeMember(admin, stolen.member);
   await until(() => sockets.every(({ readyState }) => readyState === WebSocket.CLOSED));
   for (const [identity, chain] of planted) assert.match(await introduce(identity, chain), /not a member|join token/);
 });
@@ -170,7 +170,7 @@ test('a real endorsement lets a member catch up after the only peer that it knew
   await (await start(absent)).stop();
   const successor = await add('voter');
   const { member } = await start(successor);
-  await setMemberRole(admin, 1, 'removed');
+  await removeMember(admin, 1);
   await until(() => !member.keys.has(1 as MemberId));
   await victim.stop();
   const returned = await start(absent);

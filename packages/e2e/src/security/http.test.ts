@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { after, test } from 'node:test';
 import { connect } from 'node:tls';
-import { perform, setRole } from '@conclave/client/admin';
+import { setRole } from '@conclave/client/admin';
 import { keyHistory } from '@conclave/client/history';
+import { perform } from '@conclave/client/internal';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 
 const cluster = await SecureCluster.start();

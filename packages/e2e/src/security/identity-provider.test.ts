@@ -10,16 +10,9 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { after, test } from 'node:test';
 import { connect } from '@conclave/client';
-import {
-  blockPrincipal,
-  getAccessRules,
-  getQuotas,
-  inspectLock,
-  inspectMember,
-  setPrincipalQuota,
-  whoami,
-} from '@conclave/client/admin';
+import { blockPrincipal, inspectLock, listQuotas, setQuota, whoami } from '@conclave/client/admin';
 import { keyHistory } from '@conclave/client/history';
+import { getAccessRules, inspectMember } from '@conclave/client/internal';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { limits } from '@conclave/protocol';
@@ -111,7 +104,7 @@ test("the member's log has the reason for a refusal, and the client does not", a
 test('the longest subject with 500 groups can write, lock and use HTTP, and can be limited and blocked', async () => {
   const [credentials, principal] = [await requestToken(longId), `idp/${longId}`];
   assert.equal((await cluster.request('/metrics', { token: credentials })).status, 200);
-  await setPrincipalQuota(admin, principal, { sessions: 10 });
+  await setQuota(admin, { principal, sessions: 10 });
   for (const [i, endpoint] of cluster.endpoints.entries()) {
     await using client = await connect({ endpoints: [endpoint], ca, credentials });
     await using _lock = await client.lock('deploy');
@@ -123,7 +116,7 @@ test('the longest subject with 500 groups can write, lock and use HTTP, and can 
       clients.some(({ author }) => author === principal),
       'the member does not list the client',
     );
-    assert.ok(JSON.stringify(await getQuotas(admin, { principal })).includes(principal), 'the quota is not listed');
+    assert.ok(JSON.stringify(await listQuotas(admin, { principal })).includes(principal), 'the quota is not listed');
   }
   await blockPrincipal(admin, principal);
   assert.deepEqual((await getAccessRules(admin)).blocked, [principal]);

@@ -2,14 +2,8 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { connect } from '@conclave/client';
-import {
-  getAccessRules,
-  getQuotas,
-  perform,
-  revokeToken,
-  setPrefixQuota,
-  setPrincipalQuota,
-} from '@conclave/client/admin';
+import { listQuotas, revokeToken, setQuota } from '@conclave/client/admin';
+import { getAccessRules, perform } from '@conclave/client/internal';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { limits, type RuleChange } from '@conclave/protocol';
@@ -32,10 +26,10 @@ async function store(count: number, create: (index: number) => RuleChange): Prom
 }
 
 test('a quota on a prefix that is not text can be deleted from the command line', async () => {
-  await setPrefixQuota(intruder, Uint8Array.of(0xff, 0), { keys: 0 });
+  await setQuota(intruder, { prefix: Uint8Array.of(0xff, 0), keys: 0 });
   const { code, stderr } = await runConclave(['quota', 'delete', '--prefix', '/wA=', '--base64', ...data]);
   assert.equal(code, 0, stderr);
-  assert.deepEqual((await getQuotas(intruder)).prefixes, []);
+  assert.deepEqual((await listQuotas(intruder)).prefixes, []);
 });
 
 test('recover yields a working token although every table is full and no connection is allowed', async () => {
@@ -55,8 +49,8 @@ test('recover yields a working token although every table is full and no connect
   for (const principals of batches(limits.maxPrincipalQuotas - 1, limits.maxQuotaChanges, quota)) {
     await perform(intruder, { type: 'quotaSet', prefixes: [], principals, cluster: [] });
   }
-  await setPrefixQuota(intruder, '', { keys: 0, bytes: 0 });
-  await setPrincipalQuota(intruder, '*', { connections: 0, sessions: 0 });
+  await setQuota(intruder, { prefix: '', keys: 0, bytes: 0 });
+  await setQuota(intruder, { principal: '*', connections: 0, sessions: 0 });
 
   for (const flags of [['first'], ['second', '--revoke-others']]) {
     const { code, stderr, stdout } = await runConclave(['auth', 'recover', ...flags, ...data]);
@@ -65,7 +59,7 @@ test('recover yields a working token although every table is full and no connect
     const { ca, endpoints } = cluster;
     await using operator = await connect({ endpoints, ca, credentials: stdout, identity: 'idempotency-key' });
     // The tables now reach into their reserve, which must not prevent the cleanup.
-    await setPrincipalQuota(operator, 'p0', { watches: 1 });
+    await setQuota(operator, { principal: 'p0', watches: 1 });
     const { tokens } = await getAccessRules(operator);
     await revokeToken(operator, tokens.find(({ principal }) => principal === 'p0')?.id ?? '');
   }

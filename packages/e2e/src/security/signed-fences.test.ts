@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
 import { type Client, connect } from '@conclave/client';
-import { addMember, createToken, setAccessMode, setMemberRole, setRole } from '@conclave/client/admin';
+import { addMember, createToken, removeMember, setAccessMode, setRole } from '@conclave/client/admin';
 import { PostgresServer } from '@conclave/harness/processes/postgres-server';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { requires } from '@conclave/harness/processes/requires';
@@ -160,7 +160,7 @@ test("a member's key is published from its enrollment until its removal", { time
   const { id, token } = await addMember(admin, { clientUrl: spare[0] ?? '', peerUrl: spare[1] ?? '', role: 'learner' });
   await using _joined = await startMember({ ...runOptions, directory: join(directory.path, '2'), join: token });
   await waitForKeys(2);
-  await setMemberRole(admin, id, 'removed');
+  await removeMember(admin, id);
   await waitForKeys(1);
 });
 

@@ -4,16 +4,8 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { ConclaveError } from '@conclave/client';
-import {
-  auditTrail,
-  compileGrants,
-  createToken,
-  getAccessRules,
-  listMembers,
-  perform,
-  setPrincipal,
-  whoami,
-} from '@conclave/client/admin';
+import { createToken, listAuditEntries, listMembers, setPrincipal, whoami } from '@conclave/client/admin';
+import { compileGrants, getAccessRules, perform } from '@conclave/client/internal';
 import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
@@ -110,8 +102,8 @@ test('the SDK returns valid dates, URLs and grants', async () => {
   const { roles, tokens } = await getAccessRules(admin);
   for (const { expiresAt } of tokens) expiresAt?.toISOString();
   for (const { grants } of roles) compileGrants(grants);
-  for (const { time } of await auditTrail(admin, { limit: 1_000 })) time.toISOString();
-  for (const { clientUrl, peerUrl } of (await listMembers(admin)).members) {
+  for (const { time } of await listAuditEntries(admin, { limit: 1_000 })) time.toISOString();
+  for (const { clientUrl, peerUrl } of await listMembers(admin)) {
     for (const url of [clientUrl, peerUrl]) assert.ok(url.startsWith(new URL(url).protocol), url);
   }
   const longest = roles.toSorted((a, b) => b.grants.join().length - a.grants.join().length).slice(0, 32);
@@ -174,13 +166,13 @@ test('a backup can be restored, and the member restarts from its data', async ()
   const file = join(cluster.directory.path, 'backup');
   await conclave('snapshot', 'save', file);
   await testRestore(file, cluster.directory.path);
-  const { members } = await listMembers(admin);
+  const members = await listMembers(admin);
   await admin.close();
   await cluster.member(1).stop();
   await conclave('data', 'verify', directory);
   await cluster.run(1);
   await using client = await cluster.connect(cluster.adminToken);
-  assert.deepEqual((await listMembers(client)).members, members);
+  assert.deepEqual(await listMembers(client), members);
 });
 
 test('an operator can recover admin access', async () => {

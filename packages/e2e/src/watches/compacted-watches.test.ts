@@ -1,8 +1,7 @@
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, connect, type WatchOptions } from '@conclave/client';
-import { perform } from '@conclave/client/admin';
-import { ConclaveError } from '@conclave/client/internal';
+import { ConclaveError, perform } from '@conclave/client/internal';
 import { assertHistory } from '@conclave/harness/history/checkers';
 import type { HistoryRecord, WatchRecord } from '@conclave/harness/history/record';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';

@@ -1,5 +1,5 @@
 import type { Client } from '@conclave/client';
-import { perform } from '@conclave/client/admin';
+import { perform } from '@conclave/client/internal';
 import { waitTimeoutMs } from './process-cluster.ts';
 import { waitFor } from './wait-for.ts';
 

@@ -2,7 +2,7 @@
 // and to a key with its guard. Each worker is a separate process so that a test can pause or kill it.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { perform } from '@conclave/client/admin';
+import { perform } from '@conclave/client/internal';
 import { assertHistory, type CheckOptions } from '../history/checkers.ts';
 import type { HistoryRecord, OperationRecord } from '../history/record.ts';
 import { HistoryRecorder } from '../history/recorder.ts';

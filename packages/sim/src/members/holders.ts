@@ -1,5 +1,5 @@
 import type { Candidate, ConclaveErrorCode, Held, HoldOptions, Leadership, Lock, SingleLock } from '@conclave/client';
-import { perform } from '@conclave/client/admin';
+import { perform } from '@conclave/client/internal';
 import type { Random } from '@conclave/member/testing';
 import type { LockRequestId } from '@conclave/protocol';
 import { type Calls, expectedError } from './calls.ts';

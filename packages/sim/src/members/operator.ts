@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Client } from '@conclave/client';
-import { perform, transferLeader } from '@conclave/client/admin';
-import { ConclaveError } from '@conclave/client/internal';
+import { transferLeader } from '@conclave/client/admin';
+import { ConclaveError, perform } from '@conclave/client/internal';
 import { type Configuration, isJoint, type MemberId, membersOf } from '@conclave/core';
 import type { Random, VirtualScheduler } from '@conclave/member/testing';
 import type { ClientMutation } from '@conclave/protocol';

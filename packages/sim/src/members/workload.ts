@@ -1,5 +1,5 @@
 import type { Client, Entry } from '@conclave/client';
-import { perform } from '@conclave/client/admin';
+import { perform } from '@conclave/client/internal';
 import { EntryKind } from '@conclave/core';
 import type { Random, VirtualScheduler } from '@conclave/member/testing';
 import { type Calls, expectedError } from './calls.ts';

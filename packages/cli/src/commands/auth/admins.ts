@@ -1,6 +1,7 @@
 // Finds everything that has full control of the cluster: members, and credentials with the admin permission.
 
-import { type AccessRules, listMembers } from '@conclave/client/admin';
+import { listMembers } from '@conclave/client/admin';
+import type { AccessRules } from '@conclave/client/internal';
 import { type Connection } from '../../client.ts';
 import { formatRule } from './claim-rules.ts';
 import { formatTime, labeledRows } from './tables.ts';
@@ -30,7 +31,7 @@ export function describeAdminCredentials(rules: AccessRules): string[] {
 }
 
 export async function memberRows({ call, client }: Connection): Promise<string[][]> {
-  const members = (await listMembers(client, call)).members.filter(({ role }) => role !== 'removed');
+  const members = (await listMembers(client, call)).filter(({ role }) => role !== 'removed');
   return labeledRows(
     'members',
     members.map(({ clientUrl, id, peerUrl, role }) => `${id}: ${role} at ${clientUrl} and ${peerUrl}`),

@@ -1,4 +1,4 @@
-import { auditTrail } from '@conclave/client/admin';
+import { listAuditEntries } from '@conclave/client/admin';
 import { clientFlags, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { choice, given, integer, withDefault } from '../../command-line/flag.ts';
@@ -18,7 +18,7 @@ export const audit: Command = command({
   async run(flags) {
     const { before, limit, subject } = flags;
     const entries = await withClient(flags, async ({ call, client }) =>
-      auditTrail(client, { ...given({ before, limit, subject }), ...call }),
+      listAuditEntries(client, { ...given({ before, limit, subject }), ...call }),
     );
     const rows = entries.map(({ details, principal, reason, revision, time }) => [
       revision,

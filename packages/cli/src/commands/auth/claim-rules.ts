@@ -1,6 +1,8 @@
 // The text form of a claim rule: `ROLE,ROLE CLAIM=VALUE CLAIM=VALUE`.
-import type { ClaimRule } from '@conclave/client/admin';
+import type { IssuerDefinition } from '@conclave/client/admin';
 import { UsageError } from '../../exit.ts';
+
+type ClaimRule = IssuerDefinition['rules'][number];
 
 const jsonString = String.raw`"(?:[^"\\\0-\x1f]|\\["\\/bfnrt]|\\u[\da-fA-F]{4})*"`;
 /** The excluded characters are signs of a mistake, such as `a!=b`, `a==b`, `a=b, c=d` or `group=CN=On Call,OU=x`. */

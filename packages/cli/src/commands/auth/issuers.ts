@@ -1,7 +1,7 @@
 import { createPublicKey } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { deleteIssuer, getAccessRules, setIssuer } from '@conclave/client/admin';
-import { limits } from '@conclave/client/internal';
+import { deleteIssuer, setIssuer } from '@conclave/client/admin';
+import { getAccessRules, limits } from '@conclave/client/internal';
 import { clientFlags, parseCaFile, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { parsed, repeatable, required, text } from '../../command-line/flag.ts';

@@ -1,6 +1,7 @@
 // Subcommands that show or change how the access rules are applied.
 
-import { getAccessRules, perform, setAccessMode, whoami } from '@conclave/client/admin';
+import { setAccessMode, whoami } from '@conclave/client/admin';
+import { getAccessRules, perform } from '@conclave/client/internal';
 import { clientFlags, reason, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { confirm, yes } from '../../confirm.ts';

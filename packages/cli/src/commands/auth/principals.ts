@@ -1,10 +1,5 @@
-import {
-  blockPrincipal,
-  deletePrincipal,
-  getAccessRules,
-  setPrincipal,
-  unblockPrincipal,
-} from '@conclave/client/admin';
+import { blockPrincipal, deletePrincipal, setPrincipal, unblockPrincipal } from '@conclave/client/admin';
+import { getAccessRules } from '@conclave/client/internal';
 import { clientFlags, reason, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { repeatable, required, text } from '../../command-line/flag.ts';

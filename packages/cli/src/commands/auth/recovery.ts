@@ -1,5 +1,6 @@
 import { ConclaveError } from '@conclave/client';
-import { type AccessRules, getAccessRules, getQuotas, perform, setPrincipalQuota } from '@conclave/client/admin';
+import { listQuotas, setQuota } from '@conclave/client/admin';
+import { type AccessRules, getAccessRules, perform } from '@conclave/client/internal';
 import { type Connection, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { required, toggle, type ValuesOf } from '../../command-line/flag.ts';
@@ -64,9 +65,9 @@ function checkName(rules: AccessRules, principal: string): void {
 
 /** The new token would be useless under a connection quota of 0, whether its principal's or the default. */
 async function allowConnections({ call, client }: Connection, principal: string): Promise<void> {
-  const { principals } = await getQuotas(client, { ...call, principal });
+  const { principals } = await listQuotas(client, { ...call, principal });
   if (!principals.some(({ limit, resource }) => resource === 'connections' && limit === 0)) return;
-  await setPrincipalQuota(client, principal, { connections: minConnections }, call);
+  await setQuota(client, { principal, connections: minConnections }, call);
   printError(
     `raised the connections quota of ${principal} from 0 to ${minConnections}: review \`conclave quota list\``,
   );

@@ -3,18 +3,15 @@
 
 import {
   type AccessInfo,
-  type AccessRules,
-  compileGrants,
-  getAccessRules,
   inspectLock,
   type LockListing,
   listLeases,
   listLocks,
-  perform,
   revokeLease,
   revokeLock,
   whoami,
 } from '@conclave/client/admin';
+import { type AccessRules, compileGrants, getAccessRules, perform } from '@conclave/client/internal';
 import { type ClientFlags, type Connection, clientFlags, isAccessError, reason, withClient } from '../../client.ts';
 import { type FlagTable, toggle } from '../../command-line/flag.ts';
 import { formatKey, jsonBytes, printError, printJson, printLine, printTable } from '../../output.ts';

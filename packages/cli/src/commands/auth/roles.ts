@@ -1,4 +1,5 @@
-import { compileGrants, deleteRole, getAccessRules, setRole } from '@conclave/client/admin';
+import { deleteRole, setRole } from '@conclave/client/admin';
+import { compileGrants, getAccessRules } from '@conclave/client/internal';
 import { clientFlags, reason, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { warnIfOutsideNamespace } from '../../namespace.ts';

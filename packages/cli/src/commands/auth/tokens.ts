@@ -1,5 +1,6 @@
 import { stat } from 'node:fs/promises';
-import { type CreateTokenOptions, createToken, getAccessRules, revokeToken } from '@conclave/client/admin';
+import { createToken, revokeToken } from '@conclave/client/admin';
+import { getAccessRules } from '@conclave/client/internal';
 import { type OutputFile, openOutputFile } from '@conclave/trust/files';
 import { type ClientFlags, type Connection, clientFlags, reason, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
@@ -78,7 +79,7 @@ export const token: Command = {
   subcommands: { list, create, revoke },
 };
 
-type Roles = Pick<CreateTokenOptions, 'roles'>;
+type Roles = { readonly roles?: readonly string[] };
 
 /** Roles belong to the principal, so a different `--role` would silently change what its other tokens may do. */
 async function resolveRoles({ call, client }: Connection, principal: string, roles: string[]): Promise<Roles> {

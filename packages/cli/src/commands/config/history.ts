@@ -53,25 +53,15 @@ export const diff: Command = command({
   },
 });
 
-function jsonRevision({
-  author,
-  entry,
-  reason: why,
-  revision,
-  wallTimeMs,
-}: KeyRevision): Readonly<Record<string, unknown>> {
+function jsonRevision({ author, entry, reason: why, revision, time }: KeyRevision): Readonly<Record<string, unknown>> {
   const change =
     entry === null ? { type: 'delete' } : { type: 'put', ...jsonValue(entry.value), version: entry.version };
-  return { revision, ...change, author, reason: why, time: formatTime(wallTimeMs) };
+  return { revision, ...change, author, reason: why, time: time?.toISOString() ?? null };
 }
 
-function formatRow({ author, entry, reason: why, revision, wallTimeMs }: KeyRevision): Cell[] {
+function formatRow({ author, entry, reason: why, revision, time }: KeyRevision): Cell[] {
   const value = entry === null ? '(deleted)' : truncate(formatValue(entry.value));
-  return [revision, formatTime(wallTimeMs), author, why, value];
-}
-
-function formatTime(wallTimeMs: number | null): string | null {
-  return wallTimeMs === null ? null : new Date(wallTimeMs).toISOString();
+  return [revision, time?.toISOString() ?? null, author, why, value];
 }
 
 /** Truncates a value for a terminal. Piped output is left intact. */

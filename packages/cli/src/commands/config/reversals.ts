@@ -42,9 +42,9 @@ async function findInHistory(
   text: string,
 ): Promise<string | null> {
   const { revisions } = await configHistory(client, name, call);
-  for (const [index, { entry, reason, revision, wallTimeMs }] of revisions.entries()) {
+  for (const [index, { entry, reason, revision, time }] of revisions.entries()) {
     const [after, before] = [entry?.text() ?? null, revisions[index + 1]?.entry?.text() ?? null];
-    if (wallTimeMs === null && revision === stored.revisions.policy) {
+    if (time === null && revision === stored.revisions.policy) {
       // The document's history is compacted. A forced change also writes the policy, whose history is kept longer.
       const [policy] = (await keyHistory(unwrap(client).root, policyKey(stored.key), { ...call, limit: 1 })).revisions;
       if (emergencyOf(policy?.reason) !== null)

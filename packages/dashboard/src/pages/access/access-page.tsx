@@ -1,4 +1,4 @@
-import { type AccessRules, getAccessRules } from '@conclave/client/admin';
+import { type AccessRules, getAccessRules } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { useRef } from 'preact/hooks';
 import { user } from '../../auth/user.ts';

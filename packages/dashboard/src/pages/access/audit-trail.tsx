@@ -1,4 +1,4 @@
-import { auditTrail } from '@conclave/client/admin';
+import { listAuditEntries } from '@conclave/client/admin';
 import type { JSX } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import { client } from '../../cluster/connection.ts';
@@ -12,11 +12,11 @@ const maxRecords = 500;
 /** Lists the latest administrative actions, newest first. */
 export function AuditTrail(): JSX.Element {
   const [searchText, setSearchText] = useState('');
-  const latest = useRef<Awaited<ReturnType<typeof auditTrail>>>([]);
+  const latest = useRef<Awaited<ReturnType<typeof listAuditEntries>>>([]);
   const { error, value: records } = useQuery('audit', async (signal) => {
-    const [newest] = await auditTrail(client, { limit: 1, signal });
+    const [newest] = await listAuditEntries(client, { limit: 1, signal });
     if (newest?.revision !== latest.current[0]?.revision) {
-      latest.current = await auditTrail(client, { limit: maxRecords, signal });
+      latest.current = await listAuditEntries(client, { limit: maxRecords, signal });
     }
     return latest.current;
   });

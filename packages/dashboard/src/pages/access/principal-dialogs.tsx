@@ -1,5 +1,4 @@
 import {
-  type AccessRules,
   blockPrincipal,
   createToken,
   deletePrincipal,
@@ -7,6 +6,7 @@ import {
   setPrincipal,
   unblockPrincipal,
 } from '@conclave/client/admin';
+import type { AccessRules } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { RoleList } from '../../auth/rule-lists.tsx';

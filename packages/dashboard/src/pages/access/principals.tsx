@@ -1,4 +1,4 @@
-import type { AccessRules } from '@conclave/client/admin';
+import type { AccessRules } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { RoleList } from '../../auth/rule-lists.tsx';

@@ -1,5 +1,6 @@
 import type { WriteOptions } from '@conclave/client';
-import { type AccessRules, deleteRole, setRole } from '@conclave/client/admin';
+import { deleteRole, setRole } from '@conclave/client/admin';
+import type { AccessRules } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { GrantList } from '../../auth/rule-lists.tsx';

@@ -1,4 +1,4 @@
-import { type ClientDetails, inspectMember, type MemberDetails } from '@conclave/client/admin';
+import { type ClientDetails, inspectMember, type MemberDetails } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';

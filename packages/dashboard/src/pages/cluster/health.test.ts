@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Problem } from '@conclave/client/admin';
+import type { Problem } from '@conclave/client/internal';
 import type { MemberStatus } from '../../cluster/status.ts';
 import { assessCluster, assessHealth, computeLag } from './health.ts';
 

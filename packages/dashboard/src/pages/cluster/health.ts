@@ -1,4 +1,4 @@
-import { alarmDescriptions, type Problem } from '@conclave/client/admin';
+import { alarmDescriptions, type Problem } from '@conclave/client/internal';
 import type { ClusterStatus, MemberStatus } from '../../cluster/status.ts';
 
 export interface Health {

@@ -1,4 +1,4 @@
-import { type AddedMember, addMember, setMemberRole, transferLeader } from '@conclave/client/admin';
+import { type AddedMember, addMember, promoteMember, removeMember, transferLeader } from '@conclave/client/admin';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { client } from '../../cluster/connection.ts';
@@ -33,7 +33,7 @@ export function MemberDialog({ action, member, onClose }: MemberDialogProps): JS
     );
   }
   const setRole = async (): Promise<void> => {
-    await setMemberRole(client, id, action === 'promote' ? 'voter' : 'removed', toReasonOption(reason));
+    await (action === 'promote' ? promoteMember : removeMember)(client, id, toReasonOption(reason));
     notify(action === 'promote' ? `${name} will become a voter once it has caught up.` : `${name} is being removed.`);
     refreshNow();
   };

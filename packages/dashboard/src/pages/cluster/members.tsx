@@ -1,10 +1,10 @@
+import { listMembers } from '@conclave/client/admin';
 import {
   inspectMember,
-  listMembers,
   type MemberDetails,
   type SnapshotDelivery,
   snapshotDeliveries,
-} from '@conclave/client/admin';
+} from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
@@ -54,7 +54,7 @@ export function Members({ cluster }: { readonly cluster: ClusterStatus }): JSX.E
               cluster={cluster}
               member={member}
               delivery={deliveries?.find((delivery) => delivery.member === member.id)}
-              desiredRole={desired?.members.find(({ id }) => id === member.id)?.role}
+              desiredRole={desired?.find(({ id }) => id === member.id)?.role}
               onAction={(action) => setSelected({ action, member })}
             />
           ))}

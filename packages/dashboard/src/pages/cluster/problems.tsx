@@ -1,4 +1,4 @@
-import { type AlarmKind, alarmDescriptions, type Problem } from '@conclave/client/admin';
+import { type AlarmKind, alarmDescriptions, type Problem } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { connection } from '../../cluster/connection.ts';
 import { latestSamples } from '../../cluster/stats.ts';

@@ -75,7 +75,7 @@ function DocumentRow({
   readonly change: LatestChange;
   readonly isSelected: boolean;
 }): JSX.Element {
-  const { author, document, reason, state, wallTimeMs } = change;
+  const { author, document, reason, state, time } = change;
   const show = state === null || state === 'completed' ? null : 'release';
   return (
     <li>
@@ -86,7 +86,7 @@ function DocumentRow({
           {author ?? 'unknown'}
           <span class="muted">{reason === null ? null : `: ${reason}`}</span>
         </span>
-        <span class="muted">{wallTimeMs === null ? null : <Ago timeMs={wallTimeMs} />}</span>
+        <span class="muted">{time === null ? null : <Ago timeMs={time.getTime()} />}</span>
       </a>
     </li>
   );

@@ -82,6 +82,6 @@ async function readLatestChange(key: string, signal: AbortSignal): Promise<Lates
   // After an undo or a forced value, the author of the change is the principal who made it.
   if (state === 'rolled-back' && record.revision === value.revision) return { ...written, document, state };
   // The leader writes most records, so the history would name it instead of the person.
-  const { revision, wallTimeMs } = record;
-  return { document, state, revision, wallTimeMs, author, reason: outcome ?? reason };
+  const { revision, time } = record;
+  return { document, state, revision, time, author, reason: outcome ?? reason };
 }

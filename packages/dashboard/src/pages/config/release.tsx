@@ -66,7 +66,7 @@ export function LatestRelease({ document, entry, record }: LatestReleaseProps): 
   if (status === undefined) return error === null ? <p class="muted">Loading…</p> : <Failure error={error} />;
   if (status === null) return <Empty title="No releases">A policy with approval or steps makes each change one.</Empty>;
   const { documents, release, waitingFor } = status;
-  const changedMs = record?.wallTimeMs ?? null;
+  const changedMs = record?.time?.getTime() ?? null;
   return (
     <>
       <Failure error={error} />

@@ -8,7 +8,14 @@ const put = (key: string, version: number): unknown => ({ type: 'put', key, entr
 const deletion = (key: string, cause: string): unknown => ({ type: 'delete', key, keyBytes: bytes(key), cause });
 
 function batch(events: readonly unknown[]): EventsBatch {
-  return { type: 'events', revision: 7, events, author: 'deploy', reason: 'flags off', wallTimeMs: 1 } as EventsBatch;
+  return {
+    type: 'events',
+    revision: 7,
+    events,
+    author: 'deploy',
+    reason: 'flags off',
+    time: new Date(1),
+  } as EventsBatch;
 }
 
 test('watch events are classified by kind of change', () => {

@@ -15,10 +15,10 @@ export interface Change {
 /** Keeps one large transaction from flooding the feed. */
 const maxChangesPerRevision = 100;
 
-export function toChanges({ author, events, reason, revision, wallTimeMs }: EventsBatch): Change[] {
+export function toChanges({ author, events, reason, revision, time }: EventsBatch): Change[] {
   return events.slice(0, maxChangesPerRevision).map((event) => {
     const key = formatKey(event.type === 'put' ? event.entry.keyBytes : event.keyBytes);
-    return { id: `${revision} ${key}`, revision, atMs: wallTimeMs, author, reason, key, kind: classify(event) };
+    return { id: `${revision} ${key}`, revision, atMs: time.getTime(), author, reason, key, kind: classify(event) };
   });
 }
 

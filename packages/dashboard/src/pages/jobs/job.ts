@@ -45,7 +45,7 @@ export function assessJob({ cron, instances, running, runs: [last] }: Job, nowMs
       };
     }
     if (cron.last.getTime() - nowMs > toleranceMs) {
-      const advice = 'An instance recorded a run in the future. Fix its clock, then call resetCron().';
+      const advice = 'An instance recorded a run in the future. Fix its clock, then call repairCron().';
       return { tone: 'warn', text: 'Paused', advice };
     }
     if (nowMs - cron.next.getTime() > toleranceMs) {

@@ -1,5 +1,5 @@
 import { inspectLock } from '@conclave/client/admin';
-import { cronRuns, inspectCron, inspectOnce } from '@conclave/client/jobs';
+import { inspectCron, inspectOnce, listCronRuns } from '@conclave/client/jobs';
 import { useRef } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { client, clientIn } from '../../cluster/connection.ts';
@@ -81,7 +81,7 @@ async function fetchRecord(
   if (cron === null) return null;
   // Results can be large, so the runs are fetched again only after another firing.
   const isCurrent = previous !== null && previous.cron?.last.getTime() === cron.last.getTime();
-  const runs = isCurrent ? previous.runs : await cronRuns(scoped, name, { limit, signal });
+  const runs = isCurrent ? previous.runs : await listCronRuns(scoped, name, { limit, signal });
   return { cron, running: cron.running, runs };
 }
 

@@ -71,7 +71,7 @@ export function Value({ live }: { readonly live: LiveEntry | undefined }): JSX.E
   const [selected, setSelected] = useState<View | null>(null);
   const [isExpanded, setExpanded] = useState(false);
   if (live === undefined) return <p class="muted">Loading…</p>;
-  const { author, entry, reason, wallTimeMs } = live;
+  const { author, entry, reason, time } = live;
   if (entry === null) {
     return <Empty title="Key not found">{author === null ? undefined : `Deleted by ${author}.`}</Empty>;
   }
@@ -102,7 +102,7 @@ export function Value({ live }: { readonly live: LiveEntry | undefined }): JSX.E
       <dl class="facts">
         <dt>Modified at</dt>
         <dd>
-          {wallTimeMs === null ? 'an unknown time' : <DateTime timeMs={wallTimeMs} />}, revision{' '}
+          {time === null ? 'an unknown time' : <DateTime timeMs={time.getTime()} />}, revision{' '}
           {formatCount(modRevision)}
           {author === null ? null : ` by ${author}${reason === null ? '' : `: ${reason}`}`}
         </dd>

@@ -62,7 +62,7 @@ export function KeyHistory({ entry, name }: { readonly name: string; readonly en
               </span>
               <span class="muted truncate">
                 {item.author ?? 'unknown'}
-                {item.wallTimeMs === null ? null : [' · ', <Ago key="ago" timeMs={item.wallTimeMs} />]}
+                {item.time === null ? null : [' · ', <Ago key="ago" timeMs={item.time.getTime()} />]}
               </span>
             </button>
             {open === item.revision ? (

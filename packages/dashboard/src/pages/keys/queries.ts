@@ -14,7 +14,7 @@ export interface LiveEntry {
   /** The author of the latest change, or `null` if unknown. */
   readonly author: string | null;
   readonly reason: string | null;
-  readonly wallTimeMs: number | null;
+  readonly time: Date | null;
 }
 
 /**
@@ -32,14 +32,14 @@ export function useEntry(name: string | null): LiveEntry | undefined {
     };
     const handleBatch = (batch: WatchBatch): void => {
       if (batch.type === 'snapshot') {
-        const initial = { entry: batch.entries[0] ?? null, author: null, reason: null, wallTimeMs: null };
+        const initial = { entry: batch.entries[0] ?? null, author: null, reason: null, time: null };
         setLive(initial);
         // The value is useful without its author.
         addAuthor(initial).catch(() => {});
       } else if (batch.type === 'events') {
         const last = batch.events.at(-1);
         const entry = last?.type === 'put' ? last.entry : null;
-        setLive({ entry, author: batch.author, reason: batch.reason, wallTimeMs: batch.wallTimeMs });
+        setLive({ entry, author: batch.author, reason: batch.reason, time: batch.time });
       }
     };
     const run = client.watch(parseKey(name), handleBatch, { initial: 'snapshot', onCompacted: 'resync' });

@@ -1,4 +1,4 @@
-import type { TermRecord } from '@conclave/client/admin';
+import type { TermRecord } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';

@@ -1,4 +1,4 @@
-import { memberStats, type StatsSpan, statsSpans } from '@conclave/client/admin';
+import { memberStats, type StatsSpan, statsSpans } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { client, connection } from '../../cluster/connection.ts';

@@ -1,4 +1,4 @@
-import type { MemberSample, Timings } from '@conclave/client/admin';
+import type { MemberSample, Timings } from '@conclave/client/internal';
 import { formatBytes, formatCompact, formatLatency } from '../../design/format.ts';
 
 /** Defines one chart on the Load page. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MemberSample } from '@conclave/client/admin';
+import type { MemberSample } from '@conclave/client/internal';
 import { buildPlot, mergeSamples, toTableRows } from './samples.ts';
 
 function sample(atMs: number, events = 0): MemberSample {

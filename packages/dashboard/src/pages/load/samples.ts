@@ -1,4 +1,4 @@
-import type { MemberSample } from '@conclave/client/admin';
+import type { MemberSample } from '@conclave/client/internal';
 
 export type Samples = ReadonlyMap<number, readonly MemberSample[]>;
 

@@ -1,4 +1,5 @@
-import { type LeaseInfo, type LockListing, leaseTimesLeft, listLocks } from '@conclave/client/admin';
+import { type LeaseInfo, type LockListing, listLocks } from '@conclave/client/admin';
+import { leaseTimesLeft } from '@conclave/client/internal';
 import { useRef } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';

@@ -1,5 +1,6 @@
 import type { WriteOptions } from '@conclave/client';
-import { inspectLease, type LeaseInfo, leaseTimesLeft, listLeaseKeys, revokeLease } from '@conclave/client/admin';
+import { type LeaseInfo, listLeaseKeys, revokeLease } from '@conclave/client/admin';
+import { describeLease, leaseTimesLeft } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
@@ -111,7 +112,7 @@ export function SessionDetail({ id }: { readonly id: number }): JSX.Element {
 
 async function fetchSession(id: number, signal: AbortSignal): Promise<SessionData> {
   const [info, timesLeft] = await Promise.all([
-    inspectLease(client, id, { signal }),
+    describeLease(client, id, { signal }),
     leaseTimesLeft(client, [id], { signal }),
   ]);
   const keys: string[] = [];

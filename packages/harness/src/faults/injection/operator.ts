@@ -1,7 +1,8 @@
 // Changes leadership and membership as an operator would. Other faults are active at the same time, so any command
 // may fail. The methods then return null.
 import { type Client, ConclaveError } from '@conclave/client';
-import { perform, transferLeader } from '@conclave/client/admin';
+import { transferLeader } from '@conclave/client/admin';
+import { perform } from '@conclave/client/internal';
 import { conclave, runConclave } from '../../processes/conclave-program.ts';
 import { type MemberAddress, type ProcessCluster, waitTimeoutMs } from '../../processes/process-cluster.ts';
 import type { Injection } from './members.ts';

@@ -1,5 +1,5 @@
 import type { Client, ConclaveErrorCode, TxnStep, WriteOptions } from '@conclave/client';
-import { perform } from '@conclave/client/admin';
+import { perform } from '@conclave/client/internal';
 import {
   approveRelease,
   deleteDocument,

@@ -9,7 +9,7 @@ import type { LinkListener } from '../link/link.ts';
  * snapshot`. `timeoutMs` applies to each chunk.
  * @throws `UNAVAILABLE` if the connection is lost. Start the backup again.
  */
-export async function* backup(client: Client, options: CallOptions = {}): AsyncGenerator<Uint8Array, void, void> {
+export async function* saveSnapshot(client: Client, options: CallOptions = {}): AsyncGenerator<Uint8Array, void, void> {
   const core = getCore(client);
   checkOptions(options, callRules);
   // A backup cannot continue on another connection, so the client neither moves nor retries after the first chunk.

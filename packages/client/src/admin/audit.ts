@@ -29,8 +29,8 @@ export interface AuditEntry {
   readonly reason: string | null;
 }
 
-/** Options for `auditTrail`. */
-export interface AuditTrailOptions extends CallOptions {
+/** Options for `listAuditEntries`. */
+export interface ListAuditEntriesOptions extends CallOptions {
   /** Default: all subjects. */
   readonly subject?: AuditSubject;
   /** Maximum number of entries, 1 to 1,000. Default: 100. */
@@ -42,7 +42,7 @@ export interface AuditTrailOptions extends CallOptions {
   readonly before?: Revision;
 }
 
-const trailRules: Rules<AuditTrailOptions> = {
+const trailRules: Rules<ListAuditEntriesOptions> = {
   ...callRules,
   subject: oneOf(...auditSubjects),
   limit: integer(1, limits.maxListEntries),
@@ -50,7 +50,7 @@ const trailRules: Rules<AuditTrailOptions> = {
 };
 
 /** Returns the administrative actions that have not been compacted, newest first. Requires `admin`. */
-export async function auditTrail(client: Client, options: AuditTrailOptions = {}): Promise<AuditEntry[]> {
+export async function listAuditEntries(client: Client, options: ListAuditEntriesOptions = {}): Promise<AuditEntry[]> {
   const root = new ClientHandle(getCore(client), new KeySpace());
   checkOptions(options, trailRules);
   const { limit = 100, subject, ...call } = options;

@@ -1,0 +1,85 @@
+// Cluster-wide settings and compaction. Every function ignores the client's namespace.
+
+import type { Revision } from '@conclave/protocol';
+import { array, boolean, check, checkOptions, checkPart, integer, type Rules } from '../argument.ts';
+import { type CallOptions, callRules, type WriteOptions } from '../call.ts';
+import type { Client } from '../client.ts';
+import type { Key } from '../keys/key-space.ts';
+import { toBytes } from '../text.ts';
+import { perform } from './perform.ts';
+
+/** History is compacted soon after it exceeds any of the `history` limits. 0 disables a limit. */
+export interface ClusterSettings<Prefix = Key> {
+  /** Whether the leader serves linearizable reads from a lease, which assumes bounded clock drift. */
+  readonly leaseReads: boolean;
+  readonly historyMs: number;
+  readonly historyRevisions: number;
+  /** Each old version counts as its key and value plus 1 KiB. Extended history has an allowance of the same size. */
+  readonly historyBytes: number;
+  /** Keys under these prefixes keep their history for `extendedMs`, up to `extendedChanges` changes in total. */
+  readonly extendedPrefixes: readonly Prefix[];
+  readonly extendedMs: number;
+  readonly extendedChanges: number;
+}
+
+/** The result of `inspectCluster`. */
+export interface ClusterInfo extends ClusterSettings<Uint8Array> {
+  /** The oldest revision at which all keys can be read, or 0 if nothing has been compacted. */
+  readonly oldestRevision: Revision;
+}
+
+const settingsRules: Rules<ClusterSettings> = {
+  leaseReads: boolean,
+  historyMs: integer(0),
+  historyRevisions: integer(0),
+  historyBytes: integer(0),
+  extendedPrefixes: array,
+  extendedMs: integer(0),
+  extendedChanges: integer(0),
+};
+
+/** Returns the cluster-wide settings, as the connected member knows them. Works without a quorum. */
+export async function inspectCluster(client: Client, options: CallOptions = {}): Promise<ClusterInfo> {
+  checkOptions(options, callRules);
+  const history = { type: 'history', key: null, before: null, limit: 0 } as const;
+  const { oldest, retention } = await perform(client, history, { ...options, consistency: 'local' });
+  return {
+    leaseReads: (await client.status(options)).leaseReads,
+    historyMs: retention.ageMs,
+    historyRevisions: retention.revisions,
+    historyBytes: retention.bytes,
+    extendedPrefixes: retention.extendedPrefixes.map((prefix) => prefix.slice()),
+    extendedMs: retention.extendedAgeMs,
+    extendedChanges: retention.extendedChanges,
+    oldestRevision: oldest,
+  };
+}
+
+/** Changes the given settings: first the retention of history, then `leaseReads`. Returns `false` if none changed. */
+export async function setCluster(
+  client: Client,
+  settings: Partial<ClusterSettings>,
+  options: WriteOptions = {},
+): Promise<boolean> {
+  checkPart('settings', settings, settingsRules);
+  const { leaseReads } = settings;
+  const retention = {
+    ageMs: settings.historyMs ?? null,
+    revisions: settings.historyRevisions ?? null,
+    bytes: settings.historyBytes ?? null,
+    extendedPrefixes: settings.extendedPrefixes?.map((prefix) => toBytes(prefix, 'extendedPrefixes')) ?? null,
+    extendedAgeMs: settings.extendedMs ?? null,
+    extendedChanges: settings.extendedChanges ?? null,
+  };
+  const changed =
+    Object.values(retention).some((value) => value !== null) &&
+    (await perform(client, { type: 'retentionSet', ...retention }, options)).changed;
+  if (leaseReads === undefined) return changed;
+  return (await perform(client, { type: 'clusterSet', leaseReads }, options)).changed || changed;
+}
+
+/** Discards the history before `revision`, including extended history and the audit trail. Keeps current values. */
+export async function compact(client: Client, revision: Revision, options: WriteOptions = {}): Promise<void> {
+  check('revision', revision, integer(1));
+  await perform(client, { type: 'compact', revision, keepExtended: false }, options);
+}
