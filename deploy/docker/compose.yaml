@@ -41,7 +41,7 @@ services:
     entrypoint: [sh, -ec]
     command:
       - |
-        conclave certs create --ca /data localhost,127.0.0.1,conclave-1,conclave-2,conclave-3
+        conclave cert create /data localhost,127.0.0.1,conclave-1,conclave-2,conclave-3
         cp /data/ca.crt /data/localhost.crt /data/localhost.key /secrets
         [ -s /secrets/founding.secret ] || head -c 32 /dev/urandom | base64 > /secrets/founding.secret
     volumes: ['authority:/data', 'secrets:/secrets']

@@ -2,7 +2,8 @@ import { stat } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { type Client, ConclaveError, type ConclaveErrorCode, type ConnectOptions, connect } from '@conclave/client';
 import { readCaFile } from '@conclave/client/internal/node';
-import { type Flag, type FlagTable, given, integer, text, toggle } from './command-line/flag.ts';
+import { formatDuration } from '@conclave/server/units';
+import { duration, type Flag, type FlagTable, given, text, toggle } from './command-line/flag.ts';
 import { readCredentials } from './credentials.ts';
 import { exitCode, UsageError } from './exit.ts';
 import { type NamespaceFlags, warnIfNamespaceRepeated } from './namespace.ts';
@@ -43,7 +44,7 @@ export const clientFlags: FlagTable<ClientFlags> = {
     ...text('DIR', 'connect as an admin through the data directory of a running member'),
     conflicts: ['endpoints', 'tokenFile', 'ca'],
   },
-  timeoutMs: { ...integer('MS', 'command timeout', 1, maxTimeoutMs), defaultHelp: `${defaultTimeoutMs}` },
+  timeoutMs: { ...duration('command timeout', 1, maxTimeoutMs), defaultHelp: formatDuration(defaultTimeoutMs) },
 };
 
 export const reason: Flag<string | undefined> = text('TEXT', 'reason to record with the change');
@@ -120,7 +121,7 @@ function onError(error: unknown, where: string): void {
 
 export interface Connection {
   readonly client: Client;
-  /** The options for every call: `--timeout-ms`, and `--reason` if the command has it. */
+  /** The options for every call: `--timeout`, and `--reason` if the command has it. */
   readonly call: { readonly timeoutMs: number; readonly reason?: string };
 }
 

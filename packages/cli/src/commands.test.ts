@@ -7,7 +7,7 @@ import { loadProgram, locateCommand } from './commands.ts';
 import { UsageError } from './exit.ts';
 
 async function run(words: readonly string[]): Promise<void> {
-  await (await parse(await locateCommand(words))).run();
+  await parse(await locateCommand(words)).run();
 }
 
 async function assertUsageError(words: readonly string[], message = /./): Promise<void> {
@@ -18,12 +18,12 @@ test('a misspelled command, subcommand or flag gets a suggestion', async () => {
   for (const [line, message] of [
     ['stauts', /^unknown command "stauts"\. Did you mean status\?$/],
     ['--json auth token craete ana', /^unknown command "craete"\. Did you mean create\?$/],
-    ['cluster sho', /Did you mean show\?$/],
+    ['cluster inspec', /Did you mean inspect\?$/],
     ['get a --endpoint ws://a:1', /^unknown flag --endpoint\. Did you mean --endpoints\?$/],
     ['get a --endpoint=ws://a:1', /^unknown flag --endpoint\. Did you mean --endpoints\?$/],
     ['fly', /^unknown command "fly" \(see `conclave --help`\)$/],
     ['constructor', /^unknown command/],
-    ['--ttl-ms 5 lock a', /^--ttl-ms is not a global flag/],
+    ['--ttl 5s lock a', /^--ttl is not a global flag/],
   ] as const) {
     await assertUsageError(line.split(' '), message);
   }
@@ -32,12 +32,11 @@ test('a misspelled command, subcommand or flag gets a suggestion', async () => {
 test('a URL is refused wherever a path is expected', async () => {
   for (const line of [
     'snapshot schedule s3://key:secret@bucket',
-    'snapshot schedule backups --scratch s3://bucket',
     'snapshot save s3://bucket/backup',
     'config export s3://bucket',
     'config render limits s3://bucket/limits',
     'auth token create ana --out s3://bucket/token',
-    'certs create --ca s3://bucket host',
+    'cert create s3://bucket host',
     'dev --data s3://bucket',
   ]) {
     await assertUsageError(line.split(' '), /must be a local path, got a URL that starts with s3:\/\/$/);
@@ -50,8 +49,8 @@ test('help describes a command at any depth, and fails for one that does not exi
     ['help', 'conclave [global flags] <command> [flags]'],
     ['-h', 'conclave [global flags] <command> [flags]'],
     ['help auth token', 'conclave auth token <command>'],
-    ['--json auth token create ana --days 1 --help', 'conclave auth token create PRINCIPAL'],
-    ['cluster --help', 'conclave cluster [<command>]'],
+    ['--json auth token create ana --ttl 1d --help', 'conclave auth token create PRINCIPAL'],
+    ['cluster --help', 'conclave cluster <command>'],
     ['lock a -h -- make', 'conclave lock NAME… [-- COMMAND…]'],
   ] as const) {
     await run(line.split(' '));
@@ -77,9 +76,8 @@ test('a command without -- is a usage error that shows the corrected line', asyn
   for (const [line, message] of [
     ['lock deploy ./deploy.sh', /`conclave lock deploy -- \.\/deploy\.sh`.*--hold/],
     ['lock deploy make release', /`conclave lock deploy -- make release`/],
-    ['lock ./deploy.sh', /`conclave lock NAME -- \.\/deploy\.sh`/],
-    ['elect job ./script.sh', /`conclave elect job VALUE -- \.\/script\.sh`.*--hold/],
-    ['elect billing /bin/sh', /`conclave elect billing VALUE -- \/bin\/sh`/],
+    ['lock deploy', /`conclave lock deploy -- COMMAND`.*--hold/],
+    ['elect job ./script.sh', /`conclave elect job \.\/script\.sh -- COMMAND`.*--hold/],
     ['elect billing host-a make', /`conclave elect billing host-a -- make`/],
     ['once migrate echo $HOME', /`conclave once migrate -- echo '\$HOME'`\?$/],
     ['lock deploy --hold -- make', /--hold cannot be combined with a command/],
@@ -109,22 +107,21 @@ test('an unset shell variable is a usage error, not a wildcard or a default', as
     ['watch'],
     ['watch', '--prefix', ''],
     ['list', ''],
-    ['list', '--prefix', ''],
     ['lock', '', '--', 'true'],
-    ['lock', 'release', '', '--force'],
-    ['lock', 'release', 'x', '--force', '--fence', ''],
+    ['locks', 'revoke', ''],
+    ['locks', 'revoke', 'x', '--fence', ''],
     ['elect', 'x', '', '--', 'true'],
-    ['once', '', '--forget'],
+    ['once', '', '--', 'true'],
     ['config', 'history', ''],
     ['config', 'rollback', 'x', '--to', ''],
     ['cluster', 'set', '--extended-prefix', ''],
-    ['cluster', 'set', '--history-ms', ''],
+    ['cluster', 'set', '--history-age', ''],
     ['compact', ''],
     ['compact', '--keep', ''],
     ['member', 'remove', ''],
     ['leader', 'transfer', ''],
-    ['lease', 'grant', '--ttl-ms', ''],
-    ['session', 'end', ''],
+    ['lease', 'grant', '--ttl', ''],
+    ['session', 'revoke', ''],
     ['snapshot', 'save', ''],
     ['dev', '--data', ''],
   ]) {
@@ -146,8 +143,8 @@ test('auth rejects a bad command line before it connects', async () => {
   for (const [line, message] of [
     ['auth token', /token list \| token create PRINCIPAL \| token revoke ID$/],
     ['auth role set payments', /usage: conclave auth role set NAME GRANT…/],
-    ['auth token create ana --hours 1 --no-expiry', /--hours cannot be combined with --no-expiry/],
-    ['auth principal block ana --hours 1', /--hours does not apply/],
+    ['auth token create ana --ttl 0', /--ttl must be from 1m to 3650d, got "0"/],
+    ['auth principal block ana --ttl 1h', /--ttl does not apply/],
     ['auth issuer set github --rule admin', /--rule must be roles and distinct claims/],
     ['auth recover ana', /--data is required/],
     ['auth status --data dir --endpoints ws://other:1', /cannot be combined/],
@@ -161,15 +158,15 @@ test('a flag of another subcommand is a usage error', async () => {
     'auth token list': '--reason=why --now',
     'bench get': '--verify',
     'bench lock': '--keys=5 --value-bytes=5',
-    cluster: '--reason=why --base64 --history-ms=1',
+    'cluster inspect': '--reason=why --base64 --history-age=1s',
     'config get flags': '--reason=why --limit=1',
     'data verify dir': '--committed-only',
-    'elect job a': '--foreground --kill-after-ms=1',
-    'lease grant --ttl-ms=1000': '--keys --once --reason=why',
-    'lease keepalive 1': '--ttl-ms=1000',
-    'lock a': '--foreground --kill-after-ms=1 --force --kind=lock',
-    'lock inspect a': '--try --now --reason=why',
-    'lock list': '--base64',
+    'elect job a --hold': '--foreground --kill-after=1s',
+    'lease grant --ttl=1s': '--once --reason=why',
+    'lease renew 1': '--ttl=1s',
+    'lock a --hold': '--foreground --kill-after=1s',
+    'locks inspect a': '--now --reason=why',
+    'locks list': '--base64',
     'member add ws://a:1,ws://a:2': '--peer-url=ws://b:2',
     'member list': '--wait --reason=why',
     'member promote 1': '--name=a',
@@ -179,7 +176,7 @@ test('a flag of another subcommand is a usage error', async () => {
     'session list': '--reason=why',
     'snapshot inspect file': '--endpoints=ws://a:1 --id=1',
     'snapshot restore file': '--endpoints=ws://a:1 --keep=1',
-    'snapshot save file': '--keep=1 --every-ms=1000 --incarnation=2 --revoke-tokens',
+    'snapshot save file': '--keep=1 --interval=1s --incarnation=2 --revoke-tokens',
   })) {
     for (const flag of flags.split(' '))
       await assertUsageError([...line.split(' '), flag], new RegExp(`^${flag.split('=')[0]} does not apply to `));
@@ -189,16 +186,10 @@ test('a flag of another subcommand is a usage error', async () => {
 test('a flag that another one would override is a usage error', async () => {
   for (const line of [
     'cluster set --extended-prefix=a --no-extended-prefix',
-    'get a --if-modified-since=1 --revision=1',
-    'list --count --limit=1',
-    'list --count --keys-only',
-    'lock a --try --wait-ms=5000',
+    'list --count-only --limit=1',
+    'list --count-only --keys-only',
     'lock a --shared --permits=2',
-    'lock release a --force --all --fence=1',
-    'once a --forget --ttl-ms=1000',
-    'once a --forget --wait-ms=1',
-    'once a --forget --foreground',
-    'snapshot schedule dir --once --every-ms=1000',
+    'snapshot schedule dir --once --interval=1s',
     'watch a --snapshot --from=1',
   ]) {
     await assertUsageError(line.split(' '), /^--\S+ cannot be combined with --\S+$/);
@@ -210,9 +201,15 @@ test('a flag with two different values is a usage error', async () => {
   await assertUsageError(['status', '--endpoints=ws://a:1', '--endpoints=ws://b:1'], /one value/);
 });
 
-test('a priority above 255 is a usage error', async () => {
-  const message = /^--priority must be an integer from 0 to 255, got "256"$/;
-  await assertUsageError(['lock', 'x', '--priority', '256', '--', 'true'], message);
+test('a duration needs a unit, and must not overflow a timer', async () => {
+  for (const [value, message] of [
+    ['15', /^--max-wait must be a duration .* such as 500ms, 15s, 1h30m or 90d, got "15"$/],
+    ['1.5h', /got "1.5h"$/],
+    ['-1s', /got "-1s"$/],
+    ['25d', /^--max-wait must be from 0 to 24d, got "25d"$/],
+  ] as const) {
+    await assertUsageError(['lock', 'x', `--max-wait=${value}`, '--', 'true'], message);
+  }
 });
 
 test('an argument too many is a usage error', async () => {

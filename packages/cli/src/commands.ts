@@ -12,7 +12,7 @@ import { namespace } from './namespace.ts';
 const loaders: Readonly<Record<string, () => Promise<Command>>> = {
   dev: async () => (await import('./commands/dev.ts')).dev,
   server: async () => (await import('./commands/server.ts')).server,
-  certs: async () => (await import('./commands/certs.ts')).certs,
+  cert: async () => (await import('./commands/cert.ts')).cert,
   member: async () => (await import('./commands/member.ts')).member,
   status: async () => (await import('./commands/status.ts')).status,
   check: async () => (await import('./commands/check.ts')).check,
@@ -27,6 +27,7 @@ const loaders: Readonly<Record<string, () => Promise<Command>>> = {
   watch: async () => (await import('./commands/watch.ts')).watch,
   config: async () => (await import('./commands/config.ts')).config,
   lock: async () => (await import('./commands/lock.ts')).lock,
+  locks: async () => (await import('./commands/locks.ts')).locks,
   elect: async () => (await import('./commands/elect.ts')).elect,
   once: async () => (await import('./commands/once.ts')).once,
   session: async () => (await import('./commands/session.ts')).session,

@@ -1,8 +1,9 @@
 // The flow shared by `lock` and `elect`: acquire, hold until the child exits or a signal arrives, release.
 import { type Client, ConclaveError, type Held, type LockOptions, type Session } from '@conclave/client';
 import { limits } from '@conclave/client/internal';
+import { formatDuration } from '@conclave/server/units';
 import { base64, type ClientFlags, clientFlags, defaultTimeoutMs, jsonName, withClient } from './client.ts';
-import { type FlagTable, given, integer, toggle, withDefault } from './command-line/flag.ts';
+import { duration, type FlagTable, given, toggle, withDefault } from './command-line/flag.ts';
 import { exitCode, NegativeResult, UsageError } from './exit.ts';
 import { namespace, namespaceEnvironment } from './namespace.ts';
 import { formatError, printError, printLine } from './output.ts';
@@ -12,13 +13,12 @@ import { supervise } from './supervisor.ts';
 
 const defaultTtlMs = 15_000;
 const defaultKillAfterMs = 2_000;
-const maxPriority = 255;
 const waitNoticeMs = 1_000;
 const releaseTimeoutMs = 5_000;
 
 export interface SessionFlags extends ClientFlags {
   readonly ttlMs: number;
-  readonly waitMs: number | undefined;
+  readonly maxWaitMs: number | undefined;
   readonly killAfterMs: number | undefined;
   readonly foreground: boolean;
   readonly namespace: string | undefined;
@@ -26,11 +26,11 @@ export interface SessionFlags extends ClientFlags {
 
 /** The flags of a command that runs COMMAND in a session. */
 export const sessionFlags: FlagTable<SessionFlags> = {
-  ttlMs: withDefault(integer('MS', 'session time to live', limits.minTtlMs, limits.maxTtlMs), defaultTtlMs),
-  waitMs: integer('MS', 'exit with 1 after waiting this long in the queue', 1),
+  ttlMs: withDefault(duration('session time to live', limits.minTtlMs, limits.maxTtlMs), defaultTtlMs),
+  maxWaitMs: duration('exit with 1 after waiting this long in the queue', 1),
   killAfterMs: {
-    ...integer('MS', 'delay between SIGTERM and SIGKILL, at most half the TTL', 0, limits.maxTtlMs),
-    defaultHelp: `${defaultKillAfterMs}`,
+    ...duration('delay between SIGTERM and SIGKILL, at most half the TTL', 0, limits.maxTtlMs),
+    defaultHelp: formatDuration(defaultKillAfterMs),
   },
   foreground: toggle('let COMMAND use the terminal; its child processes are then not killed'),
   namespace,
@@ -40,16 +40,11 @@ export const sessionFlags: FlagTable<SessionFlags> = {
 
 interface HoldFlags extends SessionFlags {
   readonly hold: boolean;
-  readonly priority: number;
   readonly base64: boolean;
 }
 
 export const holdFlags: FlagTable<HoldFlags> = {
-  hold: toggle('confirm that there is no COMMAND, and hold until interrupted'),
-  priority: withDefault(
-    integer('P', '0 to 255; higher priorities go first and can starve lower ones', 0, maxPriority),
-    0,
-  ),
+  hold: toggle('hold until interrupted, instead of running a COMMAND'),
   base64,
   ...sessionFlags,
 };
@@ -83,15 +78,16 @@ export function resolveKillAfter(flags: SessionFlags): number {
   const maxMs = Math.floor(flags.ttlMs / 2);
   const { killAfterMs = Math.min(defaultKillAfterMs, maxMs) } = flags;
   if (killAfterMs <= maxMs) return killAfterMs;
-  throw new UsageError(`--kill-after-ms must be at most ${maxMs} (half the TTL), got ${killAfterMs}`);
+  const limit = `${formatDuration(maxMs)} (half the TTL)`;
+  throw new UsageError(`--kill-after must be at most ${limit}, got ${formatDuration(killAfterMs)}`);
 }
 
-/** A `waitMs` of 0 makes a single non-blocking attempt. */
+/** A `maxWaitMs` of 0 makes a single non-blocking attempt. */
 export async function acquireAndHold<H extends Held>(flags: HoldFlags, target: HoldTarget<H>): Promise<number> {
   const hasChild = target.child.length > 0;
   if (hasChild && flags.hold) throw new UsageError('--hold cannot be combined with a command');
   if (!hasChild && (flags.foreground || flags.killAfterMs !== undefined)) {
-    const flag = flags.foreground ? '--foreground' : '--kill-after-ms';
+    const flag = flags.foreground ? '--foreground' : '--kill-after';
     throw new UsageError(`${flag} does not apply to ${target.command} without a COMMAND`);
   }
   const deadlineMs = performance.now() + (flags.timeoutMs ?? defaultTimeoutMs);
@@ -105,7 +101,7 @@ async function hold<H extends Held>(
   client: Client,
   deadlineMs: number,
 ): Promise<number> {
-  const { foreground, killAfterMs, priority, ttlMs, waitMs } = flags;
+  const { foreground, killAfterMs, ttlMs, maxWaitMs } = flags;
   const { child, command, name } = target;
   const metadata = commandMetadata(command, child);
   const interrupted = new AbortController();
@@ -114,9 +110,9 @@ async function hold<H extends Held>(
   const remainingMs = (): number => Math.max(1, Math.ceil(deadlineMs - performance.now()));
   // Closing the client closes the session with a short timeout, so an unreachable cluster cannot block the exit.
   const session = await client.session({ ttlMs, metadata, signal, timeoutMs: remainingMs() });
-  const isTry = waitMs === 0;
-  const timeoutMs = isTry ? remainingMs() : waitMs;
-  const options = { session, signal, isTry, priority, ...given({ timeoutMs }) };
+  const isTry = maxWaitMs === 0;
+  const timeoutMs = isTry ? remainingMs() : maxWaitMs;
+  const options = { session, signal, isTry, ...given({ timeoutMs }) };
   const notice = setTimeout(() => {
     if (!isTry && !flags.json) printError(`waiting for ${name}`);
   }, waitNoticeMs);

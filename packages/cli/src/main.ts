@@ -27,10 +27,10 @@ async function main(words: readonly string[]): Promise<number> {
       console.log(formatHelp(line));
       return exitCode.usage;
     }
-    for (const warning of environmentWarnings(process.env)) warnOnce(warning);
+    for await (const warning of environmentWarnings(process.env)) warnOnce(warning);
     // Keeps data and backups private. A child command would inherit the mask, so it keeps the caller's.
     if (!takesChild(line.node) && !line.node.keepsUmask) process.umask(0o077);
-    const { run } = await parse(line);
+    const { run } = parse(line);
     return (await run()) ?? exitCode.ok;
   } catch (error) {
     return reportError(['conclave', ...line.path.slice(0, 1)].join(' '), error);

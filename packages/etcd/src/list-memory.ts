@@ -37,7 +37,7 @@ export class ListMemory {
   reserve(bytes: number): void {
     this.neededBytes += bytes;
     if (this.neededBytes > this.#maxBytes) {
-      const advice = "read it in parts, or raise the member's --memory-budget-mib";
+      const advice = "read it in parts, or raise the member's --memory-budget";
       throw new StatusError(codes.resourceExhausted, `the response exceeds ${this.#maxBytes} bytes: ${advice}`);
     }
     const missingBytes = this.neededBytes - this.#account.used;

@@ -78,7 +78,7 @@ export function explained({ code, message }: StatusError, explanation: string): 
 }
 
 export function tooManyFields(limit: number): StatusError {
-  const remedy = 'It grows with `conclave quota set --cluster --txn-ops N`';
+  const remedy = 'It grows with `conclave quota set --txn-ops N`';
   return explained(errors.tooManyOperations, `the request has too many fields; the limit is ${limit}. ${remedy}`);
 }
 

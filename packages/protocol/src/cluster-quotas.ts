@@ -12,7 +12,7 @@ export const clusterQuotas = {
 /** Returns the error for a request that exceeds a limit which follows from a quota of the cluster. */
 export function overClusterQuota(resource: ClusterResource, problem: string, limit: number): ProtocolError {
   const flag = resource.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`);
-  const remedy = `An admin can raise it with \`conclave quota set --cluster --${flag} N\`, up to ${clusterQuotas[resource].max}`;
+  const remedy = `An admin can raise it with \`conclave quota set --${flag} N\`, up to ${clusterQuotas[resource].max}`;
   return new ProtocolError('TOO_LARGE', `${problem}; the limit is ${limit}. ${remedy}`, 'not-applied', {
     resource,
     limit,

@@ -17,7 +17,6 @@ export {
 } from './backup/stopped-member.ts';
 export { adminSocketPath } from './clients/admin-socket.ts';
 export {
-  type ConfigurationLayer,
   type MemberConfiguration,
   mergeConfiguration,
   readConfigurationFile,
@@ -25,6 +24,7 @@ export {
 } from './config/configuration.ts';
 export type { FoundingOptions, JoiningOptions, MemberOptions } from './config/options.ts';
 export { OptionError } from './config/options.ts';
+export { settingsSchema, settingUsage } from './config/settings.ts';
 export { type RunningMember, startMember } from './start-member.ts';
 export { CertificateChain } from './tls/certificate-chain.ts';
 export { createAuthority, issueCertificate, type KeyedCertificate } from './tls/certificates.ts';

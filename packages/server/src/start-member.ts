@@ -191,7 +191,7 @@ async function run(
     electionMs: options.electionMs ?? 1_000,
     heartbeatMs: options.heartbeatMs ?? 100,
     memoryBudgetBytes,
-    throttle: options.noThrottle !== true,
+    throttle: options.throttle ?? true,
     access: requiredAccess(options, ownAddress(identity).clientUrl),
     pid: process.pid,
   };

@@ -35,7 +35,7 @@ type Target = Pick<DevCluster, 'endpoints' | 'pids'>;
 export async function measureLayers({ clients, directory, progress }: LayersOptions): Promise<LayersReport> {
   using runDirectory = new RunDirectory(directory);
   const { path } = runDirectory;
-  await conclave('certs', 'create', '--ca', path, '127.0.0.1');
+  await conclave('cert', 'create', path, '127.0.0.1');
   await using floor = await startBareMembers('floor', path);
   await using protocol = await startBareMembers('protocol', path);
   await using machine = await startBareMembers('state machine', path);

@@ -43,7 +43,7 @@ export interface MovesReport {
 export async function measureMoves({ connections, directory, progress }: MovesOptions): Promise<MovesReport> {
   using runDirectory = new RunDirectory(directory);
   const { path } = runDirectory;
-  await conclave('certs', 'create', '--ca', path, '127.0.0.1');
+  await conclave('cert', 'create', path, '127.0.0.1');
   const certificate = { cert: join(path, '127.0.0.1.crt'), key: join(path, '127.0.0.1.key') };
   await using cluster = await ServerCluster.plan('moves', path, certificate);
   for (const id of cluster.ids) cluster.run(id);

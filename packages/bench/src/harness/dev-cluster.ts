@@ -48,7 +48,9 @@ export class DevCluster implements AsyncDisposable {
     const { flags = [], members: count = 3, timing } = options;
     const data = join(directory, 'conclave');
     const timingFlags =
-      timing === undefined ? [] : ['--heartbeat-ms', `${timing.heartbeatMs}`, '--election-ms', `${timing.electionMs}`];
+      timing === undefined
+        ? []
+        : ['--heartbeat-interval', `${timing.heartbeatMs}ms`, '--election-timeout', `${timing.electionMs}ms`];
     const args = [command, 'dev', '--port', '0', '--json', '--data', data, '--members', `${count}`, ...timingFlags];
     const dev = new RunningProcess(process.execPath, [...args, ...flags], join(directory, 'conclave.log'));
     try {

@@ -23,7 +23,7 @@ export interface SecureCluster extends AsyncDisposable {
 /** Starts three members with TLS on their client ports, and waits until each serves reads. */
 export async function startWithTls(name: string, directory: string): Promise<SecureCluster> {
   const authority = join(directory, `${name}-certificates`);
-  await conclave('certs', 'create', '--ca', authority, '127.0.0.1');
+  await conclave('cert', 'create', authority, '127.0.0.1');
   const certificate = { cert: join(authority, '127.0.0.1.crt'), key: join(authority, '127.0.0.1.key') };
   const cluster = await ServerCluster.plan(name, directory, certificate);
   const access = { endpoints: cluster.endpoints, ca: await readFile(join(authority, 'ca.crt'), 'utf8') };

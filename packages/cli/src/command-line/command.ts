@@ -20,8 +20,8 @@ export interface Command<Values = Record<string, unknown>, Arguments extends rea
   readonly flags?: FlagTable<Values>;
   /** Keeps the caller's umask for the programs that the command runs. `[-- COMMAND…]` implies this. */
   readonly keepsUmask?: true;
+  /** A command has either these or `run`, so that a new subcommand never takes away an argument. */
   readonly subcommands?: Readonly<Record<string, Command>>;
-  readonly defaultSubcommand?: string;
   /** Runs the command. It may return an exit code, which defaults to 0. */
   run?(flags: Values, ...values: ArgumentValues<Arguments>): Promise<number | void>;
 }

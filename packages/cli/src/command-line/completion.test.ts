@@ -59,9 +59,9 @@ const expected = {
   'conclave help auth token ': 'create list revoke',
   'conclave --namespace lock auth --json token ': 'create list revoke',
   'conclave auth token revoke --n': '--now',
-  'conclave auth token create --n': '--no-expiry --note',
+  'conclave auth token create --n': '--note',
   'conclave get lock --consistency l': 'linearizable local',
-  'conclave lock x --kill': '--kill-after-ms',
+  'conclave lock x --kill': '--kill-after',
   'conclave lock x -- --kill': '',
   'conclave auth --data tok': '',
 };

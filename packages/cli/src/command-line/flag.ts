@@ -1,4 +1,5 @@
 // The kinds of flags. A declaration gives a flag its help, its completions, its checks and its TypeScript type.
+import { durationProblem, formatDuration, parseBytes, parseDuration } from '@conclave/server/units';
 import { UsageError } from '../exit.ts';
 
 export interface Flag<Value> {
@@ -19,14 +20,14 @@ export interface Flag<Value> {
   readonly read: (label: string, texts: readonly string[]) => Value;
 }
 
-/** Declares one flag per field of `Values`. The key `ttlMs` declares `--ttl-ms`. */
+/** Declares one flag per field of `Values`. The key `keysOnly` declares `--keys-only`, and `ttlMs` `--ttl`. */
 export type FlagTable<Values = Record<string, unknown>> = { readonly [Key in keyof Values]: Flag<Values[Key]> };
 
 /** The values that a table of flags yields. */
 export type ValuesOf<Table> = { readonly [Key in keyof Table]: Table[Key] extends Flag<infer Value> ? Value : never };
 
 export function flagName(key: string): string {
-  return `--${key.replaceAll(/[A-Z]/g, '-$&').toLowerCase()}`;
+  return `--${key.replace(/Ms$/, '').replaceAll(/[A-Z]/g, '-$&').toLowerCase()}`;
 }
 
 /** Declares a flag that takes no value. */
@@ -58,20 +59,34 @@ export function integer(placeholder: string, help: string, min: number, max?: nu
   return parsed(placeholder, help, (label, value) => parseInteger(label, value, min, max));
 }
 
+/** Node.js timers overflow at about 24.8 days. */
+const maxTimerMs = 24 * 86_400_000;
+
+/** Declares a flag that takes a duration such as `15s`, and yields milliseconds. Its key must end in `Ms`. */
+export function duration(help: string, minMs: number, maxMs: number = maxTimerMs): Flag<number | undefined> {
+  return parsed('DURATION', help, (label, value) => {
+    const problem = durationProblem(value, minMs, maxMs);
+    if (problem !== null) throw new UsageError(`${label} ${problem}`);
+    return parseDuration(value);
+  });
+}
+
 export function choice<const Choice extends string>(
   placeholder: string,
   help: string,
   choices: readonly Choice[],
 ): Flag<Choice | undefined> {
-  const parse = (label: string, value: string): Choice => {
-    if (choices.includes(value as Choice)) return value as Choice;
-    throw new UsageError(`${label} must be one of ${choices.join(', ')}, got ${JSON.stringify(value)}`);
-  };
-  return { ...parsed(placeholder, help, parse), choices };
+  return { ...parsed(placeholder, help, (label, value) => parseChoice(label, value, choices)), choices };
+}
+
+export function parseChoice<Choice extends string>(label: string, value: string, choices: readonly Choice[]): Choice {
+  if (choices.includes(value as Choice)) return value as Choice;
+  throw new UsageError(`${label} must be one of ${choices.join(', ')}, got ${JSON.stringify(value)}`);
 }
 
 export function withDefault<Value>(flag: Flag<Value | undefined>, fallback: NoInfer<Value>): Flag<Value> {
-  return { ...flag, defaultHelp: String(fallback), read: (label, texts) => flag.read(label, texts) ?? fallback };
+  const defaultHelp = flag.placeholder === 'DURATION' ? formatDuration(Number(fallback)) : String(fallback);
+  return { ...flag, defaultHelp, read: (label, texts) => flag.read(label, texts) ?? fallback };
 }
 
 export function repeatable<Value>(flag: Flag<Value | undefined>): Flag<Value[]> {
@@ -97,8 +112,7 @@ export function parseInteger(label: string, value: string, min: number, max: num
 
 /** Parses a number of bytes, such as 4096 or 64MiB. */
 export function parseSize(label: string, value: string): number {
-  const [, digits, unit = ''] = /^(\d+)([KMG]iB)?$/.exec(value) ?? [];
-  const bytes = Number(digits) * 1_024 ** ['', 'KiB', 'MiB', 'GiB'].indexOf(unit);
+  const bytes = parseBytes(value);
   if (Number.isSafeInteger(bytes)) return bytes;
   throw new UsageError(`${label} must be an integer with optional KiB, MiB or GiB, got ${value}`);
 }

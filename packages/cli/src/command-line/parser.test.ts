@@ -5,12 +5,16 @@ import { parseInteger, repeatable, text, toggle } from './flag.ts';
 import { type Invocation, locate, parse } from './parser.ts';
 
 const globalFlags = { json: toggle(''), reason: text('TEXT', '') };
-const flags = { ...globalFlags, origin: repeatable(text('URL', '')), noExpiry: { ...toggle(''), short: '-n' } };
+const flags = { ...globalFlags, origin: repeatable(text('URL', '')), noThrottle: { ...toggle(''), short: '-n' } };
 const run = async (): Promise<void> => {};
 const list = command({ summary: '', flags: { kind: text('KIND', '') }, run });
-const lock = command({ summary: '', arguments: ['NAME…', '[-- COMMAND…]'], flags, subcommands: { list }, run });
+const lock = command({ summary: '', arguments: ['NAME…', '[-- COMMAND…]'], flags, run });
 const put = command({ summary: '', arguments: ['KEY', 'VALUE'], mayBeEmpty: 'VALUE', flags, run });
-const program: Command = { summary: '', flags: globalFlags, subcommands: { lock, put } };
+const program: Command = {
+  summary: '',
+  flags: globalFlags,
+  subcommands: { lock, locks: { summary: '', subcommands: { list } }, put },
+};
 
 async function read(line: string): Promise<Invocation> {
   return parse(
@@ -46,8 +50,8 @@ test('a flag does not swallow the next flag as its value', async () => {
 });
 
 test('a flag that starts with no- is false unless it is given', async () => {
-  assert.equal((await read('put k v')).flags['noExpiry'], false);
-  for (const flag of ['--no-expiry', '-n']) assert.equal((await read(`put k v ${flag}`)).flags['noExpiry'], true);
+  assert.equal((await read('put k v')).flags['noThrottle'], false);
+  for (const flag of ['--no-throttle', '-n']) assert.equal((await read(`put k v ${flag}`)).flags['noThrottle'], true);
 });
 
 test('a child command after -- keeps its own flags and must not be empty', async () => {
@@ -68,9 +72,8 @@ test('flags may come before the command, even if their value is the name of a co
   };
   assert.equal(split('--reason lock --json put k v'), 'put: --reason lock --json k v');
   assert.equal(split('--reason=why lock a -- make --json'), 'lock: --reason=why a -- make --json');
-  assert.equal(split('lock --kind list list'), 'lock list: --kind list');
-  assert.equal(split('lock list -- make'), 'lock: list -- make');
-  assert.equal(split('--kind a lock list'), ': --kind a lock list');
+  assert.equal(split('locks --kind list list'), 'locks list: --kind list');
+  assert.equal(split('--kind a locks list'), ': --kind a locks list');
   assert.equal(split('--reason'), ': --reason');
 });
 

@@ -11,7 +11,7 @@ import {
   takesChild,
 } from './command.ts';
 import { emptyError, type Flag, type FlagTable, flagName, rejectUrl } from './flag.ts';
-import { rejectMissingSeparator } from './missing-separator.ts';
+import { missingCommand } from './missing-command.ts';
 
 /** The help texts are wrapped by hand. */
 const helpWidth = 120;
@@ -43,8 +43,6 @@ export function locate(program: Command, allWords: readonly string[]): CommandLi
   let line: CommandLine = { program, node: program, path: [], words: allWords };
   for (;;) {
     const { node, path, words } = line;
-    // With a child command, the name of a subcommand is an ordinary argument.
-    if (takesChild(node) && words.includes('--')) return line;
     const index = findOperand(words, leadingFlags(line));
     const name = words[index] ?? '';
     const subcommand = Object.entries(node.subcommands ?? {}).find(([key]) => key === name)?.[1];
@@ -81,16 +79,14 @@ export interface Invocation {
 }
 
 /** Checks the whole line and converts its words. Throws `UsageError`. */
-export async function parse(line: CommandLine): Promise<Invocation> {
-  const { node, path, program, words } = line;
+export function parse(line: CommandLine): Invocation {
+  const { node, path, words } = line;
   // Node.js replaces invalid UTF-8 with U+FFFD, which would silently select a different key or file.
   const invalid = words.find((word) => word.includes('\u{FFFD}'));
   if (invalid !== undefined)
     throw new UsageError(`${JSON.stringify(invalid)} is not valid UTF-8: use --base64 for binary keys`);
   if (node.run === undefined) {
     rejectUnknownSubcommand(line);
-    if (node.defaultSubcommand !== undefined)
-      return parse(locate(program, [...path, node.defaultSubcommand, ...words]));
     const choices = Object.keys(node.subcommands ?? {}).map((name) => `${path.at(-1)} ${formatSubcommand(node, name)}`);
     throw new UsageError(`expected a subcommand: ${choices.join(' | ')}`);
   }
@@ -99,15 +95,15 @@ export async function parse(line: CommandLine): Promise<Invocation> {
   const child = takesChild(node) && separator < words.length ? words.slice(separator + 1) : null;
   if (child !== null && (child[0] ?? '') === '') throw new UsageError('missing command after --');
 
-  const commander = toCommander({ path, node: { ...node, subcommands: {} } });
+  const commander = toCommander(line);
   const texts = new Map<string, string[]>();
   for (const key of Object.keys(node.flags ?? {})) {
-    // Commander's own values would hide a repeated flag, and read `--no-expiry` as the negation of `--expiry`.
+    // Commander's own values would hide a repeated flag, and read `--no-throttle` as the negation of `--throttle`.
     commander.on(`option:${flagName(key).slice(2)}`, (text = '') => texts.set(key, [...(texts.get(key) ?? []), text]));
   }
   runCommander(commander, child === null ? line : { ...line, words: words.slice(0, separator) });
   const flags = readFlags(node.flags ?? {}, texts);
-  const values = await readArguments(line, commander.args, child ?? []);
+  const values = readArguments(line, commander.args, child ?? []);
   return { flags, values, run: async () => node.run?.(flags, ...(values as string[])) };
 }
 
@@ -136,7 +132,7 @@ function readFlags(table: FlagTable, texts: ReadonlyMap<string, readonly string[
   return Object.fromEntries(entries);
 }
 
-async function readArguments(line: CommandLine, operands: readonly string[], child: string[]): Promise<unknown[]> {
+function readArguments(line: CommandLine, operands: readonly string[], child: string[]): unknown[] {
   const { node, path } = line;
   const usage = `(usage: ${formatUsage(line)})`;
   const rest = [...operands];
@@ -151,7 +147,7 @@ async function readArguments(line: CommandLine, operands: readonly string[], chi
   });
   if (rest.length === 0) return values;
   if (takesChild(node) && child.length === 0)
-    await rejectMissingSeparator(path.join(' '), node.arguments?.slice(0, -1) ?? [], operands);
+    throw missingCommand(path.join(' '), operands.slice(0, -rest.length), rest);
   if (operands.length === rest.length) throw new UsageError(`unexpected argument ${JSON.stringify(rest[0])} ${usage}`);
   // The surplus may be part of a secret value.
   const expected = operands.length - rest.length;

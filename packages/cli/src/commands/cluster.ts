@@ -1,14 +1,15 @@
 import { inspectCluster, setCluster } from '@conclave/client/admin';
+import { formatDuration } from '@conclave/server/units';
 import { base64, clientFlags, defaultTimeoutMs, parseKey, parseTarget, reason, withClient } from '../client.ts';
 import { surveyCluster } from '../cluster-survey.ts';
 import { type Command, command } from '../command-line/command.ts';
-import { choice, given, integer, parsed, parseSize, repeatable, text, toggle } from '../command-line/flag.ts';
+import { choice, duration, given, integer, parsed, parseSize, repeatable, text, toggle } from '../command-line/flag.ts';
 import { UsageError } from '../exit.ts';
 import { checkFullPrefix } from '../namespace.ts';
 import { formatKey, jsonBytes, report } from '../output.ts';
 
-const show = command({
-  summary: 'Print the cluster ID, incarnation, level, lease reads and history retention.',
+const inspect = command({
+  summary: 'Show the cluster ID, incarnation, level, lease reads and history retention.',
   details: [
     'The incarnation increases with each restore. The level is the newest command version all members support.',
   ],
@@ -38,25 +39,27 @@ const show = command({
 });
 
 function formatRetention(ms: number, count: number, unit: string, bytes: number): string {
-  const limits = [...(ms > 0 ? [`${ms} ms`] : []), ...(count > 0 ? [`${count} ${unit}`] : [])];
+  const limits = [...(ms > 0 ? [formatDuration(ms)] : []), ...(count > 0 ? [`${count} ${unit}`] : [])];
   if (bytes > 0) limits.push(`${bytes} bytes`);
   return limits.length === 0 ? 'kept until compacted manually' : `kept for ${limits.join(', at most ')}`;
 }
+
+const maxAgeMs = 36_500 * 86_400_000;
 
 const set = command({
   summary: 'Change lease reads or history retention.',
   details: ['Lease reads save a round trip but assume bounded clock drift. See docs/internals/consensus.md.'],
   flags: {
     leaseReads: choice('on|off', 'serve linearizable reads from a leader lease', ['on', 'off']),
-    historyMs: integer('MS', 'maximum age of history, 0 for no limit', 0),
+    historyAgeMs: duration('maximum age of history, 0 for no limit', 0, maxAgeMs),
     historyRevisions: integer('N', 'maximum number of revisions in history, 0 for no limit', 0),
-    historyBytes: parsed('N', 'maximum size of history, such as 256MiB, 0 for no limit', parseSize),
+    historyBytes: parsed('SIZE', 'maximum size of history, such as 256MiB, 0 for no limit', parseSize),
     extendedPrefix: {
-      ...repeatable(text('PREFIX', 'prefix with extended retention, replacing the current list')),
+      ...repeatable(text('P', 'prefix with extended retention, replacing the current list')),
       conflicts: ['noExtendedPrefix'],
     },
     noExtendedPrefix: toggle('clear the prefixes with extended retention'),
-    extendedMs: integer('MS', 'maximum age of extended history', 0),
+    extendedAgeMs: duration('maximum age of extended history', 0, maxAgeMs),
     extendedChanges: integer('N', 'maximum number of changes in extended history', 0),
     reason,
     base64,
@@ -65,7 +68,13 @@ const set = command({
   async run(flags) {
     if (!flags.base64) for (const prefix of flags.extendedPrefix) checkFullPrefix('--extended-prefix', prefix);
     const prefixes = flags.extendedPrefix.map((prefix) => Buffer.from(parseKey(flags, prefix)));
-    const { extendedChanges, extendedMs, historyBytes, historyMs, historyRevisions } = flags;
+    const {
+      extendedAgeMs: extendedMs,
+      extendedChanges,
+      historyAgeMs: historyMs,
+      historyBytes,
+      historyRevisions,
+    } = flags;
     const extendedPrefixes = flags.noExtendedPrefix || prefixes.length > 0 ? prefixes : undefined;
     const retention = given({
       historyMs,
@@ -91,7 +100,5 @@ const set = command({
 
 export const cluster: Command = {
   summary: 'Show or change cluster-wide settings.',
-  usage: '[<command>]',
-  subcommands: { show, set },
-  defaultSubcommand: 'show',
+  subcommands: { inspect, set },
 };

@@ -1,19 +1,23 @@
-import type { Command } from '../command-line/command.ts';
+import { type Command, command } from '../command-line/command.ts';
 import { bashScript, collectCompletions, fishScript, zshScript } from '../command-line/completion.ts';
+import { parseChoice } from '../command-line/flag.ts';
+
+const scripts = { bash: bashScript, zsh: zshScript, fish: fishScript };
 
 /** Takes the tree as a parameter to avoid a circular import. */
 export function completion(loadProgram: () => Promise<Command>): Command {
-  const shell = (name: string, format: typeof bashScript, file: string): Command => ({
-    summary: `Print the script for ${name}.`,
-    details: [`To install it: conclave completion ${name} >${file}`],
-    run: async () => console.log(format(collectCompletions(await loadProgram()))),
-  });
-  return {
-    summary: 'Generate a shell completion script.',
-    subcommands: {
-      bash: shell('bash', bashScript, '/etc/bash_completion.d/conclave'),
-      zsh: shell('zsh', zshScript, '"${fpath[1]}/_conclave"'),
-      fish: shell('fish', fishScript, '~/.config/fish/completions/conclave.fish'),
+  return command({
+    summary: 'Print the completion script for bash, zsh or fish.',
+    details: [
+      'To install it:',
+      '  conclave completion bash >/etc/bash_completion.d/conclave',
+      '  conclave completion zsh >"${fpath[1]}/_conclave"',
+      '  conclave completion fish >~/.config/fish/completions/conclave.fish',
+    ],
+    arguments: ['SHELL'],
+    async run(_flags, shell) {
+      const format = scripts[parseChoice('SHELL', shell, ['bash', 'zsh', 'fish'])];
+      console.log(format(collectCompletions(await loadProgram())));
     },
-  };
+  });
 }

@@ -3,31 +3,33 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
+import { mergeConfiguration } from '@conclave/server';
 import { makeDirectory, resolveDestination, writeOutputFile } from '@conclave/trust/files';
 import { type Command, command } from '../command-line/command.ts';
-import { integer, text, toggle, type ValuesOf, withDefault } from '../command-line/flag.ts';
-import { serverVariables } from '../environment.ts';
+import { type Flag, flagName, integer, text, toggle, type ValuesOf, withDefault } from '../command-line/flag.ts';
 import { exitCode, UsageError } from '../exit.ts';
 import { formatError, quoteForShell } from '../output.ts';
 import { onTerminationSignal } from '../signals.ts';
 import { DevSecurity } from './dev-security.ts';
-import { sharedFlags } from './server-configuration.ts';
+import { serverVariables, settingFlags } from './server-configuration.ts';
 
 const maxMembers = 9;
 const maxBasePort = 65_535 - 100 - maxMembers;
-const heartbeatsPerElection = 3;
+
+/** Settings that are passed on to every member. */
+const memberFlags = settingFlags(['etcd', 'allowHosts', 'allowOrigins', 'heartbeatInterval', 'electionTimeout']);
 
 const devFlags = {
   members: withDefault(integer('N', 'number of members', 1, maxMembers), 3),
   data: withDefault(text('DIR', 'data directory'), '.conclave'),
   port: withDefault(integer('PORT', 'member i uses PORT+i and PORT+100+i, or free ports if 0', 0, maxBasePort), 7_400),
   secure: toggle('use TLS, access rules and an admin token, with separate data in DIR/secure'),
-  ...sharedFlags,
-  heartbeatMs: withDefault(sharedFlags.heartbeatMs, 100),
-  electionMs: withDefault(sharedFlags.electionMs, 1_000),
-  logLevel: withDefault(sharedFlags.logLevel, 'warn'),
+  ...memberFlags,
+  logLevel: withDefault(settingFlags(['logLevel'])['logLevel'] as Flag<string | undefined>, 'warn'),
   json: toggle('print one line of JSON when the cluster is ready'),
 };
+
+type DevFlags = ValuesOf<typeof devFlags> & Readonly<Record<string, unknown>>;
 
 export const dev: Command = command({
   summary: 'Run a local development cluster.',
@@ -59,18 +61,11 @@ interface MemberPlan {
   readonly arguments: readonly string[];
 }
 
-async function planMembers(
-  flags: ValuesOf<typeof devFlags>,
-  data: string,
-  security: DevSecurity | null,
-): Promise<MemberPlan[]> {
-  const { electionMs, heartbeatMs, members: count, port } = flags;
+async function planMembers(flags: DevFlags, data: string, security: DevSecurity | null): Promise<MemberPlan[]> {
+  const { electionTimeout, heartbeatInterval, members: count, port } = flags;
   checkMemberCount(data, count);
-  if (electionMs < heartbeatMs * heartbeatsPerElection) {
-    throw new UsageError(
-      `--election-ms must be at least ${heartbeatsPerElection} times --heartbeat-ms (${heartbeatMs}), got ${electionMs}`,
-    );
-  }
+  // Reports a bad combination once, instead of once per member.
+  mergeConfiguration([{ data, id: 1, cluster: 'dev', heartbeatInterval, electionTimeout }]);
   const ports = port === 0 ? await freePorts(2 * count) : null;
   const members = Array.from({ length: count }, (_, i) => ({
     id: i + 1,
@@ -82,11 +77,13 @@ async function planMembers(
     ['--cluster', 'dev', '--founding-secret', await ensureFoundingSecret(data)],
     members.flatMap(({ clientUrl, id, peerUrl }) => ['--member', `${id}=${clientUrl},${peerUrl}`]),
     (await security?.prepareMembers()) ?? [],
-    ['--heartbeat-ms', `${heartbeatMs}`, '--election-ms', `${electionMs}`],
     ['--log-level', flags.logLevel, '--log-format', flags.json ? 'json' : 'text'],
-    flags.etcd ? ['--etcd'] : [],
-    flags.allowHost.flatMap((name) => ['--allow-host', name]),
-    [...flags.allowOrigin, ...localOrigins].flatMap((origin) => ['--allow-origin', origin]),
+    Object.keys(memberFlags).flatMap((key) =>
+      [flags[key] ?? []]
+        .flat()
+        .flatMap((value) => (typeof value === 'string' ? [flagName(key), value] : flagName(key))),
+    ),
+    localOrigins.flatMap((origin) => ['--allow-origin', origin]),
   ].flat();
   return members.map((member) => ({
     ...member,
@@ -144,11 +141,11 @@ class DevCluster {
   #stopping = false;
   #failed = false;
 
-  constructor(plans: readonly MemberPlan[], security: DevSecurity | null, { etcd, json }: ValuesOf<typeof devFlags>) {
+  constructor(plans: readonly MemberPlan[], security: DevSecurity | null, { etcd, json }: DevFlags) {
     this.#security = security;
     this.#plans = plans;
     this.#json = json;
-    this.#etcd = etcd;
+    this.#etcd = etcd === true;
   }
 
   async run(): Promise<number> {

@@ -1,12 +1,12 @@
 import { parseKey } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
-import { rejectMissingSeparator } from '../command-line/missing-separator.ts';
+import { missingCommand } from '../command-line/missing-command.ts';
 import { acquireAndHold, holdFlags } from '../hold.ts';
 
 export const elect: Command = command({
   summary: 'Campaign in an election and run a command while leader.',
   details: [
-    'Candidates win in order of priority, then arrival. The winner publishes VALUE and leads until COMMAND exits or',
+    'Candidates win in order of arrival. The winner publishes VALUE and leads until COMMAND exits or',
     'this process is interrupted. COMMAND gets SIGTERM, then SIGKILL, before another candidate can win.',
     '',
     'Environment of COMMAND: CONCLAVE_ELECTION, CONCLAVE_FENCE, CONCLAVE_NAMESPACE',
@@ -16,7 +16,7 @@ export const elect: Command = command({
   flags: holdFlags,
   async run(flags, name, value, child) {
     if (child.length === 0 && !flags.hold)
-      await rejectMissingSeparator('elect', ['NAME', 'VALUE'], [name, value], 'To lead without a command, add --hold.');
+      throw missingCommand('elect', [name, value], [], 'To lead without a command, add --hold.');
     return acquireAndHold(flags, {
       command: 'elect',
       child,

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { type Connection, clientFlags, parseCaFile, reason, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
-import { given, parsed, required, text } from '../command-line/flag.ts';
+import { given, parsed, text } from '../command-line/flag.ts';
 import { EtcdImport } from '../etcd-import.ts';
 import { NegativeResult, UsageError } from '../exit.ts';
 import { formatCount, printError, quoteForShell, report, warnOnce } from '../output.ts';
@@ -12,31 +12,32 @@ export const importEtcd: Command = command({
   summary: 'Copy keys and their leases from etcd.',
   details: [
     'Stop the writers first. The selected keys must not exist in Conclave yet. Exits with 1 if they do, or if either side',
-    'changes during the import. --timeout-ms applies to each request. See docs/etcd.md.',
+    'changes during the import. --timeout applies to each request. See docs/etcd.md.',
   ],
   json: '{keys,leases,sourceRevision}',
-  usage: '--from URL (--prefix P | --all)',
+  arguments: ['URL'],
+  usage: 'URL (--prefix P | --all)',
   flags: {
-    from: required(parsed('URL', 'client URL of an etcd member', parseUrl)),
     prefix: selectorFlags.prefix,
     all: selectorFlags.all,
-    fromCa: parsed('FILE', 'certificate authorities to trust for etcd', parseCaFile),
-    fromCert: parsed('FILE', 'client certificate for etcd', readText),
-    fromKey: parsed('FILE', 'private key of that certificate', readText),
-    fromUser: text('NAME', 'user in etcd'),
-    fromPasswordFile: parsed('FILE', 'file with the password of that user', readText),
+    etcdCa: parsed('FILE', 'certificate authorities to trust for etcd', parseCaFile),
+    etcdCert: parsed('FILE', 'client certificate for etcd', readText),
+    etcdKey: parsed('FILE', 'private key of that certificate', readText),
+    etcdUser: text('NAME', 'user in etcd'),
+    etcdPasswordFile: parsed('FILE', 'file with the password of that user', readText),
     reason,
     ...clientFlags,
   },
-  async run(flags) {
-    const { all, from: url, fromCa: ca, fromCert: cert, fromKey: key, fromUser: name, prefix = '' } = flags;
-    const password = flags.fromPasswordFile?.replace(/\r?\n$/, '');
+  async run(flags, url) {
+    checkUrl(url);
+    const { all, etcdCa: ca, etcdCert: cert, etcdKey: key, etcdUser: name, prefix = '' } = flags;
+    const password = flags.etcdPasswordFile?.replace(/\r?\n$/, '');
     if (all === (prefix !== '')) throw new UsageError('expected either --prefix P or --all');
-    if ((cert === undefined) !== (key === undefined)) throw new UsageError('pass both --from-cert and --from-key');
+    if ((cert === undefined) !== (key === undefined)) throw new UsageError('pass both --etcd-cert and --etcd-key');
     if ((name === undefined) !== (password === undefined))
-      throw new UsageError('pass both --from-user and --from-password-file');
+      throw new UsageError('pass both --etcd-user and --etcd-password-file');
     if ((ca ?? cert) !== undefined && url.startsWith('http:'))
-      throw new UsageError(`--from-ca and --from-cert require an https:// URL, got ${url}`);
+      throw new UsageError(`--etcd-ca and --etcd-cert require an https:// URL, got ${url}`);
     const user = name === undefined || password === undefined ? null : { name, password };
     const selector = all ? ({ all } as const) : { prefix };
     const remedy = `\`conclave delete ${all ? '--all' : `--prefix ${quoteForShell(prefix)}`} --in-batches\``;
@@ -71,11 +72,11 @@ export const importEtcd: Command = command({
   },
 });
 
-function parseUrl(label: string, url: string): string {
+function checkUrl(url: string): void {
   // The URL is left out, because it may contain a secret.
-  if (url.includes('@')) throw new UsageError(`${label} must not contain credentials: use --from-user`);
-  if (/^https?:\/\/[^,]+$/.test(url) && URL.canParse(url)) return url;
-  throw new UsageError(`${label} must be one URL such as https://etcd1:2379, got ${JSON.stringify(url)}`);
+  if (url.includes('@')) throw new UsageError('URL must not contain credentials: use --etcd-user');
+  if (/^https?:\/\/[^,]+$/.test(url) && URL.canParse(url)) return;
+  throw new UsageError(`URL must be one client URL of etcd, such as https://etcd1:2379, got ${JSON.stringify(url)}`);
 }
 
 function readText(label: string, path: string): string {

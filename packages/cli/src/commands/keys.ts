@@ -70,27 +70,15 @@ export const get: Command = command({
   ],
   json: '{key,keyEncoding?,value,encoding?,createRevision,modRevision,version}',
   arguments: ['KEY'],
-  flags: {
-    revision: integer('N', 'read at revision N', 1),
-    ifModifiedSince: {
-      ...integer('N', 'exit with 1 unless modified after revision N (JSON: {"unchanged":true})', 0),
-      conflicts: ['revision', 'consistency'],
-    },
-    consistency,
-    ...keyFlags,
-  },
+  flags: { revision: integer('N', 'read at revision N', 1), consistency, ...keyFlags },
   async run(flags, key) {
-    const { ifModifiedSince, revision } = flags;
+    const options = { consistency: flags.consistency, ...given({ revision: flags.revision }) };
     const entry = await withClient(flags, async ({ call, client }) =>
-      ifModifiedSince === undefined
-        ? client.get(parseKey(flags, key), { ...call, consistency: flags.consistency, ...given({ revision }) })
-        : client.get(parseKey(flags, key), { ...call, ifModifiedSince }),
+      client.get(parseKey(flags, key), { ...call, ...options }),
     );
     if (entry === null) throw new NegativeResult(`key ${key} not found`);
-    if (entry !== 'unchanged') return flags.json ? printJson(jsonEntry(entry)) : printValue(entry.value);
-    if (!flags.json) throw new NegativeResult(`${key} has not changed since revision ${ifModifiedSince}`);
-    printJson({ unchanged: true });
-    return exitCode.negative;
+    if (flags.json) printJson(jsonEntry(entry));
+    else printValue(entry.value);
   },
 });
 
@@ -98,25 +86,22 @@ export const list: Command = command({
   summary: 'List the keys that start with PREFIX, and their values, in key order.',
   arguments: ['[PREFIX]'],
   flags: {
-    prefix: text('P', 'list only keys that start with P'),
     limit: integer('N', 'maximum number of keys', 1),
-    reverse: toggle('list in descending order'),
     keysOnly: toggle('omit values'),
-    count: { ...toggle('print only the number of keys'), conflicts: ['limit', 'reverse', 'keysOnly'] },
+    countOnly: { ...toggle('print only the number of keys'), conflicts: ['limit', 'keysOnly'] },
     consistency,
     ...keyFlags,
   },
-  async run(flags, operand) {
-    if (operand !== undefined && flags.prefix !== undefined) throw new UsageError('expected at most one PREFIX');
-    const { keysOnly, limit, prefix = operand, reverse } = flags;
+  async run(flags, prefix) {
+    const { keysOnly, limit } = flags;
     const selector = prefix === undefined ? ({ all: true } as const) : { prefix: parseKey(flags, prefix) };
     await withClient(flags, async ({ call, client }) => {
       const options = { ...call, consistency: flags.consistency };
-      if (flags.count) {
+      if (flags.countOnly) {
         const { count, revision } = await client.list(selector, { ...options, countOnly: true });
         return report(flags, { revision, count }, `${count}`);
       }
-      const { entries, more, revision } = await client.list(selector, { ...options, reverse, ...given({ limit }) });
+      const { entries, more, revision } = await client.list(selector, { ...options, ...given({ limit }) });
       if (flags.json) {
         const listed = entries.map((entry) => (keysOnly ? jsonKey(entry.keyBytes) : jsonEntry(entry)));
         return printJson({ revision, entries: listed, more });

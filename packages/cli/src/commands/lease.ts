@@ -11,7 +11,7 @@ import {
 import { leaseTimesLeft, limits } from '@conclave/client/internal';
 import { clientFlags, reason, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
-import { integer, parseInteger, required, toggle } from '../command-line/flag.ts';
+import { duration, parseInteger, required, toggle } from '../command-line/flag.ts';
 import { NegativeResult } from '../exit.ts';
 import { formatKey, jsonKey, printOrSkip, report } from '../output.ts';
 import { interruption } from '../signals.ts';
@@ -23,9 +23,9 @@ const renewalsPerTtl = 3;
 const maxWaitMs = 86_400_000;
 
 const grant = command({
-  summary: 'Create a lease.',
+  summary: 'Grant a lease.',
   json: '{id,ttlMs}',
-  flags: { ttlMs: required(integer('MS', 'time to live', limits.minTtlMs, limits.maxLeaseTtlMs)), ...clientFlags },
+  flags: { ttlMs: required(duration('time to live', limits.minTtlMs, limits.maxLeaseTtlMs)), ...clientFlags },
   async run(flags) {
     const { ttlMs } = flags;
     const id = await withClient(flags, async ({ call, client }) => grantLease(client, { ttlMs, ...call }));
@@ -33,7 +33,7 @@ const grant = command({
   },
 });
 
-const keepalive = command({
+const renew = command({
   summary: 'Renew a lease until interrupted.',
   json: '{id,ttlMs} per renewal',
   arguments: ['ID'],
@@ -102,20 +102,20 @@ const list = command({
   },
 });
 
-const show = command({
-  summary: 'Show a lease.',
-  json: '{id,ttlMs,remainingMs,keys,attached?:[{key,keyEncoding?}]}',
+const inspect = command({
+  summary: 'Show the details of a lease, and its keys.',
+  json: '{id,ttlMs,remainingMs,keys,attached:[{key,keyEncoding?}]}',
   arguments: ['ID'],
-  flags: { keys: toggle('list the attached keys'), ...clientFlags },
+  flags: clientFlags,
   async run(flags, operand) {
     const id = parseInteger('ID', operand, 1);
     await withClient(flags, async ({ call, client }) => {
       const info = await inspectLease(client, id, call);
       if (info === null || info.isSession) throw notFound(id, info);
       const attached: Uint8Array[] = [];
-      if (flags.keys) for await (const key of listLeaseKeys(client, id, call)) attached.push(key);
+      for await (const key of listLeaseKeys(client, id, call)) attached.push(key);
       const { keys, remainingMs, ttlMs } = info;
-      report(flags, { id, ttlMs, remainingMs, keys, attached: flags.keys ? attached.map(jsonKey) : undefined }, [
+      report(flags, { id, ttlMs, remainingMs, keys, attached: attached.map(jsonKey) }, [
         ['lease', id],
         ['ttl', `${ttlMs} ms`],
         ['remaining', `${remainingMs} ms`],
@@ -129,7 +129,7 @@ const show = command({
 export const lease: Command = {
   summary: 'Manage standalone leases.',
   details: ['Attached keys are deleted when a lease expires or is revoked. Exits with 1 if the lease is not found.'],
-  subcommands: { grant, keepalive, revoke, list, show },
+  subcommands: { grant, renew, list, inspect, revoke },
 };
 
 function notFound(id: number, info: LeaseInfo | null): NegativeResult {

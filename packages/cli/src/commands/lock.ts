@@ -1,44 +1,44 @@
 import type { Client } from '@conclave/client';
 import { parseKey } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
-import { integer, toggle, type ValuesOf } from '../command-line/flag.ts';
-import { rejectMissingSeparator } from '../command-line/missing-separator.ts';
+import { duration, integer, toggle, type ValuesOf } from '../command-line/flag.ts';
+import { missingCommand } from '../command-line/missing-command.ts';
 import { UsageError } from '../exit.ts';
 import { acquireAndHold, type HoldTarget, holdFlags } from '../hold.ts';
-import { inspect, list, release } from './lock-admin.ts';
 
 const maxPermits = 1_000_000;
 
 type Acquire = HoldTarget<Awaited<ReturnType<Client['lockAll']>>>['acquire'];
 
 const acquireFlags = {
-  try: { ...toggle('exit with 1 instead of waiting (same as --wait-ms 0)'), conflicts: ['waitMs'] },
   shared: { ...toggle('acquire in shared mode'), conflicts: ['permits'] },
   permits: integer('N', 'treat NAME as a semaphore with N permits', 1, maxPermits),
-  count: { ...integer('K', 'number of permits to acquire', 1, maxPermits), defaultHelp: '1' },
+  count: { ...integer('N', 'number of permits to acquire', 1, maxPermits), defaultHelp: '1' },
   ...holdFlags,
-  waitMs: integer('MS', holdFlags.waitMs.help, 0),
+  maxWaitMs: duration(`${holdFlags.maxWaitMs.help}, or at once if 0`, 0),
 };
 
 export const lock: Command = command({
-  summary: 'Run a command under a lock, or manage locks.',
+  summary: 'Run a command under a lock.',
   details: [
     'Acquires all NAMEs atomically and holds them until COMMAND exits or this process is interrupted. Waiters are',
-    'served in order of priority, then arrival. COMMAND gets SIGTERM, then SIGKILL, before another client can acquire',
+    'served in order of arrival. COMMAND gets SIGTERM, then SIGKILL, before another client can acquire',
     'the lock. Termination signals are forwarded to COMMAND, and it is killed if this process dies.',
     '',
-    'Several NAMEs require a COMMAND or --hold. To acquire a lock named list, inspect or release, specify a COMMAND.',
+    'To list, inspect or revoke locks, use `conclave locks`.',
     'Environment of COMMAND: CONCLAVE_LOCK (one name per line), CONCLAVE_FENCE, CONCLAVE_NAMESPACE',
   ],
   json: '{name,fence,names?}, on stderr if there is a COMMAND',
   arguments: ['NAME…', '[-- COMMAND…]'],
   flags: acquireFlags,
-  subcommands: { list, inspect, release },
   async run(flags, names, child) {
-    if (child.length === 0 && !flags.hold)
-      await rejectMissingSeparator('lock', ['NAME'], names, 'If every argument is a lock name, add --hold.');
-    const resolved = { ...flags, waitMs: flags.try ? 0 : flags.waitMs };
-    return acquireAndHold(resolved, {
+    if (child.length === 0 && !flags.hold) {
+      const [first = '', ...others] = names;
+      if (['list', 'inspect', 'revoke'].includes(first))
+        throw new UsageError(`did you mean \`conclave locks ${first}\`? To hold a lock named ${first}, add --hold`);
+      throw missingCommand('lock', [first], others, 'To hold locks without a command, add --hold.');
+    }
+    return acquireAndHold(flags, {
       command: 'lock',
       child,
       environment: { CONCLAVE_LOCK: names.join('\n') },

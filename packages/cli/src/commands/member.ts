@@ -9,6 +9,7 @@ import {
   updateMember,
 } from '@conclave/client/admin';
 import type { Progress } from '@conclave/server';
+import { formatDuration } from '@conclave/server/units';
 import {
   type ClientFlags,
   type Connection,
@@ -45,7 +46,10 @@ const wait = toggle('wait for the change to take effect');
 const changeFlags = {
   reason,
   ...clientFlags,
-  timeoutMs: { ...clientFlags.timeoutMs, defaultHelp: `${defaultTimeoutMs}, or ${waitTimeoutMs} when waiting` },
+  timeoutMs: {
+    ...clientFlags.timeoutMs,
+    defaultHelp: `${formatDuration(defaultTimeoutMs)}, or ${formatDuration(waitTimeoutMs)} when waiting`,
+  },
 };
 
 const list = command({

@@ -1,19 +1,13 @@
 import { ConclaveError } from '@conclave/client';
-import {
-  deleteOnce,
-  type JobContext,
-  JobNotStartedError,
-  type OnceOutcome,
-  once as runOnce,
-} from '@conclave/client/jobs';
+import { type JobContext, JobNotStartedError, type OnceOutcome, once as runOnce } from '@conclave/client/jobs';
 import { type Connection, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
-import { given, toggle } from '../command-line/flag.ts';
-import { rejectMissingSeparator } from '../command-line/missing-separator.ts';
-import { CommandNotStarted, exitCode, NegativeResult, UsageError } from '../exit.ts';
+import { given } from '../command-line/flag.ts';
+import { missingCommand } from '../command-line/missing-command.ts';
+import { CommandNotStarted, exitCode } from '../exit.ts';
 import { resolveKillAfter, type SessionFlags, sessionFlags } from '../hold.ts';
 import { namespaceEnvironment } from '../namespace.ts';
-import { type OutputFlags, printError, report } from '../output.ts';
+import { type OutputFlags, printError } from '../output.ts';
 import { commandMetadata } from '../session-metadata.ts';
 import { onTerminationSignal } from '../signals.ts';
 import { checkStoredName } from '../stored-name.ts';
@@ -29,41 +23,21 @@ export const once: Command = command({
     'starts over. Nothing is recorded if COMMAND cannot be started, or if this process is interrupted by a signal',
     'while COMMAND runs, even if COMMAND then exits with 0.',
     '',
+    'To let COMMAND run again, delete the key jobs/once/NAME, with NAME URL-encoded.',
     'Environment of COMMAND: CONCLAVE_ONCE, CONCLAVE_FENCE, CONCLAVE_ATTEMPT, CONCLAVE_NAMESPACE',
   ],
-  json: '{name,ran,state:"done"|"failed",by,fence,attempt,startedAt,endedAt,error?} on stderr, or {name,forgotten}',
+  json: '{name,ran,state:"done"|"failed",by,fence,attempt,startedAt,endedAt,error?} on stderr',
   arguments: ['NAME', '[-- COMMAND…]'],
-  usage: 'NAME -- COMMAND… | NAME --forget',
-  flags: {
-    forget: {
-      ...toggle('delete the outcome so NAME can run again, or exit with 1 if there is none'),
-      conflicts: ['ttlMs', 'waitMs', 'killAfterMs', 'foreground'],
-    },
-    ...sessionFlags,
-  },
+  usage: 'NAME -- COMMAND…',
+  flags: sessionFlags,
   async run(flags, name, child) {
-    if (flags.forget && child.length > 0) throw new UsageError('--forget cannot be combined with a command');
-    if (flags.forget) return forget(flags, name);
-    if (child.length > 0)
-      return withClient(flags, async (connection) => runJob(flags, connection, name, child), 'session');
-    await rejectMissingSeparator('once', ['NAME'], [name]);
-    throw new UsageError('expected NAME -- COMMAND …');
+    if (child.length === 0) throw missingCommand('once', [name]);
+    return withClient(flags, async (connection) => runJob(flags, connection, name, child), 'session');
   },
 });
 
 function outcomeKey(name: string): string {
   return `jobs/once/${encodeURIComponent(name)}`;
-}
-
-/** Deletes the recorded outcome. A run in progress is not affected and still records its outcome. */
-async function forget(flags: SessionFlags, name: string): Promise<number> {
-  const forgotten = await withClient(flags, async ({ call, client }) => {
-    await checkStoredName(flags, { call, client }, name, outcomeKey);
-    return deleteOnce(client, name, call);
-  });
-  if (!forgotten && !flags.json) throw new NegativeResult(`${name}: no outcome recorded`);
-  report(flags, { name, forgotten }, `deleted the outcome of ${name}, so it can run again`);
-  return forgotten ? exitCode.ok : exitCode.negative;
 }
 
 async function runJob(
@@ -72,7 +46,7 @@ async function runJob(
   name: string,
   child: string[],
 ): Promise<number> {
-  const { foreground, ttlMs, waitMs } = flags;
+  const { foreground, ttlMs, maxWaitMs } = flags;
   const settings = {
     command: child,
     title: `conclave once: ${name}`,
@@ -114,7 +88,7 @@ async function runJob(
     const outcome = await runOnce(client, name, run, {
       session,
       signal: interrupted.signal,
-      ...given({ timeoutMs: waitMs }),
+      ...given({ timeoutMs: maxWaitMs }),
     });
     printOutcome(flags, name, outcome);
     if (outcome.ran) return code;
@@ -122,7 +96,7 @@ async function runJob(
   } catch (error) {
     if (error instanceof JobNotStartedError) throw error.cause;
     if (!ConclaveError.is(error)) throw error;
-    const gaveUp = interrupted.signal.aborted || (error.code === 'DEADLINE_EXCEEDED' && waitMs !== undefined);
+    const gaveUp = interrupted.signal.aborted || (error.code === 'DEADLINE_EXCEEDED' && maxWaitMs !== undefined);
     if (!gaveUp) throw error;
     const cause = code === exitCode.holdLost ? 'lock lost' : 'interrupted or timed out';
     printError(`conclave once: ${name}: ${cause}, no outcome recorded`);

@@ -19,10 +19,9 @@ type Target =
   | { readonly kind: 'cluster' };
 
 const targetFlags = {
-  prefix: { ...text('PREFIX', 'a key prefix, including any namespace'), conflicts: ['all'] },
+  prefix: { ...text('P', 'a key prefix, including any namespace'), conflicts: ['all'] },
   all: toggle('the empty prefix, which covers all keys'),
   principal: { ...text('NAME', 'a principal, or "*" for the defaults'), conflicts: ['prefix', 'all'] },
-  cluster: { ...toggle('the size of one request, for all clients'), conflicts: ['prefix', 'all', 'principal'] },
   base64,
   ...clientFlags,
 };
@@ -31,7 +30,9 @@ type TargetFlags = ValuesOf<typeof targetFlags>;
 
 /** Declares a flag for a limit. The value `default` yields `null`. */
 function limitFlag(help: string, parse = (label: string, value: string) => parseInteger(label, value, 0)) {
-  return parsed('N', help, (label, value) => (value === 'default' ? null : parse(label, value)));
+  return parsed(parse === parseSize ? 'SIZE' : 'N', help, (label, value) =>
+    value === 'default' ? null : parse(label, value),
+  );
 }
 
 const list = command({
@@ -41,7 +42,8 @@ const list = command({
 });
 
 const set = command({
-  summary: 'Change the given limits. The value "default" resets one.',
+  summary: 'Set the given limits. The value "default" resets one.',
+  details: ['Without --prefix, --all or --principal, the limits are those on one request, for all clients.'],
   flags: {
     keys: limitFlag('number of keys under the prefix'),
     bytes: limitFlag('size of those keys and their values, such as 4096 or 64MiB', parseSize),
@@ -56,26 +58,29 @@ const set = command({
     ...targetFlags,
   },
   async run(flags) {
-    const target = requireTarget(flags);
+    const target = findTarget(flags) ?? { kind: 'cluster' };
     for (const [kind, names] of Object.entries(resources)) {
       const misplaced = kind === target.kind ? undefined : names.find((name) => flags[name] !== undefined);
-      if (misplaced !== undefined) throw new UsageError(`${flagName(misplaced)} requires set --${kind}`);
+      if (misplaced === undefined) continue;
+      const rule = kind === 'cluster' ? 'applies to the whole cluster' : `requires --${kind}`;
+      throw new UsageError(`${flagName(misplaced)} ${rule}`);
     }
     if (flags.prefix !== undefined && !flags.base64) checkFullPrefix('--prefix', flags.prefix);
     if (flags.all) warnIfOutsideNamespace('--all', () => false);
     const allowed = resources[target.kind];
     const limits = allowed.flatMap((name) => (flags[name] === undefined ? [] : [[name, flags[name]] as const]));
     if (limits.length === 0)
-      throw new UsageError(`set --${target.kind} requires one of ${allowed.map(flagName).join(', ')}`);
+      throw new UsageError(`expected a limit for the ${target.kind}: ${allowed.map(flagName).join(', ')}`);
     await changeAndShow(flags, target, Object.fromEntries(limits));
   },
 });
 
 const reset = command({
-  summary: 'Reset all limits of a prefix, a principal or the cluster.',
+  summary: 'Reset all limits of a prefix or a principal.',
   flags: { reason, ...targetFlags },
   async run(flags) {
-    const target = requireTarget(flags);
+    const target = findTarget(flags);
+    if (target === null) throw new UsageError('expected --prefix P, --all or --principal NAME');
     await changeAndShow(flags, target, Object.fromEntries(resources[target.kind].map((name) => [name, null])));
   },
 });
@@ -91,14 +96,7 @@ function findTarget(flags: TargetFlags): Target | null {
   const prefix = flags.all ? '' : flags.prefix;
   if (prefix !== undefined) return { kind: 'prefix', name: parseKey(flags, prefix) };
   if (flags.base64) throw new UsageError('--base64 applies only to --prefix');
-  if (flags.cluster) return { kind: 'cluster' };
   return flags.principal === undefined ? null : { kind: 'principal', name: flags.principal };
-}
-
-function requireTarget(flags: TargetFlags): Target {
-  const target = findTarget(flags);
-  if (target === null) throw new UsageError('expected --prefix PREFIX, --all, --principal NAME or --cluster');
-  return target;
 }
 
 async function changeAndShow(

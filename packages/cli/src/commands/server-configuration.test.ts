@@ -3,13 +3,14 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { settingsSchema } from '@conclave/server';
 import { flagName } from '../command-line/flag.ts';
 import { locate, parse } from '../command-line/parser.ts';
 import { server } from './server.ts';
-import { loadConfiguration, memberFlags, toFileKey, toVariableName } from './server-configuration.ts';
+import { loadConfiguration, serverVariables, settingFlags } from './server-configuration.ts';
 
-async function flagsOf(words: readonly string[]): Promise<Parameters<typeof loadConfiguration>[0]> {
-  return { config: undefined, ...(await parse(locate(server, words))).flags };
+function flagsOf(words: readonly string[]): Parameters<typeof loadConfiguration>[0] {
+  return { config: undefined, ...parse(locate(server, words)).flags };
 }
 
 function writeConfig(context: TestContext, content: unknown): string {
@@ -25,17 +26,17 @@ test('flags override the environment, which overrides the file and the defaults'
     data: 'f',
     id: 1,
     cluster: 'f',
-    heartbeatMs: 20,
-    electionMs: 300,
+    heartbeatInterval: '20ms',
+    electionTimeout: '300ms',
     logLevel: 'warn',
   });
   const environment = {
     CONCLAVE_CONFIG: path,
     CONCLAVE_DATA: 'e',
-    CONCLAVE_ELECTION_MS: '400',
+    CONCLAVE_ELECTION_TIMEOUT: '400ms',
     CONCLAVE_INSECURE: 'true',
   };
-  const found = loadConfiguration(await flagsOf(['--data', 'c', '--id', '2', '--cluster', 'c']), environment);
+  const found = loadConfiguration(flagsOf(['--data', 'c', '--id', '2', '--cluster', 'c']), environment);
   assert.deepEqual(found, {
     data: 'c',
     id: 2,
@@ -43,27 +44,39 @@ test('flags override the environment, which overrides the file and the defaults'
     members: [],
     allowHosts: [],
     allowOrigins: [],
-    heartbeatMs: 20,
-    electionMs: 400,
+    heartbeatInterval: '20ms',
+    electionTimeout: '400ms',
     logLevel: 'warn',
     logFormat: 'json',
     etcd: false,
-    noThrottle: false,
+    throttle: true,
     plaintext: false,
     enforceAccess: false,
     insecure: true,
   });
 });
 
+test('throttling can be turned off by the flag, the variable or the file', (context) => {
+  const required = ['--data', 'd', '--id', '1', '--cluster', 'c'];
+  const file = { CONCLAVE_CONFIG: writeConfig(context, { throttle: false }) };
+  assert.equal(
+    loadConfiguration(flagsOf([...required, '--no-throttle']), { CONCLAVE_THROTTLE: 'true' }).throttle,
+    false,
+  );
+  assert.equal(loadConfiguration(flagsOf(required), { CONCLAVE_THROTTLE: 'false' }).throttle, false);
+  assert.equal(loadConfiguration(flagsOf(required), file).throttle, false);
+  assert.equal(loadConfiguration(flagsOf(required), { ...file, CONCLAVE_THROTTLE: 'true' }).throttle, true);
+});
+
 test('a join token and an ID from different sources both take effect', async () => {
-  const flags = await flagsOf(['--id', '1', '--cluster', 'c']);
+  const flags = flagsOf(['--id', '1', '--cluster', 'c']);
   const { id, join: token } = loadConfiguration(flags, { CONCLAVE_JOIN: 't', CONCLAVE_DATA: 'd' });
   assert.deepEqual([id, token], [1, 't']);
 });
 
 test('a configuration error names the setting and its source', async (context) => {
   const assertInvalid = async (argv: string[], environment: Record<string, string>, message: RegExp): Promise<void> => {
-    await assert.rejects(async () => loadConfiguration(await flagsOf(argv), environment), message);
+    await assert.rejects(async () => loadConfiguration(flagsOf(argv), environment), message);
   };
   const required = ['--data', 'd', '--id', '1', '--cluster', 'c'];
   await assertInvalid(['--config', writeConfig(context, { heartbeat: 1 })], {}, /conclave\.json: .*heartbeat/);
@@ -73,17 +86,20 @@ test('a configuration error names the setting and its source', async (context) =
     /conclave\.json: members\.0\.id: /,
   );
   await assertInvalid(['--config', writeConfig(context, '{')], {}, /conclave\.json: .*JSON/);
+  await assertInvalid(['--config', writeConfig(context, { electionTimeout: 1_000 })], {}, /such as 500ms.*got "1000"/);
+  await assertInvalid([...required, '--memory-budget=1024'], {}, /--memory-budget must be from 512MiB to 4GiB/);
+  await assertInvalid([...required, '--id=4294967296'].toSpliced(2, 2), {}, /--id must be .*4294967295/);
   await assertInvalid(['--config', '/nowhere.json'], {}, /\/nowhere\.json: ENOENT/);
   await assertInvalid(
     required,
-    { CONCLAVE_HEARTBEAT_MS: 'often' },
-    /^UsageError: \$CONCLAVE_HEARTBEAT_MS must be an integer from 5 to 60000, got "often"/,
+    { CONCLAVE_HEARTBEAT_INTERVAL: 'often' },
+    /^UsageError: \$CONCLAVE_HEARTBEAT_INTERVAL must be a duration .*, got "often"/,
   );
   await assertInvalid(required, { CONCLAVE_INSECURE: 'yes' }, /\$CONCLAVE_INSECURE must be true or false, got "yes"/);
   await assertInvalid(
-    [...required, '--election-ms', '200'],
+    [...required, '--election-timeout', '200ms'],
     {},
-    /electionMs must be at least 3 times heartbeatMs \(100\), got 200/,
+    /at least 3 times the heartbeat interval \(100ms\), got 200ms/,
   );
   await assertInvalid(['--data', 'd', '--id', '1'], {}, /cluster is required/);
 });
@@ -96,7 +112,7 @@ test('a file that could be read in two ways is refused', async (context) => {
     [Buffer.from('\uFEFF{}', 'utf16le'), /the file must be UTF-8/],
   ] as const) {
     await assert.rejects(
-      async () => loadConfiguration(await flagsOf(['--config', writeConfig(context, content)]), {}),
+      async () => loadConfiguration(flagsOf(['--config', writeConfig(context, content)]), {}),
       message,
     );
   }
@@ -104,7 +120,7 @@ test('a file that could be read in two ways is refused', async (context) => {
 
 test('relative paths in the file do not depend on the working directory', async (context) => {
   const path = writeConfig(context, { data: 'member', id: 1, cluster: 'c', tlsCert: 'tls/a.crt', tlsKey: '/a.key' });
-  const { data, tlsCert, tlsKey } = loadConfiguration(await flagsOf(['--config', path]), {});
+  const { data, tlsCert, tlsKey } = loadConfiguration(flagsOf(['--config', path]), {});
   assert.deepEqual(
     [data, tlsCert, tlsKey],
     [join(dirname(path), 'member'), join(dirname(path), 'tls/a.crt'), '/a.key'],
@@ -118,7 +134,7 @@ test('the advertised URLs select the founder with that peer URL, if there is one
     CONCLAVE_MEMBERS: '1=ws://a:1,ws://a:2 2=ws://b:1,ws://b:2',
   };
   const idFor = async (...words: readonly string[]): Promise<number | undefined> =>
-    loadConfiguration(await flagsOf(['--advertise', ...words]), environment).id;
+    loadConfiguration(flagsOf(['--advertise', ...words]), environment).id;
   assert.equal(await idFor('ws://b:1,ws://b:2'), 2);
   assert.equal(await idFor('ws://c:1,ws://c:2'), undefined);
   await assert.rejects(idFor('ws://b:1,ws://b:2', '--id', '1'), /id is 1, but that member is not at the advertised/);
@@ -130,15 +146,16 @@ test('docs/reference/server-configuration.md lists every setting with its flag a
     join(import.meta.dirname, '../../../../docs/reference/server-configuration.md'),
     'utf8',
   );
+  const flags = Object.keys(settingFlags()).map(flagName);
   const rows = [...document.matchAll(/^\| `(\w+)` \| `--([\w-]+)` \| `(\w+)` \|/gm)].map(([, ...cells]) => cells);
   assert.deepEqual(
     rows,
-    Object.keys(memberFlags).map((key) => [toFileKey(key), flagName(key).slice(2), toVariableName(key)]),
+    Object.keys(settingsSchema.shape).map((name, i) => [name, flags[i]?.slice(2), serverVariables[i]]),
   );
 });
 
 test('a URL is no path in the environment or the file', async (context) => {
-  const flags = await flagsOf([]);
+  const flags = flagsOf([]);
   const file = writeConfig(context, { auditLog: 'syslog://host' });
   for (const environment of [{ CONCLAVE_DATA: 'nfs://host/data' }, { CONCLAVE_CONFIG: file }])
     assert.throws(() => loadConfiguration(flags, environment), /must be a local path/);

@@ -1,63 +1,56 @@
-import { type MemberConfiguration, mergeConfiguration, readConfigurationFile } from '@conclave/server';
-import { choice, type Flag, type FlagTable, integer, parsed, repeatable, text, toggle } from '../command-line/flag.ts';
+// Derives the flags and environment variables of `conclave server` from the server's settings.
+import {
+  type MemberConfiguration,
+  mergeConfiguration,
+  readConfigurationFile,
+  settingsSchema,
+  settingUsage,
+} from '@conclave/server';
+import { choice, type Flag, parsed, parseInteger, repeatable, text, toggle } from '../command-line/flag.ts';
 import { UsageError } from '../exit.ts';
 import { parseUrls } from '../member-urls.ts';
 
-const maxElectionMs = 60_000;
+type SettingName = keyof typeof settingsSchema.shape;
 
-type SharedFlags = FlagTable<{
-  etcd: boolean;
-  allowHost: string[];
-  allowOrigin: string[];
-  heartbeatMs: number | undefined;
-  electionMs: number | undefined;
-  logLevel: string | undefined;
-}>;
+const settingNames = Object.keys(settingsSchema.shape) as SettingName[];
 
-/** The flags of `server` that `dev` also has. */
-export const sharedFlags: SharedFlags = {
-  etcd: toggle('also serve the etcd v3 API on the client port'),
-  allowHost: repeatable(text('NAME', 'allow this HTTP host name, or .NAME to include subdomains')),
-  allowOrigin: repeatable(text('URL', 'allow web pages from this origin')),
-  heartbeatMs: { ...integer('MS', 'Raft heartbeat interval', 5, maxElectionMs), defaultHelp: '100' },
-  electionMs: { ...integer('MS', 'Raft election timeout', 10, maxElectionMs), defaultHelp: '1000' },
-  logLevel: {
-    ...choice('LEVEL', 'debug, info, warn, error or silent', ['debug', 'info', 'warn', 'error', 'silent']),
-    defaultHelp: 'info',
-  },
+/** Parsers for the values that are not strings in the file, by placeholder. */
+const parsers: Readonly<Record<string, (label: string, value: string) => unknown>> = {
+  N: (label, value) => parseInteger(label, value, 1),
+  'C,P': parseUrls,
+  'ID=C,P': parseMember,
 };
 
-/** The flags that place a founding member in its cluster. */
-export const founderFlags: FlagTable = {
-  data: text('DIR', 'data directory'),
-  id: integer('N', 'ID of this founding member', 1, 2 ** 32 - 1),
-  advertise: parsed('C,P', 'client URL and peer URL of this server, instead of --id', parseUrls),
-  cluster: text('NAME', 'cluster name, the same on all members'),
-  member: repeatable(parsed('ID=C,P', 'ID, client URL and peer URL of a founding member', parseMember)),
-};
+/**
+ * Returns the key of a setting's flag, and the flag. A list has a repeatable flag in the singular, and a setting that
+ * is on by default has a `--no-` flag. An absent flag yields `undefined`, so that the other sources apply.
+ */
+function toFlag(name: SettingName): [key: string, flag: Flag<unknown>] {
+  const schema = settingsSchema.shape[name];
+  const byDefault = schema.parse(undefined);
+  const { help, placeholder, ...usage } = settingUsage.get(schema)!;
+  const optional = (flag: Flag<unknown>, read = flag.read): Flag<unknown> => ({
+    ...flag,
+    read: (label, texts) => (texts.length === 0 ? undefined : read(label, texts)),
+  });
+  if (byDefault === true)
+    return [`no${name[0]?.toUpperCase()}${name.slice(1)}`, optional(toggle(`do not ${help}`), () => false)];
+  if (placeholder === undefined) return [name, optional(toggle(help))];
+  const parse = parsers[placeholder] ?? ((_label, value) => value);
+  if (Array.isArray(byDefault)) return [name.slice(0, -1), optional(repeatable(parsed(placeholder, help, parse)))];
+  const check = (label: string, value: string): unknown => {
+    const { data, error } = schema.safeParse(parse(label, value));
+    if (error !== undefined) throw new UsageError(`${label} ${error.issues[0]?.message}`);
+    return data;
+  };
+  const flag = usage.choices ? choice(placeholder, help, usage.choices) : parsed(placeholder, help, check);
+  return [name, { ...flag, ...usage, ...(typeof byDefault === 'string' ? { defaultHelp: byDefault } : {}) }];
+}
 
-/** Flags that can also be set in the environment or the configuration file, which is why they apply no defaults. */
-export const memberFlags: FlagTable = {
-  ...founderFlags,
-  foundingSecret: text('FILE', 'secret that all founding members share, required beyond loopback'),
-  join: text('TOKEN', 'join an existing cluster with a token from `conclave member add`'),
-  listen: { ...text('HOST:PORT', 'address for clients'), defaultHelp: 'from the client URL' },
-  listenPeer: { ...text('HOST:PORT', 'address for peers'), defaultHelp: 'from the peer URL' },
-  tlsCert: text('FILE', 'TLS certificate chain for the client port, in PEM format'),
-  tlsKey: text('FILE', 'private key of that certificate'),
-  etcdClientCa: text('FILE', 'CAs whose certificates identify clients of the etcd API'),
-  plaintext: toggle('also accept clients without TLS, during a migration to TLS'),
-  enforceAccess: toggle('enforce access rules even on loopback or with --insecure'),
-  ...sharedFlags,
-  logFormat: { ...choice('FORMAT', 'json or text', ['json', 'text']), defaultHelp: 'json' },
-  auditLog: text('FILE', 'append sign-ins, refusals and admin actions to this file'),
-  memoryBudgetMib: {
-    ...integer('MIB', 'memory that buffers and connections are sized for', 512, 4_096),
-    defaultHelp: "the container's limit",
-  },
-  noThrottle: toggle('do not throttle clients that cause most of the load'),
-  insecure: toggle('allow non-loopback addresses without TLS or authentication'),
-};
+/** Returns the flags of the named settings. */
+export function settingFlags(names: readonly SettingName[] = settingNames): Record<string, Flag<unknown>> {
+  return Object.fromEntries(names.map(toFlag));
+}
 
 export const configFlag: Flag<string | undefined> = {
   ...text('FILE', 'JSON configuration file (see docs/reference/server-configuration.md)'),
@@ -71,13 +64,11 @@ function parseMember(label: string, value: string): object {
   throw new UsageError(`${label} must be ID=CLIENT_URL,PEER_URL such as ${example}, got ${JSON.stringify(value)}`);
 }
 
-export function toFileKey(key: string): string {
-  return memberFlags[key]?.isRepeatable === true ? `${key}s` : key;
+function toVariable(name: string): string {
+  return `CONCLAVE_${name.replaceAll(/[A-Z]/g, '_$&').toUpperCase()}`;
 }
 
-export function toVariableName(key: string): string {
-  return `CONCLAVE_${toFileKey(key).replaceAll(/[A-Z]/g, '_$&').toUpperCase()}`;
-}
+export const serverVariables: readonly string[] = [...settingNames, 'config'].map(toVariable);
 
 /** Merges flags, environment and file, in that order of precedence. Throws `UsageError` or `OptionError`. */
 export function loadConfiguration(
@@ -86,12 +77,10 @@ export function loadConfiguration(
 ): MemberConfiguration {
   // An empty variable counts as unset.
   const file = flags.config ?? environment['CONCLAVE_CONFIG'] ?? '';
-  const settings = Object.entries(memberFlags).map(([key, flag]) => {
-    const variable = toVariableName(key);
-    const inherited = readVariable(flag, `$${variable}`, environment[variable] ?? '');
-    const value = flags[key];
-    const isAbsent = value === undefined || value === false || (Array.isArray(value) && value.length === 0);
-    return [toFileKey(key), isAbsent ? inherited : value];
+  const settings = settingNames.map((name) => {
+    const [key, flag] = toFlag(name);
+    const inherited = readVariable(flag, `$${toVariable(name)}`, environment[toVariable(name)] ?? '');
+    return [name, flags[key] ?? inherited];
   });
   return mergeConfiguration([Object.fromEntries(settings), file === '' ? {} : readConfigurationFile(file)]);
 }

@@ -9,13 +9,13 @@ import { given, toggle } from '../command-line/flag.ts';
 import { exitCode } from '../exit.ts';
 import { formatError } from '../output.ts';
 import { exitPromptly, onReloadSignal, onTerminationSignal } from '../signals.ts';
-import { configFlag, loadConfiguration, memberFlags } from './server-configuration.ts';
+import { configFlag, loadConfiguration, settingFlags } from './server-configuration.ts';
 
 export const server: Command = command({
   summary: 'Run a cluster member.',
   details: ['The first start creates the data directory. Use the same command to restart.'],
   usage: '--data DIR (--id N --cluster NAME --member ID=CLIENT_URL,PEER_URL … | --join TOKEN)',
-  flags: { ...memberFlags, config: configFlag, printConfig: toggle('print the effective configuration and exit') },
+  flags: { ...settingFlags(), config: configFlag, printConfig: toggle('print the effective configuration and exit') },
   async run(flags) {
     const configuration = loadConfiguration(flags, process.env);
     if (!flags.printConfig) return serve(configuration);

@@ -29,8 +29,8 @@ const list = command({
   },
 });
 
-const show = command({
-  summary: 'Show a session.',
+const inspect = command({
+  summary: 'Show the details of a session.',
   json: '{id,ttlMs,keys,holds,owner,metadata}',
   arguments: ['ID'],
   flags: clientFlags,
@@ -49,31 +49,31 @@ const show = command({
   },
 });
 
-const end = command({
+const revoke = command({
   summary: 'Revoke a session.',
   details: [
     'Revoking a session notifies its client and deletes its keys. Its locks become available after one TTL, so the',
     'client has time to stop.',
   ],
-  json: '{id,ended}',
+  json: '{id,revoked}',
   arguments: ['ID'],
   flags: { reason, ...clientFlags },
   async run(flags, operand) {
     const id = parseInteger('ID', operand, 1);
-    const ended = await withClient(flags, async ({ call, client }) => {
+    const revoked = await withClient(flags, async ({ call, client }) => {
       const info = await inspectLease(client, id, call);
       if (info?.isSession === false) throw notFound(id, info);
       return revokeLease(client, id, call);
     });
-    if (ended || flags.json) report(flags, { id, ended }, `session ${id} ended`);
-    if (!ended) throw notFound(id, null);
+    if (revoked || flags.json) report(flags, { id, revoked }, `session ${id} revoked`);
+    if (!revoked) throw notFound(id, null);
   },
 });
 
 export const session: Command = {
   summary: 'Manage client sessions.',
   details: ['Exits with 1 if the session is not found.'],
-  subcommands: { list, show, end },
+  subcommands: { list, inspect, revoke },
 };
 
 function jsonSession({ holds, id, keys, metadata, owner, ttlMs }: LeaseInfo): Readonly<Record<string, unknown>> {

@@ -4,20 +4,19 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { saveSnapshot } from '@conclave/client/admin';
 import { testRestore } from '@conclave/server';
+import { formatDuration } from '@conclave/server/units';
 import { writeSnapshotFile } from '@conclave/storage';
 import { makeDirectory, temporaryPath, writeOutputFile } from '@conclave/trust/files';
 import { type ClientFlags, clientFlags, parseTarget, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
-import { type FlagTable, integer, text, toggle, type ValuesOf, withDefault } from '../command-line/flag.ts';
+import { duration, type FlagTable, integer, toggle, type ValuesOf, withDefault } from '../command-line/flag.ts';
 import { exitCode } from '../exit.ts';
 import { printError, printOrSkip } from '../output.ts';
 
 /** Generous, because the first chunk waits for a leader and a checkpoint. */
 export const chunkTimeoutMs = 30_000;
-const minEveryMs = 1_000;
-/** Node.js timers overflow at about 24.8 days. */
-const maxEveryMs = 2_000_000_000;
-const defaultEveryMs = 3_600_000;
+const minIntervalMs = 1_000;
+const defaultIntervalMs = 3_600_000;
 const defaultKeep = 24;
 const maxKeep = 10_000;
 
@@ -35,14 +34,13 @@ interface BackupResult {
 
 export const backupFlags: FlagTable<ClientFlags> = {
   ...clientFlags,
-  timeoutMs: { ...clientFlags.timeoutMs, help: 'timeout per chunk', defaultHelp: `${chunkTimeoutMs}` },
+  timeoutMs: { ...clientFlags.timeoutMs, help: 'timeout per chunk', defaultHelp: formatDuration(chunkTimeoutMs) },
 };
 
 const scheduleFlags = {
-  everyMs: withDefault(integer('MS', 'interval between backups', minEveryMs, maxEveryMs), defaultEveryMs),
+  intervalMs: withDefault(duration('time between backups', minIntervalMs), defaultIntervalMs),
   keep: withDefault(integer('N', 'number of backups to keep', 1, maxKeep), defaultKeep),
-  once: { ...toggle('save one backup and exit, for cron'), conflicts: ['everyMs'] },
-  scratch: { ...text('DIR', 'directory for test restores'), defaultHelp: 'system temporary directory' },
+  once: { ...toggle('save one backup and exit, for cron'), conflicts: ['intervalMs'] },
   ...backupFlags,
 };
 
@@ -50,6 +48,7 @@ type ScheduleFlags = ValuesOf<typeof scheduleFlags>;
 
 export const schedule: Command = command({
   summary: 'Save backups periodically, verify each with a test restore, and delete the oldest.',
+  details: ['The test restore needs room for two copies of the data in $TMPDIR.'],
   json: '{file,keys,revision,removed} per backup',
   arguments: ['DIR'],
   flags: scheduleFlags,
@@ -82,20 +81,20 @@ async function runSchedule(flags: ScheduleFlags, directory: string): Promise<num
     else if (flags.json) printOrSkip(JSON.stringify(result));
     else printOrSkip(`${result.file}: ${result.keys} keys at revision ${result.revision}, verified by a test restore`);
     if (flags.once) return result instanceof Error || !hasMetrics ? exitCode.unavailable : exitCode.ok;
-    await delay(Math.max(0, flags.everyMs - (performance.now() - startMs)));
+    await delay(Math.max(0, flags.intervalMs - (performance.now() - startMs)));
   }
 }
 
 /** Returns errors instead of throwing them, so that the schedule survives a transient failure. */
 async function tryBackup(flags: ScheduleFlags, directory: string): Promise<BackupResult | Error> {
-  const { keep, scratch = tmpdir(), timeoutMs = chunkTimeoutMs } = flags;
+  const { keep, timeoutMs = chunkTimeoutMs } = flags;
   const name = `backup-${new Date().toISOString().replaceAll(/[-:.]/g, '')}.snapshot`;
   try {
     await using unverified = temporaryPath(join(directory, `.${name}.unverified`));
     await withClient(flags, async ({ client }) =>
       writeSnapshotFile(unverified.path, saveSnapshot(client, { timeoutMs })),
     );
-    const { saved } = await testRestore(unverified.path, scratch);
+    const { saved } = await testRestore(unverified.path, tmpdir());
     const file = join(directory, name);
     await rename(unverified.path, file);
     return { file, keys: saved.keys, revision: saved.revision, removed: await pruneBackups(directory, name, keep) };

@@ -7,7 +7,7 @@ import { given, integer, toggle } from '../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../exit.ts';
 import { json, type OutputFlags, printError, printJson, report } from '../output.ts';
 import { withProgress } from '../progress-line.ts';
-import { configFlag, founderFlags, loadConfiguration } from './server-configuration.ts';
+import { configFlag, loadConfiguration, settingFlags } from './server-configuration.ts';
 import { backupFlags, chunkTimeoutMs, lowerCpuPriority, schedule } from './snapshot-schedule.ts';
 
 const maxIncarnation = 4_096;
@@ -63,7 +63,7 @@ const restore = command({
   arguments: ['FILE'],
   flags: {
     config: configFlag,
-    ...founderFlags,
+    ...settingFlags(['data', 'id', 'advertise', 'cluster', 'members']),
     incarnation: {
       ...integer('N', 'new incarnation; raise it if you reuse a backup', 1, maxIncarnation),
       defaultHelp: "the backup's + 1",

@@ -42,7 +42,7 @@ function lock(name: string, options: readonly string[], script: string): Child {
 }
 
 async function release(name: string, ...options: string[]): Promise<void> {
-  const { code, stderr } = await runConclave(['lock', 'release', name, '--force', ...options, ...endpoints]);
+  const { code, stderr } = await runConclave(['locks', 'revoke', name, ...options, ...endpoints]);
   assert.equal(code, 0, stderr);
 }
 
@@ -69,7 +69,7 @@ test('lock exits with 127 if the command is missing and 126 if it is not executa
 });
 
 test("a forced release gives the command its grace period and prints the operator's reason", { timeout }, async () => {
-  await using holder = lock('taken', ['--ttl-ms', `${longTtlMs}`, '--kill-after-ms', '10000'], exitsOnTerm);
+  await using holder = lock('taken', ['--ttl', `${longTtlMs}ms`, '--kill-after', '10s'], exitsOnTerm);
   await readPid(holder);
   await release('taken', '--reason', 'ticket 4711');
   assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 6, holder.output());
@@ -81,17 +81,17 @@ test("a forced release gives the command its grace period and prints the operato
 });
 
 test('a revoked session gives the command its grace period, followed by SIGKILL', { timeout }, async () => {
-  await using holder = lock('session', ['--ttl-ms', `${longTtlMs}`, '--kill-after-ms', '300'], ignoresTerm);
+  await using holder = lock('session', ['--ttl', `${longTtlMs}ms`, '--kill-after', '300ms'], ignoresTerm);
   await readPid(holder);
   const [hold] = (await inspectLock(client, 'session')).holders;
-  const { code } = await runConclave(['session', 'end', `${hold?.session}`, ...endpoints]);
+  const { code } = await runConclave(['session', 'revoke', `${hold?.session}`, ...endpoints]);
   assert.equal(code, 0);
   assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 6, holder.output());
   assert.match(readOutput(holder, 'stderr'), /has ended: revoked; sending SIGTERM, then SIGKILL in (2\d\d|300) ms/);
 });
 
 test('release --now kills the command without a grace period', { timeout }, async () => {
-  await using holder = lock('now', ['--ttl-ms', `${longTtlMs}`, '--kill-after-ms', '10000'], exitsOnTerm);
+  await using holder = lock('now', ['--ttl', `${longTtlMs}ms`, '--kill-after', '10s'], exitsOnTerm);
   await readPid(holder);
   await release('now', '--now');
   assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 6, holder.output());
@@ -99,13 +99,13 @@ test('release --now kills the command without a grace period', { timeout }, asyn
   assert.match(readOutput(holder, 'stderr'), /another client may already hold it; sending SIGKILL$/m);
 });
 
-test('--kill-after-ms above half the TTL is rejected, because it could stop a healthy holder', {
+test('--kill-after above half the TTL is rejected, because it could stop a healthy holder', {
   timeout,
 }, async () => {
-  const args = ['lock', 'x', '--ttl-ms', '2000', '--kill-after-ms', '1001', ...endpoints, '--', 'true'];
+  const args = ['lock', 'x', '--ttl', '2s', '--kill-after', '1001ms', ...endpoints, '--', 'true'];
   const { code, stderr } = await runConclave(args);
   assert.equal(code, 2);
-  assert.match(stderr, /--kill-after-ms must be at most 1000 \(half the TTL\), got 1001/);
+  assert.match(stderr, /--kill-after must be at most 1s \(half the TTL\), got 1s1ms/);
 });
 
 test('if the command cannot be signaled, lock warns and keeps the lock while the command runs', {
@@ -114,7 +114,7 @@ test('if the command cannot be signaled, lock warns and keeps the lock while the
 }, async () => {
   const gate = join(directory.path, 'gate');
   const withoutCapKill = ['--bounding-set', '-kill', '--inh-caps', '-kill', process.execPath];
-  const args = ['lock', 'foreign', '--ttl-ms', `${longTtlMs}`, '--kill-after-ms', '100', ...endpoints, '--'];
+  const args = ['lock', 'foreign', '--ttl', `${longTtlMs}ms`, '--kill-after', '100ms', ...endpoints, '--'];
   const script = `echo pid $$; until test -e ${gate}; do sleep 0.05; done; echo over`;
   const asOtherUser = ['setpriv', '--reuid', '65534', '--clear-groups', 'sh', '-c', script];
   await using holder = new Child([...withoutCapKill, ...conclaveArguments([...args, ...asOtherUser])], {
@@ -134,7 +134,7 @@ test('if the command cannot be signaled, lock warns and keeps the lock while the
 test('killing the lock process also kills the command and its children', { timeout }, async () => {
   const child = 'trap \\"echo ignored\\" TERM; echo pid \\$\\$; while :; do sleep 0.05; done';
   const script = `trap : TERM; sh -c "${child}" & wait; wait`;
-  await using holder = lock('killed', ['--ttl-ms', `${longTtlMs}`], script);
+  await using holder = lock('killed', ['--ttl', `${longTtlMs}ms`], script);
   const pid = await readPid(holder);
   // The command can start before the watchdog knows of it. A signal is forwarded only after that.
   holder.signal('SIGTERM');
@@ -161,7 +161,7 @@ test('Ctrl-Z suspends the command too, and it resumes only if the lock is still 
   timeout,
   skip: requires('linux'),
 }, async () => {
-  await using holder = lock('stopped', ['--ttl-ms', '3000'], ignoresTerm);
+  await using holder = lock('stopped', ['--ttl', '3s'], ignoresTerm);
   const pid = await readPid(holder);
   const beats = (): number => holder.lines.filter(({ text }) => text === 'beat').length;
   holder.signal('SIGTSTP');

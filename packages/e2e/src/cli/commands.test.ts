@@ -59,7 +59,7 @@ test('an idle holder keeps its lock beyond the TTL', { timeout }, async () => {
   const ttlMs = 1_500;
   const end = gate('end of long');
   const source = `import { existsSync } from 'node:fs'; console.log('holds'); await ${end.passed};`;
-  await using holder = conclave(['lock', 'long', '--ttl-ms', `${ttlMs}`, ...endpoints, '--', ...script(source)]);
+  await using holder = conclave(['lock', 'long', '--ttl', `${ttlMs}ms`, ...endpoints, '--', ...script(source)]);
   await holder.line(/holds/, waitTimeoutMs);
   await outlastTtl(client, ttlMs);
   end.open();
@@ -145,9 +145,9 @@ test('list --json returns sorted entries and a more flag, and delete --prefix de
     ],
   );
   assert.equal(listed.more, false);
-  const one = await runConclave(['list', 'l/', '--reverse', '--limit', '1', '--json', ...endpoints]);
-  const last = JSON.parse(one.stdout) as typeof listed;
-  assert.deepEqual([last.entries.map(({ key }) => key), last.more], [['l/c'], true]);
+  const one = await runConclave(['list', 'l/', '--limit', '1', '--json', ...endpoints]);
+  const page = JSON.parse(one.stdout) as typeof listed;
+  assert.deepEqual([page.entries.map(({ key }) => key), page.more], [['l/a'], true]);
   const removed = await runConclave(['delete', '--prefix', 'l/', '--json', ...endpoints]);
   assert.equal((JSON.parse(removed.stdout) as { readonly deleted: number }).deleted, 3);
   assert.deepEqual((await client.list({ prefix: 'l/' })).entries, []);
@@ -157,7 +157,7 @@ test('list --json returns sorted entries and a more flag, and delete --prefix de
 });
 
 test('delete --in-batches deletes a prefix that is too large for one revision', { timeout }, async () => {
-  const lowered = await runConclave(['quota', 'set', '--cluster', '--delete-keys', '1024', ...endpoints]);
+  const lowered = await runConclave(['quota', 'set', '--delete-keys', '1024', ...endpoints]);
   assert.match(lowered.stdout, /cluster +delete-keys +- +1024/);
   await Promise.all(Array.from({ length: 1_100 }, async (_, i) => client.put(`large/small/${i}`, '')));
   await client.put('large0', 'just behind the prefix');
@@ -254,17 +254,17 @@ test('two commands under one lock run in sequence with increasing fences', { tim
 });
 
 test('lock --json prints the name and fence, and releases the lock on SIGINT', { timeout }, async () => {
-  await using holder = conclave(['lock', 'json', '--json', ...endpoints]);
+  await using holder = conclave(['lock', 'json', '--hold', '--json', ...endpoints]);
   const grant = JSON.parse(await holder.line(/^\{/, waitTimeoutMs)) as {
     readonly name: string;
     readonly fence: number;
   };
   assert.deepEqual([Object.keys(grant), grant.name], [['name', 'fence'], 'json']);
-  await using waiting = conclave(['lock', 'json', '--wait-ms', '50', ...endpoints]);
+  await using waiting = conclave(['lock', 'json', '--hold', '--max-wait', '50ms', ...endpoints]);
   assert.equal((await waiting.waitForExit(waitTimeoutMs)).code, 1, 'the lock must still be held');
   holder.signal('SIGINT');
   assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 0);
-  const exit = await runConclave(['lock', 'json', '--wait-ms', '20000', ...endpoints, '--', 'sh', '-c', 'exit 7']);
+  const exit = await runConclave(['lock', 'json', '--max-wait', '20s', ...endpoints, '--', 'sh', '-c', 'exit 7']);
   assert.equal(exit.code, 7, "expected the command's exit code");
 });
 
@@ -293,13 +293,13 @@ test('failures print a reason and exit with 1 (negative result), 2 (usage), 3 (u
     [['put', 'greeting', 'x', '--if-revision', '999999', ...endpoints], 1, /greeting was not written/],
     [['put', 'a', 'b', '--wrong'], 2, /--wrong/],
     [['put', 'a', ...endpoints], 2, /missing VALUE \(usage: conclave put KEY VALUE\)/],
-    [['get', 'a', '--timeout-ms', '0'], 2, /--timeout-ms must be an integer from 1 to 3600000, got "0"/],
+    [['get', 'a', '--timeout', '0'], 2, /--timeout must be from 1ms to 1h, got "0"/],
     [['get', 'a', '--endpoints', 'here'], 2, /--endpoints must be URLs such as .*, got "here"/],
-    [['lock', 'a', '--ttl-ms', '999'], 2, /--ttl-ms must be an integer from 1000 to 300000, got "999"/],
+    [['lock', 'a', '--ttl', '999ms'], 2, /--ttl must be from 1s to 5m, got "999ms"/],
     [['watch', 'a', '--from', '0'], 2, /--from must be an integer of at least 1, got "0"/],
     [['server', '--id', '1'], 2, /data is required: set --data/],
     [['fly'], 2, /unknown command "fly"/],
-    [['get', 'a', '--endpoints', 'ws://127.0.0.1:1', '--timeout-ms', '500'], 3, /connect: timed out/],
+    [['get', 'a', '--endpoints', 'ws://127.0.0.1:1', '--timeout', '500ms'], 3, /connect: timed out/],
     [['put', 'k'.repeat(5_000), 'v', ...endpoints], 5, /key must have 1 to 4096 bytes, got 5000/],
     [member, 3, new RegExp(`${cluster.directoryOf(1)}.*Stop the process that has it open`, 's')],
     [busy, 3, /EADDRINUSE: address already in use 127\.0\.0\.1:\d+: is another member running there/],
@@ -349,7 +349,7 @@ test("without a quorum, writes fail and a lock holder's process tree gets SIGTER
       process.on('SIGTERM', () => appendFileSync(${JSON.stringify(file('term'))}, 'TERM'));
       appendFileSync(${JSON.stringify(file('pids'))}, process.pid + ' ' + grandchild.pid);
       setInterval(() => {}, 1000);`;
-  await using holder = conclave(['lock', 'lost', '--ttl-ms', '3000', ...endpoints, '--', ...script(source)]);
+  await using holder = conclave(['lock', 'lost', '--ttl', '3s', ...endpoints, '--', ...script(source)]);
   await waitFor(
     () => existsSync(file('pids')),
     waitTimeoutMs,
@@ -358,15 +358,7 @@ test("without a quorum, writes fail and a lock holder's process tree gets SIGTER
   const pids = readFileSync(file('pids'), 'utf8').split(' ').map(Number);
   const leader = await cluster.leader();
   using _paused = cluster.pause(...(await cluster.followers()));
-  const put = await runConclave([
-    'put',
-    'in doubt',
-    'x',
-    '--endpoints',
-    cluster.endpoint(leader),
-    '--timeout-ms',
-    '1000',
-  ]);
+  const put = await runConclave(['put', 'in doubt', 'x', '--endpoints', cluster.endpoint(leader), '--timeout', '1s']);
   // 4 (outcome unknown) if the leader proposed the write before it stepped down, otherwise 3 (not applied).
   assert.ok(put.code === 3 || put.code === 4, `${put.code}: ${put.stderr}`);
   assert.equal((await holder.waitForExit(waitTimeoutMs)).code, 6, readOutput(holder, 'stderr'));

@@ -25,7 +25,17 @@ class Dev implements AsyncDisposable {
   }
 
   static async start(data: string, launch: (flags: readonly string[]) => Child = launchDev): Promise<Dev> {
-    const child = launch(['--json', '--port', '0', '--data', data, '--heartbeat-ms', '50', '--election-ms', '500']);
+    const child = launch([
+      '--json',
+      '--port',
+      '0',
+      '--data',
+      data,
+      '--heartbeat-interval',
+      '50ms',
+      '--election-timeout',
+      '500ms',
+    ]);
     try {
       const { endpoints, event } = JSON.parse(await child.line(/"event"/, waitTimeoutMs)) as {
         readonly event: string;

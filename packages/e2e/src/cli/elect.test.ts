@@ -32,8 +32,8 @@ test('elect runs a command while it leads, with the election and the fence in it
   assert.deepEqual(readLines(child, 'stdout'), [`job ${grant.fence}`]);
 });
 
-test('elect without a command leads until it is interrupted; the next candidate has a larger fence', async () => {
-  await using first = conclave('elect', 'scheduler', 'host-a', '--json');
+test('elect --hold leads until it is interrupted; the next candidate has a larger fence', async () => {
+  await using first = conclave('elect', 'scheduler', 'host-a', '--hold', '--json');
   const firstGrant = JSON.parse(await first.line(/^\{/, timeoutMs)) as {
     readonly name: string;
     readonly fence: number;
@@ -43,7 +43,7 @@ test('elect without a command leads until it is interrupted; the next candidate 
   const election = client.election('scheduler');
   assert.deepEqual([(await election.leader())?.text(), (await election.leader())?.fence], ['host-a', firstGrant.fence]);
 
-  await using second = conclave('elect', 'scheduler', 'host-b');
+  await using second = conclave('elect', 'scheduler', 'host-b', '--hold');
   await waitFor(
     async () => (await perform(client, { type: 'lock', name: electionName('scheduler') })).lock.queue.length === 1,
     timeoutMs,
@@ -59,10 +59,10 @@ test('elect without a command leads until it is interrupted; the next candidate 
   assert.equal(await election.leader(), null);
 });
 
-test('elect exits with 1 when --wait-ms expires and with 2 on a usage error', async () => {
+test('elect exits with 1 when --max-wait expires and with 2 on a usage error', async () => {
   await using client = await cluster.connect();
   await using leadership = await client.election('taken').campaign('host-b');
-  await using waiting = conclave('elect', 'taken', 'host-a', '--wait-ms', '50');
+  await using waiting = conclave('elect', 'taken', 'host-a', '--hold', '--max-wait', '50ms');
   await using wrong = conclave('elect', 'taken');
   assert.equal((await waiting.waitForExit(timeoutMs)).code, 1);
   assert.match(readLines(waiting, 'stderr').join(), /taken was not acquired/);

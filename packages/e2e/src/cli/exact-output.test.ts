@@ -82,12 +82,11 @@ test('non-UTF-8 keys and lock names are printed as base64, which every command a
     [second, 'base64'],
     [first, 'base64'],
   ];
-  const prefix = ['--prefix', 'b'] as const;
-  assert.deepEqual(toPairs((await json<{ entries: Keys }>('list', ...prefix)).entries), both);
-  assert.deepEqual(toPairs((await json<{ entries: Keys }>('list', ...prefix, '--keys-only')).entries), both);
-  const text = (await runConclave(['list', ...prefix, ...endpoints])).stdout;
+  assert.deepEqual(toPairs((await json<{ entries: Keys }>('list', 'b')).entries), both);
+  assert.deepEqual(toPairs((await json<{ entries: Keys }>('list', 'b', '--keys-only')).entries), both);
+  const text = (await runConclave(['list', 'b', ...endpoints])).stdout;
   assert.equal(text, `base64:${second}\ttwo\nbase64:${first}\tone`);
-  assert.deepEqual(toPairs((await json<{ attached: Keys }>('lease', 'show', `${lease}`, '--keys')).attached), [
+  assert.deepEqual(toPairs((await json<{ attached: Keys }>('lease', 'inspect', `${lease}`)).attached), [
     [first, 'base64'],
   ]);
   await using watch = conclave(['watch', '--all', '--snapshot', '--json', ...endpoints]);
@@ -95,18 +94,18 @@ test('non-UTF-8 keys and lock names are printed as base64, which every command a
 
   await using held = await client.lock(keys[0] ?? '');
   await using other = await client.lock(keys[1] ?? '');
-  const { locks } = await json<{ locks: readonly { name: string; nameEncoding?: string }[] }>('lock', 'list');
+  const { locks } = await json<{ locks: readonly { name: string; nameEncoding?: string }[] }>('locks', 'list');
   assert.deepEqual(
     locks.map(({ name, nameEncoding }) => [name, nameEncoding]),
     both,
   );
-  const inspected = await json<{ holders: readonly { fence: number }[] }>('lock', 'inspect', first, '--base64');
+  const inspected = await json<{ holders: readonly { fence: number }[] }>('locks', 'inspect', first, '--base64');
   assert.equal(inspected.holders[0]?.fence, held.fence);
   assert.notEqual(other.fence, held.fence);
-  assert.equal((await runConclave(['lock', second, '--base64', '--try', ...endpoints, '--', 'true'])).code, 1);
+  assert.equal((await runConclave(['lock', second, '--base64', '--max-wait=0', ...endpoints, '--', 'true'])).code, 1);
 
   await json('delete', first, '--base64');
-  assert.deepEqual(toPairs((await json<{ entries: Keys }>('list', ...prefix)).entries), [[second, 'base64']]);
+  assert.deepEqual(toPairs((await json<{ entries: Keys }>('list', 'b')).entries), [[second, 'base64']]);
 });
 
 test('deleting every key requires --all', { timeout }, async () => {

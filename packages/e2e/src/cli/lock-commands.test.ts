@@ -51,22 +51,22 @@ async function waitForGrant(holder: Child): Promise<Record<string, unknown>> {
   return JSON.parse(await holder.line(/fence/, waitTimeoutMs)) as Record<string, unknown>;
 }
 
-test('session list and show print the metadata, and session end notifies the client', {
+test('session list and inspect print the metadata, and session revoke notifies the client', {
   timeout,
 }, async () => {
   const session = await client.session({ ttlMs: 60_000, metadata: { ...noDefaults, app: 'billing' } });
   const lock = await client.lock('in/session', { session });
   await client.put('of/session', '', { lease: session.id });
   const shown = { id: session.id, ttlMs: 60_000, keys: 1, holds: 1, owner: null, metadata: { app: 'billing' } };
-  assert.deepEqual(await json('session', 'show', `${session.id}`), shown);
+  assert.deepEqual(await json('session', 'inspect', `${session.id}`), shown);
   const { sessions } = await json('session', 'list');
   assert.deepEqual(
     (sessions as (typeof shown)[]).find(({ id }) => id === session.id),
     shown,
   );
   assert.match((await run('session', 'list')).stdout, new RegExp(`^${session.id} +60000 +1 +1 +- +app=billing$`, 'm'));
-  const ended = await json('session', 'end', `${session.id}`, '--reason', 'stuck');
-  assert.deepEqual(ended, { id: session.id, ended: true });
+  const ended = await json('session', 'revoke', `${session.id}`, '--reason', 'stuck');
+  assert.deepEqual(ended, { id: session.id, revoked: true });
   await waitFor(
     async () => lock.signal.aborted,
     waitTimeoutMs,
@@ -77,21 +77,21 @@ test('session list and show print the metadata, and session end notifies the cli
   const lease = await perform(client, { type: 'leaseGrant', ttlMs: 60_000 });
   const [id, other] = [`${session.id}`, `${lease.lease}`];
   const codes = await runForExitCodes(
-    ['session', 'end', id],
-    ['session', 'show', id],
-    ['session', 'show', other],
-    ['session', 'end', other],
-    ['session', 'show', 'x'],
+    ['session', 'revoke', id],
+    ['session', 'inspect', id],
+    ['session', 'inspect', other],
+    ['session', 'revoke', other],
+    ['session', 'inspect', 'x'],
     ['session'],
   );
   assert.deepEqual(codes, [1, 1, 1, 1, 2, 2]);
 });
 
-test('lease commands grant, show, renew and revoke a lease with its keys', { timeout }, async () => {
-  const { id, ttlMs } = (await json('lease', 'grant', '--ttl-ms', '60000')) as { id: number; ttlMs: number };
+test('lease commands grant, inspect, renew and revoke a lease with its keys', { timeout }, async () => {
+  const { id, ttlMs } = (await json('lease', 'grant', '--ttl', '1m')) as { id: number; ttlMs: number };
   assert.equal(ttlMs, 60_000);
   await client.put('of/lease', '', { lease: id });
-  const shown = await json('lease', 'show', `${id}`, '--keys');
+  const shown = await json('lease', 'inspect', `${id}`);
   const remainingMs = shown['remainingMs'] as number;
   assert.ok(remainingMs > 0 && remainingMs <= ttlMs, `${remainingMs} ms are left`);
   assert.deepEqual(shown, { id, ttlMs, remainingMs, keys: 1, attached: [{ key: 'of/lease' }] });
@@ -99,30 +99,30 @@ test('lease commands grant, show, renew and revoke a lease with its keys', { tim
   const listed = (leases as { id: number; remainingMs: number }[]).find((lease) => lease.id === id);
   assert.deepEqual(listed, { id, ttlMs, remainingMs: listed?.remainingMs, keys: 1 });
   assert.ok((listed?.remainingMs ?? 0) > 0, 'the listed lease must have time remaining');
-  assert.deepEqual(await json('lease', 'keepalive', `${id}`, '--once'), { id, ttlMs });
+  assert.deepEqual(await json('lease', 'renew', `${id}`, '--once'), { id, ttlMs });
   assert.deepEqual(await json('lease', 'revoke', `${id}`), { id, revoked: true });
   assert.equal(await client.get('of/lease'), null);
   const session = await client.session({ ttlMs: 60_000 });
   const revoked = `${id}`;
   const codes = await runForExitCodes(
     ['lease', 'revoke', revoked],
-    ['lease', 'show', revoked],
-    ['lease', 'keepalive', revoked],
-    ['lease', 'keepalive', `${session.id}`],
+    ['lease', 'inspect', revoked],
+    ['lease', 'renew', revoked],
+    ['lease', 'renew', `${session.id}`],
     ['lease', 'revoke', `${session.id}`],
     ['lease', 'grant'],
-    ['lease', 'grant', '--ttl-ms', '10'],
+    ['lease', 'grant', '--ttl', '10ms'],
   );
   assert.deepEqual(codes, [1, 1, 1, 1, 1, 2, 2]);
   assert.equal(session.state, 'active', 'lease commands must not affect a session');
 });
 
-test('lease keepalive renews the lease until it is interrupted', { timeout }, async () => {
+test('lease renew renews the lease until it is interrupted', { timeout }, async () => {
   // A command may take seconds to start on a busy machine.
   const ttlMs = 6_000;
   const { lease } = await perform(client, { type: 'leaseGrant', ttlMs });
   await client.put('kept', '', { lease });
-  await using keeper = conclave(['lease', 'keepalive', `${lease}`, '--json', ...endpoints]);
+  await using keeper = conclave(['lease', 'renew', `${lease}`, '--json', ...endpoints]);
   await keeper.line(/"id"/, waitTimeoutMs);
   // This lease starts after the first renewal. The other one can only outlive it by being renewed again.
   const { lease: unattended } = await perform(client, { type: 'leaseGrant', ttlMs });
@@ -140,15 +140,15 @@ test('lease keepalive renews the lease until it is interrupted', { timeout }, as
   await waitForDeletion('kept');
 });
 
-test('lock list and inspect show holders and waiters, and release --force revokes a lock', {
+test('locks list and inspect show holders and waiters, and revoke takes the lock away', {
   timeout,
 }, async () => {
-  await using holder = conclave(['lock', 'stuck', '--json', ...endpoints]);
+  await using holder = conclave(['lock', 'stuck', '--hold', '--json', ...endpoints]);
   const { fence } = (await waitForGrant(holder)) as { fence: number };
-  await using next = conclave(['lock', 'stuck', '--json', ...endpoints]);
+  await using next = conclave(['lock', 'stuck', '--hold', '--json', ...endpoints]);
   let info: Record<string, unknown> = {};
   await waitFor(
-    async () => (info = await json('lock', 'inspect', 'stuck'))['waiting'] === 1,
+    async () => (info = await json('locks', 'inspect', 'stuck'))['waiting'] === 1,
     waitTimeoutMs,
     () => 'the lock has no waiter',
   );
@@ -156,64 +156,69 @@ test('lock list and inspect show holders and waiters, and release --force revoke
   const [first] = info['holders'] as { fence: number; mode: string; metadata: Record<string, string> }[];
   assert.deepEqual([first?.fence, first?.mode, first?.metadata['program']], [fence, 'exclusive', 'conclave lock']);
   assert.match(
-    (await run('lock', 'inspect', 'stuck')).stdout,
+    (await run('locks', 'inspect', 'stuck')).stdout,
     /^lock stuck\n.*\nholds .*program='conclave lock'\nwaits /,
   );
-  const { locks } = await json('lock', 'list');
+  const { locks } = await json('locks', 'list');
   const listed = (locks as { name: string; holder: { fence: number } | null }[]).find(({ name }) => name === 'stuck');
   assert.deepEqual(
     [listed?.holder?.fence, Object.keys(listed ?? {})],
     [fence, ['name', 'holder', 'holding', 'waiting', 'delayed']],
   );
   const refused = await runForExitCodes(
-    ['lock', 'release', 'stuck'],
-    ['lock', 'release', 'stuck', '--force', '--fence', `${fence - 1}`],
-    ['lock', 'release', 'unheld', '--force'],
+    ['lock', 'revoke', 'stuck'],
+    ['locks', 'revoke', 'stuck', '--fence', `${fence - 1}`],
+    ['locks', 'revoke', 'unheld'],
   );
   assert.deepEqual(refused, [2, 1, 1]);
-  const released = await json('lock', 'release', 'stuck', '--force', '--now', '--reason', 'it hangs');
+  const released = await json('locks', 'revoke', 'stuck', '--now', '--reason', 'it hangs');
   assert.deepEqual(released, { name: 'stuck', fence, revoked: true, delayMs: 0 });
   assert.ok(((await waitForGrant(next))['fence'] as number) > fence);
   assert.deepEqual(await holder.waitForExit(waitTimeoutMs), { code: 6, signal: null }, holder.output());
-  const shown = await json('lock', 'inspect', 'stuck');
+  const shown = await json('locks', 'inspect', 'stuck');
   assert.equal((shown['past'] as { end: string }[])[0]?.end, 'revoked');
   next.signal('SIGINT');
   assert.equal((await next.waitForExit(waitTimeoutMs)).code, 0);
 });
 
 test('shared locks, multiple locks and semaphores admit exactly the allowed holders', { timeout }, async () => {
-  const hold = (...args: string[]): Child => conclave(['lock', ...args, '--json', ...endpoints]);
+  const hold = (...args: string[]): Child => conclave(['lock', ...args, '--hold', '--json', ...endpoints]);
   await using reader = hold('--shared', 'table');
   await using other = hold('--shared', 'table');
   await Promise.all([waitForGrant(reader), waitForGrant(other)]);
   assert.deepEqual(
-    await runForExitCodes(['lock', '--try', 'table'], ['lock', 'table', 'free', '--hold', '--wait-ms', '50']),
+    await runForExitCodes(
+      ['lock', '--max-wait=0', 'table', '--hold'],
+      ['lock', 'table', 'free', '--hold', '--max-wait', '50ms'],
+    ),
     [1, 1],
   );
-  await using both = hold('a', 'b', '--hold');
+  await using both = hold('a', 'b');
   const { names } = await waitForGrant(both);
   assert.deepEqual(names, ['a', 'b']);
-  assert.deepEqual(await runForExitCodes(['lock', '--try', 'a'], ['lock', '--try', 'b']), [1, 1]);
+  assert.deepEqual(
+    await runForExitCodes(['lock', '--max-wait=0', 'a', '--hold'], ['lock', '--max-wait=0', 'b', '--hold']),
+    [1, 1],
+  );
   await using two = hold('--permits', '3', '--count', '2', 'pool');
   await waitForGrant(two);
   const program = [process.execPath, '--eval', 'process.stdout.write(process.env.CONCLAVE_LOCK)'];
-  const one = await runConclave(['lock', '--try', '--permits', '3', 'pool', ...endpoints, '--', ...program]);
+  const one = await runConclave(['lock', '--max-wait=0', '--permits', '3', 'pool', ...endpoints, '--', ...program]);
   assert.deepEqual([one.code, one.stdout], [0, 'pool']);
   const codes = await runForExitCodes(
-    ['lock', '--try', '--permits', '3', '--count', '2', 'pool'],
-    ['lock', '--permits', '3', '--count', '4', 'pool'],
-    ['lock', '--permits', '3', '--shared', 'pool'],
-    ['lock', '--count', '1', 'pool'],
+    ['lock', '--max-wait=0', '--permits', '3', '--count', '2', 'pool', '--hold'],
+    ['lock', '--permits', '3', '--count', '4', 'pool', '--hold'],
+    ['lock', '--permits', '3', '--shared', 'pool', '--hold'],
+    ['lock', '--count', '1', 'pool', '--hold'],
     ['lock', '--force', 'c'],
-    ['lock', '--try', 'a', 'c', '--hold'],
-    ['lock', '--wait-ms', '0', 'c', 'b', '--hold'],
-    ['elect', '--wait-ms', '0', 'e', 'v'],
+    ['lock', '--max-wait=0', 'a', 'c', '--hold'],
+    ['lock', '--max-wait', '0', 'c', 'b', '--hold'],
+    ['elect', '--max-wait', '0', 'e', 'v', '--hold'],
   );
   assert.deepEqual(codes, [1, 2, 2, 2, 2, 1, 1, 2]);
   for (const free of [
-    ['--try', 'c', 'd'],
-    ['--wait-ms', '0', 'c', 'd'],
-    ['--wait-ms', '0', 'c'],
+    ['--max-wait=0', 'c', 'd'],
+    ['--max-wait', '0', 'c'],
   ]) {
     assert.equal((await runConclave(['lock', ...free, ...endpoints, '--', 'true'])).code, 0, free.join(' '));
   }
@@ -221,30 +226,22 @@ test('shared locks, multiple locks and semaphores admit exactly the allowed hold
   assert.deepEqual([several.code, several.stdout], [0, 'c\nd']);
 });
 
-test('release --force --all revokes all shared holders, and inspect still shows their metadata', {
+test('revoke needs the fence of one of several holders, and inspect still shows their metadata', {
   timeout,
 }, async () => {
   const session = await client.session({ ttlMs: 60_000, metadata: { ...noDefaults, app: 'reports' } });
   const holds = await Promise.all([1, 2].map(async () => client.lock('readers', { session, mode: 'shared' })));
-  assert.deepEqual(
-    await runForExitCodes(
-      ['lock', 'release', 'readers', '--force'],
-      ['lock', 'release', 'readers', '--force', '--all', '--fence', '1'],
-    ),
-    [2, 2],
-  );
-  const { released } = await json('lock', 'release', 'readers', '--force', '--all', '--now');
-  const fences = holds.map(({ fence }) => fence).toSorted((a, b) => a - b);
-  assert.deepEqual(
-    released,
-    fences.map((fence) => ({ fence, delayMs: 0 })),
-  );
-  const { past } = (await json('lock', 'inspect', 'readers')) as { past: { metadata: Record<string, string> }[] };
+  assert.deepEqual(await runForExitCodes(['locks', 'revoke', 'readers']), [2]);
+  for (const { fence } of holds) {
+    const revoked = await json('locks', 'revoke', 'readers', '--fence', `${fence}`, '--now');
+    assert.deepEqual(revoked, { name: 'readers', fence, revoked: true, delayMs: 0 });
+  }
+  const { past } = (await json('locks', 'inspect', 'readers')) as { past: { metadata: Record<string, string> }[] };
   assert.deepEqual(
     past.map(({ metadata }) => metadata),
     [{ app: 'reports' }, { app: 'reports' }],
   );
-  assert.deepEqual(await runForExitCodes(['lock', 'release', 'readers', '--force', '--all']), [1]);
+  assert.deepEqual(await runForExitCodes(['locks', 'revoke', 'readers']), [1]);
   await session.close();
 });
 
@@ -254,8 +251,8 @@ test('an empty or duplicate name exits with 2, and an overlong name with 5', { t
     ['lock', ''],
     ['lock', 'a', 'a', '--hold'],
     ['elect', '', 'v'],
-    ['lock', long],
-    ['elect', long, 'v'],
+    ['lock', long, '--hold'],
+    ['elect', long, 'v', '--hold'],
   );
   assert.deepEqual(codes, [2, 2, 2, 5, 5]);
 });
@@ -265,15 +262,15 @@ test('control characters in names and metadata are escaped in the output', { tim
   const lock = await client.lock('evil\u001b[31m\nforged', { session });
   await client.put('evil\u001b[31m', 'a\nb', { lease: session.id });
   const shown = await Promise.all([
-    run('lock', 'list'),
-    run('lock', 'inspect', lock.name),
+    run('locks', 'list'),
+    run('locks', 'inspect', lock.name),
     run('session', 'list'),
-    run('session', 'show', `${session.id}`),
-    run('list', '--prefix', 'evil'),
-    run('lock', 'release', lock.name, '--force', '--fence', '1000000'),
-    run('lock', lock.name, '--try'),
+    run('session', 'inspect', `${session.id}`),
+    run('list', 'evil'),
+    run('locks', 'revoke', lock.name, '--fence', '1000000'),
+    run('lock', lock.name, '--max-wait=0', '--hold'),
   ]);
-  await using holder = conclave(['lock', `another ${lock.name}`, ...endpoints]);
+  await using holder = conclave(['lock', `another ${lock.name}`, '--hold', ...endpoints]);
   const line = await holder.line(/^acquired /, waitTimeoutMs);
   for (const text of [line, ...shown.map(({ stderr, stdout }) => `${stdout}\n${stderr}`)]) {
     assert.ok(
@@ -291,7 +288,7 @@ test('control characters in names and metadata are escaped in the output', { tim
 
 test('a missing command after -- is a usage error, and SIGHUP releases the lock', { timeout }, async () => {
   assert.equal((await runConclave(['lock', 'hup', ...endpoints, '--'])).code, 2);
-  await using holder = conclave(['lock', 'hup', '--json', ...endpoints]);
+  await using holder = conclave(['lock', 'hup', '--hold', '--json', ...endpoints]);
   await waitForGrant(holder);
   holder.signal('SIGHUP');
   assert.deepEqual(await holder.waitForExit(waitTimeoutMs), { code: 0, signal: null }, holder.output());
@@ -303,7 +300,7 @@ test('a missing command after -- is a usage error, and SIGHUP releases the lock'
 test('a command exits silently with 141 when its stdout is closed', { timeout }, async () => {
   // The TTL allows for a slow start on a busy machine. The command prints a line every third of the TTL.
   const { lease } = await perform(client, { type: 'leaseGrant', ttlMs: 9_000 });
-  const args = conclaveArguments(['lease', 'keepalive', `${lease}`, '--json', ...endpoints]);
+  const args = conclaveArguments(['lease', 'renew', `${lease}`, '--json', ...endpoints]);
   const line = [process.execPath, ...args].map((word) => `'${word}'`).join(' ');
   await using piped = new Child(['-c', `{ ${line}; echo "code $?" >&2; } | head -n 1`], { program: 'sh' });
   assert.equal((await piped.waitForExit(waitTimeoutMs)).code, 0);
@@ -323,7 +320,7 @@ test('a closed stderr does not change the exit code', {
   assert.equal(readOutput(unread, 'stdout'), 'code 2');
 });
 
-test('--try reports unavailability, not contention, if the cluster stops responding', {
+test('--max-wait 0 reports unavailability, not contention, if the cluster stops responding', {
   timeout,
 }, async () => {
   await using proxied = await ProcessCluster.start({ proxied: 'everything' });
@@ -331,7 +328,7 @@ test('--try reports unavailability, not contention, if the cluster stops respond
   // Delayed responses leave time to pause the followers between opening the session and requesting the lock.
   for (const proxy of proxied.clientProxies.values()) proxy.set({ delayMs: 1_000 }, 'backward');
   const urls = proxied.advertisedEndpoints.join(',');
-  await using trying = conclave(['lock', 'x', '--try', '--timeout-ms', '12000', '--endpoints', urls]);
+  await using trying = conclave(['lock', 'x', '--hold', '--max-wait=0', '--timeout', '12s', '--endpoints', urls]);
   await waitFor(
     async () => {
       const { leases } = await perform(watcher, { type: 'leases', after: 0, limit: 0 });
@@ -346,13 +343,13 @@ test('--try reports unavailability, not contention, if the cluster stops respond
   assert.doesNotMatch(trying.output(), /not acquired/);
 });
 
-test('without a quorum, lock, lock --try and elect exit with 3 after --timeout-ms', { timeout }, async () => {
+test('without a quorum, lock, lock --max-wait 0 and elect exit with 3 after --timeout', { timeout }, async () => {
   using _paused = cluster.pause(...(await cluster.followers()));
   assert.deepEqual(
     await runForExitCodes(
-      ['lock', 'x', '--try', '--timeout-ms', '1000'],
-      ['lock', 'x', '--timeout-ms', '1000'],
-      ['elect', 'x', 'v', '--timeout-ms', '1000'],
+      ['lock', 'x', '--hold', '--max-wait=0', '--timeout', '1s'],
+      ['lock', 'x', '--hold', '--timeout', '1s'],
+      ['elect', 'x', 'v', '--hold', '--timeout', '1s'],
     ),
     [3, 3, 3],
   );

@@ -38,33 +38,33 @@ test('commands show the principal and process of a holder, and the log does afte
   const lock = await admin.lock('invoices');
   const { session } = lock.guard().holder;
   const client = `host=${self.host} pid=${self.pid} program=${self.program}`;
-  for (const line of ['lock inspect invoices', 'lock list', 'session list']) {
+  for (const line of ['locks inspect invoices', 'locks list', 'session list']) {
     const output = await run(line);
     assert.ok(output.includes(' PRINCIPAL CLIENT\n') && output.includes(` root ${client}`), output);
   }
-  const { holder } = JSON.parse(await run('lock list --json')).locks[0];
+  const { holder } = JSON.parse(await run('locks list --json')).locks[0];
   assert.deepEqual([holder.owner, holder.metadata], ['root', self]);
-  await run('lock release invoices --force --now');
+  await run('locks revoke invoices --now');
   const logged = await waitForLog('revoked a lock');
   assert.deepEqual([logged['session'], logged['principal'], logged['metadata']], [session, 'root', self]);
 });
 
 test('a label cannot pass for the principal', async () => {
   await using session = await admin.session({ metadata: { host: '', pid: '', program: 'a b=c', principal: 'ana' } });
-  assert.match(await run(`session show ${session.id}`), /\nprincipal root\nclient program='a b=c' principal=ana$/);
+  assert.match(await run(`session inspect ${session.id}`), /\nprincipal root\nclient program='a b=c' principal=ana$/);
 });
 
-test('without `sessions read`, lock inspect shows only the principal and is denied nothing', async () => {
+test('without `sessions read`, locks inspect shows only the principal and is denied nothing', async () => {
   await using _held = await admin.lock('payroll');
   const token = await cluster.tokenFor('reader', 'locks read *');
-  const output = await run('lock inspect payroll', { CONCLAVE_TOKEN: token, CONCLAVE_TOKEN_FILE: '' });
+  const output = await run('locks inspect payroll', { CONCLAVE_TOKEN: token, CONCLAVE_TOKEN_FILE: '' });
   assert.match(output, /\nholds .* root$/);
   assert.doesNotMatch(cluster.log.join(''), /sessions read/);
 });
 
 test('conclave lock names its command without the arguments, and the log names it after a crash', async () => {
   const env = { ...environment, CONCLAVE_METADATA: 'host=runner-7,build=42' };
-  await using child = conclave(['lock', 'backup', '--ttl-ms', '3000', '--', '/bin/sleep', '86400'], { env });
+  await using child = conclave(['lock', 'backup', '--ttl', '3s', '--', '/bin/sleep', '86400'], { env });
   await child.line(/^acquired /, waitTimeoutMs);
   const metadata = { host: 'runner-7', pid: `${child.pid}`, program: 'conclave lock -- sleep', build: '42' };
   const [holder] = (await inspectLock(admin, 'backup')).holders;

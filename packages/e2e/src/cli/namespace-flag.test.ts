@@ -54,15 +54,15 @@ test('documents and jobs in a namespace are those of the application', { timeout
 test('locks in a namespace are those of the application, also for a nested command', { timeout }, async () => {
   await using _outside = await root.lockAll(['a', 'z']);
   const held = await shop.lock('b');
-  const list = conclaveArguments(['lock', 'list', '--json']);
+  const list = conclaveArguments(['locks', 'list', '--json']);
   const { stdout } = await run('lock c --namespace shop/ --', undefined, process.execPath, ...list);
   const { locks } = JSON.parse(stdout) as { locks: { name: string }[] };
   assert.deepEqual(
     locks.map(({ name }) => name),
     ['b', 'c'],
   );
-  assert.match((await run('lock inspect b', 'shop/')).stdout, new RegExp(`^lock b\\n.*\\nholds .* ${held.fence} `));
-  assert.equal((await run('lock release b --force --now', 'shop/')).code, 0);
+  assert.match((await run('locks inspect b', 'shop/')).stdout, new RegExp(`^lock b\\n.*\\nholds .* ${held.fence} `));
+  assert.equal((await run('locks revoke b --now', 'shop/')).code, 0);
 });
 
 test('a namespace in the name of a document or job gets a warning, but a known name does not', {

@@ -69,17 +69,15 @@ test('a failed command is not rerun: the first invocation exits with its code, a
   assert.equal((await runConclave(['once', 'broken', ...endpoints])).code, 2);
 });
 
-test('--forget allows the command to run again', { timeout }, async () => {
+test('deleting the outcome allows the command to run again', { timeout }, async () => {
   assert.equal((await once('again', 'exit 7')).code, 7);
-  const forget = ['once', 'again', '--forget', '--json', ...endpoints];
-  assert.deepEqual(JSON.parse((await runConclave(forget)).stdout), { name: 'again', forgotten: true });
+  assert.equal((await runConclave(['delete', 'jobs/once/again', ...endpoints])).code, 0);
   assert.equal((await once('again', 'exit 0')).code, 0);
-  assert.equal((await runConclave([...forget, '--', 'true'])).code, 2);
 });
 
 test('a waiting invocation reruns the command if the first one is killed', { timeout }, async () => {
   const script = 'echo attempt $CONCLAVE_ATTEMPT; test $CONCLAVE_ATTEMPT = 2 || exec sleep 20 >&- 2>&-';
-  const args = ['once', 'job', '--ttl-ms', '2000', ...endpoints, '--', 'sh', '-c', script];
+  const args = ['once', 'job', '--ttl', '2s', ...endpoints, '--', 'sh', '-c', script];
   await using first = conclave(args);
   await first.line(/attempt 1/, waitTimeoutMs);
   await using second = conclave(args);

@@ -63,7 +63,7 @@ for (const command of ['lock', 'elect'] as const) {
       const name = `${command}-${index}`;
       const file = join(directory.path, name);
       const args = command === 'lock' ? ['lock', name] : ['elect', name, 'host-a'];
-      const timingFlags = ['--ttl-ms', `${ttlMs}`, '--kill-after-ms', `${killAfterMs}`];
+      const timingFlags = ['--ttl', `${ttlMs}ms`, '--kill-after', `${killAfterMs}ms`];
       const urls = cluster.advertisedEndpoints;
       const endpoints = ['--endpoints', urls.join(',')];
       await using holder = conclave([...args, ...timingFlags, ...endpoints, '--', ...script(behavior, file)], {

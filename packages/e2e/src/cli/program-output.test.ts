@@ -51,7 +51,7 @@ test('list --json shows non-UTF-8 keys in base64, which get accepts', async () =
 test('destructive commands reject an empty argument', async () => {
   for (const args of [
     ['delete', '--prefix', ''],
-    ['lock', 'release', 'k', '--force', '--fence', ''],
+    ['locks', 'revoke', 'k', '--fence', ''],
     ['config', 'rollback', 'd', '--to', ''],
   ]) {
     const { code } = await runConclave(args, { env: cluster.environment });

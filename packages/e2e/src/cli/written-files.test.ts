@@ -99,7 +99,7 @@ test('a backup rejected by the cluster is not reported as a permission error', {
   await using client = await cluster.connect();
   const other = saveSnapshot(client);
   await other.next();
-  const { code, stderr } = await runConclave(['snapshot', 'save', file('second'), '--timeout-ms', '500', ...endpoints]);
+  const { code, stderr } = await runConclave(['snapshot', 'save', file('second'), '--timeout', '500ms', ...endpoints]);
   await other.return();
   assert.equal(code, 3);
   assert.match(stderr, /backup/);
@@ -118,7 +118,7 @@ test('no command uses a directory that another user planted, and root does not t
   chmodSync(file('shared'), 0o1777);
   const member = ['--id', '1', '--cluster', 'c', '--member', '1=ws://127.0.0.1:1,ws://127.0.0.1:2'];
   const commands = [
-    ['certs', 'create', '--ca', planted, 'localhost'],
+    ['cert', 'create', planted, 'localhost'],
     ['dev', '--secure', '--data', planted],
     ['snapshot', 'schedule', planted, '--once', ...endpoints],
     ['server', '--data', join(planted, 'data'), ...member],

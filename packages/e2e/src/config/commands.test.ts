@@ -111,10 +111,10 @@ test('schema and policy change only their own settings, and the last --clear rem
   writeFileSync(join(cwd, 'document.json'), '{"flags":{}}');
   assert.match((await run('schema settings document.json', 1)).stderr, /is not a supported keyword/);
   await run('schema settings schema.json');
-  assert.match((await run('policy settings --bake-ms 5', 2)).stderr, /--steps is required/);
+  assert.match((await run('policy settings --bake 5ms', 2)).stderr, /--steps is required/);
   assert.match((await run('policy settings --steps 5%', 1)).stderr, /\/rollout\/steps: must end with 100%/);
   await run('policy settings --steps 5%,100% --approval reviewer');
-  await run('policy settings --bake-ms 5');
+  await run('policy settings --bake 5ms');
   const rollout = { steps: ['5%', '100%'], bakeMs: 5, maxFailedPercent: 5 };
   assert.deepEqual((await json('policy settings'))['policy'], { schema, approval: 'reviewer', rollout });
   await run('policy settings --clear');

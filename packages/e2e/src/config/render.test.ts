@@ -147,7 +147,7 @@ test('a broken value fails nginx -t on the canary and reaches no other host', { 
       const wait = 'while kill -0 $old 2>&-; do sleep 0.05; done';
       const reload = `old=$(ps -o pid= --ppid "$(cat nginx.pid)") && ${nginx} -s reload && ${wait}`;
       const flags = ['--check', `printf x >> checks; ${nginx} -t`, '--reload', reload];
-      flags.push('--health', `curl -fsS --noproxy '*' http://127.0.0.1:${ports[index]}`, '--id', `web-${index}`);
+      flags.push('--health', `curl -fsS --noproxy '*' http://127.0.0.1:${ports[index]}`, '--instance', `web-${index}`);
       children.push(host.start(...flags, ...(index === 0 ? ['--label', 'tier=canary'] : [])));
     }
     await until('instances are missing', async () => (await listInstances(client, 'proxy')).length === 3);

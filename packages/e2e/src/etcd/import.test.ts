@@ -39,7 +39,7 @@ describe('import-etcd', { skip: requires('etcd', 'openssl') }, () => {
 
   const run = async (...args: string[]): Promise<CommandResult> => runConclave(args, { env: cluster.environment });
   const runImport = async (prefix: string, ...flags: string[]): Promise<CommandResult> =>
-    run('import-etcd', '--from', server.url, '--prefix', prefix, ...flags);
+    run('import-etcd', server.url, '--prefix', prefix, ...flags);
   const put = async (key: string | Buffer, value: string | Buffer, lease = '0'): Promise<unknown> =>
     etcd.kv.put({ key: Buffer.from(key), value: Buffer.from(value), lease });
   const grant = async (TTL: number, ID = '0'): Promise<string> => (await etcd.leaseClient.leaseGrant({ TTL, ID })).ID;
@@ -71,7 +71,7 @@ describe('import-etcd', { skip: requires('etcd', 'openssl') }, () => {
     });
     await once(relay.listen(0, '127.0.0.1'), 'listening');
     const from = `http://127.0.0.1:${(relay.unref().address() as AddressInfo).port}`;
-    await using child = conclave(['import-etcd', '--from', from, '--prefix', prefix], { env: cluster.environment });
+    await using child = conclave(['import-etcd', from, '--prefix', prefix], { env: cluster.environment });
     const [resume] = await once(relay, 'stall', { signal: AbortSignal.timeout(waitTimeoutMs) });
     await meanwhile(child);
     resume();
@@ -161,7 +161,7 @@ describe('import-etcd', { skip: requires('etcd', 'openssl') }, () => {
 
   test('an error names a value that is too large, a prefix without keys, or a source that is not etcd', async () => {
     await put('large/value', Buffer.alloc(limits.maxValueBytes + 1));
-    const from = async (url: string): Promise<CommandResult> => run('import-etcd', '--from', url, '--prefix', 'none/');
+    const from = async (url: string): Promise<CommandResult> => run('import-etcd', url, '--prefix', 'none/');
     for (const [{ code, stderr }, expectedCode, message] of [
       [await runImport('large/'), 5, /cannot import large\/value: the value has 1572865 bytes, the limit is 1572864/],
       [await runImport('typo/'), 1, /etcd has no keys that start with typo\//],
@@ -203,11 +203,11 @@ describe('import-etcd', { skip: requires('etcd', 'openssl') }, () => {
     await admin.auth.authEnable();
 
     const attempt = async (...flags: string[]): Promise<CommandResult> =>
-      run('import-etcd', '--from', secure.url, '--prefix', 'secure/', ...flags);
-    const certificate = ['--from-ca', ca, '--from-cert', cert, '--from-key', key];
-    const user = (password: string): string[] => ['--from-user', 'root', '--from-password-file', write('pw', password)];
+      run('import-etcd', secure.url, '--prefix', 'secure/', ...flags);
+    const certificate = ['--etcd-ca', ca, '--etcd-cert', cert, '--etcd-key', key];
+    const user = (password: string): string[] => ['--etcd-user', 'root', '--etcd-password-file', write('pw', password)];
     assert.match((await attempt()).stderr, /cannot read from etcd at .*certificate/);
-    assert.match((await attempt('--from-ca', ca)).stderr, /cannot read from etcd at .*certificate/);
+    assert.match((await attempt('--etcd-ca', ca)).stderr, /cannot read from etcd at .*certificate/);
     assert.match((await attempt(...certificate, ...user('wrong'))).stderr, /etcdserver: authentication failed/);
     const { code, stderr } = await attempt(...certificate, ...user('secret\n'));
     assert.equal(code, 0, stderr);

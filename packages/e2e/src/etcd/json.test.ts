@@ -46,7 +46,7 @@ test('large values, events and ranges arrive whole', async () => {
 
 test('a request that is too large, too deep, too complex or ambiguous is refused', async () => {
   const tooManyFields =
-    'the request has too many fields; the limit is 65536. It grows with `conclave quota set --cluster --txn-ops N`';
+    'the request has too many fields; the limit is 65536. It grows with `conclave quota set --txn-ops N`';
   const refusals: readonly (readonly [body: string, message: string])[] = [
     [`{"key": "${'A'.repeat(3_200_000)}"}`, 'etcdserver: request is too large'],
     [`{"unknown": ${'['.repeat(100_000)}`, 'JSON may have at most 64 levels'],

@@ -56,7 +56,7 @@ test('Kubernetes moves from etcd, and keeps working while each member is killed 
   const [setup = ''] = codeBlocks('Kubernetes');
   const env = { ...cluster.environment, CONCLAVE_TOKEN: credentials };
   await runScript(setup, env);
-  const { code, stderr } = await runConclave(['import-etcd', '--from', etcd.url, '--prefix', '/registry/'], { env });
+  const { code, stderr } = await runConclave(['import-etcd', etcd.url, '--prefix', '/registry/'], { env });
   assert.deepEqual([code, stderr], [0, '']);
 
   await using server = await startKubeApiserver({

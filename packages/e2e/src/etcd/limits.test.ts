@@ -43,7 +43,7 @@ let token: string;
 
 before(async () => {
   mock.timers.enable({ apis: ['setInterval'] });
-  cluster = await SecureCluster.start({ member: { etcd: true, memoryBudgetMib: 1_024, noThrottle: true } });
+  cluster = await SecureCluster.start({ member: { etcd: true, memoryBudgetMib: 1_024, throttle: false } });
   pools = cluster.member(1).member.admission.pools;
   token = await cluster.tokenFor('hostile', 'keys read,write *');
   for (let i = 0; i < 12; i++) await cluster.admin.put(`large/${i}`, 'x'.repeat(mebibyte));
@@ -348,7 +348,7 @@ test('a list takes the room that is left, and fails if it can never fit or has w
   using client = dial();
   const range = protobuf({ 1: 'large/', 2: 'large0' });
   const ranges = repeat(protobuf({ 2: protobuf({ 1: range }) }), 9);
-  assert.match(await client.call(paths.txn, ranges), /^8 the response exceeds 100663296 bytes: .*--memory-budget-mib$/);
+  assert.match(await client.call(paths.txn, ranges), /^8 the response exceeds 100663296 bytes: .*--memory-budget$/);
   const taken = pools.lists.open({ client: '@hostile', connection: 1 });
   taken.add(pools.lists.limits.total / 2);
   const call = client.start(paths.range).end(range);

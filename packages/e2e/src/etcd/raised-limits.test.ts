@@ -40,7 +40,7 @@ test('the largest value needs a raised quota, and stays readable after the quota
   const value = Buffer.alloc(requestBytes.max, 7);
   for (const size of [requestBytes.initial + 1, value.length])
     await assert.rejects(etcd.put('large').value(value.subarray(0, size)).exec(), /etcdserver: request is too large$/);
-  await until(() => cluster.member(follower).output().includes('quota set --cluster --request-bytes'));
+  await until(() => cluster.member(follower).output().includes('quota set --request-bytes'));
   await allow({ requestBytes: value.length });
   const { header } = await etcd.put('large').value(value);
   assert.equal((await etcd.put('large').value(value).getPrevious()).value.length, value.length);

@@ -35,7 +35,7 @@ test('members that are low on disk space accept deletes but no puts until space 
   const rejection = await waitForNoSpace(client);
   assert.match(rejection.message, /disk space is low/);
   for (const id of cluster.ids) {
-    const flags = ['--endpoints', cluster.endpoint(id), '--timeout-ms', '1000'];
+    const flags = ['--endpoints', cluster.endpoint(id), '--timeout', '1s'];
     const put = await runConclave(['put', 'k', 'v', ...flags]);
     assert.equal(put.code, 5, put.stderr);
     assert.match(put.stderr, /disk space is low/);

@@ -7,7 +7,7 @@ tls:
 etcd: { enabled: true, clientCaSecret: etcd-ca }
 clusterDomain: k8s.example
 extraHosts: [locks.example]
-extraEnv: [{ name: CONCLAVE_ELECTION_MS, value: '2000' }]
+extraEnv: [{ name: CONCLAVE_ELECTION_TIMEOUT, value: '2s' }]
 storage: { size: 1Ti, className: ssd }
 antiAffinity: preferred
 nodeSelector: { pool: '1' }

@@ -12,7 +12,7 @@ import { stablePorts } from '@conclave/harness/processes/stable-ports';
 import { waitFor } from '@conclave/harness/processes/wait-for';
 
 const timeout = 120_000;
-const timingFlags = ['--heartbeat-ms', '50', '--election-ms', '500', '--log-level', 'warn'];
+const timingFlags = ['--heartbeat-interval', '50ms', '--election-timeout', '500ms', '--log-level', 'warn'];
 
 /** A cluster that is restored from a backup of a `ProcessCluster`. Its member IDs are those after a replacement. */
 class RestoredCluster implements AsyncDisposable {
@@ -253,7 +253,7 @@ test('snapshot and data commands explain a bad file or directory and use the rig
   assert.equal((JSON.parse(damaged) as { intact: boolean }).intact, false);
 });
 
-test('cluster set changes lease reads and retention, and status and cluster show the settings', {
+test('cluster set changes lease reads and retention, and status and cluster inspect show the settings', {
   timeout,
 }, async () => {
   await using cluster = await ProcessCluster.start();
@@ -276,7 +276,7 @@ test('cluster set changes lease reads and retention, and status and cluster show
       );
     }
     assert.match(await run('status'), new RegExp(`lease reads ${wanted}`));
-    const { clusterId, history, level, ...shown } = JSON.parse(await run('cluster', '--json')) as {
+    const { clusterId, history, level, ...shown } = JSON.parse(await run('cluster', 'inspect', '--json')) as {
       readonly clusterId: string;
       readonly history: { readonly oldest: number; readonly ms: number };
       readonly level: number;
@@ -288,8 +288,8 @@ test('cluster set changes lease reads and retention, and status and cluster show
     assert.deepEqual([history.oldest, history.ms], [0, 86_400_000]);
   }
   const rules = [
-    '--history-ms',
-    '3600000',
+    '--history-age',
+    '1h',
     '--history-revisions',
     '0',
     '--extended-prefix',
@@ -298,7 +298,7 @@ test('cluster set changes lease reads and retention, and status and cluster show
     'b/',
   ];
   await run('cluster', 'set', ...rules);
-  const { history } = JSON.parse(await run('cluster', '--json')) as { readonly history: object };
+  const { history } = JSON.parse(await run('cluster', 'inspect', '--json')) as { readonly history: object };
   const extended = { prefixes: [{ prefix: 'a/' }, { prefix: 'b/' }], ms: 7_776_000_000, changes: 50_000 };
   assert.deepEqual(history, { oldest: 0, ms: 3_600_000, revisions: 0, bytes: 1_073_741_824, extended });
   const wrong = await runConclave(['cluster', 'set', '--lease-reads', 'maybe'], { env: cluster.environment });

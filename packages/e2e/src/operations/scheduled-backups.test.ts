@@ -23,9 +23,9 @@ test('scheduled backups are verified by a restore and rotated, and a failed back
   });
   const endpoint = `ws://127.0.0.1:${member.clientPort}`;
   const backups = join(directory.path, 'backups');
-  const paths = ['--scratch', directory.path, '--data', join(directory.path, 'member')];
+  const paths = ['--data', join(directory.path, 'member')];
   const runBackup = async (): Promise<{ code: number | null; stdout: string }> =>
-    runConclave(['snapshot', 'schedule', backups, '--once', '--keep', '2', '--json', '--timeout-ms', '5000', ...paths]);
+    runConclave(['snapshot', 'schedule', backups, '--once', '--keep', '2', '--json', '--timeout', '5s', ...paths]);
   const listBackups = (): string[] => readdirSync(backups).filter((name) => name.endsWith('.snapshot'));
   {
     await using client = await connect({ endpoints: [endpoint], identity: 'idempotency-key' });

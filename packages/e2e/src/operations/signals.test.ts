@@ -66,7 +66,7 @@ async function planMember(name: string) {
       () => '',
     );
   return {
-    args: ['server', '--data', path(name), ...founding, '--election-ms', '100', '--heartbeat-ms', '20'],
+    args: ['server', '--data', path(name), ...founding, '--election-timeout', '100ms', '--heartbeat-interval', '20ms'],
     ready: async () => until('the member is ready', async () => (await get('/readyz')) !== ''),
     hasMetric: async (pattern: RegExp) => pattern.test(await get('/metrics')),
     /** Makes the member write a log line. */
@@ -144,7 +144,7 @@ test('a command that has filled standard error is still stopped when its lock is
     script,
   ]);
   const pid = Number(await holder.line(/^\d+$/, waitTimeoutMs));
-  assert.equal((await runConclave(['lock', 'release', 'loud', '--force', ...endpoints])).code, 0);
+  assert.equal((await runConclave(['locks', 'revoke', 'loud', ...endpoints])).code, 0);
   await until('the command has ended', () => !isRunning(pid));
 });
 

@@ -18,7 +18,7 @@ const seconds = 1.5;
 /** Starts a cluster with data for the attacks to read. */
 export async function startTarget(): Promise<ProcessCluster> {
   // The election timeout is far above the delays of a busy machine, and far below those of a successful attack.
-  const env = { CONCLAVE_MEMORY_BUDGET_MIB: `${budgetMib}` };
+  const env = { CONCLAVE_MEMORY_BUDGET: `${budgetMib}MiB` };
   const cluster = await ProcessCluster.start({ heartbeatMs: 100, electionMs: 3_000, env, etcd: true });
   await fillStore(cluster);
   return cluster;

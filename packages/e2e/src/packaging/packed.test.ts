@@ -326,9 +326,9 @@ for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
   test(`${signal} to npx removes a waiter, stops a command that ignores SIGTERM, and releases the lock`, async () => {
     await using client = await connect();
     const script = 'trap "echo terminated" TERM; echo started; while :; do sleep 1; done';
-    await using holder = npx('lock', signal, '--ttl-ms', '300000', '--kill-after-ms', '1000', '--', 'sh', '-c', script);
+    await using holder = npx('lock', signal, '--ttl', '5m', '--kill-after', '1s', '--', 'sh', '-c', script);
     await holder.line(/^started$/, readyTimeoutMs);
-    await using waiter = npx('lock', signal, '--ttl-ms', '300000', '--', 'true');
+    await using waiter = npx('lock', signal, '--ttl', '5m', '--', 'true');
     await waitFor(
       async () => (await inspectLock(client, signal))?.waiting === 1,
       readyTimeoutMs,

@@ -41,7 +41,7 @@ test('enforce lists the members and admins, and changes nothing without confirma
 
 test('commands present the token, and exit with 7 if it is refused or lacks a permission', async () => {
   const token = await cluster.tokenFor('nobody');
-  for (const line of ['put a 1', 'check', 'lock a -- true', 'snapshot save denied', 'bench put --seconds 1']) {
+  for (const line of ['put a 1', 'check', 'lock a -- true', 'snapshot save denied', 'bench put --duration 1s']) {
     assert.match(await run(line, 7, token), /nobody lacks the permission/);
   }
   assert.match(await run('status', 7, 'wrong'), /UNAUTHENTICATED[^]*--token-file/);
@@ -131,7 +131,7 @@ test('quota shows usage and limits, and rejects flags that do not apply', async 
   await admin.put('small/a', 'xyz');
   assert.match(await run('quota set --prefix small/ --bytes 1KiB'), /small\/ +keys +1 +none\n.* bytes +10 +1024/);
   assert.match(await run('quota list --principal root'), /root +connections +[1-9]\d* on member 1 +2000/);
-  assert.match(await run('quota set --prefix small/ --watches 1', 2), /--watches requires set --principal/);
+  assert.match(await run('quota set --prefix small/ --watches 1', 2), /--watches requires --principal/);
 });
 
 test('every command and program in docs/operations/quotas.md and docs/operations/security.md works', async () => {
@@ -143,7 +143,7 @@ test('every command and program in docs/operations/quotas.md and docs/operations
     .replaceAll('/var/lib/conclave/member', cluster.optionsOf(1).directory)
     // The providers are unreachable here, so their keys are stored. identity-provider.test.ts covers fetching.
     .replaceAll(/--(?:keys-url|keys-ca|bearer-file) \S+/g, '')
-    .replaceAll(/issuer set (?!web)\w+/g, '$& --keys provider.crt');
+    .replaceAll(/issuer set (?!web)\w+/g, '$& --keys-file provider.crt');
   const defaults = "```ts\nawait (await (await import('@conclave/client')).connect()).close();```";
   for (const [, language, code = ''] of (defaults + page).matchAll(/```(sh|ts)\n([^]*?)```/g)) {
     if (language === 'ts') writeFileSync(join(cwd, 'example.mts'), code);

@@ -294,12 +294,12 @@ describe('certificates from openssl', { skip: requires('linux', 'openssl', 'curl
     assert.equal((await getAccessRules(admin)).issuers[0]?.ca, root.cert);
   });
 
-  /** Runs `certs create` in a new directory that holds this CA. */
+  /** Runs `cert create` in a new directory that holds this CA. */
   async function createWith({ cert, key }: KeyedCertificate) {
     const folder = mkdtempSync(join(directory.path, 'ca-'));
     writeFileSync(join(folder, 'ca.crt'), cert);
     writeFileSync(join(folder, 'ca.key'), key);
-    const result = await runConclave(['certs', 'create', '--ca', folder, '127.0.0.1']);
+    const result = await runConclave(['cert', 'create', folder, '127.0.0.1']);
     const read = (ending: string): string => {
       const path = join(folder, `127.0.0.1.${ending}`);
       return existsSync(path) ? readFileSync(path, 'utf8') : '';
@@ -307,7 +307,7 @@ describe('certificates from openssl', { skip: requires('linux', 'openssl', 'curl
     return { ...result, cert: read('crt'), key: read('key') };
   }
 
-  test("certs create signs with a company's CA, and writes the whole chain", async () => {
+  test("cert create signs with a company's CA, and writes the whole chain", async () => {
     await reset();
     const p384 = pki.authority('p384', policy, {
       key: pki.key('EC', 'ec_paramgen_curve:P-384'),
@@ -322,7 +322,7 @@ describe('certificates from openssl', { skip: requires('linux', 'openssl', 'curl
     }
   });
 
-  test('certs create reports a CA that shortens the lifetime, and refuses one that may not sign', async () => {
+  test('cert create reports a CA that shortens the lifetime, and refuses one that may not sign', async () => {
     const soon = pki.authority('soon', root, { days: 100 });
     const [shortened, refused] = await Promise.all([
       createWith(chain(pki.authority('below', soon), soon)),

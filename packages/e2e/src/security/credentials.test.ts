@@ -29,7 +29,7 @@ import { testRestore } from '@conclave/server';
 
 const scratch = temporaryDirectory();
 const auditLog = join(scratch.path, 'audit.log');
-const cluster = await SecureCluster.start({ members: 3, member: { auditLog, logLevel: 'debug' } });
+const cluster = await SecureCluster.start({ members: 3, member: { auditLog, logLevel: 'info' } });
 after(async () => cluster[Symbol.asyncDispose]());
 const { admin, ca } = cluster;
 

@@ -114,7 +114,7 @@ test('the SDK returns valid dates, URLs and grants', async () => {
 
 test('the CLI shows everything, with control characters escaped', async () => {
   const commands = [
-    ['status', 'member list', 'cluster', 'quota list', 'list', 'lock list', 'session list', 'lease list'],
+    ['status', 'member list', 'cluster inspect', 'quota list', 'list', 'locks list', 'session list', 'lease list'],
     ['config history app --limit 100', 'config diff app', 'config diff app --json', 'once done --json -- true'],
     ['auth status', 'auth role list', 'auth principal list', 'auth token list', 'auth issuer list', 'auth audit'],
   ];

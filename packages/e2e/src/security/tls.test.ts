@@ -75,7 +75,7 @@ if (/^3\.[0-4]\./.test(process.versions.openssl)) {
     await once(server, 'listening');
     context.after(() => server.close());
     const url = `wss://${host}:${(server.address() as AddressInfo).port}`;
-    const exited = runConclave(['status', '--endpoints', url, '--timeout-ms', '1000'], {
+    const exited = runConclave(['status', '--endpoints', url, '--timeout', '1s'], {
       env: { OPENSSL_CONF: config },
     });
     const [socket] = (await once(server, 'connection')) as [Socket];
@@ -110,8 +110,8 @@ test('a bad certificate stops only a first start: later it raises an alarm until
   await cluster.admin.put('repaired', 'yes');
 });
 
-test('certs create keeps its CA and writes private keys, and a bundle covers a change of the CA', async () => {
-  const create = async (...hosts: string[]) => runConclave(['certs', 'create', '--ca', inDirectory('pki'), ...hosts]);
+test('cert create keeps its CA and writes private keys, and a bundle covers a change of the CA', async () => {
+  const create = async (...hosts: string[]) => runConclave(['cert', 'create', inDirectory('pki'), ...hosts]);
   const read = (name: string): string => readFileSync(inDirectory('pki', name), 'utf8');
   assert.match((await create('db1:7400')).stderr, /without a port, got "db1:7400"/);
   assert.equal((await create('*.db.example,2001:db8::1')).code, 0);

@@ -114,7 +114,7 @@ export class FuzzedCluster implements AsyncDisposable {
       memberIds.map((id) => `--member=${id}=wss://127.0.0.1:${ports[2 * id - 2]},wss://127.0.0.1:${ports[2 * id - 1]}`),
       ['--cluster=fuzz', '--etcd', '--enforce-access', `--tls-cert=${path('tls.crt')}`, `--tls-key=${path('tls.key')}`],
       // The election timeout is far above the delays of a busy machine.
-      ['--election-ms=3000', `--memory-budget-mib=${budgetMib}`, '--log-level=error'],
+      ['--election-timeout=3s', `--memory-budget=${budgetMib}MiB`, '--log-level=error'],
     ].flat();
     for (const id of memberIds) {
       const args = ['server', `--id=${id}`, `--data=${path(`${id}`)}`, ...flags];

@@ -94,7 +94,7 @@ export class ProcessCluster implements AsyncDisposable {
     this.#specs = specs;
     this.#env = env;
     this.#maxOpenFiles = maxOpenFiles;
-    const timingFlags = ['--heartbeat-ms', `${heartbeatMs}`, '--election-ms', `${electionMs}`];
+    const timingFlags = ['--heartbeat-interval', `${heartbeatMs}ms`, '--election-timeout', `${electionMs}ms`];
     const origins = allowOrigin === undefined ? [] : ['--allow-origin', allowOrigin];
     this.#commonFlags = [...timingFlags, ...origins, ...(etcd ? ['--etcd'] : []), '--log-level', logLevel];
   }

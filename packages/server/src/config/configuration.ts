@@ -2,117 +2,30 @@ import { isUtf8 } from 'node:buffer';
 import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { findRepeatedField } from '@conclave/protocol';
-import { z } from 'zod';
-import { memoryBudgetsMib } from './memory-budget.ts';
-import { type MemberOptions, type MemberUrls, OptionError, type ServerUrls } from './options.ts';
+import { type MemberOptions, OptionError, type ServerUrls } from './options.ts';
 import { parseAllowed } from './origin-policy.ts';
+import { type Settings, settingsSchema, settingUsage } from './settings.ts';
+import { parseBytes, parseDuration } from './units.ts';
 
-const logFormats = ['json', 'text'] as const;
-const logLevels = ['debug', 'info', 'warn', 'error', 'silent'] as const;
-
-const maxMemberId = 2 ** 32 - 1;
-const maxElectionMs = 60_000;
 const heartbeatsPerElection = 3;
 
-const memberUrlsSchema = z.strictObject({
-  id: z.int().min(1).max(maxMemberId),
-  clientUrl: z.string(),
-  peerUrl: z.string(),
-});
-
 /** A member's configuration, merged from the command line, the environment and a file. */
-export interface MemberConfiguration {
-  readonly data: string;
-  readonly id?: number | undefined;
-  readonly advertise?: ServerUrls | undefined;
-  readonly cluster?: string | undefined;
-  readonly members: readonly MemberUrls[];
-  readonly join?: string | undefined;
-  readonly foundingSecret?: string | undefined;
-  readonly listen?: string | undefined;
-  readonly listenPeer?: string | undefined;
-  readonly tlsCert?: string | undefined;
-  readonly tlsKey?: string | undefined;
-  readonly etcd: boolean;
-  readonly etcdClientCa?: string | undefined;
-  readonly plaintext: boolean;
-  readonly enforceAccess: boolean;
-  readonly allowHosts: readonly string[];
-  readonly allowOrigins: readonly string[];
-  readonly heartbeatMs: number;
-  readonly electionMs: number;
-  readonly logLevel: (typeof logLevels)[number];
-  readonly logFormat: (typeof logFormats)[number];
-  readonly auditLog?: string | undefined;
-  readonly memoryBudgetMib?: number | undefined;
-  readonly noThrottle: boolean;
-  readonly insecure: boolean;
-}
+export type MemberConfiguration = Settings & { readonly data: string };
 
-/** The settings from one of those sources. */
-export type ConfigurationLayer = {
-  readonly [Name in keyof MemberConfiguration]?: MemberConfiguration[Name] | undefined;
-};
-
-const localPath = z
-  .string()
-  .min(1)
-  .refine((text) => !/^[a-z][\w+.-]+:\/\//i.test(text), 'must be a local path, got a URL');
-
-const layerSchema = z
-  .strictObject({
-    data: localPath,
-    id: z.int().min(1).max(maxMemberId),
-    advertise: memberUrlsSchema.omit({ id: true }),
-    cluster: z.string(),
-    members: z.array(memberUrlsSchema),
-    join: z.string(),
-    foundingSecret: localPath,
-    listen: z.string(),
-    listenPeer: z.string(),
-    tlsCert: localPath,
-    tlsKey: localPath,
-    etcd: z.boolean(),
-    etcdClientCa: localPath,
-    plaintext: z.boolean(),
-    enforceAccess: z.boolean(),
-    allowHosts: z.array(z.string()),
-    allowOrigins: z.array(z.string()),
-    heartbeatMs: z.int().min(5).max(maxElectionMs),
-    electionMs: z.int().min(10).max(maxElectionMs),
-    logLevel: z.enum(logLevels),
-    logFormat: z.enum(logFormats),
-    auditLog: localPath,
-    memoryBudgetMib: z.int().min(memoryBudgetsMib.min).max(memoryBudgetsMib.max),
-    noThrottle: z.boolean(),
-    insecure: z.boolean(),
-  })
-  .partial();
-
-const defaults = {
-  members: [],
-  etcd: false,
-  plaintext: false,
-  enforceAccess: false,
-  allowHosts: [],
-  allowOrigins: [],
-  heartbeatMs: 100,
-  electionMs: 1_000,
-  logLevel: 'info',
-  logFormat: 'json',
-  noThrottle: false,
-  insecure: false,
-} as const;
-
-const pathSettings = ['data', 'foundingSecret', 'tlsCert', 'tlsKey', 'etcdClientCa', 'auditLog'] as const;
+/** The settings from one of those sources, without defaults. */
+type ConfigurationLayer = Record<string, unknown>;
 
 /**
  * Reads a JSON file. Relative paths in it start at its directory. Throws an OptionError that names the file and
  * everything that is wrong in it.
  */
 export function readConfigurationFile(path: string): ConfigurationLayer {
-  const layer = { ...validateLayer(readJson(path), path) };
-  for (const name of pathSettings) if (layer[name] !== undefined) layer[name] = resolve(dirname(path), layer[name]);
+  const layer = readJson(path) as ConfigurationLayer;
+  validate(layer, path);
+  for (const [name, schema] of Object.entries(settingsSchema.shape)) {
+    const isPath = /^(?:FILE|DIR)$/.test(settingUsage.get(schema)?.placeholder ?? '');
+    if (isPath && typeof layer[name] === 'string') layer[name] = resolve(dirname(path), layer[name]);
+  }
   return layer;
 }
 
@@ -134,19 +47,18 @@ function readJson(path: string): unknown {
 
 /** Merges and validates the layers. Earlier layers take precedence. Throws OptionError. */
 export function mergeConfiguration(layers: readonly ConfigurationLayer[]): MemberConfiguration {
-  const merged: Record<string, unknown> = { ...defaults };
+  const merged: ConfigurationLayer = {};
   for (const source of layers.toReversed()) {
     for (const [name, value] of Object.entries(source)) if (value !== undefined) merged[name] = value;
   }
-  const validated = validateLayer(merged, 'configuration');
+  const validated = validate(merged, 'configuration');
   if (validated.data === undefined) throw new OptionError(describeMissing('data'));
-  // All other required settings have defaults.
-  const configuration = validated as MemberConfiguration;
+  const configuration = { ...validated, data: validated.data };
   parseAllowed(configuration);
-  const { advertise, cluster, electionMs, heartbeatMs, id, join } = configuration;
-  if (electionMs < heartbeatMs * heartbeatsPerElection) {
-    const minimum = `${heartbeatsPerElection} times heartbeatMs (${heartbeatMs})`;
-    throw new OptionError(`electionMs must be at least ${minimum}, got ${electionMs}`);
+  const { advertise, cluster, electionTimeout, heartbeatInterval, id, join } = configuration;
+  if (parseDuration(electionTimeout) < parseDuration(heartbeatInterval) * heartbeatsPerElection) {
+    const minimum = `${heartbeatsPerElection} times the heartbeat interval (${heartbeatInterval})`;
+    throw new OptionError(`the election timeout must be at least ${minimum}, got ${electionTimeout}`);
   }
   if (advertise !== undefined) return { ...configuration, id: findFounder(configuration, advertise) };
   if (join === undefined && (id === undefined || cluster === undefined)) {
@@ -168,12 +80,14 @@ function describeMissing(name: 'data' | 'id' | 'cluster'): string {
 }
 
 export function toMemberOptions(configuration: MemberConfiguration): MemberOptions {
-  const { advertise, cluster, data, id, join, listen, listenPeer, members, ...rest } = configuration;
+  const { advertise, cluster, data, electionTimeout, heartbeatInterval, id, join, members, memoryBudget, ...rest } =
+    configuration;
   const runOptions = {
     ...rest,
     directory: data,
-    ...(listen === undefined ? {} : { listen }),
-    ...(listenPeer === undefined ? {} : { listenPeer }),
+    heartbeatMs: parseDuration(heartbeatInterval),
+    electionMs: parseDuration(electionTimeout),
+    memoryBudgetMib: memoryBudget === undefined ? undefined : parseBytes(memoryBudget) / 2 ** 20,
   };
   if (advertise !== undefined && id === undefined) {
     return { ...runOptions, advertise, cluster: cluster ?? '', members, ...(join === undefined ? {} : { join }) };
@@ -188,8 +102,8 @@ export function toMemberOptions(configuration: MemberConfiguration): MemberOptio
   };
 }
 
-function validateLayer(value: unknown, source: string): ConfigurationLayer {
-  const result = layerSchema.safeParse(value);
+function validate(value: unknown, source: string): Settings {
+  const result = settingsSchema.safeParse(value);
   if (result.success) return result.data;
   const issues = result.error.issues.map(({ message, path }) =>
     path.length === 0 ? message : `${path.map(String).join('.')}: ${message}`,

@@ -1,4 +1,5 @@
 import { memberUrlProblem } from '@conclave/protocol';
+import type { Settings } from './settings.ts';
 
 /** An invalid option. The message names it and the expected form. */
 export class OptionError extends Error {
@@ -47,52 +48,27 @@ export interface AddedOptions extends Omit<FoundingOptions, 'id'> {
   readonly join?: string;
 }
 
-export interface AllowOptions {
-  /** `Host` header names to accept in addition to the members' own. */
-  readonly allowHosts?: readonly string[];
-  /** Origins of web pages that may connect, in addition to the members' own. */
-  readonly allowOrigins?: readonly string[];
-}
+export type AllowOptions = Partial<Pick<Settings, 'allowHosts' | 'allowOrigins'>>;
 
 /** Beyond loopback, the client port requires TLS and enforces access rules, unless `insecure` is set. */
-export interface ClientPortOptions {
-  /** `host:port` for clients. Defaults to this member's client URL. */
-  readonly listen?: string;
-  /** Path of a PEM file with the certificate, followed by any intermediate ones. It is read again every minute. */
-  readonly tlsCert?: string | undefined;
-  /** Path of a PEM file with the certificate's unencrypted private key. */
-  readonly tlsKey?: string | undefined;
-  /** Also serves the etcd v3 API. */
-  readonly etcd?: boolean;
-  /** Path of a PEM file with the CAs whose certificates identify clients of the etcd API. Reloaded like `tlsCert`. */
-  readonly etcdClientCa?: string | undefined;
-  /** Also accepts clients without TLS, during a migration to TLS. */
-  readonly plaintext?: boolean;
-  /** Enforces access rules even on loopback or with `insecure`. */
-  readonly enforceAccess?: boolean;
-  /** Allows clients beyond loopback without TLS or credentials. Requests that need the `admin` role still need it. */
-  readonly insecure?: boolean;
-}
+export type ClientPortOptions = Partial<
+  Pick<Settings, 'listen' | 'tlsCert' | 'tlsKey' | 'etcd' | 'etcdClientCa' | 'plaintext' | 'enforceAccess' | 'insecure'>
+>;
 
-interface RunOptions extends AllowOptions, ClientPortOptions {
+type IdentitySetting = 'id' | 'advertise' | 'cluster' | 'members' | 'foundingSecret' | 'join';
+/** `toMemberOptions` turns these into the fields of `RunOptions`. */
+type ConvertedSetting = 'data' | 'heartbeatInterval' | 'electionTimeout' | 'memoryBudget';
+
+interface RunOptions extends Partial<Omit<Settings, IdentitySetting | ConvertedSetting>> {
   /** The data directory. It is created on first start and permanently tied to this member. */
   readonly directory: string;
-  /** `host:port` for other members. Defaults to this member's peer URL. */
-  readonly listenPeer?: string;
-  /** Directory of a built dashboard to serve at `/`. Without it, `/` is a simple status page. */
-  readonly dashboard?: string;
   readonly heartbeatMs?: number;
   readonly electionMs?: number;
-  /** Never throttle a client address that causes most of the load, such as a proxy. */
-  readonly noThrottle?: boolean;
-  /** The memory that the member plans with, in MiB. The default is the container's limit. */
   readonly memoryBudgetMib?: number | undefined;
+  /** Directory of a built dashboard to serve at `/`. Without it, `/` is a simple status page. */
+  readonly dashboard?: string;
   /** Destination for log lines. Defaults to stderr. */
   readonly log?: { write(line: string): void };
-  /** File to which the member appends audit events as JSON lines. Its directory must exist. Default: none. */
-  readonly auditLog?: string | undefined;
-  readonly logFormat?: 'json' | 'text';
-  readonly logLevel?: 'debug' | 'info' | 'warn' | 'error' | 'silent';
 }
 
 export interface Endpoint {

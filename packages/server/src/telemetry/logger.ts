@@ -26,7 +26,7 @@ export function createLogger({ log, logFormat, logLevel }: MemberOptions, id: Me
   return logger;
 }
 
-const levels: Readonly<Record<number, string>> = { 20: 'debug', 30: 'info', 40: 'warning', 50: 'error', 60: 'error' };
+const levels: Readonly<Record<number, string>> = { 30: 'info', 40: 'warning', 50: 'error', 60: 'error' };
 
 /** Formats a JSON log line as `15:50:44 member 3: warning: lost a peer connection`. Other lines stay unchanged. */
 export function formatLine(line: string, member: number): string {

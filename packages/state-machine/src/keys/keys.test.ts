@@ -19,7 +19,7 @@ test('a delete over the quota of the cluster deletes nothing, and the error says
   for (const operation of [remove(everything), txn([remove(between('k', 'k5')), remove(between('k5', 'l'))])]) {
     const { response, events } = member.do(operation);
     assert.deepEqual([codeOf(response), events], ['TOO_LARGE', null]);
-    assert.match(JSON.stringify(response), /deletes 1025 keys; the limit is 1024.*quota set --cluster --delete-keys/);
+    assert.match(JSON.stringify(response), /deletes 1025 keys; the limit is 1024.*quota set --delete-keys/);
   }
   assert.match(JSON.stringify(allow(200_001).response), /deleteKeys must be 1024 to 200000, got 200001/);
   allow(1_025);

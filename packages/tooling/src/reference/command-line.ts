@@ -9,7 +9,7 @@ export const commandLineFile: string = join(root, 'docs/reference/cli.md');
 
 const head = [
   '# The command line',
-  'Generated from `--help` by `npm run reference`. See also the [notes on scripting](../../packages/cli/README.md#scripting).',
+  'Generated from `--help` by `npm run reference`. See also the [notes on scripting](scripting.md).',
   'To pass an argument that starts with a dash, put it after `--`.',
   '## Exit codes',
 ].join('\n\n');

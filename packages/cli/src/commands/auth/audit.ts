@@ -12,7 +12,7 @@ export const audit: Command = command({
   flags: {
     subject: choice('NAME', 'rules, members, settings, locks or sessions', subjects),
     limit: withDefault(integer('N', 'maximum number of entries', 1, 1_000), 100),
-    before: integer('REVISION', 'show only earlier entries', 1),
+    before: integer('N', 'list only entries before revision N', 1),
     ...clientFlags,
   },
   async run(flags) {

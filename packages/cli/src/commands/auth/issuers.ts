@@ -35,7 +35,7 @@ const set = command({
     rule: required(repeatable(parsed('RULE', "'ROLE,… CLAIM=VALUE …'", (_label, rule) => parseRule(rule)))),
     issuer: required(text('ISS', 'expected iss claim')),
     audience: required(text('AUD', 'expected aud claim')),
-    keys: {
+    keysFile: {
       ...parsed('FILE', 'a JSON Web Key Set or PEM public keys', readKeySet),
       conflicts: ['keysUrl', 'keysCa', 'bearerFile'],
     },
@@ -48,7 +48,14 @@ const set = command({
     ...revocationFlags,
   },
   async run(flags, name) {
-    const { audience, bearerFile = null, keys = null, keysCa: ca = null, keysUrl = null, rule: rules } = flags;
+    const {
+      audience,
+      bearerFile = null,
+      keysCa: ca = null,
+      keysFile: keys = null,
+      keysUrl = null,
+      rule: rules,
+    } = flags;
     await revokeAccess(flags, async ({ call, client }) => {
       await setIssuer(client, { name, issuer: flags.issuer, audience, keys, keysUrl, ca, bearerFile, rules }, call);
       return { data: { issuer: name }, line: `issuer ${name} set`, lost: 'permissions', concerns: isOf(name) };

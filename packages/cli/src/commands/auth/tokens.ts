@@ -4,19 +4,18 @@ import { getAccessRules } from '@conclave/client/internal';
 import { type OutputFile, openOutputFile } from '@conclave/trust/files';
 import { type ClientFlags, type Connection, clientFlags, reason, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
-import { type FlagTable, integer, repeatable, text, toggle, withDefault } from '../../command-line/flag.ts';
+import { duration, type FlagTable, repeatable, text, withDefault } from '../../command-line/flag.ts';
 import { UsageError } from '../../exit.ts';
 import { printError, printJson, report } from '../../output.ts';
 import { revocationFlags, revokeAccess } from './revocation.ts';
 import { formatTime } from './tables.ts';
 
-const hourMs = 3_600_000;
-const maxDays = 3_650;
+const dayMs = 86_400_000;
+const ttl = withDefault(duration('lifetime of the token, or "never"', 60_000, 3_650 * dayMs), 90 * dayMs);
 
 interface TokenFlags extends ClientFlags {
-  readonly days: number;
-  readonly hours: number | undefined;
-  readonly noExpiry: boolean;
+  /** `null` if the token never expires. */
+  readonly ttlMs: number | null;
   readonly note: string | undefined;
   readonly out: string | undefined;
   readonly reason: string | undefined;
@@ -24,9 +23,7 @@ interface TokenFlags extends ClientFlags {
 
 /** The flags of a command that creates a token. */
 export const tokenFlags: FlagTable<TokenFlags> = {
-  days: withDefault(integer('N', 'lifetime of the token', 1, maxDays), 90),
-  hours: { ...integer('N', 'lifetime of the token', 1, 24 * maxDays), conflicts: ['days', 'noExpiry'] },
-  noExpiry: { ...toggle('create a token that never expires'), conflicts: ['days'] },
+  ttlMs: { ...ttl, read: (label, texts) => (texts.join() === 'never' ? null : ttl.read(label, texts)) },
   note: text('TEXT', 'description of the token'),
   out: { ...text('FILE', 'write the token to a private file'), defaultHelp: 'standard output' },
   reason,
@@ -47,7 +44,7 @@ const list = command({
 });
 
 const create = command({
-  summary: 'Print a new access token. A new principal needs --role.',
+  summary: 'Create an access token and print it. A new principal needs --role.',
   arguments: ['PRINCIPAL'],
   flags: { role: repeatable(text('ROLE', 'a role of the principal')), ...tokenFlags },
   async run(flags, principal) {
@@ -113,8 +110,7 @@ export async function issueToken(
   roles: Roles,
   file: OutputFile | null,
 ): Promise<object> {
-  const { days, hours = 24 * days, note = '' } = flags;
-  const ttlMs = flags.noExpiry ? null : hours * hourMs;
+  const { note = '', ttlMs } = flags;
   const { expiresAt, id, token: secret } = await createToken(client, principal, { ttlMs, note, ...roles, ...call });
   await file?.write(Buffer.from(`${secret}\n`));
   await file?.commit();

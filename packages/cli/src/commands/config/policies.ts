@@ -9,9 +9,10 @@ import {
   updatePolicy,
 } from '@conclave/config';
 import { configLimits } from '@conclave/config/internal';
+import { formatDuration } from '@conclave/server/units';
 import { reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
-import { given, integer, parsed, text, toggle } from '../../command-line/flag.ts';
+import { duration, given, integer, parsed, text, toggle } from '../../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
 import { type Cell, formatError, printJson, printLine, report } from '../../output.ts';
 import { type DocumentFlags, documentFlags, parseJson, withDocument } from './document.ts';
@@ -50,8 +51,8 @@ export const policy: Command = command({
     approval: text('ROLE', 'require approval by a second principal with this role'),
     steps: parsed('A,B', 'roll out in these steps', (_label, steps) => steps.split(',').map((step) => step.trim())),
     bakeMs: {
-      ...integer('MS', 'how long an instance must stay healthy to pass', 0, configLimits.maxBakeMs),
-      defaultHelp: `${rolloutDefaults.bakeMs}`,
+      ...duration('how long an instance must stay healthy to pass', 0, configLimits.maxBakeMs),
+      defaultHelp: formatDuration(rolloutDefaults.bakeMs),
     },
     maxFailedPercent: {
       ...integer('N', 'roll back if more than N percent of the selected instances fail', 0, 99),

@@ -3,7 +3,7 @@ import { hostname } from 'node:os';
 import type { StandardSchema } from '@conclave/client';
 import { documentKey } from '@conclave/client/internal';
 import { type Command, command } from '../../command-line/command.ts';
-import { integer, parsed, repeatable, text, toggle, withDefault } from '../../command-line/flag.ts';
+import { duration, parsed, repeatable, text, toggle, withDefault } from '../../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
 import { formatError, printError, printOrSkip } from '../../output.ts';
 import { interruption } from '../../signals.ts';
@@ -28,10 +28,10 @@ export const render: Command = command({
     check: text('CMD', 'test a temporary file before it replaces FILE'),
     reload: text('CMD', 'make the program read FILE again'),
     health: text('CMD', 'test the program every second while it runs a candidate'),
-    id: { ...text('ID', 'unique name of this instance'), defaultHelp: 'the host name' },
+    instance: { ...text('NAME', 'unique name of this instance'), defaultHelp: 'the host name' },
     label: repeatable(parsed('NAME=VALUE', 'label that a rollout step can select', parseLabel)),
-    ttlMs: withDefault(integer('MS', 'time after which a crash of this process is noticed', 1_000, 300_000), 15_000),
-    once: { ...toggle('write the stable value and exit'), conflicts: ['health', 'id', 'label', 'ttlMs'] },
+    ttlMs: withDefault(duration('time after which a crash of this process is noticed', 1_000, 300_000), 15_000),
+    once: { ...toggle('write the stable value and exit'), conflicts: ['health', 'instance', 'label', 'ttlMs'] },
     ...documentFlags,
   },
   async run(flags, name, path) {
@@ -42,7 +42,7 @@ export const render: Command = command({
       const data = { name, file: path, revision, candidate: isCandidate, changed };
       printOrSkip(flags.json ? JSON.stringify(data) : `${path} ${changed ? 'now' : 'already'} has ${what}`);
     };
-    const { id = hostname(), label, ttlMs } = flags;
+    const { instance: id = hostname(), label, ttlMs } = flags;
     const health = async (): Promise<void> => runHook(flags, 'health', path);
     const renderer = new Renderer({ id, labels: Object.fromEntries(label), ttlMs, health }, install);
     // A crash may have left a candidate in the file, and that candidate may be why the cluster is unreachable.

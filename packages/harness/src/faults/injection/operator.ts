@@ -71,7 +71,7 @@ export class Operator {
   async replace(id: number): Promise<Injection | null> {
     if ((await this.#listMembers()) === null) return null;
     const address = await this.#cluster.allocateAddress();
-    const args = ['member', 'replace', `${id}`, address.urls, '--json', '--timeout-ms', `${replaceTimeoutMs}`];
+    const args = ['member', 'replace', `${id}`, address.urls, '--json', '--timeout', `${replaceTimeoutMs}ms`];
     // The command prints the join token and then keeps running until the new member has taken over.
     await using command = conclave(args, { env: this.#cluster.environment });
     const newId = await this.#join(address, await command.line(/token/, waitTimeoutMs).catch(() => null));
@@ -138,7 +138,7 @@ export class Operator {
 
   /** Returns the command's stdout, or null if it failed. */
   async #runMemberCommand(...args: readonly string[]): Promise<string | null> {
-    const command = ['member', ...args, '--timeout-ms', `${commandTimeoutMs}`];
+    const command = ['member', ...args, '--timeout', `${commandTimeoutMs}ms`];
     const { code, stderr, stdout } = await runConclave(command, { env: this.#cluster.environment });
     if (code === 0) return stdout;
     this.#log(`${command.join(' ')} exited with code ${code}: ${stderr}`);

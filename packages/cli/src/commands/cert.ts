@@ -2,11 +2,12 @@ import { isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
 import { authorityDays, defaultCertificateDays, writeCertificate } from '../certificate-directory.ts';
 import { type Command, command } from '../command-line/command.ts';
-import { integer, required, text, withDefault } from '../command-line/flag.ts';
+import { duration, withDefault } from '../command-line/flag.ts';
 import { UsageError } from '../exit.ts';
 import { json, printError, report } from '../output.ts';
 
 const dayMs = 86_400_000;
+const defaultTtlMs = defaultCertificateDays * dayMs;
 
 const create = command({
   summary: 'Create or renew certificates.',
@@ -18,21 +19,19 @@ const create = command({
     'certificates or to add a member. To sign with your own CA, put its unencrypted key in ca.key, and its certificate',
     'and those above it in ca.crt.',
   ],
-  arguments: ['HOST…'],
-  usage: '--ca DIR HOST…',
+  arguments: ['DIR', 'HOST…'],
   flags: {
-    ca: required(text('DIR', 'directory of the CA and the certificates')),
-    days: withDefault(integer('N', 'lifetime of the certificates', 1, authorityDays), defaultCertificateDays),
+    ttlMs: withDefault(duration('lifetime of the certificates', dayMs, authorityDays * dayMs), defaultTtlMs),
     json,
   },
-  async run(flags, operands) {
-    const { ca: directory, days } = flags;
+  async run(flags, directory, operands) {
+    const days = flags.ttlMs / dayMs;
     const hostLists = operands.map((list) => list.split(',').map(parseHost));
     const repeated = hostLists.map(([first]) => first).find((first, i, all) => all.indexOf(first) !== i);
     if (repeated !== undefined)
       throw new UsageError(`each certificate needs its own first name, got ${repeated} twice`);
     // Certificates have no milliseconds.
-    const wantedMs = Date.now() + days * dayMs - 1_000;
+    const wantedMs = Date.now() + flags.ttlMs - 1_000;
     const certificates = [];
     for (const hosts of hostLists) certificates.push({ hosts, ...(await writeCertificate(directory, hosts, days)) });
     if (certificates.some(({ expiresAt }) => Date.parse(expiresAt) < wantedMs)) {
@@ -40,14 +39,14 @@ const create = command({
     }
     report(flags, { certificates }, [
       ['HOSTS', '--tls-cert', '--tls-key', 'EXPIRES'],
-      ...certificates.map(({ cert, expiresAt, hosts, key }) => [hosts.join(','), cert, key, expiresAt.slice(0, 10)]),
+      ...certificates.map((one) => [one.hosts.join(','), one.cert, one.key, one.expiresAt.slice(0, 10)]),
     ]);
     if (flags.json) return;
     console.log(`\nGive clients ${certificates[0]?.ca}. Keep ca.key off the members: it can impersonate any of them.`);
   },
 });
 
-export const certs: Command = { summary: 'Create TLS certificates for members.', subcommands: { create } };
+export const cert: Command = { summary: 'Create TLS certificates for members.', subcommands: { create } };
 
 function parseHost(host: string): string {
   if (isIP(host) === 4) return host;

@@ -1,4 +1,3 @@
-// The operator subcommands of `conclave lock`: list, inspect and release.
 import {
   inspectLock,
   type LockInfo,
@@ -31,10 +30,10 @@ function parseFullName(flags: KeyFlags, name: string): Uint8Array {
   return Buffer.concat([Buffer.from(flags.namespace ?? ''), Buffer.from(parseKey(flags, name))]);
 }
 
-export const list: Command = command({
+const list = command({
   summary: 'List locks that have holders or waiters.',
   details: clientDetails,
-  json: '{locks:[{name,nameEncoding?,holder,holding,waiting,delayed}]}, with a holder as in `lock inspect`',
+  json: '{locks:[{name,nameEncoding?,holder,holding,waiting,delayed}]}, with a holder as in `locks inspect`',
   flags: lockFlags,
   async run(flags) {
     const prefix = Buffer.from(flags.namespace ?? '');
@@ -48,7 +47,7 @@ export const list: Command = command({
       const holders = listings.flatMap(({ holder }) => holder ?? []);
       return fetchSessions({ call, client }, holders);
     });
-    const locks = listings.map(({ delayed, holder, holding, nameBytes, waiting }) => {
+    const items = listings.map(({ delayed, holder, holding, nameBytes, waiting }) => {
       return {
         ...jsonBytes('name', nameBytes),
         holder: holder && withMetadata(sessions, holder),
@@ -74,11 +73,11 @@ export const list: Command = command({
       ];
     });
     const header = ['NAME', 'SESSION', 'FENCE', 'HOLDING', 'WAITING', 'SINCE', '', 'PRINCIPAL', 'CLIENT'];
-    report(flags, { locks }, [header, ...rows]);
+    report(flags, { locks: items }, [header, ...rows]);
   },
 });
 
-export const inspect: Command = command({
+const inspect = command({
   summary: 'Show the holders, waiters and past holders of a lock.',
   details: clientDetails,
   json: [
@@ -141,51 +140,43 @@ function formatMode({ count, mode }: LockRequestInfo): string {
   return mode === 'permits' ? `${count} permits` : mode;
 }
 
-export const release: Command = command({
+const revoke = command({
   summary: "Revoke another client's lock.",
   details: ['The next grant waits for one TTL. Exits with 1 if the lock is not held.'],
-  json: '{name,fence,revoked,delayMs}, or with --all {name,released:[{fence,delayMs}]}',
+  json: '{name,fence,revoked,delayMs}',
   arguments: ['NAME'],
-  usage: 'NAME --force',
   flags: {
-    force: toggle('confirm the revocation'),
     now: toggle('skip the TTL delay, so only the fence protects the resource'),
-    fence: integer('F', 'revoke only the holder with this fence', 1),
-    all: { ...toggle('revoke all holders'), conflicts: ['fence'] },
+    fence: integer('F', 'revoke the holder with this fence, required if there are several', 1),
     reason,
     base64,
     ...lockFlags,
   },
   async run(flags, name) {
-    if (!flags.force)
-      throw new UsageError('release requires --force, because it revokes a lock held by another client');
-    const { all, kind, now } = flags;
+    const { kind, now } = flags;
     const fullName = parseFullName(flags, name);
     await withClient(flags, async ({ call, client }) => {
       const fences =
         flags.fence === undefined
           ? activeFences(await inspectLock(client, fullName, { kind, ...call }))
           : [flags.fence];
-      if (fences.length > 1 && !all)
-        throw new UsageError(`${name} has several holders (fences ${fences.join(', ')}): use --fence F or --all`);
-      const released: { readonly fence: number; readonly delayMs: number }[] = [];
+      if (fences.length > 1)
+        throw new UsageError(`${name} has several holders (fences ${fences.join(', ')}): use --fence F`);
+      const [fence = null] = fences;
       // Revoke by fence, so that a client that acquires the lock in the meantime keeps it.
-      for (const fence of fences) {
-        const { delayMs, revoked } = await revokeLock(client, fullName, { kind, fence, now, ...call });
-        if (!revoked) continue;
-        released.push({ fence, delayMs });
-        if (!flags.json)
-          printLine(`released ${name} (fence ${fence}), available ${delayMs === 0 ? 'now' : `in ${delayMs} ms`}`);
-      }
-      const single = { fence: fences[0] ?? null, revoked: released.length > 0, delayMs: released[0]?.delayMs ?? 0 };
-      if (flags.json) printJson({ ...jsonName(flags, name), ...(all ? { released } : single) });
-      if (released.length === 0)
-        throw new NegativeResult(
-          `${name} is not held${all || single.fence === null ? '' : ` with fence ${single.fence}`}`,
-        );
+      const { delayMs = 0, revoked = false } =
+        fence === null ? {} : await revokeLock(client, fullName, { kind, fence, now, ...call });
+      const line = `revoked ${name} (fence ${fence}), available ${delayMs === 0 ? 'now' : `in ${delayMs} ms`}`;
+      if (revoked || flags.json) report(flags, { ...jsonName(flags, name), fence, revoked, delayMs }, line);
+      if (!revoked) throw new NegativeResult(`${name} is not held${fence === null ? '' : ` with fence ${fence}`}`);
     });
   },
 });
+
+export const locks: Command = {
+  summary: 'List, inspect or revoke locks, elections and semaphores.',
+  subcommands: { list, inspect, revoke },
+};
 
 function activeFences({ holders }: LockInfo): number[] {
   return [...new Set(holders.filter(({ delayMs }) => delayMs === null).map(({ fence }) => fence))];
