@@ -5,13 +5,13 @@ import { test } from 'node:test';
 
 const main = join(import.meta.dirname, 'main.ts');
 
-for (const args of [[], ['spin'], ['spine', 'twice'], ['spine', '--seconds', '0'], ['etcd', '--fast']]) {
+for (const args of [[], ['scale'], ['scaling', 'twice'], ['scaling', '--seconds', '0'], ['etcd', '--fast']]) {
   test(`bench ${args.join(' ')}: prints the usage and exits with 2`, () => {
     const { status, stderr, stdout } = spawnSync(process.execPath, [...process.execArgv, main, ...args], {
       encoding: 'utf8',
     });
     assert.equal(status, 2);
-    assert.match(stderr, /usage: npm run bench -- spine/);
+    assert.match(stderr, /usage: npm run bench -- compaction/);
     assert.equal(stdout, '');
   });
 }
@@ -21,5 +21,5 @@ test('bench --help prints the usage and exits with 0', () => {
     encoding: 'utf8',
   });
   assert.deepEqual({ status, stderr }, { status: 0, stderr: '' });
-  assert.match(stdout, /^usage: npm run bench -- spine/);
+  assert.match(stdout, /^usage: npm run bench -- compaction/);
 });

@@ -1,7 +1,6 @@
 // Entry point for `npm run bench` and `npm run bench:etcd`.
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { formatCatchUp, measureCatchUp } from './benchmarks/catch-up.ts';
 import { formatCompaction, measureCompaction } from './benchmarks/compaction.ts';
 import { formatContention, measureContention } from './benchmarks/contend.ts';
 import { formatDistance, measureDistance } from './benchmarks/distance.ts';
@@ -9,46 +8,27 @@ import { formatFanOutScaling, measureFanOutScaling } from './benchmarks/fan-out.
 import { formatFleet, measureFleet } from './benchmarks/fleet.ts';
 import { formatHostile, measureHostile } from './benchmarks/hostile.ts';
 import { formatLayers, measureLayers } from './benchmarks/layers.ts';
-import { formatLeaks, measureLeaks } from './benchmarks/leaks.ts';
-import { formatListing, measureListing } from './benchmarks/listing.ts';
 import { formatMoves, measureMoves } from './benchmarks/moves.ts';
 import { formatPutCost, measurePutCost } from './benchmarks/put-cost.ts';
 import { formatRestart, measureRestart } from './benchmarks/restart.ts';
-import { formatRevisions, measureRevisions } from './benchmarks/revisions.ts';
-import { formatRolling, measureRolling } from './benchmarks/rolling.ts';
 import { formatRollout, measureRollout } from './benchmarks/rollout.ts';
 import { formatScaling, measureScaling } from './benchmarks/scaling.ts';
 import { formatSecurity, measureSecurity } from './benchmarks/security.ts';
-import { formatSessions, measureSessions } from './benchmarks/sessions.ts';
-import { formatSnapshot, measureSnapshot } from './benchmarks/snapshot.ts';
 import { formatSoak, measureSoak } from './benchmarks/soak.ts';
-import { formatSpine, measureSpine } from './benchmarks/spine.ts';
 import { formatStartup, measureStartup } from './benchmarks/startup.ts';
-import { formatTransfers, measureTransfers } from './benchmarks/transfer.ts';
-import { formatWatchers, measureWatchers } from './benchmarks/watchers.ts';
 import { canSave, drawCharts, saveReport } from './charts.ts';
 import { formatEtcdApi, measureEtcdApi } from './etcd/etcd-api.ts';
 import { compareWithEtcd, formatComparison } from './etcd/side-by-side.ts';
 import { CannotRunError } from './harness/machine.ts';
 
-const usage = `usage: npm run bench -- spine [--seconds N] [--directory DIR] [--json]
-       npm run bench -- compaction [--keys N] [--seconds N] [--directory DIR] [--json]
-       npm run bench -- sessions [--connections N] [--sessions N] [--ttl-ms MS] [--seconds N] [--directory DIR] [--json]
+const usage = `usage: npm run bench -- compaction [--keys N] [--seconds N] [--directory DIR] [--json]
        npm run bench -- contend [--clients N] [--seconds N] [--directory DIR] [--json]
        npm run bench -- layers [--clients N] [--directory DIR] [--json]
-       npm run bench -- leaks [--operations N] [--directory DIR] [--json]
        npm run bench -- soak [--minutes N] [--rate PUTS] [--directory DIR] [--json] [--save]
        npm run bench -- fleet [--clients N] [--ttl-ms MS] [--directory DIR] [--json] [--save]
-       npm run bench -- watchers [--connections N] [--watches N] [--rate PUTS] [--seconds N] [--directory DIR] [--json]
-       npm run bench -- rolling [--rate PUTS] [--directory DIR] [--json]
-       npm run bench -- transfer [--rounds N] [--directory DIR] [--json]
-       npm run bench -- snapshot [--keys N] [--seconds N] [--directory DIR] [--json]
-       npm run bench -- catch-up [--operations N] [--directory DIR] [--json]
-       npm run bench -- listing [--keys N] [--directory DIR] [--json]
        npm run bench -- scaling [--seconds N] [--directory DIR] [--json]
        npm run bench -- distance [--seconds N] [--directory DIR] [--json]
        npm run bench -- restart [--keys N] [--directory DIR] [--json]
-       npm run bench -- revisions [--seconds N] [--directory DIR] [--json]
        npm run bench -- fan-out [--seconds N] [--directory DIR] [--json]
        npm run bench -- security [--seconds N] [--directory DIR] [--json]
        npm run bench -- moves [--connections N] [--directory DIR] [--json]
@@ -86,24 +66,11 @@ function toOutcome<Report extends { readonly met: boolean | Readonly<Record<stri
 }
 
 const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Outcome>>> = {
-  spine: async ({ directory, seconds: flagValue }) => {
-    const seconds = parseSeconds(flagValue ?? '4');
-    return toOutcome(await measureSpine({ directory, progress, seconds }), formatSpine);
-  },
   compaction: async (values) => {
     const { directory } = values;
     const seconds = parseSeconds(values.seconds ?? '4');
     const keys = parseInteger('keys', values.keys, 1_000, 10_000_000);
     return toOutcome(await measureCompaction({ directory, progress, seconds, keys }), formatCompaction);
-  },
-  sessions: async (values) => {
-    const { directory } = values;
-    const connections = parseInteger('connections', values.connections ?? '100', 1, maxSessions);
-    const sessions = parseInteger('sessions', values.sessions, connections, maxSessions);
-    const ttlMs = parseInteger('ttl-ms', values['ttl-ms'] ?? '10000', 1_000, 300_000);
-    const seconds = parseSeconds(values.seconds ?? '20');
-    const options = { directory, progress, seconds, connections, sessions, ttlMs };
-    return toOutcome(await measureSessions(options), formatSessions);
   },
   contend: async (values) => {
     const { directory } = values;
@@ -127,43 +94,6 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
     const report = await measureLayers({ directory, progress, clients });
     return { report, text: formatLayers(report), isMet: true };
   },
-  leaks: async ({ directory, operations: flagValue = '1000000' }) => {
-    const operations = parseInteger('operations', flagValue, 1_000, 100_000_000);
-    return toOutcome(await measureLeaks({ directory, progress, operations }), formatLeaks);
-  },
-  watchers: async (values) => {
-    const { directory } = values;
-    const connections = parseInteger('connections', values.connections ?? '100', 2, 1_000);
-    const watches = parseInteger('watches', values.watches, 1, 4_096);
-    const rate = parseInteger('rate', values.rate, 1, 100_000);
-    const seconds = parseSeconds(values.seconds ?? '20');
-    const options = { directory, progress, seconds, connections, rate, watches };
-    return toOutcome(await measureWatchers(options), formatWatchers);
-  },
-  rolling: async (values) => {
-    const { directory } = values;
-    const rate = parseInteger('rate', values.rate, 1, 100_000);
-    return toOutcome(await measureRolling({ directory, progress, rate }), formatRolling);
-  },
-  transfer: async ({ directory, rounds: flagValue }) => {
-    const rounds = parseInteger('rounds', flagValue, 1, 1_000);
-    return toOutcome(await measureTransfers({ directory, progress, rounds }), formatTransfers);
-  },
-  snapshot: async (values) => {
-    const { directory } = values;
-    const seconds = parseSeconds(values.seconds ?? '10');
-    const keys = parseInteger('keys', values.keys, 1_000, 10_000_000);
-    return toOutcome(await measureSnapshot({ directory, progress, seconds, keys }), formatSnapshot);
-  },
-  'catch-up': async ({ directory, operations: flagValue = '500000' }) => {
-    const writes = parseInteger('operations', flagValue, 250_000, 100_000_000);
-    return toOutcome(await measureCatchUp({ directory, progress, writes }), formatCatchUp);
-  },
-  listing: async (values) => {
-    const { directory } = values;
-    const keys = parseInteger('keys', values.keys, 1_000, 10_000_000);
-    return toOutcome(await measureListing({ directory, progress, keys }), formatListing);
-  },
   scaling: async ({ directory, seconds: flagValue }) => {
     const seconds = parseSeconds(flagValue ?? '3');
     return toOutcome(await measureScaling({ directory, progress, seconds }), formatScaling);
@@ -176,10 +106,6 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
     const { directory } = values;
     const keys = parseInteger('keys', values.keys, 1_000, 10_000_000);
     return toOutcome(await measureRestart({ directory, progress, keys }), formatRestart);
-  },
-  revisions: async ({ directory, seconds: flagValue }) => {
-    const seconds = parseSeconds(flagValue ?? '4');
-    return toOutcome(await measureRevisions({ directory, progress, seconds }), formatRevisions);
   },
   'fan-out': async ({ directory, seconds: flagValue }) => {
     const seconds = parseSeconds(flagValue ?? '4');
@@ -259,8 +185,6 @@ interface Flags {
     readonly sessions: string;
     readonly clients?: string;
     readonly minutes: string;
-    readonly operations?: string;
-    readonly watches: string;
     readonly rate: string;
     readonly rounds: string;
     readonly 'ttl-ms'?: string;
@@ -287,8 +211,6 @@ function parseFlags(): Flags {
         sessions: { type: 'string', default: '10000' },
         clients: { type: 'string' },
         minutes: { type: 'string', default: '60' },
-        operations: { type: 'string' },
-        watches: { type: 'string', default: '100' },
         rate: { type: 'string', default: '2000' },
         rounds: { type: 'string', default: '20' },
         'ttl-ms': { type: 'string' },

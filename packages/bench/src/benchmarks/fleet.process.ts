@@ -1,6 +1,6 @@
 // A part of the fleet. The only argument is a `GroupOptions` as JSON. Responds to each message with a `GroupState`.
 import { type Client, connect, type Lock, type StandardSchema } from '@conclave/client';
-import { monotonicMs } from '../harness/watcher-group.ts';
+import { monotonicMs } from '../harness/monotonic-clock.ts';
 import type { GroupOptions, GroupState } from './fleet-clients.ts';
 
 const concurrency = 16;

@@ -5,11 +5,11 @@ import { type Client, connect } from '@conclave/client';
 import { memberStats } from '@conclave/client/internal';
 import { formatMarkdownTable, formatNumber, formatVerdict } from '../harness/format.ts';
 import { RunDirectory } from '../harness/machine.ts';
+import { monotonicMs } from '../harness/monotonic-clock.ts';
 import { readMemory, trackCpuPercent } from '../harness/process-usage.ts';
 import { leaderOf, startWithAccessRules } from '../harness/secure-cluster.ts';
 import { type ServerCluster, waitForCatchUp } from '../harness/server-cluster.ts';
 import { median, percentile, sum } from '../harness/statistics.ts';
-import { monotonicMs } from '../harness/watcher-group.ts';
 import { FleetClients } from './fleet-clients.ts';
 
 const document = 'fleet';

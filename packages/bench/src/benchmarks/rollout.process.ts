@@ -1,7 +1,7 @@
 // The clients of the rollout benchmark. The only argument is a `FleetOptions` as JSON. Sends `FleetEvent`s.
 import { connect, type StandardSchema } from '@conclave/client';
 import { instance } from '@conclave/config';
-import { monotonicMs } from '../harness/watcher-group.ts';
+import { monotonicMs } from '../harness/monotonic-clock.ts';
 import type { FleetEvent, FleetOptions } from './rollout.ts';
 
 const concurrency = 32;

@@ -7,8 +7,8 @@ import { type InstanceOptions, isOpen, type Release, setDocuments, updatePolicy 
 import { DevCluster } from '../harness/dev-cluster.ts';
 import { formatNumber, formatTable, formatVerdict } from '../harness/format.ts';
 import { RunDirectory } from '../harness/machine.ts';
+import { monotonicMs } from '../harness/monotonic-clock.ts';
 import { median, percentile, sum } from '../harness/statistics.ts';
-import { monotonicMs } from '../harness/watcher-group.ts';
 
 const maxRejectionMs = 1_000;
 /** One report before an instance tries the candidate, and one when it has passed. */

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { cpus, loadavg } from 'node:os';
-import { measureBareAppend } from '../harness/baselines.ts';
+import { measureBareAppend } from '../harness/bare-append.ts';
 import { formatMarkdownTable, formatNumber, formatVerdict } from '../harness/format.ts';
 import type { RunResult } from '../harness/load.ts';
 import { CannotRunError, RunDirectory } from '../harness/machine.ts';
@@ -70,7 +70,7 @@ export async function compareWithEtcd({
   const [loadBefore] = loadavg();
   progress('building the etcd load generator');
   const generator = await EtcdLoad.build();
-  const { file } = await measureBareAppend(runDirectory.path, appendSeconds);
+  const appendP50Ms = await measureBareAppend(runDirectory.path, appendSeconds);
   const shared = { directory: runDirectory.path, etcd, generator, progress };
   const rows: Row[] = [];
   const notes: string[] = [];
@@ -91,7 +91,7 @@ export async function compareWithEtcd({
     etcdVersion: await etcdVersion(etcd),
     fileSystem: runDirectory.fileSystem,
     loadAverages: [loadBefore, loadavg()[0]],
-    appendP50Ms: file.p50Ms,
+    appendP50Ms,
     rows,
     measurements: compared?.measurements ?? [],
     notes,

@@ -1,4 +1,4 @@
-import { createHash, randomBytes } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import type { Client } from '@conclave/client';
 
 /** Below the limit of 1,024 operations per transaction. */
@@ -6,12 +6,6 @@ const keysPerTransaction = 500;
 const concurrentTransactions = 8;
 const valueBytes = 256;
 export const filledPrefix = 'filled/';
-
-export interface Contents {
-  readonly keys: number;
-  /** SHA-256 over each key, value, version and revision, in the order of the keys. */
-  readonly digest: string;
-}
 
 /** Writes `keys` keys with incompressible values. */
 export async function fill(client: Client, keys: number): Promise<void> {
@@ -28,15 +22,4 @@ export async function fill(client: Client, keys: number): Promise<void> {
     }
   };
   await Promise.all(Array.from({ length: concurrentTransactions }, writer));
-}
-
-/** Reads back and hashes the keys written by `fill`. */
-export async function hashContents(client: Client): Promise<Contents> {
-  const hash = createHash('sha256');
-  let keys = 0;
-  for await (const { key, modRevision, value, version } of client.list({ prefix: filledPrefix })) {
-    hash.update(`${key} ${version} ${modRevision} ${value.length} `).update(value);
-    keys++;
-  }
-  return { keys, digest: hash.digest('hex') };
 }

@@ -27,27 +27,3 @@ export function longestGapAfter(acknowledgedMs: readonly number[], disruptionMs:
   }
   return longestMs;
 }
-
-/** Tracks the longest time that a sampled counter did not grow. */
-export class StallTracker {
-  #count = 0;
-  #lastIncreaseMs = 0;
-  #nowMs = 0;
-  #longestMs = 0;
-
-  sample(count: number, nowMs: number): void {
-    this.#nowMs = nowMs;
-    this.#longestMs = Math.max(this.#longestMs, nowMs - this.#lastIncreaseMs);
-    if (count === this.#count) return;
-    this.#count = count;
-    this.#lastIncreaseMs = nowMs;
-  }
-
-  /** Returns the longest stall since the previous call and starts a new interval. */
-  takeMs(): number {
-    const longestMs = this.#longestMs;
-    this.#longestMs = 0;
-    this.#lastIncreaseMs = this.#nowMs;
-    return longestMs;
-  }
-}

@@ -9,7 +9,7 @@ const maxSeconds = 3_600;
 const progressMs = 100;
 
 /** A closed-loop background load whose throughput can be sampled over any interval. */
-export class SteadyPuts implements AsyncDisposable {
+class SteadyPuts implements AsyncDisposable {
   readonly #stopping = new AbortController();
   readonly #report: Promise<LoadReport>;
   /** The latest progress report, up to `progressMs` old. */
@@ -39,16 +39,6 @@ export class SteadyPuts implements AsyncDisposable {
     // Wait for a progress report that covers the end of the work.
     await sleep(progressMs);
     return ((this.#progress.operations - before.operations) / (this.#progress.elapsedMs - before.elapsedMs)) * 1_000;
-  }
-
-  /** Waits until `operations` puts have been acknowledged in total. Rejects if the load ends first. */
-  async waitForPuts(operations: number): Promise<void> {
-    const endedEarly = this.#report.then(() => {
-      throw new Error(`the load ended before reaching ${operations} puts`);
-    });
-    while (this.#progress.operations < operations) await Promise.race([sleep(progressMs), endedEarly]);
-    // From here on, the end of the load is not an error.
-    endedEarly.catch(() => {});
   }
 
   /** Rejects if the load failed. */
