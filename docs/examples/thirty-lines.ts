@@ -9,7 +9,6 @@ await using limits = await client.config('payments/limits', Limits, { default: {
 await limits.update(({ perSecond }) => ({ perSecond: perSecond + 1 }));
 
 await using lock = await client.lock('orders/42', { ttlMs: 10_000 });
-lock.signal.addEventListener('abort', () => console.log('lock no longer held')); // fires before the next grant
 await client.txn({ if: [lock.guard()], then: [{ put: 'orders/42', value: `paid, fence ${lock.fence}` }] });
 
 const election = client.election('scheduler');

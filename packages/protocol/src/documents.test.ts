@@ -9,12 +9,12 @@ import { Operation, Result } from './operations/operation.ts';
 const protocol = readFileSync(protocolDocument, 'utf8');
 const hint = 'run `npm run regenerate -- --write` in packages/protocol';
 
-test('docs/reference/protocol.md matches the definitions and limits', () => {
+test('docs/internals/protocol.md matches the definitions and limits', () => {
   assert.equal(protocol, regenerate(protocol), hint);
   assert.match(protocol, /generated: limits\.ts/);
 });
 
-test('docs/reference/protocol.md covers every definition, message, operation and result', () => {
+test('docs/internals/protocol.md covers every definition, message, operation and result', () => {
   const variants = [ClientMessage, MemberMessage, Operation, Result].flatMap(({ shape }) =>
     shape.kind === 'union' ? shape.variants : assert.fail(),
   );

@@ -1,4 +1,4 @@
-// Pairs each exported schema with its doc comments, for docs/reference/protocol.md and the SDK reference. TypeScript 7
+// Pairs each exported schema with its doc comments, for docs/internals/protocol.md and the SDK reference. TypeScript 7
 // has no compiler API, so the comments are found with regular expressions in the formatted source.
 import { readdirSync, readFileSync } from 'node:fs';
 import type { Schema } from '../src/schema/schema.ts';

@@ -1,4 +1,4 @@
-// Generates the reference sections of docs/reference/protocol.md and docs/reference/errors.md from the schemas and
+// Generates the reference sections of docs/internals/protocol.md and docs/reference/errors.md from the schemas and
 // their doc comments.
 import { join } from 'node:path';
 import { type ErrorCode, errorCodes, errorDescriptions } from '../src/error.ts';
@@ -6,9 +6,9 @@ import { limits, wireLimits } from '../src/limits.ts';
 import type { Schema, StructShape } from '../src/schema/schema.ts';
 import { type Definition, definitions, findComment, findName, readSource } from './definitions.ts';
 
-const folder = join(import.meta.dirname, '../../../docs/reference');
-export const protocolDocument = join(folder, 'protocol.md');
-export const errorsDocument = join(folder, 'errors.md');
+const folder = join(import.meta.dirname, '../../../docs');
+export const protocolDocument = join(folder, 'internals/protocol.md');
+export const errorsDocument = join(folder, 'reference/errors.md');
 
 /** Replaces the text between each `<!-- generated: FILE -->` and `<!-- end -->`. */
 export function regenerate(document: string): string {

@@ -5,7 +5,7 @@ import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, watchFile, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Pages } from './pages.ts';
-import { sidebarOf } from './sidebar.ts';
+import { contributorPaths, sidebarsOf } from './sidebar.ts';
 
 const project = join(import.meta.dirname, '../vitepress');
 const pagesFolder = join(project, '.pages');
@@ -28,7 +28,7 @@ function writePages(): void {
   for (const link of pages.deadLinks) console.error(`dead link in ${link}`);
   if (pages.deadLinks.length > 0 && !isServing) process.exit(1);
   for (const [path, contents] of pages.files) writeIfChanged(path, contents);
-  writeIfChanged('site.json', JSON.stringify({ sidebar: sidebarOf(pages), repositoryUrl }));
+  writeIfChanged('site.json', JSON.stringify({ sidebar: sidebarsOf(pages), contributorPaths, repositoryUrl }));
   writeIfChanged('public/icon.svg', readFileSync('packages/dashboard/public/icon.svg'));
   for (const path of isServing ? pages.outlines.keys() : []) {
     // Polling also works with editors that save by replacing the file.

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { Pages } from './pages.ts';
-import { sidebarOf } from './sidebar.ts';
+import { sidebarsOf } from './sidebar.ts';
 
 /** Returns the pages of a repository with these files, and the dead links outside its landing page. */
 function pagesOf(t: TestContext, files: Record<string, string>, sourceUrl?: string) {
@@ -52,8 +52,20 @@ test('the sidebar follows docs/README.md and the READMEs that it lists', (t) => 
     'docs/runbooks/disk.md': '# Slow disk',
   });
   const runbooks = [{ text: 'Slow disk', link: '/docs/runbooks/disk' }];
-  assert.deepEqual(sidebarOf(pages)[0]?.items, [
+  assert.deepEqual(sidebarsOf(pages)['/']?.[0]?.items, [
     { text: 'Label', link: '/docs/a' },
     { text: 'Runbooks', link: '/docs/runbooks/', collapsed: true, items: runbooks },
   ]);
+});
+
+test('contributors have a sidebar of their own', (t) => {
+  const { pages } = pagesOf(t, {
+    'docs/README.md': '[Internals](internals/README.md)\n## Start\n[Guide](a.md)',
+    'docs/a.md': '# Guide',
+    'docs/internals/README.md': '## Design\n[Raft](raft.md)',
+    'docs/internals/raft.md': '# Raft',
+  });
+  const links = (path: string) => sidebarsOf(pages)[path]?.flatMap(({ items = [] }) => items.map(({ link }) => link));
+  assert.deepEqual(links('/'), ['/docs/a']);
+  assert.deepEqual(links('/docs/decisions/'), ['/docs/internals/raft']);
 });

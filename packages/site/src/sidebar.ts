@@ -9,16 +9,26 @@ export interface SidebarItem {
   readonly collapsed?: boolean;
 }
 
-const contents = 'docs/README.md';
+/** Pages whose URL starts with one of these have the contributors' sidebar, and are left out of the search. */
+export const contributorPaths: readonly string[] = ['/docs/internals/', '/docs/decisions/', '/packages/', '/CONTRIBUTING'];
 
-/** Returns a group for each section of docs/README.md, with the pages that the section links to. */
-export function sidebarOf(pages: Pages): SidebarItem[] {
+/** Returns the sidebar for each URL prefix. */
+export function sidebarsOf(pages: Pages): Record<string, SidebarItem[]> {
+  const forContributors = sidebarOf(pages, 'docs/internals/README.md');
+  return {
+    ...Object.fromEntries(contributorPaths.map((path) => [path, forContributors])),
+    '/': sidebarOf(pages, 'docs/README.md'),
+  };
+}
+
+/** Returns a group for each section of the file `contents`, with the pages that the section links to. */
+function sidebarOf(pages: Pages, contents: string): SidebarItem[] {
   const links = linksToPages(contents);
   const sections = new Set(links.flatMap(({ section }) => section ?? []));
   return [...sections].map((text, index) => ({
     text,
     // The groups for newcomers are open. VitePress also opens the group of the current page.
-    collapsed: index > 1,
+    collapsed: index > 2,
     items: links.filter(({ section }) => section === text).map(toItem),
   }));
 

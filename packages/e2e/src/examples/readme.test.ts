@@ -30,7 +30,7 @@ test('the README sample matches ten-lines.ts and runs', async () => {
   assert.equal(block, file);
   assert.ok(file.trimEnd().split('\n').length <= 10);
   const lines = await run('ten-lines.ts');
-  assert.match(lines[0] ?? '', /^release written: true, fence \d+$/);
+  assert.match(lines.join('\n'), /^release written: true, fence \d+$/, 'a successful run prints nothing else');
   await using client = await cluster.connect();
   assert.equal((await client.get('release'))?.text(), '1.0.7');
 });
@@ -53,7 +53,7 @@ test('thirty lines use a document, a lock, an election and a watch', async () =>
   const lines = await run('thirty-lines.ts');
   assert.match(lines[0] ?? '', /^host-a:8080 leads, fence \d+$/);
   assert.match(lines[1] ?? '', /^orders\/42: paid, fence \d+$/);
-  assert.equal(lines[2], 'lock no longer held');
+  assert.deepEqual(lines.slice(2), []);
   await using client = await cluster.connect();
   assert.equal((await client.get('config/payments/limits'))?.text(), '{"perSecond":11}');
   assert.equal(await client.election('scheduler').leader(), null, 'it resigned when it ended');

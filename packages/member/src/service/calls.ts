@@ -3,7 +3,7 @@ import type { ClientMessage, MemberMessage, QueryRequest, Result, StatusMessage 
 import type { FirstByRevision } from '@conclave/state-machine';
 
 /**
- * A request to the service. docs/reference/protocol.md describes each type. Its `id` is returned in the reply and shown
+ * A request to the service. docs/internals/protocol.md describes each type. Its `id` is returned in the reply and shown
  * in the log. A call without an `id` controls a stream and has no reply.
  */
 export type Call = Exclude<ClientMessage, { readonly type: 'hello' | 'traced' | 'query' }> | QueryCall;

@@ -19,8 +19,9 @@ export default defineConfig({
   themeConfig: {
     logo: '/icon.svg',
     nav: [
-      { text: 'Documentation', link: '/docs/', activeMatch: '^/docs/' },
+      { text: 'Documentation', link: '/docs/', activeMatch: '^/docs/(?!internals|decisions)' },
       { text: 'Playground', link: '/playground' },
+      { text: 'Contribute', link: '/docs/internals/', activeMatch: `^(${site.contributorPaths.join('|')})` },
     ],
     sidebar: site.sidebar,
     outline: [2, 3],
@@ -32,6 +33,7 @@ export default defineConfig({
         miniSearch: { searchOptions: { boostDocument: (id) => (/\/docs\/(guides|operations)\//.test(id) ? 3 : 1) } },
         // The index needs no syntax highlighting, which is slow.
         _render(text, env, md) {
+          if (site.contributorPaths.some((path) => `/${env.relativePath}`.startsWith(path))) return '';
           const html = md.render(text.replaceAll(/^(```|~~~~)\w+/gm, '$1'), env);
           return env.frontmatter.search === false ? '' : html;
         },
