@@ -233,6 +233,9 @@ importers:
       '@conclave/client':
         specifier: workspace:*
         version: link:packages/client
+      '@conclave/testing':
+        specifier: workspace:*
+        version: link:packages/testing
       '@redis/client':
         specifier: 'catalog:'
         version: 6.3.1(@opentelemetry/api@1.10.0)
@@ -460,12 +463,6 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
-      '@conclave/testing':
-        specifier: workspace:*
-        version: link:../testing
-      '@noble/hashes':
-        specifier: 'catalog:'
-        version: 2.5.0
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -1037,9 +1034,18 @@ importers:
       '@conclave/client':
         specifier: workspace:*
         version: link:../client
+      '@conclave/config':
+        specifier: workspace:*
+        version: link:../config
+      '@conclave/config-server':
+        specifier: workspace:*
+        version: link:../config-server
       '@conclave/member':
         specifier: workspace:*
         version: link:../member
+      '@noble/hashes':
+        specifier: 'catalog:'
+        version: 2.5.0
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43

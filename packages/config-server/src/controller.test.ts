@@ -38,7 +38,7 @@ test('a healthy release reaches 1, 5 and 20 instances, and each gets one event',
   const counts: number[] = [];
   for (const index of [0, 1, 2]) {
     await cluster.until(async () => (await releaseStatus(client, 'limits'))?.release.step?.index === index);
-    await cluster.timeline.sleep(500);
+    await cluster.sleep(500);
     counts.push(apps.filter(({ config }) => config.value === 2).length);
     assert.equal((await client.get('config/limits'))?.text(), '1');
   }
@@ -49,7 +49,7 @@ test('a healthy release reaches 1, 5 and 20 instances, and each gets one event',
 
   await rollBackRelease(client, 'limits');
   await cluster.until(() => apps.every(({ config }) => config.value === 1));
-  assert.deepEqual(cluster.members.logs, []);
+  assert.deepEqual(cluster.hosts.logs, []);
 });
 
 test('a failed health check rolls back with its reason, and the other instances see nothing', async () => {
@@ -87,10 +87,10 @@ test('a rollout continues under a new leader, and the controller leaves when it 
   const apps = [await cluster.app({ id: 'web', ttlMs: 15_000 })];
   await propose(client, '2');
   await cluster.until(() => apps.some(({ seen }) => seen.length > 0));
-  await cluster.members.kill(cluster.members.leader as number);
+  await cluster.hosts.kill(cluster.hosts.leader as number);
   assert.equal((await cluster.ended(client)).release.state, 'completed');
-  await cluster.timeline.sleep(5_000);
-  const authors = cluster.members.member(cluster.members.leader as number)?.service.clients.map(({ author }) => author);
+  await cluster.sleep(5_000);
+  const authors = cluster.hosts.member(cluster.hosts.leader as number)?.service.clients.map(({ author }) => author);
   assert.deepEqual(
     authors?.filter((author) => author?.startsWith('host/')),
     [],
@@ -102,7 +102,7 @@ test('a step that selects no instance waits, and says why', async () => {
   const client = await manage(cluster, ['tier=canary', '100%']);
   const [other] = await fleet(cluster, 1);
   await propose(client, '2');
-  await cluster.timeline.sleep(10_000);
+  await cluster.sleep(10_000);
   assert.equal(
     (await releaseStatus(client, 'limits'))?.waitingFor,
     'an instance that follows config/limits and matches tier=canary',
@@ -119,7 +119,7 @@ test('instances that join during a step do not widen its share', async () => {
   await propose(client, '2');
   await cluster.until(() => apps[0]?.config.value === 2);
   apps.push(...(await fleet(cluster, 10)));
-  await cluster.timeline.sleep(500);
+  await cluster.sleep(500);
   assert.equal(apps.filter(({ config }) => config.value === 2).length, 1);
   assert.equal((await cluster.ended(client)).release.state, 'completed');
 });
@@ -129,8 +129,8 @@ test('a release that waits for approval keeps the controller neither connected n
   const ana = await (await cluster.secure())('ana', 'editor', ['keys read,write con*']);
   await updatePolicy(ana, 'limits', () => ({ approval: 'admin' }), { initialText: '1' });
   await propose(ana, '2');
-  await cluster.timeline.sleep(2_000);
-  const { clients = [] } = cluster.members.member(cluster.members.leader as number)?.service ?? {};
+  await cluster.sleep(2_000);
+  const { clients = [] } = cluster.hosts.member(cluster.hosts.leader as number)?.service ?? {};
   assert.deepEqual(
     clients.filter(({ author }) => author?.startsWith('host/')),
     [],
@@ -178,7 +178,7 @@ test('in a release of several documents, a step selects its share of the instanc
     client,
     ['limits', 'billing'].map((name) => ({ name, text: '2' })),
   );
-  await cluster.timeline.sleep(1_000);
+  await cluster.sleep(1_000);
   assert.deepEqual([apps.flatMap(({ seen }) => seen), billing.seen], [[2], [2]]);
   assert.equal((await cluster.ended(client)).release.state, 'completed');
 });

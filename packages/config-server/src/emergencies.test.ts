@@ -13,8 +13,8 @@ const rollout = { steps: ['100%'], bakeMs: 0, maxFailedPercent: 0 };
 const good = '"a good value"';
 
 async function lowerDisks(cluster: ConfigCluster): Promise<void> {
-  for (const id of cluster.members.ids) cluster.members.setDiskLow(id, true);
-  await cluster.timeline.sleep(3_000);
+  for (const id of cluster.hosts.ids) cluster.hosts.setDiskLow(id, true);
+  await cluster.sleep(3_000);
 }
 
 const troubles: Readonly<Record<string, (cluster: ConfigCluster, admin: Client) => Promise<unknown>>> = {
@@ -48,10 +48,10 @@ for (const [name, begin] of Object.entries(troubles)) {
       await setDocuments(admin, [{ name: item, text: item === 'baked' ? '"a bad value that is longer"' : '0' }]);
     }
     await admin.put('config/plain', '0');
-    await cluster.timeline.sleep(2_000);
+    await cluster.sleep(2_000);
     await begin(cluster, admin);
     // The bake time of `baked` ends now, and its pass or its completion is refused.
-    await cluster.timeline.sleep(12_000);
+    await cluster.sleep(12_000);
     // This client has no session yet, and cannot open one.
     const ana = await connect('ana', 'editor', grants);
     await assert.rejects(ana.put('config/plain', good, { timeoutMs: 15_000 }), { code: /NO_SPACE|LIMIT_EXCEEDED/ });
@@ -61,7 +61,7 @@ for (const [name, begin] of Object.entries(troubles)) {
     await setDocuments(ana, [{ name: 'forced', text: good }], { force: true });
     await setDocuments(ana, [{ name: 'older', text: good }], { reason: `rollback to revision ${to}` });
     isHealthy = false;
-    await cluster.timeline.sleep(3_000);
+    await cluster.sleep(3_000);
     assert.equal((await ana.get('config/plain'))?.text(), good);
     assert.equal((await inspectDocument(ana, 'older')).text, good);
     assert.match((await inspectDocument(ana, 'failing')).release?.outcome ?? '', /returned false$/);
@@ -78,7 +78,7 @@ for (const [name, begin] of Object.entries(troubles)) {
     ];
     await manage(cluster.admin, 'limits', { rollout }, good);
     await setDocuments(cluster.admin, [{ name: 'limits', text: '0' }]);
-    await cluster.timeline.sleep(1_000);
+    await cluster.sleep(1_000);
     await begin(cluster, cluster.admin);
     const write = async (key: string): Promise<unknown> =>
       eve.put(key, new Uint8Array(262_144), { reason: 'rollback', timeoutMs: 1_000 });
@@ -99,7 +99,7 @@ test('a writer that takes every byte of its overdraft cannot block the rollback 
   await manage(cluster.admin, 'limits', { rollout }, good);
   await cluster.follow(ana, { id: 'web' });
   await setDocuments(ana, [{ name: 'limits', text: '0' }]);
-  await cluster.timeline.sleep(2_000);
+  await cluster.sleep(2_000);
   await setQuota(cluster.admin, { prefix: 'config/', bytes: 1 });
   const write = async (key: string, bytes: number): Promise<unknown> =>
     eve.put(key, new Uint8Array(bytes), { reason: 'rollback' });

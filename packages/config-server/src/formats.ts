@@ -1,10 +1,9 @@
 // The values of `format` that a schema can use for strings.
-import { isIPv4 } from 'node:net';
 import { format } from '@cfworker/json-schema';
 
 type Check = (text: string) => boolean;
 
-const library = { ...format } as Record<'date-time' | 'email' | 'hostname' | 'time', Check>;
+const library = { ...format } as Record<'date-time' | 'email' | 'hostname' | 'ipv4' | 'time', Check>;
 /** RFC 3986 allows a port of 99999, for which `new URL` throws, and forbids `?ids[]=1`, `/{id}` and `/Köln`. */
 const isUrl: Check = (text) => parses(() => new URL(text)) && !/[\s\p{Cc}"<>\\]|%(?![\dA-Fa-f]{2})/u.test(text);
 const isoDuration = /^P(\d+W|(?!$)(\d+Y)?(\d+M)?(\d+D)?(T(?!$)(\d+H)?(\d+M)?(\d+([.,]\d+)?S)?)?)$/;
@@ -27,7 +26,7 @@ export const formats: Readonly<Record<string, Check>> = Object.freeze(
     uri: isUrl,
     url: isUrl,
     // The library allows leading zeros, a space instead of `T` and `a@b`, which many applications refuse.
-    ipv4: isIPv4,
+    ipv4: (text) => library.ipv4(text) && !/\b0\d/.test(text),
     'date-time': (text) => library['date-time'](text) && !/\s/.test(text),
     email: (text) => library.email(text) && text.slice(text.lastIndexOf('@')).includes('.'),
     // It refuses `PT0.5S`, `example.com.` and `23:00:00`, which the generators of these formats mean to allow.

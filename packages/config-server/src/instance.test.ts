@@ -63,7 +63,7 @@ test('each way in which an application can refuse a candidate rolls back, and th
     ['schema', boom, /the schema failed: .*boom$/],
     ['schema', never, /the schema failed: .*10000 ms/],
     ['listener', boom, /a listener failed: boom$/],
-    ['listener', async () => cluster.timeline.sleep(2_000).then(boom), /a listener failed: boom$/],
+    ['listener', async () => cluster.sleep(2_000).then(boom), /a listener failed: boom$/],
     ['listener', never, /a listener failed: .*60000 ms/],
     ['health', () => false, /the health check failed: it returned false$/],
     ['health', async () => Promise.reject(new Error('\ud800'.repeat(9_000))), /the health check failed: \ufffd+$/],
@@ -92,7 +92,7 @@ test('the bake time and the health checks start once the application has applied
   const checked: unknown[] = [];
   const { config } = await cluster.app({ id: 'web', health: () => void checked.push(applied) });
   const reload = async ({ value }: { readonly value: unknown }): Promise<void> => {
-    await cluster.timeline.sleep(20_000);
+    await cluster.sleep(20_000);
     applied = value;
   };
   const stopListening = config.on('change', reload);
@@ -119,7 +119,7 @@ test('the bake time waits for a loop that is still busy with an earlier change',
   const { config } = await cluster.app({ id: 'web', health: () => void checked.push(applied) });
   const loop = (async () => {
     for await (const { value } of config.changes()) {
-      await cluster.timeline.sleep(20_000);
+      await cluster.sleep(20_000);
       applied = value;
       if (value === 3) break;
     }
@@ -139,7 +139,7 @@ test('the time for which a process is paused does not count as bake time', async
   await propose('2');
   await cluster.until(() => checks > 0);
   app.process.pause();
-  await cluster.timeline.sleep(8_000);
+  await cluster.sleep(8_000);
   app.process.resume();
   assert.match(await outcome(), /returned false$/);
 });
@@ -169,7 +169,7 @@ test('an instance that hangs fails, and one that is cut off returns to the stabl
 
   await propose('3');
   await cluster.until(() => app.config.value === 3);
-  cluster.cutOff(app.process);
+  cluster.partition([app.process]);
   await cluster.until(() => app.config.value === 1);
   assert.match(await outcome(), /lost its connection/);
   assert.deepEqual([app.seen, app.errors], [[2, 1, 3, 1], []]);
@@ -178,12 +178,12 @@ test('an instance that hangs fails, and one that is cut off returns to the stabl
 test('a completion never shows the old value again, even if the stable value arrives late (nacos#5437)', async () => {
   await using fixture = await setUp();
   const { cluster, outcome, propose } = fixture;
-  const app = await cluster.app({ id: 'web', schema: schemaOf(async () => cluster.timeline.sleep(3_000)) });
+  const app = await cluster.app({ id: 'web', schema: schemaOf(async () => cluster.sleep(3_000)) });
   for (const text of ['2', '3']) {
     await propose(text);
     assert.equal(await outcome(), 'completed');
   }
-  await cluster.timeline.sleep(15_000);
+  await cluster.sleep(15_000);
   assert.deepEqual(app.seen, [2, 3]);
 });
 
@@ -200,7 +200,7 @@ test('after a rollback, an instance follows the stable value again, with rising 
     await propose('2');
     await cluster.until(() => config.value === 2);
     await end();
-    await cluster.timeline.sleep(100);
+    await cluster.sleep(100);
   }
   assert.deepEqual(seen, [2, 1, 2, 3]);
   assert.deepEqual([changes[0]?.author, changes[0]?.reason], ['ana', 'sale']);
@@ -314,14 +314,14 @@ test('Configs that come and go neither fail a trial nor keep it from passing', a
   const [app, options] = [await cluster.connect(), { rollout: instance({ id: 'web' }) }];
   const seen = record(await app.config('limits', anything, options));
   await propose('2');
-  const slow = schemaOf(async () => cluster.timeline.sleep(1_500));
+  const slow = schemaOf(async () => cluster.sleep(1_500));
   for (let opened = 0; (await releaseStatus(client, 'limits'))?.waitingFor !== null; opened++) {
     assert.ok(opened < 10, 'the release has not ended');
     const config = await app.config('limits', slow, options);
-    await cluster.timeline.sleep(1_100);
+    await cluster.sleep(1_100);
     await config.close();
   }
-  await cluster.timeline.sleep(3_000);
+  await cluster.sleep(3_000);
   assert.deepEqual(seen, [2]);
 });
 
@@ -330,12 +330,12 @@ test('of two processes with one ID, the later takes part and the earlier warns',
   const { client, cluster, outcome, propose } = fixture;
   const [earlier, later] = [await cluster.app({ id: 'web' }), await cluster.app({ id: 'web' })];
   await propose('2');
-  await cluster.timeline.sleep(3_000);
+  await cluster.sleep(3_000);
   assert.deepEqual([earlier.seen, later.seen], [[], [2]]);
   assert.equal(await outcome(), 'completed');
   assert.match(earlier.errors.join('\n'), /^another process uses the instance ID web[^\n]*$/);
   await later.client.close();
-  await cluster.timeline.sleep(100);
+  await cluster.sleep(100);
   assert.equal((await listInstances(client, 'limits')).length, 1);
 });
 
@@ -359,7 +359,7 @@ test('without its permissions, an instance serves the stable value, says so once
     onError: (error) => void errors.push(error),
   });
   const config = await cluster.follow(client, { id: 'web' });
-  await cluster.timeline.sleep(30_000);
+  await cluster.sleep(30_000);
   assert.equal(config.value, 1);
   assert.match(errors.join('\n'), /^.*lacks the permission keys read on "conclave\/[^\n]*$/);
   await setRole(cluster.admin, 'web', ['keys read,write con*']);
@@ -390,7 +390,7 @@ test('closing the last Config or the client during a trial leaves no key, sessio
     for await (const { metadata } of listLeases(client)) assert.notEqual(metadata?.['purpose'], 'rollout');
     assert.deepEqual(await listInstances(client, 'limits'), []);
     await app.client.close();
-    await cluster.timeline.sleep(10);
+    await cluster.sleep(10);
     assert.deepEqual([app.process.virtual.timersRunning, app.errors], [0, []]);
     if (closed === 'config') assert.deepEqual(app.seen, [2]);
   }
@@ -410,7 +410,7 @@ test('a Config that opens from its cache while the client closes reports no erro
   // The first call validates the cached value, and the second the stored one.
   let calls = 0;
   const slow = schemaOf(async () => {
-    await cluster.timeline.sleep(100 * ++calls);
+    await cluster.sleep(100 * ++calls);
     closing ??= client.close();
   });
   await client.config('limits', slow, { cache, cacheAfterMs: 0, rollout: instance({ id: 'web' }) });

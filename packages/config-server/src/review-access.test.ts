@@ -58,7 +58,7 @@ test('the documented grants suffice for each party, from the first policy to the
   const web = await cluster.follow(await as('web', 'instance'), { id: 'web' });
   assert.equal((await listInstances(ana, 'limits')).length, 1);
   await propose(ana, '2');
-  await cluster.timeline.sleep(5_000);
+  await cluster.sleep(5_000);
   assert.deepEqual([web.value, plain.value], [1, 1]);
   await approve(bo);
   const { release } = await cluster.ended(ana);
@@ -71,7 +71,7 @@ test('the documented grants suffice for each party, from the first policy to the
   await propose(owner, '3', true);
   assert.equal((await deleteDocument(owner, 'limits')).deleted, true);
   assert.deepEqual(
-    cluster.members.logs.map(({ fields }) => fields['principal']),
+    cluster.hosts.logs.map(({ fields }) => fields['principal']),
     ['ana'],
   );
 });
@@ -120,7 +120,7 @@ test('an approval takes a second principal with the role, and holds only for the
   await rollBackRelease(ana, 'limits', { ifRevision: revisions.release });
   await propose(ana, '666');
   assert.equal((await approve(bo, revisions.release)).ok, false);
-  await cluster.timeline.sleep(2_000);
+  await cluster.sleep(2_000);
   assert.equal((await ana.get('config/limits'))?.text(), '1');
 });
 

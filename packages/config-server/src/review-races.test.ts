@@ -96,7 +96,7 @@ for (const identity of ['session', 'idempotency-key'] as const) {
       () => process.connections.at(-1)?.closeByMember('test'),
       async () => {
         const member = connectedMember(client) as number;
-        await cluster.members.kill(member);
+        await cluster.hosts.kill(member);
         process.connections.at(-1)?.closeByMember('test');
       },
     ];
@@ -108,7 +108,7 @@ for (const identity of ['session', 'idempotency-key'] as const) {
       await cluster.until(() => gate.waiting === 2);
       gate.open();
       await writing;
-      await cluster.timeline.sleep(1_000);
+      await cluster.sleep(1_000);
       assert.equal((await client.get('config/a'))?.version, index + 2);
     }
   });
@@ -135,9 +135,9 @@ test('a waiting review delays no other write and no rollback, and a write that h
   for (const name of ['open', 'completed']) await rollBackRelease(other, name);
   await other.put('config/a', '3');
   await writing;
-  await cluster.timeline.sleep(1_000);
+  await cluster.sleep(1_000);
   gate.open();
-  await cluster.timeline.sleep(1_000);
+  await cluster.sleep(1_000);
   assert.equal((await other.get('config/a'))?.text(), '3');
 });
 
@@ -150,7 +150,7 @@ test('a rollback passes a full pool of reviews', async () => {
   await setDocuments(client, [{ name: 'open', text: '2' }]);
   gate.hold('1');
   for (let i = 0; i < 256; i++) (await cluster.connect()).put('config/a', '1', { timeoutMs: 60_000 }).catch(() => {});
-  await cluster.timeline.sleep(100);
+  await cluster.sleep(100);
   await assert.rejects(client.put('config/a', '2', { timeoutMs: 1_000 }), /wait for their review/);
   assert.equal((await rollBackRelease(client, 'open', { timeoutMs: 1_000 })).ok, true);
   gate.open();

@@ -1,6 +1,5 @@
 // Reads a JSON Schema. The standard tells a validator to ignore what it does not understand, so a typo would leave a
 // document unprotected. Here a keyword is enforced, is an annotation, or makes the whole schema invalid.
-import { unescape as decodePercents } from 'node:querystring';
 import type { Schema } from '@cfworker/json-schema';
 import { formats } from './formats.ts';
 import { isObject, pointerTo } from './json.ts';
@@ -257,4 +256,9 @@ function requireType({ type }: Schema, wanted: string, path: string): void {
 function urlOf(reference: string, base: string, path: string): URL {
   if (!URL.canParse(reference, base)) throw new SchemaError(path, 'must be a URI');
   return new URL(reference, base);
+}
+
+/** Like `decodeURIComponent`, but keeps a malformed escape instead of throwing. */
+function decodePercents(text: string): string {
+  return new URLSearchParams(`text=${text.replaceAll(/[&+]/g, encodeURIComponent)}`).get('text') ?? text;
 }

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Client, Config, ConnectOptions, StandardSchema } from '@conclave/client';
 import { createToken, setAccessMode, setRole } from '@conclave/client/admin';
-import { realEnvironment as host } from '@conclave/client/internal';
 import {
   type InstanceOptions,
   inspectDocument,
@@ -10,10 +9,8 @@ import {
   type ReleaseStatus,
   releaseStatus,
 } from '@conclave/config';
-import { clientUrls, MemberCluster, Timeline } from '@conclave/member/testing';
-import { TestProcessHandle } from '@conclave/testing/src/test-process-handle.ts';
-import { sha256 } from '@noble/hashes/sha2.js';
-import { Controller } from '../src/controller.ts';
+import type { TestProcess } from '@conclave/testing';
+import { TestClusterHandle } from '@conclave/testing/src/test-cluster-handle.ts';
 import { review, type Validate } from '../src/review.ts';
 import { validate } from '../src/validate.ts';
 
@@ -25,7 +22,7 @@ export const anything: StandardSchema<unknown, unknown> = {
 /** An application process that follows one document as an instance. */
 export interface App {
   readonly id: string;
-  readonly process: TestProcessHandle;
+  readonly process: TestProcess;
   readonly client: Client;
   readonly config: Config<unknown>;
   /** The values of its `change` events. */
@@ -50,61 +47,17 @@ interface ClusterOptions {
   readonly isReviewing?: () => boolean;
 }
 
-/** Members with the real review and controller, in virtual time. */
-export class ConfigCluster implements AsyncDisposable {
-  readonly timeline: Timeline;
-  readonly members: MemberCluster;
-  readonly #processes: TestProcessHandle[] = [];
-  readonly #cutOff = new Set<TestProcessHandle>();
+/** The public test cluster, with shortcuts for access rules, instances and releases. */
+export class ConfigCluster extends TestClusterHandle {
   #admin: Client | null = null;
 
   static async start(options: ClusterOptions = {}): Promise<ConfigCluster> {
-    const cluster = new ConfigCluster(options);
-    await cluster.members.start();
-    await cluster.until(() => cluster.members.leader !== null);
-    return cluster;
-  }
-
-  private constructor({ isReviewing = () => true, members = 1, validator = validate }: ClusterOptions) {
-    const fail = (error: Error): never => {
-      throw error;
-    };
-    this.timeline = new Timeline({ host, seed: 1, time: 'virtual', tick: null, limitMs: 600_000, wallMs: 1e12, fail });
-    const world = this.timeline.world();
-    const prng = this.timeline.random.fork('controller');
-    const random = {
-      fraction: () => prng.next(),
-      bytes: (length: number) => Uint8Array.from({ length }, () => prng.integer(0, 256)),
-    };
-    const record = (fields: Readonly<Record<string, unknown>>, message: string): void =>
-      void this.members.logs.push({ by: 0, fields, message });
-    const log = { info: () => {}, warn: record, error: record };
-    this.members = new MemberCluster(world, {
-      urls: clientUrls(members).map((url) => url.replace(/^ws:/, 'wss:')),
-      heartbeatMs: 250,
-      electionMs: 1_000,
-      hash: sha256,
-      review: async (request) => (isReviewing() ? review(request, validator) : null),
-      releases: (member) => new Controller({ clock: world.clock, timers: world.timers, random, log, member }),
-    });
-  }
-
-  process(): TestProcessHandle {
-    const process: TestProcessHandle = new TestProcessHandle(this.timeline, this.members, () =>
-      this.#cutOff.has(process),
+    const { isReviewing = () => true, members = 1, validator = validate } = options;
+    const cluster = new ConfigCluster({ members, limitMs: 600_000 }, async (request) =>
+      isReviewing() ? review(request, validator) : null,
     );
-    this.#processes.push(process);
-    return process;
-  }
-
-  /** Silently drops all traffic of a process from now on. */
-  cutOff(process: TestProcessHandle): void {
-    this.#cutOff.add(process);
-    for (const connection of process.connections) connection.lose();
-  }
-
-  async connect(options: ConnectOptions = {}): Promise<Client> {
-    return this.process().connect(options);
+    await cluster.start();
+    return cluster;
   }
 
   /** Enforces access rules. Returns a function that connects a new principal with grants and a role of that name. */
@@ -130,7 +83,7 @@ export class ConfigCluster implements AsyncDisposable {
   /** Opens a document as an instance, on a client that the test has connected. */
   async follow(client: Client, options: InstanceOptions, name = 'limits'): Promise<Config<unknown>> {
     const config = await client.config(name, anything, { rollout: instance({ ttlMs: 3_000, ...options }) });
-    await this.timeline.sleep(50);
+    await this.sleep(50);
     return config;
   }
 
@@ -142,12 +95,8 @@ export class ConfigCluster implements AsyncDisposable {
     const client = await process.connect({ ...connect, onError, onWarning: onError });
     const config = await client.config(name, schema, { rollout: instance({ ttlMs: 3_000, ...options }) });
     config.on('change', ({ value }) => void seen.push(value));
-    await this.timeline.sleep(50);
+    await this.sleep(50);
     return { id: options.id, process, client, config, seen, errors };
-  }
-
-  async until(condition: () => boolean | Promise<boolean>): Promise<void> {
-    while (!(await condition())) await this.timeline.sleep(100);
   }
 
   /** Waits for the latest release of a document to end. */
@@ -155,16 +104,8 @@ export class ConfigCluster implements AsyncDisposable {
     for (;;) {
       const { release } = await inspectDocument(client, name);
       // Lets the instances hear of the end too.
-      await this.timeline.sleep(250);
+      await this.sleep(250);
       if (!isOpen(release)) return (await releaseStatus(client, name)) ?? assert.fail(`${name} has no release`);
     }
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    const alive = this.#processes.filter(({ virtual }) => virtual.isAlive);
-    for (const process of alive) process.resume();
-    await Promise.all(alive.flatMap(({ clients }) => clients).map(async (client) => client.close()));
-    await this.members.stop();
-    this.timeline.end();
   }
 }

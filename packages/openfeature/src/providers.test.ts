@@ -202,7 +202,7 @@ test('an invalid or deleted document leaves the flags as they were, with a warni
 test('initialization fails once without a document, and the provider recovers when it appears', async () => {
   const app = start(admin, 'late');
   await assert.rejects(app.ready, { code: 'NOT_FOUND' });
-  await cluster.timeline.sleep(quietMs);
+  await cluster.sleep(quietMs);
   assert.equal((await app.flags.getBooleanDetails('sale', false)).errorCode, 'PROVIDER_NOT_READY');
   await store('late', { sale: on });
   await expectEvents(app, 'Error', 'sale', 'Ready');
@@ -226,14 +226,14 @@ test('without a member, flags are stale or come from the cache, and they catch u
   await client.put('config/outage', JSON.stringify({ flags: { sale: on } }));
   const running = start(client, 'outage', { cache });
   await running.ready;
-  for (const id of cluster.members.ids) await cluster.members.kill(id);
+  for (const id of cluster.hosts.ids) await cluster.hosts.kill(id);
   await expectEvents(running, 'Ready', 'Stale');
   const cached = start(client, 'outage', { cache });
   const uncached = start(client, 'outage', { timeoutMs: 1_000 });
   await assert.rejects(uncached.ready, { code: 'DEADLINE_EXCEEDED' });
   await expectEvents(cached, 'Ready', 'Stale');
   assert.deepEqual([await running.sale(), await cached.sale(), await uncached.sale()], [true, true, false]);
-  for (const id of cluster.members.ids) await cluster.members.restart(id);
+  for (const id of cluster.hosts.ids) await cluster.hosts.restart(id);
   await expectEvents(running, 'Ready');
   await expectEvents(cached, 'Ready');
   await expectEvents(uncached, 'Error', 'sale', 'Ready');
@@ -248,7 +248,7 @@ test('providers share a client and can be closed separately, twice, or while the
   await OpenFeature.setProviderAndWait('second domain', kept.provider);
   await Promise.all([closed.provider.onClose(), closed.provider.onClose()]);
   await store('shared', { sale: off });
-  await cluster.timeline.sleep(quietMs);
+  await cluster.sleep(quietMs);
   assert.equal(await OpenFeature.getClient('second domain').getBooleanValue('sale', true), false);
   assert.deepEqual([kept.events, closed.events, starting.events], [['Ready', 'sale'], ['Ready'], ['Error']]);
 

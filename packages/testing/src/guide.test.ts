@@ -1,42 +1,56 @@
-// Runs the example in docs/guides/testing-your-code.md against its buggy and its fixed implementation.
+// Runs the examples in docs/guides/testing-your-code.md.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { test } from 'node:test';
+import { after, test } from 'node:test';
 
 const folder = join(import.meta.dirname, '..');
 const guide = readFileSync(join(folder, '../../docs/guides/testing-your-code.md'), 'utf8');
 
-const files = [...guide.matchAll(/```ts\n\/\/ (?<name>\S+)\n(?<code>[^]*?)```/g)].map(({ groups }) => ({
-  name: groups?.['name'] ?? '',
-  code: groups?.['code'] ?? '',
-}));
+/** Returns the versions of a file that the guide shows. */
+function versionsOf(name: string): string[] {
+  return guide.split(`\`\`\`ts\n// ${name}\n`).slice(1).map((rest) => rest.slice(0, rest.indexOf('```')));
+}
+
 const expected = /```text\n(?<expected>[^]*?)\n```/.exec(guide)?.groups?.['expected'] ?? '';
 
-test("the guide's test catches the double leader and passes after the fix", async (context) => {
-  const [wrong, check, right] = files;
-  assert.deepEqual([wrong?.name, check?.name, right?.name], ['reports.ts', 'reports.test.ts', 'reports.ts']);
-  // The example must be inside the package to import it by name.
-  const place = join(folder, 'dist/guide');
-  mkdirSync(place, { recursive: true });
-  context.after(() => rmSync(place, { recursive: true }));
-  writeFileSync(join(place, 'reports.test.ts'), check?.code ?? '');
-  const run = async (code = ''): Promise<{ readonly code: unknown; readonly output: string }> => {
-    writeFileSync(join(place, 'reports.ts'), code);
-    // Keep the child from reporting to this test runner.
-    const { NODE_TEST_CONTEXT: _, ...env } = process.env;
-    const child = spawn(process.execPath, [...process.execArgv, join(place, 'reports.test.ts')], { env });
-    const [output, [exitCode]] = await Promise.all([text(child.stdout), once(child, 'close')]);
-    context.diagnostic(/duration_ms.*/.exec(output)?.[0] ?? output);
-    return { code: exitCode, output };
-  };
+// The examples must be inside the package to import it by name.
+const place = join(folder, 'dist/guide');
+mkdirSync(place, { recursive: true });
+after(() => rmSync(place, { recursive: true }));
 
-  const found = await run(wrong?.code);
-  assert.equal(found.code, 1, found.output);
+async function run(name: string, code = ''): Promise<{ readonly exitCode: unknown; readonly output: string }> {
+  writeFileSync(join(place, name), code);
+  // Keep the child from reporting to this test runner.
+  const { NODE_TEST_CONTEXT: _, ...env } = process.env;
+  const child = spawn(process.execPath, [...process.execArgv, join(place, name)], { env });
+  const [output, [exitCode]] = await Promise.all([text(child.stdout), once(child, 'close')]);
+  assert.match(output, /tests 1$/m);
+  return { exitCode, output };
+}
+
+test("the guide's test catches the double leader and passes after the fix", async () => {
+  const [wrong = '', right = ''] = versionsOf('reports.ts');
+  const [check] = versionsOf('reports.test.ts');
+
+  writeFileSync(join(place, 'reports.ts'), wrong);
+  const found = await run('reports.test.ts', check);
+  assert.equal(found.exitCode, 1, found.output);
   assert.ok(expected.length > 0 && found.output.includes(expected), found.output);
-  const gone = await run(right?.code);
-  assert.equal(gone.code, 0, gone.output);
+
+  writeFileSync(join(place, 'reports.ts'), right);
+  const gone = await run('reports.test.ts', check);
+  assert.equal(gone.exitCode, 0, gone.output);
+});
+
+test("the guide's health check rolls a release back, and without it the value spreads", async () => {
+  const [check = ''] = versionsOf('rollout.test.ts');
+  const stopped = await run('rollout.test.ts', check);
+  assert.equal(stopped.exitCode, 0, stopped.output);
+
+  const spread = await run('rollout.test.ts', check.replace(', health })', ' })'));
+  assert.match(spread.output, /\+ 'completed'/);
 });

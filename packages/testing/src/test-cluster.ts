@@ -1,18 +1,5 @@
 import type { Client, ConnectOptions } from '@conclave/client';
-import {
-  array,
-  callback,
-  check,
-  checkOptions,
-  integer,
-  milliseconds,
-  oneOf,
-  type Rules,
-  realEnvironment,
-} from '@conclave/client/internal';
-import { clientUrls, MemberCluster, Timeline } from '@conclave/member/testing';
 import type { TestProcess } from './test-process.ts';
-import { TestProcessHandle } from './test-process-handle.ts';
 
 /** Options for `createTestCluster`. */
 export interface TestClusterOptions {
@@ -35,157 +22,35 @@ export interface TestClusterOptions {
   readonly limitMs?: number;
 }
 
-/** A fixed start time makes timestamps the same in every run. */
-const wallBaseMs = Date.UTC(2026, 0, 1);
-const maxMembers = 7;
-const defaultLimitMs = 3_600_000;
-const heartbeatMs = 250;
-const electionMs = 1_000;
-
-const clusterRules: Rules<TestClusterOptions> = {
-  members: integer(1, maxMembers),
-  seed: { expected: 'an integer', accepts: Number.isSafeInteger },
-  time: oneOf('virtual', 'real'),
-  tick: callback,
-  limitMs: milliseconds,
-};
-
-/** Starts an in-memory cluster. Resolves once it has elected a leader. */
-export async function createTestCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
-  checkOptions(options, clusterRules);
-  const { limitMs = defaultLimitMs, members = 3, seed = 1, tick = null, time = 'virtual' } = options;
-  const fail = (error: Error): void => {
-    throw error;
-  };
-  const timeline = new Timeline({ host: realEnvironment, seed, time, tick, limitMs, wallMs: wallBaseMs, fail });
-  const cluster = new TestCluster(members, timeline);
-  await cluster.start();
-  return cluster;
-}
-
 /** One side of a network partition: member IDs and application processes. */
 export type Side = readonly (number | TestProcess)[];
 
 /** Real members and clients in the test's process, with simulated disks, network and clock. */
-export class TestCluster implements AsyncDisposable {
-  readonly #timeline: Timeline;
-  readonly #members: MemberCluster;
-  readonly #processes: TestProcessHandle[] = [];
-  /** Members and processes that are cut off. */
-  #cutOff: ReadonlySet<number | TestProcess> = new Set();
-
-  /** @internal */
-  constructor(members: number, timeline: Timeline) {
-    this.#timeline = timeline;
-    this.#members = new MemberCluster(timeline.world(), { urls: clientUrls(members), heartbeatMs, electionMs });
-  }
-
-  /** @internal */
-  async start(): Promise<void> {
-    await this.#members.start();
-    await this.until(() => this.leader !== null);
-  }
-
+export interface TestCluster extends AsyncDisposable {
   /** Milliseconds of cluster time since the start. */
-  get nowMs(): number {
-    return this.#timeline.nowMs;
-  }
-
+  readonly nowMs: number;
   /** The members' URLs. Only clients of this test cluster can reach them. */
-  get endpoints(): readonly string[] {
-    return this.#members.endpoints;
-  }
-
+  readonly endpoints: readonly string[];
   /** The IDs of all members, starting at 1 and including killed ones. */
-  get members(): readonly number[] {
-    return this.#members.ids;
-  }
-
+  readonly members: readonly number[];
   /** The ID of the current leader, or `null` if there is none. */
-  get leader(): number | null {
-    return this.#members.leader;
-  }
-
+  readonly leader: number | null;
   /** Connects a client in a new process. */
-  async connect(options: Partial<ConnectOptions> = {}): Promise<Client> {
-    return this.process().connect(options);
-  }
-
+  connect(options?: Partial<ConnectOptions>): Promise<Client>;
   /** Creates a simulated application process, which can be paused, killed and partitioned. */
-  process(): TestProcess {
-    const isCutOffFrom = (member: number): boolean => this.#isSeparated(process, member);
-    const process = new TestProcessHandle(this.#timeline, this.#members, isCutOffFrom);
-    this.#processes.push(process);
-    return process;
-  }
-
+  process(): TestProcess;
   /** Waits for `ms` milliseconds of cluster time. */
-  async sleep(ms: number): Promise<void> {
-    check('ms', ms, milliseconds);
-    await this.#timeline.sleep(ms);
-  }
-
-  /** Lets time pass until `condition` returns true. */
-  async until(condition: () => boolean | Promise<boolean>): Promise<void> {
-    check('condition', condition, callback);
-    while (!(await condition())) await this.#timeline.nextEvent();
-  }
-
+  sleep(ms: number): Promise<void>;
+  /** Lets time pass until `condition` returns true. It is checked after every event, or every 100 ms if async. */
+  until(condition: () => boolean | Promise<boolean>): Promise<void>;
   /** Kills a member, like `kill -9`. Its disk is preserved. */
-  async kill(member: number): Promise<void> {
-    this.#checkMember(member);
-    for (const process of this.#processes) process.resetConnections(member);
-    await this.#members.kill(member);
-  }
-
+  kill(member: number): Promise<void>;
   /** Restarts a killed member from its disk. */
-  async restart(member: number): Promise<void> {
-    this.#checkMember(member);
-    if (this.#members.member(member) === undefined) await this.#members.restart(member);
-  }
-
+  restart(member: number): Promise<void>;
   /** Silently drops all traffic between `side` and the rest. Replaces any earlier partition. */
-  partition(side: Side): void {
-    check('side', side, array);
-    for (const [i, node] of side.entries()) {
-      if (!this.#processes.some((process) => process === node)) this.#checkMember(node as number, `side[${i}]`);
-    }
-    this.heal();
-    const members = side.filter((node) => typeof node === 'number');
-    this.#cutOff = new Set(side);
-    this.#members.isolate(...members);
-    for (const process of this.#processes) {
-      for (const connection of process.connections) {
-        if (this.#isSeparated(process, connection.memberId)) connection.lose();
-      }
-    }
-  }
-
+  partition(side: Side): void;
   /** Removes the partition. */
-  heal(): void {
-    this.#cutOff = new Set();
-    for (const member of this.members) this.#members.rejoin(member);
-  }
-
-  #isSeparated(process: TestProcess, member: number): boolean {
-    return this.#cutOff.has(process) !== this.#cutOff.has(member);
-  }
-
-  #checkMember(member: number, name = 'member'): void {
-    check(name, member, integer(1, this.members.length));
-  }
-
+  heal(): void;
   /** Closes all clients and stops the members and the clock. */
-  async close(): Promise<void> {
-    this.heal();
-    const alive = this.#processes.filter(({ virtual }) => virtual.isAlive);
-    for (const process of alive) process.resume();
-    await Promise.all(alive.flatMap(({ clients }) => clients).map((client) => client.close()));
-    await this.#members.stop();
-    this.#timeline.end();
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.close();
-  }
+  close(): Promise<void>;
 }

@@ -19,14 +19,10 @@ export class TestProcessHandle implements TestProcess {
     const virtual = new VirtualProcess(timeline.scheduler, ignore, clock, ignore);
     this.virtual = virtual;
     this.#endpoints = members.endpoints;
-    const random = timeline.random.fork('process');
     this.#environment = {
       clock: members.world.clock,
       timers: virtual,
-      random: {
-        fraction: () => random.next(),
-        bytes: (length) => Uint8Array.from({ length }, () => random.integer(0, 256)),
-      },
+      random: timeline.random.fork('process').source(),
       openSocket: (url, events) => {
         const memberId = this.#endpoints.indexOf(url) + 1;
         const connection = new Connection(timeline, virtual, events, memberId, () => members.at(url));

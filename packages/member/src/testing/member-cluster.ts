@@ -37,7 +37,7 @@ export interface World {
 
 type Hooks = Partial<Pick<Environment, 'audit' | 'checkIssuer' | 'hash' | 'review' | 'verifyJwt'>> & {
   /** Called each time a member starts. */
-  readonly releases?: (member: () => Member) => ReleaseController;
+  readonly releases?: (member: () => Member, log: Environment['log']) => ReleaseController;
 };
 
 /** Settings of all members. */
@@ -183,12 +183,13 @@ export class MemberCluster {
     const record = (fields: Readonly<Record<string, unknown>>, message: string): void => {
       this.logs.push({ by: id, fields, message });
     };
+    const log = { info: () => {}, warn: record, error: record };
     const { audit, checkIssuer, hash = fingerprint, releases, review, verifyJwt, ...shared } = this.#settings;
     const environment: Environment = {
       clock: this.world.clock,
       timers: this.world.timers,
       prng: this.world.prng(memberId),
-      log: { info: () => {}, warn: record, error: record },
+      log,
       transport: {
         send: (to, _channel, frame) => this.#send(memberId, to, frame),
         bufferedBytes: () => 0,
@@ -206,7 +207,7 @@ export class MemberCluster {
       ...(verifyJwt === undefined ? {} : { verifyJwt }),
       ...(checkIssuer === undefined ? {} : { checkIssuer }),
       ...(review === undefined ? {} : { review }),
-      ...(releases === undefined ? {} : { releases: releases(() => member) }),
+      ...(releases === undefined ? {} : { releases: releases(() => member, log) }),
       signFence: async (claims) => encodeURIComponent(JSON.stringify(claims)),
       ...fakeSignatures(key),
       hmac: (secret, message) => fingerprint(Uint8Array.of(...secret, ...message)),

@@ -49,6 +49,11 @@ export class Random implements Prng {
     return this.uint32() / 2 ** 32;
   }
 
+  /** Returns this stream in the form that the SDK takes. */
+  source(): { fraction(): number; bytes(length: number): Uint8Array } {
+    return { fraction: () => this.next(), bytes: (length) => Uint8Array.from({ length }, () => this.integer(0, 256)) };
+  }
+
   /** An integer in [low, high). */
   integer(low: number, high: number): number {
     return low + Math.floor(this.next() * (high - low));

@@ -132,10 +132,7 @@ export class ClientProcess {
         after: (delayMs, run) => this.process.after(delayMs, run),
         soon: (run) => this.process.soon(run),
       },
-      random: {
-        fraction: () => this.#random.next(),
-        bytes: (length) => Uint8Array.from({ length }, () => this.#random.integer(0, 256)),
-      },
+      random: this.#random.source(),
       openSocket: (url, events) => {
         this.counts.connections++;
         const host = this.#resolve(url);

@@ -44,7 +44,9 @@ async function bundle({ folder, isCommand, isExternal }, entries, options) {
     input: Object.fromEntries(entries.map((path) => [basename(path, '.ts'), path])),
     platform: isCommand ? 'node' : 'neutral',
     external: isExternal,
-    resolve: { conditionNames: ['conclave-source', isCommand ? 'node' : 'browser'], mainFields: ['main'] },
+    resolve: isCommand
+      ? { conditionNames: ['conclave-source', 'node'], mainFields: ['main'] }
+      : { conditionNames: ['conclave-source', 'browser', 'module'], mainFields: ['browser', 'main'] },
     transform: { target: 'es2022' },
     plugins: [inlineLibraryFiles(inlined), copyAddon(options.output?.dir)],
     onLog: (level, { code, id, message }) => {

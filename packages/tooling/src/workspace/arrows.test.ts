@@ -20,7 +20,7 @@ const mayImport: Readonly<Record<string, readonly string[] | typeof everything>>
   'config-server': ['client', 'config', 'member', 'protocol'],
   openfeature: ['client'],
   react: ['client'],
-  testing: ['client', 'member'],
+  testing: ['client', 'config-server', 'member'],
   etcd: ['member', 'protocol'],
   server: ['config-server', 'etcd', 'member', 'storage', 'protocol', 'trust'],
   client: ['protocol', 'trust'],
@@ -48,6 +48,7 @@ const portable = new Set([
   'member',
   'client',
   'config',
+  'config-server',
   'openfeature',
   'react',
   'testing',
@@ -57,6 +58,8 @@ const nodeOnlyFiles = new Set([
   'packages/client/src/transport.node.ts',
   'packages/client/src/websocket.node.ts',
   'packages/client/src/file-cache.ts',
+  'packages/config-server/src/validator.ts',
+  'packages/config-server/src/validator-child.ts',
 ]);
 
 const privateToTests = new Set(['sim', 'harness', 'tooling', 'e2e', 'bench', 'site']);

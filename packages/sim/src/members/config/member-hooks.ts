@@ -25,13 +25,9 @@ export function configHooks(
     if (random.chance(killedValidationShare)) throw new ProtocolError('LIMIT_EXCEEDED', 'the validation was killed');
     return result;
   };
-  const source = {
-    fraction: () => random.next(),
-    bytes: (length: number) => Uint8Array.from({ length }, () => random.integer(0, 256)),
-  };
   return {
     review: async (request) => review(request, validateSlowly),
-    releases: new Controller({ ...host, random: source }),
+    releases: new Controller({ ...host, random: random.source() }),
   };
 }
 

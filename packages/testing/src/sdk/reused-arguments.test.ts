@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
-import { createTestCluster, type TestCluster } from '@conclave/testing';
+import { createTestCluster, type TestCluster } from '../index.ts';
 
 let cluster: TestCluster;
 let client: Client;

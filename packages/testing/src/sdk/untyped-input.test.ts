@@ -5,7 +5,7 @@ import { runInNewContext } from 'node:vm';
 import type { Client } from '@conclave/client';
 import { differences, keyHistory } from '@conclave/client/history';
 import { once } from '@conclave/client/jobs';
-import { createTestCluster, type TestCluster } from '@conclave/testing';
+import { createTestCluster, type TestCluster } from '../index.ts';
 
 let cluster: TestCluster;
 let client: Client;

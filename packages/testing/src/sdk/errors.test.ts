@@ -5,7 +5,7 @@ import type { Client, StandardSchema } from '@conclave/client';
 import { compact, listLeases, listMembers, saveSnapshot } from '@conclave/client/admin';
 import { configDiff, keyHistory, rollbackConfig } from '@conclave/client/history';
 import { once } from '@conclave/client/jobs';
-import { createTestCluster, type TestCluster } from '@conclave/testing';
+import { createTestCluster, type TestCluster } from '../index.ts';
 
 const anything: StandardSchema = { '~standard': { version: 1, vendor: 'test', validate: (value) => ({ value }) } };
 

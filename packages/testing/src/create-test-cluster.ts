@@ -1,0 +1,21 @@
+import { callback, checkOptions, integer, milliseconds, oneOf, type Rules } from '@conclave/client/internal';
+import type { TestCluster, TestClusterOptions } from './test-cluster.ts';
+import { TestClusterHandle } from './test-cluster-handle.ts';
+
+const maxMembers = 7;
+
+const clusterRules: Rules<TestClusterOptions> = {
+  members: integer(1, maxMembers),
+  seed: { expected: 'an integer', accepts: Number.isSafeInteger },
+  time: oneOf('virtual', 'real'),
+  tick: callback,
+  limitMs: milliseconds,
+};
+
+/** Starts an in-memory cluster, which also enforces policies and runs releases. Resolves once it has a leader. */
+export async function createTestCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
+  checkOptions(options, clusterRules);
+  const cluster = new TestClusterHandle(options);
+  await cluster.start();
+  return cluster;
+}

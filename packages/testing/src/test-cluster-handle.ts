@@ -1,0 +1,147 @@
+import type { Client, ConnectOptions } from '@conclave/client';
+import { array, callback, check, integer, milliseconds, realEnvironment } from '@conclave/client/internal';
+import { Controller, review } from '@conclave/config-server';
+import { validate } from '@conclave/config-server/validate';
+import type { Environment } from '@conclave/member';
+import { clientUrls, MemberCluster, Timeline } from '@conclave/member/testing';
+import { sha256 } from '@noble/hashes/sha2.js';
+import type { Side, TestCluster, TestClusterOptions } from './test-cluster.ts';
+import type { TestProcess } from './test-process.ts';
+import { TestProcessHandle } from './test-process-handle.ts';
+
+type Review = NonNullable<Environment['review']>;
+
+/** A fixed start time makes timestamps the same in every run. */
+const wallBaseMs = Date.UTC(2026, 0, 1);
+const defaultLimitMs = 3_600_000;
+const heartbeatMs = 250;
+const electionMs = 1_000;
+const pollMs = 100;
+
+export class TestClusterHandle implements TestCluster {
+  readonly hosts: MemberCluster;
+  readonly #timeline: Timeline;
+  readonly #processes: TestProcessHandle[] = [];
+  /** Members and processes that are cut off. */
+  #cutOff: ReadonlySet<number | TestProcess> = new Set();
+
+  /** `reviewWrite` lets our own tests delay or skip the review of a write. */
+  constructor(options: TestClusterOptions, reviewWrite: Review = async (request) => review(request, validate)) {
+    const { limitMs = defaultLimitMs, members = 3, seed = 1, tick = null, time = 'virtual' } = options;
+    const fail = (error: Error): void => {
+      throw error;
+    };
+    this.#timeline = new Timeline({ host: realEnvironment, seed, time, tick, limitMs, wallMs: wallBaseMs, fail });
+    const world = this.#timeline.world();
+    const random = this.#timeline.random.fork('controller').source();
+    this.hosts = new MemberCluster(world, {
+      // The SDK sends credentials only over TLS.
+      urls: clientUrls(members).map((url) => url.replace('ws:', 'wss:')),
+      heartbeatMs,
+      electionMs,
+      hash: sha256,
+      review: reviewWrite,
+      releases: (member, log) => new Controller({ clock: world.clock, timers: world.timers, random, log, member }),
+    });
+  }
+
+  async start(): Promise<void> {
+    await this.hosts.start();
+    await this.until(() => this.leader !== null);
+  }
+
+  get nowMs(): number {
+    return this.#timeline.nowMs;
+  }
+
+  get endpoints(): readonly string[] {
+    return this.hosts.endpoints;
+  }
+
+  get members(): readonly number[] {
+    return this.hosts.ids;
+  }
+
+  get leader(): number | null {
+    return this.hosts.leader;
+  }
+
+  async connect(options: Partial<ConnectOptions> = {}): Promise<Client> {
+    return this.process().connect(options);
+  }
+
+  process(): TestProcessHandle {
+    const isCutOffFrom = (member: number): boolean => this.#isSeparated(process, member);
+    const process = new TestProcessHandle(this.#timeline, this.hosts, isCutOffFrom);
+    this.#processes.push(process);
+    return process;
+  }
+
+  async sleep(ms: number): Promise<void> {
+    check('ms', ms, milliseconds);
+    await this.#timeline.sleep(ms);
+  }
+
+  async until(condition: () => boolean | Promise<boolean>): Promise<void> {
+    check('condition', condition, callback);
+    for (;;) {
+      const result = condition();
+      if (await result) return;
+      // An async condition usually sends a request. Repeating it after every event would flood the cluster.
+      await (result instanceof Promise ? this.#timeline.sleep(pollMs) : this.#timeline.nextEvent());
+    }
+  }
+
+  async kill(member: number): Promise<void> {
+    this.#checkMember(member);
+    for (const process of this.#processes) process.resetConnections(member);
+    await this.hosts.kill(member);
+  }
+
+  async restart(member: number): Promise<void> {
+    this.#checkMember(member);
+    if (this.hosts.member(member) === undefined) await this.hosts.restart(member);
+  }
+
+  partition(side: Side): void {
+    check('side', side, array);
+    for (const [i, node] of side.entries()) {
+      if (!this.#processes.some((process) => process === node)) this.#checkMember(node as number, `side[${i}]`);
+    }
+    this.heal();
+    const members = side.filter((node) => typeof node === 'number');
+    this.#cutOff = new Set(side);
+    this.hosts.isolate(...members);
+    for (const process of this.#processes) {
+      for (const connection of process.connections) {
+        if (this.#isSeparated(process, connection.memberId)) connection.lose();
+      }
+    }
+  }
+
+  heal(): void {
+    this.#cutOff = new Set();
+    for (const member of this.members) this.hosts.rejoin(member);
+  }
+
+  #isSeparated(process: TestProcess, member: number): boolean {
+    return this.#cutOff.has(process) !== this.#cutOff.has(member);
+  }
+
+  #checkMember(member: number, name = 'member'): void {
+    check(name, member, integer(1, this.members.length));
+  }
+
+  async close(): Promise<void> {
+    this.heal();
+    const alive = this.#processes.filter(({ virtual }) => virtual.isAlive);
+    for (const process of alive) process.resume();
+    await Promise.all(alive.flatMap(({ clients }) => clients).map((client) => client.close()));
+    await this.hosts.stop();
+    this.#timeline.end();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.close();
+  }
+}
