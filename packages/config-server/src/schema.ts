@@ -259,6 +259,6 @@ function urlOf(reference: string, base: string, path: string): URL {
 }
 
 /** Like `decodeURIComponent`, but keeps a malformed escape instead of throwing. */
-function decodePercents(text: string): string {
-  return new URLSearchParams(`text=${text.replaceAll(/[&+]/g, encodeURIComponent)}`).get('text') ?? text;
+function decodePercents(encoded: string): string {
+  return new URLSearchParams(`text=${encoded.replaceAll(/[&+]/g, encodeURIComponent)}`).get('text') ?? encoded;
 }

@@ -9,8 +9,8 @@ import {
   type ReleaseStatus,
   releaseStatus,
 } from '@conclave/config';
-import type { TestProcess } from '@conclave/testing';
 import { TestClusterHandle } from '@conclave/testing/src/test-cluster-handle.ts';
+import type { TestProcessHandle } from '@conclave/testing/src/test-process-handle.ts';
 import { review, type Validate } from '../src/review.ts';
 import { validate } from '../src/validate.ts';
 
@@ -22,7 +22,7 @@ export const anything: StandardSchema<unknown, unknown> = {
 /** An application process that follows one document as an instance. */
 export interface App {
   readonly id: string;
-  readonly process: TestProcess;
+  readonly process: TestProcessHandle;
   readonly client: Client;
   readonly config: Config<unknown>;
   /** The values of its `change` events. */

@@ -3,8 +3,9 @@ import { test } from 'node:test';
 import type { MemberId } from '@conclave/core';
 import type { MemberCluster } from '@conclave/member/testing';
 import { commandVersion } from '@conclave/protocol';
-import { startMembers, until } from '../testing/cluster.ts';
+import { startMembers } from '../testing/cluster.ts';
 import { bytes, put, RawClient } from '../testing/raw-client.ts';
+import { until } from '../testing/until.ts';
 import { type Commands, commandsOf } from './command-level.ts';
 import type { Member } from './member.ts';
 

@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { Channel, Member, MemberId } from '@conclave/member';
 import { decodeEvents, limits, type Operation } from '@conclave/protocol';
-import { realTime, startMembers, until } from '../testing/cluster.ts';
+import { realTime, startMembers } from '../testing/cluster.ts';
 import { bytes, get, put, RawClient } from '../testing/raw-client.ts';
+import { until } from '../testing/until.ts';
 import { decodePeerFrame } from './peers/codec.ts';
 
 /** Starts a cluster for this test, and connects one client to each member. */

@@ -23,11 +23,6 @@ export const realTime: World = {
 /** Settings of all members. */
 type MemberSettings = Partial<Omit<ConstructorParameters<typeof MemberCluster>[1], 'urls'>>;
 
-/** Polls until `condition` holds. */
-export async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await condition())) await new Promise((resolve) => setTimeout(resolve, 5));
-}
-
 /** Starts members in this process, with short timeouts. They run in real time unless `world` says otherwise. */
 export async function startMembers(
   count = 3,

@@ -3,8 +3,9 @@ import { createHash, randomUUID } from 'node:crypto';
 import type { Applicant, AuditEvent, Member } from '@conclave/member';
 import type { MemberCluster } from '@conclave/member/testing';
 import type { ClientMessage, Grant, KeyRange, Permission, RuleChange, WatchCreate } from '@conclave/protocol';
-import { startMembers, until } from './cluster.ts';
+import { startMembers } from './cluster.ts';
 import { bytes, RawClient } from './raw-client.ts';
+import { until } from './until.ts';
 
 export function sha256(input: Uint8Array): Uint8Array {
   return new Uint8Array(createHash('sha256').update(input).digest());

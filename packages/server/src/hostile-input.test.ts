@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
+import { until } from '@conclave/member/testing/until.ts';
 import {
   type ClientMessage,
   decodeMemberFrame,
@@ -20,7 +21,6 @@ import {
   wireLimits,
 } from '@conclave/protocol';
 import { WebSocket } from 'ws';
-import { until } from '../testing/admission.ts';
 import { bounds } from './bounds.ts';
 import type { MemberOptions } from './config/options.ts';
 import { type RunningMember, startMember } from './start-member.ts';

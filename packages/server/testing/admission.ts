@@ -24,11 +24,3 @@ export function clientAdmission(): PortAdmission {
   };
   return portAdmission(createAdmission(options, memoryBudgets.min), 'clients');
 }
-
-/** Polls `condition` until it is true. Rejects after 30 seconds, even if the timers are mocked. */
-export async function until(condition: () => boolean): Promise<void> {
-  for (const endMs = performance.now() + 30_000; !condition(); ) {
-    if (performance.now() > endMs) throw new Error(`timed out waiting for ${condition.toString()}`);
-    await new Promise((resolve) => setTimeout(resolve, 1));
-  }
-}

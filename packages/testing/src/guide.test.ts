@@ -12,7 +12,10 @@ const guide = readFileSync(join(folder, '../../docs/guides/testing-your-code.md'
 
 /** Returns the versions of a file that the guide shows. */
 function versionsOf(name: string): string[] {
-  return guide.split(`\`\`\`ts\n// ${name}\n`).slice(1).map((rest) => rest.slice(0, rest.indexOf('```')));
+  return guide
+    .split(`\`\`\`ts\n// ${name}\n`)
+    .slice(1)
+    .map((rest) => rest.slice(0, rest.indexOf('```')));
 }
 
 const expected = /```text\n(?<expected>[^]*?)\n```/.exec(guide)?.groups?.['expected'] ?? '';

@@ -25,6 +25,7 @@ import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { SmallDisk } from '@conclave/harness/processes/small-disk';
 import { stablePorts } from '@conclave/harness/processes/stable-ports';
 import { waitFor } from '@conclave/harness/processes/wait-for';
+import { until } from '@conclave/member/testing/until.ts';
 
 const cluster = await ProcessCluster.start({ members: 1 });
 const client = await cluster.connect();
@@ -90,10 +91,6 @@ async function manage(name: string, value: unknown, bakeMs: number, steps = ['10
   await updatePolicy(client, name, () => policy, { initialText: JSON.stringify(value) });
 }
 
-async function until(description: string, condition: () => unknown): Promise<void> {
-  await waitFor(condition, waitTimeoutMs, () => description);
-}
-
 async function ended(name: string): Promise<Release> {
   const status = async (): Promise<Release | null> => {
     const current = await releaseStatus(client, name);
@@ -113,7 +110,7 @@ http {
 async function startNginx(host: Host): Promise<Child> {
   const args = ['--pdeathsig', 'TERM', 'nginx', '-p', '.', '-e', 'stderr', '-c', 'app.conf'];
   const nginx = new Child(args, { program: 'setpriv', cwd: host.directory });
-  await until('nginx did not start', () => host.read('nginx.pid') !== null);
+  await until(() => host.read('nginx.pid') !== null);
   return nginx;
 }
 
@@ -131,7 +128,7 @@ test('a broken value fails nginx -t on the canary and reaches no other host', { 
     for (const port of ports) {
       const response = async (): Promise<Response> =>
         fetch(`http://127.0.0.1:${port}`, { headers: { connection: 'close' } });
-      await until(`port ${port} does not serve ${text}`, async () => (await (await response()).text()) === text);
+      await until(async () => (await (await response()).text()) === text);
     }
   };
   const children: Child[] = [];
@@ -150,7 +147,7 @@ test('a broken value fails nginx -t on the canary and reaches no other host', { 
       flags.push('--health', `curl -fsS --noproxy '*' http://127.0.0.1:${ports[index]}`, '--instance', `web-${index}`);
       children.push(host.start(...flags, ...(index === 0 ? ['--label', 'tier=canary'] : [])));
     }
-    await until('instances are missing', async () => (await listInstances(client, 'proxy')).length === 3);
+    await until(async () => (await listInstances(client, 'proxy')).length === 3);
 
     await set('proxy', stable.replace('return', 'retrun'));
     assert.match((await ended('proxy')).outcome ?? '', /web-0: .*--check exited with 1: .*unknown directive "retrun"/);
@@ -176,7 +173,7 @@ test('a broken value fails nginx -t on the canary and reaches no other host', { 
     await set('proxy', stable.replace('200 one', '200 two'));
     assert.equal((await ended('proxy')).state, 'completed');
     await serves('two');
-    await until('a backup is left', () => hosts.every((host) => host.hiddenFiles.length === 0));
+    await until(() => hosts.every((host) => host.hiddenFiles.length === 0));
     assert.deepEqual(
       hosts.map((host) => host.read('checks')),
       ['xxx', 'x', 'x'],
@@ -233,10 +230,10 @@ test('a failed reload restores the old file, shows in the live key and is tried 
   // The background process keeps the output open, as a daemon would.
   await using _render = host.start('--reload', `${logReload}; sleep 600 & test -e fixed || grep -q a app.conf`);
   const error = async (): Promise<string | undefined> => (await listInstances(client, 'retried'))[0]?.error;
-  await until('no error', async () => (await error()) === '--reload exited with 1');
+  await until(async () => (await error()) === '--reload exited with 1');
   assert.match(host.read('loaded') ?? '', /^ba/);
   fs.writeFileSync(host.path('fixed'), '');
-  await until('the error stays', async () => (await error()) === undefined);
+  await until(async () => (await error()) === undefined);
   assert.deepEqual([host.read(), host.hiddenFiles], ['b', []]);
 });
 
@@ -354,7 +351,7 @@ test('a reload that hangs fails the candidate before any health check, and is ki
   assert.equal((await ended('hung')).state, 'rolled-back');
   await host.until('loaded', 'aba');
   await render.line(/--reload took more than 10000 ms/, waitTimeoutMs);
-  await until('the command still runs', () => render.runningPids.length === 1);
+  await until(() => render.runningPids.length === 1);
   assert.deepEqual([host.read(), host.read('probed')], ['a', null]);
 });
 

@@ -3,8 +3,7 @@ import { once } from 'node:events';
 import type { SecureClientSessionOptions } from 'node:http2';
 import { type ClientHttp2Session, type ClientHttp2Stream, connect, type OutgoingHttpHeaders } from 'node:http2';
 import { grpcMessage } from '@conclave/harness/attacks/grpc-frames';
-import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
-import { waitFor } from '@conclave/harness/processes/wait-for';
+import { until } from '@conclave/member/testing/until.ts';
 
 const prefixBytes = 5;
 
@@ -18,10 +17,6 @@ export const paths = {
   authStatus: '/etcdserverpb.Auth/AuthStatus',
   lock: '/v3lockpb.Lock/Lock',
 } as const;
-
-export async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
-  await waitFor(condition, waitTimeoutMs, () => condition.toString());
-}
 
 export class GrpcCall {
   readonly stream: ClientHttp2Stream;

@@ -9,9 +9,10 @@ import { frameTypes, grpcMessage, preface, protobuf } from '@conclave/harness/at
 import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { DiskMonitor } from '@conclave/member/src/replication/disk-monitor.ts';
+import { until } from '@conclave/member/testing/until.ts';
 import { issueCertificate } from '@conclave/server';
 import { Etcd3 } from 'etcd3';
-import { GrpcClient, paths, until } from './grpc-client.ts';
+import { GrpcClient, paths } from './grpc-client.ts';
 
 let secure: SecureCluster;
 before(async () => {

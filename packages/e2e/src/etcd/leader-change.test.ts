@@ -4,8 +4,8 @@ import { test } from 'node:test';
 import { Child } from '@conclave/harness/processes/child';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { requires } from '@conclave/harness/processes/requires';
+import { until } from '@conclave/member/testing/until.ts';
 import { Etcd3 } from 'etcd3';
-import { until } from './grpc-client.ts';
 
 test('streams outlast a change of leader, and those that need one fail without a quorum', {
   skip: requires('etcdctl'),

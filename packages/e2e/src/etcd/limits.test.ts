@@ -26,8 +26,9 @@ import {
 } from '@conclave/harness/attacks/grpc-frames';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { type Member, memberBounds } from '@conclave/member';
+import { until } from '@conclave/member/testing/until.ts';
 import { ProtocolError } from '@conclave/protocol';
-import { type GrpcCall, GrpcClient, paths, until } from './grpc-client.ts';
+import { type GrpcCall, GrpcClient, paths } from './grpc-client.ts';
 
 setFlagsFromString('--expose-gc');
 const collect = runInNewContext('gc') as () => void;

@@ -6,7 +6,7 @@ import { after, before, test } from 'node:test';
 import { Child } from '@conclave/harness/processes/child';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { requires } from '@conclave/harness/processes/requires';
-import { until } from './grpc-client.ts';
+import { until } from '@conclave/member/testing/until.ts';
 import { type Json, JsonClient } from './json-client.ts';
 
 let cluster: ProcessCluster;

@@ -4,9 +4,9 @@ import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
 import { setQuota } from '@conclave/client/admin';
 import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
+import { until } from '@conclave/member/testing/until.ts';
 import { clusterQuotas, limits } from '@conclave/protocol';
 import { Etcd3 } from 'etcd3';
-import { until } from './grpc-client.ts';
 
 const { requestBytes, txnOps } = clusterQuotas;
 

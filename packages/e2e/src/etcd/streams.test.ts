@@ -4,8 +4,8 @@ import type { Duplex } from 'node:stream';
 import { after, before, test } from 'node:test';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
+import { until } from '@conclave/member/testing/until.ts';
 import { Etcd3, type IWatchRequest, type IWatchResponse } from 'etcd3';
-import { until } from './grpc-client.ts';
 
 let cluster: ProcessCluster;
 let client: Etcd3;

@@ -11,8 +11,9 @@ import { protobuf } from '@conclave/harness/attacks/grpc-frames';
 import { requires } from '@conclave/harness/processes/requires';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { stablePorts } from '@conclave/harness/processes/stable-ports';
+import { until } from '@conclave/member/testing/until.ts';
 import { root } from '@conclave/tooling/workspace';
-import { GrpcClient, paths, until } from '../etcd/grpc-client.ts';
+import { GrpcClient, paths } from '../etcd/grpc-client.ts';
 import { issueCertificates, proxyNames, startProxy } from './documented-proxy.ts';
 
 const cluster = await SecureCluster.start({ members: 3, member: { etcd: true } });

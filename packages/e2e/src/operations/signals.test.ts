@@ -23,7 +23,7 @@ import { isRunning } from '@conclave/harness/processes/family';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { requires } from '@conclave/harness/processes/requires';
 import { stablePorts } from '@conclave/harness/processes/stable-ports';
-import { waitFor } from '@conclave/harness/processes/wait-for';
+import { until } from '@conclave/member/testing/until.ts';
 
 const linux = { skip: requires('linux') };
 
@@ -51,10 +51,6 @@ function inShell(script: string, args: readonly string[]): Child {
   return new Child(['-c', script, 'sh', process.execPath, ...conclaveArguments(args)], { program: 'sh' });
 }
 
-async function until(claim: string, condition: () => boolean | Promise<boolean>): Promise<void> {
-  await waitFor(condition, waitTimeoutMs, () => claim);
-}
-
 /** Describes a new cluster of one member. */
 async function planMember(name: string) {
   const [port, peerPort] = await stablePorts(2);
@@ -67,7 +63,7 @@ async function planMember(name: string) {
     );
   return {
     args: ['server', '--data', path(name), ...founding, '--election-timeout', '100ms', '--heartbeat-interval', '20ms'],
-    ready: async () => until('the member is ready', async () => (await get('/readyz')) !== ''),
+    ready: async () => until(async () => (await get('/readyz')) !== ''),
     hasMetric: async (pattern: RegExp) => pattern.test(await get('/metrics')),
     /** Makes the member write a log line. */
     refuse: async () => assert.rejects(connect({ endpoints: [url], credentials: 'x' }), { code: 'UNAUTHENTICATED' }),
@@ -89,7 +85,7 @@ test('SIGHUP, SIGUSR1 and SIGUSR2 neither end a member nor open a debugger, and 
   const member = await planMember('signaled');
   // The executable installs the first handlers, so this test cannot run the command from source.
   await using child = new Child([join(import.meta.dirname, '../../../cli/bin/conclave.js'), ...member.args]);
-  await until('the member is starting', () => existsSync(path('signaled')));
+  await until(() => existsSync(path('signaled')));
   const signalAll = (): void => {
     for (const name of ['SIGHUP', 'SIGUSR1', 'SIGUSR2'] as const) child.signal(name);
   };
@@ -113,8 +109,8 @@ test('a member on a mount point with a full log disk serves, and reports sizes a
   await using child = inShell(`exec ${unprivileged} "$@" 2>/dev/full`, member.args);
   await member.ready();
   await member.refuse();
-  await until('lines are counted', async () => member.hasMetric(/^conclave_dropped_log_lines_total [1-9]/m));
-  await until('sizes are reported', async () => member.hasMetric(/^conclave_state_size_bytes [1-9]/m));
+  await until(async () => member.hasMetric(/^conclave_dropped_log_lines_total [1-9]/m));
+  await until(async () => member.hasMetric(/^conclave_state_size_bytes [1-9]/m));
   child.signal('SIGTERM');
   assert.equal((await child.waitForExit(waitTimeoutMs)).code, 0);
   chmodSync(path('mounted/lost+found'), 0o700);
@@ -145,7 +141,7 @@ test('a command that has filled standard error is still stopped when its lock is
   ]);
   const pid = Number(await holder.line(/^\d+$/, waitTimeoutMs));
   assert.equal((await runConclave(['locks', 'revoke', 'loud', ...endpoints])).code, 0);
-  await until('the command has ended', () => !isRunning(pid));
+  await until(() => !isRunning(pid));
 });
 
 test('every termination signal releases a lock and ends a watch with 0', async () => {
@@ -170,7 +166,7 @@ test('an interrupted watch does not wait for a reader that has stalled', linux, 
   await using watcher = inShell(script, ['watch', 'large', '--snapshot', ...endpoints]);
   await watcher.line(/\d/, waitTimeoutMs);
   process.kill(watcher.pid, 'SIGTERM');
-  await until('the watch has ended', () => !isRunning(watcher.pid));
+  await until(() => !isRunning(watcher.pid));
 });
 
 test('a command whose terminal hangs up exits normally', { skip: requires('linux', 'script') }, async () => {
@@ -180,7 +176,7 @@ test('a command whose terminal hangs up exits normally', { skip: requires('linux
   await using terminal = new Child(['-qc', session, '/dev/null'], { program: 'script', env: { SHELL: '/bin/sh' } });
   await terminal.line(/snapshot/, waitTimeoutMs);
   process.kill(terminal.pid, 'SIGKILL');
-  await until('the watch has ended', () => existsSync(path('status')) && statSync(path('status')).size > 0);
+  await until(() => existsSync(path('status')) && statSync(path('status')).size > 0);
   assert.equal(readFileSync(path('status'), 'utf8'), '0\n');
 });
 
@@ -189,7 +185,7 @@ test('an interrupted backup, test restore or export leaves no files behind', lin
   for (const directory of [backups, scratch]) mkdirSync(directory);
   const interrupt = async (args: readonly string[], busy: string, name: NodeJS.Signals): Promise<void> => {
     await using child = conclave(args, { env: { TMPDIR: scratch, TSX_DISABLE_CACHE: '1' } });
-    await until(`${args.join(' ')} has created files`, () => readdirSync(busy).length > 0);
+    await until(() => readdirSync(busy).length > 0);
     child.signal(name);
     assert.equal((await child.waitForExit(waitTimeoutMs)).signal, name);
     assert.deepEqual([...readdirSync(backups), ...readdirSync(scratch)], []);

@@ -6,11 +6,10 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { type Client, connect } from '@conclave/client';
 import { addMember, removeMember } from '@conclave/client/admin';
-import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { stablePorts } from '@conclave/harness/processes/stable-ports';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
-import { waitFor } from '@conclave/harness/processes/wait-for';
 import { encodeHello, endorsementMessage, type MemberId, type PeerHello } from '@conclave/member';
+import { until } from '@conclave/member/testing/until.ts';
 import { type Endorsement, limits } from '@conclave/protocol';
 import { createAuthority, type RunningMember, startMember } from '@conclave/server';
 import { WebSocket } from 'ws';
@@ -53,10 +52,6 @@ async function start(id: number): Promise<RunningMember> {
   running.push(started);
   await until(() => started.member.keys.has(id as MemberId));
   return started;
-}
-
-async function until(condition: () => boolean): Promise<void> {
-  await waitFor(condition, waitTimeoutMs, () => `expected ${String(condition)}`);
 }
 
 function identityOf(member: number, pem: string): Identity {

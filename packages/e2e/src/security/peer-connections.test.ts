@@ -7,11 +7,10 @@ import { createServer } from 'node:https';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { connect as connectTls } from 'node:tls';
-import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { stablePorts } from '@conclave/harness/processes/stable-ports';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
-import { waitFor } from '@conclave/harness/processes/wait-for';
 import { decodeHello, encodeHello, type MemberId, type PeerHello } from '@conclave/member';
+import { until } from '@conclave/member/testing/until.ts';
 import { type FoundingOptions, type RunningMember, startMember } from '@conclave/server';
 import { type ClientOptions, WebSocket, WebSocketServer } from 'ws';
 
@@ -40,10 +39,6 @@ async function start(
   const member = await startMember({ ...common, ...timing, directory: join(directory.path, name), ...options });
   running.push(member);
   return member;
-}
-
-async function until(condition: () => boolean): Promise<void> {
-  await waitFor(condition, waitTimeoutMs, () => logs.slice(-10).join(''));
 }
 
 before(async () => {

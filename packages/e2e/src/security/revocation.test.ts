@@ -1,7 +1,6 @@
 // Attacks by a principal whose permissions or credentials have just been taken away.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { until } from '@conclave/member/testing/cluster.ts';
 import {
   grant,
   grantLease,
@@ -11,6 +10,7 @@ import {
   scope,
   watch,
 } from '@conclave/member/testing/secure-members.ts';
+import { until } from '@conclave/member/testing/until.ts';
 import { encodeOperation, type RuleChange } from '@conclave/protocol';
 import { acquire, assertDenied, count, named, read, write } from './access-requests.ts';
 

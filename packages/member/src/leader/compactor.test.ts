@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { limits } from '@conclave/protocol';
-import { startMembers, until } from '../../testing/cluster.ts';
+import { startMembers } from '../../testing/cluster.ts';
 import { bytes, put, RawClient } from '../../testing/raw-client.ts';
 import { stubContext } from '../../testing/stubs.ts';
+import { until } from '../../testing/until.ts';
 import type { Member } from '../member.ts';
 import { ClusterClock } from './cluster-clock.ts';
 import { Compactor } from './compactor.ts';

@@ -4,8 +4,9 @@ import type { MemberId } from '@conclave/core';
 import type { Member } from '@conclave/member';
 import type { MemberCluster } from '@conclave/member/testing';
 import type { MembershipState, Mutation, Operation } from '@conclave/protocol';
-import { startMembers, until } from '../../testing/cluster.ts';
+import { startMembers } from '../../testing/cluster.ts';
 import { bytes, RawClient } from '../../testing/raw-client.ts';
+import { until } from '../../testing/until.ts';
 import { fingerprint } from '../testing/fingerprint.ts';
 import { clientUrlOf, peerUrlOf } from '../testing/member-cluster.ts';
 

@@ -6,12 +6,9 @@ import type { MemberCluster } from '@conclave/member/testing';
 import { startMembers } from '../../testing/cluster.ts';
 import { put, RawClient } from '../../testing/raw-client.ts';
 import { idleDriver, leadership, stubContext, stubMessenger } from '../../testing/stubs.ts';
+import { until } from '../../testing/until.ts';
 import type { PeerMessage } from '../peers/messages.ts';
 import { LeaderTransfers } from './leader-transfers.ts';
-
-async function until(holds: () => boolean): Promise<void> {
-  while (!holds()) await new Promise((resolve) => setImmediate(resolve));
-}
 
 async function startCluster(context: TestContext): Promise<MemberCluster> {
   // A long election timeout avoids spurious elections on a busy machine.

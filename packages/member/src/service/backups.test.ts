@@ -5,9 +5,10 @@ import type { MemberCluster } from '@conclave/member/testing';
 import { wireLimits } from '@conclave/protocol';
 import type { StateMachine } from '@conclave/state-machine';
 import type { SnapshotStore } from '@conclave/storage';
-import { startMembers, until } from '../../testing/cluster.ts';
+import { startMembers } from '../../testing/cluster.ts';
 import { put, RawClient } from '../../testing/raw-client.ts';
 import { stubContext } from '../../testing/stubs.ts';
+import { until } from '../../testing/until.ts';
 import { bounds } from '../settings.ts';
 import { Backups } from './backups.ts';
 

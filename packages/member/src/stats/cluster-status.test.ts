@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { limits, wireLimits } from '@conclave/protocol';
-import { startMembers, until } from '../../testing/cluster.ts';
+import { startMembers } from '../../testing/cluster.ts';
 import { RawClient } from '../../testing/raw-client.ts';
+import { until } from '../../testing/until.ts';
 import type { Member } from '../member.ts';
 
 test('the status fits into its message while many removed learners linger', async (context) => {

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { until } from '../../testing/admission.ts';
+import { until } from '@conclave/member/testing/until.ts';
 import { startMember } from '../start-member.ts';
 
 setFlagsFromString('--expose-gc');

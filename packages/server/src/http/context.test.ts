@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { after, afterEach, test } from 'node:test';
 import { admissionLimits } from '@conclave/member';
+import { until } from '@conclave/member/testing/until.ts';
 import { limits, ProtocolError } from '@conclave/protocol';
-import { until } from '../../testing/admission.ts';
 import { memoryBudgetsMib } from '../config/memory-budget.ts';
 import { startMember } from '../start-member.ts';
 

@@ -4,9 +4,10 @@ import type { IncomingMessage } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
+import { until } from '@conclave/member/testing/until.ts';
 import { pino } from 'pino';
 import { WebSocketServer } from 'ws';
-import { clientAdmission, until } from '../../testing/admission.ts';
+import { clientAdmission } from '../../testing/admission.ts';
 import { bounds } from '../bounds.ts';
 import { HttpPort, type PortEvents } from './http-port.ts';
 

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import type { Socket } from 'node:net';
 import { PassThrough } from 'node:stream';
 import { test } from 'node:test';
-import { clientAdmission, until } from '../../testing/admission.ts';
+import { until } from '@conclave/member/testing/until.ts';
+import { clientAdmission } from '../../testing/admission.ts';
 import { RecordStream } from './record-stream.ts';
 
 const record = Buffer.from([0x17, 3, 3, 0, 2, 0xaa, 0xbb]);

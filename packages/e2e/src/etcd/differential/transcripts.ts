@@ -1,7 +1,8 @@
 // The calls that `etcd3` cannot make. Each function returns the responses of one server.
 import assert from 'node:assert/strict';
 import { protobuf } from '@conclave/harness/attacks/grpc-frames';
-import { GrpcClient, until } from '../grpc-client.ts';
+import { until } from '@conclave/member/testing/until.ts';
+import { GrpcClient } from '../grpc-client.ts';
 import { type Json, JsonClient } from '../json-client.ts';
 
 /** Gets the same unused lease on both servers, which must be at the same revision. */

@@ -5,6 +5,7 @@ import type { MemberCluster } from '@conclave/member/testing';
 import { decodeStatsResult, encodeStatsQuery, type SnapshotDelivery } from '@conclave/protocol';
 import { startMembers } from '../../../testing/cluster.ts';
 import { get, put, RawClient } from '../../../testing/raw-client.ts';
+import { until } from '../../../testing/until.ts';
 
 /** Starts three members that keep only five entries of their log. */
 async function startCluster(context: TestContext): Promise<MemberCluster> {
@@ -12,10 +13,6 @@ async function startCluster(context: TestContext): Promise<MemberCluster> {
   context.after(() => cluster.stop());
   await until(() => cluster.leader !== null);
   return cluster;
-}
-
-async function until(holds: () => boolean): Promise<void> {
-  while (!holds()) await new Promise((resolve) => setImmediate(resolve));
 }
 
 function leaderOf(cluster: MemberCluster): Member {

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decodeResult, encodeOperation } from '@conclave/protocol';
-import { startMembers, until } from '../../../testing/cluster.ts';
+import { startMembers } from '../../../testing/cluster.ts';
 import { get, put, RawClient } from '../../../testing/raw-client.ts';
+import { until } from '../../../testing/until.ts';
 
 interface LocalRead {
   readonly value: string;
