@@ -1,7 +1,7 @@
 # A three-member cluster on one machine, for evaluation only. In this directory:
 #   docker compose up --build --detach
 #   docker compose cp conclave-1:/secrets/ca.crt .
-#   docker compose exec conclave-1 conclave auth token create ana --role admin --data /data/member
+#   docker compose exec conclave-1 conclave token create ana --role admin --data /data/member
 #   export CONCLAVE_ENDPOINTS=wss://localhost:7401 CONCLAVE_CA=$PWD/ca.crt CONCLAVE_TOKEN=THE_PRINTED_TOKEN
 #   npx conclave status          (the dashboard is at https://localhost:7401)
 x-member: &member

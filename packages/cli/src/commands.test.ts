@@ -17,10 +17,16 @@ async function assertUsageError(words: readonly string[], message = /./): Promis
 test('a misspelled command, subcommand or flag gets a suggestion', async () => {
   for (const [line, message] of [
     ['stauts', /^unknown command "stauts"\. Did you mean status\?$/],
-    ['--json auth token craete ana', /^unknown command "craete"\. Did you mean create\?$/],
+    ['--json token craete ana', /^unknown command "craete"\. Did you mean create\?$/],
     ['cluster inspec', /Did you mean inspect\?$/],
     ['get a --endpoint ws://a:1', /^unknown flag --endpoint\. Did you mean --endpoints\?$/],
     ['get a --endpoint=ws://a:1', /^unknown flag --endpoint\. Did you mean --endpoints\?$/],
+    ['sessions list', /Did you mean session\?$/],
+    ['session show 1', /^unknown command "show"\. Expected session list \| session inspect ID \| session revoke ID$/],
+    ['whoami', /Did you mean auth whoami\?$/],
+    ['lock list', /^did you mean `conclave locks list`\?/],
+    ['lock release a', /^did you mean `conclave locks revoke`\?/],
+    ['list --prefix a', /^unknown flag --prefix \(see `conclave list --help`\)/],
     ['fly', /^unknown command "fly" \(see `conclave --help`\)$/],
     ['constructor', /^unknown command/],
     ['--ttl 5s lock a', /^--ttl is not a global flag/],
@@ -35,7 +41,7 @@ test('a URL is refused wherever a path is expected', async () => {
     'snapshot save s3://bucket/backup',
     'config export s3://bucket',
     'config render limits s3://bucket/limits',
-    'auth token create ana --out s3://bucket/token',
+    'token create ana --out s3://bucket/token',
     'cert create s3://bucket host',
     'dev --data s3://bucket',
   ]) {
@@ -48,21 +54,70 @@ test('help describes a command at any depth, and fails for one that does not exi
   for (const [line, usage] of [
     ['help', 'conclave [global flags] <command> [flags]'],
     ['-h', 'conclave [global flags] <command> [flags]'],
-    ['help auth token', 'conclave auth token <command>'],
-    ['--json auth token create ana --ttl 1d --help', 'conclave auth token create PRINCIPAL'],
+    ['help token', 'conclave token <command>'],
+    ['--json token create ana --ttl 1d --help', 'conclave token create PRINCIPAL'],
     ['cluster --help', 'conclave cluster <command>'],
     ['lock a -h -- make', 'conclave lock NAME… [-- COMMAND…]'],
   ] as const) {
     await run(line.split(' '));
     assert.equal(String(log.mock.calls.at(-1)?.arguments[0]).split('\n')[0], `Usage: ${usage}`);
   }
-  for (const line of ['help typo', 'typo --help', 'help auth token typo'])
+  for (const line of ['help typo', 'typo --help', 'help token typo'])
     await assertUsageError(line.split(' '), /^unknown command "typo"/);
 });
 
 test('a command line loads only the command that it names', async () => {
   const { program } = await locateCommand(['--endpoints', 'server', 'get', 'dev']);
   assert.deepEqual(Object.keys(program.subcommands ?? {}), ['get']);
+});
+
+test('a command either runs or has subcommands, which use the common verbs', async () => {
+  for (const { node, path } of listCommands(await loadProgram()).slice(1)) {
+    assert.notEqual(node.run === undefined, node.subcommands === undefined, path.join(' '));
+    assert.doesNotMatch(path.join(' '), /\b(?:show|describe|view|info|ls|rm|del|end|kill|release|keepalive)$/);
+    if (path[0] !== 'member') assert.doesNotMatch(path.join(' '), /\b(?:add|remove)$/);
+  }
+});
+
+/** The flags whose help differs between commands. Add one only if a single phrase covers all of its uses. */
+const sharedMeanings: Readonly<Record<string, string>> = {
+  '--all': 'all keys',
+  '--before': 'only what is older than this revision',
+  '--clear': 'remove the stored setting',
+  '--data': 'data directory',
+  '--from': 'first revision',
+  '--if-revision': 'change it only if it is at this revision',
+  '--json': 'print JSON',
+  '--keep': 'how many of the latest to keep',
+  '--limit': 'maximum number of results',
+  '--max-wait': 'how long to wait in the queue',
+  '--now': 'end holds without the delay of one TTL',
+  '--once': 'exit after the first round',
+  '--prefix': 'the keys that start with this',
+  '--revision': 'read at this revision',
+  '--timeout': 'how long to wait for the cluster',
+  '--to': 'target revision',
+  '--ttl': 'time to live',
+  '--wait': 'return only when the change has taken effect',
+  '--keys': '',
+  '--connections': '',
+};
+
+test('a flag has one meaning and one kind of value in all commands', async () => {
+  const flags = listCommands(await loadProgram()).flatMap(({ node }) => Object.entries(node.flags ?? {}));
+  const differing: string[] = [];
+  for (const name of new Set(flags.map(([key]) => flagName(key)))) {
+    const uses = flags.filter(([key]) => flagName(key) === name);
+    const kinds = new Set(uses.map(([, { placeholder }]) => placeholder));
+    assert.equal(kinds.size, 1, `${name} takes ${[...kinds].join(' or ')}`);
+    assert.doesNotMatch(name, /-(?:ms|seconds|minutes|hours|days|mib)$/);
+    for (const [key, { placeholder }] of uses) assert.ok(!key.endsWith('Ms') || placeholder === 'DURATION', name);
+    if (new Set(uses.map(([, { help }]) => help.replace(' (required)', ''))).size > 1) differing.push(name);
+  }
+  assert.deepEqual(
+    differing.filter((name) => !(name in sharedMeanings)),
+    [],
+  );
 });
 
 test('every conflict names a flag of the same command', async () => {
@@ -139,13 +194,13 @@ test('every flag of every command rejects an empty value', async () => {
   }
 });
 
-test('auth rejects a bad command line before it connects', async () => {
+test('commands about access reject a bad line before they connect', async () => {
   for (const [line, message] of [
-    ['auth token', /token list \| token create PRINCIPAL \| token revoke ID$/],
-    ['auth role set payments', /usage: conclave auth role set NAME GRANT…/],
-    ['auth token create ana --ttl 0', /--ttl must be from 1m to 3650d, got "0"/],
-    ['auth principal block ana --ttl 1h', /--ttl does not apply/],
-    ['auth issuer set github --rule admin', /--rule must be roles and distinct claims/],
+    ['token', /token list \| token create PRINCIPAL \| token revoke ID$/],
+    ['role set payments', /usage: conclave role set NAME GRANT…/],
+    ['token create ana --ttl 0', /--ttl must be from 1m to 3650d, got "0"/],
+    ['token revoke 1 --ttl 1h', /--ttl does not apply/],
+    ['issuer set github --rule admin', /--rule must be roles and distinct claims/],
     ['auth recover ana', /--data is required/],
     ['auth status --data dir --endpoints ws://other:1', /cannot be combined/],
   ] as const) {
@@ -155,14 +210,14 @@ test('auth rejects a bad command line before it connects', async () => {
 
 test('a flag of another subcommand is a usage error', async () => {
   for (const [line, flags] of Object.entries({
-    'auth token list': '--reason=why --now',
+    'token list': '--reason=why --now',
     'bench get': '--verify',
     'bench lock': '--keys=5 --value-bytes=5',
     'cluster inspect': '--reason=why --base64 --history-age=1s',
     'config get flags': '--reason=why --limit=1',
     'data verify dir': '--committed-only',
     'elect job a --hold': '--foreground --kill-after=1s',
-    'lease grant --ttl=1s': '--once --reason=why',
+    'lease grant --ttl=1s': '--reason=why',
     'lease renew 1': '--ttl=1s',
     'lock a --hold': '--foreground --kill-after=1s',
     'locks inspect a': '--now --reason=why',
@@ -186,8 +241,6 @@ test('a flag of another subcommand is a usage error', async () => {
 test('a flag that another one would override is a usage error', async () => {
   for (const line of [
     'cluster set --extended-prefix=a --no-extended-prefix',
-    'list --count-only --limit=1',
-    'list --count-only --keys-only',
     'lock a --shared --permits=2',
     'snapshot schedule dir --once --interval=1s',
     'watch a --snapshot --from=1',
@@ -230,7 +283,7 @@ test('a backup schedule that can never connect does not start', async () => {
 });
 
 test('commands that affect the whole cluster refuse --namespace', async () => {
-  for (const line of ['snapshot save file', 'compact 1', 'quota list', 'auth role list', 'session list'])
+  for (const line of ['snapshot save file', 'compact 1', 'quota list', 'role list', 'session list'])
     await assertUsageError([...line.split(' '), '--namespace=a/'], /^--namespace does not apply/);
 });
 

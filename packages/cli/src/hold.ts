@@ -161,7 +161,6 @@ function announce<H extends Held>(flags: HoldFlags, { fence }: H, { child, extra
   const data = { ...jsonName(flags, name), fence, ...extraJson };
   const print = child.length > 0 ? printError : printLine;
   print(flags.json ? JSON.stringify(data) : `acquired ${name}, fence ${fence}`);
-  if (child.length === 0 && !flags.json) printError('No command follows --, so it stays held until you press Ctrl-C.');
 }
 
 /** Waits until the process is interrupted or the lock is lost. */

@@ -273,7 +273,7 @@ export const alarmDescriptions: Readonly<Record<AlarmKind, AlarmDescription>> = 
     severity: 'warning',
     title: 'Access token expiring',
     effect: 'When it expires, its clients are disconnected and lose their locks.',
-    remedy: 'Create a new token with conclave auth token create, deploy it, and revoke the old one.',
+    remedy: 'Create a new token with conclave token create, deploy it, and revoke the old one.',
     runbook: 'token-expiry',
   },
   certificate: {

@@ -48,7 +48,7 @@ export function takesChild(node: Command): boolean {
 }
 
 export interface Located {
-  /** The words that name the command, such as `['auth', 'token']`. */
+  /** The words that name the command, such as `['token', 'list']`. */
   readonly path: readonly string[];
   readonly node: Command;
 }

@@ -55,15 +55,15 @@ const shells = {
 const expected = {
   'conclave sna': 'snapshot',
   'conclave snapshot in': 'inspect',
-  'conclave auth token ': 'create list revoke',
-  'conclave help auth token ': 'create list revoke',
-  'conclave --namespace lock auth --json token ': 'create list revoke',
-  'conclave auth token revoke --n': '--now',
-  'conclave auth token create --n': '--note',
+  'conclave token ': 'create list revoke',
+  'conclave help token ': 'create list revoke',
+  'conclave --namespace lock token --json ': 'create list revoke',
+  'conclave token revoke --n': '--now',
+  'conclave token create --n': '--note',
   'conclave get lock --consistency l': 'linearizable local',
   'conclave lock x --kill': '--kill-after',
   'conclave lock x -- --kill': '',
-  'conclave auth --data tok': '',
+  'conclave token --data cre': '',
 };
 
 for (const [shell, { driver, script }] of Object.entries(shells)) {

@@ -7,7 +7,7 @@ import { type Command, listCommands } from './command.ts';
 import { flagName } from './flag.ts';
 
 interface Completions {
-  /** Every command, such as `conclave auth token`. */
+  /** Every command, such as `conclave token`. */
   readonly commands: readonly string[];
   readonly flagsWithValue: readonly string[];
   /**

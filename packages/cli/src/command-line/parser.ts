@@ -80,15 +80,14 @@ export interface Invocation {
 
 /** Checks the whole line and converts its words. Throws `UsageError`. */
 export function parse(line: CommandLine): Invocation {
-  const { node, path, words } = line;
+  const { node, words } = line;
   // Node.js replaces invalid UTF-8 with U+FFFD, which would silently select a different key or file.
   const invalid = words.find((word) => word.includes('\u{FFFD}'));
   if (invalid !== undefined)
     throw new UsageError(`${JSON.stringify(invalid)} is not valid UTF-8: use --base64 for binary keys`);
   if (node.run === undefined) {
     rejectUnknownSubcommand(line);
-    const choices = Object.keys(node.subcommands ?? {}).map((name) => `${path.at(-1)} ${formatSubcommand(node, name)}`);
-    throw new UsageError(`expected a subcommand: ${choices.join(' | ')}`);
+    throw new UsageError(`expected a subcommand: ${formatSubcommands(line)}`);
   }
   const separator = words.includes('--') ? words.indexOf('--') : words.length;
   rejectStrayDashes(line, words.slice(0, separator));
@@ -158,6 +157,11 @@ function formatSubcommand({ subcommands }: Command, name: string): string {
   return [name, ...(subcommands?.[name]?.arguments ?? [])].join(' ');
 }
 
+function formatSubcommands({ node, path }: Located): string {
+  const names = Object.keys(node.subcommands ?? {});
+  return names.map((name) => `${path.at(-1)} ${formatSubcommand(node, name)}`).join(' | ');
+}
+
 function toCommander({ node, path }: Located): Commander {
   const commander = new Commander(path.at(-1))
     .summary(node.summary)
@@ -198,8 +202,16 @@ function runCommander(commander: Commander, line: CommandLine): void {
     const [, word = '', similar] = /'(.*)'(?:\n\((Did you mean .*)\))?$/s.exec(error.message) ?? [];
     const suggestion = similar === undefined ? '' : `. ${similar}`;
     if (error.code === 'commander.unknownOption') throw unknownFlagError(line, word, suggestion);
-    throw new UsageError(`unknown command ${JSON.stringify(word)}${suggestion || ` ${seeHelp(line)}`}`);
+    throw new UsageError(`unknown command ${JSON.stringify(word)}${suggestCommands(line, word, suggestion)}`);
   }
+}
+
+/** Answers a wrong guess. A word that is a subcommand of other commands, such as `whoami`, probably lacks its noun. */
+function suggestCommands(line: CommandLine, word: string, similar: string): string {
+  if (line.path.length > 0) return similar || `. Expected ${formatSubcommands(line)}`;
+  const found = listCommands(line.program).filter(({ path }) => path.at(-1) === word);
+  if (found.length === 0) return similar || ` ${seeHelp(line)}`;
+  return `. Did you mean ${found.map(({ path }) => path.join(' ')).join(', ')}?`;
 }
 
 function unknownFlagError(line: CommandLine, given: string, suggestion: string): UsageError {

@@ -68,21 +68,13 @@ const set = command({
   async run(flags) {
     if (!flags.base64) for (const prefix of flags.extendedPrefix) checkFullPrefix('--extended-prefix', prefix);
     const prefixes = flags.extendedPrefix.map((prefix) => Buffer.from(parseKey(flags, prefix)));
-    const {
-      extendedAgeMs: extendedMs,
-      extendedChanges,
-      historyAgeMs: historyMs,
-      historyBytes,
-      historyRevisions,
-    } = flags;
-    const extendedPrefixes = flags.noExtendedPrefix || prefixes.length > 0 ? prefixes : undefined;
     const retention = given({
-      historyMs,
-      historyRevisions,
-      historyBytes,
-      extendedPrefixes,
-      extendedMs,
-      extendedChanges,
+      historyMs: flags.historyAgeMs,
+      historyRevisions: flags.historyRevisions,
+      historyBytes: flags.historyBytes,
+      extendedPrefixes: flags.noExtendedPrefix || prefixes.length > 0 ? prefixes : undefined,
+      extendedMs: flags.extendedAgeMs,
+      extendedChanges: flags.extendedChanges,
     });
     const setsRetention = Object.keys(retention).length > 0;
     const leaseReads = flags.leaseReads === undefined ? undefined : flags.leaseReads === 'on';

@@ -78,8 +78,8 @@ export class DevSecurity {
       `  export CONCLAVE_ENDPOINTS=${endpoints.join(',')}`,
       `  export CONCLAVE_CA=${quoteForShell(this.ca)}`,
       `  export CONCLAVE_TOKEN_FILE=${quoteForShell(this.tokenFile)}`,
-      "  npx conclave auth role set payments 'keys read,write payments/'",
-      '  npx conclave auth token create billing --role payments --out billing.token',
+      "  npx conclave role set payments 'keys read,write payments/'",
+      '  npx conclave token create billing --role payments --out billing.token',
       '  npx conclave put payments/limit 100 --token-file billing.token',
       '  npx conclave put greeting hello --token-file billing.token   # denied',
     ];

@@ -88,7 +88,6 @@ export const list: Command = command({
   flags: {
     limit: integer('N', 'maximum number of keys', 1),
     keysOnly: toggle('omit values'),
-    countOnly: { ...toggle('print only the number of keys'), conflicts: ['limit', 'keysOnly'] },
     consistency,
     ...keyFlags,
   },
@@ -96,12 +95,8 @@ export const list: Command = command({
     const { keysOnly, limit } = flags;
     const selector = prefix === undefined ? ({ all: true } as const) : { prefix: parseKey(flags, prefix) };
     await withClient(flags, async ({ call, client }) => {
-      const options = { ...call, consistency: flags.consistency };
-      if (flags.countOnly) {
-        const { count, revision } = await client.list(selector, { ...options, countOnly: true });
-        return report(flags, { revision, count }, `${count}`);
-      }
-      const { entries, more, revision } = await client.list(selector, { ...options, ...given({ limit }) });
+      const options = { ...call, consistency: flags.consistency, ...given({ limit }) };
+      const { entries, more, revision } = await client.list(selector, options);
       if (flags.json) {
         const listed = entries.map((entry) => (keysOnly ? jsonKey(entry.keyBytes) : jsonEntry(entry)));
         return printJson({ revision, entries: listed, more });

@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import {
   grantLease,
   inspectLease,
@@ -6,21 +5,15 @@ import {
   listLeaseKeys,
   listLeases,
   renewLease,
-  revokeLease,
 } from '@conclave/client/admin';
 import { leaseTimesLeft, limits } from '@conclave/client/internal';
-import { clientFlags, reason, withClient } from '../client.ts';
+import { formatDuration } from '@conclave/server/units';
+import { clientFlags, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
-import { duration, parseInteger, required, toggle } from '../command-line/flag.ts';
+import { duration, parseInteger, required } from '../command-line/flag.ts';
 import { NegativeResult } from '../exit.ts';
-import { formatKey, jsonKey, printOrSkip, report } from '../output.ts';
-import { interruption } from '../signals.ts';
-
-/** Three renewals per TTL let the lease survive one lost renewal. */
-const renewalsPerTtl = 3;
-
-/** A TTL can exceed the longest delay of a timer, which would then fire at once. */
-const maxWaitMs = 86_400_000;
+import { formatKey, jsonKey, report } from '../output.ts';
+import { checkKind, revokeCommand } from './session.ts';
 
 const grant = command({
   summary: 'Grant a lease.',
@@ -34,47 +27,18 @@ const grant = command({
 });
 
 const renew = command({
-  summary: 'Renew a lease until interrupted.',
-  json: '{id,ttlMs} per renewal',
+  summary: 'Renew a lease for another TTL.',
+  json: '{id,ttlMs}',
   arguments: ['ID'],
-  flags: { once: toggle('renew once and exit'), ...clientFlags },
+  flags: clientFlags,
   async run(flags, operand) {
     const id = parseInteger('ID', operand, 1);
     await withClient(flags, async ({ call, client }) => {
-      const info = await inspectLease(client, id, call);
-      if (info === null || info.isSession) throw notFound(id, info);
-      const signal = interruption();
-      // Wait up to a full TTL, to ride out an election.
-      const timeoutMs = flags.once ? call.timeoutMs : Math.min(info.ttlMs, maxWaitMs);
-      try {
-        for (;;) {
-          const ttlMs = await renewLease(client, id, { signal, timeoutMs });
-          if (ttlMs === null) throw notFound(id, null);
-          printOrSkip(flags.json ? JSON.stringify({ id, ttlMs }) : `lease ${id} renewed for ${ttlMs} ms`);
-          if (flags.once) return;
-          await sleep(Math.min(ttlMs / renewalsPerTtl, maxWaitMs), undefined, { signal });
-        }
-      } catch (error) {
-        if (!signal.aborted || flags.once) throw error;
-      }
+      checkKind('lease', id, await inspectLease(client, id, call));
+      const ttlMs = await renewLease(client, id, call);
+      if (ttlMs === null) throw new NegativeResult(`lease ${id} not found`);
+      report(flags, { id, ttlMs }, `lease ${id} renewed for ${formatDuration(ttlMs)}`);
     });
-  },
-});
-
-const revoke = command({
-  summary: 'Revoke a lease.',
-  json: '{id,revoked}',
-  arguments: ['ID'],
-  flags: { reason, ...clientFlags },
-  async run(flags, operand) {
-    const id = parseInteger('ID', operand, 1);
-    const revoked = await withClient(flags, async ({ call, client }) => {
-      const info = await inspectLease(client, id, call);
-      if (info?.isSession === true) throw notFound(id, info);
-      return revokeLease(client, id, call);
-    });
-    if (revoked || flags.json) report(flags, { id, revoked }, `lease ${id} revoked`);
-    if (!revoked) throw notFound(id, null);
   },
 });
 
@@ -111,14 +75,15 @@ const inspect = command({
     const id = parseInteger('ID', operand, 1);
     await withClient(flags, async ({ call, client }) => {
       const info = await inspectLease(client, id, call);
-      if (info === null || info.isSession) throw notFound(id, info);
+      checkKind('lease', id, info);
+      if (info === null) throw new NegativeResult(`lease ${id} not found`);
       const attached: Uint8Array[] = [];
       for await (const key of listLeaseKeys(client, id, call)) attached.push(key);
       const { keys, remainingMs, ttlMs } = info;
       report(flags, { id, ttlMs, remainingMs, keys, attached: attached.map(jsonKey) }, [
         ['lease', id],
-        ['ttl', `${ttlMs} ms`],
-        ['remaining', `${remainingMs} ms`],
+        ['ttl', formatDuration(ttlMs)],
+        ['remaining', formatDuration(remainingMs)],
         ['keys', keys],
         ...attached.map((key) => ['', formatKey(key)]),
       ]);
@@ -127,11 +92,7 @@ const inspect = command({
 });
 
 export const lease: Command = {
-  summary: 'Manage standalone leases.',
+  summary: 'Grant, renew, list, inspect or revoke leases.',
   details: ['Attached keys are deleted when a lease expires or is revoked. Exits with 1 if the lease is not found.'],
-  subcommands: { grant, renew, list, inspect, revoke },
+  subcommands: { grant, renew, list, inspect, revoke: revokeCommand('lease') },
 };
-
-function notFound(id: number, info: LeaseInfo | null): NegativeResult {
-  return new NegativeResult(info === null ? `lease ${id} not found` : `${id} is a session, use \`conclave session\``);
-}

@@ -12,8 +12,7 @@ type Acquire = HoldTarget<Awaited<ReturnType<Client['lockAll']>>>['acquire'];
 
 const acquireFlags = {
   shared: { ...toggle('acquire in shared mode'), conflicts: ['permits'] },
-  permits: integer('N', 'treat NAME as a semaphore with N permits', 1, maxPermits),
-  count: { ...integer('N', 'number of permits to acquire', 1, maxPermits), defaultHelp: '1' },
+  permits: integer('N', 'acquire one of the N permits of the semaphore NAME', 1, maxPermits),
   ...holdFlags,
   maxWaitMs: duration(`${holdFlags.maxWaitMs.help}, or at once if 0`, 0),
 };
@@ -22,8 +21,8 @@ export const lock: Command = command({
   summary: 'Run a command under a lock.',
   details: [
     'Acquires all NAMEs atomically and holds them until COMMAND exits or this process is interrupted. Waiters are',
-    'served in order of arrival. COMMAND gets SIGTERM, then SIGKILL, before another client can acquire',
-    'the lock. Termination signals are forwarded to COMMAND, and it is killed if this process dies.',
+    'served in order of arrival. COMMAND gets SIGTERM, then SIGKILL, before another client can acquire the lock.',
+    'Termination signals are forwarded to COMMAND, and it is killed if this process dies.',
     '',
     'To list, inspect or revoke locks, use `conclave locks`.',
     'Environment of COMMAND: CONCLAVE_LOCK (one name per line), CONCLAVE_FENCE, CONCLAVE_NAMESPACE',
@@ -34,8 +33,9 @@ export const lock: Command = command({
   async run(flags, names, child) {
     if (child.length === 0 && !flags.hold) {
       const [first = '', ...others] = names;
-      if (['list', 'inspect', 'revoke'].includes(first))
-        throw new UsageError(`did you mean \`conclave locks ${first}\`? To hold a lock named ${first}, add --hold`);
+      const verb = first === 'release' ? 'revoke' : first;
+      if (['list', 'inspect', 'revoke'].includes(verb))
+        throw new UsageError(`did you mean \`conclave locks ${verb}\`? To hold a lock named ${first}, add --hold`);
       throw missingCommand('lock', [first], others, 'To hold locks without a command, add --hold.');
     }
     return acquireAndHold(flags, {
@@ -51,16 +51,14 @@ export const lock: Command = command({
 });
 
 function chooseAcquire(flags: ValuesOf<typeof acquireFlags>, words: readonly string[]): Acquire {
-  const { count = 1, permits } = flags;
+  const { permits } = flags;
   const mode = flags.shared ? 'shared' : 'exclusive';
   const [name = '', ...others] = words.map((word) => parseKey(flags, word));
-  if (permits === undefined && flags.count !== undefined) throw new UsageError('--count requires --permits N');
   if (permits !== undefined) {
     if (others.length > 0) throw new UsageError('--permits requires a single NAME');
-    if (count > permits) throw new UsageError(`--count must be at most --permits (${permits}), got ${count}`);
     return async (client, { isTry, ...options }) => {
       const semaphore = client.semaphore(name, { permits });
-      return isTry ? semaphore.tryAcquire({ ...options, count }) : semaphore.acquire({ ...options, count });
+      return isTry ? semaphore.tryAcquire(options) : semaphore.acquire(options);
     };
   }
   if (others.length === 0) {

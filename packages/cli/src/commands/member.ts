@@ -212,7 +212,7 @@ async function waitForRole(
       await sleep(Math.min(pollMs, remainingMs));
     }
     throw new Error(
-      `timed out after ${timeoutMs} ms waiting for member ${memberId}. ` +
+      `timed out after ${formatDuration(timeoutMs)} waiting for member ${memberId}. ` +
         `The change continues in the background. Follow it with \`conclave member list\`.${advice}`,
     );
   });

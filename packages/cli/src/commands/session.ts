@@ -6,6 +6,8 @@ import { NegativeResult } from '../exit.ts';
 import { report } from '../output.ts';
 import { formatMetadata } from '../session-metadata.ts';
 
+type Kind = 'session' | 'lease';
+
 const list = command({
   summary: 'List sessions.',
   json: '{sessions:[{id,ttlMs,keys,holds,owner,metadata}]}',
@@ -37,7 +39,8 @@ const inspect = command({
   async run(flags, operand) {
     const id = parseInteger('ID', operand, 1);
     const info = await withClient(flags, async ({ call, client }) => inspectLease(client, id, call));
-    if (info === null || !info.isSession) throw notFound(id, info);
+    checkKind('session', id, info);
+    if (info === null) throw new NegativeResult(`session ${id} not found`);
     report(flags, jsonSession(info), [
       ['session', id],
       ['ttl', `${info.ttlMs} ms`],
@@ -49,37 +52,40 @@ const inspect = command({
   },
 });
 
-const revoke = command({
-  summary: 'Revoke a session.',
-  details: [
-    'Revoking a session notifies its client and deletes its keys. Its locks become available after one TTL, so the',
-    'client has time to stop.',
-  ],
-  json: '{id,revoked}',
-  arguments: ['ID'],
-  flags: { reason, ...clientFlags },
-  async run(flags, operand) {
-    const id = parseInteger('ID', operand, 1);
-    const revoked = await withClient(flags, async ({ call, client }) => {
-      const info = await inspectLease(client, id, call);
-      if (info?.isSession === false) throw notFound(id, info);
-      return revokeLease(client, id, call);
-    });
-    if (revoked || flags.json) report(flags, { id, revoked }, `session ${id} revoked`);
-    if (!revoked) throw notFound(id, null);
-  },
-});
+/** Declares `session revoke` or `lease revoke`. A session is a lease, so the two share their IDs. */
+export function revokeCommand(kind: Kind): Command {
+  return command({
+    summary: `Revoke a ${kind}, and delete its keys.`,
+    json: '{id,revoked}',
+    arguments: ['ID'],
+    flags: { reason, ...clientFlags },
+    async run(flags, operand) {
+      const id = parseInteger('ID', operand, 1);
+      const revoked = await withClient(flags, async ({ call, client }) => {
+        checkKind(kind, id, await inspectLease(client, id, call));
+        return revokeLease(client, id, call);
+      });
+      if (revoked || flags.json) report(flags, { id, revoked }, `${kind} ${id} revoked`);
+      if (!revoked) throw new NegativeResult(`${kind} ${id} not found`);
+    },
+  });
+}
 
 export const session: Command = {
-  summary: 'Manage client sessions.',
-  details: ['Exits with 1 if the session is not found.'],
-  subcommands: { list, inspect, revoke },
+  summary: 'List, inspect or revoke client sessions.',
+  details: [
+    'The client of a revoked session is notified. Its locks become available after one TTL, so it has time to stop.',
+    'Exits with 1 if the session is not found.',
+  ],
+  subcommands: { list, inspect, revoke: revokeCommand('session') },
 };
 
 function jsonSession({ holds, id, keys, metadata, owner, ttlMs }: LeaseInfo): Readonly<Record<string, unknown>> {
   return { id, ttlMs, keys, holds, owner, metadata };
 }
 
-function notFound(id: number, info: LeaseInfo | null): NegativeResult {
-  return new NegativeResult(info === null ? `session ${id} not found` : `${id} is a lease, use \`conclave lease\``);
+/** Throws if the ID belongs to the other kind. */
+export function checkKind(kind: Kind, id: number, info: LeaseInfo | null): void {
+  const found = info?.isSession === true ? 'session' : 'lease';
+  if (info !== null && found !== kind) throw new NegativeResult(`${id} is a ${found}, use \`conclave ${found}\``);
 }

@@ -43,8 +43,7 @@ export function SignInPage(): JSX.Element {
         </button>
       </form>
       <p class="muted">
-        No token? An admin can create one on the Access page, or with{' '}
-        <code class="grant">conclave auth token create</code>
+        No token? An admin can create one on the Access page, or with <code class="grant">conclave token create</code>
       </p>
     </main>
   );

@@ -99,7 +99,7 @@ test('lease commands grant, inspect, renew and revoke a lease with its keys', { 
   const listed = (leases as { id: number; remainingMs: number }[]).find((lease) => lease.id === id);
   assert.deepEqual(listed, { id, ttlMs, remainingMs: listed?.remainingMs, keys: 1 });
   assert.ok((listed?.remainingMs ?? 0) > 0, 'the listed lease must have time remaining');
-  assert.deepEqual(await json('lease', 'renew', `${id}`, '--once'), { id, ttlMs });
+  assert.deepEqual(await json('lease', 'renew', `${id}`), { id, ttlMs });
   assert.deepEqual(await json('lease', 'revoke', `${id}`), { id, revoked: true });
   assert.equal(await client.get('of/lease'), null);
   const session = await client.session({ ttlMs: 60_000 });
@@ -115,29 +115,6 @@ test('lease commands grant, inspect, renew and revoke a lease with its keys', { 
   );
   assert.deepEqual(codes, [1, 1, 1, 1, 1, 2, 2]);
   assert.equal(session.state, 'active', 'lease commands must not affect a session');
-});
-
-test('lease renew renews the lease until it is interrupted', { timeout }, async () => {
-  // A command may take seconds to start on a busy machine.
-  const ttlMs = 6_000;
-  const { lease } = await perform(client, { type: 'leaseGrant', ttlMs });
-  await client.put('kept', '', { lease });
-  await using keeper = conclave(['lease', 'renew', `${lease}`, '--json', ...endpoints]);
-  await keeper.line(/"id"/, waitTimeoutMs);
-  // This lease starts after the first renewal. The other one can only outlive it by being renewed again.
-  const { lease: unattended } = await perform(client, { type: 'leaseGrant', ttlMs });
-  await client.put('unattended', '', { lease: unattended });
-  const waitForDeletion = async (key: string): Promise<unknown> =>
-    waitFor(
-      async () => (await client.get(key)) === null,
-      waitTimeoutMs,
-      () => `${key} still exists`,
-    );
-  await waitForDeletion('unattended');
-  assert.notEqual(await client.get('kept'), null);
-  keeper.signal('SIGINT');
-  assert.deepEqual(await keeper.waitForExit(waitTimeoutMs), { code: 0, signal: null }, keeper.output());
-  await waitForDeletion('kept');
 });
 
 test('locks list and inspect show holders and waiters, and revoke takes the lock away', {
@@ -200,22 +177,22 @@ test('shared locks, multiple locks and semaphores admit exactly the allowed hold
     await runForExitCodes(['lock', '--max-wait=0', 'a', '--hold'], ['lock', '--max-wait=0', 'b', '--hold']),
     [1, 1],
   );
-  await using two = hold('--permits', '3', '--count', '2', 'pool');
-  await waitForGrant(two);
+  await using firstPermit = hold('--permits', '2', 'pool');
+  await waitForGrant(firstPermit);
   const program = [process.execPath, '--eval', 'process.stdout.write(process.env.CONCLAVE_LOCK)'];
-  const one = await runConclave(['lock', '--max-wait=0', '--permits', '3', 'pool', ...endpoints, '--', ...program]);
+  const one = await runConclave(['lock', '--max-wait=0', '--permits', '2', 'pool', ...endpoints, '--', ...program]);
   assert.deepEqual([one.code, one.stdout], [0, 'pool']);
+  await using secondPermit = hold('--permits', '2', 'pool');
+  await waitForGrant(secondPermit);
   const codes = await runForExitCodes(
-    ['lock', '--max-wait=0', '--permits', '3', '--count', '2', 'pool', '--hold'],
-    ['lock', '--permits', '3', '--count', '4', 'pool', '--hold'],
+    ['lock', '--max-wait=0', '--permits', '2', 'pool', '--hold'],
     ['lock', '--permits', '3', '--shared', 'pool', '--hold'],
-    ['lock', '--count', '1', 'pool', '--hold'],
     ['lock', '--force', 'c'],
     ['lock', '--max-wait=0', 'a', 'c', '--hold'],
     ['lock', '--max-wait', '0', 'c', 'b', '--hold'],
     ['elect', '--max-wait', '0', 'e', 'v', '--hold'],
   );
-  assert.deepEqual(codes, [1, 2, 2, 2, 2, 1, 1, 2]);
+  assert.deepEqual(codes, [1, 2, 2, 1, 1, 2]);
   for (const free of [
     ['--max-wait=0', 'c', 'd'],
     ['--max-wait', '0', 'c'],
@@ -298,9 +275,7 @@ test('a missing command after -- is a usage error, and SIGHUP releases the lock'
 });
 
 test('a command exits silently with 141 when its stdout is closed', { timeout }, async () => {
-  // The TTL allows for a slow start on a busy machine. The command prints a line every third of the TTL.
-  const { lease } = await perform(client, { type: 'leaseGrant', ttlMs: 9_000 });
-  const args = conclaveArguments(['lease', 'renew', `${lease}`, '--json', ...endpoints]);
+  const args = conclaveArguments(['status', '--watch', '--json', ...endpoints]);
   const line = [process.execPath, ...args].map((word) => `'${word}'`).join(' ');
   await using piped = new Child(['-c', `{ ${line}; echo "code $?" >&2; } | head -n 1`], { program: 'sh' });
   assert.equal((await piped.waitForExit(waitTimeoutMs)).code, 0);

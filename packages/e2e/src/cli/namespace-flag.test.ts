@@ -82,7 +82,7 @@ test('a namespace that is repeated, lacks its slash or does not apply gets a war
   assert.match((await run('get a', 'shop')).stderr, /Did you mean shop\/\?/);
   const ignored = /\$CONCLAVE_NAMESPACE does not apply/;
   assert.match((await run('quota set --prefix config/ --keys 9', 'shop/')).stderr, ignored);
-  assert.match((await run('auth role set reader', 'shop/', 'keys read config/')).stderr, ignored);
+  assert.match((await run('role set reader', 'shop/', 'keys read config/')).stderr, ignored);
   assert.match((await run('quota set --all --keys 1000', 'shop/')).stderr, ignored);
   assert.match((await run('get a', '"shop/"')).stderr, /is taken literally/);
 });

@@ -41,12 +41,12 @@ test('enforce lists the members and admins, and changes nothing without confirma
 
 test('commands present the token, and exit with 7 if it is refused or lacks a permission', async () => {
   const token = await cluster.tokenFor('nobody');
-  for (const line of ['put a 1', 'check', 'lock a -- true', 'snapshot save denied', 'bench put --duration 1s']) {
+  for (const line of ['put a 1', 'check', 'lock a -- true', 'snapshot save denied']) {
     assert.match(await run(line, 7, token), /nobody lacks the permission/);
   }
   assert.match(await run('status', 7, 'wrong'), /UNAUTHENTICATED[^]*--token-file/);
   assert.match(await run(`get a --token-file ${token}`, 2), /must be a path, got a token$/);
-  assert.match(await run('auth token create nobody --role admin', 2), /all tokens of nobody have the roles \[nobody]/);
+  assert.match(await run('token create nobody --role admin', 2), /all tokens of nobody have the roles \[nobody]/);
 });
 
 test('a watch ends when its token is revoked, and an admin can revoke their own token', async () => {
@@ -58,7 +58,7 @@ test('a watch ends when its token is revoked, and an admin can revoke their own 
     waitTimeoutMs,
     () => readOutput(watch, 'stderr'),
   );
-  assert.match(await run(`auth token revoke ${id}`, 0, token), /revoked/);
+  assert.match(await run(`token revoke ${id}`, 0, token), /revoked/);
   assert.equal((await watch.waitForExit(waitTimeoutMs)).code, 7);
 });
 
@@ -74,15 +74,15 @@ test('a revocation lists the affected holds and waits, and --now ends only those
   );
 
   assert.match(
-    await run("auth role set app 'locks hold kept'"),
+    await run("role set app 'locks hold kept'"),
     /STATE\nlock +lost +app .* held.*\nlock +taken +app .* waiting\n$/,
   );
   assert.equal(await admin.tryLock('lost'), null);
-  await run("auth role set app 'locks hold kept' --now");
+  await run("role set app 'locks hold kept' --now");
   await waiting;
   assert.notEqual(await admin.tryLock('lost'), null);
   assert.equal(kept.signal.aborted, false);
-  await run('auth principal block app --now');
+  await run('principal block app --now');
   assert.notEqual(await admin.tryLock('kept'), null);
 });
 
@@ -109,7 +109,14 @@ test('a restore with --revoke-tokens keeps the roles, and does not mix with a re
 });
 
 test('--data makes an admin of every administrative command', async () => {
-  const commands = ['status', 'check', 'cluster', 'member list', 'member update 1 --name one', 'snapshot save local'];
+  const commands = [
+    'status',
+    'check',
+    'cluster inspect',
+    'member list',
+    'member update 1 --name one',
+    'snapshot save local',
+  ];
   for (const command of commands) await run(`${command} --data ${cluster.optionsOf(1).directory}`, 0, 'invalid');
   assert.match(await run(`status --data ${cwd} --endpoints ws://h:1`, 2), /--data cannot be combined with --endpoints/);
 });

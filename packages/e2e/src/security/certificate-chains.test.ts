@@ -278,7 +278,7 @@ describe('certificates from openssl', { skip: requires('linux', 'openssl', 'curl
     };
     const issuer = ['--issuer', 'https://idp.example', '--audience', 'conclave', '--rule', 'viewer sub=a'];
     const setKeysCa = async (file: string) =>
-      runConclave(['auth', 'issuer', 'set', 'idp', ...issuer, '--keys-url', keysUrl, '--keys-ca', file], { env });
+      runConclave(['issuer', 'set', 'idp', ...issuer, '--keys-url', keysUrl, '--keys-ca', file], { env });
     const der = write('der', new X509Certificate(root.cert).raw);
     const [binary, binaryKeys, large, commented] = await Promise.all([
       runConclave(['status', '--ca', der], { env }),

@@ -76,7 +76,7 @@ const defaults = { issuer, audience, 'keys-ca': cluster.environment.CONCLAVE_CA,
 
 async function setIssuer(name: string, flags: Record<string, string> = defaults): ReturnType<typeof runConclave> {
   const args = Object.entries(flags).flatMap(([flag, value]) => [`--${flag}`, value]);
-  return runConclave(['auth', 'issuer', 'set', name, ...args, '--data', cluster.optionsOf(1).directory]);
+  return runConclave(['issuer', 'set', name, ...args, '--data', cluster.optionsOf(1).directory]);
 }
 
 test("the provider's URL is enough to accept its access tokens", async () => {

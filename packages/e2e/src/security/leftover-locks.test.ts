@@ -10,8 +10,8 @@ after(async () => cluster[Symbol.asyncDispose]());
 const { admin } = cluster;
 const ttl = { ttlMs: 300_000 };
 
-async function auth(...words: readonly string[]): Promise<string> {
-  const { code, stderr, stdout } = await runConclave(['auth', ...words], { env: cluster.environment });
+async function run(...words: readonly string[]): Promise<string> {
+  const { code, stderr, stdout } = await runConclave(words, { env: cluster.environment });
   assert.equal(code, 0, stderr);
   return stdout;
 }
@@ -20,8 +20,8 @@ test('squatted-lock: enforce lists the holds that no role allows, and --now ends
   await setAccessMode(admin, 'observe');
   const squatter = await cluster.connect(await cluster.tokenFor('squatter', 'locks hold own'));
   await Promise.all([squatter.lock('own', ttl), squatter.lock('foreign', ttl), admin.lock('admin', ttl)]);
-  assert.match(await auth('enforce', '--yes'), /STATE\nlock +foreign +squatter .* held.*$/);
-  await auth('enforce', '--yes', '--now');
+  assert.match(await run('auth', 'enforce', '--yes'), /STATE\nlock +foreign +squatter .* held.*$/);
+  await run('auth', 'enforce', '--yes', '--now');
   assert.equal((await inspectLock(admin, 'foreign')).holding, 0);
   assert.equal((await inspectLock(admin, 'own')).holding, 1);
 });
@@ -33,6 +33,6 @@ test('dodged-revocation: a holder cannot escape --now by changing its fence with
   const [bait, target] = await Promise.all([dodger.lock('bait', ttl), dodger.lock('target', ttl)]);
   await Promise.all(Array.from({ length: 8 }, async (_, i) => dodger.lock(`filler-${i}`, ttl)));
   const dodged = new Promise((resolve) => bait.signal.addEventListener('abort', () => resolve(target.downgrade())));
-  await Promise.all([auth('role', 'set', 'dodger', 'locks hold other', '--now'), dodged]);
+  await Promise.all([run('role', 'set', 'dodger', 'locks hold other', '--now'), dodged]);
   assert.equal((await inspectLock(admin, 'target')).holding, 0);
 });

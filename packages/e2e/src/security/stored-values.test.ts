@@ -116,7 +116,7 @@ test('the CLI shows everything, with control characters escaped', async () => {
   const commands = [
     ['status', 'member list', 'cluster inspect', 'quota list', 'list', 'locks list', 'session list', 'lease list'],
     ['config history app --limit 100', 'config diff app', 'config diff app --json', 'once done --json -- true'],
-    ['auth status', 'auth role list', 'auth principal list', 'auth token list', 'auth issuer list', 'auth audit'],
+    ['auth status', 'role list', 'principal list', 'token list', 'issuer list', 'audit list'],
   ];
   await Promise.all(
     commands.map(async (group) => {

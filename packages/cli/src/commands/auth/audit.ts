@@ -7,10 +7,10 @@ import { formatTime } from './tables.ts';
 
 const subjects = ['rules', 'members', 'settings', 'locks', 'sessions'] as const;
 
-export const audit: Command = command({
-  summary: 'Show who changed rules, members or settings, or revoked locks or sessions.',
+const list = command({
+  summary: 'List who changed rules, members or settings, or revoked locks or sessions.',
   flags: {
-    subject: choice('NAME', 'rules, members, settings, locks or sessions', subjects),
+    subject: choice('SUBJECT', 'rules, members, settings, locks or sessions', subjects),
     limit: withDefault(integer('N', 'maximum number of entries', 1, 1_000), 100),
     before: integer('N', 'list only entries before revision N', 1),
     ...clientFlags,
@@ -29,3 +29,5 @@ export const audit: Command = command({
     report(flags, { entries }, [['REVISION', 'TIME', 'PRINCIPAL', 'ACTION'], ...rows]);
   },
 });
+
+export const audit: Command = { summary: 'List administrative actions.', subcommands: { list } };

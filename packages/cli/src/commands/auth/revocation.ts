@@ -63,7 +63,7 @@ async function reportRevocation(flags: RevocationFlags, connection: Connection, 
   if (!flags.json) printLine(revocation.line);
   const requests = await findAffected(connection, revocation).catch((error: unknown) => {
     if (ended || !isAccessError(error)) throw error;
-    printError('conclave auth: the change removed your own access, so the affected locks cannot be listed');
+    printError('conclave: the change removed your own access, so the affected locks cannot be listed');
     return [];
   });
   if (ended) await end(connection, revocation, requests);

@@ -1,4 +1,4 @@
-// Formats the cells and rows of the tables that `conclave auth` prints.
+// Formats the cells and rows of the tables about access rules.
 
 export function formatTime(time: Date | null): string {
   return time === null ? 'never' : time.toISOString().replace(/\.\d+/, '');

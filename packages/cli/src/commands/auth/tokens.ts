@@ -87,7 +87,7 @@ async function resolveRoles({ call, client }: Connection, principal: string, rol
   }
   if (roles.length === 0 || roles.toSorted().join() === current.toSorted().join()) return {};
   throw new UsageError(
-    `all tokens of ${principal} have the roles [${current.join(', ')}]: use another name, or \`auth principal set\``,
+    `all tokens of ${principal} have the roles [${current.join(', ')}]: use another name, or \`principal set\``,
   );
 }
 

@@ -38,7 +38,7 @@ export function Issuers({ rules: { issuers } }: { readonly rules: AccessRules })
         </ul>
       )}
       <footer class="list-footer muted">
-        Manage issuers with <code>conclave auth issuer</code>.
+        Manage issuers with <code>conclave issuer</code>.
       </footer>
     </section>
   );
