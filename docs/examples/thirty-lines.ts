@@ -6,7 +6,7 @@ await using client = await connect({ author: 'thirty-lines' });
 
 const Limits = z.object({ perSecond: z.number() }); // or any other Standard Schema
 await using limits = await client.config('payments/limits', Limits, { default: { perSecond: 10 } });
-await limits.update(({ perSecond }) => ({ perSecond: perSecond + 1 }));
+console.log(`${limits.value.perSecond} per second`); // always the latest valid value
 
 await using lock = await client.lock('orders/42', { ttlMs: 10_000 });
 await client.txn({ if: [lock.guard()], then: [{ put: 'orders/42', value: `paid, fence ${lock.fence}` }] });

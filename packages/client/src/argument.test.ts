@@ -16,7 +16,7 @@ import {
 import { checkOptions, integer, needsValue } from './argument.ts';
 import type { Client } from './client.ts';
 import { fileCache } from './file-cache.ts';
-import { configDiff, configHistory, keyHistory, rollbackConfig } from './history.ts';
+import { listKeyHistory } from './history.ts';
 import { inspectMember, perform } from './internal.ts';
 import { cron, deleteOnce, once } from './jobs.ts';
 import { toBytes } from './text.ts';
@@ -160,13 +160,10 @@ const wrongCalls: readonly (readonly [(client: Untyped, typed: Client) => unknow
     (client) => client.config('n', schema, { cache: 'file' }),
     'cache must be an object with load() and save(), got "file"',
   ],
-  [(_, client) => configHistory(client, undefined as never), 'name must be a string that is not empty, got undefined'],
   [
-    (_, client) => configDiff(client, 'n', { from: undefined as never }),
-    'from must be an integer of at least 0, got undefined',
+    (_, client) => listKeyHistory(client, 'n', { limit: '5' as never }),
+    'limit must be an integer from 1 to 1000, got "5"',
   ],
-  [(_, client) => rollbackConfig(client, 'n', {} as never), 'to must be an integer of at least 0, got undefined'],
-  [(_, client) => keyHistory(client, 'n', { limit: '5' as never }), 'limit must be an integer from 1 to 1000, got "5"'],
   [(client) => client.on('stat', () => {}), 'event must be one of "state", "unauthenticated", got "stat"'],
   [(client) => client.on('state'), 'listener must be a function, got undefined'],
   [(_, client) => transferLeader(client, '2' as never), 'to must be an integer of at least 1, or null, got "2"'],
@@ -216,12 +213,9 @@ const wrongCalls: readonly (readonly [(client: Untyped, typed: Client) => unknow
     'documents.a.schema must be a Standard Schema such as z.object() from Zod, got undefined',
   ],
   [
-    (_, client) => configDiff(client, 'n', { to: undefined as never }),
-    'to must be an integer of at least 0, got undefined',
+    (_, client) => listKeyHistory(client, 'n', { limit: '5' as never }),
+    'limit must be an integer from 1 to 1000, got "5"',
   ],
-  [(_, client) => rollbackConfig(client, 'n', {} as never), 'to must be an integer of at least 0, got undefined'],
-  [(_, client) => configHistory(client, undefined as never), 'name must be a string that is not empty, got undefined'],
-  [(_, client) => keyHistory(client, 'n', { limit: '5' as never }), 'limit must be an integer from 1 to 1000, got "5"'],
   [() => fileCache(undefined as never), 'path must be the path of a file, got undefined'],
 ];
 
@@ -242,13 +236,8 @@ test('Config rejects invalid arguments, and an undefined default means no defaul
   const { client } = await harness.client();
   await assert.rejects(client.config('n', anySchema, { default: undefined } as never), { code: 'NOT_FOUND' });
   await using limits = await client.config('n', anySchema, { default: { perSecond: 1 } });
-  for (const [call, message] of [
-    [() => limits.update({ perSecond: 5 } as never), 'change must be a function, got an object'],
-    [() => limits.update(() => {}, { reason: 5 } as never), /^reason must be a well-formed string/],
-    [() => limits.changes({ signal: 5 } as never), 'signal must be an AbortSignal, got 5'],
-  ] as const) {
-    await assert.rejects(async () => call(), { code: 'INVALID_ARGUMENT', message });
-  }
+  const message = 'signal must be an AbortSignal, got 5';
+  assert.throws(() => limits.changes({ signal: 5 } as never), { code: 'INVALID_ARGUMENT', message });
 });
 
 test('connect rejects invalid options', async (context) => {

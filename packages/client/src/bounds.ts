@@ -80,8 +80,6 @@ export const bounds = {
   maxLockStacksPerSecond: 20,
   /** Call sites per client that get such a warning. */
   maxSelfWaitWarnings: 100,
-  /** Attempts that `config.update` makes when it conflicts with other writers. */
-  maxUpdateAttempts: 100,
   /** A signed fence is reused for this long. It is short, because a proof stops working if its signer is removed. */
   proofReuseMs: 60_000,
   /** Cached signed fences per hold. */

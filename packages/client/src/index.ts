@@ -13,7 +13,6 @@ export type {
   ConfigEvents,
   ConfigOptions,
   ConfigSetOptions,
-  ConfigUpdate,
 } from './config/config.ts';
 export type { Rollout } from './config/rollout.ts';
 export type { SchemaIssue, SchemaResult, StandardSchema } from './config/standard-schema.ts';

@@ -37,7 +37,9 @@ export {
   checkOptions,
   checkPart,
   integer,
+  invalidArgument,
   milliseconds,
+  needsValue,
   object,
   oneOf,
   type Rule,
@@ -45,11 +47,20 @@ export {
   revisionNumber,
   shortText,
 } from './argument.ts';
-export { Condition, noDeadline, onAbort, sleep, waitFor } from './call.ts';
-export { type Unwrapped, unwrap } from './client-handle.ts';
+export {
+  Condition,
+  callRules,
+  noDeadline,
+  onAbort,
+  sleep,
+  toCallOptions,
+  toDeadline,
+  waitFor,
+  writeRules,
+} from './call.ts';
+export { checkClient, type Unwrapped, unwrap } from './client-handle.ts';
 export type { ValidDocument, Versions } from './config/cache.ts';
 export { documentKey, formatIssues, readDocument, standardSchema } from './config/document.ts';
-export { childrenOf, compactText, type JsonNode, locateJson, textOf } from './config/json-text.ts';
 export type { Cause, RolloutGuest, RolloutHost } from './config/rollout.ts';
 export { createClient } from './connect.ts';
 export type { Cancel, Clock, Environment, OpenSocket, Random, Socket, SocketEvents, Timers } from './environment.ts';
@@ -57,3 +68,4 @@ export { asConclaveError, ConclaveError } from './error.ts';
 export { backoffMs } from './link/endpoints.ts';
 export { realEnvironment } from './real-environment.ts';
 export { ttlRule } from './session/session.ts';
+export { parseJson, toExactText } from './text.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
@@ -31,7 +31,10 @@ export async function runExamples(context: TestContext, name: string, examples: 
   await until(() => cluster.leader !== null);
   // The files must be inside the package to import it by name. Other tools ignore dist.
   const directory = join(packageDirectory, 'dist', `${name}-examples`);
-  mkdirSync(directory, { recursive: true });
+  rmSync(directory, { recursive: true, force: true });
+  mkdirSync(join(directory, 'node_modules/@conclave'), { recursive: true });
+  // A guide also uses this package, on which the client cannot depend.
+  symlinkSync(join(packageDirectory, '../config'), join(directory, 'node_modules/@conclave/config'), 'junction');
   context.after(() => rmSync(directory, { recursive: true }));
   const modules = examples.map(({ code }, index) => {
     writeFileSync(join(directory, `${index}.ts`), code.replaceAll('ws://127.0.0.1:7401', cluster.endpoints[1] ?? ''));

@@ -1,6 +1,6 @@
 // Turns the writes of a command into the state of each affected document before and after it.
-import type { Policy, ReleaseRecord } from '@conclave/config';
-import { configKeys, policyKey, releaseKey } from '@conclave/config/internal';
+import type { Policy } from '@conclave/config';
+import { configKeys, policyKey, type ReleaseRecord, releaseKey } from '@conclave/config/internal';
 import type { ReviewRequest } from '@conclave/member';
 import { type KeyValue, limits, type Put, printable } from '@conclave/protocol';
 import { parsePolicy, parseRelease } from './record-shapes.ts';

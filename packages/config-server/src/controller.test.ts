@@ -2,14 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Client } from '@conclave/client';
 import { setQuota } from '@conclave/client/admin';
-import {
-  approveRelease,
-  deleteDocument,
-  releaseStatus,
-  rollBackRelease,
-  setDocuments,
-  updatePolicy,
-} from '@conclave/config';
+import { approveRelease, deleteDocument, inspectRelease, rollBack, setDocuments, updatePolicy } from '@conclave/config';
 import { type App, ConfigCluster } from '../testing/cluster.ts';
 
 const rollout = { steps: ['5%', '25%', '100%'], bakeMs: 2_000, maxFailedPercent: 5 };
@@ -37,7 +30,7 @@ test('a healthy release reaches 1, 5 and 20 instances, and each gets one event',
   await propose(client, '2');
   const counts: number[] = [];
   for (const index of [0, 1, 2]) {
-    await cluster.until(async () => (await releaseStatus(client, 'limits'))?.release.step?.index === index);
+    await cluster.until(async () => (await inspectRelease(client, 'limits'))?.release.step?.index === index);
     await cluster.sleep(500);
     counts.push(apps.filter(({ config }) => config.value === 2).length);
     assert.equal((await client.get('config/limits'))?.text(), '1');
@@ -47,7 +40,7 @@ test('a healthy release reaches 1, 5 and 20 instances, and each gets one event',
   assert.equal((await client.get('config/limits'))?.text(), '2');
   for (const { errors, seen } of apps) assert.deepEqual([seen, errors], [[2], []]);
 
-  await rollBackRelease(client, 'limits');
+  await rollBack(client, 'limits');
   await cluster.until(() => apps.every(({ config }) => config.value === 1));
   assert.deepEqual(cluster.hosts.logs, []);
 });
@@ -104,7 +97,7 @@ test('a step that selects no instance waits, and says why', async () => {
   await propose(client, '2');
   await cluster.sleep(10_000);
   assert.equal(
-    (await releaseStatus(client, 'limits'))?.waitingFor,
+    (await inspectRelease(client, 'limits'))?.waitingFor,
     'an instance that follows config/limits and matches tier=canary',
   );
   assert.deepEqual(other?.seen, []);
@@ -135,7 +128,7 @@ test('a release that waits for approval keeps the controller neither connected n
     clients.filter(({ author }) => author?.startsWith('host/')),
     [],
   );
-  await approveRelease(cluster.admin, 'limits', { ifRevision: (await releaseStatus(ana, 'limits'))?.revision ?? 0 });
+  await approveRelease(cluster.admin, 'limits', { ifRevision: (await inspectRelease(ana, 'limits'))?.revision ?? 0 });
   assert.equal((await cluster.ended(ana)).release.state, 'completed');
 });
 
@@ -196,7 +189,7 @@ test('a delete that has taken effect succeeds, even if deleting the reports is c
   await using cluster = await ConfigCluster.start();
   const client = await manage(cluster);
   await propose(client, '2');
-  await rollBackRelease(client, 'limits');
+  await rollBack(client, 'limits');
   const reports = client.namespace('conclave/instances/config/limits@1/');
   await reports.txn({ then: Array.from({ length: 600 }, (_, i) => ({ put: `web-${i}`, value: '' })) });
   const interrupted = new AbortController();

@@ -1,10 +1,11 @@
 import { type CallOptions, type Client, ConclaveError } from '@conclave/client';
 import { type Environment, sleep, unwrap } from '@conclave/client/internal';
-import { isOpen, type Release, type StoredDocument } from '@conclave/config';
+import type { Release, StoredDocument } from '@conclave/config';
 import {
   configKeys,
   deleteReports,
   type Fleet,
+  isOpen,
   type ReleaseChange,
   readFleet,
   readReleased,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { LiveInstance, RolloutPolicy, Step } from '@conclave/config';
-import { configLimits, type Fleet } from '@conclave/config/internal';
+import type { LiveInstance } from '@conclave/config';
+import { configLimits, type Fleet, type RolloutPolicy, type Step } from '@conclave/config/internal';
 import { decide, type Observed } from './decide.ts';
 
 const rollout: RolloutPolicy = { steps: ['5%', '25%', '100%'], bakeMs: 1_000, maxFailedPercent: 5 };

@@ -1,12 +1,14 @@
-import type { Progress, RolloutPolicy, Step } from '@conclave/config';
 import {
   configLimits,
   type Fleet,
   lacksLabel,
+  type Progress,
   percentOf,
   progressOf,
   type ReleaseChange,
+  type RolloutPolicy,
   rolledBack,
+  type Step,
   selects,
 } from '@conclave/config/internal';
 

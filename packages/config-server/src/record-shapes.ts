@@ -1,6 +1,6 @@
 // The exact shapes of policies and releases. Everything that reads them later can rely on these checks.
-import type { Policy, ReleaseRecord } from '@conclave/config';
-import { configLimits, percentOf } from '@conclave/config/internal';
+import type { Policy } from '@conclave/config';
+import { configLimits, percentOf, type ReleaseRecord } from '@conclave/config/internal';
 import { limits, utf8Length } from '@conclave/protocol';
 import * as z from 'zod';
 import { parseJson, parseStrictJson } from './json.ts';

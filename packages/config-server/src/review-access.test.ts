@@ -7,9 +7,9 @@ import {
   approveRelease,
   deleteDocument,
   inspectDocument,
+  inspectRelease,
   listInstances,
-  releaseStatus,
-  rollBackRelease,
+  rollBack,
   setDocuments,
 } from '@conclave/config';
 import { policyKey, releaseKey } from '@conclave/config/internal';
@@ -45,7 +45,7 @@ const propose = async (client: Client, text: string, force = false): Promise<unk
   setDocuments(client, [{ name: 'limits', text }], { force, reason: 'sale' });
 
 async function approve(client: Client, ifRevision?: number): Promise<{ readonly ok: boolean }> {
-  const status = await releaseStatus(client, 'limits');
+  const status = await inspectRelease(client, 'limits');
   return approveRelease(client, 'limits', { ifRevision: ifRevision ?? status?.revision ?? 0 });
 }
 
@@ -64,7 +64,7 @@ test('the documented grants suffice for each party, from the first policy to the
   const { release } = await cluster.ended(ana);
   assert.deepEqual([release.state, release.author, release.approver], ['completed', 'ana', 'bo']);
   assert.deepEqual([web.value, plain.value], [2, 2]);
-  await rollBackRelease(ana, 'limits');
+  await rollBack(ana, 'limits');
 
   await assert.rejects(propose(ana, '3', true), denied);
   await refused(deleteDocument(ana, 'limits'), 'delete');
@@ -117,7 +117,7 @@ test('an approval takes a second principal with the role, and holds only for the
   await refused(forge({ approver: 'bo', author: 'carl' }), 'transition', /author/);
   await refused(forge({ state: 'rolling' }), 'transition', /only by the leader/);
 
-  await rollBackRelease(ana, 'limits', { ifRevision: revisions.release });
+  await rollBack(ana, 'limits', { ifRevision: revisions.release });
   await propose(ana, '666');
   assert.equal((await approve(bo, revisions.release)).ok, false);
   await cluster.sleep(2_000);

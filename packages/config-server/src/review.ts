@@ -1,6 +1,7 @@
 // The rules for writes to managed documents, policies and releases. R1 to R6 are listed in
 // docs/internals/configuration.md.
-import { isOpen, requiresRelease, type Schema } from '@conclave/config';
+import type { Schema } from '@conclave/config';
+import { isOpen, requiresRelease } from '@conclave/config/internal';
 import type { ReviewRequest } from '@conclave/member';
 import { describeGrant, limits, ProtocolError } from '@conclave/protocol';
 import { bytesOf, changesOf, type DocumentChanges } from './changes.ts';

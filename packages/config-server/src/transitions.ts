@@ -1,6 +1,6 @@
 // R6: how a release may change, and who may change it.
-import { isOpen, type Policy, type ReleaseRecord } from '@conclave/config';
-import { releaseSettings } from '@conclave/config/internal';
+import type { Policy } from '@conclave/config';
+import { isOpen, type ReleaseRecord, releaseSettings } from '@conclave/config/internal';
 import type { ReviewRequest } from '@conclave/member';
 import { limits, type ProtocolError, utf8Length } from '@conclave/protocol';
 import { type DocumentChanges, documentText } from './changes.ts';

@@ -1,14 +1,8 @@
 import assert from 'node:assert/strict';
 import type { Client, Config, ConnectOptions, StandardSchema } from '@conclave/client';
 import { createToken, setAccessMode, setRole } from '@conclave/client/admin';
-import {
-  type InstanceOptions,
-  inspectDocument,
-  instance,
-  isOpen,
-  type ReleaseStatus,
-  releaseStatus,
-} from '@conclave/config';
+import { type InstanceOptions, inspectDocument, inspectRelease, instance, type ReleaseStatus } from '@conclave/config';
+import { isOpen } from '@conclave/config/internal';
 import { TestClusterHandle } from '@conclave/testing/src/test-cluster-handle.ts';
 import type { TestProcessHandle } from '@conclave/testing/src/test-process-handle.ts';
 import { review, type Validate } from '../src/review.ts';
@@ -105,7 +99,7 @@ export class ConfigCluster extends TestClusterHandle {
       const { release } = await inspectDocument(client, name);
       // Lets the instances hear of the end too.
       await this.sleep(250);
-      if (!isOpen(release)) return (await releaseStatus(client, name)) ?? assert.fail(`${name} has no release`);
+      if (!isOpen(release)) return (await inspectRelease(client, name)) ?? assert.fail(`${name} has no release`);
     }
   }
 }

@@ -2,6 +2,7 @@
 import {
   type Client,
   ConclaveError,
+  type Entry,
   type Revision,
   type TxnCompare,
   type TxnStep,
@@ -15,9 +16,11 @@ import {
   check,
   checkedLater,
   checkPart,
+  documentKey,
   emergencyReason,
   type Rules,
   revisionNumber,
+  toExactText,
   unwrap,
 } from '@conclave/client/internal';
 import { untilCommitted } from './conflicts.ts';
@@ -90,7 +93,7 @@ export async function setDocuments(
   check('changes', changes, array);
   check('force', force, boolean);
   for (const [i, change] of changes.entries()) checkPart(`changes[${i}]`, change, changeRules);
-  const options = force ? { ...given, reason: emergencyReason('forced', given.reason) } : given;
+  const write = force ? { ...given, reason: emergencyReason('forced', given.reason) } : given;
   const { author, root } = unwrap(client);
   const conditions = changes.flatMap(({ ifRevision, name }) =>
     ifRevision === undefined ? [] : isAt(keyOf(client, name), ifRevision),
@@ -98,7 +101,7 @@ export async function setDocuments(
   // Trying first spares the writers of other documents the permission to read policies.
   try {
     const then = changes.map(({ name, text }) => ({ put: keyOf(client, name), value: text }));
-    const { ok, revision } = await root.txn({ if: conditions, then }, options);
+    const { ok, revision } = await root.txn({ if: conditions, then }, write);
     return ok ? { ok, revision, proposed: [] } : { ok };
   } catch (error) {
     if (!ConclaveError.is(error, 'POLICY_VIOLATION')) throw error;
@@ -106,8 +109,8 @@ export async function setDocuments(
     const { rule = 'release-required' } = error.details;
     if (rule !== 'release-required' && !(force && rule === 'open-release')) throw error;
   }
-  const proposer = { author: (await whoami(root, options)).principal ?? author, reason: options.reason ?? null };
-  return untilCommitted<SetResult>(async () => {
+  const proposer = { author: (await whoami(root, write)).principal ?? author, reason: write.reason ?? null };
+  return untilCommitted(client, write, async (options): Promise<SetResult | null> => {
     const planned = await Promise.all(
       changes.map(async (change) => ({
         ...change,
@@ -123,6 +126,25 @@ export async function setDocuments(
     const { ok, revision } = await root.txn({ if: [...conditions, ...unchanged, ...plan.if], then }, options);
     return ok ? { ok, revision, proposed } : null;
   });
+}
+
+/** Like `setDocuments` for one document that must still be `base`, but keeps its lease and accepts any bytes. */
+export async function replaceDocument(
+  client: Client,
+  name: string,
+  base: Entry | null,
+  value: Uint8Array,
+  options: SetOptions,
+): Promise<SetResult> {
+  const [text, ifRevision, lease] = [toExactText(value), base?.modRevision ?? 0, base?.lease ?? null];
+  if (text !== null && lease === null) return setDocuments(client, [{ name, text, ifRevision }], options);
+  // A managed document is always text and has no lease, so this write cannot become a release.
+  const result = await client.put(documentKey(name), value, {
+    ...options,
+    ifRevision,
+    ...(lease !== null && { lease }),
+  });
+  return result.ok ? { ok: true, revision: result.revision, proposed: [] } : { ok: false };
 }
 
 function planReleases(planned: readonly Planned[], proposer: Pick<ReleaseRecord, 'author' | 'reason'>): Plan {
@@ -174,12 +196,12 @@ export async function updatePolicy(
   client: Client,
   name: string,
   change: (policy: Policy | null) => Policy | null,
-  { initialText, ...options }: PolicyOptions = {},
+  { initialText, ...given }: PolicyOptions = {},
 ): Promise<PolicyResult> {
   check('change', change, callback);
   const { root } = unwrap(client);
   const key = keyOf(client, name);
-  return untilCommitted(async () => {
+  return untilCommitted(client, given, async (options) => {
     const stored = await readStored(root, key, options);
     const policy = change(stored.policy);
     const write = policy === null ? { delete: policyKey(key) } : { put: policyKey(key), value: JSON.stringify(policy) };

@@ -1,37 +1,10 @@
-export {
-  type DeleteResult,
-  type DocumentChange,
-  deleteDocument,
-  type PolicyOptions,
-  type PolicyResult,
-  type SetOptions,
-  type SetResult,
-  setDocuments,
-  updatePolicy,
-} from './documents.ts';
-export { type LiveInstance, listInstances, type Progress } from './fleet.ts';
+export type { Difference } from './difference.ts';
+export { type DocumentChange, deleteDocument, type SetResult, setDocuments, updatePolicy } from './documents.ts';
+export { type LiveInstance, listInstances } from './fleet.ts';
+export { diffDocument, listDocumentHistory } from './history.ts';
 export { type InstanceOptions, instance } from './instance/instance.ts';
-export {
-  isOpen,
-  type Policy,
-  type Release,
-  type ReleaseRecord,
-  type ReleaseState,
-  type RolloutPolicy,
-  requiresRelease,
-  rolloutDefaults,
-  type Schema,
-  type Step,
-} from './records.ts';
-export {
-  type ApproveOptions,
-  approveRelease,
-  type ReleasedDocument,
-  type ReleaseResult,
-  type ReleaseStatus,
-  type RollbackOptions,
-  releaseStatus,
-  rollBackRelease,
-  type StatusOptions,
-} from './releases.ts';
+export type { Policy, Release, Schema } from './records.ts';
+export { approveRelease, inspectRelease, type ReleaseStatus } from './releases.ts';
+export { rollBack } from './rollback.ts';
 export { inspectDocument, type StoredDocument } from './stored-document.ts';
+export { updateDocument } from './update.ts';

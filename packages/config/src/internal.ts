@@ -1,7 +1,25 @@
 // The parts that this project's other packages need. Not a stable API.
 
 export { configKeys } from '@conclave/protocol';
-export { deleteReports, type Fleet, lacksLabel, progressOf, readFleet } from './fleet.ts';
-export { configLimits, percentOf, policyKey, releaseKey, releaseSettings, selects } from './records.ts';
+export { differences } from './difference.ts';
+export { type PolicyResult, replaceDocument } from './documents.ts';
+export { deleteReports, type Fleet, lacksLabel, type Progress, progressOf, readFleet } from './fleet.ts';
+export { childrenOf, compactText, type JsonNode, locateJson, textOf } from './json-text.ts';
+export {
+  configLimits,
+  isOpen,
+  percentOf,
+  policyKey,
+  type ReleaseRecord,
+  type ReleaseState,
+  type RolloutPolicy,
+  releaseKey,
+  releaseSettings,
+  requiresRelease,
+  rolloutDefaults,
+  type Step,
+  selects,
+} from './records.ts';
+export type { ReleasedDocument } from './releases.ts';
 export { isAt, keyOf, readReleased, readStored, recordsUnchanged } from './stored-document.ts';
 export { type ReleaseChange, rolledBack, toReason, transition } from './transition.ts';

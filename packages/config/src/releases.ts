@@ -14,12 +14,6 @@ export interface ApproveOptions extends WriteOptions {
   readonly ifRevision: Revision;
 }
 
-/** Options for `rollBackRelease`. */
-export interface RollbackOptions extends WriteOptions {
-  /** Changes nothing unless the release still has this `revision`. Default: rolls back the latest release. */
-  readonly ifRevision?: Revision;
-}
-
 /** The result of a change to a release. `ok` is false if `ifRevision` did not match. */
 export type ReleaseResult =
   | {
@@ -39,7 +33,8 @@ export type ReleaseResult =
  */
 export async function approveRelease(client: Client, name: string, options: ApproveOptions): Promise<ReleaseResult> {
   check('ifRevision', options?.ifRevision, revisionNumber);
-  return changeRelease(client, name, options, ([{ key, policy, release }], principal) => {
+  const { ifRevision, ...write } = options;
+  return changeRelease(client, name, ifRevision, write, ([{ key, policy, release }], principal) => {
     // A member refuses an approval without credentials, and says why.
     if (release?.state === 'proposed' && release.approver === undefined && policy?.approval !== undefined)
       return { approver: principal ?? 'nobody' };
@@ -47,18 +42,14 @@ export async function approveRelease(client: Client, name: string, options: Appr
   });
 }
 
-/**
- * Withdraws the open release of a document, or undoes its completed one, in all documents of the release. It needs no
- * approval and takes no steps.
- * @throws `NOT_FOUND` if there is no such release, it was a rollback itself, or one of its documents has changed since.
- * @throws `POLICY_VIOLATION` if a newer schema rejects the old value.
- */
+/** Withdraws the open release of a document, or undoes its completed one, in all documents of the release. */
 export async function rollBackRelease(
   client: Client,
   name: string,
-  options: RollbackOptions = {},
+  ifRevision: Revision | undefined,
+  options: WriteOptions,
 ): Promise<ReleaseResult> {
-  return changeRelease(client, name, options, (documents, principal) => {
+  return changeRelease(client, name, ifRevision, options, (documents, principal) => {
     const author = principal ?? unwrap(client).author;
     const outcome = `rolled back${author === null ? '' : ` by ${author}`}${options.reason ? `: ${options.reason}` : ''}`;
     const [{ key, release, revisions }] = documents;
@@ -78,12 +69,13 @@ export async function rollBackRelease(
 async function changeRelease(
   client: Client,
   name: string,
-  { ifRevision, ...options }: RollbackOptions,
+  ifRevision: Revision | undefined,
+  given: WriteOptions,
   decide: (documents: readonly [StoredDocument, ...StoredDocument[]], principal: string | null) => ReleaseChange,
 ): Promise<ReleaseResult> {
   const { root } = unwrap(client);
-  const { principal } = await whoami(root, options);
-  return untilCommitted<ReleaseResult>(async () => {
+  const { principal } = await whoami(root, given);
+  return untilCommitted(client, given, async (options): Promise<ReleaseResult | null> => {
     const first = await readStored(root, keyOf(client, name), options);
     if (first.release !== null && ifRevision !== undefined && ifRevision !== first.revisions.release)
       return { ok: false };
@@ -120,17 +112,17 @@ export interface ReleasedDocument {
   readonly progress: Progress | null;
 }
 
-/** Options for `releaseStatus`. */
-export interface StatusOptions extends CallOptions {
+/** Options for `inspectRelease`. */
+export interface InspectOptions extends CallOptions {
   /** Returns the status as it was at this revision. Default: the current one. */
   readonly revision?: Revision;
 }
 
 /** Returns the latest release of a document with the progress of its instances, or `null` if it has none. */
-export async function releaseStatus(
+export async function inspectRelease(
   client: Client,
   name: string,
-  options: StatusOptions = {},
+  options: InspectOptions = {},
 ): Promise<ReleaseStatus | null> {
   const { root } = unwrap(client);
   const current = await readStored(root, keyOf(client, name), options);

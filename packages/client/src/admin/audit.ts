@@ -10,7 +10,7 @@ import { checkOptions, integer, needsValue, oneOf, type Rules, revisionNumber } 
 import { type CallOptions, callRules } from '../call.ts';
 import type { Client } from '../client.ts';
 import { ClientHandle, getCore } from '../client-handle.ts';
-import { keyHistory } from '../history/key-history.ts';
+import { listKeyHistory } from '../history/key-history.ts';
 import { KeySpace } from '../keys/key-space.ts';
 import { toText } from '../text.ts';
 
@@ -55,7 +55,7 @@ export async function listAuditEntries(client: Client, options: ListAuditEntries
   checkOptions(options, trailRules);
   const { limit = 100, subject, ...call } = options;
   const keys = (subject === undefined ? auditSubjects : [subject]).map(auditKey);
-  const histories = await Promise.all(keys.map(async (key) => keyHistory(root, key, { ...call, limit })));
+  const histories = await Promise.all(keys.map(async (key) => listKeyHistory(root, key, { ...call, limit })));
   const entries: AuditEntry[] = [];
   for (const { entry, revision } of histories.flatMap(({ revisions }) => revisions)) {
     if (entry === null) continue;

@@ -6,7 +6,6 @@ import { until } from '../../testing/harness.ts';
 import { startSecured } from '../../testing/secured.ts';
 import { listAuditEntries, revokeToken, setIssuer, setRole, whoami } from '../admin.ts';
 import type { Client } from '../client.ts';
-import { configHistory } from '../history.ts';
 import { getAccessRules, watchStats } from '../internal.ts';
 import { cron, once } from '../jobs.ts';
 
@@ -26,9 +25,7 @@ const features: Readonly<Record<string, (client: Client) => Promise<unknown>>> =
     await client.election('NAME').leader();
     await client.election('NAME').observe()[Symbol.asyncIterator]().next();
   },
-  config: async (client) =>
-    Promise.all([client.config('NAME', z.number(), { default: 1 }), configHistory(client, 'NAME')]),
-  'config.update': async (client) => (await client.config('NAME', z.number(), { default: 1 })).update(() => 2),
+  config: async (client) => client.config('NAME', z.number(), { default: 1 }),
   once: async (client) => once(client, 'NAME', () => {}),
   cron: async (client) =>
     new Promise((onRun, onError) => void cron(client, 'NAME', '* * * * * *', () => {}, { onRun, onError })),

@@ -1,17 +1,7 @@
 import type { Revision } from '@conclave/protocol';
-import { callback, check, checkOptions } from '../argument.ts';
+import { checkOptions } from '../argument.ts';
 import { bounds } from '../bounds.ts';
-import {
-  Condition,
-  createDeferred,
-  type Deadline,
-  noDeadline,
-  signalRules,
-  toCallOptions,
-  toDeadline,
-  type WriteOptions,
-  writeRules,
-} from '../call.ts';
+import { Condition, createDeferred, type Deadline, noDeadline, signalRules, toCallOptions } from '../call.ts';
 import type { Client } from '../client.ts';
 import type { ClientCore } from '../client-core.ts';
 import { Emitter, type Unsubscribe } from '../emitter.ts';
@@ -31,11 +21,10 @@ import {
   type ValidDocument,
   type Versions,
 } from './cache.ts';
-import type { Config, ConfigChange, ConfigEvents, ConfigUpdate } from './config.ts';
+import type { Config, ConfigChange, ConfigEvents } from './config.ts';
 import { type DocumentSpec, formatIssues, readDocument, type Shape } from './document.ts';
 import type { Cause, Rollout, RolloutGuest } from './rollout.ts';
 import type { SchemaIssue } from './standard-schema.ts';
-import { updateDocuments } from './update.ts';
 
 /** The validation state of one document. */
 class TrackedDocument {
@@ -278,20 +267,6 @@ export class ConfigHandle<T> implements Config<T> {
   changes(options: { readonly signal?: AbortSignal } = {}): AsyncIterable<ConfigChange<T>> {
     checkOptions(options, signalRules);
     return this.#changes(this.#current as ConfigChange<T>, options.signal);
-  }
-
-  async update(change: ConfigUpdate<T>, options: WriteOptions = {}): Promise<Revision> {
-    check('change', change, callback);
-    checkOptions(options, writeRules);
-    const deadline = toDeadline(this.#core.environment, options);
-    const lastValid = (): Versions => this.#lastValid;
-    const revision = await updateDocuments(this.#core, this.#space, this.#shape, lastValid, change, options);
-    try {
-      if (!(await this.#waitForRevision(revision, deadline))) await this.#catchUp(deadline);
-    } catch {
-      // The write succeeded, even if the mirror did not catch up in time.
-    }
-    return revision;
   }
 
   async close(): Promise<void> {

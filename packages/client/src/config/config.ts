@@ -1,5 +1,5 @@
 import type { Revision } from '@conclave/protocol';
-import type { CallOptions, WriteOptions } from '../call.ts';
+import type { CallOptions } from '../call.ts';
 import type { Unsubscribe } from '../emitter.ts';
 import type { ConfigCache } from './cache.ts';
 import type { Rollout } from './rollout.ts';
@@ -63,13 +63,7 @@ export type ConfigEvents<T> = {
   readonly cacheFailed: readonly [unknown];
 };
 
-/**
- * The callback of `Config.update`. Returns the new document, or modifies its argument and returns nothing. It runs
- * again with the latest document after a write conflict.
- */
-export type ConfigUpdate<T> = (current: T) => T | void | Promise<T | void>;
-
-/** A live, validated configuration value, made of one or more JSON documents. */
+/** A live, validated configuration value, made of one or more JSON documents. `@conclave/config` changes them. */
 export interface Config<T> extends AsyncDisposable {
   /** The last valid value. With several documents, the last state in which all of them were valid. */
   readonly value: T;
@@ -88,15 +82,6 @@ export interface Config<T> extends AsyncDisposable {
   changes(options?: { readonly signal?: AbortSignal }): AsyncIterable<ConfigChange<T>>;
   /** Adds an event listener, which may be asynchronous. Returns a function that removes it. */
   on<E extends keyof ConfigEvents<T>>(event: E, listener: (...values: ConfigEvents<T>[E]) => unknown): Unsubscribe;
-  /**
-   * Edits the stored JSON with compare-and-set, retrying on conflicts, and returns the revision. Only the changed parts
-   * are rewritten, so formatting and fields unknown to the schema are preserved. `value` reflects the write when the
-   * call resolves, unless the timeout expired first.
-   * @throws `INVALID_ARGUMENT` if the result is invalid or a change cannot be mapped to the stored JSON.
-   * @throws `POLICY_VIOLATION` if the result breaks the stored schema, or the document changes only through releases.
-   * @throws `OVERLOADED` after 100 conflicts with other writers.
-   */
-  update(change: ConfigUpdate<T>, options?: WriteOptions): Promise<Revision>;
   /** Stops updates and waits for pending cache writes. */
   close(): Promise<void>;
 }

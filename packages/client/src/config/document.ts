@@ -15,11 +15,10 @@ export interface DocumentSpec {
   readonly fallback: { readonly value: unknown } | null;
 }
 
-/** Converts between the application's value and the documents that it consists of. */
+/** Builds the application's value from the documents that it consists of. */
 export interface Shape<T> {
   readonly documents: readonly DocumentSpec[];
   readonly assemble: (values: readonly unknown[]) => T;
-  readonly split: (value: T) => readonly unknown[];
 }
 
 const nonEmptyText: Rule = {

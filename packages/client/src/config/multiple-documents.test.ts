@@ -55,44 +55,6 @@ test('no document advances while any of them is invalid', async (context) => {
   assert.deepEqual(values, [{ limits: { perSecond: 3 }, rollout: { percent: 3 } }]);
 });
 
-test('an update of several documents is atomic and writes only those that changed', async (context) => {
-  const harness = await Harness.start(context);
-  const { client } = await harness.client();
-  const { client: other } = await harness.client();
-  await client.txn({ then: putBoth(10, 0) });
-  await using config = await client.config(documents);
-  // Each update moves one unit between the documents, so their sum must stay constant.
-  const move = async (writer: typeof client): Promise<void> => {
-    await using writerConfig = await writer.config(documents);
-    for (let n = 0; n < 5; n++) {
-      await writerConfig.update(({ limits, rollout }) => ({
-        limits: { perSecond: limits.perSecond - 1 },
-        rollout: { percent: rollout.percent + 1 },
-      }));
-      assert.equal(writerConfig.value.limits.perSecond + writerConfig.value.rollout.percent, 10);
-    }
-  };
-  await Promise.all([move(client), move(other)]);
-  await until(() => config.value.rollout.percent === 10);
-  const before = await client.get('config/flags/rollout');
-  await config.update((current) => ({ ...current, limits: { perSecond: 7 } }));
-  assert.equal((await client.get('config/flags/rollout'))?.modRevision, before?.modRevision);
-  assert.deepEqual(config.value, { limits: { perSecond: 7 }, rollout: { percent: 10 } });
-});
-
-test('an update starts from the stored version of each valid document, even while another is invalid', async (context) => {
-  const harness = await Harness.start(context);
-  const { client } = await harness.client();
-  await client.txn({ then: putBoth(1, 1) });
-  await using config = await client.config(documents);
-  await client.put('config/flags/rollout', 'broken');
-  const { revision } = await client.put('config/limits', '{"perSecond":5}');
-  assert.ok(
-    (await config.update((current) => ({ ...current, rollout: { percent: current.rollout.percent + 1 } }))) > revision,
-  );
-  assert.deepEqual(config.value, { limits: { perSecond: 5 }, rollout: { percent: 2 } });
-});
-
 test('duplicate names and too many documents are rejected', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client } = await harness.client();

@@ -63,7 +63,6 @@ export async function openConfig<T>(
   const shape: Shape<T> = {
     documents: [toSpec({ name, schema, default: options.default })],
     assemble: ([value]) => value as T,
-    split: (value) => [value],
   };
   return open(owner, shape, options);
 }
@@ -86,7 +85,6 @@ export async function openConfigs<T>(
   const shape: Shape<T> = {
     documents: fields.map(([, document]) => toSpec(document)),
     assemble: (values) => Object.fromEntries(fields.map(([field], index) => [field, values[index]])) as T,
-    split: (value) => fields.map(([field]) => (value as Partial<T> | null)?.[field as keyof T]),
   };
   return open(owner, shape, options);
 }

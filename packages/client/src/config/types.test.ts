@@ -16,8 +16,6 @@ function same<A, B>(isSame: Same<A, B>): void {
 
 declare const transforming: StandardSchema<{ readonly at: string }, { readonly at: Date }>;
 
-declare const mutable: StandardSchema<{ allowed: string[] }>;
-
 /** Never called. */
 async function typed(client: Client): Promise<void> {
   const limits = await client.config('limits', limitsSchema);
@@ -26,11 +24,6 @@ async function typed(client: Client): Promise<void> {
   same<typeof dated.value, { readonly at: Date }>(true);
   // @ts-expect-error the default has the schema's output type, not its input type
   await client.config('dated', transforming, { default: { at: '2026-01-01' } });
-  // @ts-expect-error a field is missing
-  await limits.update(() => ({}));
-  // @ts-expect-error push returns a number, not a document
-  await (await client.config('hosts', mutable)).update((current) => current.allowed.push('a'));
-  await (await client.config('hosts', mutable)).update((current) => void current.allowed.push('a'));
   // @ts-expect-error the value is read-only
   limits.value.perSecond = 5;
 
@@ -40,9 +33,6 @@ async function typed(client: Client): Promise<void> {
   });
   same<typeof several.value.limits, Limits>(true);
   same<typeof several.value.rollout, { readonly percent: number }>(true);
-  await several.update((current) => ({ ...current, rollout: { percent: current.rollout.percent + 1 } }));
-  // @ts-expect-error the callback must return all documents
-  await several.update(({ limits: kept }) => ({ limits: kept }));
   // @ts-expect-error the default has the wrong type
   await client.config({ limits: { name: 'limits', schema: limitsSchema, default: { perSecond: 'many' } } });
   for await (const change of limits.changes()) same<typeof change, ConfigChange<Limits>>(true);

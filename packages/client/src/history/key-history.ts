@@ -27,7 +27,7 @@ export interface KeyHistory {
   readonly compacted: Revision | null;
 }
 
-/** Options for `keyHistory` and `configHistory`. */
+/** Options for `listKeyHistory`. */
 export interface HistoryOptions extends CallOptions {
   /** Maximum number of revisions, 1 to 1,000. Default: 20. */
   readonly limit?: number;
@@ -44,7 +44,7 @@ const historyRules: Rules<HistoryOptions> = {
 };
 
 /** Returns the writes and deletions of one key that have not been compacted, newest first. */
-export async function keyHistory(client: Client, key: Key, options: HistoryOptions = {}): Promise<KeyHistory> {
+export async function listKeyHistory(client: Client, key: Key, options: HistoryOptions = {}): Promise<KeyHistory> {
   checkClient(client);
   checkOptions(options, historyRules);
   const { before, limit = defaultLimit } = options;

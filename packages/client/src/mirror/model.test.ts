@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import * as fc from 'fast-check';
 import { type Limits, limitsSchema, slowLimitsSchema } from '../../testing/documents.ts';
-import { Harness } from '../../testing/harness.ts';
+import { Harness, until } from '../../testing/harness.ts';
 import type { TestNetwork } from '../../testing/network.ts';
 import type { Client } from '../client.ts';
 import { perform } from '../internal.ts';
@@ -225,17 +225,15 @@ test('a config always has the last jointly valid documents, in order, despite sl
       }
     }
     faults.heal();
-    // When an update resolves, it and all earlier writes are visible.
-    const both = await config.update((before) => ({
-      one: { perSecond: 7 },
-      two: { perSecond: before.two.perSecond + 10 },
-    }));
-    assert.ok(both >= revision);
-    // The reader may not have seen the last valid version.
-    const base = isValid(now['two'] ?? null) ? (valid['two'] ?? fallback).perSecond : config.value.two.perSecond - 10;
-    const last = { one: { perSecond: 7 }, two: { perSecond: base + 10 } };
+    const last = { one: { perSecond: 1_000 }, two: { perSecond: 1_001 } };
+    const then = [
+      { put: `config/${one}`, value: JSON.stringify(last.one) },
+      { put: `config/${two}`, value: JSON.stringify(last.two) },
+    ];
+    ({ revision } = await writer.txn({ then }));
+    await until(() => config.revision === revision);
     assert.deepEqual(config.value, last);
-    if (JSON.stringify(last) !== expected.at(-1) || both > revision) expected.push(JSON.stringify(last));
+    expected.push(JSON.stringify(last));
     if (!faults.mayHaveGaps) {
       assert.deepEqual(emitted, expected);
       assert.equal(invalid, expectedInvalid);

@@ -75,8 +75,11 @@ test('config history, diff and rollback work across a member restart', {
   assert.deepEqual(await json('rollback', 'limits', '--to', `${first}`), {
     name: 'limits',
     revision,
-    restored: first,
     changed: false,
+    proposed: false,
+    documents: ['config/limits'],
+    restored: first,
+    previous: null,
   });
 
   const { compacted, next, revisions } = await json('history', 'limits');

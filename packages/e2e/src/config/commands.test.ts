@@ -5,7 +5,15 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import type { ConclaveError } from '@conclave/client';
 import { perform } from '@conclave/client/internal';
-import { inspectDocument, instance, listInstances, type Policy, setDocuments, updatePolicy } from '@conclave/config';
+import {
+  inspectDocument,
+  instance,
+  listInstances,
+  type Policy,
+  setDocuments,
+  updateDocument,
+  updatePolicy,
+} from '@conclave/config';
 import { Child } from '@conclave/harness/processes/child';
 import { type CommandResult, conclaveArguments, runConclave } from '@conclave/harness/processes/conclave-program';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
@@ -71,10 +79,9 @@ test('a value that violates the schema is refused through the SDK, a transaction
   await manage('strict', { schema });
   const [key, bad] = ['shop/config/strict', '{"n":"secret"}'];
   const details = { key, rule: 'schema', path: '/n' };
-  await using config = await shop.config('strict', z.object({ n: z.unknown() }));
   for (const write of [
     async () => shop.put('config/strict', bad),
-    async () => config.update(() => ({ n: 'secret' })),
+    async () => updateDocument(shop, 'strict', (document) => void (document['n'] = 'secret')),
     async () =>
       shop.txn({
         then: [

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import type { Client } from '@conclave/client';
 import { createToken, setRole } from '@conclave/client/admin';
-import { inspectDocument, isOpen, type Release, type StoredDocument } from '@conclave/config';
+import { inspectDocument, type Release, type StoredDocument } from '@conclave/config';
+import { isOpen } from '@conclave/config/internal';
 import type { Child } from '@conclave/harness/processes/child';
 import { type CommandResult, conclave, runConclave } from '@conclave/harness/processes/conclave-program';
 import { type ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';

@@ -1,15 +1,8 @@
 // Replays configuration changes that caused public outages, on 20 processes with steps of 5%, 25% and 100%.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import {
-  inspectDocument,
-  isOpen,
-  type Policy,
-  type Release,
-  releaseStatus,
-  rollBackRelease,
-  updatePolicy,
-} from '@conclave/config';
+import { inspectDocument, inspectRelease, type Policy, type Release, rollBack, updatePolicy } from '@conclave/config';
+import { isOpen } from '@conclave/config/internal';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
 import { Fleet } from './fleet.ts';
@@ -56,7 +49,7 @@ function scenario(title: string, body: (run: Run) => Promise<void>, usual = { ki
 }
 
 async function manage({ bakeMs = 100, ...policy }: Policy & { readonly bakeMs?: number } = {}): Promise<void> {
-  if (isOpen((await inspectDocument(client, 'service')).release)) await rollBackRelease(client, 'service');
+  if (isOpen((await inspectDocument(client, 'service')).release)) await rollBack(client, 'service');
   const rollout = { steps, bakeMs, maxFailedPercent: 5 };
   await updatePolicy(client, 'service', () => ({ approval: 'reviewer', rollout, ...policy }));
 }
@@ -177,7 +170,7 @@ test('an author cannot approve their own release', async () => {
   await manage();
   const operators = new Operators({ cluster, client, fleet, tokens }, false);
   await operators.run('ana', 'config', 'set', 'service', '{"name":"unapproved"}');
-  const proposed = await releaseStatus(client, 'service');
+  const proposed = await inspectRelease(client, 'service');
   const { code, stderr } = await operators.run(
     'ana',
     'config',
@@ -188,6 +181,6 @@ test('an author cannot approve their own release', async () => {
   );
   assert.equal(code, 1);
   assert.match(stderr, /ana is its author/);
-  assert.deepEqual(await releaseStatus(client, 'service'), proposed);
+  assert.deepEqual(await inspectRelease(client, 'service'), proposed);
   assert.deepEqual(fleet.receivers('unapproved'), []);
 });

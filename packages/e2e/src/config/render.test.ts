@@ -4,14 +4,7 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { deletePrincipal } from '@conclave/client/admin';
-import {
-  listInstances,
-  type Release,
-  releaseStatus,
-  rollBackRelease,
-  setDocuments,
-  updatePolicy,
-} from '@conclave/config';
+import { inspectRelease, listInstances, type Release, rollBack, setDocuments, updatePolicy } from '@conclave/config';
 import { Child } from '@conclave/harness/processes/child';
 import {
   type CommandResult,
@@ -93,7 +86,7 @@ async function manage(name: string, value: unknown, bakeMs: number, steps = ['10
 
 async function ended(name: string): Promise<Release> {
   const status = async (): Promise<Release | null> => {
-    const current = await releaseStatus(client, name);
+    const current = await inspectRelease(client, name);
     return current?.waitingFor === null ? current.release : null;
   };
   return waitFor(status, waitTimeoutMs, () => `the release of ${name} is still open`);
@@ -273,7 +266,7 @@ test('a withdrawal reaches a program that waits for a newer modification time', 
   await set('polled', 'b');
   await host.until('app.conf', 'b');
   const { mtimeMs } = fs.statSync(host.path());
-  await rollBackRelease(client, 'polled');
+  await rollBack(client, 'polled');
   await host.until('app.conf', 'stable');
   assert.ok(fs.statSync(host.path()).mtimeMs > mtimeMs);
 });
@@ -286,7 +279,7 @@ test('a candidate and its withdrawal reach every hard link', async () => {
   await using _render = host.start();
   await set('linked', 'b');
   await host.until('chroot.conf', 'b');
-  await rollBackRelease(client, 'linked');
+  await rollBack(client, 'linked');
   await host.until('chroot.conf', 'stable');
 });
 
@@ -389,7 +382,7 @@ test('on a full disk, a rollback still works and only a larger value waits for s
   await set('full', 'b');
   await render.line(/now has a candidate/, waitTimeoutMs);
   disk.fill();
-  await rollBackRelease(client, 'full');
+  await rollBack(client, 'full');
   await host.until('app.conf', 'a');
 
   disk.fill();

@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { StandardSchema } from '@conclave/client';
-import { instance, releaseStatus, rollBackRelease, setDocuments, updatePolicy } from '@conclave/config';
+import { inspectRelease, instance, rollBack, setDocuments, updatePolicy } from '@conclave/config';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
@@ -44,11 +44,11 @@ test('a restore rolls back the release that was rolling, and keeps policies and 
   await shows(1);
 
   await using operator = await cluster.connect();
-  const outcome = async (): Promise<string | undefined> => (await releaseStatus(operator, 'limits'))?.release.outcome;
+  const outcome = async (): Promise<string | undefined> => (await inspectRelease(operator, 'limits'))?.release.outcome;
   assert.match(await waitFor(outcome, waitTimeoutMs, () => 'the release is open'), /lost its connection/);
   await assert.rejects(setDocuments(operator, [{ name: 'limits', text: '"many"' }]), { code: 'POLICY_VIOLATION' });
   await setDocuments(operator, [{ name: 'limits', text: '3' }]);
   await shows(3);
-  await rollBackRelease(operator, 'limits');
+  await rollBack(operator, 'limits');
   await shows(1);
 });

@@ -4,7 +4,7 @@ import { generateKeyPairSync, sign } from 'node:crypto';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { blockPrincipal, createToken, revokeToken, setIssuer, setRole, whoami } from '@conclave/client/admin';
-import { keyHistory } from '@conclave/client/history';
+import { listKeyHistory } from '@conclave/client/history';
 import { once } from '@conclave/client/jobs';
 import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
 import { requires } from '@conclave/harness/processes/requires';
@@ -179,7 +179,7 @@ test('a role with a prefix sees and edits only its own keys, and the page follow
   await page.getByLabel('New value').fill('sale');
   await button(page, 'Save').click();
   await expectText(page, /revision \d+ by shop/);
-  assert.equal((await keyHistory(cluster.admin, 'shop/banner')).revisions[0]?.author, 'shop');
+  assert.equal((await listKeyHistory(cluster.admin, 'shop/banner')).revisions[0]?.author, 'shop');
   assert.equal(tab.problems.join(), '');
 
   await setRole(cluster.admin, 'shop', ['cluster read']);

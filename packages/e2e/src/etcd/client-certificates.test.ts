@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { type ConnectionOptions, connect as connectTls, type TLSSocket } from 'node:tls';
 import { blockPrincipal, deletePrincipal, setPrincipal, setRole, unblockPrincipal } from '@conclave/client/admin';
-import { keyHistory } from '@conclave/client/history';
+import { listKeyHistory } from '@conclave/client/history';
 import { openBrowser } from '@conclave/harness/processes/browser';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { chain, OpensslPki } from '@conclave/harness/processes/openssl-pki';
@@ -61,7 +61,7 @@ describe('client certificates', { skip: requires('openssl') }, () => {
   }
 
   const authorOf = async (key: string): Promise<unknown> =>
-    (await keyHistory(cluster.admin, key, { limit: 1 })).revisions[0]?.author;
+    (await listKeyHistory(cluster.admin, key, { limit: 1 })).revisions[0]?.author;
 
   /** Resolves to the author of the write, or to the error. */
   async function put(session: ClientHttp2Session, metadata: object = {}): Promise<unknown> {

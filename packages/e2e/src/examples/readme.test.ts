@@ -50,11 +50,11 @@ test('the second README sample matches leader.ts, and hands over on a signal', a
 test('thirty lines use a document, a lock, an election and a watch', async () => {
   const file = readFileSync(join(examples, 'thirty-lines.ts'), 'utf8');
   assert.ok(file.trimEnd().split('\n').length <= 30);
-  const lines = await run('thirty-lines.ts');
+  const [limit, ...lines] = await run('thirty-lines.ts');
+  assert.equal(limit, '10 per second');
   assert.match(lines[0] ?? '', /^host-a:8080 leads, fence \d+$/);
   assert.match(lines[1] ?? '', /^orders\/42: paid, fence \d+$/);
   assert.deepEqual(lines.slice(2), []);
   await using client = await cluster.connect();
-  assert.equal((await client.get('config/payments/limits'))?.text(), '{"perSecond":11}');
   assert.equal(await client.election('scheduler').leader(), null, 'it resigned when it ended');
 });

@@ -221,14 +221,14 @@ const application = `
   import { type Client, ConclaveError, connect } from '@conclave/client';
   import { grantLease } from '@conclave/client/admin';
   import { fileCache } from '@conclave/client/file-cache';
-  import { configHistory } from '@conclave/client/history';
+  import { listKeyHistory } from '@conclave/client/history';
   import { once } from '@conclave/client/jobs';
   import { createTestCluster } from '@conclave/testing';
 
   async function use(client: Client): Promise<string | undefined> {
     await client.withLock('tools', async () => client.put('config/tools', '1'));
     await once(client, 'tools', () => 1);
-    await configHistory(client, 'tools');
+    await listKeyHistory(client, 'config/tools');
     const error = await grantLease(client, { ttlMs: -1 }).catch((cause: unknown) => cause);
     if (!(error instanceof ConclaveError)) throw new Error('the SDK was loaded twice');
     return (await client.get('config/tools'))?.text();

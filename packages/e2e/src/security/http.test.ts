@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { after, test } from 'node:test';
 import { connect } from 'node:tls';
 import { setRole } from '@conclave/client/admin';
-import { keyHistory } from '@conclave/client/history';
+import { listKeyHistory } from '@conclave/client/history';
 import { perform } from '@conclave/client/internal';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 
@@ -33,7 +33,7 @@ test("http-gateway: an HTTP request has exactly its caller's permissions", async
   }
   assert.match((await cluster.request('/v1/keys/secret', { token: cluster.adminToken })).body, /"hidden"/);
   assert.equal((await cluster.request('/v1/keys/payments/1', { ...put, token })).status, 200);
-  assert.match(JSON.stringify(await keyHistory(cluster.admin, 'payments/1')), /"author":"billing"/);
+  assert.match(JSON.stringify(await listKeyHistory(cluster.admin, 'payments/1')), /"author":"billing"/);
 });
 
 test('http-gateway: a denied write with a TTL revokes its lease, unless an earlier attempt has used it', async () => {

@@ -11,7 +11,7 @@ import { json } from 'node:stream/consumers';
 import { after, test } from 'node:test';
 import { connect } from '@conclave/client';
 import { blockPrincipal, inspectLock, listQuotas, setQuota, whoami } from '@conclave/client/admin';
-import { keyHistory } from '@conclave/client/history';
+import { listKeyHistory } from '@conclave/client/history';
 import { getAccessRules, inspectMember } from '@conclave/client/internal';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
@@ -109,7 +109,7 @@ test('the longest subject with 500 groups can write, lock and use HTTP, and can 
     await using client = await connect({ endpoints: [endpoint], ca, credentials });
     await using _lock = await client.lock('deploy');
     await client.put('release', 'v2');
-    assert.equal((await keyHistory(admin, 'release')).revisions[0]?.author, principal);
+    assert.equal((await listKeyHistory(admin, 'release')).revisions[0]?.author, principal);
     assert.equal((await inspectLock(admin, 'deploy')).holders[0]?.owner, principal);
     const { clients } = await inspectMember(admin, { member: i + 1 });
     assert.ok(

@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Client, StandardSchema } from '@conclave/client';
 import { compact, listLeases, listMembers, saveSnapshot } from '@conclave/client/admin';
-import { configDiff, keyHistory, rollbackConfig } from '@conclave/client/history';
+import { listKeyHistory } from '@conclave/client/history';
 import { once } from '@conclave/client/jobs';
+import { diffDocument, rollBack } from '@conclave/config';
 import { createTestCluster, type TestCluster } from '../index.ts';
 
 const anything: StandardSchema = { '~standard': { version: 1, vendor: 'test', validate: (value) => ({ value }) } };
@@ -32,8 +33,8 @@ test('every read of a compacted revision reports the oldest readable revision', 
     pages: async () => drain(client.list({ all: true }, { revision: 1 })),
     watch: async () => drain(client.watch({ all: true }, { from: 1 })),
     handler: async () => client.watch({ all: true }, () => {}, { from: 1 }).done,
-    diff: async () => configDiff(client, 'd', { from: 1 }),
-    rollback: async () => rollbackConfig(client, 'd', { to: 1 }),
+    diff: async () => diffDocument(client, 'd', { from: 1 }),
+    rollback: async () => rollBack(client, 'd', { to: 1 }),
   };
   for (const [name, read] of Object.entries(reads)) {
     await assert.rejects(read, { name: 'ConclaveError', code: 'COMPACTED', details: { oldest, revision: 1 } }, name);
@@ -61,7 +62,7 @@ const calls: Readonly<Record<string, (caller: Client, signal?: AbortSignal) => P
   config: async (caller, signal) => caller.config('d', anything, withSignal(signal)),
   backup: async (caller, signal) => drain(saveSnapshot(caller, withSignal(signal))),
   once: async (caller, signal) => once(caller, 'k', async () => {}, withSignal(signal)),
-  history: async (caller, signal) => keyHistory(caller, 'k', withSignal(signal)),
+  history: async (caller, signal) => listKeyHistory(caller, 'k', withSignal(signal)),
   members: async (caller, signal) => listMembers(caller, withSignal(signal)),
   leases: async (caller, signal) => drain(listLeases(caller, withSignal(signal))),
 };

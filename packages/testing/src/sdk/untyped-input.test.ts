@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { runInNewContext } from 'node:vm';
 import type { Client } from '@conclave/client';
-import { differences, keyHistory } from '@conclave/client/history';
+import { listKeyHistory } from '@conclave/client/history';
 import { once } from '@conclave/client/jobs';
 import { createTestCluster, type TestCluster } from '../index.ts';
 
@@ -67,8 +67,7 @@ for (const [call, message] of [
     'put has no TTL option: to let a key expire, pass a session or a lease',
   ],
   [async () => client.put('k', detachedBytes()), 'value must not have a detached buffer'],
-  [async () => differences('{}', untyped({})), 'after must be the text of a document, or null, got an object'],
-  [async () => keyHistory(untyped({}), 'k'), 'client must be a client created by connect(), got an object'],
+  [async () => listKeyHistory(untyped({}), 'k'), 'client must be a client created by connect(), got an object'],
 ] as const) {
   test(message, async () => assert.rejects(call, { code: 'INVALID_ARGUMENT', message }));
 }

@@ -1,11 +1,5 @@
 import { emergencyOf, unwrap } from '@conclave/client/internal';
-import {
-  type DocumentChange,
-  type ReleaseStatus,
-  releaseStatus,
-  rollBackRelease,
-  setDocuments,
-} from '@conclave/config';
+import { type DocumentChange, inspectRelease, type ReleaseStatus, rollBack, setDocuments } from '@conclave/config';
 import { isAt, policyKey, recordsUnchanged, toReason } from '@conclave/config/internal';
 import { type Connection, reason, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
@@ -81,7 +75,7 @@ async function carryOut({ call, client }: Connection, changes: readonly Change[]
   const withdrawn = new Map<string, number>();
   for (const { name, stored, value } of changes) {
     if (value?.action !== 'withdraw' || withdrawn.has(stored.key)) continue;
-    const result = await rollBackRelease(client, name, { ...call, ifRevision: stored.revisions.release });
+    const result = await rollBack(client, name, { ...call, ifRevision: stored.revisions.release });
     if (!result.ok) throw outdated(name);
     for (const key of result.documents) withdrawn.set(key, result.revision);
   }
@@ -115,7 +109,7 @@ async function showReleases(
 ): Promise<ReleaseStatus[]> {
   const open = new Map<string, Proposal & { readonly status: ReleaseStatus }>();
   for (const { name, revision } of proposals) {
-    const status = await releaseStatus(connection.client, name, { ...connection.call, revision });
+    const status = await inspectRelease(connection.client, name, { ...connection.call, revision });
     if (status === null || open.has(status.release.documents.join())) continue;
     open.set(status.release.documents.join(), { name, revision, status });
     if (!flags.json) printNextSteps(flags, name, status);

@@ -1,4 +1,4 @@
-import type { Difference } from '@conclave/client/history';
+import type { Difference } from '@conclave/config';
 import { printLine } from '../../output.ts';
 
 /** Leaves out the parsed values if they are nested too deeply for `JSON.stringify`. The Text fields remain. */

@@ -1,9 +1,9 @@
 // Compares a directory with the cluster, and reviews the changes as a member would. Only `apply` loads this file,
 // because the validator takes long to load.
 import { readFile } from 'node:fs/promises';
-import { type Difference, differences } from '@conclave/client/history';
 import { limits } from '@conclave/client/internal';
-import { inspectDocument, isOpen, type Policy, requiresRelease, type StoredDocument } from '@conclave/config';
+import { type Difference, inspectDocument, type Policy, type StoredDocument } from '@conclave/config';
+import { differences, isOpen, requiresRelease } from '@conclave/config/internal';
 import { parsePolicy } from '@conclave/config-server';
 import { validate } from '@conclave/config-server/validate';
 import type { Connection } from '../../client.ts';

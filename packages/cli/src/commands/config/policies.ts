@@ -1,14 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
-import {
-  inspectDocument,
-  type Policy,
-  type PolicyResult,
-  rolloutDefaults,
-  type Schema,
-  updatePolicy,
-} from '@conclave/config';
-import { configLimits } from '@conclave/config/internal';
+import { inspectDocument, type Policy, type Schema, updatePolicy } from '@conclave/config';
+import { configLimits, type PolicyResult, rolloutDefaults } from '@conclave/config/internal';
 import { formatDuration } from '@conclave/server/units';
 import { reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';

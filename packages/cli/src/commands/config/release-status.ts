@@ -1,8 +1,7 @@
 // Showing and following a release. Instances choose their IDs and reasons, so all text goes through `output.ts`.
-import { differences } from '@conclave/client/history';
 import { unwrap } from '@conclave/client/internal';
-import { isOpen, type ReleaseStatus, releaseStatus } from '@conclave/config';
-import { keyOf, releaseKey } from '@conclave/config/internal';
+import { inspectRelease, type ReleaseStatus } from '@conclave/config';
+import { differences, isOpen, keyOf, releaseKey } from '@conclave/config/internal';
 import type { Connection } from '../../client.ts';
 import { NegativeResult } from '../../exit.ts';
 import type { NamespaceFlags } from '../../namespace.ts';
@@ -24,7 +23,7 @@ export async function followRelease({ client }: Connection, name: string, revisi
   let printed = '';
   const check = async (at: number): Promise<ReleaseStatus | null> => {
     // Like the watch, a read outlasts any outage.
-    const status = await releaseStatus(client, name, { revision: at, timeoutMs: Infinity });
+    const status = await inspectRelease(client, name, { revision: at, timeoutMs: Infinity });
     if (status === null) throw new NegativeResult(`${name} had no release at revision ${at}`);
     if (!isOpen(status.release)) return status;
     const line = `${name}: ${formatState(status)}, waiting for ${status.waitingFor}`;

@@ -1,4 +1,4 @@
-import { approveRelease, inspectDocument, listInstances, releaseStatus } from '@conclave/config';
+import { approveRelease, inspectDocument, inspectRelease, listInstances } from '@conclave/config';
 import { type Connection, reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { integer, toggle } from '../../command-line/flag.ts';
@@ -33,7 +33,7 @@ export const status: Command = command({
       const shown =
         flags.wait && stored.release !== null
           ? await followRelease(connection, name, revision)
-          : await releaseStatus(client, name, { ...call, revision });
+          : await inspectRelease(client, name, { ...call, revision });
       const instances = await listInstances(client, name, call);
       const rejecting = instances.flatMap(({ error, id }) => (error === undefined ? [] : { id, reason: error }));
       if (flags.json) printJson({ name, release: shown && jsonRelease(shown), instances: instances.length, rejecting });
@@ -76,7 +76,7 @@ export const approve: Command = command({
 
 /** Returns the revision of the proposal that the user has seen and accepted. */
 async function askApprover(flags: DocumentFlags, { call, client }: Connection, name: string): Promise<number> {
-  const proposal = await releaseStatus(client, name, call);
+  const proposal = await inspectRelease(client, name, call);
   if (proposal === null || !awaitsApproval(proposal))
     throw new NegativeResult(`${name} has no release that waits for approval`);
   if (flags.json || !process.stdin.isTTY) {

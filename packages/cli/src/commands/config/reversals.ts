@@ -1,8 +1,8 @@
 // A directory lags behind what people do in an emergency. Applying it must not bring the bad value back.
-import { configHistory, type Difference, differences, keyHistory } from '@conclave/client/history';
+import { listKeyHistory } from '@conclave/client/history';
 import { emergencyOf, unwrap } from '@conclave/client/internal';
-import { isOpen, type StoredDocument } from '@conclave/config';
-import { policyKey, readReleased } from '@conclave/config/internal';
+import { type Difference, listDocumentHistory, type StoredDocument } from '@conclave/config';
+import { differences, isOpen, policyKey, readReleased } from '@conclave/config/internal';
 import type { Connection } from '../../client.ts';
 
 /**
@@ -41,12 +41,13 @@ async function findInHistory(
   stored: StoredDocument,
   text: string,
 ): Promise<string | null> {
-  const { revisions } = await configHistory(client, name, call);
+  const { revisions } = await listDocumentHistory(client, name, call);
   for (const [index, { entry, reason, revision, time }] of revisions.entries()) {
     const [after, before] = [entry?.text() ?? null, revisions[index + 1]?.entry?.text() ?? null];
     if (time === null && revision === stored.revisions.policy) {
       // The document's history is compacted. A forced change also writes the policy, whose history is kept longer.
-      const [policy] = (await keyHistory(unwrap(client).root, policyKey(stored.key), { ...call, limit: 1 })).revisions;
+      const [policy] = (await listKeyHistory(unwrap(client).root, policyKey(stored.key), { ...call, limit: 1 }))
+        .revisions;
       if (emergencyOf(policy?.reason) !== null)
         return `it replaces the value of revision ${revision} (${policy?.reason})`;
     }

@@ -1,7 +1,7 @@
 import { buffer } from 'node:stream/consumers';
-import { configDiff, differences } from '@conclave/client/history';
 import { documentKey } from '@conclave/client/internal';
-import { type DocumentChange, deleteDocument, releaseStatus, setDocuments } from '@conclave/config';
+import { type DocumentChange, deleteDocument, diffDocument, inspectRelease, setDocuments } from '@conclave/config';
+import { differences } from '@conclave/config/internal';
 import { type Connection, reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { type Flag, given, integer, toggle } from '../../command-line/flag.ts';
@@ -97,12 +97,12 @@ export async function reportWrite(
   report(flags, written, `${proposed ? 'proposed' : 'wrote'} ${name} at revision ${revision}`);
   if (flags.json) return;
   try {
-    const status = proposed ? await releaseStatus(client, name, { ...call, revision }) : null;
+    const status = proposed ? await inspectRelease(client, name, { ...call, revision }) : null;
     if (status !== null) {
       for (const { base, candidate } of status.documents) printDifferences(differences(base, candidate));
       return printNextSteps(flags, name, status);
     }
-    const diff = await configDiff(client, name, { ...call, to: revision });
+    const diff = await diffDocument(client, name, { ...call, to: revision });
     printDifferences(diff.differences);
     if (diff.from !== null && diff.differences.length > 0)
       printLine(`to undo: ${formatCommand(flags, 'rollback', name, '--to', diff.from)}`);

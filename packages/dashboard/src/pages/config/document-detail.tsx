@@ -1,4 +1,5 @@
-import { isOpen, type Policy, type Release } from '@conclave/config';
+import type { Policy, Release } from '@conclave/config';
+import { isOpen } from '@conclave/config/internal';
 import type { JSX } from 'preact';
 import { NoPermission } from '../../auth/no-permission.tsx';
 import { may } from '../../auth/user.ts';

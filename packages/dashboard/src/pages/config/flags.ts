@@ -1,6 +1,6 @@
 // Reads and switches the flags of a document in flagd's format, which a member has validated. It works on the text,
 // because parsing and printing would round long numbers and lose the formatting.
-import { childrenOf, compactText, type JsonNode, locateJson, textOf } from '@conclave/client/internal';
+import { childrenOf, compactText, type JsonNode, locateJson, textOf } from '@conclave/config/internal';
 
 /**
  * What a flag gives to applications. A disabled flag gives the default in their code, which can be `true`. Targeting

@@ -1,4 +1,5 @@
-import { type LiveInstance, listInstances, type Progress } from '@conclave/config';
+import { type LiveInstance, listInstances } from '@conclave/config';
+import type { Progress } from '@conclave/config/internal';
 import type { JSX } from 'preact';
 import { clientIn } from '../../cluster/connection.ts';
 import { useScan } from '../../cluster/polling.ts';

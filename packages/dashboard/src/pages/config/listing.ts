@@ -1,7 +1,7 @@
 import type { KeyEntry } from '@conclave/client';
-import { type KeyRevision, keyHistory } from '@conclave/client/history';
-import type { Release, ReleaseState } from '@conclave/config';
-import { configKeys } from '@conclave/config/internal';
+import { type KeyRevision, listKeyHistory } from '@conclave/client/history';
+import type { Release } from '@conclave/config';
+import { configKeys, type ReleaseState } from '@conclave/config/internal';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import { formatKey, parseKey } from '../keys/key-name.ts';
@@ -71,7 +71,7 @@ async function readLatestChange(key: string, signal: AbortSignal): Promise<Lates
   if (document === null) return null;
   const readLatest = async (name: string): Promise<KeyRevision | undefined> =>
     may.peek().readKey(name)
-      ? (await keyHistory(client, parseKey(name), { limit: 1, signal })).revisions[0]
+      ? (await listKeyHistory(client, parseKey(name), { limit: 1, signal })).revisions[0]
       : undefined;
   const [value, record] = await Promise.all([readLatest(key), readLatest(document.release)]);
   if (value === undefined) return null;

@@ -1,14 +1,7 @@
 import type { Entry, WriteOptions } from '@conclave/client';
 import { emergencyOf } from '@conclave/client/internal';
-import {
-  approveRelease,
-  isOpen,
-  type ReleasedDocument,
-  type ReleaseState,
-  type ReleaseStatus,
-  releaseStatus,
-  rollBackRelease,
-} from '@conclave/config';
+import { approveRelease, inspectRelease, type ReleaseStatus, rollBack } from '@conclave/config';
+import { isOpen, type ReleasedDocument, type ReleaseState } from '@conclave/config/internal';
 import type { JSX } from 'preact';
 import { useMemo, useRef, useState } from 'preact/hooks';
 import { may, user } from '../../auth/user.ts';
@@ -49,7 +42,7 @@ function useReleaseStatus({ key, name, namespace, release }: Document): QueryRes
       const record = await client.get(parseKey(release), { ifModifiedSince: known.revision, signal });
       if (record === 'unchanged') return known;
     }
-    last.current = await releaseStatus(clientIn(namespace), name, { signal });
+    last.current = await inspectRelease(clientIn(namespace), name, { signal });
     return last.current;
   });
 }
@@ -161,10 +154,10 @@ function Actions({ document: { key, name, namespace }, entry, status }: ActionsP
     if (!ok) throw new Error('The release has changed, so nothing was approved. Cancel, and review it again.');
     notify(`Approved the release of ${key}.`);
   };
-  const rollBack = async (options: WriteOptions): Promise<void> => {
+  const undo = async (options: WriteOptions): Promise<void> => {
     if (valuesOf(undoing ?? []) !== valuesOf(documents))
       throw new Error('Another release has replaced this one, so nothing was rolled back. Cancel, and review it.');
-    const { ok } = await rollBackRelease(clientIn(namespace), name, { ...options, ifRevision: revision });
+    const { ok } = await rollBack(clientIn(namespace), name, { ...options, ifRevision: revision });
     if (!ok) throw new Error('The release has just changed, so nothing was rolled back. Check it, and try again.');
     notify(`Rolled back the release of ${key}.`);
   };
@@ -207,7 +200,7 @@ function Actions({ document: { key, name, namespace }, entry, status }: ActionsP
           action="Roll back"
           danger
           onClose={() => setUndoing(null)}
-          change={rollBack}
+          change={undo}
         >
           <p>Every instance that has the new values returns to the old ones at once, without approval or steps.</p>
           {undoing.map((item) => (

@@ -1,4 +1,4 @@
-import { differences } from '@conclave/client/history';
+import { differences } from '@conclave/config/internal';
 import { validateJson } from './value.ts';
 
 /** One line of a diff. */

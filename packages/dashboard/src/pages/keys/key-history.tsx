@@ -1,5 +1,5 @@
 import type { Entry } from '@conclave/client';
-import { type KeyRevision, keyHistory } from '@conclave/client/history';
+import { type KeyRevision, listKeyHistory } from '@conclave/client/history';
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
@@ -30,7 +30,7 @@ export function KeyHistory({ entry, name }: { readonly name: string; readonly en
     const from = before?.next ?? undefined;
     const options = { limit: pageSize, ...(from === undefined ? {} : { before: from }), ...(signal ? { signal } : {}) };
     try {
-      const { compacted, next, revisions } = await keyHistory(client, parseKey(name), options);
+      const { compacted, next, revisions } = await listKeyHistory(client, parseKey(name), options);
       setLoaded({ revisions: [...(before?.revisions ?? []), ...revisions], next, compacted });
       setFailure(null);
     } catch (error) {

@@ -1,5 +1,5 @@
 import type { Entry, KeyEntry, WatchBatch } from '@conclave/client';
-import { keyHistory } from '@conclave/client/history';
+import { listKeyHistory } from '@conclave/client/history';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
@@ -26,7 +26,7 @@ export function useEntry(name: string | null): LiveEntry | undefined {
   useEffect(() => {
     if (name === null || !may.peek().readKey(name)) return undefined;
     const addAuthor = async (initial: LiveEntry): Promise<void> => {
-      const [last] = (await keyHistory(client, parseKey(name), { limit: 1 })).revisions;
+      const [last] = (await listKeyHistory(client, parseKey(name), { limit: 1 })).revisions;
       if (last === undefined || last.entry?.modRevision !== initial.entry?.modRevision) return;
       setLive((shown) => (shown === initial ? last : shown));
     };

@@ -1,5 +1,5 @@
 import { ConclaveError } from '@conclave/client';
-import { childrenOf, type JsonNode, locateJson } from '@conclave/client/internal';
+import { childrenOf, type JsonNode, locateJson } from '@conclave/config/internal';
 import type { Span } from '../../design/codemirror.ts';
 
 /**

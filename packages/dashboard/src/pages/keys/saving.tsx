@@ -1,6 +1,7 @@
-import { ConclaveError, type Entry, type WriteOptions } from '@conclave/client';
+import type { Entry, WriteOptions } from '@conclave/client';
 import { emergencyReason } from '@conclave/client/internal';
-import { type Policy, requiresRelease, type SetResult, setDocuments } from '@conclave/config';
+import type { Policy, SetResult } from '@conclave/config';
+import { replaceDocument, requiresRelease } from '@conclave/config/internal';
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
@@ -62,7 +63,6 @@ function describeRelease({ approval, rollout }: Policy): string {
   return `This proposes a release, which ${parts.flat().join(' and ')}.`;
 }
 
-/** Tries a plain put first, which keeps the lease and accepts any bytes. */
 async function write(
   name: string,
   base: Entry | null,
@@ -71,21 +71,11 @@ async function write(
   force: boolean,
 ): Promise<SetResult> {
   const document = documentAt(name);
-  const ifRevision = base?.modRevision ?? 0;
-  try {
-    const lease = base === null || base.lease === null ? {} : { lease: base.lease };
-    const reason = force ? { reason: emergencyReason('forced', options.reason) } : {};
-    const result = await client.put(parseKey(name), value, { ...options, ...reason, ...lease, ifRevision });
-    return result.ok ? { ok: true, revision: result.revision, proposed: [] } : result;
-  } catch (error) {
-    const rule = ConclaveError.is(error, 'POLICY_VIOLATION') ? error.details['rule'] : null;
-    if (document === null || (rule !== 'release-required' && rule !== 'open-release')) throw error;
-    const text = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(value);
-    return setDocuments(clientIn(document.namespace), [{ name: document.name, text, ifRevision }], {
-      ...options,
-      force,
-    });
-  }
+  if (document !== null)
+    return replaceDocument(clientIn(document.namespace), document.name, base, value, { ...options, force });
+  const lease = base === null || base.lease === null ? {} : { lease: base.lease };
+  const result = await client.put(parseKey(name), value, { ...options, ...lease, ifRevision: base?.modRevision ?? 0 });
+  return result.ok ? { ok: true, revision: result.revision, proposed: [] } : result;
 }
 
 export interface SaveDialogProps extends Omit<ChangeDialogProps, 'change'> {

@@ -1,5 +1,5 @@
 import type { TxnStep } from '@conclave/client';
-import type { ReleaseRecord } from '@conclave/config';
+import type { ReleaseRecord } from '@conclave/config/internal';
 import type { Random } from '@conclave/member/testing';
 import { type ConfigHistory, documentKey, namesOf, releaseKey } from './history.ts';
 import { editors } from './principals.ts';

@@ -1,6 +1,7 @@
 // The invariants share only types with the product. The layout of its keys is spelled out here a second time.
 import { createHash } from 'node:crypto';
-import type { Policy, ReleaseRecord, Step } from '@conclave/config';
+import type { Policy } from '@conclave/config';
+import type { ReleaseRecord, Step } from '@conclave/config/internal';
 import { principalOf } from '../access/history.ts';
 import type { MemberObserver } from '../observer.ts';
 import { type AppliedCommand, textOf } from '../oracle.ts';

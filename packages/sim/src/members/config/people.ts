@@ -3,9 +3,9 @@ import { perform } from '@conclave/client/internal';
 import {
   approveRelease,
   deleteDocument,
+  inspectRelease,
   type Policy,
-  releaseStatus,
-  rollBackRelease,
+  rollBack,
   setDocuments,
   updatePolicy,
 } from '@conclave/config';
@@ -191,7 +191,7 @@ export class People implements MemberObserver {
   async #approve({ name, options, sdk }: Call): Promise<boolean> {
     const { history, observers, random } = this.#world;
     if (history.document(name).record?.state !== 'proposed' && random.chance(0.95)) return false;
-    const status = await releaseStatus(sdk, name, { timeoutMs: 3_000 });
+    const status = await inspectRelease(sdk, name, { timeoutMs: 3_000 });
     if (status === null) return false;
     const result = await approveRelease(sdk, name, { ...options, ifRevision: status.revision });
     if (!result.ok) return false;
@@ -204,7 +204,7 @@ export class People implements MemberObserver {
   async #rollBack({ name, options, sdk }: Call): Promise<boolean> {
     const { history, random } = this.#world;
     if (history.document(name).record?.state !== 'completed' && random.chance(0.8)) return false;
-    return (await rollBackRelease(sdk, name, options)).ok;
+    return (await rollBack(sdk, name, options)).ok;
   }
 
   async #forge({ client, name, options, sdk }: Call): Promise<boolean> {

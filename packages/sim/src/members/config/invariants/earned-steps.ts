@@ -1,4 +1,4 @@
-import type { Step } from '@conclave/config';
+import type { Step } from '@conclave/config/internal';
 import { assertInvariant } from '../../../violation.ts';
 import {
   type ConfigHistory,

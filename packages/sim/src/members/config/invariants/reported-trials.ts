@@ -1,4 +1,5 @@
-import type { Release, Step } from '@conclave/config';
+import type { Release } from '@conclave/config';
+import type { Step } from '@conclave/config/internal';
 import { assertInvariant } from '../../../violation.ts';
 import { type ConfigHistory, isSelected, type LoggedRevision, reportsPrefix } from '../history.ts';
 import type { ConfigObserver, Texts, Witness } from '../observer.ts';

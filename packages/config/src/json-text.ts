@@ -1,4 +1,4 @@
-import { parseJson } from '../text.ts';
+import { parseJson } from '@conclave/client/internal';
 
 /** A value in JSON text. `start` and `end` are its offsets in `source`. */
 export type JsonNode = JsonScalar | JsonArray | JsonObject;
@@ -116,12 +116,11 @@ export function exactNumber(text: string): string {
   return `${sign}${digits.slice(0, end)}e${shift}`;
 }
 
-/** The most digits that `toPrecision` can print. */
-const maxPrecision = 100;
-
-/** Whether a JavaScript number keeps every digit of a JSON number. False for 9007199254740993, 1e400 and 1e-400. */
-export function isRepresentable(text: string): boolean {
-  const exact = exactNumber(text);
-  const digits = exact.replace(/^-|e.*$/g, '').length;
-  return exactNumber(Number(text).toPrecision(Math.min(digits, maxPrecision))) === exact;
+/** Returns the first number in valid JSON that parsing and printing would change, such as 9007199254740993 or 1e400. */
+export function findRoundedNumber(source: string): string | null {
+  for (const [start, end] of tokensOf(source)) {
+    const text = source.slice(start, end);
+    if (numeral.test(text) && exactNumber(text) !== exactNumber(String(Number(text)))) return text;
+  }
+  return null;
 }

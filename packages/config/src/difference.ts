@@ -1,13 +1,4 @@
-import { check, orNull, type Rule } from '../argument.ts';
-import {
-  childrenOf,
-  compactText,
-  exactNumber,
-  type JsonNode,
-  locateJson,
-  pointer,
-  textOf,
-} from '../config/json-text.ts';
+import { childrenOf, compactText, exactNumber, type JsonNode, locateJson, pointer, textOf } from './json-text.ts';
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
 
@@ -30,8 +21,6 @@ export type Difference =
       readonly valueText: string;
     };
 
-const jsonText: Rule = orNull({ expected: 'the text of a document', accepts: (value) => typeof value === 'string' });
-
 /** Maximum depth of the comparison. A deeper change is reported as a replacement of the value at this depth. */
 const maxDepth = 100;
 
@@ -40,8 +29,6 @@ const maxDepth = 100;
  * order and number notation. Arrays are compared by index. Invalid JSON is compared as a single string.
  */
 export function differences(before: string | null, after: string | null): Difference[] {
-  check('before', before, jsonText);
-  check('after', after, jsonText);
   const changes: Difference[] = [];
   if (before !== after) compare(parseContent(before), parseContent(after), '', 0, changes);
   return changes;

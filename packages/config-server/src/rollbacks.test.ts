@@ -1,0 +1,184 @@
+// `rollBack` and the history functions of `@conclave/config`, against members that review.
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { compact } from '@conclave/client/admin';
+import {
+  diffDocument,
+  inspectDocument,
+  listDocumentHistory,
+  type Policy,
+  rollBack,
+  setDocuments,
+  updateDocument,
+  updatePolicy,
+} from '@conclave/config';
+import { ConfigCluster } from '../testing/cluster.ts';
+import { manage } from '../testing/documents.ts';
+import type { Validate } from './review.ts';
+import { validate } from './validate.ts';
+
+const cluster = await ConfigCluster.start();
+after(async () => cluster[Symbol.asyncDispose]());
+const client = await cluster.connect({ author: 'ann' });
+
+const rollout = { steps: ['100%'], bakeMs: 0, maxFailedPercent: 0 };
+const notFound = { code: 'NOT_FOUND' };
+
+async function stored(name: string): Promise<string | undefined> {
+  return (await client.get(`config/${name}`))?.text();
+}
+
+/** Writes the values in turn, and returns the revision of the first. */
+async function write(name: string, first: string | Uint8Array, ...others: (string | Uint8Array)[]): Promise<number> {
+  const { revision } = await client.put(`config/${name}`, first);
+  for (const value of others) await client.put(`config/${name}`, value);
+  return revision;
+}
+
+const policies: Readonly<Record<string, Policy | null>> = {
+  none: null,
+  schema: { schema: true },
+  rollout: { rollout },
+};
+
+for (const [kind, policy] of Object.entries(policies)) {
+  for (const order of ['before', 'after']) {
+    test(`a change is undone once, if the policy "${kind}" is set ${order} it`, async () => {
+      const name = `${kind}-${order}`;
+      await write(name, '"older"', '"good"');
+      await cluster.follow(client, { id: name }, name);
+      if (order === 'before') await updatePolicy(client, name, () => policy);
+      await setDocuments(client, [{ name, text: '"bad"' }]);
+      await cluster.until(async () => (await stored(name)) === '"bad"');
+      await updatePolicy(client, name, () => policy);
+      const result = await rollBack(client, name);
+      assert.equal(result.ok && result.proposed, kind === 'rollout' && order === 'after');
+      await cluster.until(async () => (await stored(name)) === '"good"');
+      await assert.rejects(rollBack(client, name), notFound);
+    });
+  }
+}
+
+test('a second rollback does not withdraw the proposal of the first, but one to the stable value does', async () => {
+  await write('twice', '"good"');
+  const bad = await write('twice', '"bad"');
+  await manage(client, 'twice', { rollout });
+  await rollBack(client, 'twice');
+  await assert.rejects(rollBack(client, 'twice'), { ...notFound, message: /already rolling config\/twice back/ });
+  assert.equal((await inspectDocument(client, 'twice')).release?.text, '"good"');
+  await rollBack(client, 'twice', { to: bad });
+  assert.equal((await inspectDocument(client, 'twice')).release?.state, 'rolled-back');
+  // A reason alone does not protect a release.
+  await setDocuments(client, [{ name: 'twice', text: '"worse"' }], { reason: 'rollback' });
+  assert.equal((await rollBack(client, 'twice')).ok, true);
+});
+
+test('a forced change is undone only by naming a revision', async () => {
+  const to = await write('forced', '1');
+  await manage(client, 'forced', { rollout });
+  await setDocuments(client, [{ name: 'forced', text: '2' }], { force: true });
+  await assert.rejects(rollBack(client, 'forced'), { ...notFound, message: /was forced/ });
+  await assert.rejects(rollBack(client, 'forced', { force: true }), { code: 'INVALID_ARGUMENT' });
+  await rollBack(client, 'forced', { to, force: true });
+  assert.equal(await stored('forced'), '1');
+});
+
+test('a release is not undone if another of its documents has changed since', async () => {
+  const names = ['left', 'right'];
+  for (const name of names) {
+    await manage(client, name, { rollout });
+    await cluster.follow(client, { id: name }, name);
+  }
+  await setDocuments(
+    client,
+    names.map((name) => ({ name, text: '2' })),
+  );
+  await cluster.ended(client, 'left');
+  await setDocuments(client, [{ name: 'right', text: '3' }], { force: true });
+  await assert.rejects(rollBack(client, 'left'), { ...notFound, message: /config\/right has changed since/ });
+});
+
+test('a rollback yields to a concurrent write, and follows a policy that appears during the call', async () => {
+  let meanwhile: (() => Promise<unknown>) | null = null;
+  const validator: Validate = async (validation) => {
+    const run = meanwhile;
+    meanwhile = null;
+    await run?.();
+    return validate(validation);
+  };
+  await using own = await ConfigCluster.start({ validator });
+  const [ana, bo] = [await own.connect(), await own.connect()];
+  await manage(ana, 'a', {});
+  await ana.put('config/a', '2');
+  meanwhile = async () => bo.put('config/a', '3');
+  assert.deepEqual(await rollBack(ana, 'a'), { ok: false });
+  meanwhile = async () => manage(bo, 'a', { rollout });
+  await rollBack(ana, 'a');
+  const { release, text } = await inspectDocument(ana, 'a');
+  assert.deepEqual([text, release?.text], ['3', '2']);
+});
+
+test('an application needs no grants under conclave/ to update and roll back a document with a schema', async () => {
+  await using own = await ConfigCluster.start();
+  const app = await (await own.secure())('app', 'app', ['keys read,write config/a']);
+  await manage(own.admin, 'a', { schema: { type: 'array' } }, '[]');
+  await updateDocument<number[]>(app, 'a', (list) => void list.push(1));
+  await rollBack(app, 'a');
+  const { revisions } = await listDocumentHistory(app, 'a');
+  assert.equal(revisions.map(({ entry }) => entry?.text()).join(' '), '[] [1] []');
+});
+
+test('a rollback skips writes that changed nothing, undoes a deletion, and records its reason', async () => {
+  const first = await write('plain', '1', '2', '2');
+  assert.deepEqual(await rollBack(client, 'plain', { ifRevision: first }), { ok: false });
+  const result = await rollBack(client, 'plain', { reason: 'slow' });
+  const [latest] = (await listDocumentHistory(client, 'plain')).revisions;
+  assert.deepEqual([latest?.author, latest?.reason], ['ann', `rollback to revision ${first}: slow`]);
+  const expected = { ok: true, revision: latest?.revision, documents: ['config/plain'], restored: first };
+  assert.deepEqual(result, { ...expected, changed: true, proposed: false, previous: null });
+  assert.deepEqual(await rollBack(client, 'plain', { to: first }), { ...result, changed: false });
+  await client.delete('config/plain');
+  await rollBack(client, 'plain');
+  assert.equal(await stored('plain'), '1');
+  await assert.rejects(rollBack(client, 'plain', { to: first - 1 }), notFound);
+  await assert.rejects(rollBack(client, 'missing'), notFound);
+  await assert.rejects(rollBack(client, 'plain', { to: undefined as never }), { code: 'INVALID_ARGUMENT' });
+});
+
+test('a rollback restores the exact bytes, whether they are JSON or not', async () => {
+  for (const value of ['\ufeff{ "a" : 1e400 }\n', 'no JSON', '', Uint8Array.of(0xff, 0)]) {
+    await rollBack(client, 'bytes', { to: await write('bytes', value, Uint8Array.of(0xfe, 0)) });
+    assert.deepEqual(Buffer.from((await client.get('config/bytes'))?.value ?? []), Buffer.from(value as string));
+  }
+});
+
+test('a document stays attached to its session after an update and a rollback', async () => {
+  await using session = await client.session();
+  await client.put('config/leased', '[]', { session });
+  await updateDocument<number[]>(client, 'leased', (list) => void list.push(1));
+  await rollBack(client, 'leased');
+  const entry = await client.get('config/leased');
+  assert.deepEqual([entry?.text(), entry?.version, entry?.lease], ['[]', 3, session.id]);
+});
+
+test('a diff is exact, also for long numbers and for bytes that are not text', async () => {
+  await assert.rejects(diffDocument(client, 'diff'), notFound);
+  const from = await write('diff', '\ufeff{"n": 9007199254740993}\r\n');
+  assert.equal((await diffDocument(client, 'diff')).from, null);
+  const to = await write('diff', '{"n":9007199254740992}');
+  const change = { op: 'replace', path: '/n', previous: 2 ** 53, value: 2 ** 53 };
+  const differences = [{ ...change, previousText: '9007199254740993', valueText: '9007199254740992' }];
+  assert.deepEqual(await diffDocument(client, 'diff'), { from, to, differences });
+  await write('diff', Uint8Array.of(0x22, 0xfe, 0x22), Uint8Array.of(0x22, 0xff, 0x22));
+  assert.match(JSON.stringify(await diffDocument(client, 'diff')), /"data:;base64,Iv4i".*"data:;base64,Iv8i"/);
+  await assert.rejects(diffDocument(client, 'diff', { from: undefined as never }), { code: 'INVALID_ARGUMENT' });
+});
+
+test('the value at the compaction point can be restored, but no older one', async () => {
+  const to = await write('compacted', '1', '2');
+  await compact(client, await write('other', '0'));
+  await write('compacted', '3');
+  await assert.rejects(rollBack(client, 'compacted', { to }), { code: 'COMPACTED' });
+  await rollBack(client, 'compacted');
+  assert.equal(await stored('compacted'), '2');
+});

@@ -1,0 +1,138 @@
+import { type CallOptions, type Client, ConclaveError, type Entry, type Revision } from '@conclave/client';
+import { whoami } from '@conclave/client/admin';
+import {
+  boolean,
+  checkOptions,
+  documentKey,
+  emergencyOf,
+  emergencyReason,
+  needsValue,
+  type Rules,
+  revisionNumber,
+  unwrap,
+  writeRules,
+} from '@conclave/client/internal';
+import { compareBytes } from '@conclave/protocol';
+import { replaceDocument, type SetOptions } from './documents.ts';
+import { listDocumentHistory } from './history.ts';
+import { isOpen, policyKey, type ReleaseState, releaseKey } from './records.ts';
+import { rollBackRelease } from './releases.ts';
+import { keyOf, readStored, type StoredDocument } from './stored-document.ts';
+
+/** Options for `rollBack`. `force` requires `to`. */
+export interface RollbackOptions extends SetOptions {
+  /** Restores the value that the document had at this revision. Default: undoes the latest change. */
+  readonly to?: Revision;
+  /**
+   * Changes nothing unless the change to undo is at this revision: the `revision` of `inspectRelease` for a release,
+   * and otherwise the document's `modRevision`. Default: no condition.
+   */
+  readonly ifRevision?: Revision;
+}
+
+/** The result of `rollBack`. `ok` is false if `ifRevision` did not match, or another writer came first. */
+export type RollbackResult =
+  | {
+      readonly ok: true;
+      readonly revision: Revision;
+      /** `false` if the document already had the value, so nothing was written. */
+      readonly changed: boolean;
+      /** Whether the value waits in a release, because the document's policy requires one. */
+      readonly proposed: boolean;
+      /** The whole keys of the documents. Only a release can have several. */
+      readonly documents: readonly string[];
+      /** The revision that first wrote the restored value, or `null` if a release was rolled back. */
+      readonly restored: Revision | null;
+      /** The state that the release was in, or `null` if a value was restored. */
+      readonly previous: ReleaseState | null;
+    }
+  | { readonly ok: false };
+
+const rollbackRules: Rules<RollbackOptions> = {
+  ...writeRules,
+  force: boolean,
+  to: needsValue(revisionNumber),
+  ifRevision: needsValue(revisionNumber),
+};
+
+/**
+ * Undoes the latest change of a document. A release is withdrawn or undone in all its documents, without approval or
+ * steps. Any other value is restored as `setDocuments` would write it. This works when disks or quotas are full.
+ * @throws `NOT_FOUND` if there is nothing to undo. Without `to`, that includes a rollback and a forced change.
+ * @throws `COMPACTED` if the revision `to` is no longer available.
+ * @throws `POLICY_VIOLATION` if a newer schema rejects the old value.
+ */
+export async function rollBack(client: Client, name: string, options: RollbackOptions = {}): Promise<RollbackResult> {
+  checkOptions(options, rollbackRules);
+  const { force = false, ifRevision, to, ...call } = options;
+  if (force && to === undefined) throw new ConclaveError('INVALID_ARGUMENT', 'force requires the option to');
+  const key = keyOf(client, name);
+  const stored = await readIfAllowed(client, key, call);
+  const undoRelease = async (revision: Revision | undefined): Promise<RollbackResult> => {
+    const result = await rollBackRelease(client, name, revision, call);
+    return result.ok ? { ...result, changed: true, proposed: false, restored: null } : result;
+  };
+  if (
+    to === undefined &&
+    stored !== null &&
+    stored.text !== null &&
+    stored.revisions.release >= stored.revisions.text
+  ) {
+    if (ifRevision === undefined && (await isUnderWay(client, name, stored, call)))
+      throw new ConclaveError('NOT_FOUND', `a release is already rolling ${key} back`);
+    return undoRelease(ifRevision);
+  }
+  const current = await client.get(documentKey(name), call);
+  if (ifRevision !== undefined && ifRevision !== (current?.modRevision ?? 0)) return { ok: false };
+  const old = await (to === undefined
+    ? findPrevious(client, name, call)
+    : client.get(documentKey(name), { ...call, revision: to }));
+  if (old === null) throw new ConclaveError('NOT_FOUND', `${key} did not exist at revision ${to}`);
+  if (typeof old === 'string') throw new ConclaveError('NOT_FOUND', `${key} ${old}`);
+  const restoration = { documents: [key], restored: old.modRevision, previous: null };
+  if (to !== undefined && !force && current !== null && isSame(current, old)) {
+    // The document has this value, but an open release is about to replace it.
+    if (stored !== null && isOpen(stored.release) && stored.release?.text !== stored.text)
+      return undoRelease(stored.revisions.release);
+    return { ok: true, revision: current.modRevision, changed: false, proposed: false, ...restoration };
+  }
+  const reason = emergencyReason(`rollback to revision ${old.modRevision}`, call.reason);
+  const result = await replaceDocument(client, name, current, old.value, { ...call, force, reason });
+  return result.ok ? { ...result, changed: true, proposed: result.proposed.length > 0, ...restoration } : result;
+}
+
+/** Returns `null` if the caller may not read the records. Trying it out would put a refusal into the audit log. */
+async function readIfAllowed(client: Client, key: string, options: CallOptions): Promise<StoredDocument | null> {
+  const { root } = unwrap(client);
+  const { allows } = await whoami(root, options);
+  const isAllowed = allows('keys read', policyKey(key)) && allows('keys read', releaseKey(key));
+  return isAllowed ? readStored(root, key, options) : null;
+}
+
+/** Returns whether the open release undoes the latest change. Withdrawing it would bring the bad value back. */
+async function isUnderWay(
+  client: Client,
+  name: string,
+  stored: StoredDocument,
+  options: CallOptions,
+): Promise<boolean> {
+  if (!isOpen(stored.release) || emergencyOf(stored.release?.reason) !== 'rollback') return false;
+  const previous = await findPrevious(client, name, options);
+  return typeof previous !== 'string' && previous.text() === stored.release?.text;
+}
+
+/** Returns the value before the latest change, or why there is none to restore. Skips writes that changed nothing. */
+async function findPrevious(client: Client, name: string, options: CallOptions): Promise<Entry | string> {
+  const { revisions } = await listDocumentHistory(client, name, options);
+  for (const { entry, reason, revision } of revisions) {
+    if (!isSame(entry, revisions[0]?.entry ?? null)) return entry ?? `did not exist at revision ${revision}`;
+    const emergency = emergencyOf(reason);
+    if (emergency !== null)
+      return `was ${emergency === 'forced' ? 'forced' : 'already rolled back'} at revision ${revision}`;
+  }
+  return 'has no earlier value in its recent history';
+}
+
+function isSame(a: Entry | null, b: Entry | null): boolean {
+  return a === null || b === null ? a === b : compareBytes(a.value, b.value) === 0;
+}

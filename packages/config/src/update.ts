@@ -1,0 +1,90 @@
+import { type Client, ConclaveError, type Revision, type WriteOptions } from '@conclave/client';
+import { callback, check, documentKey, invalidArgument } from '@conclave/client/internal';
+import { untilCommitted } from './conflicts.ts';
+import { replaceDocument } from './documents.ts';
+import { findRoundedNumber, pointer } from './json-text.ts';
+import { configLimits } from './records.ts';
+
+/** Options for `updateDocument`. */
+export interface UpdateOptions<T> extends WriteOptions {
+  /** The value to start from if the document does not exist. Default: the document is required. */
+  readonly default?: T;
+}
+
+/** The result of `updateDocument`. */
+export interface UpdateResult {
+  /** The revision of the write or the proposal. If nothing changed, the document's `modRevision`. */
+  readonly revision: Revision;
+  /** `false` if the callback changed nothing, so nothing was written. */
+  readonly changed: boolean;
+  /** Whether the value waits in a release, because the document's policy requires one. */
+  readonly proposed: boolean;
+}
+
+/**
+ * Changes part of a document, or proposes the change if its policy requires a release. `edit` modifies the parsed JSON
+ * in place, and runs again after a conflict with another writer. Other fields and the indentation stay as they are.
+ * Nothing checks that the stored JSON is a `T`.
+ * @throws `NOT_FOUND` if the document does not exist and there is no `default`.
+ * @throws `INVALID_ARGUMENT` if the document or the result is not JSON, or has more than 100 levels, if the document
+ * has a number that JavaScript would round, or if `edit` returns another value.
+ * @throws `POLICY_VIOLATION` if the result breaks the stored schema, or the document has an open release.
+ * @throws `OVERLOADED` after 100 conflicts with other writers.
+ */
+export async function updateDocument<T extends object = Record<string, unknown>>(
+  client: Client,
+  name: string,
+  edit: (document: T) => void | Promise<void>,
+  { default: initial, ...given }: UpdateOptions<T> = {},
+): Promise<UpdateResult> {
+  check('edit', edit, callback);
+  const key = documentKey(name);
+  const initialText = initial === undefined ? undefined : stringify('default', initial);
+  return untilCommitted(client, given, async (options) => {
+    const entry = await client.get(key, options);
+    const text = entry?.text() ?? initialText;
+    if (text === undefined) throw new ConclaveError('NOT_FOUND', `${key} does not exist, and there is no default`);
+    const document = (entry === null ? JSON.parse(text) : entry.json()) as T;
+    const rounded = findRoundedNumber(text);
+    if (rounded !== null) {
+      const advice = 'Store it as a string, or replace the whole text with setDocuments()';
+      throw invalidArgument(`each number in ${key}`, 'one that JavaScript does not round', rounded, advice);
+    }
+    const before = stringify(key, document);
+    const returned: unknown = await edit(document);
+    // Storing it would replace the document with the result of an assignment, or drop unknown fields.
+    if (returned !== undefined && returned !== document)
+      throw invalidArgument('the result of edit', 'undefined', returned, 'Change the argument in place');
+    if (stringify(key, document) === before && entry !== null)
+      return { revision: entry.modRevision, changed: false, proposed: false };
+    const value = new TextEncoder().encode(formatLike(text, document));
+    const result = await replaceDocument(client, name, entry, value, options);
+    return result.ok ? { revision: result.revision, changed: true, proposed: result.proposed.length > 0 } : null;
+  });
+}
+
+/** Throws for the values that `JSON.stringify` would silently change, such as NaN or a Map. */
+function stringify(label: string, document: unknown): string {
+  const { maxJsonDepth } = configLimits;
+  const visit = (value: unknown, path: string, depth: number): void => {
+    if (value === null || typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)) return;
+    const type = Object.prototype.toString.call(value).slice('[object '.length, -1);
+    if (type !== 'Array' && type !== 'Object') {
+      const found = typeof value === 'number' ? value : type;
+      throw new ConclaveError('INVALID_ARGUMENT', `${label} must have a JSON value at "${path}", got ${found}`);
+    }
+    if (depth === maxJsonDepth)
+      throw new ConclaveError('INVALID_ARGUMENT', `${label} is circular, or has more than ${maxJsonDepth} levels`);
+    for (const [step, part] of Array.isArray(value) ? value.entries() : Object.entries(value as object))
+      if (part !== undefined || type === 'Array') visit(part, pointer(path, step), depth + 1);
+  };
+  visit(document, '', 0);
+  return JSON.stringify(document);
+}
+
+/** Prints a document with the indentation, the line ends and the surrounding white space of `model`. */
+function formatLike(model: string, document: unknown): string {
+  const lines = JSON.stringify(document, null, /\n([ \t]+)/.exec(model.trim())?.[1]);
+  const body = model.includes('\r\n') ? lines.replaceAll('\n', '\r\n') : lines;
+  return model.replace(model.trim(), () => body);
+}
