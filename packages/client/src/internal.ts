@@ -61,6 +61,7 @@ export {
 export { checkClient, type Unwrapped, unwrap } from './client-handle.ts';
 export type { ValidDocument, Versions } from './config/cache.ts';
 export { documentKey, formatIssues, readDocument, standardSchema } from './config/document.ts';
+export { spellOutVersions } from './config/flagd-versions.ts';
 export type { Cause, RolloutGuest, RolloutHost } from './config/rollout.ts';
 export { createClient } from './connect.ts';
 export type { Cancel, Clock, Environment, OpenSocket, Random, Socket, SocketEvents, Timers } from './environment.ts';

@@ -1,5 +1,6 @@
 // The schema `flagd`. flagd's strict parser checks the shape of a flags document, but not whether its names refer to
 // anything. It would accept rules that fail for every user, or only for those whom they match.
+import { spellOutVersions } from '@conclave/client/internal';
 import { MemoryStorage } from '@openfeature/flagd-core';
 import { isObject, pointerTo } from './json.ts';
 import type { Problem } from './review.ts';
@@ -155,16 +156,6 @@ function parseStrictly(document: unknown): void {
     const allowed = issue.params.allowedValues?.join(', ');
     throw new FlagError({ path: issue.instancePath }, allowed ? `must be one of ${allowed}` : issue.message);
   }
-}
-
-/** flagd specifies versions such as `v1.2`, but its parser only knows `1.2.0`. Providers have the same workaround. */
-function spellOutVersions(name: string, value: unknown): unknown {
-  if (name !== 'sem_ver' || !Array.isArray(value)) return value;
-  return value.map((operand: unknown) => {
-    if (typeof operand !== 'string' && typeof operand !== 'number') return operand;
-    const version = String(operand).replace(/^v/i, '');
-    return version.replace(/^\d+$/, '$&.0').replace(/^\d+\.\d+$/, '$&.0');
-  });
 }
 
 /** The value is `undefined` if there is no such field. */

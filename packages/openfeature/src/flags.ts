@@ -1,4 +1,5 @@
 import type { StandardSchema } from '@conclave/client';
+import { spellOutVersions } from '@conclave/client/internal';
 import { FlagdCore, MemoryStorage } from '@openfeature/flagd-core';
 import { correctOperators } from './operators.ts';
 
@@ -21,16 +22,6 @@ export function loadFlags(document: unknown): FlagdCore {
   }
   for (const flag of storage.getFlags().values()) correctOperators(flag);
   return new FlagdCore(storage);
-}
-
-/** flagd specifies versions such as `v1.2`, but its parser only knows `1.2.0`. Members have the same workaround. */
-function spellOutVersions(name: string, value: unknown): unknown {
-  if (name !== 'sem_ver' || !Array.isArray(value)) return value;
-  return value.map((operand: unknown) => {
-    if (typeof operand !== 'string' && typeof operand !== 'number') return operand;
-    const version = String(operand).replace(/^v/i, '');
-    return version.replace(/^\d+$/, '$&.0').replace(/^\d+\.\d+$/, '$&.0');
-  });
 }
 
 /** Returns a context as a flagd server would receive it, with each `Date` as ISO text. Rules only know JSON. */
