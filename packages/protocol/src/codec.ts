@@ -4,16 +4,13 @@
 
 import { type Command, commandVersion, EntryPayload } from './command.ts';
 import { type ErrorCode, ProtocolError } from './error.ts';
-import { isPut, readEntryPayload, readOperation } from './frequent/decoders.ts';
-import { clientOperationEncoder, entryPayloadEncoder, operationEncoder, resultEncoder } from './frequent/encoders.ts';
-import { readResult } from './frequent/response-decoders.ts';
 import { limits, wireLimits } from './limits.ts';
 import { RevisionEvents } from './messages/watches.ts';
-import { KeyValue } from './operations/keys.ts';
-import { type ClientOperation, isClientOperation, Operation, Result } from './operations/operation.ts';
+import { KeyValue, Put } from './operations/keys.ts';
+import { ClientOperation, isClientOperation, Operation, Result } from './operations/operation.ts';
 import { Review } from './review.ts';
 import { list } from './schema/composites.ts';
-import { decodeExact, decodePrefix, type Encoder, encodeToView, type Schema } from './schema/schema.ts';
+import { decodeExact, decodePrefix, encodeToView, type Schema } from './schema/schema.ts';
 import { messageSlabs, SlabAllocator } from './schema/slab.ts';
 import { SchemaViolation } from './schema/violation.ts';
 
@@ -21,16 +18,16 @@ const snapshotEntries = list(KeyValue, limits.maxRangeEntries);
 
 /** @throws INVALID_ARGUMENT or TOO_LARGE */
 export function encodeOperation(operation: Operation, maxBytes: number = limits.maxOperationBytes): Uint8Array {
-  return encodeWithin(operationEncoder, operation, maxBytes);
+  return encodeWithin(Operation, operation, maxBytes);
 }
 
 /** Like `encodeOperation`, but keeps the internal operations out of a bundle. */
 export function encodeClientOperation(operation: ClientOperation): Uint8Array {
-  return encodeWithin(clientOperationEncoder, operation, limits.maxOperationBytes);
+  return encodeWithin(ClientOperation, operation, limits.maxOperationBytes);
 }
 
-function encodeWithin<T>(encoder: Encoder<T>, operation: T, maxBytes: number): Uint8Array {
-  const view = encode(encoder, operation, 'INVALID_ARGUMENT', 'operation');
+function encodeWithin<T>(schema: Schema<T>, operation: T, maxBytes: number): Uint8Array {
+  const view = encode(schema, operation, 'INVALID_ARGUMENT', 'operation');
   checkSize(view, maxBytes, 'operation');
   return messageSlabs.copy(view);
 }
@@ -38,7 +35,7 @@ function encodeWithin<T>(encoder: Encoder<T>, operation: T, maxBytes: number): U
 /** @throws INVALID_ARGUMENT or TOO_LARGE */
 export function decodeOperation(input: Uint8Array): Operation {
   checkSize(input, limits.maxRaisedOperationBytes, 'operation');
-  return readOperation(input) ?? decode(Operation, input, 'INVALID_ARGUMENT', 'operation');
+  return decode(Operation, input, 'INVALID_ARGUMENT', 'operation');
 }
 
 /** Like `decodeOperation`, but also rejects internal operations. */
@@ -53,13 +50,13 @@ export function decodeClientOperation(input: Uint8Array): ClientOperation {
  * @throws TOO_LARGE above `limits.maxResponseBytes`
  */
 export function encodeResult(result: Result): Uint8Array {
-  const view = encode(resultEncoder, result, 'INTERNAL', 'result');
+  const view = encode(Result, result, 'INTERNAL', 'result');
   checkSize(view, limits.maxResponseBytes, 'result');
   return messageSlabs.copy(view);
 }
 
 export function decodeResult(input: Uint8Array): Result {
-  return readResult(input) ?? decode(Result, input, 'PROTOCOL', 'result');
+  return decode(Result, input, 'PROTOCOL', 'result');
 }
 
 /** Encodes the events of a revision, or a part of them. The state machine has already bounded their size. */
@@ -108,7 +105,8 @@ export function decodeReview(input: Uint8Array): Review {
  * keys and changes to the access rules.
  */
 export function canShareEntry({ identity, operation }: Command): boolean {
-  return identity.by !== 'key' && isPut(operation);
+  // The tag follows a one-byte array header. A put with a wider header or tag just gets an entry of its own.
+  return identity.by !== 'key' && operation[1] === Put.shape.tag?.number;
 }
 
 /** Log entries stay in memory much longer than messages, and must not retain the responses encoded in between. */
@@ -116,15 +114,7 @@ const entrySlabs = /* @__PURE__ */ new SlabAllocator();
 
 /** @throws INVALID_ARGUMENT or TOO_LARGE */
 export function encodeEntryPayload(payload: EntryPayload): Uint8Array {
-  return entrySlabs.copy(encode(entryPayloadEncoder, payload, 'INVALID_ARGUMENT', 'entry'));
-}
-
-/**
- * Decodes a log entry, and leaves the operations of its commands encoded.
- * @throws UNSUPPORTED_VERSION if a newer release wrote the entry, or INTERNAL if it is malformed
- */
-export function decodeEntryPayload(input: Uint8Array): EntryPayload {
-  return readEntryPayload(input) ?? decodeEntryPayloadBySchema(input);
+  return entrySlabs.copy(encode(EntryPayload, payload, 'INVALID_ARGUMENT', 'entry'));
 }
 
 /** Reads only the first element of a payload, because a newer version may lay out the rest differently. */
@@ -132,7 +122,11 @@ const payloadVersion: Pick<Schema<number>, 'read'> = {
   read: (reader) => (reader.array() === 0 ? 0 : reader.integer()),
 };
 
-function decodeEntryPayloadBySchema(input: Uint8Array): EntryPayload {
+/**
+ * Decodes a log entry, and leaves the operations of its commands encoded.
+ * @throws UNSUPPORTED_VERSION if a newer release wrote the entry, or INTERNAL if it is malformed
+ */
+export function decodeEntryPayload(input: Uint8Array): EntryPayload {
   try {
     const version = decodePrefix(payloadVersion, input);
     if (version > commandVersion) {
@@ -146,7 +140,7 @@ function decodeEntryPayloadBySchema(input: Uint8Array): EntryPayload {
 }
 
 /** Like `encodeToView`, but reports a violation as a `ProtocolError` whose message starts with `label`. */
-export function encode<T>(schema: Encoder<T>, value: T, code: ErrorCode, label: string): Uint8Array {
+export function encode<T>(schema: Schema<T>, value: T, code: ErrorCode, label: string): Uint8Array {
   try {
     return encodeToView(schema, value);
   } catch (error) {

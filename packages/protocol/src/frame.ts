@@ -5,14 +5,11 @@
 
 import { checkSize, encode } from './codec.ts';
 import { ProtocolError } from './error.ts';
-import { readClientFrame } from './frequent/decoders.ts';
-import { clientMessageEncoder, memberMessageEncoder } from './frequent/encoders.ts';
-import { readMemberFrame } from './frequent/response-decoders.ts';
 import { wireLimits } from './limits.ts';
 import { ClientMessage, MemberMessage } from './messages/message.ts';
 import { list } from './schema/composites.ts';
 import { Reader } from './schema/reader.ts';
-import { decodeExact, type Encoder, type Schema } from './schema/schema.ts';
+import { decodeExact, type Schema } from './schema/schema.ts';
 import { messageSlabs } from './schema/slab.ts';
 import { prependPath, SchemaViolation, tooLarge } from './schema/violation.ts';
 
@@ -21,24 +18,23 @@ const memberFrame = list(MemberMessage, wireLimits.maxFrameMessages);
 
 /** Size of the longest array header that `joinFrame` writes. */
 const maxFrameHeaderBytes = 3;
-const smallFrameBytes = 1_024;
 
 /** Encodes one message for `joinFrame`. Encoding separately keeps an invalid message from failing its whole batch. */
 export function encodeClientMessage(message: ClientMessage): Uint8Array {
-  return encodeMessage(clientMessageEncoder, message, wireLimits.maxClientFrameBytes);
+  return encodeMessage(ClientMessage, message, wireLimits.maxClientFrameBytes);
 }
 
 /** Throws unless `encodeClientMessage` would accept the message. */
 export function checkClientMessage(message: ClientMessage): void {
-  encode(clientMessageEncoder, message, 'INVALID_ARGUMENT', 'request');
+  encode(ClientMessage, message, 'INVALID_ARGUMENT', 'request');
 }
 
 /** Encodes one message for `joinFrame`. */
 export function encodeMemberMessage(message: MemberMessage): Uint8Array {
-  return encodeMessage(memberMessageEncoder, message, wireLimits.maxMemberFrameBytes);
+  return encodeMessage(MemberMessage, message, wireLimits.maxMemberFrameBytes);
 }
 
-function encodeMessage<T>(schema: Encoder<T>, message: T, maxFrameBytes: number): Uint8Array {
+function encodeMessage<T>(schema: Schema<T>, message: T, maxFrameBytes: number): Uint8Array {
   const view = encode(schema, message, 'INVALID_ARGUMENT', 'message');
   checkSize(view, maxFrameBytes - maxFrameHeaderBytes, 'message');
   return messageSlabs.copy(view);
@@ -92,16 +88,12 @@ function encodeFrame<T>(schema: Schema<T>, messages: T, maxFrameBytes: number): 
 export class ClientFrameReader {
   /** Number of messages in the frame. */
   readonly length: number;
-  /** Small frames and frames of plain requests are cheap, so they are decoded eagerly. */
-  readonly #source: readonly ClientMessage[] | Reader;
+  readonly #reader = new Reader();
   #index = 0;
 
   constructor(bytes: Uint8Array) {
     checkSize(bytes, wireLimits.maxClientFrameBytes, 'frame', 'PROTOCOL');
-    const messages =
-      readClientFrame(bytes) ?? (bytes.length <= smallFrameBytes ? decodeFrame(clientFrame, bytes) : null);
-    this.#source = messages ?? new Reader().begin(bytes);
-    this.length = this.#source instanceof Reader ? readMessageCount(this.#source) : this.#source.length;
+    this.length = readMessageCount(this.#reader.begin(bytes));
   }
 
   get isAtEnd(): boolean {
@@ -112,10 +104,9 @@ export class ClientFrameReader {
   next(): ClientMessage | null {
     if (this.isAtEnd) return null;
     const index = this.#index++;
-    if (!(this.#source instanceof Reader)) return this.#source[index] ?? null;
     try {
-      const message = ClientMessage.read(this.#source);
-      if (this.#index === this.length) this.#source.finish();
+      const message = ClientMessage.read(this.#reader);
+      if (this.#index === this.length) this.#reader.finish();
       return message;
     } catch (error) {
       throw toFrameError(prependPath(error, `[${index}]`));
@@ -138,12 +129,8 @@ function readMessageCount(reader: Reader): number {
 /** Decodes a member's frame. Binary fields are views of the frame. */
 export function decodeMemberFrame(frame: Uint8Array): readonly MemberMessage[] {
   checkSize(frame, wireLimits.maxMemberFrameBytes, 'frame', 'PROTOCOL');
-  return readMemberFrame(frame) ?? decodeFrame(memberFrame, frame);
-}
-
-function decodeFrame<T>(schema: Schema<T>, frame: Uint8Array): T {
   try {
-    return decodeExact(schema, frame);
+    return decodeExact(memberFrame, frame);
   } catch (error) {
     throw toFrameError(error);
   }

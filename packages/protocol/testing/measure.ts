@@ -9,12 +9,8 @@ import {
   encodeResult,
 } from '../src/codec.ts';
 import { encodeClientFrame, encodeClientMessage, joinFrame } from '../src/frame.ts';
-import { ClientMessage } from '../src/messages/message.ts';
 import type { Mutate } from '../src/messages/requests.ts';
 import type { Put } from '../src/operations/keys.ts';
-import { Operation } from '../src/operations/operation.ts';
-import { list } from '../src/schema/composites.ts';
-import { decodeExact } from '../src/schema/schema.ts';
 import { decodeClientFrame } from './frames.ts';
 
 const calls = 100_000;
@@ -37,7 +33,6 @@ const put: Put = {
   returnPrevious: false,
 };
 const operation = encodeOperation(put);
-const frameType = list(ClientMessage, 1_024);
 
 for (const size of [16, 64]) {
   const messages = Array.from({ length: size }, (_, i): Mutate => {
@@ -51,15 +46,9 @@ for (const size of [16, 64]) {
   });
   measure('client: frame at once, operations given', size, () => encodeClientFrame(messages));
   measure('member: frame', size, () => decodeClientFrame(frame));
-  measure('member: frame, by schema', size, () => decodeExact(frameType, frame));
   measure('member: frame and operations', size, () => {
     for (const message of decodeClientFrame(frame))
       if (message.type === 'mutate') decodeClientOperation(message.operation);
-  });
-  measure('member: frame and operations, by schema', size, () => {
-    for (const message of decodeExact(frameType, frame)) {
-      if (message.type === 'mutate') decodeExact(Operation, message.operation);
-    }
   });
 }
 

@@ -95,8 +95,6 @@ export class Struct<T = unknown> implements Schema<T> {
   readonly #schemas: readonly Schema[];
   readonly #length: number;
   readonly #check: ((value: never) => void) | null;
-  /** Decoded values are clones of this object, so they share a hidden class and their consumers stay monomorphic. */
-  readonly #template: Record<string, unknown> = {};
 
   constructor(shape: StructShape, check: ((value: never) => void) | null = null) {
     const { fields, reserved, tag } = shape;
@@ -105,8 +103,6 @@ export class Struct<T = unknown> implements Schema<T> {
     this.#schemas = Object.values(fields);
     this.#length = (tag === null ? 0 : 1) + this.#names.length + reserved;
     this.#check = check;
-    if (tag !== null) this.#template[tag.property] = tag.name;
-    for (const name of this.#names) this.#template[name] = null;
   }
 
   /** Sets a constraint across fields. `check` throws `SchemaViolation`. Describe it in the type's doc comment. */
@@ -122,26 +118,16 @@ export class Struct<T = unknown> implements Schema<T> {
   write(value: T, writer: Writer): void {
     assertObject(value);
     const names = this.#names;
-    this.writeStart(writer);
+    const { reserved, tag } = this.shape;
+    writer.array(this.#length);
+    if (tag !== null) writer.integer(tag.number);
     let i = 0;
     try {
       for (; i < names.length; i++) this.#schemas[i]!.write(value[names[i]!], writer);
     } catch (error) {
       throw prependPath(error, names[i]!);
     }
-    this.writeEnd(value, writer);
-  }
-
-  /** Writes the array header and the tag, which come before the fields. */
-  writeStart(writer: Writer): void {
-    const { tag } = this.shape;
-    writer.array(this.#length);
-    if (tag !== null) writer.integer(tag.number);
-  }
-
-  /** Writes the reserved elements, and checks the constraint across fields. */
-  writeEnd(value: T, writer: Writer): void {
-    for (let left = this.shape.reserved; left > 0; left--) writer.null();
+    for (let left = reserved; left > 0; left--) writer.null();
     this.#check?.(value as never);
   }
 
@@ -154,14 +140,17 @@ export class Struct<T = unknown> implements Schema<T> {
   readFields(reader: Reader, length: number): T {
     if (length !== this.#length) throw new SchemaViolation(`expected ${this.#length} elements, got ${length}`);
     const names = this.#names;
-    const value = { ...this.#template };
+    const { reserved, tag } = this.shape;
+    // Adding the fields one by one is faster than cloning a template, because this code sees every struct.
+    const value: Record<string, unknown> = {};
+    if (tag !== null) value[tag.property] = tag.name;
     let i = 0;
     try {
       for (; i < names.length; i++) value[names[i]!] = this.#schemas[i]!.read(reader);
     } catch (error) {
       throw prependPath(error, names[i]!);
     }
-    for (let left = this.shape.reserved; left > 0; left--) reader.null('null in a reserved position');
+    for (let left = reserved; left > 0; left--) reader.null('null in a reserved position');
     this.#check?.(value as never);
     return value as T;
   }

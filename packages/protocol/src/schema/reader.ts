@@ -1,8 +1,8 @@
 import { SchemaViolation } from './violation.ts';
 
-export const noBytes = new Uint8Array(0);
-export const maxSafeHigh = 0x1f_ffff;
-export const wordSize = 0x1_0000_0000;
+const noBytes = new Uint8Array(0);
+const maxSafeHigh = 0x1f_ffff;
+const wordSize = 0x1_0000_0000;
 /** Up to this many bytes, building an ASCII string in a loop is faster than calling `TextDecoder`. */
 const maxShortTextBytes = 24;
 
@@ -19,7 +19,7 @@ const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
  * Returns a plain `Uint8Array` view of a Node.js `Buffer`. `Buffer.slice` does not copy, so a caller that sliced a
  * decoded key to keep it would retain the whole frame.
  */
-export function asPlainBytes(bytes: Uint8Array): Uint8Array {
+function asPlainBytes(bytes: Uint8Array): Uint8Array {
   if (bytes.constructor === Uint8Array) return bytes;
   return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

@@ -13,9 +13,6 @@ export interface Schema<T = unknown> {
   read(reader: Reader): T;
 }
 
-/** The encoding half of a schema. */
-export type Encoder<T> = Pick<Schema<T>, 'write'>;
-
 /** The TypeScript type of the values that a schema describes. */
 export type Infer<S extends Schema> = ReturnType<S['read']>;
 
@@ -49,7 +46,7 @@ const sharedWriter = new Writer();
 const sharedReader = new Reader();
 
 /** Encodes `value` into a shared buffer. Copy the result before encoding anything else. */
-export function encodeToView<T>(schema: Encoder<T>, value: T): Uint8Array {
+export function encodeToView<T>(schema: Schema<T>, value: T): Uint8Array {
   sharedWriter.begin();
   schema.write(value, sharedWriter);
   return sharedWriter.view();
