@@ -2,13 +2,12 @@
 //
 // Decoded binary fields are views of the input. Copy a key or value to keep it without retaining the input.
 
-import { type Command, commandVersion, EntryPayload } from './command.ts';
+import { Command, commandVersion, EntryPayload } from './command.ts';
 import { type ErrorCode, ProtocolError } from './error.ts';
 import { limits, wireLimits } from './limits.ts';
 import { RevisionEvents } from './messages/watches.ts';
 import { KeyValue, Put } from './operations/keys.ts';
 import { ClientOperation, isClientOperation, Operation, Result } from './operations/operation.ts';
-import { Review } from './review.ts';
 import { list } from './schema/composites.ts';
 import { decodeExact, decodePrefix, encodeToView, type Schema } from './schema/schema.ts';
 import { messageSlabs, SlabAllocator } from './schema/slab.ts';
@@ -89,13 +88,13 @@ export function decodeEntries(input: Uint8Array): readonly KeyValue[] {
   return decode(snapshotEntries, input, 'PROTOCOL', 'entries');
 }
 
-export function encodeReview(review: Review): Uint8Array {
-  return new Uint8Array(encode(Review, review, 'INTERNAL', 'review'));
+/** Encodes a command for the leader. It has the same limits as in a log entry. */
+export function encodeCommand(command: Command): Uint8Array {
+  return messageSlabs.copy(encode(Command, command, 'INVALID_ARGUMENT', 'command'));
 }
 
-/** @throws PROTOCOL */
-export function decodeReview(input: Uint8Array): Review {
-  return decode(Review, input, 'PROTOCOL', 'review');
+export function decodeCommand(input: Uint8Array): Command {
+  return decode(Command, input, 'INTERNAL', 'command');
 }
 
 /**

@@ -6,19 +6,19 @@ export * from './cluster-quotas.ts';
 export {
   canShareEntry,
   decodeClientOperation,
+  decodeCommand,
   decodeEntries,
   decodeEntryPayload,
   decodeEvents,
   decodeOperation,
   decodeResult,
-  decodeReview,
   encodeClientOperation,
+  encodeCommand,
   encodeEntries,
   encodeEntryPayload,
   encodeEvents,
   encodeOperation,
   encodeResult,
-  encodeReview,
 } from './codec.ts';
 export type * from './command.ts';
 export { commandVersion, levelOf, maxEntryCommands, noConnection } from './command.ts';

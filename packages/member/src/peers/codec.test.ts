@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { EntryKind, type Index, type MemberId, type Message, type Term } from '@conclave/core';
-import { limits, maxEntryCommands } from '@conclave/protocol';
+import { type Command, decodeCommand, encodeCommand, limits, maxEntryCommands } from '@conclave/protocol';
 import * as fc from 'fast-check';
 import { pack } from 'msgpackr/pack';
 import { decodePeerFrame, encodePeerFrames } from './codec.ts';
@@ -79,17 +79,6 @@ const raft: fc.Arbitrary<Message> = fc.oneof(
   fc.record({ type: fc.constant('timeoutNow' as const), ...envelope, lastIndex: index }),
 );
 
-const identity = fc.oneof(
-  fc.constant({ by: 'none' as const }),
-  fc.record({ by: fc.constant('key' as const), key: bytes }),
-  fc.record({
-    by: fc.constant('session' as const),
-    session: number,
-    sequence: number,
-    acknowledgedBelow: number,
-    epoch: number,
-  }),
-);
 const ttl = fc.option(fc.integer({ min: 1, max: 1e9 }));
 
 const word = fc.string({ minLength: 1, maxLength: 20 });
@@ -120,22 +109,12 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
     changedAt: number,
     keys: fc.array(fc.tuple(fc.constant(from), word)),
   }),
-  fc.record({
-    type: fc.constant('forward' as const),
-    request: number,
-    identity,
-    author: text,
-    reason: text,
-    flow: fc.option(fc.record({ client: fc.string(), connection: fc.nat({ max: 65_535 }) })),
-    rulesIndex: fc.option(fc.nat()),
-    review: fc.option(fc.record({ basis: fc.array(fc.nat()), refusal: fc.constant(null) })),
-    operation: bytes,
-  }),
+  fc.record({ type: fc.constant('forward' as const), request: number, command: bytes }),
   fc.record({
     type: fc.constant('proposed' as const),
     request: number,
-    index: number,
-    term: number,
+    index,
+    term,
     position: fc.nat(maxEntryCommands - 1),
   }),
   fc.record({
@@ -198,11 +177,11 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
   }),
 );
 
-/** Serializes messages, so that byte arrays are compared by content. */
-function serialize(messages: readonly PeerMessage[]): string {
-  return JSON.stringify(messages, (_, value: unknown) =>
-    value instanceof Uint8Array ? Buffer.from(value).toString('hex') : value,
-  );
+/** Serializes messages, so that byte arrays are compared by content, and fields in any order. */
+function serialize(messages: readonly PeerMessage[]): unknown {
+  const replacer = (_: string, value: unknown): unknown =>
+    value instanceof Uint8Array ? Buffer.from(value).toString('hex') : value;
+  return JSON.parse(JSON.stringify(messages, replacer));
 }
 
 function inOneFrame(messages: readonly PeerMessage[]): Uint8Array {
@@ -216,7 +195,7 @@ test('messages round-trip in order, and only the last one of a frame exceeds the
     fc.property(fc.array(message, { maxLength: 8 }), fc.integer({ min: 1, max: 500 }), (messages, targetBytes) => {
       const frames = encodePeerFrames(messages, targetBytes);
       const read = frames.map((frame) => decodePeerFrame(frame, from, to));
-      assert.equal(serialize(read.flat()), serialize(messages));
+      assert.deepEqual(serialize(read.flat()), serialize(messages));
       for (const item of read) {
         assert.ok(item.length > 0);
         if (item.length > 1) assert.ok(inOneFrame(item.slice(0, -1)).length < targetBytes);
@@ -256,27 +235,36 @@ function decodeOrReject(frame: Uint8Array): void {
   }
 }
 
-test('a count that exceeds the frame is rejected before anything is allocated', () => {
-  const empty = { from, to, term: 1, prevIndex: 0, prevTerm: 0, commit: 0, entries: [] };
-  const frame = inOneFrame([{ type: 'raft', message: { type: 'append', ...empty } as unknown as Message }]);
-  new DataView(frame.buffer, frame.byteOffset).setUint32(frame.length - 4, 0xffff_ffff);
+test('a length that exceeds the frame is rejected', () => {
+  const frame = inOneFrame([{ type: 'inspect', request: 1 }]);
+  new DataView(frame.buffer, frame.byteOffset).setUint32(0, 0xffff_ffff);
   assert.throws(() => decodePeerFrame(frame, from, to), PeerProtocolError);
 });
 
 function packedFrame(messagePack: Uint8Array): Uint8Array {
   const writer = new FrameWriter();
-  writer.byte(5);
   writer.bytes(messagePack);
   return writer.take();
 }
 
 const hex = (digits: string): Uint8Array => Buffer.from(digits, 'hex');
 const endorsement = { member: 1, key: 'k', signature: new Uint8Array(1) };
+const packRaft = (raftMessage: object): Uint8Array => pack({ type: 'raft', message: raftMessage });
+const emptyAppend = { type: 'append', from, to, term: 1, prevIndex: 0, prevTerm: 0, commit: 0, entries: [] };
+const entry = { index: 1, term: 1, kind: EntryKind.Noop, data: new Uint8Array(0) };
 const malformed: Readonly<Record<string, readonly [Uint8Array, RegExp]>> = {
   'no bytes': [hex(''), /invalid peer message/],
   'null in place of a message': [pack(null), /message must be an object/],
   'an inherited name as its type': [pack({ type: 'toString' }), /type must be one of .*, got toString/],
-  'the type of a direct message': [pack({ type: 'forward' }), /type must be one of .*, got forward/],
+  'an unknown Raft message': [packRaft({ type: 'forward' }), /type must be one of preVote, .*, got forward/],
+  "another member's ID": [packRaft({ ...emptyAppend, from: 3 }), /from member 1 to 2, got 3 to 2/],
+  'another receiver': [packRaft({ ...emptyAppend, to: 3 }), /from member 1 to 2, got 1 to 3/],
+  'a gap in its entries': [packRaft({ ...emptyAppend, entries: [entry, entry] }), /follow index 0 without a gap/],
+  'an unknown entry kind': [packRaft({ ...emptyAppend, entries: [{ ...entry, kind: 3 }] }), /kind must be less than 3/],
+  'a position beyond the largest entry': [
+    pack({ type: 'proposed', request: 1, index: 1, term: 1, position: maxEntryCommands }),
+    /position must be less than 64, got 64/,
+  ],
   'a missing field': [pack({ type: 'inspect' }), /request must be a non-negative safe integer, got undefined/],
   'a fraction': [pack({ type: 'inspect', request: 1.5 }), /got 1.5/],
   'a negative number': [pack({ type: 'inspect', request: -1 }), /got -1/],
@@ -326,7 +314,20 @@ test('the bytes of a packed message do not retain the frame', () => {
   assert.deepEqual(received, [sent]);
 });
 
-test('a position beyond the largest entry is rejected', () => {
-  const frame = inOneFrame([{ type: 'proposed', request: 1, index: 1, term: 1, position: maxEntryCommands }]);
-  assert.throws(() => decodePeerFrame(frame, from, to), PeerProtocolError);
+test('a command with the most extreme values that the log accepts reaches the leader unchanged', () => {
+  const max = Number.MAX_SAFE_INTEGER;
+  const details = Object.fromEntries([['__proto__', max]]) as Record<string, number>;
+  const sent: Command = {
+    identity: { by: 'session', session: max, sequence: max, acknowledgedBelow: max, epoch: max },
+    author: '\u{10ffff}'.repeat(limits.maxPrincipalBytes / 4),
+    reason: '\0'.repeat(limits.maxReasonBytes),
+    flow: { client: 'c'.repeat(limits.maxClientNameBytes), connection: 0xffff },
+    rulesIndex: max,
+    review: { basis: [max], refusal: { code: 'INVALID_ARGUMENT', outcome: 'not-applied', message: '', details } },
+    operation: new Uint8Array(limits.maxRaisedOperationBytes).fill(0xc1),
+  };
+  const frame = inOneFrame([{ type: 'forward', request: max, command: encodeCommand(sent) }]);
+  const [received] = decodePeerFrame(frame, from, to);
+  assert.ok(received?.type === 'forward' && received.request === max, 'the request ID is unchanged');
+  assert.deepEqual(decodeCommand(received.command), sent);
 });

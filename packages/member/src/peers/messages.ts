@@ -1,9 +1,11 @@
-import type { Index, MemberId, Message as RaftMessage, Term } from '@conclave/core';
-import { errorCodes, type Flow, type Identity, limits, type Review } from '@conclave/protocol';
+import { EntryKind, type Index, type MemberId, type Message as RaftMessage, type Term } from '@conclave/core';
+import { errorCodes, limits, maxEntryCommands } from '@conclave/protocol';
 import {
   boolean,
   bytes,
+  type Fields,
   integer,
+  integerBelow,
   keyOf,
   list,
   nullable,
@@ -11,43 +13,13 @@ import {
   pair,
   type Shape,
   string,
-  type Values,
+  union,
+  type Variant,
+  view,
 } from './shape.ts';
 
 /** Matches a response to its request. Unique across restarts of the sender. */
 export type PeerRequestId = number;
-
-/** A write that a follower sends to the leader. The response is `proposed` or `declined`. */
-export interface Forward {
-  readonly type: 'forward';
-  readonly request: PeerRequestId;
-  readonly identity: Identity;
-  readonly author: string | null;
-  readonly reason: string | null;
-  readonly flow: Flow | null;
-  /** See `Command`. The leader trusts it and the author, because the sender is a member. */
-  readonly rulesIndex: number | null;
-  readonly review: Review | null;
-  /** The operation as the client encoded it. */
-  readonly operation: Uint8Array;
-}
-
-/** The forwarded write is in the leader's log at this position. It may still be overwritten. */
-export interface Proposed {
-  readonly type: 'proposed';
-  readonly request: PeerRequestId;
-  readonly index: number;
-  readonly term: number;
-  /** Position of the write among the commands of the entry. */
-  readonly position: number;
-}
-
-export interface SnapshotChunk {
-  readonly type: 'snapshotChunk';
-  readonly id: string;
-  readonly number: number;
-  readonly bytes: Uint8Array;
-}
 
 /** The reasons why a leadership transfer fails. */
 export const transferFailures = {
@@ -69,10 +41,45 @@ export type TransferCause = keyof typeof transferCauses;
 const request: Shape<PeerRequestId> = integer;
 const member = integer as Shape<MemberId>;
 const term = integer as Shape<Term>;
+const index = integer as Shape<Index>;
 const members = list(member);
 
-/** The messages that msgpackr encodes, by type. All names are part of the wire format: never rename one. */
+const envelope = { from: member, to: member, term };
+const entry = object({
+  index,
+  term,
+  kind: integerBelow(Object.keys(EntryKind).length) as Shape<EntryKind>,
+  data: view,
+});
+
+/** `@conclave/core` documents these messages. */
+const raftMessage: Shape<RaftMessage> = union({
+  preVote: { ...envelope, campaignTerm: term, lastIndex: index, lastTerm: term, transfer: boolean },
+  preVoteResponse: { ...envelope, campaignTerm: term, granted: boolean },
+  vote: { ...envelope, lastIndex: index, lastTerm: term, transfer: boolean },
+  voteResponse: { ...envelope, granted: boolean },
+  append: { ...envelope, prevIndex: index, prevTerm: term, commit: index, entries: list(entry) },
+  appendAccepted: { ...envelope, match: index },
+  appendRejected: { ...envelope, rejected: index, hintIndex: index, hintTerm: term },
+  heartbeat: { ...envelope, commit: index, readSequence: integer },
+  heartbeatResponse: { ...envelope, readSequence: integer, canLead: boolean, hasWaiters: boolean },
+  commitNotice: { ...envelope, commit: index },
+  readIndexRequest: { ...envelope, request: integer },
+  readIndexResponse: { ...envelope, request: integer, index },
+  timeoutNow: { ...envelope, lastIndex: index },
+} satisfies Record<RaftMessage['type'], Fields>);
+
+/** The messages between members, by type. All names are part of the wire format: never rename one. */
 export const packedMessages = {
+  raft: { message: raftMessage },
+
+  /**
+   * A write that a follower sends to the leader, as an encoded `Command`. The leader trusts its author and rules index,
+   * because the sender is a member. The response is `proposed` or `declined`.
+   */
+  forward: { request, command: view },
+  /** The forwarded write is in the leader's log, at this position of this entry. It may still be overwritten. */
+  proposed: { request, index, term, position: integerBelow(maxEntryCommands) },
   /** This attempt of the forwarded write did not reach the log, and never will. */
   declined: { request, code: keyOf(errorCodes) },
 
@@ -142,7 +149,7 @@ export const packedMessages = {
     term,
     meta: object({
       id: string,
-      position: object({ index: integer as Shape<Index>, term }),
+      position: object({ index, term }),
       configuration: object({
         voters: members,
         votersOutgoing: members,
@@ -152,6 +159,7 @@ export const packedMessages = {
       }),
     }),
   },
+  snapshotChunk: { id: string, number: integer, bytes: view },
   /** All chunks were sent. */
   snapshotEnd: { id: string, chunks: integer },
   /** The receiver's response to an offer, a chunk or the end. */
@@ -166,17 +174,7 @@ export const packedMessages = {
   },
 };
 
-type PackedType = keyof typeof packedMessages;
+export type PeerMessage = Variant<typeof packedMessages>;
 
 /** One of `packedMessages`, such as `Packed<'renew'>`. */
-export type Packed<Type extends PackedType = PackedType> = {
-  [T in Type]: { readonly type: T } & Values<(typeof packedMessages)[T]>;
-}[Type];
-
-/** All but the packed messages carry a write or bulk data, and have direct codecs (docs/decisions/wire-encoding.md). */
-export type PeerMessage =
-  | { readonly type: 'raft'; readonly message: RaftMessage }
-  | Forward
-  | Proposed
-  | SnapshotChunk
-  | Packed;
+export type Packed<Type extends PeerMessage['type']> = Variant<typeof packedMessages, Type>;

@@ -7,22 +7,26 @@ export type Shape<T> = (value: unknown, field: string) => T;
 export type Fields = Readonly<Record<string, Shape<unknown>>>;
 
 /** The object that `F` describes. */
-export type Values<F extends Fields> = { readonly [Name in keyof F]: ReturnType<F[Name]> };
+type Values<F extends Fields> = { readonly [Name in keyof F]: ReturnType<F[Name]> };
 
 /** A non-negative safe integer. Cast it to give it a branded type. */
-export const integer = matching<number>(
-  'a non-negative safe integer',
-  (value) => Number.isSafeInteger(value) && (value as number) >= 0,
-);
+export const integer = matching<number>('a non-negative safe integer', isInteger);
 export const boolean = matching<boolean>('a boolean', (value) => typeof value === 'boolean');
 export const string = matching<string>('a string', (value) => typeof value === 'string');
-export const bytes = matching<Uint8Array>('bytes', (value) => value instanceof Uint8Array);
+/** Bytes that stay a view of the frame, for bulk data. */
+export const view = matching<Uint8Array>('bytes', (value) => value instanceof Uint8Array);
+/** Bytes that are copied, so that a handler can keep them without retaining the frame. */
+export const bytes: Shape<Uint8Array> = (value, field) => view(value, field).slice();
 
 const anyArray = matching<readonly unknown[]>('an array', Array.isArray);
 const anyObject = matching<Record<string, unknown>>(
   'an object',
   (value) => typeof value === 'object' && value !== null,
 );
+
+export function integerBelow(limit: number): Shape<number> {
+  return matching(`less than ${limit}`, (value) => isInteger(value) && value < limit);
+}
 
 /** The name of one of the properties of `table`. */
 export function keyOf<Key extends string>(table: Readonly<Record<Key, unknown>>): Shape<Key> {
@@ -59,6 +63,22 @@ export function object<F extends Fields>(fields: F): Shape<Values<F>> {
     for (const [name, shape] of shapes) checked[name] = shape(decoded[name], name);
     return checked as Values<F>;
   };
+}
+
+/** One of the objects that `union(variants)` accepts. */
+export type Variant<V extends Readonly<Record<string, Fields>>, Type extends keyof V = keyof V> = {
+  [T in Type]: { readonly type: T } & Values<V[T]>;
+}[Type];
+
+/** An object whose `type` names the variant that describes its other fields. */
+export function union<V extends Readonly<Record<string, Fields>>>(variants: V): Shape<Variant<V>> {
+  const type = keyOf<string>(variants);
+  const shapes = new Map(Object.entries(variants).map(([name, fields]) => [name, object({ type: string, ...fields })]));
+  return (value, field) => shapes.get(type(anyObject(value, field)['type'], 'type'))!(value, field) as Variant<V>;
+}
+
+function isInteger(value: unknown): value is number {
+  return Number.isSafeInteger(value) && (value as number) >= 0;
 }
 
 function matching<T>(expected: string, isValid: (value: unknown) => boolean): Shape<T> {

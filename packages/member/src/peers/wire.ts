@@ -16,13 +16,9 @@ export class FrameWriter {
     return this.#length;
   }
 
-  byte(value: number): void {
-    this.#reserve(1);
-    this.#bytes[this.#length++] = value;
-  }
-
   boolean(value: boolean): void {
-    this.byte(value ? 1 : 0);
+    this.#reserve(1);
+    this.#bytes[this.#length++] = value ? 1 : 0;
   }
 
   number(value: number): void {
@@ -93,13 +89,8 @@ export class FrameReader {
     return this.#offset === this.#bytes.length;
   }
 
-  byte(): number {
-    const offset = this.#advance(1);
-    return this.#bytes[offset] as number;
-  }
-
   boolean(): boolean {
-    return this.byte() === 1;
+    return this.#bytes[this.#advance(1)] === 1;
   }
 
   /** Reads a non-negative safe integer. */

@@ -1,13 +1,13 @@
 import type { MemberId, Term } from '@conclave/core';
 import type { SnapshotStaging } from '@conclave/storage';
 import { asError, type MemberContext } from '../../component.ts';
-import type { Packed, SnapshotChunk } from '../../peers/messages.ts';
+import type { Packed } from '../../peers/messages.ts';
 import type { PeerMessenger } from '../../peers/messenger.ts';
 import { bounds } from '../../settings.ts';
 import type { RaftInbox } from '../raft-driver.ts';
 import { installingSnapshot } from './installer.ts';
 
-type SenderMessage = Packed<'snapshotOffer' | 'snapshotEnd'> | SnapshotChunk;
+type SenderMessage = Packed<'snapshotOffer' | 'snapshotChunk' | 'snapshotEnd'>;
 
 interface QueuedMessage {
   readonly from: MemberId;
@@ -134,7 +134,7 @@ export class SnapshotReceiver {
     this.#messenger.send(from, { type: 'snapshotProgress', id, next: 0, done: true, failure: null });
   }
 
-  async #handleChunk(from: MemberId, { bytes, id, number }: SnapshotChunk): Promise<void> {
+  async #handleChunk(from: MemberId, { bytes, id, number }: Packed<'snapshotChunk'>): Promise<void> {
     const staging = this.#staging;
     // Ignore chunks of another snapshot, and those that are out of order after a rewind.
     if (staging?.meta.id !== id || staging.finished || number !== staging.next) return;

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Entry, EntryKind, type Index, type MemberId, type Term } from '@conclave/core';
-import { limits, type ProtocolError } from '@conclave/protocol';
+import { type Command, decodeCommand, limits, type ProtocolError } from '@conclave/protocol';
 import type { Applied } from '@conclave/state-machine';
 import { leadership, stub, stubContext } from '../../../testing/stubs.ts';
 import type { Caller } from '../../access/caller.ts';
 import type { Admission } from '../../admission/admission.ts';
 import type { Channel, PeerTransport, Timers } from '../../environment.ts';
 import { decodePeerFrame } from '../../peers/codec.ts';
-import type { Forward } from '../../peers/messages.ts';
+import type { Packed } from '../../peers/messages.ts';
 import { PeerMessenger } from '../../peers/messenger.ts';
 import { bounds } from '../../settings.ts';
 import type { Request } from '../request.ts';
@@ -29,7 +29,7 @@ class World {
   nowMs = 0;
   readonly writes: WritePipeline;
   /** The forwarded writes that the leader received, in order. */
-  readonly log: Forward[] = [];
+  readonly log: Command[] = [];
   /** The responses to clients, in order. */
   readonly responses: { readonly name: string; readonly atMs: number; readonly error: ProtocolError | null }[] = [];
   readonly frameBytes: number[] = [];
@@ -193,10 +193,9 @@ class World {
     });
   }
 
-  #propose(forward: Forward): void {
-    this.log.push(forward);
+  #propose({ command, request }: Packed<'forward'>): void {
+    this.log.push(decodeCommand(command));
     const index = this.log.length as Index;
-    const { request } = forward;
     const entry: Entry = { index, term, kind: EntryKind.Command, data: new Uint8Array(0) };
     const outcome = { repeated: false, response: {}, action: null } as Applied;
     this.#after(latencyMs, () => {
@@ -365,4 +364,16 @@ test('after a long process pause, old requests with idempotency keys are not for
   world.write('now', newClient(), 100, undefined, world.nowMs + bounds.defaultDeadlineMs);
   world.run(10_000, () => world.applied === 1);
   assert.deepEqual([world.log.length, world.applied], [1, 1]);
+});
+
+test('a write that cannot be encoded fails alone', () => {
+  const world = new World(125 * megabyte);
+  world.writes.leadershipChanged(leadership(leader));
+  world.write('k'.repeat(limits.maxIdempotencyKeyBytes + 1), newClient(), 100);
+  world.write('valid', newClient(), 100);
+  world.run(1_000);
+  assert.deepEqual(
+    world.responses.map(({ error }) => error && [error.code, error.outcome]),
+    [['INTERNAL', 'not-applied'], null],
+  );
 });

@@ -1,5 +1,5 @@
 import type { MemberId } from '@conclave/core';
-import { IdMap, limits } from '@conclave/protocol';
+import { encodeCommand, IdMap, limits } from '@conclave/protocol';
 import type { Clock } from '../../environment.ts';
 import type { PeerRequestId } from '../../peers/messages.ts';
 import type { PeerMessenger } from '../../peers/messenger.ts';
@@ -43,13 +43,15 @@ export class Forwarder {
     return this.#inFlight.size >= bounds.forwardWindowRequests ? 0 : bounds.forwardWindowBytes - this.#bytes;
   }
 
+  /** Throws, without any effect, if the write cannot be encoded. */
   send(leader: MemberId, mutation: Mutation): void {
+    const command = encodeCommand(mutation.intent);
     const request = this.#messenger.nextRequestId();
     mutation.trace?.enter('forward');
     mutation.unresolvedAttempts++;
     this.#bytes += mutation.bytes;
     this.#inFlight.set(request, { mutation, sentAtMs: this.#clock.nowMs(), overtakenMs: null });
-    this.#messenger.send(leader, { type: 'forward', request, ...mutation.intent });
+    this.#messenger.send(leader, { type: 'forward', request, command });
   }
 
   /** Records the leader's response. Returns the write, or `null` if it is no longer in flight. */

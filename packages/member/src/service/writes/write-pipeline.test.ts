@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MemberId } from '@conclave/core';
+import { encodeCommand } from '@conclave/protocol';
 import { leadership, stub, stubContext, stubMessenger } from '../../../testing/stubs.ts';
 import type { Caller } from '../../access/caller.ts';
 import type { Admission } from '../../admission/admission.ts';
 import type { Clock } from '../../environment.ts';
+import type { PeerMessage } from '../../peers/messages.ts';
 import { bounds } from '../../settings.ts';
 import type { Request } from '../request.ts';
 import { Mutation, type MutationResult } from './mutation.ts';
@@ -13,13 +15,13 @@ import { WritePipeline } from './write-pipeline.ts';
 const bytesOfEach = 100_000;
 const count = 100;
 
-function leaderPipeline(clock: Clock, wake: () => void): WritePipeline {
+function leaderPipeline(clock: Clock, wake: () => void, onSend?: (message: PeerMessage) => void): WritePipeline {
   const stamp = { clusterTimeMs: 0, wallTimeMs: 0 };
   const context = stubContext({ clock, machine: { level: 1 } });
   const writes = new WritePipeline(context, {
     driver: { wake },
     transfers: { isInProgress: false },
-    messenger: stubMessenger(),
+    messenger: stubMessenger(onSend),
     admission: stub<Admission>({}),
   });
   writes.leadershipChanged(leadership(1, { clock: { stamp: () => stamp }, space: { admit: () => true } }));
@@ -66,7 +68,7 @@ test('a leader limits the bytes that it proposes per turn, and schedules more tu
     operation,
   } as const;
   for (let request = 0; request < count; request++) {
-    writes.handleForward(2 as MemberId, { type: 'forward', request, ...intent });
+    writes.handleForward(2 as MemberId, { type: 'forward', request, command: encodeCommand(intent) });
   }
   const turns: number[] = [];
   for (let proposed = 0; proposed < count; ) {
@@ -94,4 +96,16 @@ test('an overdue write is not proposed, even before the sweep has run', () => {
     responses.map((result) => 'error' in result && [result.error.code, result.error.outcome]),
     [['DEADLINE_EXCEEDED', 'not-applied']],
   );
+});
+
+test('a leader declines a forwarded write that it cannot decode', () => {
+  const sent: PeerMessage[] = [];
+  const writes = leaderPipeline(
+    { nowMs: () => 0, wallMs: () => 0 },
+    () => {},
+    (message) => sent.push(message),
+  );
+  writes.handleForward(2 as MemberId, { type: 'forward', request: 7, command: Uint8Array.of(0xc1) });
+  assert.deepEqual(sent, [{ type: 'declined', request: 7, code: 'INTERNAL' }]);
+  assert.equal(writes.pendingCount, 0);
 });

@@ -1,6 +1,7 @@
 import type { Entry, Failure, Index, MemberId, Proposal, ProposalId, Term } from '@conclave/core';
 import {
   commandVersion,
+  decodeCommand,
   type ErrorCode,
   encodeEntryPayload,
   encodeOperation,
@@ -13,7 +14,7 @@ import type { Admission } from '../../admission/admission.ts';
 import { FairQueue, type Source } from '../../admission/fair-queue.ts';
 import { type Leadership, type LocalLeader, type MemberContext, type Timestamps } from '../../component.ts';
 import type { Cancel, Channel } from '../../environment.ts';
-import type { Forward, Packed, PeerRequestId, Proposed } from '../../peers/messages.ts';
+import type { Packed, PeerRequestId } from '../../peers/messages.ts';
 import { channelOf, type PeerMessenger } from '../../peers/messenger.ts';
 import type { LeaderTransfers } from '../../replication/leader-transfers.ts';
 import type { RaftDriver } from '../../replication/raft-driver.ts';
@@ -40,7 +41,7 @@ const errorMessages = {
   DEADLINE_EXCEEDED: 'the write did not complete before its deadline',
   OUTCOME_UNKNOWN: 'contact with the leader was lost before it responded',
   UNAVAILABLE: 'this member is stopping',
-  INTERNAL: 'the write failed because of a bug: see the log of the leader',
+  INTERNAL: 'the write failed because of a bug: see the logs of the members',
 } as const;
 
 /** The operation is a placeholder, because an internal command is built when it is proposed. */
@@ -126,9 +127,14 @@ export class WritePipeline implements ProposalSource, CommitListener {
     this.submit(new Mutation(internalIntent, { from: 'leader', build }, Number.POSITIVE_INFINITY));
   }
 
-  handleForward(peer: MemberId, forward: Forward): void {
-    const { author, flow, identity, operation, reason, request, review, rulesIndex } = forward;
-    const intent = { identity, author, reason, flow, rulesIndex, review, operation };
+  handleForward(peer: MemberId, { command, request }: Packed<'forward'>): void {
+    let intent: Intent;
+    try {
+      intent = decodeCommand(command);
+    } catch (error) {
+      reportUnexpected(this.#context, error, 'not-applied');
+      return this.#messenger.send(peer, { type: 'declined', request, code: 'INTERNAL' });
+    }
     const deadlineMs = this.#context.clock.nowMs() + bounds.defaultDeadlineMs;
     const mutation = new Mutation(intent, { from: 'peer', peer, request }, deadlineMs);
     this.limitDeadline(mutation);
@@ -270,18 +276,22 @@ export class WritePipeline implements ProposalSource, CommitListener {
     // The leader's next response wakes the driver again, and so does the next sweep.
     if (availableBytes <= 0) return;
     for (const mutation of this.#dequeue(max, availableBytes)) {
-      // A write travels one hop at most. The peer that sent it here retries with the real leader.
-      if (mutation.origin.from === 'client') this.#forwarder.send(leaderId, mutation);
-      else this.#decline(mutation, 'NOT_LEADER');
+      try {
+        // A write travels one hop at most. The peer that sent it here retries with the real leader.
+        if (mutation.origin.from === 'client') this.#forwarder.send(leaderId, mutation);
+        else this.#decline(mutation, 'NOT_LEADER');
+      } catch (error) {
+        this.#drop(mutation, error);
+      }
     }
   }
 
-  handleProposed(peer: MemberId, { request, index, term, position }: Proposed): void {
+  handleProposed(peer: MemberId, { request, index, term, position }: Packed<'proposed'>): void {
     const mutation = this.#takeForwarded(peer, request);
     if (mutation === null) return;
     // If the entry was already applied, its response was missed. A retry gets it from the deduplication table.
     if (index <= this.#context.machine.applied.index) this.#retry(mutation);
-    else this.waiters.add(mutation, index as Index, term as Term, position);
+    else this.waiters.add(mutation, index, term, position);
   }
 
   #handleDeclined(peer: MemberId, { request, code }: Packed<'declined'>): void {
