@@ -1,16 +1,17 @@
 import { configLimits } from '@conclave/config/internal';
-import { findRepeatedField } from '@conclave/protocol';
+import { findRepeatedField, scanJson } from '@conclave/protocol';
 
 const decoder = new TextDecoder('utf-8', { fatal: true });
-
-const [quote, backslash, comma, openArray, closeArray, openObject, closeObject] = new TextEncoder().encode('"\\,[]{}');
 
 /**
  * Parses JSON with at most `maxItems` array items and fields, ignoring a byte order mark. The message of its
  * `SyntaxError` completes a sentence, and never quotes a value.
  */
 export function parseJson(bytes: Uint8Array, maxItems: number = Number.POSITIVE_INFINITY): unknown {
-  checkStructure(bytes, maxItems);
+  const { maxJsonDepth } = configLimits;
+  const scan = scanJson(bytes, maxItems, maxJsonDepth);
+  if (scan === 'depth') throw new SyntaxError(`has more than ${maxJsonDepth} levels of nesting`);
+  if (scan === 'items') throw new SyntaxError(`has more than ${maxItems} items and fields`);
   return parseText(decode(bytes));
 }
 
@@ -29,23 +30,6 @@ export function isObject(value: unknown): value is Readonly<Record<string, unkno
 /** Returns the JSON Pointer to the field `name` of the object at `path`. */
 export function pointerTo(path: string, name: string): string {
   return `${path}/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`;
-}
-
-/** Runs before `JSON.parse`, which takes far longer for a text that is all brackets than for one that is a string. */
-function checkStructure(bytes: Uint8Array, maxItems: number): void {
-  const { maxJsonDepth } = configLimits;
-  let [depth, items, isInString] = [0, 0, false];
-  for (let i = 0; i < bytes.length; i++) {
-    const byte = bytes[i];
-    if (byte === quote) isInString = !isInString;
-    else if (isInString) i += byte === backslash ? 1 : 0;
-    else if (byte === closeArray || byte === closeObject) depth--;
-    else if (byte === openArray || byte === openObject || byte === comma) {
-      if (byte !== comma && ++depth > maxJsonDepth)
-        throw new SyntaxError(`has more than ${maxJsonDepth} levels of nesting`);
-      if (++items > maxItems) throw new SyntaxError(`has more than ${maxItems} items and fields`);
-    }
-  }
 }
 
 function decode(bytes: Uint8Array): string {

@@ -1,20 +1,14 @@
-import { admissionLimits, type CallOf, type Call as MemberCall, type Reply } from '@conclave/member';
 import {
-  type ClientOperation,
-  type Consistency,
-  encodeOperation,
-  fromErrorBody,
-  limits,
-  ProtocolError,
-  type Result,
-  type Revision,
-} from '@conclave/protocol';
-import type { Call, ClusterView, ControlReply, ControlType, MemberWatch, ResultOf, WatchNotice } from './call.ts';
-import { sizeOfResult } from './calls/keys.ts';
+  type AsyncClient,
+  RequestScope,
+  type ScopedWatch,
+  type WatchNotice,
+  type WatchOptions,
+} from '@conclave/member';
+import { type Consistency, ProtocolError, type Revision } from '@conclave/protocol';
 import type { Host } from './host.ts';
 import { etcdLimits } from './limits.ts';
 import { ListMemory } from './list-memory.ts';
-import type { Login } from './login.ts';
 import type { ResponseHeader } from './schema/messages.ts';
 
 /** The RPC that a call belongs to. */
@@ -27,8 +21,7 @@ export interface CallOwner {
   settled(): void;
 }
 
-const { listTimeoutMs, requestTimeoutMs } = etcdLimits;
-const anonymous = { by: 'none' } as const;
+/** Created once, because every call ends with it. No client receives it. */
 const endedError = new ProtocolError('UNAVAILABLE', 'the call has ended', 'unknown');
 
 export function responseHeader({ clusterId, member }: Host, revision?: Revision): ResponseHeader {
@@ -37,155 +30,69 @@ export function responseHeader({ clusterId, member }: Host, revision?: Revision)
   return { cluster_id: clusterId, member_id: memberId, revision: revision ?? cluster.revision, raft_term: term };
 }
 
-/** Passes the requests of one handler to the member. */
-export class CallContext implements Call {
-  readonly cluster: ClusterView;
+/** Adds etcd's deadlines, response headers and the memory of long lists to the scope of one handler. */
+export class CallContext extends RequestScope {
+  readonly cluster: Host['member']['service']['cluster'];
   readonly #host: Host;
-  readonly #login: Login;
   readonly #owner: CallOwner;
-  /** Rejects each request that the member has not responded to. */
-  readonly #pending = new Set<(error: ProtocolError) => void>();
+  #onAbort: (() => void) | null = null;
   #memory: ListMemory | null = null;
-  #watches: Set<number> | null = null;
-  #abortListeners: (() => void)[] | null = null;
-  /** Writes that have taken effect or still can. */
-  #writes = 0;
-  #state: 'active' | 'aborting' | 'aborted' | 'finished' = 'active';
+  #isClosing = false;
 
-  constructor(host: Host, login: Login, owner: CallOwner) {
+  constructor(host: Host, login: AsyncClient, owner: CallOwner) {
+    super(login);
     this.cluster = host.member.service.cluster;
     this.#host = host;
-    this.#login = login;
     this.#owner = owner;
   }
 
-  get mayHaveWritten(): boolean {
-    return this.#writes > 0;
-  }
-
-  /** Whether the member has yet to respond to a request. */
-  get isPending(): boolean {
-    return this.#pending.size > 0 && !this.#login.client.isClosed;
-  }
-
+  /** Returns a response header. `revision` defaults to the member's current one. */
   header(revision?: Revision): ResponseHeader {
     return responseHeader(this.#host, revision);
   }
 
-  query<Query extends ClientOperation>(
-    query: Query,
-    consistency: Consistency,
-    first?: CallOf<'query'>['first'],
-  ): Promise<ResultOf<Query>> {
-    return this.#request((id) => {
-      const operation = encodeOperation(query, limits.maxRaisedOperationBytes);
-      const deadlineMs = this.#within(consistency === 'local' ? listTimeoutMs : requestTimeoutMs);
-      return { type: 'query', id, consistency, minRevision: 0, deadlineMs, operation, first };
-    });
+  /** The write of the abort listener ignores the client's deadline, which may be the reason for the abort. */
+  protected override timeoutMs(consistency: Consistency): number {
+    const timeoutMs = consistency === 'local' ? etcdLimits.listTimeoutMs : etcdLimits.requestTimeoutMs;
+    if (this.#isClosing) return timeoutMs;
+    return Math.min(Math.max(0, Math.ceil(this.#owner.deadlineMs - performance.now())), timeoutMs);
   }
 
-  mutate<Mutation extends ClientOperation>(mutation: Mutation): Promise<ResultOf<Mutation>> {
-    return this.#request((id) => {
-      const operation = encodeOperation(mutation, limits.maxRaisedOperationBytes);
-      this.#writes++;
-      const deadlineMs = this.#within(requestTimeoutMs);
-      return { type: 'mutate', id, identity: anonymous, reason: null, deadlineMs, operation };
-    });
+  protected override settled(): void {
+    this.#owner.settled();
   }
 
-  control<Type extends ControlType>(
-    type: Type,
-    fields: Omit<CallOf<Type>, 'id' | 'type'>,
-  ): Promise<ControlReply<Type>> {
-    return this.#request((id) => ({ ...fields, type, id }) as MemberCall);
-  }
-
-  /** A listener's write does not count against the deadline, which may be the reason for the abort. */
-  #within(timeoutMs: number): number {
-    const { deadlineMs } = this.#owner;
-    if (deadlineMs === Number.POSITIVE_INFINITY || this.#state === 'aborting') return timeoutMs;
-    return Math.min(Math.max(0, Math.ceil(deadlineMs - performance.now())), timeoutMs);
-  }
-
-  #request<T>(build: (id: number) => MemberCall): Promise<T> {
-    return new Promise((resolve, reject) => {
-      this.#assertActive();
-      const call = build(this.#login.nextRequestId());
-      const isWrite = call.type === 'mutate';
-      this.#pending.add(reject);
-      this.#login.submit(call, 'operation' in call ? call.operation.length : 0, (reply: Reply) => {
-        if (reply.type === 'error') {
-          if (isWrite && reply.error.outcome === 'not-applied') this.#writes--;
-          reject(fromErrorBody(reply.error));
-        } else resolve((reply.type === 'result' ? this.#hold(reply.result) : reply) as T);
-        this.#settle(reject);
-      });
+  /** A bug in `onNotice` ends only this call, not the other calls of its login. */
+  override watch(options: WatchOptions, onNotice: (notice: WatchNotice) => void): ScopedWatch {
+    return super.watch(options, (notice) => {
+      try {
+        onNotice(notice);
+      } catch (error) {
+        this.#owner.abort(error);
+      }
     });
   }
 
   /**
-   * Counts a large result as output until its handler has run. Otherwise the member would see room for the results of
-   * all waiting reads, and produce them in one turn.
+   * Takes memory for data that the handler collects. It is released when the response has been sent.
+   *
+   * @throws StatusError if there is no room. A unary handler that has not written then runs again once there is.
    */
-  #hold(result: Result): Result {
-    const bytes = sizeOfResult(result);
-    if (bytes <= admissionLimits.smallBytes) return result;
-    const { output } = this.#login.client;
-    output.add(bytes);
-    setImmediate(() => output.add(-bytes));
-    return result;
-  }
-
-  #settle(request: (error: ProtocolError) => void): void {
-    this.#pending.delete(request);
-    if (this.#state !== 'active' && this.#pending.size === 0) this.#owner.settled();
-  }
-
-  #assertActive(): void {
-    if (this.#state === 'aborted' || this.#state === 'finished' || this.#login.client.isClosed) throw endedError;
-  }
-
-  watch(options: Omit<CallOf<'watchCreate'>, 'type' | 'watch'>, onNotice: (notice: WatchNotice) => void): MemberWatch {
-    this.#assertActive();
-    const login = this.#login;
-    const watches = (this.#watches ??= new Set());
-    const watch = login.addWatch((notice) => {
-      if (!(notice.type === 'watchEnded' ? watches.delete(watch) : watches.has(watch))) return;
-      try {
-        onNotice(notice);
-      } catch (error) {
-        // The member would stop if the exception reached it.
-        this.#owner.abort(error);
-      }
-    });
-    watches.add(watch);
-    login.submit({ ...options, type: 'watchCreate', watch });
-    return {
-      grant: (bytes) => login.submit({ type: 'watchCredit', watch, bytes }),
-      cancel: () => {
-        if (watches.delete(watch)) login.cancelWatch(watch);
-      },
-    };
-  }
-
-  requestProgress(): void {
-    this.#login.submit({ type: 'progressRequest', watches: [...(this.#watches ?? [])], revision: 0 });
-  }
-
   reserve(bytes: number): void {
-    this.#assertActive();
-    const { lists } = this.#host.member.admission.pools;
-    this.#memory ??= new ListMemory(lists.open(this.#login.client.flow), lists.limits.total / 2);
+    if (this.hasEnded) throw endedError;
+    const { lists } = this.member.admission.pools;
+    this.#memory ??= new ListMemory(lists.open(this.client.flow), lists.limits.total / 2);
     this.#memory.reserve(bytes);
   }
 
+  /** Runs `work` again whenever `reserve` finds no room, unless it has written. It waits without what it reserved. */
   async collect<T>(work: () => Promise<T>): Promise<T> {
-    const [writes, keptBytes] = [this.#writes, this.#memory?.neededBytes ?? 0];
+    const [writes, keptBytes] = [this.writes, this.#memory?.neededBytes ?? 0];
     for (;;) {
       try {
         return await work();
       } catch (error) {
-        if (this.#memory?.lacksRoom !== true || this.#writes > writes || this.#state !== 'active') throw error;
+        if (this.#memory?.lacksRoom !== true || this.writes > writes || this.hasEnded) throw error;
       }
       await this.#memory.restart(keptBytes);
     }
@@ -201,47 +108,20 @@ export class CallContext implements Call {
     this.#memory?.close();
   }
 
-  inTurn<T>(bytes: number, work: () => T): Promise<T> {
-    return new Promise((resolve, reject) => {
-      this.#assertActive();
-      this.#pending.add(reject);
-      const step = (): false => {
-        // The inner promise turns an exception into a rejection.
-        if (this.#state === 'active') resolve(new Promise<T>((done) => done(work())));
-        this.#settle(reject);
-        return false;
-      };
-      this.#host.member.admission.scheduler.task(this.#login.client.flow, 'requests', step).wake(bytes);
-    });
-  }
-
+  /**
+   * Sets what to do if the call ends before its handler has responded: the client canceled it, its deadline passed or
+   * its login closed. Within the listener, `mutate` still reaches the member while the login is open.
+   */
   onAbort(listener: () => void): void {
-    if (this.#state === 'aborted') this.#runAbortListeners([listener]);
-    else (this.#abortListeners ??= []).push(listener);
+    this.#onAbort = listener;
   }
 
-  /** Ends the call before its handler has responded. */
-  abort(): void {
-    if (this.#state === 'active') this.#runAbortListeners(this.#abortListeners ?? []);
-  }
-
-  #runAbortListeners(listeners: readonly (() => void)[]): void {
-    this.#state = 'aborting';
-    for (const listener of listeners) listener();
-    this.#end('aborted');
-  }
-
-  /** Ends the call because its handler has responded. */
-  finish(): void {
-    if (this.#state === 'active') this.#end('finished');
-  }
-
-  #end(state: 'aborted' | 'finished'): void {
-    this.#state = state;
+  /** Ends the call: `finished` if its handler has responded, otherwise `aborted`. Only the first call has an effect. */
+  close(how: 'aborted' | 'finished'): void {
+    if (this.#isClosing) return;
+    this.#isClosing = true;
+    if (how === 'aborted') this.#onAbort?.();
     this.#memory?.trim();
-    for (const reject of this.#pending) reject(endedError);
-    const watches = this.#watches;
-    if (watches === null) return;
-    for (const watch of watches) if (watches.delete(watch)) this.#login.cancelWatch(watch);
+    this.end(endedError);
   }
 }

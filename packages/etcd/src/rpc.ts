@@ -205,7 +205,7 @@ export class Rpc implements ConnectionCall, CallOwner, Turn {
     if (this.#status !== undefined) return;
     try {
       const pieces = this.#wire.frame(response);
-      this.#call?.finish();
+      this.#call?.close('finished');
       this.#sendInParts(pieces);
     } catch (error) {
       this.abort(error);
@@ -273,7 +273,7 @@ export class Rpc implements ConnectionCall, CallOwner, Turn {
     // Clients repeat a call after most other statuses, and the write would then be applied twice.
     const isUnknown = this.#call?.mayHaveWritten === true && status !== deadlineExceeded;
     const isRefusal = this.#method.kind === 'authenticate' && status === errors.invalidToken;
-    if (this.#status === undefined) this.#call?.abort();
+    this.#call?.close('aborted');
     this.#finish(isUnknown ? errors.timedOut : isRefusal ? errors.authenticationFailed : status);
     this.settled();
   }
@@ -283,7 +283,7 @@ export class Rpc implements ConnectionCall, CallOwner, Turn {
     this.#status = status;
     if (this.#input === 'queued') this.login?.unschedule(this);
     this.#input = 'done';
-    this.#call?.finish();
+    this.#call?.close('finished');
     if (this.#unsent.length === 0 && !this.#isClosed) this.#wire.end(status);
   }
 

@@ -54,6 +54,9 @@ export {
   writeState,
 } from './replication/restore.ts';
 export type { Call, CallOf, Envelope, Notice, Reply } from './service/calls.ts';
+export { AsyncClient, type WatchNotice } from './service/promises/async-client.ts';
+export { RequestScope, type ScopedWatch, type WatchOptions } from './service/promises/request-scope.ts';
+export { entryOverheadBytes, sizeOfEntries, sizeOfEntry, sizeOfResult } from './service/promises/result-size.ts';
 export type { RequestService } from './service/request-service.ts';
 export type { ClientTransport, ServiceClient } from './service/service-client.ts';
 export type { JoinedSession } from './service/sessions/joined-sessions.ts';

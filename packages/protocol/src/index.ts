@@ -30,6 +30,7 @@ export { type Fence, initialRevision, type LeaseId, type Revision } from './fiel
 export * from './frame.ts';
 export * from './id-map.ts';
 export * from './join-token.ts';
+export { scanJson } from './json-scan.ts';
 export * from './limits.ts';
 export * from './member-url.ts';
 export type * from './messages/admin.ts';
@@ -47,7 +48,7 @@ export type * from './operations/cluster.ts';
 export type * from './operations/history.ts';
 export type * from './operations/internal.ts';
 export type * from './operations/keys.ts';
-export { compareBytes, electionKey, electionOf, isReservedKey } from './operations/keys.ts';
+export { compareBytes, electionKey, electionOf, isReservedKey, rangeQuery } from './operations/keys.ts';
 export type * from './operations/leases.ts';
 export type * from './operations/locks.ts';
 export type * from './operations/operation.ts';

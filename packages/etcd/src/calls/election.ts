@@ -1,11 +1,10 @@
 // The Election service. The leader is the holder of a lock, and its key has a value.
-import type { KeyValue as Entry, KeyRange, Revision } from '@conclave/protocol';
+import { decodeEvents, type KeyValue as Entry, type KeyRange, type Revision, rangeQuery } from '@conclave/protocol';
 import type { Call, Responses, StreamHandler, UnaryHandler } from '../call.ts';
 import { codes, StatusError } from '../status.ts';
 import { oneKey, toKeyValue } from './keys.ts';
 import { fromEtcdLease } from './lease-id.ts';
-import { acquire, findHolder, isCreatedAt, type LockRequest, leave, nextChange, queueOf } from './lock-queue.ts';
-import { selectAll } from './range.ts';
+import { acquire, findHolder, isCreatedAt, type LockRequest, leave, queueOf } from './lock-queue.ts';
 
 interface LeaderKey extends LockRequest {
   readonly key: Uint8Array;
@@ -73,8 +72,8 @@ async function follow(call: Call, queue: KeyRange, responses: Responses<object>)
       const response = { header: call.header(revision), kv: toKeyValue(call, entry) };
       await new Promise<void>((written) => responses.send(response, written));
     }
-    const change = await nextChange(call, [entry === null ? queue : oneKey(entry.key)], 'all', revision);
-    const event = change?.events[0];
+    const change = await call.nextChange([entry === null ? queue : oneKey(entry.key)], revision);
+    const event = change && decodeEvents(change).events[0];
     if (event?.type === 'put') [entry, revision] = [event.entry, event.entry.modRevision];
     else ({ entry, revision } = await readLeader(call, queue));
   }
@@ -83,6 +82,6 @@ async function follow(call: Call, queue: KeyRange, responses: Responses<object>)
 async function readLeader(call: Call, queue: KeyRange): Promise<Leadership> {
   const { holder, revision } = await findHolder(call, queue);
   if (holder === null) return { entry: null, revision };
-  const { entries } = await call.query(selectAll(oneKey(holder.key), revision, 'values'), 'local');
+  const { entries } = await call.query(rangeQuery(oneKey(holder.key), { revision }), { consistency: 'local' });
   return { entry: entries[0]!, revision };
 }

@@ -1,5 +1,5 @@
 // Keys, ranges and entries: their translation between etcd and Conclave, and set operations on ranges.
-import { type KeyValue as Entry, isReservedKey, type KeyRange, limits, type Result } from '@conclave/protocol';
+import { type KeyValue as Entry, isReservedKey, type KeyRange, limits } from '@conclave/protocol';
 import type { Call } from '../call.ts';
 import type { KeyValue } from '../schema/messages.ts';
 import { toEtcdLease } from './lease-id.ts';
@@ -36,21 +36,6 @@ export function toKeyValue({ cluster }: Pick<Call, 'cluster'>, entry: Entry): Re
     value: entry.value ?? noBytes,
     lease: entry.lease === null ? 0 : toEtcdLease(cluster, entry.lease),
   };
-}
-
-/** The memory that an entry takes besides its key and value. */
-export const entryOverheadBytes = 256;
-
-export const entrySize = ({ key, value }: Entry): number => entryOverheadBytes + key.length + (value?.length ?? 0);
-
-export const sizeOf = (entries: readonly Entry[]): number => entries.reduce((sum, entry) => sum + entrySize(entry), 0);
-
-/** Returns the memory of the entries in a result. */
-export function sizeOfResult(result: Result): number {
-  if (result.type === 'txn') return result.results.reduce((bytes, each) => bytes + sizeOfResult(each), 0);
-  if (result.type === 'range') return sizeOf(result.entries);
-  if (result.type === 'delete') return sizeOf(result.previous);
-  return result.type === 'put' && result.previous !== null ? entrySize(result.previous) : 0;
 }
 
 /** Returns the first key that sorts after `key`. */

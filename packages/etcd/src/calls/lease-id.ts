@@ -2,10 +2,10 @@
 // Otherwise the client of a replaced cluster could renew another client's lease, and never learn that its own is gone.
 import { createHash } from 'node:crypto';
 import { type LeaseId, originalClusterId } from '@conclave/protocol';
-import type { ClusterView } from '../call.ts';
+import type { Call } from '../call.ts';
 import type { EchoedId } from '../schema/messages.ts';
 
-type Cluster = Pick<ClusterView, 'clusterId' | 'incarnation'>;
+type Cluster = Pick<Call['cluster'], 'clusterId' | 'incarnation'>;
 
 /** How far a restore advances the lease counter. */
 const idsPerIncarnation = 2 ** 40;

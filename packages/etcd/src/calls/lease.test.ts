@@ -15,7 +15,6 @@ async function reportedTtls(context: TestContext, TTL: number, delaysMs: number[
   const call = {
     cluster: { clusterId: 'test', incarnation: 1 },
     header: () => ({}),
-    onAbort: () => {},
     mutate: async (grant: { ttlMs: number }) => {
       ttlMs = grant.ttlMs;
       return respond({ lease: 1 });

@@ -3,9 +3,8 @@
 // etcd's TTLs are in seconds, and its Go client counts them from the moment of the response. The cluster restarts a TTL
 // some time before that, so every reported TTL is reduced by the time that its request took.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { CallOf } from '@conclave/member';
 import { isReservedKey, type LeaseId, limits, ProtocolError, wireLimits } from '@conclave/protocol';
-import type { Call, ControlReply, ControlType, Requests, Responses, StreamHandler, UnaryHandler } from '../call.ts';
+import type { Call, Requests, Responses, StreamHandler, UnaryHandler } from '../call.ts';
 import { etcdLimits } from '../limits.ts';
 import { messageType } from '../schema/codec.ts';
 import type { EchoedId } from '../schema/messages.ts';
@@ -39,14 +38,14 @@ export const leaseGrant: UnaryHandler<LeaseRequest & { TTL: number }, object> = 
   const startedMs = performance.now();
   const { lease } = await call.mutate({ type: 'leaseGrant', ttlMs });
   const tookMs = performance.now() - startedMs;
-  const [seconds] = tookMs <= marginMs ? [toSeconds(ttlMs - tookMs)] : await renew(withRetries(call), [lease]);
+  const [seconds] = tookMs <= marginMs ? [toSeconds(ttlMs - tookMs)] : await renew(call, [lease]);
   return { header: call.header(), ID: toEtcdLease(call.cluster, lease), TTL: seconds };
 };
 
 /** Renews the leases, and returns for how many seconds from now each is sure to last. 0 tells a client to give up. */
-async function renew(control: Control, leases: readonly LeaseId[]): Promise<number[]> {
+async function renew(call: Call, leases: readonly LeaseId[]): Promise<number[]> {
   for (let attempt = 1; ; attempt++) {
-    const { reply, tookMs } = await control('keepalive', { leases, holds: [] });
+    const { reply, tookMs } = await withRetries(call, () => call.control('keepalive', { leases, holds: [] }));
     const ttlsMs = new Map(reply.leases.map(({ lease, ttlMs }) => [lease, ttlMs]));
     const wasTooSlow = reply.leases.some(({ ttlMs }) => ttlMs !== null && toSeconds(ttlMs - tookMs) === 0);
     if (!wasTooSlow || attempt === maxRenewals) return leases.map((id) => toSeconds((ttlsMs.get(id) ?? 0) - tookMs));
@@ -66,11 +65,11 @@ export const leaseTimeToLive: UnaryHandler<LeaseRequest & { keys: boolean }, obj
   const missing = (): object => ({ header: call.header(), ID, TTL: -1 });
   const id = fromEtcdLease(call.cluster, ID);
   if (id === null) return missing();
-  const { lease } = await call.query({ type: 'lease', lease: id }, 'linearizable');
+  const { lease } = await call.query({ type: 'lease', lease: id }, { consistency: 'linearizable' });
   if (lease === null) return missing();
   const keys = request.keys ? await listKeys(call, id) : [];
   // This comes last. If the lease still exists, it did not end while its keys were read.
-  const { reply, tookMs } = await withRetries(call)('leaseTimes', { leases: [id] });
+  const { reply, tookMs } = await withRetries(call, () => call.control('leaseTimes', { leases: [id] }));
   const remainingMs = reply.leases[0]?.remainingMs ?? null;
   if (remainingMs === null) return missing();
   const TTL = toSeconds(remainingMs - Math.max(tookMs, marginMs));
@@ -80,7 +79,10 @@ export const leaseTimeToLive: UnaryHandler<LeaseRequest & { keys: boolean }, obj
 async function listKeys(call: Call, lease: LeaseId): Promise<Uint8Array[]> {
   const keys: Uint8Array[] = [];
   for (let more = true; more; ) {
-    const page = await call.query({ type: 'leaseKeys', lease, after: keys.at(-1) ?? null, limit: 0 }, 'local');
+    const page = await call.query(
+      { type: 'leaseKeys', lease, after: keys.at(-1) ?? null, limit: 0 },
+      { consistency: 'local' },
+    );
     call.reserve(page.keys.reduce((bytes, key) => bytes + key.length + entryBytes, 0));
     keys.push(...page.keys);
     more = page.more;
@@ -91,7 +93,8 @@ async function listKeys(call: Call, lease: LeaseId): Promise<Uint8Array[]> {
 export const leaseLeases: UnaryHandler<object, object> = async (call) => {
   const pieces: Uint8Array[] = [];
   for (let after = 0, more = true; more; ) {
-    const page = await call.query({ type: 'leases', after, limit: 0 }, after === 0 ? 'linearizable' : 'local');
+    const consistency = after === 0 ? 'linearizable' : 'local';
+    const page = await call.query({ type: 'leases', after, limit: 0 }, { consistency });
     call.reserve(page.leases.length * entryBytes);
     const ids = page.leases.flatMap(({ isSession, lease }) => (isSession ? [] : toEtcdLease(call.cluster, lease)));
     const encode = (): Uint8Array => leasesResponse.encode({ leases: ids.map((ID) => ({ ID })) });
@@ -109,7 +112,6 @@ export const leaseKeepAlive: StreamHandler<LeaseRequest, object> = (call, respon
 class KeepAliveStream implements Requests<LeaseRequest> {
   readonly #call: Call;
   readonly #responses: Responses<object>;
-  readonly #control: Control;
   readonly #waiting: EchoedId[] = [];
   /** Resolves once all requests have a response, or the stream has failed. */
   #renewing: Promise<void> = Promise.resolve();
@@ -117,7 +119,6 @@ class KeepAliveStream implements Requests<LeaseRequest> {
   constructor(call: Call, responses: Responses<object>) {
     this.#call = call;
     this.#responses = responses;
-    this.#control = withRetries(call);
   }
 
   receive({ ID }: LeaseRequest): Promise<void> | void {
@@ -137,34 +138,26 @@ class KeepAliveStream implements Requests<LeaseRequest> {
     // Taken before the renewal, so that no response claims a revision at which its lease was already revoked.
     const header = this.#call.header();
     const leases = ids.flatMap((id) => fromEtcdLease(cluster, id) ?? []);
-    const seconds = leases.length === 0 ? [] : await renew(this.#control, leases);
+    const seconds = leases.length === 0 ? [] : await renew(this.#call, leases);
     const ttls = new Map<EchoedId, number | undefined>(leases.map((id, i) => [toEtcdLease(cluster, id), seconds[i]]));
     for (const ID of ids) this.#responses.send({ header, ID, TTL: ttls.get(ID) ?? 0 });
   }
 }
 
-/** Like `Call.control`. `tookMs` is the duration of the attempt that succeeded. */
-type Control = <Type extends ControlType>(
-  type: Type,
-  fields: Omit<CallOf<Type>, 'id' | 'type'>,
-) => Promise<{ readonly reply: ControlReply<Type>; readonly tookMs: number }>;
-
-/** Returns a `Control` that waits out an election, as etcd does. Some clients give up a lease after one failure. */
-function withRetries(call: Call): Control {
-  let isAborted = false;
-  call.onAbort(() => (isAborted = true));
-  return async (type, fields) => {
-    const deadlineMs = performance.now() + etcdLimits.requestTimeoutMs;
-    for (;;) {
-      try {
-        const startedMs = performance.now();
-        const reply = await call.control(type, fields);
-        return { reply, tookMs: performance.now() - startedMs };
-      } catch (error) {
-        const isLeaderless = error instanceof ProtocolError && error.code === 'UNAVAILABLE';
-        if (!isLeaderless || isAborted || performance.now() >= deadlineMs) throw error;
-        await sleep(retryIntervalMs, undefined, { ref: false });
-      }
+/**
+ * Waits out an election, as etcd does, because some clients give up a lease after one failure. `tookMs` is the duration
+ * of the attempt that succeeded.
+ */
+async function withRetries<T>(call: Call, send: () => Promise<T>): Promise<{ reply: T; tookMs: number }> {
+  const deadlineMs = performance.now() + etcdLimits.requestTimeoutMs;
+  for (;;) {
+    const startedMs = performance.now();
+    try {
+      return { reply: await send(), tookMs: performance.now() - startedMs };
+    } catch (error) {
+      const isLeaderless = error instanceof ProtocolError && error.code === 'UNAVAILABLE';
+      if (!isLeaderless || call.hasEnded || performance.now() >= deadlineMs) throw error;
+      await sleep(retryIntervalMs, undefined, { ref: false });
     }
-  };
+  }
 }

@@ -4,22 +4,18 @@
 // contender watches the key just ahead of it, so a release wakes one of them.
 import {
   type Compare,
-  decodeEvents,
-  fromErrorBody,
   type KeyRange,
   type KeyValue,
   type LeaseId,
   limits,
   type Put,
   type Revision,
-  type RevisionEvents,
-  type WatchedEvents,
+  rangeQuery,
 } from '@conclave/protocol';
-import type { Call, MemberWatch } from '../call.ts';
+import type { Call } from '../call.ts';
 import { codes, errors, StatusError, toStatus } from '../status.ts';
 import { noBytes, oneKey, toKeyRange } from './keys.ts';
 import { fromEtcdLease, toEtcdLease } from './lease-id.ts';
-import { selectAll } from './range.ts';
 
 export interface LockRequest {
   readonly name: Uint8Array;
@@ -45,6 +41,7 @@ interface Place {
 /** TTL of the lease that a request without one gets, as in etcd. Nobody renews it. */
 const defaultTtlMs = 60_000;
 
+const keysOnly = { keysOnly: true } as const;
 const sessionExpired = new StatusError(codes.unknown, 'mutex: session is expired');
 /** etcd's Lock and Election services pass on the text of an error, but not its code. */
 const leaseNotFound = new StatusError(codes.unknown, errors.leaseNotFound.message);
@@ -61,27 +58,6 @@ const append = (name: Uint8Array, suffix: string): Uint8Array =>
   Buffer.concat([name.subarray(0, limits.maxKeyBytes + 1), Buffer.from(suffix)]);
 
 export const queueOf = (name: Uint8Array): KeyRange => toKeyRange(append(name, '/'), append(name, '0'));
-
-/** Waits for the first matching revision after `after`. Returns `null` if it may have been compacted. */
-export function nextChange(
-  call: Call,
-  selectors: readonly KeyRange[],
-  events: WatchedEvents,
-  after: Revision,
-): Promise<RevisionEvents | null> {
-  const from = { at: 'revision', revision: after + 1 } as const;
-  const options = { selectors, from, events, keysOnly: false, previous: false, progressMs: null };
-  let watch: MemberWatch | undefined;
-  return new Promise<RevisionEvents | null>((resolve, reject) => {
-    // One byte of credit is enough for exactly one revision.
-    watch = call.watch({ ...options, onCompaction: 'error', creditBytes: 1 }, (notice) => {
-      if (notice.type === 'watchEvents') resolve(decodeEvents(notice.bytes));
-      else if (notice.type !== 'watchEnded') return;
-      else if (notice.error?.code === 'COMPACTED') resolve(null);
-      else reject(fromErrorBody(notice.error!));
-    });
-  }).finally(() => watch?.cancel());
-}
 
 /** Removes a key from the queue if the compares hold. Returns the current revision. */
 export async function leave(call: Call, key: Uint8Array, compares: readonly Compare[]): Promise<Revision> {
@@ -120,7 +96,7 @@ export async function acquire(call: Call, request: LockRequest, value: Uint8Arra
       // A contender whose lease has ended must not take the lock, even if it is free (etcd #11456).
       if (own === null) throw sessionExpired;
       if (ahead === null) return { key, createRevision, lease, revision };
-      await nextChange(call, [oneKey(ahead.key), oneKey(key)], 'delete', revision);
+      await call.nextChange([oneKey(ahead.key), oneKey(key)], revision, { events: 'delete' });
     }
   } catch (error) {
     const status = toStatus(error);
@@ -135,17 +111,17 @@ export async function findHolder(
   queue: KeyRange,
 ): Promise<{ holder: KeyValue | null; revision: Revision }> {
   const first = { target: 'createRevision', max: Infinity } as const;
-  const { entries, revision } = await call.query(selectAll(queue, null, 'keys'), 'linearizable', first);
+  const { entries, revision } = await call.query(rangeQuery(queue, keysOnly), { consistency: 'linearizable', first });
   return { holder: entries[0] ?? null, revision };
 }
 
 /** Finds the contender with this key and create revision, and the last one that was created before it. */
 async function locate(call: Call, queue: KeyRange, key: Uint8Array, createRevision: Revision): Promise<Place> {
-  const newestFirst = { ...selectAll(queue, null, 'keys'), order: 'descending' } as const;
+  const newestFirst = rangeQuery(queue, { ...keysOnly, order: 'descending' });
   const earlier = { target: 'createRevision', max: createRevision - 1 } as const;
-  const { entries, revision } = await call.query(newestFirst, 'linearizable', earlier);
+  const { entries, revision } = await call.query(newestFirst, { consistency: 'linearizable', first: earlier });
   // If the key still exists afterward, it existed at `revision` too.
-  const [own] = (await call.query(selectAll(oneKey(key), null, 'keys'), 'local')).entries;
+  const [own] = (await call.query(rangeQuery(oneKey(key), keysOnly), { consistency: 'local' })).entries;
   return { own: own?.createRevision === createRevision ? own : null, ahead: entries[0] ?? null, revision };
 }
 
@@ -156,7 +132,7 @@ async function join(call: Call, key: Uint8Array, lease: LeaseId, value: Uint8Arr
     type: 'txn',
     compares: [isCreatedAt(key, 0)],
     then: [put],
-    else: [selectAll(oneKey(key), null, value === null ? 'keys' : 'values')],
+    else: [rangeQuery(oneKey(key), { keysOnly: value === null })],
   });
   const existing = results[0]?.type === 'range' ? results[0].entries[0] : undefined;
   if (existing === undefined) return revision;

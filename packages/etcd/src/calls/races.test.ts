@@ -26,16 +26,26 @@ function request(name: string, fields: object): never {
 
 /** Returns a call whose member gives these replies, in order. */
 function callWith(replies: object[], overrides: Partial<Call> = {}): Call {
-  const reply = async ({ type }: ClientOperation): Promise<object> => {
+  const reply = async ({ type }: Pick<ClientOperation, 'type'>): Promise<object> => {
     const next = replies.shift() ?? assert.fail(`unexpected ${type}`);
     if (next instanceof Error) throw next;
     // The adapter empties a page once it has read it.
     return 'entries' in next ? { ...next, entries: [...(next.entries as KeyValue[])] } : next;
   };
   const inTurn = async (_: number, work: () => unknown): Promise<unknown> => work();
-  const header = (revision = 0): object => ({ revision });
+  const header = (at = 0): object => ({ revision: at });
   const cluster = { quotas: { txnOps: 128 } };
-  return { cluster, query: reply, mutate: reply, inTurn, header, reserve: () => {}, ...overrides } as unknown as Call;
+  const revision = async (): Promise<unknown> => ((await reply({ type: 'txn' })) as typeof snapshot).revision;
+  return {
+    cluster,
+    revision,
+    query: reply,
+    mutate: reply,
+    inTurn,
+    header,
+    reserve: () => {},
+    ...overrides,
+  } as unknown as Call;
 }
 
 test('a compaction between two pages is a timeout, unless the client named the revision', async () => {
@@ -97,12 +107,9 @@ function contend(script: (own: Uint8Array) => object[]) {
     cluster,
     mutate: (mutation) => {
       sent.push(mutation as Txn);
-      return scripted.mutate(mutation);
+      return scripted.mutate(mutation) as Promise<never>;
     },
-    watch: () => {
-      onWatch();
-      return { grant: () => {}, cancel: () => {} };
-    },
+    nextChange: () => new Promise(() => onWatch()),
     onAbort: (listener) => (onAbort = listener),
   };
   return { response: lock(call, { name: key, lease }), waiting, sent, cancel: () => onAbort() };

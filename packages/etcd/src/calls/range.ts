@@ -1,19 +1,18 @@
 // The Range call. The member returns pages in key order, so the adapter joins, filters and sorts them.
-import type { CallOf } from '@conclave/member';
+import { type CallOf, entryOverheadBytes, sizeOfEntries, sizeOfEntry } from '@conclave/member';
 import {
   type KeyValue as Entry,
-  type KeyRange,
   limits,
   ProtocolError,
   type Range,
   type RangeResult,
-  type Revision,
+  rangeQuery,
 } from '@conclave/protocol';
 import type { Call, Encoded, UnaryHandler } from '../call.ts';
 import { messageType } from '../schema/codec.ts';
 import { type OperationHeader, type RangeRequest, type RangeResponse, sortOrders, sortTargets } from '../schema/kv.ts';
 import { errors } from '../status.ts';
-import { entryOverheadBytes, entrySize, noBytes, sizeOf, successor, toKeyRange, toKeyValue } from './keys.ts';
+import { noBytes, successor, toKeyRange, toKeyValue } from './keys.ts';
 
 /** A response with more entries waits for the client's turn to be encoded. */
 const maxImmediateEntries = 64;
@@ -34,7 +33,8 @@ const comparators: Readonly<Record<number, Comparator>> = {
 export const range: UnaryHandler<RangeRequest, RangeResponse> = async (call, request) => {
   checkRange(request);
   const query = toRangeQuery(request);
-  const first = await call.query(query, request.serializable ? 'local' : 'linearizable', toFirst(request));
+  const consistency = request.serializable ? 'local' : 'linearizable';
+  const first = await call.query(query, { consistency, first: toFirst(request) });
   const header = call.header(query.revision === null ? first.revision : undefined);
   if (first.entries.length <= maxImmediateEntries && isComplete(request, first))
     return toRangeResponse(call, header, first);
@@ -72,31 +72,13 @@ function toFirst(request: RangeRequest): CallOf<'query'>['first'] {
 /** Returns the query for the first page. */
 export function toRangeQuery(request: RangeRequest): Range {
   const needsValues = needsSorting(request) && request.sort_target === sortTargets.value;
-  return {
-    type: 'range',
-    range: toKeyRange(request.key, request.range_end),
+  return rangeQuery(toKeyRange(request.key, request.range_end), {
     revision: request.revision > 0 ? request.revision : null,
     limit: Math.min(needsSorting(request) ? Infinity : limitOf(request), limits.maxRangeEntries),
     order: request.sort_order === sortOrders.descend ? 'descending' : 'ascending',
     keysOnly: request.keys_only && !needsValues,
     countOnly: request.count_only,
-    modifiedSince: null,
-  };
-}
-
-/** Returns a query for a whole range in key order. `revision` is `null` for the latest one. */
-export function selectAll(keys: KeyRange, revision: Revision | null, fields: 'keys' | 'values'): Range {
-  const keysOnly = fields === 'keys';
-  return {
-    type: 'range',
-    range: keys,
-    revision,
-    limit: 0,
-    order: 'ascending',
-    keysOnly,
-    countOnly: false,
-    modifiedSince: null,
-  };
+  });
 }
 
 /** Returns whether one result of the member answers the whole request. */
@@ -119,7 +101,8 @@ export async function encodeRange(
 ): Promise<Encoded> {
   try {
     if (toFirst(request) !== undefined) {
-      const { count, entries, more } = first ?? (await call.query(query, 'local', toFirst(request)));
+      const { count, entries, more } =
+        first ?? (await call.query(query, { consistency: 'local', first: toFirst(request) }));
       return [responseType.encode({ header, more, count }), await encodeEntries(call, request, entries)];
     }
     if (needsSorting(request)) return await encodeSorted(call, request, header, readPages(call, query, first));
@@ -150,7 +133,7 @@ export async function* readPages(
   limit: number = Infinity,
 ): AsyncGenerator<RangeResult> {
   const { end, key } = query.range;
-  let page = first ?? (await call.query(query, 'local'));
+  let page = first ?? (await call.query(query, { consistency: 'local' }));
   for (let left = limit; ; ) {
     yield page;
     left -= page.entries.length;
@@ -159,7 +142,7 @@ export async function* readPages(
     if (!page.more || left === 0 || last === undefined) return;
     const rest = query.order === 'ascending' ? { key: successor(last), end } : { key, end: last };
     const next = { ...query, range: rest, revision: page.revision, limit: Math.min(left, limits.maxRangeEntries) };
-    page = await call.query(next, 'local');
+    page = await call.query(next, { consistency: 'local' });
   }
 }
 
@@ -188,21 +171,21 @@ export async function encodeSorted(
     summary.count += entries.length;
     if (request.count_only) continue;
     // `kept` is sorted already, so each step only merges one page into it.
-    const keptBytes = await call.inTurn(sizeOf(entries) + kept.length * entryOverheadBytes, () => {
+    const keptBytes = await call.inTurn(sizeOfEntries(entries) + kept.length * entryOverheadBytes, () => {
       for (const entry of entries) {
         if (!passesFilters(request, entry)) continue;
         matches++;
         if ((last === undefined || compare(entry, last) < 0) && kept.push(entry) > 2 * limit) trim();
       }
       trim();
-      return sizeOf(kept);
+      return sizeOfEntries(kept);
     });
     if (keptBytes > reservedBytes) call.reserve(keptBytes - reservedBytes);
     reservedBytes = Math.max(reservedBytes, keptBytes);
   }
   const pieces = [responseType.encode({ ...summary, more: matches > limit })];
   for (let start = 0, end = 0; start < kept.length; start = end) {
-    for (let bytes = 0; end < kept.length && bytes < limits.maxRangeBytes; ) bytes += entrySize(kept[end++]!);
+    for (let bytes = 0; end < kept.length && bytes < limits.maxRangeBytes; ) bytes += sizeOfEntry(kept[end++]!);
     pieces.push(await encodeEntries(call, request, kept.slice(start, end)));
   }
   return pieces;
@@ -214,7 +197,7 @@ export function isCompacted(error: unknown): boolean {
 
 async function encodeEntries(call: Call, { keys_only }: RangeRequest, entries: readonly Entry[]): Promise<Uint8Array> {
   const translate = (entry: Entry): object => toKeyValue(call, keys_only ? { ...entry, value: null } : entry);
-  const piece = await call.inTurn(sizeOf(entries), () => responseType.encode({ kvs: entries.map(translate) }));
+  const piece = await call.inTurn(sizeOfEntries(entries), () => responseType.encode({ kvs: entries.map(translate) }));
   call.reserve(piece.length);
   return piece;
 }

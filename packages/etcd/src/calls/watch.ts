@@ -1,6 +1,7 @@
 // The Watch service. Each etcd watch is one watch of the member, which also decides when a slow reader falls behind.
+import type { ScopedWatch, WatchNotice, WatchOptions } from '@conclave/member';
 import { type ErrorBody, fromErrorBody, type Revision, type WatchEvents, wireLimits } from '@conclave/protocol';
-import type { Call, Encoded, MemberWatch, Requests, Responses, StreamHandler, WatchNotice } from '../call.ts';
+import type { Call, Encoded, Requests, Responses, StreamHandler } from '../call.ts';
 import type { EchoedId } from '../schema/messages.ts';
 import { codes, errors, toStatus } from '../status.ts';
 import { noBytes, toKeyRange } from './keys.ts';
@@ -43,7 +44,7 @@ class Watch {
   readonly idField: Uint8Array;
   readonly allowsFragments: boolean;
   /** `null` only while the member is creating it. */
-  source: MemberWatch | null = null;
+  source: ScopedWatch | null = null;
   /** The first parts of a revision. The member sends the rest in the same step. */
   readonly parts: Uint8Array[] = [];
   /** Events in the stream's current batch, up to `revision`. */
@@ -247,7 +248,7 @@ class WatchStream implements Requests<WatchRequest> {
   }
 }
 
-function toWatchOptions(request: WatchCreateRequest): Parameters<Call['watch']>[0] {
+function toWatchOptions(request: WatchCreateRequest): WatchOptions {
   const { key, range_end, start_revision: revision } = request;
   const [noPut, noDelete] = [request.filters.includes(filters.noPut), request.filters.includes(filters.noDelete)];
   // etcd reads an empty key as the smallest one.
@@ -255,11 +256,9 @@ function toWatchOptions(request: WatchCreateRequest): Parameters<Call['watch']>[
   return {
     selectors: noPut && noDelete ? [] : [range],
     from: revision === 0 ? { at: 'now' } : { at: 'revision', revision },
-    keysOnly: false,
     previous: request.prev_kv,
     events: noPut ? 'delete' : noDelete ? 'put' : 'all',
     progressMs: request.progress_notify ? progressIntervalMs : null,
-    onCompaction: 'error',
     creditBytes,
   };
 }

@@ -1,5 +1,6 @@
 // Converts between JSON and the binary form of etcd's messages, by the proto3 JSON mapping. protobufjs has its own
 // conversion, but it cannot ignore unknown fields and still reject unknown enum names, or work in steps.
+import { scanJson } from '@conclave/protocol';
 import protobuf from 'protobufjs';
 import { codes, StatusError, tooManyFields } from '../status.ts';
 import { type MessageType, maxRequestFields, messageType } from './codec.ts';
@@ -29,34 +30,16 @@ export function* fromJson(
   body: Buffer,
   maxFields: number = maxRequestFields,
 ): Generator<Uint8Array, void> {
-  const texts = splitValues(body.toString(), maxFields);
+  const ends = scanJson(body, maxFields, maxJsonDepth);
+  if (ends === 'items') throw tooManyFields(maxFields);
+  if (ends === 'depth') throw malformed(`JSON may have at most ${maxJsonDepth} levels`);
+  const texts = [0, ...ends].map((start, i) => body.toString('utf8', start, ends[i])).filter((text) => text.trim());
   try {
     for (const text of texts.length === 0 ? ['{}'] : texts)
       yield type.encode(readMessage(type.definition, JSON.parse(text.replaceAll(longId, '$1"$2"'))));
   } catch (error) {
     throw error instanceof SyntaxError ? malformed(`invalid JSON: ${error.message}`) : error;
   }
-}
-
-/** Also bounds the work of `JSON.parse`, which cannot be interrupted. */
-function splitValues(text: string, maxFields: number): string[] {
-  const values: string[] = [];
-  let [start, depth, fields, isInString] = [0, 0, 0, false];
-  for (let i = 0; i < text.length; i++) {
-    const character = text[i];
-    if (character === '"') {
-      isInString = !isInString;
-    } else if (isInString) {
-      if (character === '\\') i++;
-    } else if (character === ',' || character === '{' || character === '[') {
-      if (++fields > maxFields) throw tooManyFields(maxFields);
-      if (character !== ',' && ++depth > maxJsonDepth) throw malformed(`JSON may have at most ${maxJsonDepth} levels`);
-    } else if ((character === '}' || character === ']') && --depth === 0) {
-      values.push(text.slice(start, i + 1));
-      start = i + 1;
-    }
-  }
-  return text.slice(start).trim() === '' ? values : [...values, text.slice(start)];
 }
 
 function readMessage(type: protobuf.Type, json: unknown): Fields {

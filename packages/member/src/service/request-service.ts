@@ -52,7 +52,7 @@ interface ServiceDependencies {
  * Serves the requests of all clients, whatever their transport.
  *
  * A transport calls `open` and `authenticate` for each client, `submit` for each call, and `ServiceClient.close` at the
- * end. `gateway/connection.ts` does that for WebSocket, and `http/context.ts` in the server for HTTP.
+ * end. `gateway/connection.ts` does that for WebSocket, and `promises/` for the HTTP and etcd APIs.
  *
  * Every request takes the same five steps (`#serve`), except that a call which controls a stream has no job to admit
  * and execute. This is the path of a put:

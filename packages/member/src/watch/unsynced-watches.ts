@@ -1,4 +1,4 @@
-import { encodeEntries, type ProtocolError, type Range, type Revision } from '@conclave/protocol';
+import { encodeEntries, type ProtocolError, type Revision, rangeQuery } from '@conclave/protocol';
 import { type HistoryPage, type Response, type StateMachine, toProtocolError } from '@conclave/state-machine';
 import type { Scheduler, Task } from '../admission/scheduler.ts';
 import type { MemberContext } from '../component.ts';
@@ -227,16 +227,8 @@ export class UnsyncedWatches {
     if (snapshot === null || selector === undefined) return this.#endSnapshot(watch);
     const { after, revision } = snapshot;
     const from = after === null || selector.end === null ? selector.key : keyAfter(after);
-    const query: Range = {
-      type: 'range',
-      range: { key: from, end: selector.end },
-      revision,
-      limit: bounds.snapshotPageEntries,
-      order: 'ascending',
-      keysOnly: watch.filter.keysOnly,
-      countOnly: false,
-      modifiedSince: null,
-    };
+    const page = { revision, limit: bounds.snapshotPageEntries, keysOnly: watch.filter.keysOnly };
+    const query = rangeQuery({ key: from, end: selector.end }, page);
     const result = this.#read(watch, () => this.#machine.queryInSteps(query));
     if (result === null) return;
     if (result.type === 'error') throw toProtocolError(result);

@@ -94,6 +94,15 @@ export const Range = variant('range', 32, {
   modifiedSince: nullable(Revision),
 });
 
+/** Returns a read of `range`. By default, it gets the latest values in key order. */
+export function rangeQuery(
+  range: KeyRange,
+  options: Partial<Omit<Range, 'modifiedSince' | 'range' | 'type'>> = {},
+): Range {
+  const { revision = null, limit = 0, order = 'ascending', keysOnly = false, countOnly = false } = options;
+  return { type: 'range', range, revision, limit, order, keysOnly, countOnly, modifiedSince: null };
+}
+
 export interface RangeResult extends Infer<typeof RangeResult> {}
 export const RangeResult = variant('range', 32, {
   /** The revision that the result reflects. */

@@ -31,7 +31,8 @@ export async function serveApi(
   if (matches.length === 0) {
     throw new ProtocolError('NOT_FOUND', `${documentPath} lists no path ${JSON.stringify(path)}`);
   }
-  const http = await HttpContext.open(member, request, response, signal);
+  const http = new HttpContext(member, request, response, signal);
+  await http.authenticate();
   // A stream would never end without a body to write.
   const route = matches.find((match) => match.method === (method === 'HEAD' && !match.events ? 'GET' : method));
   if (route !== undefined) return callRoute(route, http, request, matchPath(route, path) ?? '');

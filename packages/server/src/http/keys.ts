@@ -7,6 +7,7 @@ import {
   limits,
   ProtocolError,
   type Put,
+  rangeQuery,
 } from '@conclave/protocol';
 import * as z from 'zod';
 import type { HttpContext, HttpResponse } from './context.ts';
@@ -22,7 +23,7 @@ import {
   sizedText,
   text,
 } from './fields.ts';
-import { prefixRange, readRange } from './key-ranges.ts';
+import { prefixRange } from './prefix-range.ts';
 import { invalid, toBytes } from './request.ts';
 import { route } from './route.ts';
 import { longPoll, readKey } from './watch.ts';
@@ -74,8 +75,9 @@ const list = route({
     const [at, suffix] = query.cursor?.split('.') ?? [];
     // Appending a zero byte yields the smallest key after the last one.
     const key = suffix === undefined ? prefix : Buffer.concat([prefix, Buffer.from(suffix, 'base64url'), Buffer.of(0)]);
-    const read = readRange({ ...prefixRange(prefix), key }, query.limit, at === undefined ? null : Number(at));
-    return http.query(read, query.consistency, ({ entries, more, revision: listed }) => {
+    const page = { limit: query.limit ?? 0, revision: at === undefined ? null : Number(at) };
+    const read = rangeQuery({ ...prefixRange(prefix), key }, page);
+    return http.query(read, { consistency: query.consistency }, ({ entries, more, revision: listed }) => {
       const last = Buffer.from(entries.at(-1)?.key.subarray(prefix.length) ?? []);
       const next = more ? `${listed}.${last.toString('base64url')}` : null;
       return respond(200, { revision: listed, entries: entries.map(jsonEntry), next });
@@ -132,7 +134,7 @@ const put = route({
     const lease = ttlMs === undefined ? (body.lease ?? null) : await grantLease(http, ttlMs, identity);
     const write: Put = { type: 'put', key, value, lease, returnPrevious: false };
     if (ifRevision !== undefined) compares.push({ target: 'mod', key, relation: '=', operand: ifRevision });
-    const reads = ifRevision === undefined ? [] : [readRange({ key, end: null })];
+    const reads = ifRevision === undefined ? [] : [rangeQuery({ key, end: null })];
     const operation = compares.length === 0 ? write : ({ type: 'txn', compares, then: [write], else: reads } as const);
     const response = http.mutate(operation, { identity, reason }, (result) => {
       if (result.type === 'put' || result.succeeded) return respond(200, { revision: result.revision });
@@ -211,8 +213,8 @@ async function isRefused(write: Promise<HttpResponse>): Promise<boolean> {
 async function revokeIfUnused(http: HttpContext, lease: LeaseId): Promise<void> {
   try {
     // An earlier request with the same `Idempotency-Key` may have written a key with this lease.
-    if (await http.query({ type: 'lease', lease }, 'linearizable', (result) => result.lease?.keys !== 0)) return;
-    await http.mutate({ type: 'leaseRevoke', lease }, { identity: { by: 'none' }, reason: null }, () => {});
+    const found = await http.query({ type: 'lease', lease }, { consistency: 'linearizable' });
+    if (found.lease?.keys === 0) await http.mutate({ type: 'leaseRevoke', lease });
   } catch {
     // The lease expires instead. The client needs the response to its write, not this error.
   }

@@ -51,8 +51,13 @@ const acquire = route({
     }
     checkSameLock(session, number, claim.name);
     const isDecided = (): boolean => session.holdOf(number) !== null || session.lockOf(number) === null;
-    const stopListening = session.onChange(number, http.wake);
-    await http.waitUntil(isDecided, body.waitMs).finally(stopListening);
+    let stopListening = (): void => {};
+    const decided = new Promise<void>((resolve) => {
+      const check = (): void => (isDecided() ? resolve() : undefined);
+      stopListening = session.onChange(number, check);
+      check();
+    });
+    await http.waitFor(decided, body.waitMs).finally(stopListening);
     if (!isDecided()) {
       return respond(423, { error: 'QUEUED', message: 'the request stays queued: repeat it, or release it' });
     }
@@ -140,7 +145,7 @@ const inspect = route({
       .describe('The counts, and the first 1,000 of each.'),
   },
   async handle({ http, name, respond }) {
-    return http.query({ type: 'lock', name: toLockName(name) }, 'linearizable', ({ lock }) => {
+    return http.query({ type: 'lock', name: toLockName(name) }, { consistency: 'linearizable' }, ({ lock }) => {
       const holders = lock.holders.map((held) => ({ ...jsonWaiter(held), fence: held.fence, delayMs: held.delayMs }));
       return respond(200, { holding: lock.holding, holders, waiting: lock.waiting, queue: lock.queue.map(jsonWaiter) });
     });

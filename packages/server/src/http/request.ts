@@ -1,7 +1,7 @@
 // Parses the parts of an API request. Parsing is strict, because a lenient parser could turn a typo into a request for
 // other keys. All functions throw ProtocolError.
 import type { IncomingMessage } from 'node:http';
-import { findRepeatedField, ProtocolError } from '@conclave/protocol';
+import { findRepeatedField, ProtocolError, scanJson } from '@conclave/protocol';
 import type * as z from 'zod';
 
 export function parseQuery<Schema extends z.ZodObject>(schema: Schema, url: string): z.output<Schema> {
@@ -43,7 +43,8 @@ function parseStrings<Schema extends z.ZodObject>(schema: Schema, texts: Map<str
 
 export function parseBody<Schema extends z.ZodObject>(schema: Schema, json: Uint8Array): z.output<Schema> {
   const form = 'the body must be a JSON object';
-  if (hasManyValues(json)) throw invalid(`${form}, got more than ${maxJsonValues} values`);
+  if (scanJson(json, maxJsonValues, Infinity) === 'items')
+    throw invalid(`${form}, got more than ${maxJsonValues} values`);
   const body = parseJson(json);
   if (typeof body === 'object' && body !== null && !Array.isArray(body)) return validate(schema, body);
   throw invalid(`${form}, got ${formatValue(body)}`);
@@ -66,20 +67,6 @@ function unknownName(kind: string, name: string, { shape }: z.ZodObject): Protoc
 
 /** Parsing a megabyte of tiny values would block the member for a large part of a second. */
 const maxJsonValues = 256;
-const [quote, backslash, comma, bracket, brace] = Buffer.from('"\\,[{');
-
-/** Counts the commas and opening brackets outside of strings. */
-function hasManyValues(json: Uint8Array): boolean {
-  let values = 0;
-  let isInString = false;
-  for (let i = 0; i < json.length && values <= maxJsonValues; i++) {
-    const byte = json[i];
-    if (byte === backslash) i++;
-    else if (byte === quote) isInString = !isInString;
-    else if (!isInString && (byte === comma || byte === bracket || byte === brace)) values++;
-  }
-  return values > maxJsonValues;
-}
 
 /** Parses UTF-8 JSON with an optional byte order mark. Rejects invalid bytes instead of replacing them. */
 function parseJson(bytes: Uint8Array): unknown {

@@ -35,11 +35,10 @@ export function sentBy(session: LeaseId, own: number, acquire: number): Pick<Mut
 /** Renews the session and returns its TTL. Afterward, this member knows every earlier change to the given holds. */
 export async function renew(http: HttpContext, { id }: JoinedSession, sequences: readonly number[]): Promise<number> {
   const holds = sequences.map((held) => ({ session: id, sequence: held, fence: 1 }));
-  const call = { type: 'keepalive', id: 1, leases: [id], holds } as const;
-  const { leases, lost } = await http.call(call, 'keepaliveResponse', (reply) => reply);
+  const { leases, lost } = await http.control('keepalive', { leases: [id], holds });
   const renewedMs = leases[0]?.ttlMs ?? null;
   if (renewedMs === null) throw expired(id);
-  if (lost === null) await http.catchUp();
+  if (lost === null) await http.revision('linearizable');
   return renewedMs;
 }
 
@@ -59,10 +58,9 @@ const open = route({
   responses: { 200: z.object({ id: integer(1), secret: z.string(), ttlMs }).describe('The session is open.') },
   async handle({ body, http, respond }) {
     const secret = randomBytes(wireLimits.sessionSecretBytes);
-    return http.call({ type: 'sessionOpen', id: 1, secret, ...body }, 'result', ({ result }) => {
-      if (result.type !== 'sessionOpen') throw new ProtocolError('INTERNAL', `sessionOpen returned ${result.type}`);
-      return respond(200, { id: result.session, secret: secret.toString('hex'), ttlMs: result.ttlMs });
-    });
+    const { result } = await http.control('sessionOpen', { secret, ...body });
+    if (result.type !== 'sessionOpen') throw new ProtocolError('INTERNAL', `sessionOpen returned ${result.type}`);
+    return respond(200, { id: result.session, secret: secret.toString('hex'), ttlMs: result.ttlMs });
   },
 });
 

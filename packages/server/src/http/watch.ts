@@ -1,4 +1,5 @@
 // Watches as server-sent events, and the long poll for one key.
+import type { WatchNotice, WatchOptions } from '@conclave/member';
 import {
   type Consistency,
   decodeEntries,
@@ -7,30 +8,16 @@ import {
   type KeyValue,
   limits,
   ProtocolError,
-  type WatchCreate,
+  rangeQuery,
 } from '@conclave/protocol';
 import * as z from 'zod';
 import { bounds } from '../bounds.ts';
 import { Change, renderChanges } from './changes.ts';
-import type { HttpContext, HttpResponse, WatchNotice } from './context.ts';
+import type { HttpContext, HttpResponse } from './context.ts';
 import { Entry, ErrorResponse, jsonEntry, keyEncoding, revision, text, waitMs } from './fields.ts';
-import { prefixRange, readRange } from './key-ranges.ts';
+import { prefixRange } from './prefix-range.ts';
 import { invalid, toBytes } from './request.ts';
 import { route } from './route.ts';
-
-/** The ID of a request's only watch. */
-const watch = 1;
-
-const watchDefaults = {
-  type: 'watchCreate',
-  watch,
-  keysOnly: false,
-  previous: false,
-  events: 'all',
-  progressMs: null,
-  onCompaction: 'error',
-  creditBytes: bounds.watchCreditBytes,
-} as const satisfies Partial<WatchCreate>;
 
 export const longPoll = {
   seenRevision: revision.optional().describe('The `modRevision` that the client knows, or 0 after a 404.'),
@@ -53,18 +40,13 @@ export async function readKey(
   }
   const range = { key, end: null };
   if (timeoutMs !== undefined) {
-    const current = await http.query({ ...readRange(range), keysOnly: true }, consistency, (result) => result);
+    const current = await http.query(rangeQuery(range, { keysOnly: true }), { consistency });
     if ((current.entries[0]?.modRevision ?? 0) === seenRevision) {
       http.keepOpen();
-      const from = { at: 'revision', revision: current.revision + 1 } as const;
-      http.control({ ...watchDefaults, selectors: [range], from, keysOnly: true, creditBytes: 1 });
-      await http.waitUntil(() => http.notices.some(({ type }) => type !== 'watchCreated'), timeoutMs);
-      const notice = http.notices.at(-1);
-      // Responding normally to a refused watch would make the client poll in a tight loop.
-      if (notice?.type === 'watchEnded' && notice.error?.code !== 'COMPACTED') throw endOf(notice);
+      await http.waitFor(http.nextChange([range], current.revision, { keysOnly: true }), timeoutMs);
     }
   }
-  return http.query(readRange(range), consistency, ({ entries }) => render(entries[0]));
+  return http.query(rangeQuery(range), { consistency }, ({ entries }) => render(entries[0]));
 }
 
 const events = {
@@ -106,14 +88,11 @@ export const watchRoute = route({
     const selectors = [selectorOf(query)];
     http.keepOpen();
     // Without this, a lagging member would start in the past, and one that is cut off would stay silent.
-    const current = await http.catchUp();
+    const current = await http.revision('linearizable');
     const lastId = headers['Last-Event-ID'];
     const from = startOf(lastId === '' ? query.after : lastId, current, query.snapshot);
     const onCompaction = query.snapshot ? 'resync' : 'error';
-    http.control({ ...watchDefaults, selectors, from, onCompaction, progressMs: bounds.watchHeartbeatMs });
-    // The response gives the client an ID to resume from, even if no key ever changes.
-    http.control({ type: 'progressRequest', watches: [watch], revision: 0 });
-    await new EventStream(http).run();
+    await new EventStream(http).run({ selectors, from, onCompaction });
     return null;
   },
 });
@@ -129,7 +108,7 @@ function selectorOf(query: z.output<z.ZodObject<typeof selector>>): KeyRange {
   return key === undefined ? prefixRange(bytes) : { key: bytes, end: null };
 }
 
-function startOf(after: number | undefined, current: number, wantsSnapshot: boolean): WatchCreate['from'] {
+function startOf(after: number | undefined, current: number, wantsSnapshot: boolean): WatchOptions['from'] {
   if (after !== undefined && after <= current) return { at: 'revision', revision: after + 1 };
   if (wantsSnapshot) return { at: 'snapshot' };
   if (after === undefined) return { at: 'revision', revision: current + 1 };
@@ -137,13 +116,13 @@ function startOf(after: number | undefined, current: number, wantsSnapshot: bool
   throw new ProtocolError('FUTURE_REVISION', `revision ${after} is ahead of the current revision ${current}`);
 }
 
-function endOf({ error }: Extract<WatchNotice, { type: 'watchEnded' }>): ProtocolError {
-  return error === null ? new ProtocolError('UNAVAILABLE', 'the watch was canceled') : fromErrorBody(error);
-}
-
 /** Sends the notices of a watch as server-sent events. One event holds a whole revision, which is its ID. */
 class EventStream {
   readonly #http: HttpContext;
+  /** Notices that were not sent yet. The credit of the watch bounds them. */
+  readonly #notices: WatchNotice[] = [];
+  #noticeBytes = 0;
+  #wake: () => void = () => {};
   readonly #parts: string[] = [];
   /** The revision of the snapshot that is being sent, or `null`. */
   #snapshot: number | null = null;
@@ -154,12 +133,21 @@ class EventStream {
   }
 
   /** Rejects if the watch fails before its first event. An error status stops an `EventSource` from reconnecting. */
-  async run(): Promise<void> {
+  async run(options: Pick<WatchOptions, 'from' | 'onCompaction' | 'selectors'>): Promise<void> {
     const http = this.#http;
+    const pace = { creditBytes: bounds.watchCreditBytes, progressMs: bounds.watchHeartbeatMs };
+    const watch = http.watch({ ...options, ...pace }, (notice) => this.#receive(notice));
+    // The response gives the client an ID to resume from, even if no key ever changes.
+    http.requestProgress();
     try {
       while (this.#failure === null) {
-        const bytes = await http.stream((notices) => notices.map((notice) => this.#render(notice)).join(''));
-        if (bytes > 0) http.control({ type: 'watchCredit', watch, bytes });
+        if (this.#notices.length === 0) await http.unlessEnded<void>((resolve) => (this.#wake = resolve));
+        const [notices, bytes] = [this.#notices.splice(0), this.#noticeBytes];
+        this.#noticeBytes = 0;
+        const chunk = await http.inTurn(bytes, () => http.encode(notices.map((each) => this.#render(each)).join('')));
+        if (chunk.length > 0) await http.unlessEnded((done) => http.response.write(chunk, done));
+        http.client.output.add(-bytes - chunk.length);
+        if (bytes > 0) watch.grant(bytes);
       }
       throw this.#failure;
     } catch (error) {
@@ -168,6 +156,14 @@ class EventStream {
         this.#event('failure', null, { error: error.code, message: error.message, outcome: error.outcome }),
       );
     }
+  }
+
+  #receive(notice: WatchNotice): void {
+    const bytes = 'bytes' in notice ? notice.bytes.length : 'entries' in notice ? notice.entries.length : 0;
+    this.#notices.push(notice);
+    this.#noticeBytes += bytes;
+    this.#http.client.output.add(bytes);
+    this.#wake();
   }
 
   #render(notice: WatchNotice): string {
@@ -180,7 +176,8 @@ class EventStream {
         return this.#frame('change', id, `{"revision":${id},"changes":[${this.#parts.splice(0).join()}],${origin}}`);
       }
       case 'watchProgress':
-        if (this.#http.hasLeader) return this.#event('progress', notice.revision, { revision: notice.revision });
+        if (this.#http.member.service.cluster.leaderId !== null)
+          return this.#event('progress', notice.revision, { revision: notice.revision });
         // The other members may be accepting writes that this one never sees.
         this.#failure = new ProtocolError('UNAVAILABLE', 'this member has no leader');
         return '';
@@ -194,7 +191,7 @@ class EventStream {
         return reset + this.#event('synced', notice.revision, { revision: notice.revision });
       }
       case 'watchEnded':
-        this.#failure = endOf(notice);
+        this.#failure = fromErrorBody(notice.error!);
         return '';
       case 'watchCreated':
         return '';

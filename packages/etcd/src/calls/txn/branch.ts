@@ -1,3 +1,4 @@
+import { sizeOfResult } from '@conclave/member';
 import {
   type Consistency,
   type Delete,
@@ -23,7 +24,7 @@ import type {
   RequestOp,
 } from '../../schema/kv.ts';
 import { errors, toStatus } from '../../status.ts';
-import { oneKey, overlaps, RangeSet, sizeOfResult, subtract, toKeyRange, toKeyValue } from '../keys.ts';
+import { oneKey, overlaps, RangeSet, subtract, toKeyRange, toKeyValue } from '../keys.ts';
 import { fromEtcdLease } from '../lease-id.ts';
 import {
   discard,
@@ -116,7 +117,7 @@ export class Branch {
 }
 
 export async function send(call: Call, txn: Txn, consistency: Consistency): Promise<TxnResult> {
-  return isReadOnly(txn) ? call.query<Txn>(txn, consistency) : call.mutate<Txn>(txn);
+  return isReadOnly(txn) ? call.query<Txn>(txn, { consistency }) : call.mutate<Txn>(txn);
 }
 
 export function toPut({ cluster }: Call, { key, lease: id, prev_kv, value }: PutRequest): Put {

@@ -3,18 +3,20 @@
 // The adapter reads a snapshot to choose the branches and to fill in `ignore_value` and `ignore_lease`. The flat
 // transaction requires that everything it relied on is unchanged, so it takes effect as if it had run at once. If
 // nothing is written, or the request fails, it is linearized at the snapshot.
+import { entryOverheadBytes } from '@conclave/member';
 import {
   type Compare as Condition,
   type Consistency,
   type KeyValue as Entry,
   limits,
   type Revision,
+  rangeQuery,
 } from '@conclave/protocol';
 import type { Call } from '../../call.ts';
 import type { Compare, PutRequest, RangeRequest, RequestOp, TxnRequest } from '../../schema/kv.ts';
 import { errors, explained } from '../../status.ts';
-import { entryOverheadBytes, noBytes, oneKey, toKeyRange, toKeyValue } from '../keys.ts';
-import { encodeRange, isCompacted, readPages, selectAll, toRangeQuery } from '../range.ts';
+import { noBytes, oneKey, toKeyRange, toKeyValue } from '../keys.ts';
+import { encodeRange, isCompacted, readPages, toRangeQuery } from '../range.ts';
 import { Branch, operationBytes, send, toPut } from './branch.ts';
 import { satisfies, type Target, targetOf } from './compare.ts';
 import { type Response, toRangeOp, toTxnOp, toTxnResponse } from './response.ts';
@@ -39,7 +41,7 @@ interface Path {
 
 export async function runOptimistically(call: Call, request: TxnRequest, consistency: Consistency): Promise<Outcome> {
   for (let attempt = 0; attempt < maxAttempts; attempt++) {
-    const { revision } = await call.query({ type: 'txn', compares: [], then: [], else: [] }, consistency);
+    const revision = await call.revision(consistency);
     try {
       const outcome = await new Attempt(call, revision).run(request);
       if (outcome !== null) return outcome;
@@ -117,7 +119,7 @@ class Attempt {
     const range = toKeyRange(compare.key, compare.range_end);
     const target = targetOf(compare);
     if (range.end === null) return satisfies(call, compare, await this.#get(range.key, [target]));
-    const query = selectAll(range, this.#snapshot, target === 'value' ? 'values' : 'keys');
+    const query = rangeQuery(range, { revision: this.#snapshot, keysOnly: target !== 'value' });
     const guardCount = this.#guards.length;
     let count = 0;
     for await (const { entries } of readPages(call, query)) {
@@ -153,16 +155,16 @@ class Attempt {
   async #checkRevision({ key, range_end, revision }: RangeRequest): Promise<void> {
     if (revision <= 0) return;
     if (revision > this.#snapshot) throw errors.futureRevision;
-    const query = { ...selectAll(toKeyRange(key, range_end), revision, 'keys'), countOnly: true };
-    await this.#call.query(query, 'local').catch((error: unknown) => {
+    const query = rangeQuery(toKeyRange(key, range_end), { revision, keysOnly: true, countOnly: true });
+    await this.#call.query(query, { consistency: 'local' }).catch((error: unknown) => {
       throw isCompacted(error) ? errors.compacted : error;
     });
   }
 
   /** Reads one key, and requires that the given attributes of it stay the same. */
   async #get(key: Uint8Array, targets: readonly Target[]): Promise<Entry | undefined> {
-    const query = selectAll(oneKey(key), this.#snapshot, targets.includes('value') ? 'values' : 'keys');
-    const { entries } = await this.#call.query(query, 'local');
+    const query = rangeQuery(oneKey(key), { revision: this.#snapshot, keysOnly: !targets.includes('value') });
+    const { entries } = await this.#call.query(query, { consistency: 'local' });
     for (const target of targets) this.#guard(key, entries[0], target === 'value' ? 'mod' : target);
     return entries[0];
   }

@@ -1,9 +1,4 @@
-import type { KeyRange, Range } from '@conclave/protocol';
-
-export function readRange(range: KeyRange, limit = 0, revision: number | null = null): Range {
-  const options = { order: 'ascending', keysOnly: false, countOnly: false, modifiedSince: null } as const;
-  return { type: 'range', range, revision, limit, ...options };
-}
+import type { KeyRange } from '@conclave/protocol';
 
 /** Returns the range of the keys that start with `prefix`. An empty end means that it is unbounded. */
 export function prefixRange(prefix: Uint8Array): KeyRange {
