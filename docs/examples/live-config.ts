@@ -6,7 +6,7 @@
 //
 // An invalid document is reported, and the last valid value stays in effect.
 //
-// Instances do not all switch at the same instant. `staleMs` is the time since a member last confirmed that this
+// Instances do not all switch at the same instant. `stalenessMs` is the time since a member last confirmed that this
 // instance is up to date.
 import { createServer } from 'node:http';
 import { connect } from '@conclave/client';
@@ -28,8 +28,8 @@ limits.on('invalid', (issues, revision) => {
 });
 
 const server = createServer((_, response) => {
-  const { revision, staleMs, value } = limits;
-  response.end(JSON.stringify({ ...value, revision, staleMs: Math.round(staleMs) }));
+  const { revision, stalenessMs, value } = limits;
+  response.end(JSON.stringify({ ...value, revision, stalenessMs: Math.round(stalenessMs) }));
 });
 server.listen(port, '127.0.0.1', () => {
   const address = server.address();

@@ -10,7 +10,7 @@ function adviseOn({ code, name }) {
   if (typeof jest !== 'undefined' && (name === 'SyntaxError' || code === 'ERR_REQUIRE_ESM')) {
     return (
       '@conclave/client is an ES module, so Jest must transform it: set transform and transformIgnorePatterns as ' +
-      'shown under "Build tools" in node_modules/@conclave/client/README.md.'
+      'shown under "Build tools" in docs/reference/sdk.md.'
     );
   }
   if (code !== 'ERR_REQUIRE_ESM') return null;

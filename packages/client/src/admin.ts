@@ -1,4 +1,4 @@
-// `@conclave/client/admin`: access rules, quotas, sessions, leases, lock inspection, membership and backups.
+// `@conclave/client/admin`: access rules, quotas, sessions, leases, locks, members, settings and backups.
 
 export { type AuditEntry, listAuditEntries } from './admin/audit.ts';
 export { type ClusterInfo, compact, inspectCluster, setCluster } from './admin/cluster.ts';
@@ -6,6 +6,7 @@ export {
   grantLease,
   inspectLease,
   inspectSession,
+  type LeaseDetails,
   type LeaseInfo,
   listLeaseKeys,
   listLeases,
@@ -21,6 +22,7 @@ export {
   type LockListing,
   type LockRequestInfo,
   listLocks,
+  type RevokeLockResult,
   revokeLock,
 } from './admin/locks.ts';
 export {
@@ -47,6 +49,7 @@ export {
   listPrincipals,
   listRoles,
   listTokens,
+  type PrincipalInfo,
   type RoleInfo,
   revokeToken,
   setAccessMode,

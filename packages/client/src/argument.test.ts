@@ -17,7 +17,7 @@ import { checkOptions, integer, needsValue } from './argument.ts';
 import type { Client } from './client.ts';
 import { fileCache } from './file-cache.ts';
 import { listKeyHistory } from './history.ts';
-import { inspectMember, perform } from './internal.ts';
+import { perform } from './internal.ts';
 import { cron, deleteOnce, once } from './jobs.ts';
 import { toBytes } from './text.ts';
 
@@ -96,7 +96,7 @@ const wrongCalls: readonly (readonly [(client: Untyped, typed: Client) => unknow
   [(client) => client.get('n', { signal: new AbortController() }), 'signal must be an AbortSignal, got an object'],
   [(client) => client.get('n', { revision: -1 }), 'revision must be an integer of at least 0, got -1'],
   [
-    (client) => client.read('n', { consistency: 'weak' }),
+    (client) => client.list('n', { consistency: 'weak' }),
     'consistency must be one of "linearizable", "local", got "weak"',
   ],
   [(client) => client.list({ prefix: 'n' }, { limit: '9' }), 'limit must be an integer of at least 1, got "9"'],
@@ -130,7 +130,7 @@ const wrongCalls: readonly (readonly [(client: Untyped, typed: Client) => unknow
     (client) => client.watch('n', { progressMs: 5 }),
     'progressMs must be an integer from 100 to 600000, or null, got 5',
   ],
-  [(client) => client.watch('n', undefined, {}), 'handle must be a function, got an object'],
+  [(client) => client.watch('n', () => {}), 'options must be an object, got a function'],
   [(client) => client.mirror('n', { maxBytes: '1 MB' }), 'maxBytes must be an integer of at least 1, got "1 MB"'],
   [(client) => client.session({ ttlMs: '5000' }), 'ttlMs must be an integer from 1000 to 300000, got "5000"'],
   [(client) => client.lock('n', { ttlMs: 5 }), 'ttlMs must be an integer from 1000 to 300000, got 5'],
@@ -184,7 +184,6 @@ const wrongCalls: readonly (readonly [(client: Untyped, typed: Client) => unknow
     'kind must be one of "lock", "election", "semaphore", got "mutex"',
   ],
   [(_, client) => revokeLock(client, 'n', {} as never), 'fence must be an integer of at least 1, got undefined'],
-  [(_, client) => inspectMember(client, { member: 'a' as never }), 'member must be an integer of at least 1, got "a"'],
   [
     (_, client) => addMember(client, {} as never),
     'clientUrl must be a URL with a valid host and a port, like ws://127.0.0.1:7401, got undefined',

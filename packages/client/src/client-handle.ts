@@ -1,4 +1,3 @@
-import type { ClusterStatus } from '@conclave/protocol';
 import { callback, check, checkOptions, type Rule } from './argument.ts';
 import { type CallOptions, callRules, type WriteOptions } from './call.ts';
 import type { Client } from './client.ts';
@@ -13,7 +12,7 @@ import { type Announcement, type AnnounceOptions, announce } from './keys/announ
 import type { Entry } from './keys/entry.ts';
 import { type Key, KeySpace, type Selector } from './keys/key-space.ts';
 import { type Listing, type ListOptions, list } from './keys/list.ts';
-import { get, type ReadOptions, type ReadResult, type ReadSinceOptions, read } from './keys/read.ts';
+import { get, type ReadOptions, type ReadSinceOptions } from './keys/read.ts';
 import { type TxnDone, type TxnRequest, type TxnStep, txn } from './keys/txn.ts';
 import {
   type CompareFailed,
@@ -39,10 +38,10 @@ import {
   type SemaphoreOptions,
 } from './lock/lock.ts';
 import { type Mirror, type MirrorOptions, openMirror } from './mirror/mirror.ts';
-import { openSession, type Session, type SessionCallOptions } from './session/session.ts';
+import { openSession, type Session, type SessionOptions } from './session/session.ts';
+import type { ClusterStatus } from './status.ts';
 import { toValue } from './text.ts';
-import type { WatchBatch } from './watch/batch.ts';
-import { openWatch, type Watcher, type WatchOptions, type WatchRun } from './watch/watcher.ts';
+import { openWatch, type Watcher, type WatchOptions } from './watch/watcher.ts';
 
 interface Internals {
   readonly core: ClientCore;
@@ -112,10 +111,6 @@ export class ClientHandle implements Client {
     return get(this.#core, this.#space, key, options);
   }
 
-  read(key: Key, options: ReadOptions = {}): Promise<ReadResult> {
-    return read(this.#core, this.#space, key, options);
-  }
-
   list(selector: Selector, options: ListOptions = {}): Listing {
     return list(this.#core, this.#space, selector, options);
   }
@@ -139,20 +134,8 @@ export class ClientHandle implements Client {
     return txn(this.#core, this.#space, request, options);
   }
 
-  watch(selector: Selector | readonly Selector[], options?: WatchOptions): Watcher;
-  watch(
-    selector: Selector | readonly Selector[],
-    handle: (batch: WatchBatch) => void | Promise<void>,
-    options?: WatchOptions,
-  ): WatchRun;
-  watch(
-    selector: Selector | readonly Selector[],
-    handleOrOptions: WatchOptions | ((batch: WatchBatch) => void | Promise<void>) = {},
-    options?: WatchOptions,
-  ): Watcher | WatchRun {
-    if (options !== undefined) check('handle', handleOrOptions, callback);
-    if (typeof handleOrOptions !== 'function') return openWatch(this.#core, this.#space, selector, handleOrOptions);
-    return openWatch(this.#core, this.#space, selector, options ?? {}).run(handleOrOptions);
+  watch(selector: Selector | readonly Selector[], options: WatchOptions = {}): Watcher {
+    return openWatch(this.#core, this.#space, selector, options);
   }
 
   async mirror(selectors: Selector | readonly Selector[], options: MirrorOptions = {}): Promise<Mirror> {
@@ -163,7 +146,7 @@ export class ClientHandle implements Client {
     return announce(this.#core, this.#space.key(key), toValue(value), options);
   }
 
-  async session(options: SessionCallOptions = {}): Promise<Session> {
+  async session(options: SessionOptions = {}): Promise<Session> {
     return openSession(this.#core, options);
   }
 

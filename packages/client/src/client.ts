@@ -1,4 +1,3 @@
-import type { ClusterStatus } from '@conclave/protocol';
 import type { CallOptions, WriteOptions } from './call.ts';
 import type { ClientEvents } from './client-core.ts';
 import type { Config, ConfigDocuments, ConfigOptions, ConfigSetOptions } from './config/config.ts';
@@ -9,16 +8,16 @@ import type { Announcement, AnnounceOptions } from './keys/announcement.ts';
 import type { Entry, KeyEntry } from './keys/entry.ts';
 import type { Key, Selector } from './keys/key-space.ts';
 import type { Listing, ListOptions } from './keys/list.ts';
-import type { ReadOptions, ReadResult, ReadSinceOptions } from './keys/read.ts';
+import type { ReadOptions, ReadSinceOptions } from './keys/read.ts';
 import type { TxnDone, TxnRequest, TxnStep } from './keys/txn.ts';
 import type { CompareFailed, DeleteDone, DeleteOptions, PutDone, PutOptions } from './keys/write.ts';
 import type { ClientState } from './link/link.ts';
 import type { Lock, SingleLock } from './lock/handle.ts';
 import type { HoldOptions, LockChoice, LockOptions, Semaphore, SemaphoreOptions } from './lock/lock.ts';
 import type { Mirror, MirrorOptions } from './mirror/mirror.ts';
-import type { Session, SessionCallOptions } from './session/session.ts';
-import type { WatchBatch } from './watch/batch.ts';
-import type { Watcher, WatchOptions, WatchRun } from './watch/watcher.ts';
+import type { Session, SessionOptions } from './session/session.ts';
+import type { ClusterStatus } from './status.ts';
+import type { Watcher, WatchOptions } from './watch/watcher.ts';
 
 type KeysOnly<O> = O & { readonly keysOnly: true };
 
@@ -36,13 +35,11 @@ export interface Client extends AsyncDisposable {
   get(key: Key, options?: ReadOptions & { readonly ifModifiedSince?: never }): Promise<Entry | null>;
   /** Returns `'unchanged'`, without transferring the value, if the key was not written after `ifModifiedSince`. */
   get(key: Key, options: ReadSinceOptions): Promise<Entry | null | 'unchanged'>;
-  /** Reads a key like `get`, and also returns the revision and staleness of the read. */
-  read(key: Key, options?: ReadOptions): Promise<ReadResult>;
   /** Lists the selected keys without their values. A plain string is a prefix. */
   list(selector: Selector, options: KeysOnly<ListOptions>): Listing<KeyEntry>;
   /**
    * Lists the selected entries in key order. A plain string is a prefix, as in `list('services/')`. Await the result to
-   * get all entries, or iterate over it to fetch them page by page.
+   * get all entries with the revision and staleness of the read, or iterate over it to fetch them page by page.
    */
   list(selector: Selector, options?: ListOptions): Listing;
   /** Writes a key only if its `modRevision` equals `ifRevision`. Otherwise returns `{ ok: false, current }`. */
@@ -77,12 +74,6 @@ export interface Client extends AsyncDisposable {
   watch(selector: Selector | readonly Selector[], options: KeysOnly<WatchOptions>): Watcher<KeyEntry>;
   /** Watches the selected keys. Iterate over the result with `for await`. */
   watch(selector: Selector | readonly Selector[], options?: WatchOptions): Watcher;
-  /** Watches the selected keys and calls `handle` with each batch. Waits for one call to finish before the next. */
-  watch(
-    selector: Selector | readonly Selector[],
-    handle: (batch: WatchBatch) => void | Promise<void>,
-    options?: WatchOptions,
-  ): WatchRun;
   /**
    * Creates a live in-memory copy of the selected keys. Resolves once the copy is complete.
    * @throws `LIMIT_EXCEEDED` if the copy needs more than `maxBytes`.
@@ -98,7 +89,7 @@ export interface Client extends AsyncDisposable {
   announce(key: Key, value: string | Uint8Array, options?: AnnounceOptions): Promise<Announcement>;
 
   /** Opens a session. Use one to give keys and locks a common lifetime. */
-  session(options?: SessionCallOptions): Promise<Session>;
+  session(options?: SessionOptions): Promise<Session>;
   /**
    * Acquires a lock, waiting in a fair queue if it is taken. There is no default timeout. A call that times out or is
    * canceled withdraws its request. Locks are not reentrant unless you pass `owner`.

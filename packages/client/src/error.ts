@@ -4,8 +4,11 @@ import { type ErrorBody, type ErrorCode, errorCodes, type Outcome, ProtocolError
 export type ConclaveErrorCode = ErrorCode | 'LOCK_LOST' | 'CANCELLED' | 'CLIENT_CLOSED';
 
 export interface ConclaveErrorOptions {
+  /** Default: `not-applied`. */
   readonly outcome?: Outcome;
+  /** Default: none. */
   readonly details?: Readonly<Record<string, number | string>>;
+  /** Default: none. */
   readonly cause?: unknown;
 }
 
@@ -24,7 +27,7 @@ export class ConclaveError extends Error {
   /** Machine-readable context that depends on the code, such as `limit`, `revision`, `oldest` or `cause`. */
   readonly details: Readonly<Record<string, number | string>>;
 
-  /** Creates an error. `outcome` defaults to `not-applied`. */
+  /** Creates an error. */
   constructor(code: ConclaveErrorCode, message: string, options: ConclaveErrorOptions = {}) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;

@@ -23,9 +23,10 @@ for (const name of ['sessions', 'locks', 'elections', 'jobs', 'configuration', '
   });
 }
 
-test('the limits in the README match the code', () => {
+test('the limits in docs/reference/sdk.md match the code', () => {
   const all: Readonly<Record<string, number>> = { ...limits, ...wireLimits, ...bounds };
-  const rows = [...readme.matchAll(/^\| `(?<name>m\w+)` \| (?<value>[\d,]+) \|/gm)].map(
+  const page = readFileSync(join(folder, '../../docs/reference/sdk.md'), 'utf8');
+  const rows = [...page.matchAll(/^\| `(?<name>m\w+)` \| (?<value>[\d,]+) \|/gm)].map(
     ({ groups }) => [groups?.['name'] ?? '', Number(groups?.['value']?.replaceAll(',', ''))] as const,
   );
   assert.ok(rows.length > 0);

@@ -39,7 +39,7 @@ test('R1: no write stores an invalid value, and a refused one changes nothing', 
   const { client, write } = fixture;
   await manage(client, 'a', { schema: { properties: { n: schema } } }, '{}');
   await manage(client, 'b', {});
-  const { revision } = await client.read('other');
+  const { revision } = await client.list('other');
   const bad = { put: 'config/a', value: '{"n":"SECRET"}' };
   await assert.rejects(client.put(bad.put, bad.value), {
     code: 'POLICY_VIOLATION',
@@ -61,7 +61,7 @@ test('R1: no write stores an invalid value, and a refused one changes nothing', 
   const never = [{ key: 'other', target: 'mod', op: '>', value: 0 }] as const;
   await refused(client.txn({ if: never, then: [], else: [bad] }), 'schema');
   assert.equal((await client.txn({ if: never, then: [bad] })).ok, false);
-  assert.equal((await client.read('other')).revision, revision);
+  assert.equal((await client.list('other')).revision, revision);
 
   const exact = '\ufeff{\r\n  "n": 12345678901234567890.10\r\n}';
   await client.put('config/a', exact);

@@ -50,7 +50,8 @@ export function keyOf(client: Client, name: string): string {
 
 /** Reads the parts one by one, because together they may not fit into a response. */
 export async function readStored(root: Client, key: string, options: ReadAt): Promise<StoredDocument> {
-  const { entry: release, revision } = await root.read(releaseKey(key), options);
+  const { entries, revision } = await root.list({ key: releaseKey(key) }, options);
+  const [release = null] = entries;
   const get = async (part: string): Promise<Entry | null> => root.get(part, { ...options, revision });
   const [document, policy] = await Promise.all([get(key), get(policyKey(key))]);
   return {

@@ -1,4 +1,4 @@
-import type { TxnCompare, TxnPut } from '@conclave/client';
+import type { TxnCompare, TxnStep } from '@conclave/client';
 import { limits, truncateUtf8 } from '@conclave/protocol';
 import { type Release, type ReleaseRecord, releaseKey, type Step } from './records.ts';
 import { recordsUnchanged, type StoredDocument } from './stored-document.ts';
@@ -11,7 +11,7 @@ export interface ReleaseChange extends Partial<Pick<Release, 'state' | 'approver
 
 export interface Transaction {
   readonly if: readonly TxnCompare[];
-  readonly then: readonly TxnPut[];
+  readonly then: readonly TxnStep[];
 }
 
 /**
@@ -19,7 +19,7 @@ export interface Transaction {
  * each record's text with its document, so a rollback needs no history.
  */
 export function transition(documents: readonly StoredDocument[], { steps, ...change }: ReleaseChange): Transaction {
-  const then = documents.flatMap(({ key, release, text }, index): TxnPut[] => {
+  const then = documents.flatMap(({ key, release, text }, index): TxnStep[] => {
     const before = release as ReleaseRecord;
     const after = { ...before, ...change, step: steps?.[index] ?? before.step };
     const record = { put: releaseKey(key), value: JSON.stringify(after) };

@@ -123,7 +123,7 @@ export abstract class BaseProvider {
     for (let wasStale = false; !config.signal.aborted; ) {
       await sleep(this.#environment, staleCheckMs, signal, config.signal);
       if (signal.aborted) break;
-      const isStale = config.signal.aborted || config.fromCache || config.staleMs > staleAfterMs;
+      const isStale = config.signal.aborted || config.fromCache || config.stalenessMs > staleAfterMs;
       if (isStale !== wasStale) this.events.emit(isStale ? AllProviderEvents.Stale : AllProviderEvents.Ready);
       wasStale = isStale;
     }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { definitions, expandInferredType, findName } from '../testing/definitions.ts';
+import { definitions, findName } from '../testing/definitions.ts';
 import { errorsDocument, protocolDocument, regenerate } from '../testing/documents.ts';
 import { ClientMessage, MemberMessage } from './messages/message.ts';
 import { Operation, Result } from './operations/operation.ts';
@@ -32,10 +32,4 @@ test('docs/reference/errors.md matches the error codes', () => {
 test('a manual edit of a generated section is detected', () => {
   const edited = protocol.replace('1. `minVersion`', '2. `minVersion`');
   assert.notEqual(regenerate(edited), edited);
-});
-
-test('the SDK reference shows an inferred type as a plain interface with its field comments', () => {
-  const expanded = expandInferredType('export interface ClusterStatus extends Infer<typeof ClusterStatus> {\n}');
-  assert.match(expanded, /if unknown\. \*\/\n {2}readonly leader: number \| null;/);
-  assert.match(expanded, /readonly members: readonly MemberStatus\[\];/);
 });

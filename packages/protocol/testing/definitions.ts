@@ -1,5 +1,5 @@
-// Pairs each exported schema with its doc comments, for docs/internals/protocol.md and the SDK reference. TypeScript 7
-// has no compiler API, so the comments are found with regular expressions in the formatted source.
+// Pairs each exported schema with its doc comments, for docs/internals/protocol.md. TypeScript 7 has no compiler API,
+// so the comments are found with regular expressions in the formatted source.
 import { readdirSync, readFileSync } from 'node:fs';
 import type { Schema } from '../src/schema/schema.ts';
 
@@ -44,46 +44,4 @@ export function findComment(source: string, pattern: string): string {
 
 export function findName(schema: Schema): string | undefined {
   return definitions.find((definition) => definition.schema === schema)?.name;
-}
-
-/** Rewrites a declaration that uses `Infer` as the plain type that it stands for. Returns any other unchanged. */
-export function expandInferredType(declaration: string): string {
-  const definition = definitions.find(({ name }) => declaration.includes(` Infer<typeof ${name}>`));
-  if (definition === undefined) return declaration;
-  const { name, schema, source } = definition;
-  if (schema.shape.kind !== 'struct') return `export type ${name} = ${formatType(schema)};`;
-  const fields = Object.entries(schema.shape.fields).map(([field, type]) => {
-    const comment = findComment(source, `${field}[:,]`);
-    return `${comment === '' ? '' : `  /** ${comment} */\n`}  readonly ${field}: ${formatReference(type)};\n`;
-  });
-  return `export interface ${name} {\n${fields.join('')}}`;
-}
-
-function formatReference(schema: Schema): string {
-  return findName(schema) ?? formatType(schema);
-}
-
-function formatType({ shape }: Schema): string {
-  switch (shape.kind) {
-    case 'boolean':
-    case 'string':
-      return shape.kind;
-    case 'integer':
-      return 'number';
-    case 'bytes':
-      return 'Uint8Array';
-    case 'choice':
-      return `'${Object.keys(shape.numbers).join("' | '")}'`;
-    case 'nullable':
-      return `${formatReference(shape.inner)} | null`;
-    case 'refined':
-      return formatReference(shape.inner);
-    case 'list':
-      return `readonly ${formatReference(shape.inner)}[]`;
-    case 'record':
-      return `Readonly<Record<string, ${shape.allowsIntegers ? 'string | number' : 'string'}>>`;
-    case 'union':
-    case 'struct':
-      throw new Error(`the SDK reference cannot print an inline ${shape.kind}`);
-  }
 }

@@ -111,8 +111,8 @@ async function follow(
   }
 }
 
-function isStale({ staleMs }: Mirror): boolean {
-  return staleMs > staleAfterMs;
+function isStale({ stalenessMs }: Mirror): boolean {
+  return stalenessMs > staleAfterMs;
 }
 
 /** Waits before a retry. Logs the first failure, because a component that has a value may ignore `error`. */

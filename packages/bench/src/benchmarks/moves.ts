@@ -58,7 +58,7 @@ export async function measureMoves({ connections, directory, progress }: MovesOp
   const before = await readers.measure('before', sleep(steadyMs));
 
   progress('transferring the leadership');
-  const moving = transferLeader(operator).then(async ({ leader }) => waitForClients(operator, leader, connections));
+  const moving = transferLeader(operator).then(async (leader) => waitForClients(operator, leader, connections));
   const phases = [before, await readers.measure('moving', moving), await readers.measure('after', sleep(steadyMs))];
   const [moved, failedReads] = [await moving, readers.failures];
   return { clients: connections, moved, failedReads, phases, met: moved === connections && failedReads === 0 };

@@ -198,7 +198,10 @@ async function measureWrites({ client, endpoints, instances }: Run): Promise<Wri
   };
   const prefix = `conclave/instances/config/${name}@`;
   const { revision } = await client.list(prefix, { countOnly: true });
-  await using _watch = client.watch({ prefix }, count, { from: revision + 1 });
+  await using watcher = client.watch({ prefix }, { from: revision + 1 });
+  void (async () => {
+    for await (const batch of watcher) count(batch);
+  })();
   const startedMs = monotonicMs();
   const { endedMs, state } = await release(client, name, 'good');
   const counts = [...perSecond.values()];

@@ -28,7 +28,7 @@ interface TransferResult {
 
 async function transferTo({ call, client }: Connection, to: number | null): Promise<TransferResult> {
   try {
-    return { ...(await transferLeader(client, to, call)), wasLeader: false };
+    return { leader: await transferLeader(client, to, call), wasLeader: false };
   } catch (error) {
     if (to === null || !ConclaveError.is(error, 'INVALID_ARGUMENT')) throw error;
     const { leader: leaderId, members } = await client.status(call);

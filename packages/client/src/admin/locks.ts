@@ -4,7 +4,6 @@ import type {
   LockKind,
   LockListResult,
   LockName,
-  LockRequestId,
   LockSummary,
   LockWaiter,
   PastHold,
@@ -26,6 +25,13 @@ import type { Key } from '../keys/key-space.ts';
 import { toBytes, toText } from '../text.ts';
 import { perform } from './perform.ts';
 
+/** Identifies a lock request, and the hold that results from it. */
+export interface LockRequestId {
+  readonly session: number;
+  readonly sequence: number;
+}
+
+/** A lock request. */
 export interface LockRequestInfo extends LockRequestId {
   /** The principal of the session, or `null` if its client had no credentials. */
   readonly owner: string | null;
@@ -91,19 +97,19 @@ export interface LockListing {
 }
 
 /** Options for `inspectLock`. */
-export interface KindOptions extends CallOptions {
+export interface InspectLockOptions extends CallOptions {
   /** Whether the name is that of a `lock`, an `election` or a `semaphore`. Default: `lock`. */
   readonly kind?: LockKind;
 }
 
 /** Options for `listLocks`. */
-export interface ListLocksOptions extends KindOptions {
+export interface ListLocksOptions extends InspectLockOptions {
   /** Lists only names that sort after this one. Default: all names. */
   readonly after?: Key;
 }
 
 /** Options for `revokeLock`. */
-export interface RevokeLockOptions extends KindOptions, WriteOptions {
+export interface RevokeLockOptions extends InspectLockOptions, WriteOptions {
   /** The fence of the hold to revoke, from `inspectLock`. A later hold is not affected. */
   readonly fence: number;
   /** Selects one holder if several have the same fence. By default, the fence alone selects it. */
@@ -115,7 +121,7 @@ export interface RevokeLockOptions extends KindOptions, WriteOptions {
   readonly now?: boolean;
 }
 
-const kindRules: Rules<KindOptions> = { ...callRules, kind: oneOf('lock', 'election', 'semaphore') };
+const kindRules: Rules<InspectLockOptions> = { ...callRules, kind: oneOf('lock', 'election', 'semaphore') };
 const listRules: Rules<ListLocksOptions> = { ...kindRules, after: textOrBytes };
 const revokeRules: Rules<RevokeLockOptions> = {
   ...kindRules,
@@ -134,7 +140,7 @@ export interface RevokeLockResult {
 }
 
 /** Returns the holders, waiters and recent holds of a lock. Takes the full name and ignores the client's namespace. */
-export async function inspectLock(client: Client, name: Key, options: KindOptions = {}): Promise<LockInfo> {
+export async function inspectLock(client: Client, name: Key, options: InspectLockOptions = {}): Promise<LockInfo> {
   checkOptions(options, kindRules);
   const { kind = 'lock', ...call } = options;
   const lockName = { kind, name: toBytes(name, 'name') };

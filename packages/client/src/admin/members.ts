@@ -47,12 +47,6 @@ const url: Rule = {
 const memberRules = { clientUrl: url, peerUrl: url, name: shortText(limits.maxMemberNameBytes) };
 const addRules: Rules<AddMemberOptions> = { ...writeRules, ...memberRules, role: oneOf('voter', 'learner') };
 
-/** The result of `transferLeader`. */
-export interface LeaderTransfer {
-  /** The ID of the new leader. */
-  readonly leader: number;
-}
-
 /** The result of `addMember`. */
 export interface AddedMember {
   readonly id: number;
@@ -146,13 +140,13 @@ export async function transferLeader(
   client: Client,
   to: number | null = null,
   options: CallOptions = {},
-): Promise<LeaderTransfer> {
+): Promise<number> {
   const core = getCore(client);
   check('to', to, orNull(integer(1)));
   checkOptions(options, callRules);
   // A retry could move leadership a second time.
   const { leaderId } = await core.control('transferLeader', 'transferLeader', { to }, options, { retry: false });
-  return { leader: leaderId };
+  return leaderId;
 }
 
 /** Returns the ID of the member that the client is connected to, or `null` while it is disconnected. */

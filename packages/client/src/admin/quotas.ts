@@ -1,6 +1,6 @@
 // Administration of quotas. Every function ignores the client's namespace.
 
-import { limits, type PrefixUsage, type PrincipalUsage, type QuotaSet } from '@conclave/protocol';
+import { limits, type QuotaSet } from '@conclave/protocol';
 import {
   check,
   checkOptions,
@@ -54,6 +54,7 @@ export interface ClusterQuota {
   readonly requestBytes?: number | null;
 }
 
+/** Limits for `setQuota`. */
 export type Quota = PrefixQuota | PrincipalQuota | ClusterQuota;
 
 /** Options for `listQuotas`. */
@@ -62,11 +63,19 @@ export interface ListQuotasOptions extends CallOptions {
   readonly principal?: string;
 }
 
+/** The usage of one resource. `limit` is `null` if there is none. */
+interface Usage<Q extends Quota> {
+  readonly resource: Exclude<keyof Q, 'prefix' | 'principal'>;
+  readonly used: number;
+  readonly limit: number | null;
+}
+
 /** The result of `listQuotas`, with one element per name and resource. */
 export interface Quotas {
-  readonly prefixes: readonly PrefixUsage[];
+  /** `counting` is `true` while `used` is still incomplete. */
+  readonly prefixes: readonly (Usage<PrefixQuota> & { readonly prefix: Uint8Array; readonly counting: boolean })[];
   /** Connections and watches are those on the member that this client is connected to. */
-  readonly principals: readonly PrincipalUsage[];
+  readonly principals: readonly (Usage<PrincipalQuota> & { readonly principal: string })[];
   readonly cluster: readonly { readonly resource: Exclude<keyof ClusterQuota, 'cluster'>; readonly limit: number }[];
 }
 

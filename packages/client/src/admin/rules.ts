@@ -3,7 +3,6 @@
 import {
   type AccessMode,
   builtInRoles,
-  type ClaimRule,
   type Issuer,
   limits,
   type Principal,
@@ -89,6 +88,12 @@ export interface CreatedToken {
   /** The secret to pass as `credentials`. It cannot be retrieved later. */
   readonly token: string;
   readonly expiresAt: Date | null;
+}
+
+/** Gives roles to the JWTs that match all of `claims`. See docs/operations/security.md. */
+export interface ClaimRule {
+  readonly claims: Readonly<Record<string, string>>;
+  readonly roles: readonly string[];
 }
 
 /** An identity provider, for `setIssuer`. Members get its keys from `keys` or from `keysUrl`. */

@@ -10,40 +10,28 @@ import {
   type StatsResult,
   type StatsSpan,
   type StatsUpdate,
-  statsSpans,
 } from '@conclave/protocol';
-import { checkOptions, integer, needsValue, oneOf, type Rules } from '../argument.ts';
 import { statsBounds } from '../bounds.ts';
-import { type CallOptions, Condition, callRules, signalRules, toDeadline } from '../call.ts';
+import { type CallOptions, Condition, toDeadline } from '../call.ts';
 import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';
 import { asConclaveError, ConclaveError, clientClosedError } from '../error.ts';
 import type { LinkListener } from '../link/link.ts';
 import { whoami } from './whoami.ts';
 
-export interface MemberOptions extends CallOptions {
+interface MemberOptions extends CallOptions {
   /** The member's ID. Default: the member that the client is connected to. */
   readonly member?: number;
 }
-
-/** Options for `memberStats`. */
-export interface MemberStatsOptions extends MemberOptions {
-  /** The period to cover: `minutes`, `hours` or `day`. Default: `minutes`. */
-  readonly span?: StatsSpan;
-}
-
-const memberRules: Rules<MemberOptions> = { ...callRules, member: needsValue(integer(1)) };
-const samplesRules: Rules<MemberStatsOptions> = {
-  ...memberRules,
-  span: oneOf(...Object.keys(statsSpans)),
-};
 
 /**
  * Returns a member's metric samples, oldest first. The interval between samples depends on `span`: one second for
  * `minutes` (the default), 15 seconds for `hours` and two minutes for `day`.
  */
-export async function memberStats(client: Client, options: MemberStatsOptions = {}): Promise<readonly MemberSample[]> {
-  checkOptions(options, samplesRules);
+export async function memberStats(
+  client: Client,
+  options: MemberOptions & { readonly span?: StatsSpan } = {},
+): Promise<readonly MemberSample[]> {
   const { member = null, span = 'minutes', ...call } = options;
   const { samples } = await queryStats(client, { about: 'samples', member, span }, call);
   return samples;
@@ -51,7 +39,6 @@ export async function memberStats(client: Client, options: MemberStatsOptions = 
 
 /** Returns a member's version, start time, connections and alarms. */
 export async function inspectMember(client: Client, options: MemberOptions = {}): Promise<MemberDetails> {
-  checkOptions(options, memberRules);
   const { member = null, ...call } = options;
   const { details } = await queryStats(client, { about: 'member', member }, call);
   return details;
@@ -59,7 +46,6 @@ export async function inspectMember(client: Client, options: MemberOptions = {})
 
 /** Returns the active alarms, oldest first, and the recent leader terms, as far as the connected member knows them. */
 export async function clusterHealth(client: Client, options: CallOptions = {}): Promise<ClusterHealth> {
-  checkOptions(options, callRules);
   const { alarms, terms } = (await queryStats(client, { about: 'health' }, options)).health;
   return { alarms: alarms.toSorted((a, b) => a.sinceMs - b.sinceMs), terms };
 }
@@ -69,7 +55,6 @@ export async function snapshotDeliveries(
   client: Client,
   options: CallOptions = {},
 ): Promise<readonly SnapshotDelivery[]> {
-  checkOptions(options, callRules);
   const { deliveries } = await queryStats(client, { about: 'snapshots' }, options);
   return deliveries;
 }
@@ -85,7 +70,6 @@ export async function* watchStats(
   client: Client,
   options: Pick<CallOptions, 'signal'> = {},
 ): AsyncGenerator<StatsUpdate, void, void> {
-  checkOptions(options, signalRules);
   const core = getCore(client);
   const { environment, events, link } = core;
   const updates: Uint8Array[] = [];

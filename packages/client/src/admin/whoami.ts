@@ -26,7 +26,7 @@ export interface AccessInfo {
    * `allows('keys write', { prefix: 'payments/' })`. Without a selector, they must cover the whole cluster.
    */
   readonly allows: (permission: Permission, selector?: Selector) => boolean;
-  /** Returns the sorted, disjoint ranges in which a permission applies. They ignore the client's namespace. */
+  /** @hidden Not public API. Returns the sorted, disjoint ranges of a permission, ignoring the namespace. */
   ranges(permission: Permission): { readonly from: Uint8Array; readonly to?: Uint8Array }[];
 }
 

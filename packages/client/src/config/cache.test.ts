@@ -29,7 +29,7 @@ test('an application starts from the cache, and switches to the cluster once it 
   network.wallSkippedMs = 60_000;
   await using limits = await client.config('limits', limitsSchema, { cache, cacheAfterMs: 1 });
   assert.deepEqual([limits.value.perSecond, limits.fromCache], [5, true]);
-  assert.ok(limits.staleMs >= 60_000);
+  assert.ok(limits.stalenessMs >= 60_000);
   const previous: number[] = [];
   limits.on('change', (change) => previous.push(change.previous.perSecond, change.value.perSecond));
   await writer.put('config/limits', '{"perSecond":6}');
@@ -37,7 +37,7 @@ test('an application starts from the cache, and switches to the cluster once it 
   network.down.clear();
   await until(() => !limits.fromCache);
   assert.deepEqual([limits.value.perSecond, previous], [6, [5, 6]]);
-  assert.ok(limits.staleMs < 60_000);
+  assert.ok(limits.stalenessMs < 60_000);
   await until(() => cache.text?.includes('6') === true);
 });
 

@@ -8,7 +8,7 @@ import { Emitter, type Unsubscribe } from '../emitter.ts';
 import { ConclaveError, timeoutError } from '../error.ts';
 import type { Entry } from '../keys/entry.ts';
 import type { KeySpace } from '../keys/key-space.ts';
-import { read } from '../keys/read.ts';
+import { list } from '../keys/list.ts';
 import type { MirrorChange } from '../mirror/change.ts';
 import { MirrorHandle } from '../mirror/mirror.ts';
 import type { View } from '../mirror/view.ts';
@@ -193,10 +193,10 @@ export class ConfigHandle<T> implements Config<T> {
   async #catchUp(deadline: Deadline): Promise<void> {
     const [first] = this.#documents as [TrackedDocument, ...TrackedDocument[]];
     for (let isCaughtUp = false; !isCaughtUp; ) {
-      const { revision } = await read(
+      const { revision } = await list(
         this.#core,
         this.#space,
-        first.spec.key,
+        { key: first.spec.key },
         toCallOptions(this.#core.environment, deadline),
       );
       isCaughtUp = await this.#waitForRevision(revision, deadline);
@@ -251,8 +251,8 @@ export class ConfigHandle<T> implements Config<T> {
     return this.#savedMs !== null;
   }
 
-  get staleMs(): number {
-    if (this.#savedMs === null) return this.#mirror.staleMs;
+  get stalenessMs(): number {
+    if (this.#savedMs === null) return this.#mirror.stalenessMs;
     return Math.max(0, this.#core.environment.clock.wallMs() - this.#savedMs);
   }
 
@@ -331,9 +331,9 @@ export class ConfigHandle<T> implements Config<T> {
   async #isSuperseded({ revision }: View): Promise<boolean> {
     for (const { spec } of this.#documents) {
       const options = { timeoutMs: Infinity, signal: this.signal };
-      const latest = await read(this.#core, this.#space, spec.key, options).catch(() => null);
+      const latest = await list(this.#core, this.#space, { key: spec.key }, options).catch(() => null);
       // The read fails when the config is closed during an outage, which must not overwrite the cache either.
-      if (latest === null || (latest.entry?.modRevision ?? 0) > revision) return true;
+      if (latest === null || (latest.entries[0]?.modRevision ?? 0) > revision) return true;
     }
     return false;
   }

@@ -26,7 +26,7 @@ test('a document is typed and live, and an invalid one leaves the last valid val
   const { value } = await change;
   assert.deepEqual(value === undefined ? null : [value.previous, value.value], [{ perSecond: 5 }, { perSecond: 7 }]);
   assert.equal(limits.value.perSecond, 7);
-  assert.ok(limits.staleMs >= 0);
+  assert.ok(limits.stalenessMs >= 0);
 });
 
 test('an instance that starts with an invalid document warns that it uses the default', async (context) => {

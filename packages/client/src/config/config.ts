@@ -73,7 +73,7 @@ export interface Config<T> extends AsyncDisposable {
    * Milliseconds since a member with a quorum last reported on the value, or `Infinity` if none has. For a cached
    * value, milliseconds since it was saved.
    */
-  readonly staleMs: number;
+  readonly stalenessMs: number;
   /** Whether `value` comes from the cache, because the cluster has not provided a valid one yet. */
   readonly fromCache: boolean;
   /** Aborts when updates stop, because this object or its client was closed. */

@@ -7,7 +7,7 @@ import type { SchemaIssue } from './standard-schema.ts';
 
 /** Lets a `Config` try the candidates of releases. Create one with `instance` from `@conclave/config`. */
 export interface Rollout {
-  /** Called by the SDK once the `Config` has its first value. */
+  /** @hidden Not public API. Called by the SDK once the `Config` has its first value. */
   attach(host: RolloutHost): RolloutGuest;
 }
 

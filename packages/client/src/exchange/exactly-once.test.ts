@@ -235,7 +235,7 @@ test('without a quorum, a mutation times out with the outcome not-applied', asyn
   await until(() => harness.cluster.member(1)?.raft.leader === null);
   const error = await client.put('k', '2', { timeoutMs: 1_500 }).catch((reason: unknown) => reason);
   assert.equal(ConclaveError.is(error, 'DEADLINE_EXCEEDED') && error.outcome, 'not-applied');
-  const { entry } = await client.read('k', { consistency: 'local' });
+  const entry = await client.get('k', { consistency: 'local' });
   assert.equal(entry?.text(), '1');
   assert.equal((await client.status()).hasQuorum, false);
   await assert.rejects(client.get('k', { timeoutMs: 300 }), { code: 'DEADLINE_EXCEEDED', outcome: 'not-applied' });

@@ -1,7 +1,7 @@
 // The keys of a scheduled job:
 //   jobs/cron/NAME         the schedule, the last handled firing and the current run
 //   jobs/runs/NAME/FIRING  the outcome of each recent run, in chronological order
-import { checkOptions } from '../argument.ts';
+import { checkOptions, integer } from '../argument.ts';
 import { type CallOptions, callRules } from '../call.ts';
 import type { Client } from '../client.ts';
 import { checkClient } from '../client-handle.ts';
@@ -23,6 +23,7 @@ import {
 import { parseSchedule, type Schedule } from './schedule.ts';
 
 export const maxScheduleBytes = 1_024;
+export const defaultKeep = 100;
 /** Keeps the deletion of old runs within the size limit of a transaction. */
 const maxDeletesPerTrim = 500;
 /** The state is padded to this size. It then does not grow when a run starts, so a full quota does not stop the job. */
@@ -120,9 +121,22 @@ export function runStep(path: string, { firing, ...outcome }: CronRun): TxnStep 
   return { put: `jobs/runs/${path}/${firing.toISOString()}`, value: JSON.stringify(outcome) };
 }
 
-/** Returns the recorded runs, newest first. Skips invalid records, so that one of them cannot hide the others. */
-export async function listRuns(client: Client, path: string, limit: number, call: CallOptions): Promise<CronRun[]> {
-  const prefix = `jobs/runs/${path}/`;
+/** Options for `listCronRuns`. */
+export interface ListCronRunsOptions extends CallOptions {
+  /** Maximum number of runs to return, at least 1. Default: 100. */
+  readonly limit?: number;
+}
+
+/** Returns the recent runs of a scheduled job on all instances, newest first. Skips invalid records. */
+export async function listCronRuns(
+  client: Client,
+  name: string,
+  options: ListCronRunsOptions = {},
+): Promise<CronRun[]> {
+  checkClient(client);
+  checkOptions(options, { ...callRules, limit: integer(1) });
+  const { limit = defaultKeep, ...call } = options;
+  const prefix = `jobs/runs/${escapeName(name)}/`;
   const { entries } = await client.list({ prefix }, { ...call, reverse: true, limit });
   return entries.flatMap((entry) => {
     try {

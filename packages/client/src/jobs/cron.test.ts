@@ -59,7 +59,7 @@ test('instances whose clocks differ run each firing once, in turn', async (conte
     }),
   );
   await until(() => ran.length >= 7);
-  await Promise.all(handles.map(async (handle) => handle.stop()));
+  await Promise.all(handles.map(async (handle) => handle.close()));
   const [first] = ran;
   assert.deepEqual(
     ran.map(({ firing }) => firing),
@@ -71,7 +71,7 @@ test('instances whose clocks differ run each firing once, in turn', async (conte
     ran.map(({ fence }) => fence).toSorted((a, b) => a - b),
   );
   assert.equal(new Set(ran.map(({ by }) => by)).size, 3, 'every instance ran the job');
-  const runs = (await handles[0]?.runs()) ?? [];
+  const runs = await listCronRuns((await harness.client()).client, 'tick');
   assert.deepEqual(
     runs.map(({ by, firing, state }) => [state, by, firing.getTime()]),
     ran.map(({ by, firing }) => ['done', by, firing]).toReversed(),
@@ -95,8 +95,8 @@ async function runCatchUp(
   const lastOf = async (): Promise<string> =>
     String((JSON.parse((await client.get('jobs/cron/hourly'))?.text() ?? '{}') as { last?: string }).last);
   await until(async () => (await lastOf()) === last.toISOString());
-  await handle.stop();
-  return { firings, last, runs: await handle.runs(), state: await lastOf() };
+  await handle.close();
+  return { firings, last, runs: await listCronRuns(client, 'hourly'), state: await lastOf() };
 }
 
 test('catchUp all runs every missed firing in order', async (context) => {
@@ -168,10 +168,10 @@ test('another instance retries a run whose instance was partitioned', async (con
   assert.deepEqual([retried.firing, retried.attempt, retried.fence > lost.fence], [last, 2, true]);
   resume();
   await until(() => errors.length > 0);
-  await until(async () => (await second.runs()).length === 1);
-  await Promise.all([first.stop(), second.stop()]);
+  await until(async () => (await listCronRuns(other, 'job')).length === 1);
+  await Promise.all([first.close(), second.close()]);
   assert.deepEqual(
-    (await second.runs()).map(({ attempt, by, state }) => [attempt, by, state]),
+    (await listCronRuns(other, 'job')).map(({ attempt, by, state }) => [attempt, by, state]),
     [[2, 'second', 'done']],
   );
 });
@@ -200,13 +200,13 @@ test('a run that throws or exceeds maxAttempts is recorded as failed, and the sc
     { catchUp: 'all', maxAttempts: 2, onRun: (run, cause) => reported.push(`${run.state} ${String(cause)}`) },
   );
   await until(() => reported.length === 2);
-  await handle.stop();
-  const errors = (await handle.runs()).map((run) => (run.state === 'failed' ? run.error : run.state));
+  await handle.close();
+  const errors = (await listCronRuns(client, 'job')).map((run) => (run.state === 'failed' ? run.error : run.state));
   assert.deepEqual(errors, ['no space', 'the job was interrupted 2 times']);
   assert.deepEqual(reported, ['failed null', 'failed Error: no space']);
 });
 
-test('stop waits for the current run, and another instance takes over', async (context) => {
+test('close waits for the current run, and another instance takes over', async (context) => {
   const harness = await Harness.start(context);
   const { client } = await harness.client();
   const { client: other } = await harness.client();
@@ -218,7 +218,7 @@ test('stop waits for the current run, and another instance takes over', async (c
     'job',
     schedule,
     async () => {
-      void handle.stop().then(() => order.push('stopped'));
+      void handle.close().then(() => order.push('stopped'));
       await client.put('half', 'way');
       order.push('ran');
     },
@@ -226,10 +226,9 @@ test('stop waits for the current run, and another instance takes over', async (c
   );
   await until(() => order.length === 2);
   assert.deepEqual(order, ['ran', 'stopped']);
-  await using next = cron(other, 'job', schedule, () => void order.push('next'), { catchUp: 'all' });
+  await using _next = cron(other, 'job', schedule, () => void order.push('next'), { catchUp: 'all' });
   await until(() => order.length === 3);
   assert.equal(order[2], 'next');
-  assert.equal(next.name, 'job');
 });
 
 test('cron throws on invalid options', async (context) => {
@@ -251,7 +250,7 @@ test('cron throws on invalid options', async (context) => {
   assert.throws(() => cron(client, 'ü'.repeat(200), everySecond, () => {}), { code: 'TOO_LARGE' });
 });
 
-test('an exception in a listener fails neither the job nor stop', async (context) => {
+test('an exception in a listener fails neither the job nor close', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client, network } = await harness.client();
   const { last, schedule } = hourly();
@@ -265,8 +264,8 @@ test('an exception in a listener fails neither the job nor stop', async (context
     },
   });
   await until(() => network.errors.length === 1);
-  await handle.stop();
-  assert.deepEqual([(await handle.runs()).map(({ state }) => state), errors], [['done'], []]);
+  await handle.close();
+  assert.deepEqual([(await listCronRuns(client, 'job')).map(({ state }) => state), errors], [['done'], []]);
   await client.put('jobs/cron/damaged', 'no state');
   const damaged = cron(client, 'damaged', schedule, () => {}, {
     onError: () => {
@@ -274,7 +273,7 @@ test('an exception in a listener fails neither the job nor stop', async (context
     },
   });
   await until(() => network.errors.length === 2);
-  await damaged.stop();
+  await damaged.close();
 });
 
 test('a firing recorded far in the future is reported, and repairCron repairs it', async (context) => {
@@ -306,7 +305,7 @@ test('a firing recorded far in the future is reported, and repairCron repairs it
   assert.equal(await repairCron(client, 'job'), false);
   assert.equal(await repairCron(client, 'unknown'), false);
   await until(() => firings.length > 0);
-  await handle.stop();
+  await handle.close();
   assert.equal(errors.length, 1);
   assert.ok((firings[0]?.getTime() ?? 0) < Date.now() + hourMs);
 });
@@ -324,14 +323,14 @@ test('inspectCron and listCronRuns show a job without registering it, and follow
   };
   const handle = cron(client, 'job', schedule, inspectSelf, { by: 'web-1', catchUp: 'all' });
   await until(async () => (await listCronRuns(client, 'job')).length > 0);
-  await handle.stop();
+  await handle.close();
   const [run] = await listCronRuns(client, 'job');
   assert.deepEqual(run?.state === 'done' && run.result, ['web-1', next.toISOString()]);
   assert.deepEqual(await inspectCron(client, 'job'), { schedule, timezone: 'UTC', last, running: null, next });
 
   const moved = cron(client, 'job', schedule, () => {}, { timezone: 'Asia/Tokyo' });
   await until(async () => (await inspectCron(client, 'job'))?.timezone === 'Asia/Tokyo');
-  await moved.stop();
+  await moved.close();
 });
 
 test('closing the client stops a waiting instance without reporting a lost lock', async (context) => {
@@ -341,7 +340,7 @@ test('closing the client stops a waiting instance without reporting a lost lock'
   const handle = cron(client, 'job', hourly().schedule, () => {}, { onError: (error) => errors.push(error) });
   await until(async () => (await inspectCron(client, 'job')) !== null);
   await client.close();
-  await handle.stop();
+  await handle.close();
   assert.deepEqual(errors, []);
 });
 
@@ -377,7 +376,7 @@ test('a changed schedule catches up only on the firings that the old one also na
       const { last } = ((await client.get('jobs/cron/job'))?.json() ?? {}) as { last?: string };
       return firings.length > expected.length || last?.startsWith('2027-01-04T12') === true;
     });
-    await handle.stop();
+    await handle.close();
     assert.deepEqual(firings, expected, `from ${before} to ${schedule}`);
   }
 });
@@ -395,7 +394,7 @@ test('while two schedules run side by side, each firing that they share runs onc
     cron(client, 'job', schedule, work, { catchUp: 'all' }),
   );
   await until(() => seconds.some((second) => second >= 20));
-  await Promise.all(handles.map(async (handle) => handle.stop()));
+  await Promise.all(handles.map(async (handle) => handle.close()));
   assert.deepEqual(
     seconds.filter((second) => second % 4 === 0),
     [4, 8, 12, 16, 20],
@@ -411,8 +410,8 @@ test('by default, a firing still runs if the waiting instance crashed just befor
   first.network.cutOff();
   await using handle = cron(second.client, 'job', '0 12 * * *', () => {});
   await until(async () => (await inspectCron(second.client, 'job'))?.next?.getUTCDate() === 5);
-  await handle.stop();
-  assert.equal((await handle.runs()).length, 1);
+  await handle.close();
+  assert.equal((await listCronRuns(second.client, 'job')).length, 1);
 });
 
 test('an instance whose clock is far behind does not keep the job from the others', async (context) => {
@@ -448,8 +447,8 @@ test('graceMs 0 does not skip a firing because its timer was a moment late', asy
   await recordMissed(client, 'job', '0 12 * * *', now(client), 1);
   await using handle = cron(client, 'job', '0 12 * * *', () => {}, { graceMs: 0 });
   await until(async () => (await client.get('jobs/cron/job'))?.version !== 1);
-  await handle.stop();
-  assert.equal((await handle.runs()).length, 1);
+  await handle.close();
+  assert.equal((await listCronRuns(client, 'job')).length, 1);
 });
 
 test('JobNotStartedError uses up no attempt of a firing', async (context) => {
@@ -461,14 +460,14 @@ test('JobNotStartedError uses up no attempt of a firing', async (context) => {
   const declineTwice = (): void => {
     if (++calls <= 2) throw new JobNotStartedError('not ready');
   };
-  await using handle = cron(client, 'job', schedule, declineTwice, {
+  await using _handle = cron(client, 'job', schedule, declineTwice, {
     catchUp: 'all',
     maxAttempts: 1,
     onError: () => {},
   });
-  await until(async () => (await handle.runs()).length > 0);
+  await until(async () => (await listCronRuns(client, 'job')).length > 0);
   assert.deepEqual(
-    (await handle.runs()).map(({ attempt, state }) => [state, attempt]),
+    (await listCronRuns(client, 'job')).map(({ attempt, state }) => [state, attempt]),
     [['done', 1]],
   );
 });
@@ -500,8 +499,8 @@ test('whatever is stored in its keys, a job runs again after repairCron', async 
       onError: (error) => seen.push(error),
     });
     await until(() => seen.length > 0);
-    await handle.stop();
+    await handle.close();
     assert.equal(seen[0], 'done 2027-01-04', label);
-    assert.equal((await handle.runs())[0]?.state, 'done', label);
+    assert.equal((await listCronRuns(client, 'job'))[0]?.state, 'done', label);
   }
 });

@@ -1,6 +1,6 @@
 import { callback, check, checkOptions, integer, milliseconds, oneOf, type Rules, shortText } from '../argument.ts';
 import { bounds } from '../bounds.ts';
-import { type CallOptions, callRules, onAbort, sleep } from '../call.ts';
+import { onAbort, sleep } from '../call.ts';
 import type { Client } from '../client.ts';
 import { checkClient, getCore } from '../client-handle.ts';
 import { ConclaveError } from '../error.ts';
@@ -8,7 +8,7 @@ import type { Lock } from '../lock/handle.ts';
 import {
   type CronRun,
   type CronState,
-  listRuns,
+  defaultKeep,
   maxScheduleBytes,
   readState,
   runStep,
@@ -29,17 +29,6 @@ import {
 } from './run.ts';
 import { findFiring, parseSchedule, type Schedule } from './schedule.ts';
 
-export type { CronRun } from './cron-state.ts';
-
-/** How to handle firings that were missed because no instance was up or an earlier run was still in progress. */
-export type CatchUp =
-  /** Skip them. */
-  | 'none'
-  /** Run only the most recent one. */
-  | 'latest'
-  /** Run each of them in order. */
-  | 'all';
-
 /** The argument of a scheduled job function. */
 export interface CronContext extends JobContext {
   /** The scheduled time of this run. It is the same on every instance and attempt. */
@@ -48,8 +37,8 @@ export interface CronContext extends JobContext {
 
 /** Options for `cron`. */
 export interface CronOptions {
-  /** Which missed firings to run: `none`, the `latest` or `all`. Default: `none`. */
-  readonly catchUp?: CatchUp;
+  /** Which firings to run that were missed, because no instance was up or a run was in progress. Default: `none`. */
+  readonly catchUp?: 'none' | 'latest' | 'all';
   /** IANA time zone of the schedule. Default: `UTC`, regardless of the machine's time zone. */
   readonly timezone?: string;
   /**
@@ -73,29 +62,19 @@ export interface CronOptions {
   readonly onError?: (error: unknown) => void;
 }
 
-/** Options for `listCronRuns` and `CronHandle.runs`. */
-export interface ListCronRunsOptions extends CallOptions {
-  /** Maximum number of runs to return, at least 1. Default: 100. */
-  readonly limit?: number;
-}
-
 /** This instance's registration for a scheduled job. */
 export interface CronHandle extends AsyncDisposable {
-  readonly name: string;
-  /** Returns the recent runs of all instances, newest first. */
-  runs(options?: ListCronRunsOptions): Promise<CronRun[]>;
   /**
    * Stops scheduling on this instance, and waits until its current run has finished and is recorded. The job itself
    * must therefore not await it. Never rejects.
    */
-  stop(): Promise<void>;
+  close(): Promise<void>;
 }
 
 /** A recorded firing further in the future than this indicates a wrong clock. */
 const maxAheadMs = 60_000;
 /** The default `graceMs` exceeds the TTL by this much. */
 const graceMarginMs = 10_000;
-const defaultKeep = 100;
 const maxKeep = 1_000;
 /** Timers fire late, so a run that starts within its second is on time whatever `graceMs` is. */
 const minGraceMs = 1_000;
@@ -133,22 +112,9 @@ const cronRules: Rules<CronOptions> = {
   onRun: callback,
   onError: callback,
 };
-const runsRules: Rules<ListCronRunsOptions> = { ...callRules, limit: integer(1) };
-
-/** Returns the recent runs of a scheduled job on all instances, newest first. */
-export async function listCronRuns(
-  client: Client,
-  name: string,
-  options: ListCronRunsOptions = {},
-): Promise<CronRun[]> {
-  checkClient(client);
-  checkOptions(options, runsRules);
-  const { limit = defaultKeep, ...call } = options;
-  return listRuns(client, escapeName(name), limit, call);
-}
 
 class CronInstance implements CronHandle {
-  readonly name: string;
+  readonly #name: string;
   readonly #client: Client;
   readonly #schedule: Schedule;
   readonly #run: (context: CronContext) => unknown;
@@ -166,7 +132,7 @@ class CronInstance implements CronHandle {
     options: CronOptions,
   ) {
     this.#client = client;
-    this.name = name;
+    this.#name = name;
     this.#schedule = schedule;
     this.#run = run;
     this.#options = options;
@@ -176,17 +142,13 @@ class CronInstance implements CronHandle {
     this.#stopped = this.#runLoop().finally(stopListening);
   }
 
-  async runs(options: ListCronRunsOptions = {}): Promise<CronRun[]> {
-    return listCronRuns(this.#client, this.name, options);
-  }
-
-  async stop(): Promise<void> {
+  async close(): Promise<void> {
     this.#stopping.abort();
     await this.#stopped;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.stop();
+    await this.close();
   }
 
   get #isStopping(): boolean {
@@ -212,7 +174,7 @@ class CronInstance implements CronHandle {
   }
 
   #report(error: unknown, where: string): void {
-    getCore(this.#client).environment.report(error, `cron ${this.name}: ${where}`);
+    getCore(this.#client).environment.report(error, `cron ${this.#name}: ${where}`);
   }
 
   /** An exception from a listener must not fail the job or this instance. */
@@ -282,7 +244,7 @@ class CronInstance implements CronHandle {
     const isAhead = until.getTime() - currentTime.getTime() > maxAheadMs;
     if (isAhead && !this.#hasReportedAhead) {
       const message =
-        `cron ${this.name}: paused until ${until.toISOString()}, because the job has already run up to that time. ` +
+        `cron ${this.#name}: paused until ${until.toISOString()}, because the job has already run up to that time. ` +
         `This instance's clock says ${currentTime.toISOString()}. If that is right, another clock was ahead: ` +
         'fix it, then call repairCron()';
       this.#handleError(new ConclaveError('UNAVAILABLE', message));
@@ -316,8 +278,8 @@ class CronInstance implements CronHandle {
   async #execute(lock: Lock, state: CronState, firing: Date): Promise<void> {
     const { keep = defaultKeep, onRun } = this.#options;
     const { cause, outcome } = await executeRun(this.#client, {
-      name: this.name,
-      label: `cron ${this.name}`,
+      name: this.#name,
+      label: `cron ${this.#name}`,
       lock,
       options: this.#options,
       interrupted: state.running,
@@ -339,7 +301,7 @@ class CronInstance implements CronHandle {
     } catch (error) {
       if (!ConclaveError.is(error) || !['LIMIT_EXCEEDED', 'PERMISSION_DENIED'].includes(error.code)) throw error;
       await this.#record(lock, handled);
-      const message = `cron ${this.name}: the run of ${run.firing.toISOString()} is missing from the history`;
+      const message = `cron ${this.#name}: the run of ${run.firing.toISOString()} is missing from the history`;
       this.#handleError(new ConclaveError(error.code, `${message}: ${error.message}`, { cause: error }));
     }
     return run;

@@ -27,7 +27,7 @@ async function runThreeFirings(client: Client, refuse: () => Promise<unknown>): 
     { onError: (error) => errors.push(error) },
   );
   await until(() => attempts.length === 3);
-  await handle.stop();
+  await handle.close();
   assert.deepEqual(attempts, [1, 1, 1]);
   return errors.join();
 }
@@ -42,7 +42,7 @@ test('a scheduled job starts and continues at a full byte quota', async (context
   const { client } = await (await Harness.start(context, 1)).client();
   const idle = cron(client, 'job', '* * * * * *', () => {});
   await until(async () => (await client.get('jobs/cron/job')) !== null);
-  await idle.stop();
+  await idle.close();
   await fillByteQuota(client);
   assert.match(await runThreeFirings(client, async () => {}), /missing from the history: .* bytes/);
 });

@@ -29,15 +29,6 @@ export const readRules: Rules<ReadOptions> = {
 };
 const getRules: Rules<ReadOptions & ReadSinceOptions> = { ...readRules, ifModifiedSince: revisionNumber };
 
-/** The result of `Client.read`. */
-export interface ReadResult {
-  readonly entry: Entry | null;
-  /** The revision that was read. */
-  readonly revision: Revision;
-  /** How stale a local read may be, in milliseconds. `null` for a linearizable read. */
-  readonly stalenessMs: number | null;
-}
-
 /** Copies field by field, which is four times faster than spreading defaults and overrides. */
 export function rangeOperation(range: KeyRange, overrides: Partial<Omit<Range, 'type' | 'range'>> = {}): Range {
   return {
@@ -65,11 +56,4 @@ export async function get(
   const { result } = await core.query(`get ${formatKey(key)}`, operation, options);
   const [entry] = result.entries;
   return since !== null && entry?.value === null ? 'unchanged' : toEntryOrNull(entry, space);
-}
-
-export async function read(core: ClientCore, space: KeySpace, key: Key, options: ReadOptions): Promise<ReadResult> {
-  checkOptions(options, readRules);
-  const operation = rangeOperation({ key: space.key(key), end: null }, { revision: options.revision ?? null });
-  const { result, stalenessMs } = await core.query(`get ${formatKey(key)}`, operation, options);
-  return { entry: toEntryOrNull(result.entries[0], space), revision: result.revision, stalenessMs };
 }

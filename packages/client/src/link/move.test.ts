@@ -40,7 +40,10 @@ test('a busy client moves to the leader, and its calls, watches and locks do not
   const states: string[] = [];
   client.on('state', (state) => states.push(state));
   const seen: number[] = [];
-  const watch = client.watch('k', (batch) => void seen.push(batch.revision), { progressMs: null });
+  const watch = client.watch('k', { progressMs: null });
+  void (async () => {
+    for await (const { revision } of watch) seen.push(revision);
+  })();
   const session = await client.session({ ttlMs: 1_000 });
   session.on('state', (state) => states.push(state));
   const lock = await client.lock('held', { session });
@@ -240,7 +243,7 @@ test('after a leadership transfer, clients arrive one by one', async (context) =
   const { cluster } = harness;
   const endpoints = [cluster.endpoints[(cluster.leader ?? 0) - 1] as string];
   const all = await Promise.all(Array.from({ length: 40 }, async () => harness.client({ endpoints })));
-  const { leader } = await transferLeader((await harness.client({ endpoints })).client);
+  const leader = await transferLeader((await harness.client({ endpoints })).client);
   const arrived = (): number => all.filter(({ client }) => connectedMember(client) === leader).length;
   const work = Promise.all(all.map(async ({ client }) => keepBusy(harness, client, 1_200)));
   await until(() => arrived() > 0);

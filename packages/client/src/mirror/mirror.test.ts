@@ -258,10 +258,10 @@ test('reports from a member without a quorum do not make a mirror fresh', async 
   const { client: latecomer } = await harness.client({ endpoints: ['ws://m1:1'] });
   const late = await latecomer.mirror('k');
   for (let ms = 5_000; ms < 30_000; ms += 500) {
-    assert.ok(mirror.staleMs > ms, `staleMs is ${mirror.staleMs}, expected more than ${ms}`);
-    assert.equal(late.staleMs, Number.POSITIVE_INFINITY);
+    assert.ok(mirror.stalenessMs > ms, `stalenessMs is ${mirror.stalenessMs}, expected more than ${ms}`);
+    assert.equal(late.stalenessMs, Number.POSITIVE_INFINITY);
     await harness.sleep(500);
   }
   for (const id of [2, 3]) cluster.rejoin(id);
-  await until(() => mirror.staleMs < 5_000 && late.staleMs < 5_000);
+  await until(() => mirror.stalenessMs < 5_000 && late.stalenessMs < 5_000);
 });

@@ -41,7 +41,7 @@ export interface Mirror extends MirrorView, AsyncDisposable {
   /** Estimated memory use, counted against `maxBytes`. Actual use can double during a resync after a compaction. */
   readonly bytes: number;
   /** Milliseconds since a member with a quorum last reported on the keys. `Infinity` if none has. */
-  readonly staleMs: number;
+  readonly stalenessMs: number;
   /** Aborts when updates stop, because the mirror or its client was closed or `maxBytes` was exceeded. */
   readonly signal: AbortSignal;
   /** Returns an immutable snapshot of the current state, without copying it. */
@@ -152,7 +152,7 @@ export class MirrorHandle implements Mirror {
     return this.view().entries.bytes;
   }
 
-  get staleMs(): number {
+  get stalenessMs(): number {
     const { environment, livenessProbe } = this.#core;
     return Math.max(0, environment.clock.nowMs() - Math.min(this.#watcher.lastUpdateMs, livenessProbe.trustedUntilMs));
   }

@@ -10,8 +10,10 @@ import { expiryAdvice, LocalLease } from './local-lease.ts';
 /** A transaction condition that is true only while a lock is held under this fence. Create one with `lock.guard()`. */
 export interface Guard {
   readonly target: 'lock';
-  readonly name: LockName;
   readonly fence: Fence;
+  /** @hidden Not public API. */
+  readonly name: LockName;
+  /** @hidden Not public API. */
   readonly holder: LockRequestId;
 }
 

@@ -8,7 +8,7 @@ import type { SessionIdentity } from './identity.ts';
 import type { SessionEvents, SessionState } from './liveness.ts';
 
 /** Options for `Client.session`. */
-export interface SessionCallOptions extends CallOptions {
+export interface SessionOptions extends CallOptions {
   /** Minimum time in milliseconds that the session survives without a keepalive, 1,000 to 300,000. Default: 15,000. */
   readonly ttlMs?: number;
   /**
@@ -61,9 +61,9 @@ export const metadataRule: Rule = {
   },
 };
 
-const openRules: Rules<SessionCallOptions> = { ...callRules, ttlMs: ttlRule, metadata: metadataRule };
+const openRules: Rules<SessionOptions> = { ...callRules, ttlMs: ttlRule, metadata: metadataRule };
 
-export async function openSession(core: ClientCore, options: SessionCallOptions): Promise<Session> {
+export async function openSession(core: ClientCore, options: SessionOptions): Promise<Session> {
   checkOptions(options, openRules);
   core.checkDeadlines();
   const deadline = toDeadline(core.environment, options);

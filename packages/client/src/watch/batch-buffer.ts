@@ -22,8 +22,6 @@ export class BatchBuffer {
   #queuedReaders: Reader[] = [];
   #bytes = 0;
   #end: { readonly error: unknown } | null = null;
-  /** Called when a batch or the end becomes available. */
-  #listener: (() => void) | null = null;
   readonly #onConsumed: (bytes: number) => void;
 
   /** `onConsumed` receives the size of each batch that the application reads. */
@@ -47,16 +45,21 @@ export class BatchBuffer {
     if (batch.type === 'progress' && this.#batches.at(-1)?.batch.type === 'progress') this.#batches.pop();
     this.#batches.push({ batch, bytes });
     this.#bytes += bytes;
-    this.#listener?.();
   }
 
   /** Not `async`, which would add promises for every watch and event. */
   next(): Promise<IteratorResult<WatchBatch, void>> {
-    try {
-      const ready = this.#poll();
-      if (ready !== null) return Promise.resolve(ready);
-    } catch (error) {
-      return Promise.reject(error);
+    const first = this.#batches.shift();
+    if (first !== undefined) {
+      this.#bytes -= first.bytes;
+      this.#onConsumed(first.bytes);
+      return Promise.resolve({ done: false, value: first.batch });
+    }
+    if (this.#end !== null) {
+      // The final error is thrown once.
+      const { error } = this.#end;
+      this.#end = { error: undefined };
+      return error === undefined ? Promise.resolve({ done: true, value: undefined }) : Promise.reject(error);
     }
     return new Promise((resolve, reject) => {
       if (this.#resolve === null) {
@@ -65,45 +68,6 @@ export class BatchBuffer {
       } else {
         this.#queuedReaders.push({ resolve, reject });
       }
-    });
-  }
-
-  /** Returns the next result, or `null` if there is none yet. Throws the final error once, and then reports the end. */
-  #poll(): IteratorResult<WatchBatch, void> | null {
-    const first = this.#batches.shift();
-    if (first !== undefined) {
-      this.#bytes -= first.bytes;
-      this.#onConsumed(first.bytes);
-      return { done: false, value: first.batch };
-    }
-    if (this.#end === null) return null;
-    const { error } = this.#end;
-    this.#end = { error: undefined };
-    if (error === undefined) return { done: true, value: undefined };
-    throw error;
-  }
-
-  /**
-   * Passes each batch to `handle`, one at a time, until the watch ends or `handle` throws. A synchronous handler needs
-   * no promise per batch, which is the main cost when thousands of watches share a key.
-   */
-  forEach(handle: (batch: WatchBatch) => void | Promise<void>): Promise<void> {
-    return new Promise((resolve, reject) => {
-      const drain = (): void => {
-        // Stop listening while `handle` runs, so that calls never overlap.
-        this.#listener = null;
-        try {
-          for (let next = this.#poll(); next !== null; next = this.#poll()) {
-            if (next.done === true) return resolve();
-            const pending = handle(next.value);
-            if (pending !== undefined) return void Promise.resolve(pending).then(drain, reject);
-          }
-          this.#listener = drain;
-        } catch (error) {
-          reject(error);
-        }
-      };
-      drain();
     });
   }
 
@@ -118,7 +82,6 @@ export class BatchBuffer {
     if (error === undefined) resolve?.({ done: true, value: undefined });
     else reject?.(error);
     for (const reader of queued) reader.resolve({ done: true, value: undefined });
-    this.#listener?.();
   }
 
   /** Drops the buffered batches and ends the stream without an error. */

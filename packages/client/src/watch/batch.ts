@@ -45,7 +45,7 @@ export interface EventsBatch<E extends KeyEntry = Entry> {
   /** The writer's `author` and `reason`, or `null` if not set. */
   readonly author: string | null;
   readonly reason: string | null;
-  /** The leader's wall-clock time of the write, in milliseconds since the Unix epoch. */
+  /** The leader's wall-clock time of the write. */
   readonly time: Date;
 }
 

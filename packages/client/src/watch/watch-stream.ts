@@ -231,7 +231,6 @@ export class WatchStream {
     } else if (this.#snapshot !== null) {
       this.#snapshot.first = false;
     }
-    // Deliver last, because a handler may run synchronously and read the position.
     this.buffer.add({ type: 'snapshot', revision, entries, first, last, reason }, bytes);
   }
 

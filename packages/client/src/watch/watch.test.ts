@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
 import { compact } from '../admin.ts';
 import { ConclaveError } from '../error.ts';
-import type { SnapshotBatch, WatchBatch } from './batch.ts';
+import type { SnapshotBatch } from './batch.ts';
 
 test('a watch has no gaps or duplicates while members die and connections are cut', async (context) => {
   const harness = await Harness.start(context);
@@ -178,37 +178,14 @@ test('leaving the loop, calling close() or aborting the signal ends the watch on
   await until(() => watches() === 0);
 });
 
-test('handler calls never overlap, and an exception ends the watch', async (context) => {
-  const harness = await Harness.start(context);
-  const { client } = await harness.client();
-  let activeCalls = 0;
-  const values: string[] = [];
-  const run = client.watch(
-    'k',
-    async (batch: WatchBatch) => {
-      assert.equal(++activeCalls, 1);
-      if (batch.type === 'events') for (const event of batch.events) values.push(event.key);
-      await client.get('k');
-      activeCalls--;
-      if (values.length === 3) throw new Error('three are enough');
-    },
-    { from: 1 },
-  );
-  for (let n = 0; n < 5; n++) await client.put('k', `${n}`);
-  await assert.rejects(run.done, /three are enough/);
-  await using quiet = client.watch('other', () => {});
-  await quiet.close();
-  await quiet.done;
-});
-
 test('reads are never older than what the client has seen, on any member', async (context) => {
   const harness = await Harness.start(context);
   const { client, network } = await harness.client();
   for (let n = 0; n < 20; n++) {
     await client.put('k', `${n}`);
     network.current?.cut();
-    const { entry, stalenessMs } = await client.read('k', { consistency: 'local' });
-    assert.equal(entry?.text(), `${n}`);
+    const { entries, stalenessMs } = await client.list({ key: 'k' }, { consistency: 'local' });
+    assert.equal(entries[0]?.text(), `${n}`);
     assert.notEqual(stalenessMs, null);
   }
 });

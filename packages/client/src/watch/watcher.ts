@@ -49,7 +49,7 @@ export interface WatchOptions {
    * 1 MiB.
    */
   readonly maxBufferedBytes?: number;
-  /** Ends the watch: the iteration throws CANCELLED. */
+  /** Ends the watch: the iteration throws `CANCELLED`. */
   readonly signal?: AbortSignal;
 }
 
@@ -73,24 +73,11 @@ const watchRules: Rules<WatchOptions> = {
 export interface Watcher<E extends KeyEntry = Entry> extends AsyncIterable<WatchBatch<E>>, AsyncDisposable {
   /** Waits for the next batch. `done` is true once the watch is closed. */
   next(): Promise<IteratorResult<WatchBatch<E>, void>>;
-  /** The last revision received, including unread batches. 0 if there is none yet. */
-  readonly lastRevision: Revision;
-  /** Bytes received and not yet read. */
+  /** @hidden Not public API. Bytes received and not yet read. */
   readonly bufferedBytes: number;
-  /**
-   * Requests a progress batch as soon as the watch reaches `revision`, without waiting for `progressMs`. Default: the
-   * newest revision that this client has read or written.
-   */
+  /** @hidden Not public API. Requests a progress batch at `revision`, by default the newest one seen. */
   requestProgress(revision?: Revision): void;
   /** Ends the watch and drops unread batches. Safe to call more than once. */
-  close(): Promise<void>;
-}
-
-/** A running watch that delivers its batches to a handler. */
-export interface WatchRun extends AsyncDisposable {
-  /** Resolves when the watch is closed. Rejects if the handler throws or the watch fails. */
-  readonly done: Promise<void>;
-  /** Ends the watch. Await `done` to wait for a handler that is still running. */
   close(): Promise<void>;
 }
 
@@ -151,10 +138,6 @@ export class WatchHandle implements Watcher {
     this.#stopListening = onAbort(signal, () => stream.fail(canceledError(signal, 'watch')));
   }
 
-  get lastRevision(): Revision {
-    return this.#stream.position ?? 0;
-  }
-
   get bufferedBytes(): number {
     return this.#stream.buffer.bytes;
   }
@@ -171,14 +154,6 @@ export class WatchHandle implements Watcher {
 
   next(): Promise<IteratorResult<WatchBatch, void>> {
     return this.#stream.buffer.next();
-  }
-
-  run(handle: (batch: WatchBatch) => void | Promise<void>): WatchRun {
-    const close = (): Promise<void> => this.close();
-    const done = this.#stream.buffer.forEach(handle).finally(() => void close());
-    // Awaiting `done` is optional, so prevent an unhandled rejection.
-    done.catch(() => {});
-    return { done, close, [Symbol.asyncDispose]: close };
   }
 
   [Symbol.asyncIterator](): AsyncIterator<WatchBatch, void, void> {

@@ -43,7 +43,7 @@ function writeFiles(directory: string, files: Readonly<Record<string, string | P
 }
 
 async function currentRevision(): Promise<number> {
-  return (await client.read('any')).revision;
+  return (await client.list('any')).revision;
 }
 
 test('export, a new cluster and apply give equal documents and policies, and then no changes', async () => {
@@ -70,7 +70,7 @@ test('export, a new cluster and apply give equal documents and policies, and the
   // The order of a policy's fields does not matter.
   writeFiles('copy', { 'policies/exact.json': { rollout, approval: 'r', schema: { type: 'object' } } });
   assert.deepEqual(await run('apply copy', 0, second.environment), { code: 0, stdout: 'no changes', stderr: '' });
-  assert.equal((await other.read('any')).revision, revision);
+  assert.equal((await other.list('any')).revision, revision);
 });
 
 test('export refuses names that are unsafe as paths before it writes anything', async () => {

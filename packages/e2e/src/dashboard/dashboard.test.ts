@@ -314,21 +314,21 @@ test('Jobs: shows the schedule, failures and instances, also in a namespace', op
     return { invoices: 12 };
   };
   await using billing = cron(worker, 'billing/eu', '* * * * * *', bill, { by: 'web-1' });
-  await using report = cron(worker, 'report', '0 0 29 2 *', () => {});
+  await using _report = cron(worker, 'report', '0 0 29 2 *', () => {});
   await once(worker, 'migrations/17', () => 'three tables');
   await client.put('jobs/cron/damaged', 'not a record');
   await open('#/jobs');
   const row = (name: string): Locator => page.getByRole('row').filter({ hasText: name });
-  await expectText(row(billing.name), /[1-3] of the last \d+ runs failed/);
-  await expectText(row(report.name), /^in \d+ /);
+  await expectText(row('billing/eu'), /[1-3] of the last \d+ runs failed/);
+  await expectText(row('report'), /^in \d+ /);
   await expectText(row('damaged'), 'Unreadable');
   await checkAppearance(page, 'jobs');
-  await row(billing.name).click();
-  const panel = page.getByRole('region', { name: billing.name });
+  await row('billing/eu').click();
+  const panel = page.getByRole('region', { name: 'billing/eu' });
   await expectText(panel, 'the payment provider timed out');
   await expectText(panel, 'web-1');
   await checkAppearance(page, 'job');
-  await billing.stop();
+  await billing.close();
   await expectText(panel, 'No instances');
   await button('One-time').click();
   await expectText(row('migrations/17'), 'Succeeded');
@@ -339,7 +339,7 @@ test('Jobs: shows the schedule, failures and instances, also in a namespace', op
   await using nested = cron(worker.namespace('acme/prod/'), 'restock', '0 0 29 2 *', () => {});
   await button('Scheduled').click();
   await expectText(row('acme/prod/restock'), 'Not run yet');
-  await nested.stop();
+  await nested.close();
   await expectText(row('acme/prod/restock'), 'No instances');
 });
 

@@ -42,7 +42,8 @@ test('a deposed leader that resumes serves no stale read and expires no live lea
   };
   const read = async (index: number): Promise<void> => {
     const get = async (): Promise<{ value: string | null; rev: number }> => {
-      const { entry, revision } = await reader.read('k');
+      const { entries, revision } = await reader.list({ key: 'k' });
+      const [entry = null] = entries;
       return { value: entry?.text() ?? null, rev: revision };
     };
     await recorder.client(`reader ${index}`).record('get', 'k', {}, get, isNotApplied);

@@ -294,7 +294,7 @@ test('Jest works with the documented configuration, and without it the error nam
   const cache = `--cacheDirectory=${join(directory.path, 'jest-cache')}`;
   const bare = createApp('jest-bare', 'commonjs', { 'bare.test.js': `require('@conclave/client');` });
   assert.throws(() => run(tool('jest'), [cache], bare), /Jest must transform it: set transform and transformIgnore/);
-  const files = { ...testFiles('@jest/globals'), ...readNamedSamples('packages/client/README.md') };
+  const files = { ...testFiles('@jest/globals'), ...readNamedSamples('docs/reference/sdk.md') };
   run(tool('jest'), [cache], createApp('jest', 'commonjs', files));
 });
 

@@ -32,7 +32,8 @@ export function isNotApplied(error: unknown): boolean {
 export function sdkStore(client: Client): KeyStore {
   return {
     async get(key, timeoutMs) {
-      const { entry, revision } = await client.read(key, { timeoutMs });
+      const { entries, revision } = await client.list({ key }, { timeoutMs });
+      const [entry = null] = entries;
       return { value: entry?.text() ?? null, rev: revision };
     },
 

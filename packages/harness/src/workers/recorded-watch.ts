@@ -22,12 +22,14 @@ export class RecordedWatch {
     this.#recorder = recorder;
     this.name = name;
     recorder.append({ op: 'watch', watch: name, prefix, start_rev: 1 });
-    const run = client.watch({ prefix }, (batch) => this.#record(batch), { from: 1, progressMs: 500 });
-    this.#done = run.done;
+    const watcher = client.watch({ prefix }, { from: 1, progressMs: 500 });
+    this.#done = (async () => {
+      for await (const batch of watcher) this.#record(batch);
+    })();
     // `end` reports this error. A test that never calls `end` has already failed.
     this.#done.catch(() => {});
     this.#close = async () => {
-      await run.close();
+      await watcher.close();
       await client.close();
     };
   }

@@ -204,7 +204,8 @@ export class Workload implements MemberObserver {
   ): Promise<CallResult | null> {
     const key = this.#randomKey();
     const invoke = async (sdk: Client, callOptions: object): Promise<CallResult> => {
-      const { entry, revision } = await sdk.read(key, { ...callOptions, consistency });
+      const { entries, revision } = await sdk.list({ key }, { ...callOptions, consistency });
+      const [entry = null] = entries;
       return { revision, wrote: false, items: itemsOf([entry]) };
     };
     return this.#world.calls.make(client, { action: { type: 'get', key }, consistency, value: null }, invoke, options);

@@ -32,7 +32,6 @@ test('every read of a compacted revision reports the oldest readable revision', 
     list: async () => client.list({ all: true }, { revision: 1 }),
     pages: async () => drain(client.list({ all: true }, { revision: 1 })),
     watch: async () => drain(client.watch({ all: true }, { from: 1 })),
-    handler: async () => client.watch({ all: true }, () => {}, { from: 1 }).done,
     diff: async () => diffDocument(client, 'd', { from: 1 }),
     rollback: async () => rollBack(client, 'd', { to: 1 }),
   };

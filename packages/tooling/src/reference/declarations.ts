@@ -1,47 +1,158 @@
-// Reads the exports of an entry point from the .d.ts files that tsc emits. TypeScript 7 has no JavaScript API, but its
-// output is regular enough to parse line by line.
+// Reads the API of an entry point from the .d.ts files that tsc emits. TypeScript 7 has no JavaScript API, but its
+// output is regular enough to parse line by line. API Extractor brings an older compiler that can read these files, but
+// it takes several seconds per entry point, and prints the protocol's schemas instead of the types that they stand for.
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import * as protocol from '@conclave/protocol';
+import { definitions } from '@conclave/protocol/testing/definitions.ts';
 import { root } from '../workspace/packages.ts';
 
 export interface Declaration {
   readonly name: string;
+  readonly file: string;
   /** `true` for a function, class or constant, and `false` for a type. */
   readonly isValue: boolean;
   /** Doc comment without its delimiters. */
   readonly comment: string;
-  /** Source text without private members. */
+  /** Source text without members that are private or tagged `@hidden`. */
   readonly text: string;
 }
 
+/** The declarations of a .d.ts file, and the names that it takes from other files of the workspace. */
+interface Module {
+  readonly declarations: readonly Declaration[];
+  readonly bindings: readonly Binding[];
+}
+
+/** One name of an `import` or `export … from` statement. `export *` has the name `*`. */
+interface Binding {
+  readonly isExport: boolean;
+  readonly name: string;
+  readonly original: string;
+  readonly file: string;
+}
+
+const protocolFolder = join(root, 'packages/protocol/');
+const modules = new Map<string, Module>();
+
 /** Returns the exported declarations of a .d.ts file, following re-exports. */
-export function exportsOf(entry: string): readonly Declaration[] {
-  const text = readFileSync(entry, 'utf8');
-  const statements = [...text.matchAll(/^export (?:type )?\{(?<names>[^}]*)\} from '(?<from>[^']+)';/gm)];
-  const named = statements.flatMap(({ groups }) => {
-    const file = fileOf(groups?.['from'] ?? '', entry);
-    const byName = new Map(exportsOf(file).map((declaration) => [declaration.name, declaration]));
-    const names = (groups?.['names'] ?? '').split(',').map((name) => name.replace(/^\s*type /, '').trim());
-    return names.filter(Boolean).map((name) => {
-      const declaration = byName.get(name);
-      if (declaration === undefined) throw new Error(`${entry}: ${name} is not declared in ${file}`);
-      return declaration;
+export function exportsOf(file: string): readonly Declaration[] {
+  const { bindings, declarations } = moduleOf(file);
+  const reexported = bindings
+    .filter(({ isExport }) => isExport)
+    .flatMap((binding) => {
+      if (binding.name === '*') return exportsOf(binding.file);
+      const found = binding.name === binding.original ? resolveExport(binding.file, binding.name) : [];
+      if (found.length === 0) throw new Error(`${file}: ${binding.name} is not declared in ${binding.file}`);
+      return found;
     });
+  return [...declarations.filter(({ text }) => text.startsWith('export ')), ...reexported];
+}
+
+/** Returns the other declarations that those in `roots` refer to, directly or not. Does not enter those in `known`. */
+export function reachedFrom(roots: readonly Declaration[], known: ReadonlySet<Declaration>): readonly Declaration[] {
+  const reached = new Set(roots);
+  // The set grows while the loop runs.
+  for (const declaration of reached) {
+    for (const other of referencesOf(declaration)) if (!known.has(other)) reached.add(other);
+  }
+  return [...reached].slice(roots.length);
+}
+
+/**
+ * Returns the text of a declaration. The SDK shares numbers and sets of names with the wire protocol, and these are
+ * spelled out. It must not share a structure, or a new field on the wire would become public API.
+ */
+export function textOf({ file, name, text }: Declaration): string {
+  const source = file.startsWith(protocolFolder) ? /typeof (\w+)/.exec(text)?.[1] : undefined;
+  if (source === undefined) return text;
+  const shape = definitions.find((definition) => definition.name === source)?.schema.shape;
+  if (shape?.kind === 'integer') return `export type ${name} = number;`;
+  if (shape !== undefined && shape.kind !== 'choice') throw new Error(`${name} of the wire protocol is in the API`);
+  const values = shape?.numbers ?? (protocol as Readonly<Record<string, unknown>>)[source];
+  const names = Array.isArray(values) ? (values as string[]) : Object.keys(values as object);
+  return `export type ${name} =\n${names.map((one) => `  | '${one}'`).join('\n')};`;
+}
+
+export function withoutComments(text: string): string {
+  return text.replaceAll(/^ *\/\*\*(?:(?!\*\/)[^])*\*\/\n/gm, '');
+}
+
+/** Matches a type, a namespace, a value after `typeof`, or an inline import. Strings match without a name. */
+const reference = /(?:import\(["'](?<from>[^"']+)["']\)\.|typeof |\b(?=[A-Z]|\w+\.[A-Z]))(?<name>\w+)|'[^']*'|"[^"]*"/g;
+
+function referencesOf({ file, text }: Declaration): readonly Declaration[] {
+  if (file.startsWith(protocolFolder)) return [];
+  return [...withoutComments(text).matchAll(reference)].flatMap(({ groups: { from, name } = {} }) => {
+    const source = from === undefined ? file : fileOf(from, file);
+    return source === null || name === undefined ? [] : resolve(source, name);
   });
-  const starExports = [...text.matchAll(/^export (?:type )?\* from '(?<from>[^']+)';/gm)];
-  const reexported = starExports.flatMap(({ groups }) => exportsOf(fileOf(groups?.['from'] ?? '', entry)));
-  return [...declarationsOf(text), ...named, ...reexported];
 }
 
-function fileOf(specifier: string, importer: string): string {
-  const packageName = /^@conclave\/(?<name>[\w-]+)$/.exec(specifier)?.groups?.['name'];
-  if (packageName !== undefined) return join(root, 'packages', packageName, 'dist/index.d.ts');
-  return join(dirname(importer), specifier.replace(/\.ts$/, '.d.ts'));
+/** Returns what a name means in a file: several declarations for overloads, none if it is not from the workspace. */
+function resolve(file: string, name: string, { bindings, declarations } = moduleOf(file)): readonly Declaration[] {
+  const local = declarations.filter((declaration) => declaration.name === name);
+  if (local.length > 0) return local;
+  const named = bindings.find((binding) => binding.name === name);
+  if (named?.original === '*') throw new Error(`${file}: cannot follow the namespace ${name}`);
+  if (named !== undefined) return resolveExport(named.file, named.original);
+  return bindings.filter((binding) => binding.name === '*').flatMap((binding) => resolveExport(binding.file, name));
 }
 
-const head = /^export (?:declare )?(?:abstract )?(?<kind>interface|type|class|function|const) (?<name>\w+)/;
+function resolveExport(file: string, name: string): readonly Declaration[] {
+  const { bindings, declarations } = moduleOf(file);
+  const exported = declarations.filter(({ text }) => text.startsWith('export '));
+  return resolve(file, name, { bindings: bindings.filter(({ isExport }) => isExport), declarations: exported });
+}
 
-function declarationsOf(text: string): readonly Declaration[] {
+function moduleOf(file: string): Module {
+  let module = modules.get(file);
+  if (module === undefined) {
+    const text = readFileSync(file, 'utf8');
+    module = { declarations: declarationsOf(file, text), bindings: bindingsOf(file, text) };
+    modules.set(file, module);
+  }
+  return module;
+}
+
+function bindingsOf(importer: string, text: string): readonly Binding[] {
+  const statements = text.matchAll(/^(import|export) (?:type )?(.*) from ['"]([^'"]+)['"];/gm);
+  return [...statements].flatMap(([statement, keyword, names = '', specifier = '']) => {
+    const file = fileOf(specifier, importer);
+    const isExport = keyword === 'export';
+    if (file === null && !isExport) return [];
+    if (file === null) throw new Error(`${importer}: cannot follow ${statement}`);
+    return [...names.matchAll(/(?:type )?(\w+|\*)(?: as (\w+))?/g)].map(([, original = '', name = original]) => ({
+      isExport,
+      name,
+      original,
+      file,
+    }));
+  });
+}
+
+/** Returns the .d.ts file of a module, or `null` if it is not in the workspace. */
+function fileOf(specifier: string, importer: string): string | null {
+  if (specifier.startsWith('.')) return join(dirname(importer), specifier.replace(/\.[jt]s$/, '.d.ts'));
+  return specifier.startsWith('@conclave/') ? declarationFile(specifier) : null;
+}
+
+/** Returns the .d.ts file of an entry point, such as `@conclave/client/admin`. */
+export function declarationFile(specifier: string): string {
+  const [, name = '', ...path] = specifier.split('/');
+  const folder = join(root, 'packages', name);
+  const { exports } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as {
+    readonly exports: Readonly<Record<string, Readonly<Record<string, string>>>>;
+  };
+  const source = exports[['.', ...path].join('/')]?.['conclave-source'];
+  if (source === undefined) throw new Error(`${specifier} is not an entry point`);
+  return join(folder, source.replace('src', 'dist').replace(/\.ts$/, '.d.ts'));
+}
+
+const head = /^(?:export )?(?:declare )?(?:abstract )?(?<kind>interface|type|class|function|const) (?<name>\w+)/;
+const hiddenMember = /^ *(?:#private;|\/\*\* @hidden .*\*\/\n.*;)\n/gm;
+
+function declarationsOf(file: string, text: string): readonly Declaration[] {
   const declarations: Declaration[] = [];
   const lines = text.split('\n');
   let comment: string[] = [];
@@ -56,12 +167,15 @@ function declarationsOf(text: string): readonly Declaration[] {
     const { kind = '', name = '' } = head.exec(line)?.groups ?? {};
     if (name !== '') {
       const end = endOf(lines, i, kind);
-      const body = lines.slice(i, end + 1).filter((bodyLine) => bodyLine.trim() !== '#private;');
       const isValue = kind !== 'interface' && kind !== 'type';
-      const code = body.map(reindent).join('\n');
+      const code = lines
+        .slice(i, end + 1)
+        .map(reindent)
+        .join('\n')
+        .replaceAll(hiddenMember, '');
       // A protocol type is followed by its schema, a constant of the same name that is not public.
       const isSchema = kind === 'const' && declarations.at(-1)?.name === name;
-      if (!isSchema) declarations.push({ name, isValue, comment: stripDelimiters(comment), text: code });
+      if (!isSchema) declarations.push({ name, file, isValue, comment: stripDelimiters(comment), text: code });
       i = end;
     }
     comment = [];

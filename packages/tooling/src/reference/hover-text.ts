@@ -11,8 +11,8 @@ const statedRange = /(?:\d|KiB|second)[\s*]+to\b|at least \d/;
 /** Lists the functions, methods and options of a declaration that lack a doc comment or do not state their default. */
 export function missingHoverText({ comment, isValue, name, text }: Declaration): string[] {
   const problems = isValue && comment === '' ? [`${name}: no doc comment`] : [];
-  // The comment of a union describes its alternatives.
-  if (text.startsWith('export type')) return problems;
+  // The comment of a union describes its alternatives. A provider inherits the comments of OpenFeature's interface.
+  if (/^(?:export )?type | implements Provider /.test(text)) return problems;
   const isOptions = name.endsWith('Options') || text.startsWith('export declare function');
   for (const { groups = {} } of text.matchAll(member)) {
     const isOptional = groups['optional'] !== undefined;

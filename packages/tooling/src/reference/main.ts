@@ -1,8 +1,7 @@
-// `npm run reference`: writes docs/reference/sdk and docs/reference/cli.md. The declarations must be built.
-import { mkdirSync, writeFileSync } from 'node:fs';
+// `npm run reference`: writes the API report and the SDK and CLI reference. The declarations must be built.
+import { writeFileSync } from 'node:fs';
 import { commandLineFile, commandLinePage } from './command-line.ts';
-import { type EntryName, entries, fileOf, folder, pageOf } from './reference.ts';
+import { sdkFiles } from './reference.ts';
 
-mkdirSync(folder, { recursive: true });
-for (const entry of Object.keys(entries) as EntryName[]) writeFileSync(fileOf(entry), pageOf(entry));
+for (const [path, text] of sdkFiles()) writeFileSync(path, text);
 writeFileSync(commandLineFile, await commandLinePage());

@@ -1,41 +1,39 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { before, test } from 'node:test';
-import { root } from '../workspace/packages.ts';
+import { root, workspacePackages } from '../workspace/packages.ts';
 import { commandLineFile, commandLinePage } from './command-line.ts';
 import { missingHoverText } from './hover-text.ts';
-import { declarationsOf, type EntryName, entries, fileOf, folder, pageOf } from './reference.ts';
+import { apiOf, entries, folder, sdkFiles } from './reference.ts';
 
-before(() =>
-  execFileSync(join(root, 'node_modules/.bin/tsc'), ['-b', 'packages/config', 'packages/react', 'packages/testing'], {
-    cwd: root,
-  }),
-);
+const published = workspacePackages().filter(({ manifest }) => manifest.private !== true);
 
-for (const entry of Object.keys(entries) as EntryName[]) {
-  test(`docs/reference/sdk matches the exports of the entry point ${entry}`, () => {
-    const page = readFileSync(fileOf(entry), 'utf8');
-    assert.equal(page, pageOf(entry), 'the API has changed. If that is intended, run npm run reference');
-  });
-}
-
-test('every public function, method and option has hover text, and every option states its default and range', () => {
-  assert.deepEqual((Object.keys(entries) as EntryName[]).flatMap(declarationsOf).flatMap(missingHoverText), []);
+before(() => {
+  const projects = published.filter(({ name }) => name !== 'cli').map(({ name }) => `packages/${name}`);
+  execFileSync(join(root, 'node_modules/.bin/tsc'), ['-b', ...projects], { cwd: root });
 });
 
-test('every public entry of the client has its page, and no page is left over', () => {
-  const { exports } = JSON.parse(readFileSync(join(root, 'packages/client/package.json'), 'utf8')) as {
-    readonly exports: object;
-  };
-  const notForUsers = new Set(['./package.json', './internal', './internal/node', './*.ts']);
-  const offered = Object.keys(exports).filter((path) => !notForUsers.has(path));
-  assert.deepEqual(
-    ['config', 'react', 'testing', ...offered.map((path) => (path === '.' ? 'index' : path.slice(2)))].toSorted(),
-    Object.keys(entries).toSorted(),
-  );
-  assert.equal(readdirSync(folder).length, Object.keys(entries).length);
+test('api-report.md and docs/reference/sdk match the public API', () => {
+  const stale = [...sdkFiles()].filter(([path, text]) => readFileSync(path, 'utf8') !== text);
+  const paths = stale.map(([path]) => relative(root, path));
+  assert.deepEqual(paths, [], `${paths.join(' and ')} must be regenerated: run npm run reference, and review the diff`);
+});
+
+test('every public function, method and option has hover text, and every option states its default and range', () => {
+  const declarations = Object.keys(entries)
+    .map(apiOf)
+    .flatMap(({ exported, reached }) => [...exported, ...reached]);
+  assert.deepEqual(declarations.flatMap(missingHoverText), []);
+});
+
+test('every public entry point has its page, and no page is left over', () => {
+  const offered = published
+    .flatMap(({ manifest, name }) => Object.keys(manifest.exports ?? {}).map((path) => name + path.slice(1)))
+    .filter((entry) => !/^cli\/|\/(?:internal\b|package\.json|\*)/.test(entry));
+  assert.deepEqual(offered.toSorted(), Object.keys(entries).toSorted());
+  assert.equal(readdirSync(folder).length, offered.length);
 });
 
 test('docs/reference/cli.md matches the help of every command', async () => {

@@ -24,6 +24,8 @@ export interface WorkspacePackage {
   readonly name: string;
   readonly manifest: {
     readonly name: string;
+    readonly private?: boolean;
+    readonly exports?: object;
     readonly dependencies?: Readonly<Record<string, string>>;
     readonly devDependencies?: Readonly<Record<string, string>>;
     readonly peerDependencies?: Readonly<Record<string, string>>;

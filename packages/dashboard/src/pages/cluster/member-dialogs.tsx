@@ -22,7 +22,7 @@ export function MemberDialog({ action, member, onClose }: MemberDialogProps): JS
   const { id, name } = member;
   if (action === 'lead') {
     const transfer = async (): Promise<void> => {
-      const { leader } = await transferLeader(client, id);
+      const leader = await transferLeader(client, id);
       notify(`Member ${leader} is now the leader.`);
       refreshNow();
     };

@@ -42,10 +42,13 @@ export function useEntry(name: string | null): LiveEntry | undefined {
         setLive({ entry, author: batch.author, reason: batch.reason, time: batch.time });
       }
     };
-    const run = client.watch(parseKey(name), handleBatch, { initial: 'snapshot', onCompacted: 'resync' });
+    const watcher = client.watch(parseKey(name), { initial: 'snapshot', onCompacted: 'resync' });
+    const follow = async (): Promise<void> => {
+      for await (const batch of watcher) handleBatch(batch);
+    };
     // If the permission is revoked, the page replaces this panel.
-    run.done.catch(() => {});
-    return () => void run.close();
+    follow().catch(() => {});
+    return () => void watcher.close();
   }, []);
   return live;
 }
