@@ -281,9 +281,6 @@ importers:
 
   packages/bench:
     dependencies:
-      '@conclave/cli':
-        specifier: workspace:*
-        version: link:../cli
       '@conclave/client':
         specifier: workspace:*
         version: link:../client

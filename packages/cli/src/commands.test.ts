@@ -99,8 +99,6 @@ const sharedMeanings: Readonly<Record<string, string>> = {
   '--to': 'target revision',
   '--ttl': 'time to live',
   '--wait': 'return only when the change has taken effect',
-  '--keys': '',
-  '--connections': '',
 };
 
 test('a flag has one meaning and one kind of value in all commands', async () => {
@@ -211,8 +209,6 @@ test('commands about access reject a bad line before they connect', async () => 
 test('a flag of another subcommand is a usage error', async () => {
   for (const [line, flags] of Object.entries({
     'token list': '--reason=why --now',
-    'bench get': '--verify',
-    'bench lock': '--keys=5 --value-bytes=5',
     'cluster inspect': '--reason=why --base64 --history-age=1s',
     'config get flags': '--reason=why --limit=1',
     'data verify dir': '--committed-only',

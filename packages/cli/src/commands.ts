@@ -41,7 +41,6 @@ const loaders: Readonly<Record<string, () => Promise<Command>>> = {
   'import-etcd': async () => (await import('./commands/import-etcd.ts')).importEtcd,
   compact: async () => (await import('./commands/compact.ts')).compact,
   data: async () => (await import('./commands/data.ts')).data,
-  bench: async () => (await import('./commands/bench.ts')).bench,
   completion: async () => (await import('./commands/completion.ts')).completion(loadProgram),
   version: async () => version,
   help: async () => help,

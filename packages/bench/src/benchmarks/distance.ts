@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import { defaultConnections, runLoad } from '@conclave/cli/load';
 import { connect } from '@conclave/client';
 import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { formatMarkdownTable, formatNumber, formatVerdict } from '../harness/format.ts';
+import { defaultConnections, runLoad } from '../harness/load-generator.ts';
 import { RunDirectory } from '../harness/machine.ts';
 
 const oneWayDelaysMs = [1, 10, 50];

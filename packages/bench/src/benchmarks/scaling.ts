@@ -1,11 +1,11 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { defaultConnections } from '@conclave/cli/load';
 import { CostModel, type Predicted, type PutCost, perSecondDedicated, perSecondShared } from '../harness/cost-model.ts';
 import { DevCluster } from '../harness/dev-cluster.ts';
 import { formatMarkdownTable, formatNumber, formatVerdict } from '../harness/format.ts';
 import { loadConclave, warmUp } from '../harness/load.ts';
+import { defaultConnections } from '../harness/load-generator.ts';
 import { RunDirectory } from '../harness/machine.ts';
 import { ticksPerSecond } from '../harness/process-usage.ts';
 import { median } from '../harness/statistics.ts';

@@ -1,9 +1,9 @@
-import { defaultConnections } from '@conclave/cli/load';
 import { measureHandovers } from '../benchmarks/contend.ts';
 import { measureFanOut } from '../benchmarks/fan-out.ts';
 import type { DevCluster } from '../harness/dev-cluster.ts';
 import { formatNumber } from '../harness/format.ts';
 import { loadConclave, prefilledKeys, type RunResult, type RunSize, type Task } from '../harness/load.ts';
+import { defaultConnections } from '../harness/load-generator.ts';
 import type { EtcdCluster } from './etcd-cluster.ts';
 import type { EtcdLoad } from './etcd-load.ts';
 import { measureKeepalives } from './keepalives.ts';

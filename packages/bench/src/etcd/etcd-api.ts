@@ -2,10 +2,10 @@
 // gRPC server on node:http2, so it shows the best result that this client and this transport allow on this machine.
 import { cpus } from 'node:os';
 import { join } from 'node:path';
-import { defaultConnections } from '@conclave/cli/load';
 import { DevCluster } from '../harness/dev-cluster.ts';
 import { formatMarkdownTable, formatNumber, formatVerdict } from '../harness/format.ts';
 import { jitSeconds, type RunResult, type RunSize } from '../harness/load.ts';
+import { defaultConnections } from '../harness/load-generator.ts';
 import { CannotRunError, RunDirectory } from '../harness/machine.ts';
 import { RunningProcess } from '../harness/running-process.ts';
 import { sum } from '../harness/statistics.ts';

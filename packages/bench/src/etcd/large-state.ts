@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defaultConnections } from '@conclave/cli/load';
 import { restartAll } from '../benchmarks/restart.ts';
 import { fill, filledPrefix } from '../harness/dataset.ts';
 import { formatNumber } from '../harness/format.ts';
+import { defaultConnections } from '../harness/load-generator.ts';
 import { type Memory, readMemory } from '../harness/process-usage.ts';
 import { conclave, ServerCluster } from '../harness/server-cluster.ts';
 import { backgroundOutstanding, measurePutImpact, retainedThroughput } from '../harness/steady-puts.ts';

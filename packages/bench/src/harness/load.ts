@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type LoadReport, runLoad } from '@conclave/cli/load';
 import type { DevCluster } from './dev-cluster.ts';
+import { type LoadReport, runLoad } from './load-generator.ts';
 import { trackUsage, type Usage } from './process-usage.ts';
 import { sum } from './statistics.ts';
 

@@ -1,19 +1,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type LoadReport, runLoad } from '@conclave/cli/load';
 import { formatNumber } from './format.ts';
+import { type LoadReport, runLoad } from './load-generator.ts';
 import { trackCpuPercent } from './process-usage.ts';
 import type { ServerCluster } from './server-cluster.ts';
 import { sum } from './statistics.ts';
 
 const maxSeconds = 3_600;
-const progressMs = 100;
 
 /** A closed-loop background load whose throughput can be sampled over any interval. */
 class SteadyPuts implements AsyncDisposable {
   readonly #stopping = new AbortController();
   readonly #report: Promise<LoadReport>;
-  /** The latest progress report, up to `progressMs` old. */
-  #progress = { operations: 0, elapsedMs: 0 };
+  #operations = 0;
 
   constructor(endpoints: readonly string[], outstanding: number) {
     this.#report = runLoad({
@@ -23,10 +21,7 @@ class SteadyPuts implements AsyncDisposable {
       seconds: maxSeconds,
       keep: true,
       signal: this.#stopping.signal,
-      progressMs,
-      onProgress: ({ elapsedMs, operations, phase }) => {
-        if (phase === 'warm-up' || phase === 'measure') this.#progress = { operations, elapsedMs };
-      },
+      onOperation: () => this.#operations++,
     });
     // stop() reports the error.
     this.#report.catch(() => {});
@@ -34,11 +29,9 @@ class SteadyPuts implements AsyncDisposable {
 
   /** Returns the puts per second while `work` is pending. */
   async rateDuring(work: Promise<unknown>): Promise<number> {
-    const before = this.#progress;
+    const [before, startMs] = [this.#operations, performance.now()];
     await work;
-    // Wait for a progress report that covers the end of the work.
-    await sleep(progressMs);
-    return ((this.#progress.operations - before.operations) / (this.#progress.elapsedMs - before.elapsedMs)) * 1_000;
+    return ((this.#operations - before) / (performance.now() - startMs)) * 1_000;
   }
 
   /** Rejects if the load failed. */
