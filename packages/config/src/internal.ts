@@ -20,6 +20,6 @@ export {
   type Step,
   selects,
 } from './records.ts';
-export type { ReleasedDocument } from './releases.ts';
+export { type ReleasedDocument, undoRelease } from './releases.ts';
 export { isAt, keyOf, readReleased, readStored, recordsUnchanged } from './stored-document.ts';
 export { type ReleaseChange, rolledBack, toReason, transition } from './transition.ts';

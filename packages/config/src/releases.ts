@@ -43,7 +43,7 @@ export async function approveRelease(client: Client, name: string, options: Appr
 }
 
 /** Withdraws the open release of a document, or undoes its completed one, in all documents of the release. */
-export async function rollBackRelease(
+export async function undoRelease(
   client: Client,
   name: string,
   ifRevision: Revision | undefined,

@@ -16,7 +16,7 @@ import { compareBytes } from '@conclave/protocol';
 import { replaceDocument, type SetOptions } from './documents.ts';
 import { listDocumentHistory } from './history.ts';
 import { isOpen, policyKey, type ReleaseState, releaseKey } from './records.ts';
-import { rollBackRelease } from './releases.ts';
+import { undoRelease } from './releases.ts';
 import { keyOf, readStored, type StoredDocument } from './stored-document.ts';
 
 /** Options for `rollBack`. `force` requires `to`. */
@@ -68,8 +68,8 @@ export async function rollBack(client: Client, name: string, options: RollbackOp
   if (force && to === undefined) throw new ConclaveError('INVALID_ARGUMENT', 'force requires the option to');
   const key = keyOf(client, name);
   const stored = await readIfAllowed(client, key, call);
-  const undoRelease = async (revision: Revision | undefined): Promise<RollbackResult> => {
-    const result = await rollBackRelease(client, name, revision, call);
+  const undo = async (revision: Revision | undefined): Promise<RollbackResult> => {
+    const result = await undoRelease(client, name, revision, call);
     return result.ok ? { ...result, changed: true, proposed: false, restored: null } : result;
   };
   if (
@@ -80,7 +80,7 @@ export async function rollBack(client: Client, name: string, options: RollbackOp
   ) {
     if (ifRevision === undefined && (await isUnderWay(client, name, stored, call)))
       throw new ConclaveError('NOT_FOUND', `a release is already rolling ${key} back`);
-    return undoRelease(ifRevision);
+    return undo(ifRevision);
   }
   const current = await client.get(documentKey(name), call);
   if (ifRevision !== undefined && ifRevision !== (current?.modRevision ?? 0)) return { ok: false };
@@ -93,7 +93,7 @@ export async function rollBack(client: Client, name: string, options: RollbackOp
   if (to !== undefined && !force && current !== null && isSame(current, old)) {
     // The document has this value, but an open release is about to replace it.
     if (stored !== null && isOpen(stored.release) && stored.release?.text !== stored.text)
-      return undoRelease(stored.revisions.release);
+      return undo(stored.revisions.release);
     return { ok: true, revision: current.modRevision, changed: false, proposed: false, ...restoration };
   }
   const reason = emergencyReason(`rollback to revision ${old.modRevision}`, call.reason);

@@ -5,10 +5,10 @@ import {
   deleteDocument,
   inspectRelease,
   type Policy,
-  rollBack,
   setDocuments,
   updatePolicy,
 } from '@conclave/config';
+import { undoRelease } from '@conclave/config/internal';
 import type { Random } from '@conclave/member/testing';
 import { Violation } from '../../violation.ts';
 import { setRoles } from '../access/rules-admin.ts';
@@ -204,7 +204,8 @@ export class People implements MemberObserver {
   async #rollBack({ name, options, sdk }: Call): Promise<boolean> {
     const { history, random } = this.#world;
     if (history.document(name).record?.state !== 'completed' && random.chance(0.8)) return false;
-    return (await rollBack(sdk, name, options)).ok;
+    // `rollBack` could propose an earlier value again, but the invariants identify a candidate by its text.
+    return (await undoRelease(sdk, name, undefined, options)).ok;
   }
 
   async #forge({ client, name, options, sdk }: Call): Promise<boolean> {

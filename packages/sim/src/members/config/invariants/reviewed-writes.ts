@@ -22,7 +22,7 @@ export class ReviewedWrites implements ConfigObserver {
   }
 
   onRevision({ documents, reason: logged, revision }: LoggedRevision): void {
-    const reason = logged?.replace(/^(?:rollback(?: to revision \d+)?|forced): /, '');
+    const reason = logged?.replace(/^(?:rollback|forced): /, '');
     if (documents.length === 0 || reason?.startsWith(callPrefix) !== true) return;
     const first = this.#revisions.get(reason);
     assertInvariant(first === undefined, this.name, () => `${reason} was applied at ${first} and at ${revision}`);
