@@ -10,7 +10,12 @@ export interface SidebarItem {
 }
 
 /** Pages whose URL starts with one of these have the contributors' sidebar, and are left out of the search. */
-export const contributorPaths: readonly string[] = ['/docs/internals/', '/docs/decisions/', '/packages/', '/CONTRIBUTING'];
+export const contributorPaths: readonly string[] = [
+  '/docs/internals/',
+  '/docs/decisions/',
+  '/packages/',
+  '/CONTRIBUTING',
+];
 
 /** Returns the sidebar for each URL prefix. */
 export function sidebarsOf(pages: Pages): Record<string, SidebarItem[]> {
