@@ -15,6 +15,17 @@ import { root } from '@conclave/tooling/workspace';
 const base = '/conclave/';
 const buildTimeoutMs = 280_000;
 const vueLookalike = 'A Promise<T> of {{ name }} or {{{ for { id }';
+/** Searches of a reader in a hurry, and the page that answers each. */
+const firstResults = {
+  corrupt: 'operations/runbooks/data-lost',
+  'environment variables': 'reference/environment',
+  Unleash: 'guides/flags',
+  'disk full': 'operations/runbooks/disk-low',
+  'restore backup': 'operations/disaster',
+  'lost admin token': 'operations/security',
+  'add a member': 'operations/upgrading',
+  'stuck lock': 'guides/locks',
+};
 const contentTypes: Record<string, string> = {
   '.html': 'text/html',
   '.js': 'text/javascript',
@@ -87,11 +98,17 @@ test('the site', { skip: requires('chromium') }, async (t) => {
     assert.doesNotMatch(requests.join(), /mermaid/);
   });
 
-  await t.test('finds a section outside docs', async () => {
+  await t.test('lists the right page first in a search, and no page for contributors', async () => {
     await page.getByRole('button', { name: 'Search' }).click();
-    await page.getByRole('searchbox').fill('adding a command');
-    await page.locator('.VPLocalSearchBox .result[href*="packages/cli"]').first().click();
-    await page.waitForURL(`${site}packages/cli/#adding-a-command`);
+    const results = page.locator('.VPLocalSearchBox .results');
+    for (const [query, path] of Object.entries(firstResults)) {
+      await page.getByRole('searchbox').fill('');
+      await results.locator('.result').first().waitFor({ state: 'detached' });
+      await page.getByRole('searchbox').fill(query);
+      const href = await results.locator('.result').first().getAttribute('href');
+      assert.equal(href?.split('#')[0], `${base}docs/${path}`, query);
+      assert.equal(await results.locator('[href*="/internals/"], [href*="/decisions/"]').count(), 0, query);
+    }
   });
 
   await t.test('draws a diagram, and again in the dark theme', async () => {

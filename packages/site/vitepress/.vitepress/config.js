@@ -29,8 +29,16 @@ export default defineConfig({
       provider: 'local',
       options: {
         detailedView: true,
-        // Without this, a search for "lock" lists reference entries and not the guide.
-        miniSearch: { searchOptions: { boostDocument: (id) => (/\/docs\/(guides|operations)\//.test(id) ? 3 : 1) } },
+        miniSearch: {
+          searchOptions: {
+            // Otherwise "a" matches every word that starts with it, and "lock" matches "clock".
+            prefix: (term) => term.length > 2,
+            fuzzy: (term) => term.length > 5 && 0.2,
+            // Guides rank above the reference, and the top of a page above its sections.
+            boostDocument: (id, _term, { titles }) =>
+              (/\/docs\/(guides|operations|limitations)/.test(id) ? 3 : 1) * (titles.length === 0 ? 1.5 : 1),
+          },
+        },
         // The index needs no syntax highlighting, which is slow.
         _render(text, env, md) {
           if (site.contributorPaths.some((path) => `/${env.relativePath}`.startsWith(path))) return '';
