@@ -562,9 +562,6 @@ importers:
       '@conclave/state-machine':
         specifier: workspace:*
         version: link:../state-machine
-      '@conclave/testing':
-        specifier: workspace:*
-        version: link:../testing
       '@conclave/tooling':
         specifier: workspace:*
         version: link:../tooling
