@@ -86,16 +86,7 @@ export const bounds = {
   maxCachedProofs: 64,
 } as const;
 
-// The browser bundle does not use the following objects, so bundlers can omit them.
-
-export const handshakeBounds = {
-  /** Concurrent TLS handshakes with one URL, for all clients of a Node.js process together. */
-  maxHandshakesPerUrl: 64,
-  /** Pause in those handshakes after the URL has refused a connection while others were waiting. */
-  refusedPauseMs: 500,
-  /** A waiting handshake loses its priority if its session has less time left than this. */
-  minResumeMs: 500,
-} as const;
+// The browser bundle does not use the following object, so bundlers can omit it.
 
 export const statsBounds = {
   /** Unread updates that `watchStats` buffers. One arrives every second. */

@@ -141,8 +141,7 @@ export async function createClient(environment: Environment, options: ConnectOpt
   // The environment's token is for the environment's cluster, so other endpoints do not receive it.
   const { credentials = options.endpoints === undefined ? defaultCredentials() : undefined } = options;
   const trust = parseTrust(options.ca);
-  const openSocket: OpenSocket = (url, events) =>
-    environment.openSocket(url, events, trust, core.sessions.earliestDeadlineMs);
+  const openSocket: OpenSocket = (url, events) => environment.openSocket(url, events, trust);
   const core = new ClientCore(
     { ...environment, openSocket, report, tracer, warn },
     { endpoints, author, credentials, identity, metadata, preferLeader, waitForReady },

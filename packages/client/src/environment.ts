@@ -37,8 +37,6 @@ export interface Socket {
   send(frame: Uint8Array): void;
   /** Closes the socket. No events follow. */
   close(): void;
-  /** Returns how long the socket has waited for other sockets of this process before it began to connect. */
-  queuedMs?(): number;
 }
 
 /** The certificate authorities that one client trusts, as PEM text. Its TLS sessions are cached under this object. */
@@ -46,11 +44,8 @@ export interface Trust {
   readonly ca?: string | undefined;
 }
 
-/**
- * Opens a WebSocket. Never throws: an invalid URL is reported through `closed`. `deadlineMs` is the monotonic time at
- * which the client loses a session unless it has connected.
- */
-export type OpenSocket = (url: string, events: SocketEvents, trust?: Trust, deadlineMs?: number) => Socket;
+/** Opens a WebSocket. Never throws: an invalid URL is reported through `closed`. */
+export type OpenSocket = (url: string, events: SocketEvents, trust?: Trust) => Socket;
 
 export interface Environment {
   readonly clock: Clock;

@@ -3,16 +3,10 @@ import { subprotocol, wireLimits } from '@conclave/protocol';
 import { loadWs } from '#ws';
 import type { OpenSocket, Socket, SocketEvents, Trust } from './environment.ts';
 import { isConfidential } from './link/credentials.ts';
-import { limitHandshakes } from './link/handshake-limit.ts';
 import { explainTlsError, openTransport, unixScheme } from './transport.node.ts';
 
-const openInTurn = limitHandshakes(openNow);
-
 /** Uses `ws`, because Node.js 20 has no global WebSocket. */
-export const openSocket: OpenSocket = (url, events, trust, deadlineMs) =>
-  url.startsWith('wss:') ? openInTurn(url, events, trust, deadlineMs) : openNow(url, events, trust);
-
-function openNow(url: string, events: SocketEvents, trust: Trust = {}): Socket {
+export const openSocket: OpenSocket = (url, events, trust = {}) => {
   try {
     return open(url, events, trust);
   } catch (error) {
@@ -20,7 +14,7 @@ function openNow(url: string, events: SocketEvents, trust: Trust = {}): Socket {
     queueMicrotask(() => events.closed(reason, true));
     return { send: () => {}, close: () => {} };
   }
-}
+};
 
 function open(url: string, events: SocketEvents, trust: Trust): Socket {
   const { WebSocket } = loadWs();

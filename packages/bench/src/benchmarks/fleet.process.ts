@@ -1,11 +1,14 @@
 // A part of the fleet. The only argument is a `GroupOptions` as JSON. Responds to each message with a `GroupState`.
-import { type Client, connect, type Lock, type StandardSchema } from '@conclave/client';
+import type { Client, Lock, StandardSchema } from '@conclave/client';
+import { createClient, realEnvironment } from '@conclave/client/internal';
 import { monotonicMs } from '../harness/monotonic-clock.ts';
 import type { GroupOptions, GroupState } from './fleet-clients.ts';
+import { limitHandshakes } from './fleet-handshakes.ts';
 
 const concurrency = 16;
 const timeoutMs = 120_000;
 const anything: StandardSchema = { '~standard': { version: 1, vendor: 'bench', validate: (value) => ({ value }) } };
+const environment = { ...realEnvironment, openSocket: limitHandshakes(realEnvironment.openSocket) };
 
 const { access, count, document, ttlMs } = JSON.parse(process.argv[2] ?? '') as GroupOptions;
 const instances: { readonly client: Client; lock: Lock | null }[] = [];
@@ -29,7 +32,7 @@ async function hold(instance: (typeof instances)[number], lockName: string, wait
 
 async function startEvery(first: number): Promise<void> {
   for (let index = first; index < count; index += concurrency) {
-    const client = await connect({ ...access, timeoutMs, onError: () => {} });
+    const client = await createClient(environment, { ...access, timeoutMs, onError: () => {} });
     const instance = { client, lock: null };
     await hold(instance, `fleet/${process.pid}-${index}`, timeoutMs);
     const config = await client.config(document, anything, { timeoutMs });

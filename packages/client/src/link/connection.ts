@@ -76,10 +76,6 @@ export class Connection {
     });
   }
 
-  get queuedMs(): number {
-    return this.#socket.queuedMs?.() ?? 0;
-  }
-
   send(message: Uint8Array): void {
     if (this.#state === 'open') this.#writer.add(message);
   }

@@ -8,7 +8,7 @@ import { CredentialSource } from './credentials.ts';
 import { Link } from './link.ts';
 
 /** How an address behaves. A number is the delay in milliseconds until the socket opens, followed by a welcome. */
-type Behavior = number | 'queued' | 'silent' | 'refused' | 'forbidden' | 'never welcomes';
+type Behavior = number | 'silent' | 'refused' | 'forbidden' | 'never welcomes';
 
 interface Dialed {
   readonly url: string;
@@ -131,7 +131,6 @@ class Scenario {
     if (behavior === 'never welcomes') emit(() => events.opened(), 1);
     if (typeof behavior === 'number') emit(() => events.opened(), behavior);
     return {
-      queuedMs: () => (behavior === 'queued' ? this.nowMs - dialed.atMs : 0),
       send: () => {
         dialed.hasSent = true;
         if (typeof behavior === 'number')
@@ -330,15 +329,6 @@ test('the client moves on from a member that sends no welcome', () => {
   );
   scenario.connected();
   assert.equal(scenario.current?.url, 'ws://m2');
-});
-
-test('an attempt keeps its place behind other clients of the process, while other addresses are tried', () => {
-  const scenario = new Scenario({ 'ws://m1': 'queued', 'ws://m2': 'queued' }, { configured: ['ws://m1', 'ws://m2'] });
-  scenario.advance(20_000);
-  assert.deepEqual(
-    scenario.dialed.map(({ isClosed }) => isClosed),
-    [false, false],
-  );
 });
 
 test('a rejection is reported only if every address rejects the client permanently', () => {

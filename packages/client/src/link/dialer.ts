@@ -9,11 +9,6 @@ interface Attempt {
   readonly isDoubtful: boolean;
 }
 
-/** Returns how long the address has had to respond. Waiting for other clients of this process does not count. */
-function dialingMs({ connection, startedMs }: Attempt, nowMs: number): number {
-  return nowMs - startedMs - connection.queuedMs;
-}
-
 export interface DialerOptions {
   /** Opens a connection. The caller must forward its events to `opened`, `welcomed` and `failed`. */
   readonly connect: (url: string) => Connection;
@@ -128,10 +123,7 @@ export class Dialer {
   }
 
   /** Schedules the next attempt, unless one is already due earlier. */
-  #schedule(minDelayMs: number): void {
-    // A long queue means that this process is short of CPU time, and frequent retries would take more of it.
-    const queuedMs = Math.max(0, ...this.#pending.map(({ connection }) => connection.queuedMs));
-    const delayMs = Math.max(minDelayMs, Math.min(2 * queuedMs, bounds.backoffCapMs));
+  #schedule(delayMs: number): void {
     const { clock, timers } = this.#environment;
     const dueMs = clock.nowMs() + delayMs;
     if (this.#timer !== null && this.#dueMs <= dueMs) return;
@@ -169,7 +161,7 @@ export class Dialer {
   #isBusy(url: string, nowMs: number, isFull: boolean): boolean {
     const [first, ...others] = this.#pending.filter(({ connection }) => connection.url === url);
     if (first === undefined) return false;
-    const isSilent = dialingMs(first, nowMs) >= bounds.silentAttemptMs;
+    const isSilent = nowMs - first.startedMs >= bounds.silentAttemptMs;
     return isFull || others.length > 0 || !isSilent || !this.#endpoints.hasWorked(url);
   }
 
@@ -182,7 +174,7 @@ export class Dialer {
 
   /** Marks silent addresses as failed, but keeps their attempts open until `maxWelcomeMs`. */
   #checkSilentAttempts(nowMs: number): void {
-    const isExpired = (attempt: Attempt): boolean => dialingMs(attempt, nowMs) >= bounds.maxWelcomeMs;
+    const isExpired = ({ startedMs }: Attempt): boolean => nowMs - startedMs >= bounds.maxWelcomeMs;
     for (const attempt of this.#pending) {
       const silentMs = nowMs - attempt.startedMs;
       if (isExpired(attempt)) this.#giveUp(attempt, nowMs);

@@ -50,13 +50,6 @@ export class Sessions implements LinkListener {
     return [...this.#sessions].flatMap(({ liveness }) => [...liveness.holds]);
   }
 
-  /** When the next session expires unless it is renewed. Infinite if there is none. */
-  get earliestDeadlineMs(): number {
-    let atMs = Number.POSITIVE_INFINITY;
-    for (const { liveness } of this.#sessions) if (!liveness.hasEnded) atMs = Math.min(atMs, liveness.lease.deadlineMs);
-    return atMs;
-  }
-
   get shortestTtlMs(): number {
     return this.#keepalives.shortestTtlMs;
   }
