@@ -3,7 +3,7 @@ import { on } from 'node:events';
 import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Access } from '../harness/secure-cluster.ts';
+import type { Access } from '../harness/production-cluster.ts';
 import { sum } from '../harness/statistics.ts';
 
 const processes = 4;

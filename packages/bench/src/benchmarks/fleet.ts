@@ -1,14 +1,16 @@
 // Measures a cluster as companies use it: thousands of clients that hold a lock, follow a document and do little else.
+
 import { availableParallelism } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, connect } from '@conclave/client';
 import { memberStats } from '@conclave/client/internal';
+import type { ProcessCluster } from '@conclave/harness/processes/process-cluster';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { formatMarkdownTable, formatNumber, formatVerdict } from '../harness/format.ts';
 import { RunDirectory } from '../harness/machine.ts';
 import { monotonicMs } from '../harness/monotonic-clock.ts';
 import { readMemory, trackCpuPercent } from '../harness/process-usage.ts';
-import { leaderOf, startWithAccessRules } from '../harness/secure-cluster.ts';
-import { type ServerCluster, waitForCatchUp } from '../harness/server-cluster.ts';
+import { enforceAccess, leaderOf, startProductionCluster } from '../harness/production-cluster.ts';
 import { median, percentile, sum } from '../harness/statistics.ts';
 import { FleetClients } from './fleet-clients.ts';
 
@@ -19,6 +21,8 @@ const settleMs = 5_000;
 /** A multiple of the intervals of keepalives and pings. */
 const steadyMs = 20_000;
 /** Longer than the interval at which members count their clients. */
+const catchUpTimeoutMs = 60_000;
+const catchUpPollMs = 100;
 const movesPollMs = 2_000;
 const mib = 2 ** 20;
 
@@ -73,7 +77,7 @@ export interface FleetReport {
 }
 
 interface Run {
-  readonly cluster: ServerCluster;
+  readonly cluster: ProcessCluster;
   readonly admin: Client;
   readonly fleet: FleetClients;
   readonly ttlMs: number;
@@ -98,8 +102,8 @@ async function measureSize(clients: number, options: FleetOptions): Promise<Flee
   const { directory, progress, ttlMs } = options;
   using runDirectory = new RunDirectory(directory);
   const grants = ['keys read config/', 'locks hold fleet/'];
-  await using secure = await startWithAccessRules('fleet', runDirectory.path, grants);
-  const { access, adminAccess, cluster } = secure;
+  await using cluster = await startProductionCluster(runDirectory.path, 'fleet', true);
+  const { access, adminAccess } = await enforceAccess(cluster, grants);
   await using admin = await connect(adminAccess);
   await admin.put(`config/${document}`, '0');
 
@@ -110,7 +114,7 @@ async function measureSize(clients: number, options: FleetOptions): Promise<Flee
 
   progress('measuring the steady load and the delivery of changes');
   const leader = await leaderOf(admin);
-  const pids = [leader, ...cluster.ids.filter((id) => id !== leader)].map((id) => cluster.pidOf(id));
+  const pids = [leader, ...cluster.ids.filter((id) => id !== leader)].map((id) => cluster.member(id).pid);
   const [readMembers, readClients] = [trackCpuPercent(pids), trackCpuPercent(fleet.pids)];
   await sleep(steadyMs);
   const steady = { cpuPercents: readMembers(), clientCpuPercent: sum(readClients()) };
@@ -166,10 +170,10 @@ async function disrupt(
 ): Promise<Omit<Disruption, 'name'>> {
   // The admin's client may be one of them.
   const expected = (await countClients(admin, id)) - 1;
-  const survivors = cluster.ids.filter((other) => other !== id).map((other) => cluster.pidOf(other));
+  const survivors = cluster.ids.filter((other) => other !== id).map((other) => cluster.member(other).pid);
   const [readMembers, readClients] = [trackCpuPercent(survivors), trackCpuPercent(fleet.pids)];
   const startedMs = monotonicMs();
-  process.kill(cluster.pidOf(id), signal);
+  cluster.member(id).signal(signal);
   const recovery = await fleet.until((state) => state.reconnectedAtMs.length >= expected && state.waiting === 0);
   const elapsedMs = monotonicMs() - startedMs;
   const clients = recovery.reconnectedAtMs.length;
@@ -185,13 +189,23 @@ async function disrupt(
   const result = { clients, p50Ms: median(waitsMs), maxMs: percentile(waitsMs, 100), ...usage };
   if (recovery.waiting > 0) return { ...result, lostLocks: recovery.lostLocks, stranded: recovery.waiting };
 
-  await cluster.stop(id, 'SIGKILL');
+  await cluster.kill(id);
   cluster.run(id);
   // A session that is no longer renewed keeps its locks for up to one TTL.
   await Promise.all([sleep(ttlMs), waitForCatchUp(admin, id)]);
   await waitForMoves(admin, id);
   const { lostLocks, waiting } = await fleet.until((state) => state.waiting === 0);
   return { ...result, lostLocks: recovery.lostLocks + lostLocks, stranded: waiting };
+}
+
+/** Waits until a restarted member has applied all that is committed now. */
+async function waitForCatchUp(admin: Client, id: number): Promise<void> {
+  const committed = Math.max(...(await admin.status()).members.map(({ commit }) => commit ?? 0));
+  const hasCaughtUp = async (): Promise<boolean> =>
+    (await admin.status()).members.every(
+      ({ applied, id: other }) => applied !== null && (other !== id || applied >= committed),
+    );
+  await waitFor(hasCaughtUp, catchUpTimeoutMs, () => `member ${id} is behind`, catchUpPollMs);
 }
 
 /** Waits until crowded members have stopped sending clients to a restarted one. */

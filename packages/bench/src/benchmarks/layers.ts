@@ -1,12 +1,13 @@
 // Shows what each layer adds to the cost of a lock cycle. It starts from the barest program that does the same I/O.
+
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Child } from '@conclave/harness/processes/child';
 import { DevCluster } from '../harness/dev-cluster.ts';
 import { formatMarkdownTable, formatNumber } from '../harness/format.ts';
 import { jitSeconds, loadConclave, measureFor, type RunResult } from '../harness/load.ts';
 import { RunDirectory } from '../harness/machine.ts';
-import { RunningProcess } from '../harness/running-process.ts';
-import { conclave } from '../harness/server-cluster.ts';
+import { addressOf, conclaveBin, killAll, runProgram, startProgram } from '../harness/programs.ts';
 import { median } from '../harness/statistics.ts';
 import { BareClient } from './layers-client.ts';
 
@@ -35,7 +36,7 @@ type Target = Pick<DevCluster, 'endpoints' | 'pids'>;
 export async function measureLayers({ clients, directory, progress }: LayersOptions): Promise<LayersReport> {
   using runDirectory = new RunDirectory(directory);
   const { path } = runDirectory;
-  await conclave('cert', 'create', path, '127.0.0.1');
+  await runProgram([conclaveBin, 'cert', 'create', path, '127.0.0.1']);
   await using floor = await startBareMembers('floor', path);
   await using protocol = await startBareMembers('protocol', path);
   await using machine = await startBareMembers('state machine', path);
@@ -68,15 +69,15 @@ export async function measureLayers({ clients, directory, progress }: LayersOpti
 
 async function startBareMembers(layer: BareLayer, directory: string): Promise<Target & AsyncDisposable> {
   const program = [...process.execArgv, '--max-semi-space-size=32', join(import.meta.dirname, 'layers.process.ts')];
-  const start = (name: string, ...ports: readonly string[]): RunningProcess =>
-    new RunningProcess(process.execPath, [...program, layer, directory, name, ...ports], join(directory, 'bare.log'));
+  const start = (name: string, ...ports: readonly string[]): Child =>
+    startProgram([...program, layer, directory, name, ...ports]);
   const followers = [start('follower-1'), start('follower-2')];
-  const leader = start('leader', ...(await Promise.all(followers.map(async (follower) => follower.firstLine()))));
+  const leader = start('leader', ...(await Promise.all(followers.map(addressOf))));
   const members = [leader, ...followers];
   return {
-    endpoints: [`ws://127.0.0.1:${await leader.firstLine()}`],
+    endpoints: [`ws://127.0.0.1:${await addressOf(leader)}`],
     pids: members.map(({ pid }) => pid),
-    [Symbol.asyncDispose]: async () => void (await Promise.all(members.map(async (member) => member.stop()))),
+    [Symbol.asyncDispose]: async () => killAll(members),
   };
 }
 

@@ -1,12 +1,10 @@
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, connect } from '@conclave/client';
 import { transferLeader } from '@conclave/client/admin';
 import { inspectMember } from '@conclave/client/internal';
 import { formatNumber, formatTable, formatVerdict } from '../harness/format.ts';
 import { RunDirectory } from '../harness/machine.ts';
-import { conclave, ServerCluster } from '../harness/server-cluster.ts';
+import { startProductionCluster } from '../harness/production-cluster.ts';
 import { percentile } from '../harness/statistics.ts';
 
 /** A client that reads at this interval is just busy enough to be moved. */
@@ -42,12 +40,8 @@ export interface MovesReport {
 /** Transfers the leadership under busy TLS clients, each of which then needs a handshake with the new leader. */
 export async function measureMoves({ connections, directory, progress }: MovesOptions): Promise<MovesReport> {
   using runDirectory = new RunDirectory(directory);
-  const { path } = runDirectory;
-  await conclave('cert', 'create', path, '127.0.0.1');
-  const certificate = { cert: join(path, '127.0.0.1.crt'), key: join(path, '127.0.0.1.key') };
-  await using cluster = await ServerCluster.plan('moves', path, certificate);
-  for (const id of cluster.ids) cluster.run(id);
-  const options = { endpoints: cluster.endpoints, ca: await readFile(join(path, 'ca.crt'), 'utf8'), timeoutMs };
+  await using cluster = await startProductionCluster(runDirectory.path, 'moves', true);
+  const options = { endpoints: cluster.endpoints, ca: cluster.ca, timeoutMs };
   await using operator = await connect({ ...options, preferLeader: false });
   await operator.put('key', 'value', { timeoutMs });
 

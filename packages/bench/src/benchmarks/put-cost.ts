@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { formatNumber, formatTable, formatVerdict } from '../harness/format.ts';
 import { CannotRunError } from '../harness/machine.ts';
-import { runCommand } from '../harness/running-process.ts';
+import { runProgram } from '../harness/programs.ts';
 import { median, percentile } from '../harness/statistics.ts';
 
 const maxAddedPercent = 2;
@@ -51,7 +51,7 @@ export async function measurePutCost({ baseline, progress, rounds, seconds }: Pu
     for (let round = 0; round < rounds; round++) {
       const inTurn = <T>([a, b]: [T, T]): [T, T] => (round % 2 === 0 ? [a, b] : [b, a]);
       const args = [...program, workload, `${seconds}`, ...inTurn([resolve(baseline), thisTree])];
-      runs.push(inTurn(JSON.parse(await runCommand(process.execPath, args)) as PutTimes));
+      runs.push(inTurn(JSON.parse(await runProgram(args)) as PutTimes));
     }
     const added = runs.map(([before, after]) => 100 * (after / before - 1));
     comparisons.push({

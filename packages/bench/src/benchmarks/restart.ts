@@ -1,9 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { connect } from '@conclave/client';
+import type { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { fill, filledPrefix } from '../harness/dataset.ts';
 import { formatNumber } from '../harness/format.ts';
 import { RunDirectory } from '../harness/machine.ts';
+import { probe } from '../harness/probe.ts';
 import { readMemory } from '../harness/process-usage.ts';
-import { ServerCluster } from '../harness/server-cluster.ts';
+import { pidsOf, startProductionCluster } from '../harness/production-cluster.ts';
+import { stopGracefully } from '../harness/programs.ts';
 import { median } from '../harness/statistics.ts';
 
 /** Lets compaction and garbage collection finish after the fill. */
@@ -29,15 +33,14 @@ export interface RestartReport {
 /** Measures restart time and memory use with a large state. */
 export async function measureRestart({ directory, keys, progress }: RestartOptions): Promise<RestartReport> {
   using runDirectory = new RunDirectory(directory);
-  await using cluster = await ServerCluster.plan('restart', runDirectory.path);
-  await cluster.start();
-  await using client = await cluster.connect();
+  await using cluster = await startProductionCluster(runDirectory.path, 'restart');
+  await using client = await connect({ endpoints: cluster.endpoints });
   progress(`writing ${keys} keys`);
   await fill(client, keys);
   await sleep(settleMs);
-  const residentBytes = cluster.pids.map((pid) => readMemory(pid).residentBytes);
+  const residentBytes = pidsOf(cluster).map((pid) => readMemory(pid).residentBytes);
   progress('restarting members one by one');
-  const restartSeconds = await restartAll(cluster, `${filledPrefix}0`);
+  const restartSeconds = await restartAll(toRestartable(cluster), `${filledPrefix}0`);
   return { keys, fileSystem: runDirectory.fileSystem, residentBytes, restartSeconds, met: true };
 }
 
@@ -59,6 +62,16 @@ interface Restartable {
   run(id: number): void;
   /** Returns whether the member serves a linearizable read. */
   read(id: number, key: string): Promise<boolean>;
+}
+
+export function toRestartable(cluster: ProcessCluster): Restartable {
+  return {
+    ids: cluster.ids,
+    stop: async (id) => stopGracefully(cluster.member(id)),
+    run: (id) => void cluster.run(id),
+    read: async (id, key) =>
+      probe(`${cluster.endpoint(id).replace('ws:', 'http:')}/v1/keys/${encodeURIComponent(key)}`),
+  };
 }
 
 /** Restarts the members one by one. Returns the seconds from each process start to its first linearizable read. */

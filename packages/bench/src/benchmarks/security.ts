@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { connect } from '@conclave/client';
+import type { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { formatNumber, formatTable, formatVerdict } from '../harness/format.ts';
 import { fillKeys, type LoadTarget, loadConclave, prefilledKeys, type RunResult } from '../harness/load.ts';
 import { RunDirectory } from '../harness/machine.ts';
-import { runCommand } from '../harness/running-process.ts';
-import { type Access, leaderOf, startWithAccessRules, startWithTls } from '../harness/secure-cluster.ts';
-import { ServerCluster } from '../harness/server-cluster.ts';
+import { type Access, enforceAccess, leaderOf, pidsOf, startProductionCluster } from '../harness/production-cluster.ts';
+import { runProgram } from '../harness/programs.ts';
 import { median, sum } from '../harness/statistics.ts';
 
 const maxAccessMicros = 1;
@@ -43,14 +43,14 @@ export async function measureSecurity(options: SecurityOptions): Promise<Securit
   const accessCosts = await measureAccessCosts();
 
   progress('starting three clusters');
-  await using plain = await ServerCluster.plan('plain', path);
-  await plain.start();
-  await using tls = await startWithTls('tls', path);
-  await using enforced = await startWithAccessRules('enforced', path, [`keys read,write ${prefilledKeys.prefix}`]);
+  await using plain = await startProductionCluster(path, 'plain');
+  await using tls = await startProductionCluster(path, 'tls', true);
+  await using enforced = await startProductionCluster(path, 'enforced', true);
+  const { access, adminAccess } = await enforceAccess(enforced, [`keys read,write ${prefilledKeys.prefix}`]);
   const setups = await measureInTurn(options, {
-    'plain text': await toTarget(plain, { endpoints: plain.endpoints }),
-    TLS: await toTarget(tls.cluster, tls.access),
-    'TLS and access control': await toTarget(enforced.cluster, enforced.access, enforced.adminAccess),
+    'plain text': await toTarget(plain),
+    TLS: await toTarget(tls),
+    'TLS and access control': await toTarget(enforced, access, adminAccess),
   });
   const met = {
     errors: setups.every(({ get, put }) => get.errors + put.errors === 0),
@@ -65,10 +65,14 @@ async function measureAccessCosts(): Promise<AccessCost[]> {
     '--conditions=conclave-source',
     join(import.meta.dirname, 'access-cost.process.ts'),
   ];
-  return JSON.parse(await runCommand(process.execPath, args)) as AccessCost[];
+  return JSON.parse(await runProgram(args)) as AccessCost[];
 }
 
-async function toTarget(cluster: ServerCluster, access: Omit<Access, 'ca'>, adminAccess = access): Promise<LoadTarget> {
+async function toTarget(
+  cluster: ProcessCluster,
+  access: Access = { ca: cluster.ca, endpoints: cluster.endpoints },
+  adminAccess = access,
+): Promise<LoadTarget> {
   await using observer = await connect(adminAccess);
   const position = cluster.ids.indexOf(await leaderOf(observer));
   const leaderFirst = <T>(list: readonly T[]): T[] => [...list.slice(position), ...list.slice(0, position)];
@@ -77,7 +81,7 @@ async function toTarget(cluster: ServerCluster, access: Omit<Access, 'ca'>, admi
     let next = 0;
     return async () => connect({ ...access, endpoints: [endpoints[next++ % endpoints.length] as string] });
   };
-  return { endpoints, pids: leaderFirst(cluster.pids), clients };
+  return { endpoints, pids: leaderFirst(pidsOf(cluster)), clients };
 }
 
 /** The setups take turns, and a different one goes first in each round, so that noise affects them alike. */

@@ -2,7 +2,7 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, connect } from '@conclave/client';
 import { grantLease } from '@conclave/client/admin';
-import type { Access } from '../harness/secure-cluster.ts';
+import type { Access } from '../harness/production-cluster.ts';
 
 const fixedKeys = 10_000;
 const valueBytes = 256;

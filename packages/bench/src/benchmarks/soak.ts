@@ -1,11 +1,12 @@
 // Checks that the members' memory and disk use level off under steady churn, with default settings.
+
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { formatMarkdownTable, formatNumber, formatVerdict } from '../harness/format.ts';
 import { RunDirectory } from '../harness/machine.ts';
 import { readMemory } from '../harness/process-usage.ts';
-import { startWithAccessRules } from '../harness/secure-cluster.ts';
+import { enforceAccess, startProductionCluster } from '../harness/production-cluster.ts';
 import { sum } from '../harness/statistics.ts';
 import { Churn } from './soak-churn.ts';
 
@@ -42,13 +43,13 @@ export interface SoakReport {
 export async function measureSoak({ directory, minutes, progress, rate }: SoakOptions): Promise<SoakReport> {
   using runDirectory = new RunDirectory(directory);
   const grants = ['keys read,write soak/', 'locks hold soak/'];
-  await using secure = await startWithAccessRules('soak', runDirectory.path, grants);
-  const { access, cluster } = secure;
+  await using cluster = await startProductionCluster(runDirectory.path, 'soak', true);
+  const { access } = await enforceAccess(cluster, grants);
   const gauges = cluster.ids.flatMap((member) => {
     const gauge = (resource: Series['resource'], read: () => number) => ({ resource, member, read });
     return [
-      gauge('resident memory', () => readMemory(cluster.pidOf(member)).residentBytes),
-      gauge('anonymous memory', () => readMemory(cluster.pidOf(member)).anonymousBytes),
+      gauge('resident memory', () => readMemory(cluster.member(member).pid).residentBytes),
+      gauge('anonymous memory', () => readMemory(cluster.member(member).pid).anonymousBytes),
       gauge('disk', () => directoryBytes(cluster.directoryOf(member))),
     ];
   });

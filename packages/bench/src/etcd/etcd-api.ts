@@ -1,5 +1,6 @@
 // Runs etcd's Go client against three systems in turn: etcd, Conclave's etcd API, and the floor. The floor is a bare
 // gRPC server on node:http2, so it shows the best result that this client and this transport allow on this machine.
+
 import { cpus } from 'node:os';
 import { join } from 'node:path';
 import { DevCluster } from '../harness/dev-cluster.ts';
@@ -7,7 +8,7 @@ import { formatMarkdownTable, formatNumber, formatVerdict } from '../harness/for
 import { jitSeconds, type RunResult, type RunSize } from '../harness/load.ts';
 import { defaultConnections } from '../harness/load-generator.ts';
 import { CannotRunError, RunDirectory } from '../harness/machine.ts';
-import { RunningProcess } from '../harness/running-process.ts';
+import { addressOf, killAll, startProgram } from '../harness/programs.ts';
 import { sum } from '../harness/statistics.ts';
 import { EtcdCluster, etcdVersion } from './etcd-cluster.ts';
 import { EtcdLoad, type Flags, type GrpcTarget } from './etcd-load.ts';
@@ -93,7 +94,7 @@ async function measureWorkloads(
   const generator = await EtcdLoad.build();
   await using etcd = await EtcdCluster.start(command, directory, { peerTls: true });
   await using cluster = await DevCluster.start(directory, { flags: ['--etcd'] });
-  await using floor = await startFloor(directory, cluster.pids.length);
+  await using floor = await startFloor(cluster.pids.length);
   const ours = { endpoints: cluster.endpoints.map((url) => new URL(url).host), pids: cluster.pids };
   for (const target of [etcd, ours]) await generator.fill(target, size.keys, valueBytes);
 
@@ -123,16 +124,13 @@ async function measureWorkloads(
   return measurements;
 }
 
-async function startFloor(directory: string, count: number): Promise<GrpcTarget & AsyncDisposable> {
+async function startFloor(count: number): Promise<GrpcTarget & AsyncDisposable> {
   const args = [...process.execArgv, join(import.meta.dirname, 'grpc-floor.process.ts'), `${valueBytes}`];
-  const log = join(directory, 'floor.log');
-  const servers = Array.from({ length: count }, () => new RunningProcess(process.execPath, args, log));
+  const servers = Array.from({ length: count }, () => startProgram(args));
   return {
-    endpoints: await Promise.all(servers.map(async (server) => server.firstLine())),
+    endpoints: await Promise.all(servers.map(addressOf)),
     pids: servers.map(({ pid }) => pid),
-    async [Symbol.asyncDispose]() {
-      await Promise.all(servers.map(async (server) => server.stop()));
-    },
+    [Symbol.asyncDispose]: async () => killAll(servers),
   };
 }
 

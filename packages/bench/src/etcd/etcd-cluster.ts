@@ -1,9 +1,10 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Child } from '@conclave/harness/processes/child';
+import { stablePorts } from '@conclave/harness/processes/stable-ports';
 import type { Timing } from '../harness/dev-cluster.ts';
-import { freePorts } from '../harness/machine.ts';
-import { RunningProcess, runCommand } from '../harness/running-process.ts';
+import { killAll, runProgram, startProgram, stopGracefully } from '../harness/programs.ts';
 
 const memberCount = 3;
 const host = '127.0.0.1';
@@ -29,13 +30,13 @@ export interface EtcdOptions {
 
 interface Member {
   readonly url: string;
-  readonly start: () => RunningProcess;
-  running: RunningProcess;
+  readonly start: () => Child;
+  running: Child;
 }
 
 /** Returns a line such as `etcd Version: 3.4.23`. */
 export async function etcdVersion(command: string): Promise<string> {
-  const [line = ''] = (await runCommand(command, ['--version'])).split('\n');
+  const [line = ''] = (await runProgram(['--version'], { program: command })).split('\n');
   return line;
 }
 
@@ -60,7 +61,7 @@ export class EtcdCluster implements AsyncDisposable {
     { peerTls = false, timing }: EtcdOptions,
   ): Promise<EtcdCluster> {
     await mkdir(directory, { recursive: true });
-    const ports = await freePorts(2 * memberCount);
+    const ports = await stablePorts(2 * memberCount);
     const clientUrl = (index: number): string => `http://${host}:${ports[index]}`;
     const peerUrl = (index: number): string => `${peerTls ? 'https' : 'http'}://${host}:${ports[memberCount + index]}`;
     const indexes = Array.from({ length: memberCount }, (_, i) => i);
@@ -85,14 +86,14 @@ export class EtcdCluster implements AsyncDisposable {
       };
       const args = Object.entries(flags).flatMap(([name, value]) => [`--${name}`, value]);
       if (peerTls) args.push('--peer-auto-tls');
-      const start = (): RunningProcess => new RunningProcess(command, args, join(directory, `etcd-${index}.log`));
+      const start = (): Child => startProgram(args, { program: command });
       return { url: clientUrl(index), start, running: start() };
     });
     try {
       const leader = await waitForLeader(members);
       return new EtcdCluster([leader, ...members.filter((member) => member !== leader)]);
     } catch (error) {
-      await Promise.all(members.map(async ({ running }) => running.stop()));
+      await killAll(members.map(({ running }) => running));
       throw error;
     }
   }
@@ -129,7 +130,8 @@ export class EtcdCluster implements AsyncDisposable {
 
   /** Sends SIGTERM and waits for the member to exit. */
   async stop(id: number): Promise<void> {
-    await this.#members[id]?.running.stop();
+    const member = this.#members[id];
+    if (member !== undefined) await stopGracefully(member.running);
   }
 
   run(id: number): void {
@@ -150,7 +152,7 @@ export class EtcdCluster implements AsyncDisposable {
 
   /** Uses SIGKILL, because a simultaneous graceful shutdown takes seven seconds and the data is discarded anyway. */
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all(this.#members.map(async ({ running }) => running.stop('SIGKILL')));
+    await killAll(this.#members.map(({ running }) => running));
   }
 }
 
@@ -158,8 +160,8 @@ export class EtcdCluster implements AsyncDisposable {
 async function waitForLeader(members: readonly Member[]): Promise<Member> {
   const endMs = performance.now() + readyTimeoutMs;
   for (;;) {
-    const exited = members.find(({ running }) => running.hasExited);
-    if (exited !== undefined) throw new Error(`an etcd member exited:\n${exited.running.logTail}`);
+    const exited = members.find(({ running }) => running.end !== undefined);
+    if (exited !== undefined) throw new Error(`an etcd member exited:\n${exited.running.output()}`);
     try {
       const statuses = await Promise.all(
         members.map(async ({ url }) => (await post(url, 'maintenance/status', {})) as Status),

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunResult, RunSize } from '../harness/load.ts';
-import { runCommand } from '../harness/running-process.ts';
+import { runProgram } from '../harness/programs.ts';
 
 const sources = join(import.meta.dirname, '../../etcd');
 const cache = join(import.meta.dirname, '../../node_modules/.cache/etcd');
@@ -43,7 +43,7 @@ export class EtcdLoad {
     const binary = join(cache, `ebench-${hash}`);
     mkdirSync(cache, { recursive: true });
     if (!existsSync(binary)) {
-      await runCommand('sh', [join(sources, 'build.sh'), binary], { GOCACHE: join(cache, 'go') });
+      await runProgram([join(sources, 'build.sh'), binary], { program: 'sh', env: { GOCACHE: join(cache, 'go') } });
     }
     return new EtcdLoad(binary);
   }
@@ -76,7 +76,7 @@ export class EtcdLoad {
   async run<T>(cluster: GrpcTarget, work: string, flags: Flags): Promise<T> {
     const allFlags: Flags = { ...flags, endpoints: cluster.endpoints.join(','), pids: cluster.pids.join(',') };
     const args = Object.entries(allFlags).flatMap(([name, value]) => [`-${name}`, String(value)]);
-    const result = await runCommand(this.#binary, [work, ...args]);
+    const result = await runProgram([work, ...args], { program: this.#binary });
     return JSON.parse(result.trim().split('\n').at(-1) ?? '') as T;
   }
 }

@@ -1,11 +1,13 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { restartAll } from '../benchmarks/restart.ts';
+import { connect } from '@conclave/client';
+import { restartAll, toRestartable } from '../benchmarks/restart.ts';
 import { fill, filledPrefix } from '../harness/dataset.ts';
 import { formatNumber } from '../harness/format.ts';
 import { defaultConnections } from '../harness/load-generator.ts';
 import { type Memory, readMemory } from '../harness/process-usage.ts';
-import { conclave, ServerCluster } from '../harness/server-cluster.ts';
+import { pidsOf, startProductionCluster } from '../harness/production-cluster.ts';
+import { conclaveBin, runProgram } from '../harness/programs.ts';
 import { backgroundOutstanding, measurePutImpact, retainedThroughput } from '../harness/steady-puts.ts';
 import { EtcdCluster } from './etcd-cluster.ts';
 import type { EtcdLoad } from './etcd-load.ts';
@@ -75,17 +77,17 @@ export async function compareLargeStates(
 }
 
 async function measureConclave({ directory, progress }: LargeStateOptions): Promise<LargeState> {
-  await using cluster = await ServerCluster.plan('large', directory);
-  await cluster.start();
-  await using client = await cluster.connect();
+  await using cluster = await startProductionCluster(directory, 'large');
+  // Unlike `cluster.connect`, this stores no author with each revision.
+  await using client = await connect({ endpoints: cluster.endpoints });
   await fill(client, keys);
   await sleep(settleMs);
-  const memories = cluster.pids.map(readMemory);
+  const memories = pidsOf(cluster).map(readMemory);
   const file = join(directory, 'large.snapshot');
   const { workSeconds, ...rates } = await measurePutImpact(cluster, putSeconds, progress, async () =>
-    conclave('snapshot', 'save', file, '--endpoints', cluster.endpoints.join(',')),
+    runProgram([conclaveBin, 'snapshot', 'save', file, '--endpoints', cluster.endpoints.join(',')]),
   );
-  const restartSeconds = await restartAll(cluster, `${filledPrefix}0`);
+  const restartSeconds = await restartAll(toRestartable(cluster), `${filledPrefix}0`);
   return { memories, restartSeconds, retainedThroughput: retainedThroughput(rates), saveSeconds: workSeconds };
 }
 

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freePorts } from '../harness/machine.ts';
+import { stablePorts } from '@conclave/harness/processes/stable-ports';
+import { waitFor } from '@conclave/harness/processes/wait-for';
+import { probe } from '../harness/probe.ts';
 import { readMemory } from '../harness/process-usage.ts';
-import { RunningProcess } from '../harness/running-process.ts';
-import { probe } from '../harness/server-cluster.ts';
+import { conclaveBin, startProgram } from '../harness/programs.ts';
 import { median } from '../harness/statistics.ts';
 
-const command = join(import.meta.dirname, '../../../cli/bin/conclave.js');
 const readyTimeoutMs = 30_000;
 const pollMs = 5;
 /** Lets the member finish the work that follows its start, before its memory is read. */
@@ -33,23 +33,20 @@ export async function measureMemberStarts(
 }
 
 async function measureStart(data: string, flags: readonly string[]): Promise<MemberStart> {
-  const [clientPort, peerPort] = await freePorts(2);
+  const [clientPort, peerPort] = await stablePorts(2);
   const urls = `ws://127.0.0.1:${clientPort},ws://127.0.0.1:${peerPort}`;
-  const args = [command, 'server', '--data', data, '--id', '1', '--cluster', 'start', '--member', `1=${urls}`];
+  const args = ['server', '--data', data, '--id', '1', '--cluster', 'start', '--member', `1=${urls}`];
   const startedMs = performance.now();
-  const member = new RunningProcess(process.execPath, [...args, ...flags], `${data}.log`);
-  try {
-    while (!(await probe(`http://127.0.0.1:${clientPort}/readyz`))) {
-      if (member.hasExited || performance.now() > startedMs + readyTimeoutMs)
-        throw new Error(`the member did not become ready:\n${member.logTail}`);
-      await sleep(pollMs);
-    }
-    const readyMs = performance.now() - startedMs;
-    await sleep(settleMs);
-    return { readyMs, residentMiB: readMemory(member.pid).residentBytes / 2 ** 20 };
-  } finally {
-    await member.stop('SIGKILL');
-  }
+  await using member = startProgram([conclaveBin, ...args, ...flags]);
+  await waitFor(
+    async () => probe(`http://127.0.0.1:${clientPort}/readyz`),
+    readyTimeoutMs,
+    () => member.output(),
+    pollMs,
+  );
+  const readyMs = performance.now() - startedMs;
+  await sleep(settleMs);
+  return { readyMs, residentMiB: readMemory(member.pid).residentBytes / 2 ** 20 };
 }
 
 function medianStart(starts: readonly MemberStart[]): MemberStart {

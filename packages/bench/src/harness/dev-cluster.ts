@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, connect } from '@conclave/client';
-import { RunningProcess } from './running-process.ts';
-
-const command = join(import.meta.dirname, '../../../cli/bin/conclave.js');
+import type { Child } from '@conclave/harness/processes/child';
+import { conclaveBin, startProgram } from './programs.ts';
 
 type Status = Awaited<ReturnType<Client['status']>>;
 
+const startTimeoutMs = 60_000;
 const statusTimeoutMs = 10_000;
 const pollMs = 50;
 
@@ -38,7 +38,7 @@ export interface ClusterOptions {
 
 /** A cluster started with `conclave dev` on free ports. */
 export class DevCluster implements AsyncDisposable {
-  readonly #dev: RunningProcess;
+  readonly #dev: Child;
   /** Client URLs, starting with the initial leader. */
   readonly endpoints: readonly string[];
   /** In the same order as `endpoints`. */
@@ -51,10 +51,12 @@ export class DevCluster implements AsyncDisposable {
       timing === undefined
         ? []
         : ['--heartbeat-interval', `${timing.heartbeatMs}ms`, '--election-timeout', `${timing.electionMs}ms`];
-    const args = [command, 'dev', '--port', '0', '--json', '--data', data, '--members', `${count}`, ...timingFlags];
-    const dev = new RunningProcess(process.execPath, [...args, ...flags], join(directory, 'conclave.log'));
+    const args = ['dev', '--port', '0', '--json', '--data', data, '--members', `${count}`, ...timingFlags];
+    const dev = startProgram([conclaveBin, ...args, ...flags]);
     try {
-      const { endpoints } = JSON.parse(await dev.firstLine()) as { readonly endpoints: readonly string[] };
+      const { endpoints } = JSON.parse(await dev.line(/"endpoints"/, startTimeoutMs)) as {
+        readonly endpoints: readonly string[];
+      };
       const { leader, members } = await waitForFullStatus(endpoints);
       const leaderFirst = members.toSorted((a, b) => Number(b.id === leader) - Number(a.id === leader));
       const pids = leaderFirst.map(({ pid }) => pid as number);
@@ -64,12 +66,12 @@ export class DevCluster implements AsyncDisposable {
         pids,
       );
     } catch (error) {
-      await dev.stop();
+      await dev[Symbol.asyncDispose]();
       throw error;
     }
   }
 
-  private constructor(dev: RunningProcess, endpoints: readonly string[], pids: readonly number[]) {
+  private constructor(dev: Child, endpoints: readonly string[], pids: readonly number[]) {
     this.#dev = dev;
     this.endpoints = endpoints;
     this.pids = pids;
@@ -85,6 +87,6 @@ export class DevCluster implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#dev.stop();
+    await this.#dev[Symbol.asyncDispose]();
   }
 }

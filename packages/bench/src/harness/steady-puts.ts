@@ -1,8 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { formatNumber } from './format.ts';
 import { type LoadReport, runLoad } from './load-generator.ts';
 import { trackCpuPercent } from './process-usage.ts';
-import type { ServerCluster } from './server-cluster.ts';
+import { pidsOf } from './production-cluster.ts';
 import { sum } from './statistics.ts';
 
 const maxSeconds = 3_600;
@@ -64,7 +65,7 @@ export interface PutImpact {
 
 /** Measures put throughput before, during and after `work`. */
 export async function measurePutImpact<T>(
-  cluster: ServerCluster,
+  cluster: ProcessCluster,
   seconds: number,
   progress: (text: string) => void,
   work: () => Promise<T>,
@@ -83,8 +84,8 @@ export async function measurePutImpact<T>(
   return { before, during, after, errors, workSeconds, result: await working };
 }
 
-async function putsDuring({ pids }: ServerCluster, puts: SteadyPuts, work: Promise<unknown>): Promise<Puts> {
-  const percents = trackCpuPercent(pids);
+async function putsDuring(cluster: ProcessCluster, puts: SteadyPuts, work: Promise<unknown>): Promise<Puts> {
+  const percents = trackCpuPercent(pidsOf(cluster));
   const perSecond = await puts.rateDuring(work);
   return { perSecond, memberPercent: sum(percents()) };
 }

@@ -11,6 +11,8 @@ export interface ChildOptions {
   readonly cwd?: string;
   /** Executable to run. Defaults to the current Node.js. */
   readonly program?: string;
+  /** With `false`, the process stays in this one's session and process group, and is signaled alone. */
+  readonly detached?: boolean;
 }
 
 export interface ChildLine {
@@ -47,6 +49,7 @@ interface Waiter {
 export class Child implements AsyncDisposable {
   readonly #process: ChildProcess;
   readonly #title: string;
+  readonly #isDetached: boolean;
   readonly #family = newFamily();
   readonly #lines: ChildLine[] = [];
   readonly #waiters = new Set<Waiter>();
@@ -57,9 +60,10 @@ export class Child implements AsyncDisposable {
 
   constructor(args: readonly string[], options: ChildOptions = {}) {
     this.#title = [options.program ?? 'node', ...args].join(' ');
+    this.#isDetached = options.detached ?? true;
     guard();
     this.#process = spawn(options.program ?? process.execPath, args, {
-      detached: true,
+      detached: this.#isDetached,
       stdio: ['ignore', 'pipe', 'pipe'],
       env: { ...process.env, ...withoutExtraCertificates, ...familyEnvironment(this.#family), ...options.env },
       ...(options.cwd !== undefined && { cwd: options.cwd }),
@@ -146,7 +150,7 @@ export class Child implements AsyncDisposable {
     if (this.#end !== undefined || this.#process.pid === undefined) return false;
     this.#isExitExpected ||= stopSignals.has(signal);
     try {
-      return process.kill(target === 'group' ? -this.#process.pid : this.#process.pid, signal);
+      return process.kill(target === 'group' && this.#isDetached ? -this.#process.pid : this.#process.pid, signal);
     } catch {
       return false;
     }

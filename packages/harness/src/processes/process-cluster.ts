@@ -1,9 +1,13 @@
 // A cluster of real `conclave server` processes in a temporary directory.
+import { readFileSync } from 'node:fs';
+import type { IncomingMessage } from 'node:http';
+import { get } from 'node:https';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { type Client, connect } from '@conclave/client';
 import { identifyClient, identifyPeer } from './callers.ts';
 import type { Child } from './child.ts';
-import { conclave, conclaveWithFileLimit } from './conclave-program.ts';
+import { conclave, conclaveWithFileLimit, runConclave } from './conclave-program.ts';
 import { Proxy } from './proxy.ts';
 import { stablePorts } from './stable-ports.ts';
 import { type TemporaryDirectory, temporaryDirectory } from './temporary-directory.ts';
@@ -31,6 +35,10 @@ export interface ClusterOptions {
   readonly allowOrigin?: string;
   /** Also serves the etcd API. */
   readonly etcd?: boolean;
+  /** Serves the client ports with TLS. Clients need `ca`. */
+  readonly tls?: boolean;
+  /** Starts a member with these arguments of `conclave`, in place of `env` and `maxOpenFiles`. */
+  readonly launch?: (args: readonly string[]) => Child;
 }
 
 interface MemberSpec {
@@ -65,14 +73,14 @@ export class ProcessCluster implements AsyncDisposable {
   /** Proxy in front of each member's client port. */
   readonly clientProxies: Map<number, Proxy> = new Map();
   readonly #specs: MemberSpec[];
-  readonly #commonFlags: readonly string[];
+  readonly #commonFlags: string[];
   /** `--member` flags of the initial members. Removed ones stay, because the cluster ID derives from the list. */
   #initialMemberFlags: readonly string[] = [];
   /** `--member` flags that give joined members the new addresses after `move`. */
   #movedMemberFlags: readonly string[] = [];
   readonly #running = new Map<number, Child>();
-  readonly #env: Readonly<Record<string, string>>;
-  readonly #maxOpenFiles: number | undefined;
+  readonly #launch: (args: readonly string[]) => Child;
+  #ca: string | undefined;
   readonly #processes: { readonly id: number; readonly child: Child }[] = [];
 
   private constructor(
@@ -84,6 +92,7 @@ export class ProcessCluster implements AsyncDisposable {
       env = {},
       etcd = false,
       heartbeatMs = 50,
+      launch,
       logLevel = 'warn',
       maxOpenFiles,
       name = 'test',
@@ -92,8 +101,10 @@ export class ProcessCluster implements AsyncDisposable {
     this.name = name;
     this.directory = directory;
     this.#specs = specs;
-    this.#env = env;
-    this.#maxOpenFiles = maxOpenFiles;
+    this.#launch =
+      launch ??
+      ((args) =>
+        maxOpenFiles === undefined ? conclave(args, { env }) : conclaveWithFileLimit(maxOpenFiles, args, { env }));
     const timingFlags = ['--heartbeat-interval', `${heartbeatMs}ms`, '--election-timeout', `${electionMs}ms`];
     const origins = allowOrigin === undefined ? [] : ['--allow-origin', allowOrigin];
     this.#commonFlags = [...timingFlags, ...origins, ...(etcd ? ['--etcd'] : []), '--log-level', logLevel];
@@ -113,6 +124,7 @@ export class ProcessCluster implements AsyncDisposable {
     }));
     const cluster = new ProcessCluster(directory, specs, options);
     try {
+      if (options.tls === true) await cluster.#createCertificate();
       for (const spec of specs) await cluster.#startProxies(spec, options);
       cluster.#initialMemberFlags = cluster.#memberFlags(specs);
       for (const id of cluster.ids) cluster.run(id);
@@ -126,6 +138,11 @@ export class ProcessCluster implements AsyncDisposable {
 
   get ids(): number[] {
     return this.#specs.map(({ id }) => id);
+  }
+
+  /** The certificate authority as PEM text, if the cluster uses TLS. */
+  get ca(): string | undefined {
+    return this.#ca;
   }
 
   /** Client URLs that bypass the proxies. */
@@ -144,11 +161,15 @@ export class ProcessCluster implements AsyncDisposable {
   }
 
   async connect(): Promise<Client> {
-    return connect({ endpoints: this.endpoints, author: 'test', timeoutMs: 10_000 });
+    return connect({ endpoints: this.endpoints, ca: this.#ca, author: 'test', timeoutMs: 10_000 });
   }
 
   endpoint(id: number): string {
-    return `ws://127.0.0.1:${this.#spec(id).clientPort}`;
+    return this.#clientUrl(this.#spec(id).clientPort);
+  }
+
+  #clientUrl(port: number): string {
+    return `${this.#ca === undefined ? 'ws' : 'wss'}://127.0.0.1:${port}`;
   }
 
   directoryOf(id: number): string {
@@ -187,20 +208,20 @@ export class ProcessCluster implements AsyncDisposable {
     const spec = this.#spec(id);
     const clientPort = this.clientProxies.get(id)?.port ?? spec.clientPort;
     const peerPort = this.peerProxies.get(id)?.port ?? spec.peerPort;
-    return [`ws://127.0.0.1:${clientPort}`, `ws://127.0.0.1:${peerPort}`];
+    return [this.#clientUrl(clientPort), `ws://127.0.0.1:${peerPort}`];
   }
 
   async allocateAddress(): Promise<MemberAddress> {
     const [clientPort = 0, peerPort = 0] = await stablePorts(2);
     if (this.clientProxies.size === 0) {
-      return { clientPort, peerPort, urls: `ws://127.0.0.1:${clientPort},ws://127.0.0.1:${peerPort}` };
+      return { clientPort, peerPort, urls: `${this.#clientUrl(clientPort)},ws://127.0.0.1:${peerPort}` };
     }
     const peerProxy = await startPeerProxy(peerPort);
     const clientProxy = await startClientProxy(clientPort);
     return {
       clientPort,
       peerPort,
-      urls: `ws://127.0.0.1:${clientProxy.port},ws://127.0.0.1:${peerProxy.port}`,
+      urls: `${this.#clientUrl(clientProxy.port)},ws://127.0.0.1:${peerProxy.port}`,
       peerProxy,
       clientProxy,
     };
@@ -246,11 +267,7 @@ export class ProcessCluster implements AsyncDisposable {
 
   /** Starts the member. Use `ready` or `leader` to wait for it. */
   run(id: number): Child {
-    const options = { env: this.#env };
-    const child =
-      this.#maxOpenFiles === undefined
-        ? conclave(this.commandOf(id), options)
-        : conclaveWithFileLimit(this.#maxOpenFiles, this.commandOf(id), options);
+    const child = this.#launch(this.commandOf(id));
     this.#running.set(id, child);
     this.#processes.push({ id, child });
     return child;
@@ -342,6 +359,14 @@ export class ProcessCluster implements AsyncDisposable {
     if (buggy !== undefined) throw new Error(`a member has a bug: ${buggy.child.bug}`);
   }
 
+  async #createCertificate(): Promise<void> {
+    const path = (name: string): string => join(this.directory.path, 'certificates', name);
+    const { code, stderr } = await runConclave(['cert', 'create', path('.'), '127.0.0.1']);
+    if (code !== 0) throw new Error(`conclave cert create failed: ${stderr}`);
+    this.#ca = readFileSync(path('ca.crt'), 'utf8');
+    this.#commonFlags.push('--tls-cert', path('127.0.0.1.crt'), '--tls-key', path('127.0.0.1.key'));
+  }
+
   async #startProxies({ id, clientPort, peerPort }: MemberSpec, { proxied }: ClusterOptions): Promise<void> {
     if (proxied !== undefined) this.peerProxies.set(id, await startPeerProxy(peerPort));
     if (proxied === 'everything') this.clientProxies.set(id, await startClientProxy(clientPort));
@@ -355,10 +380,9 @@ export class ProcessCluster implements AsyncDisposable {
 
   async #leaderSeenBy(id: number): Promise<number | null> {
     try {
-      const url = `http://127.0.0.1:${this.#spec(id).clientPort}/readyz`;
-      const response = await fetch(url, { signal: AbortSignal.timeout(probeTimeoutMs) });
-      const match = /leader: member (\d+)/.exec(await response.text());
-      return match === null || !response.ok ? null : Number(match[1]);
+      const body = await probe(`${this.endpoint(id).replace('ws', 'http')}/readyz`, this.#ca);
+      const match = /leader: member (\d+)/.exec(body ?? '');
+      return match === null ? null : Number(match[1]);
     } catch {
       // The member is down, paused or still starting.
       return null;
@@ -369,6 +393,21 @@ export class ProcessCluster implements AsyncDisposable {
 const probeTimeoutMs = 1_000;
 /** A probe takes about 2 ms of CPU time per member, which starting members compete for. */
 const probeIntervalMs = 50;
+
+/** Returns the body, or `null` if the request was refused. `fetch` cannot be given a certificate authority. */
+async function probe(url: string, ca: string | undefined): Promise<string | null> {
+  const signal = AbortSignal.timeout(probeTimeoutMs);
+  if (ca === undefined) {
+    const response = await fetch(url, { signal });
+    const body = await response.text();
+    return response.ok ? body : null;
+  }
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    get(url, { ca, signal, agent: false }, resolve).on('error', reject);
+  });
+  const body = await text(response);
+  return response.statusCode === 200 ? body : null;
+}
 
 async function startClientProxy(targetPort: number): Promise<Proxy> {
   return Proxy.start({ targetPort, identifyCaller: identifyClient });
