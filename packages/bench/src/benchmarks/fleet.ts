@@ -216,7 +216,7 @@ async function waitForMoves(admin: Client, id: number): Promise<void> {
   }
 }
 
-/** Formats the report as Markdown for docs/operations/performance.md. */
+/** Formats the report as Markdown for docs/internals/benchmarks.md. */
 export function formatFleet({ met, results }: FleetReport): string {
   const list = (values: readonly number[]): string => values.map((value) => formatNumber(value)).join(', ');
   const steady = results.map(({ clientCpuPercent, clients, cpuPercents, deliveryMs, lostLocks, residentMiB }) => [

@@ -91,7 +91,7 @@ async function loadBare(target: Target, count: number, seconds: number, speaksPr
   return cost;
 }
 
-/** Formats the report as Markdown for docs/operations/performance.md. */
+/** Formats the report as Markdown for docs/internals/benchmarks.md. */
 export function formatLayers({ clients, layers }: LayersReport): string {
   return formatMarkdownTable(
     [`lock cycles of ${clients} clients`, 'per second', 'members, CPU µs', 'client, CPU µs'],

@@ -89,7 +89,7 @@ function isLevel(series: Series): boolean {
   return Math.abs(growthOf(series)) <= tolerance;
 }
 
-/** Formats the report as Markdown for docs/operations/performance.md. */
+/** Formats the report as Markdown for docs/internals/benchmarks.md. */
 export function formatSoak({ errors, minutes, operations, series }: SoakReport): string {
   const rows = series
     .toSorted((a, b) => b.resource.localeCompare(a.resource))

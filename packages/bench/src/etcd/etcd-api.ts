@@ -134,7 +134,7 @@ async function startFloor(count: number): Promise<GrpcTarget & AsyncDisposable> 
   };
 }
 
-/** Formats the report as Markdown for docs/operations/performance.md. */
+/** Formats the report as Markdown for docs/internals/benchmarks.md. */
 export function formatEtcdApi(report: EtcdApiReport): string {
   const head = ['work', 'server', 'per second', 'ratio', 'p50 ms', 'p99 ms', 'server µs', 'client µs', 'target'];
   const rows = report.measurements.flatMap(({ met, name, results, target }) =>

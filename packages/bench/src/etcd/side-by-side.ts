@@ -115,7 +115,7 @@ export function checkPackages(etcd: string, exists: (file: string) => boolean = 
   );
 }
 
-/** Formats the report as Markdown for docs/operations/performance.md. */
+/** Formats the report as Markdown for docs/internals/benchmarks.md. */
 export function formatComparison(report: SideBySideReport): string {
   const { appendP50Ms, errors, fileSystem, loadAverages, measurements, notes, quick, rows } = report;
   const ratios = rows.map((row) => [
@@ -147,6 +147,6 @@ export function formatComparison(report: SideBySideReport): string {
     `- file system ${fileSystem}; fdatasync of an append of 300 bytes: p50 ${formatNumber(appendP50Ms)} ms`,
     ...notes.map((note) => `- ${note}`),
     `- failed operations: ${errors}`,
-    ...(missed === 0 ? [] : [`- ${missed} of ${rows.length} targets missed (see docs/operations/performance.md)`]),
+    ...(missed === 0 ? [] : [`- ${missed} of ${rows.length} targets missed (see docs/internals/benchmarks.md)`]),
   ].join('\n');
 }
