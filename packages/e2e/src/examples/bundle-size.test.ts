@@ -5,8 +5,8 @@ import { gzipSync } from 'node:zlib';
 import { root } from '@conclave/tooling/workspace';
 import * as esbuild from 'esbuild';
 
-/** esbuild's output is about 3% larger than Vite's, which packed.test.ts limits to 55,000 bytes. */
-const maxGzippedBytes = 56_000;
+/** esbuild's output is about 3% larger than Vite's, which packed.test.ts limits to the same size. */
+const maxGzippedBytes = 50_000;
 
 test('the browser bundle is one small file without Node.js code', async (context) => {
   const { metafile, outputFiles } = await esbuild.build({
