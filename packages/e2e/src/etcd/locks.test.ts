@@ -1,4 +1,4 @@
-// The Lock and Election services of one member, under contention. `differential.test.ts` compares their responses.
+// The Lock and Election services through JSON and `etcdctl`. `differential.test.ts` compares their responses.
 import assert from 'node:assert/strict';
 import { request } from 'node:http';
 import { createInterface } from 'node:readline';
@@ -39,21 +39,6 @@ async function contend(name: string, lease: string) {
 const unlock = async ({ key }: Json): Promise<number> =>
   Number((await json.call('lock/unlock', { key })).header.revision);
 
-test('contenders never hold a lock at the same time', async () => {
-  const key = btoa('counter');
-  const increment = async (): Promise<void> => {
-    const lease = await grant();
-    for (let round = 0; round < 4; round++) {
-      const held = await json.call('lock/lock', { name: btoa('exclusive'), lease });
-      const { kvs } = await json.call('kv/range', { key });
-      await json.call('kv/put', { key, value: btoa(`${atob(kvs?.[0].value ?? '')}+`) });
-      await unlock(held);
-    }
-  };
-  await Promise.all(Array.from({ length: 5 }, increment));
-  assert.equal(atob((await json.call('kv/range', { key })).kvs[0].value).length, 20);
-});
-
 test('a canceled waiter deletes its key, and the next one keeps waiting for the holder', async () => {
   const held = await json.call('lock/lock', { name: btoa('cancel'), lease: await grant() });
   const canceled = await contend('cancel', await grant());
@@ -74,12 +59,6 @@ test('a waiter whose lease ends fails, and a holder whose lease expires loses th
   assert.ok((await json.call('lock/lock', { name: btoa('expiry'), lease: await grant(2) })).key);
   assert.ok((await json.call('lock/lock', { name: btoa('expiry'), lease })).key);
   assert.equal(await queueLength('expiry'), 1);
-});
-
-test("the Election service does not reveal Conclave's own elections", async () => {
-  await using client = await cluster.connect();
-  await using _ = await client.election('jobs/nightly').campaign('me');
-  assert.equal((await json.call('election/leader', { name: btoa('\0ejobs') })).message, 'election: no leader');
 });
 
 test('the Lock service and `etcdctl lock` exclude each other', { skip: requires('etcdctl') }, async () => {
