@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { termRunsOf } from '../testing/disk-image.ts';
-import { append, electionMs, entriesOf, Member, messageTo } from '../testing/fixtures.ts';
+import { append, electionMs, entriesOf, messageTo, RaftMember } from '../testing/fixtures.ts';
 import { Durability } from './durability.ts';
 import { RaftLog } from './log.ts';
 import type { AppendAccepted, DurableMessage, VoteResponse } from './message.ts';
@@ -267,7 +267,7 @@ test('held messages from an older term are dropped', () => {
 });
 
 test('a follower acknowledges entries only when they are durable (thesis §10.2.1)', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.receive('append', append(2, 1, [0, 0], [1, 1]));
   assert.deepEqual(member.takeSent('appendAccepted'), []);
   member.persist();
@@ -278,7 +278,7 @@ test('a follower acknowledges entries only when they are durable (thesis §10.2.
 });
 
 test('a vote is sent only once it and its term are durable (Raft §5.2, figure 2)', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.receive('vote', { from: 2 as MemberId, term: 1 as Term, lastIndex: i(0), lastTerm: 0 as Term });
   assert.deepEqual(member.takeSent('voteResponse'), []);
   member.persist();
@@ -287,7 +287,7 @@ test('a vote is sent only once it and its term are durable (Raft §5.2, figure 2
 });
 
 test('term and vote are written atomically (hashicorp/raft persistVote)', () => {
-  const member = new Member({ term: 1, vote: 3 });
+  const member = new RaftMember({ term: 1, vote: 3 });
   member.receive('vote', { from: 2 as MemberId, term: 2 as Term, lastIndex: i(0), lastTerm: 0 as Term });
   assert.deepEqual(
     member.writes.map((job) => [job.hardState.term, job.hardState.vote]),
@@ -296,7 +296,7 @@ test('term and vote are written atomically (hashicorp/raft persistVote)', () => 
 });
 
 test('term and entries that change together share one write (openraft io_ordering; nebula #2419)', () => {
-  const member = new Member({ log: [1] });
+  const member = new RaftMember({ log: [1] });
   member.step(
     { type: 'message', message: messageTo(1, 'append', append(2, 2, [1, 1], [2])) },
     {
@@ -316,7 +316,7 @@ test('term and entries that change together share one write (openraft io_orderin
 });
 
 test('a held acknowledgement is dropped when the term advances', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.receive('append', append(2, 1, [0, 0], [1]));
   member.receive('append', append(3, 2, [0, 0], [2]));
   member.persist(1);
@@ -329,7 +329,7 @@ test('a held acknowledgement is dropped when the term advances', () => {
 });
 
 test('completing an overwritten write does not acknowledge its replacement (etcd, ABA race)', () => {
-  const member = new Member({ log: [1] });
+  const member = new RaftMember({ log: [1] });
   member.receive('append', append(2, 2, [1, 1], [2, 2]));
   member.receive('append', append(3, 3, [1, 1], [3, 3]));
   member.receive('append', append(3, 3, [3, 3], [], 3));
@@ -348,7 +348,7 @@ test('completing an overwritten write does not acknowledge its replacement (etcd
 });
 
 test('an acknowledgement is recorded on disk before it is sent', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.receive('append', append(2, 4, [0, 0], [1, 1]));
   assert.deepEqual(member.writes[0]?.acknowledged, { term: 4, index: 2 });
   member.persist();
@@ -367,7 +367,7 @@ test('an acknowledgement is recorded on disk before it is sent', () => {
 });
 
 test('a failed write stops the member permanently (fsyncgate)', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.receive('append', append(2, 1, [0, 0], [1]));
   assert.throws(() => member.step({ type: 'persistFailed', reason: 'EIO' }), /EIO/);
   assert.throws(() => member.step({ type: 'tick' }), /EIO/);
@@ -375,7 +375,7 @@ test('a failed write stops the member permanently (fsyncgate)', () => {
 });
 
 test('an index is never reused within a term (NuRaft #274)', () => {
-  const member = new Member({ voters: [1, 2, 3] });
+  const member = new RaftMember({ voters: [1, 2, 3] });
   member.becomeLeader();
   member.propose(1, 2);
   member.advance(2 * electionMs);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { append, Cluster, electionMs, Member } from '../testing/fixtures.ts';
+import { append, Cluster, electionMs, RaftMember } from '../testing/fixtures.ts';
 import type { Index, MemberId, Term } from './types.ts';
 
 const t = (term: number): Term => term as Term;
@@ -14,8 +14,8 @@ const end = (lastIndex: number, lastTerm: number): { lastIndex: Index; lastTerm:
 });
 
 /** Returns a member that has just won its pre-vote. Its new term and vote are not durable yet. */
-function candidate(setup: ConstructorParameters<typeof Member>[0] = {}): Member {
-  const member = new Member(setup);
+function candidate(setup: ConstructorParameters<typeof RaftMember>[0] = {}): RaftMember {
+  const member = new RaftMember(setup);
   member.campaign();
   for (const from of [2, 3])
     if (member.role === 'pre-candidate')
@@ -29,13 +29,13 @@ function candidate(setup: ConstructorParameters<typeof Member>[0] = {}): Member 
 }
 
 test('a member starts as a follower without a leader (Raft §5.2)', () => {
-  const member = new Member();
+  const member = new RaftMember();
   assert.equal(member.role, 'follower');
   assert.equal(member.leader, null);
 });
 
 test('a follower campaigns after an election timeout without a leader (Raft §5.2)', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.advance(electionMs - 1);
   assert.equal(member.role, 'follower');
   member.advance(1);
@@ -43,7 +43,7 @@ test('a follower campaigns after an election timeout without a leader (Raft §5.
 });
 
 test('heartbeats and appends reset the election timer (Raft §5.2)', () => {
-  const member = new Member({ term: 1 });
+  const member = new RaftMember({ term: 1 });
   for (let round = 0; round < 10; round++) {
     member.advance(electionMs - 1);
     if (round % 2 === 0) member.receive('heartbeat', { from: m(2), term: t(1), commit: i(0), readSequence: 0 });
@@ -56,7 +56,7 @@ test('heartbeats and appends reset the election timer (Raft §5.2)', () => {
 test('each campaign draws a new timeout between one and two times electionMs (Raft §5.2)', () => {
   const draws = [0, 0.999, 0.5, 0.25, 0.75, 0.1];
   let next = 0;
-  const member = new Member({ random: () => draws[next++ % draws.length] as number });
+  const member = new RaftMember({ random: () => draws[next++ % draws.length] as number });
   const timeouts = new Set<number>();
   for (let campaign = 0; campaign < 4; campaign++) {
     const timeoutMs = member.node.nextDeadline() - member.now;
@@ -102,7 +102,7 @@ for (const [members, needed] of [
 ] as const) {
   test(`a candidate in a cluster of ${members} needs votes from ${needed} distinct peers (Raft §5.2)`, () => {
     const voters = Array.from({ length: members }, (_, n) => n + 1);
-    const member = new Member({ voters });
+    const member = new RaftMember({ voters });
     member.campaign();
     for (const from of voters.slice(1))
       member.receive('preVoteResponse', { from: m(from), term: t(0), campaignTerm: t(1), granted: true });
@@ -149,7 +149,7 @@ test('a candidate that wins no majority within a timeout campaigns again (Raft �
 });
 
 test('a member votes for at most one candidate in a term, first come first served (Raft §5.2)', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.receive('vote', { from: m(2), term: t(1), ...end(0, 0) });
   member.receive('vote', { from: m(3), term: t(1), ...end(9, 1) });
   member.receive('vote', { from: m(2), term: t(1), ...end(0, 0) });
@@ -161,7 +161,7 @@ test('a member votes for at most one candidate in a term, first come first serve
 });
 
 test('a vote survives a restart (Raft §5.2)', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.receive('vote', { from: m(2), term: t(1), ...end(0, 0) });
   member.persist();
   member.restart();
@@ -183,7 +183,7 @@ test('stepping down keeps the vote, and only a higher term clears it (redpanda, 
 });
 
 test('a member that knows the leader of a term grants no vote in that term', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.receive('append', append(2, 1, [0, 0]));
   member.persist();
   member.now += 3 * electionMs;
@@ -207,7 +207,7 @@ for (const [log, lastIndex, lastTerm, granted] of [
   const verb = granted ? 'accepts' : 'rejects';
   test(`log [${log.join(' ')}] ${verb} a candidate at index ${lastIndex}, term ${lastTerm} (Raft §5.4.1)`, () => {
     for (const type of ['vote', 'preVote'] as const) {
-      const member = new Member({ log, term: 3 });
+      const member = new RaftMember({ log, term: 3 });
       if (type === 'vote') member.receive(type, { from: m(2), term: t(4), ...end(lastIndex, lastTerm) });
       else member.receive(type, { from: m(2), term: t(3), campaignTerm: t(4), ...end(lastIndex, lastTerm) });
       member.persist();
@@ -221,7 +221,7 @@ for (const [log, lastIndex, lastTerm, granted] of [
 }
 
 test('a follower with a live leader ignores vote requests and keeps its term (thesis §4.2.3)', () => {
-  const member = new Member({ term: 1 });
+  const member = new RaftMember({ term: 1 });
   member.receive('heartbeat', { from: m(2), term: t(1), commit: i(0), readSequence: 0 });
   member.outbox = [];
   member.advance(electionMs - 1);
@@ -232,14 +232,14 @@ test('a follower with a live leader ignores vote requests and keeps its term (th
 });
 
 test('a leader ignores vote requests from a higher term (thesis §4.2.3)', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.becomeLeader();
   member.receive('vote', { from: m(3), term: t(9), ...end(9, 9) });
   assert.equal(member.role, 'leader');
 });
 
 test('a follower grants votes again after an election timeout without a leader (thesis §4.2.3)', () => {
-  const member = new Member({ term: 1, random: () => 0.9 });
+  const member = new RaftMember({ term: 1, random: () => 0.9 });
   member.receive('heartbeat', { from: m(2), term: t(1), commit: i(0), readSequence: 0 });
   member.advance(electionMs);
   assert.equal(member.role, 'follower', 'its own timeout is later');
@@ -270,7 +270,7 @@ test('a candidate requests votes only once its term, vote and log are durable (t
 });
 
 test('a candidate counts its own vote only when it is durable (thesis §10.2.1)', () => {
-  const member = new Member({ voters: [1, 2, 3, 4, 5] });
+  const member = new RaftMember({ voters: [1, 2, 3, 4, 5] });
   member.campaign();
   for (const from of [2, 3])
     member.receive('preVoteResponse', { from: m(from), term: t(0), campaignTerm: t(1), granted: true });
@@ -281,7 +281,7 @@ test('a candidate counts its own vote only when it is durable (thesis §10.2.1)'
 });
 
 test('a single member elects itself, but not before its vote is durable', () => {
-  const member = new Member({ voters: [1] });
+  const member = new RaftMember({ voters: [1] });
   member.advance(electionMs);
   assert.equal(member.role, 'candidate');
   member.persist();
@@ -290,7 +290,7 @@ test('a single member elects itself, but not before its vote is durable', () => 
 
 test('a sole voter campaigns immediately unless lease reads are on', () => {
   for (const leaseReads of [false, true]) {
-    const member = new Member({ voters: [1], leaseReads });
+    const member = new RaftMember({ voters: [1], leaseReads });
     member.advance(0);
     assert.equal(member.role, leaseReads ? 'follower' : 'candidate');
   }
@@ -312,7 +312,7 @@ test('votes for a campaign from before a restart are ignored', () => {
 });
 
 test('a member with a write in flight does not campaign (cowsql: StayFollowerIfPersistingEntries)', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.receive('append', append(2, 1, [0, 0], [1]));
   member.advance(3 * electionMs);
   assert.equal(member.role, 'follower');
@@ -322,7 +322,7 @@ test('a member with a write in flight does not campaign (cowsql: StayFollowerIfP
 });
 
 test('a member with a stalled disk still forgets a silent leader', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.receive('append', append(2, 1, [0, 0], [1]));
   member.read(1);
   member.advance(3 * electionMs);
@@ -343,7 +343,7 @@ test('a candidate with a slow disk keeps its term until its vote requests are se
 });
 
 test('a learner never campaigns', () => {
-  const member = new Member({ voters: [2, 3], learners: [1] });
+  const member = new RaftMember({ voters: [2, 3], learners: [1] });
   member.advance(3 * electionMs);
   member.campaign();
   assert.equal(member.role, 'follower');
@@ -351,7 +351,7 @@ test('a learner never campaigns', () => {
 });
 
 test('a restarted member campaigns after an ordinary election timeout (openraft 228077a6)', () => {
-  const member = new Member({ term: 3, log: [1, 2, 3], commit: 2 });
+  const member = new RaftMember({ term: 3, log: [1, 2, 3], commit: 2 });
   member.now = 10_000;
   member.restart();
   member.advance(electionMs);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { append, Cluster, heartbeatMs, Member } from '../testing/fixtures.ts';
+import { append, Cluster, heartbeatMs, RaftMember } from '../testing/fixtures.ts';
 import type { Index, MemberId, Term } from './types.ts';
 
 const i = (index: number): Index => index as Index;
@@ -15,7 +15,7 @@ test('an append is rejected unless the log matches its previous index and term (
     [[2, 2], false],
     [[4, 2], false],
   ] as const) {
-    const member = new Member({ log: [1, 1, 2], term: 3 });
+    const member = new RaftMember({ log: [1, 1, 2], term: 3 });
     member.receive('append', append(2, 3, previous));
     member.persist();
     assert.equal(member.takeSent('appendAccepted').length, holds ? 1 : 0, previous.join('/'));
@@ -33,8 +33,8 @@ for (const [name, log] of [
   ['f', [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3]],
 ] as const) {
   test(`follower (${name}) of figure 7 is repaired in one round trip per diverging term (Raft §5.3)`, () => {
-    const member = new Member({ log, term: 7 });
-    const newLeader = new Member({ id: 2, log: [1, 1, 1, 4, 4, 5, 5, 6, 6, 6], term: 7 });
+    const member = new RaftMember({ log, term: 7 });
+    const newLeader = new RaftMember({ id: 2, log: [1, 1, 1, 4, 4, 5, 5, 6, 6, 6], term: 7 });
     newLeader.becomeLeader([3]);
     let roundTrips = 0;
     for (let round = 0; round < 20; round++) {
@@ -54,7 +54,7 @@ for (const [name, log] of [
 }
 
 test('a conflicting entry is removed along with all later entries (Raft §5.3)', () => {
-  const member = new Member({ log: [1, 1, 2, 2, 2], term: 3 });
+  const member = new RaftMember({ log: [1, 1, 2, 2, 2], term: 3 });
   member.receive('append', append(2, 3, [2, 1], [3]));
   assert.deepEqual(member.log, [1, 1, 3]);
   member.persist();
@@ -65,7 +65,7 @@ test('a conflicting entry is removed along with all later entries (Raft §5.3)',
 });
 
 test('an append without new entries never truncates the log (async-raft 9540c904)', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.receive('append', append(2, 1, [0, 0], [1, 1, 1]));
   member.receive('append', append(2, 1, [0, 0], [1]));
   member.receive('append', append(2, 1, [1, 1]));
@@ -73,7 +73,7 @@ test('an append without new entries never truncates the log (async-raft 9540c904
 });
 
 test('a duplicate append is acknowledged again and has no other effect (Raft §5.5)', () => {
-  const member = new Member();
+  const member = new RaftMember();
   for (let time = 0; time < 2; time++) {
     member.receive('append', append(2, 1, [0, 0], [1, 1], 1));
     member.persist();
@@ -87,7 +87,7 @@ test('a duplicate append is acknowledged again and has no other effect (Raft §5
 });
 
 test('a follower reports waiters with each heartbeat response, and its first waiter at once', () => {
-  const member = new Member();
+  const member = new RaftMember();
   const heartbeat = (): void =>
     member.receive('heartbeat', { from: 2 as MemberId, term: 1 as Term, commit: 0 as Index, readSequence: 7 });
   const reports = (): [number, boolean][] =>
@@ -102,7 +102,7 @@ test('a follower reports waiters with each heartbeat response, and its first wai
 });
 
 test('an acknowledgement covers only the entries that the append verified (CCF #6016)', () => {
-  const member = new Member({ log: [1, 1, 1, 1], term: 2 });
+  const member = new RaftMember({ log: [1, 1, 1, 1], term: 2 });
   member.receive('append', append(2, 2, [1, 1], [1]));
   member.persist();
   assert.deepEqual(
@@ -112,7 +112,7 @@ test('an acknowledgement covers only the entries that the append verified (CCF #
 });
 
 test('a follower commits what the leader has committed, and applies it (Raft §5.3)', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.receive('append', append(2, 1, [0, 0], [1, 1, 1], 2));
   member.persist();
   assert.deepEqual(
@@ -122,13 +122,13 @@ test('a follower commits what the leader has committed, and applies it (Raft §5
 });
 
 test('a follower commits only the entries that the append verified (CRDB #122100)', () => {
-  const member = new Member({ log: [1, 1, 2, 2], term: 3 });
+  const member = new RaftMember({ log: [1, 1, 2, 2], term: 3 });
   member.receive('append', append(2, 3, [2, 1], [], 4));
   assert.equal(member.commitIndex, 2);
 });
 
 test('a follower applies committed entries only once they are locally durable (etcd #14370)', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.receive('append', append(2, 1, [0, 0], [1, 1], 2));
   assert.deepEqual(member.committed, []);
   member.persist();
@@ -137,7 +137,7 @@ test('a follower applies committed entries only once they are locally durable (e
 
 test('heartbeats and commit notices advance the commit index', () => {
   for (const kind of ['heartbeat', 'commitNotice'] as const) {
-    const member = new Member();
+    const member = new RaftMember();
     member.receive('append', append(2, 1, [0, 0], [1, 1]));
     member.persist();
     const fields = { ...leader, term: 1 as Term, commit: i(2) };
@@ -148,7 +148,7 @@ test('heartbeats and commit notices advance the commit index', () => {
 });
 
 test('reordered messages never lower the commit index', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.receive('append', append(2, 1, [0, 0], [1, 1], 2));
   member.receive('append', append(2, 1, [0, 0], [1, 1], 1));
   member.receive('heartbeat', { ...leader, term: 1 as Term, commit: i(0), readSequence: 0 });
@@ -156,7 +156,7 @@ test('reordered messages never lower the commit index', () => {
 });
 
 test('a follower stops when a heartbeat reveals that it lost acknowledged entries (tikv #994)', () => {
-  const member = new Member({ log: [1], term: 1 });
+  const member = new RaftMember({ log: [1], term: 1 });
   assert.throws(
     () => member.receive('heartbeat', { ...leader, term: 1 as Term, commit: i(2), readSequence: 0 }),
     /lost/,
@@ -164,7 +164,7 @@ test('a follower stops when a heartbeat reveals that it lost acknowledged entrie
 });
 
 test('an append below the commit index is acknowledged with the commit index', () => {
-  const member = new Member({ log: [1, 1, 1], commit: 3, term: 2 });
+  const member = new RaftMember({ log: [1, 1, 1], commit: 3, term: 2 });
   member.receive('append', append(2, 2, [1, 1], [1]));
   member.persist();
   assert.deepEqual(
@@ -191,7 +191,7 @@ test('a rejection hints at the last entry where the logs may match', () => {
       [0, 0],
     ],
   ] as const) {
-    const member = new Member({ log, term: 6 });
+    const member = new RaftMember({ log, term: 6 });
     member.receive('append', append(2, 6, previous));
     member.persist();
     assert.deepEqual(
@@ -203,7 +203,7 @@ test('a rejection hints at the last entry where the logs may match', () => {
 
 test("a stale leader's appends and heartbeats are rejected with the current term (Raft §5.1; etcd #8501)", () => {
   for (const kind of ['append', 'heartbeat'] as const) {
-    const member = new Member({ term: 5 });
+    const member = new RaftMember({ term: 5 });
     if (kind === 'append') member.receive(kind, append(2, 4, [0, 0], [4]));
     else member.receive(kind, { ...leader, term: 4 as Term, commit: i(0), readSequence: 0 });
     assert.equal(member.lastIndex, 0);
@@ -216,7 +216,7 @@ test("a stale leader's appends and heartbeats are rejected with the current term
 });
 
 test('a second leader in one term stops the member (Raft, figure 3: election safety)', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.receive('append', append(2, 1, [0, 0]));
   assert.throws(() => member.receive('append', append(3, 1, [0, 0])), /both lead term 1/);
 });
@@ -226,7 +226,7 @@ for (const [bound, options] of [
   ['bytes', { maxUnappliedBytes: 3 * 34 }],
 ] as const) {
   test(`a follower drops new appends while too many committed ${bound} are unapplied`, () => {
-    const member = new Member({ stateMachineStalls: true, options });
+    const member = new RaftMember({ stateMachineStalls: true, options });
     member.receive('append', append(2, 1, [0, 0], [1, 1, 1, 1], 4));
     member.persist();
     assert.equal(member.takeSent('appendAccepted').length, 1);
@@ -243,7 +243,7 @@ for (const [bound, options] of [
 }
 
 test('uncommitted entries never block an append, so a new leader can commit them', () => {
-  const member = new Member({ log: [1, 1, 1, 1, 1, 1], options: { maxUnappliedEntries: 3 } });
+  const member = new RaftMember({ log: [1, 1, 1, 1, 1, 1], options: { maxUnappliedEntries: 3 } });
   member.receive('append', append(2, 2, [6, 1], [2]));
   member.persist();
   assert.equal(member.takeSent('appendAccepted')[0]?.match, 7);

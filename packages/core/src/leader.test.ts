@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { append, Cluster, electionMs, heartbeatMs, Member, type Setup } from '../testing/fixtures.ts';
+import { append, Cluster, electionMs, heartbeatMs, RaftMember, type Setup } from '../testing/fixtures.ts';
 import type { Index, MemberId, Term } from './types.ts';
 
 const m = (member: number): MemberId => member as MemberId;
 
-function leaderOf(setup: Setup = {}): Member {
-  const member = new Member(setup);
+function leaderOf(setup: Setup = {}): RaftMember {
+  const member = new RaftMember(setup);
   member.becomeLeader();
   return member;
 }
 
-function ackHeartbeat(member: Member, from: number, readSequence: number = 0): void {
+function ackHeartbeat(member: RaftMember, from: number, readSequence: number = 0): void {
   member.receive('heartbeatResponse', { from: m(from), term: member.term as Term, readSequence });
 }
 
@@ -89,7 +89,7 @@ test('read rounds do not postpone CheckQuorum (thesis §6.2)', () => {
 });
 
 test('a sole voter stays leader indefinitely', () => {
-  const member = new Member({ voters: [1] });
+  const member = new RaftMember({ voters: [1] });
   member.becomeLeader([]);
   member.advance(20 * electionMs);
   assert.equal(member.role, 'leader');

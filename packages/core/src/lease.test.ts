@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { append, electionMs, heartbeatMs, Member, type Setup } from '../testing/fixtures.ts';
+import { append, electionMs, heartbeatMs, RaftMember, type Setup } from '../testing/fixtures.ts';
 import type { Index, MemberId, Term } from './types.ts';
 
 const i = (index: number): Index => index as Index;
@@ -13,9 +13,9 @@ const marginMs = 20;
 const leaseMs = (electionMs * (1 - drift)) / (1 + drift) - marginMs;
 
 /** Returns the leader of three members, with its no-op committed and no lease yet. */
-function leaderOf(setup: Setup = {}): Member {
+function leaderOf(setup: Setup = {}): RaftMember {
   const options = { maxClockDrift: drift, leaseMarginMs: marginMs, ...setup.options };
-  const member = new Member({ leaseReads: true, ...setup, options });
+  const member = new RaftMember({ leaseReads: true, ...setup, options });
   // Wait out any lease that the member might have granted before it started.
   member.now = electionMs;
   member.becomeLeader();
@@ -26,7 +26,7 @@ function leaderOf(setup: Setup = {}): Member {
 }
 
 /** Runs a heartbeat round that `from` acknowledges, and returns its send time. */
-function renew(member: Member, from: number): number {
+function renew(member: RaftMember, from: number): number {
   member.advance(heartbeatMs);
   const sentAt = member.now;
   const readSequence = member.takeSent('heartbeat').at(-1)?.readSequence ?? assert.fail();
@@ -34,7 +34,7 @@ function renew(member: Member, from: number): number {
   return sentAt;
 }
 
-function servesRead(member: Member, id: number): boolean {
+function servesRead(member: RaftMember, id: number): boolean {
   member.read(id);
   return member.reads.some((read) => read.id === id);
 }
@@ -99,7 +99,7 @@ test('a transfer suspends the lease, and a timeoutNow ends it for the term (etcd
 const voteRequest = { from: m(3), term: t(2), lastIndex: i(5), lastTerm: t(1) };
 
 test('a voter honors the lease across a restart (braft #365)', () => {
-  const voter = new Member({ leaseReads: true, term: 1 });
+  const voter = new RaftMember({ leaseReads: true, term: 1 });
   voter.restart();
   voter.now += electionMs - 1;
   voter.receive('vote', voteRequest);
@@ -107,13 +107,13 @@ test('a voter honors the lease across a restart (braft #365)', () => {
   voter.now += 1;
   voter.receive('vote', voteRequest);
   assert.equal(voter.term, 2);
-  const without = new Member({ term: 1 });
+  const without = new RaftMember({ term: 1 });
   without.receive('vote', voteRequest);
   assert.equal(without.term, 2);
 });
 
 test('a voter honors the lease after it sees a higher term', () => {
-  const voter = new Member({ leaseReads: true });
+  const voter = new RaftMember({ leaseReads: true });
   voter.now = 5_000;
   voter.receive('append', append(2, 1, [0, 0], [1]));
   voter.receive('heartbeatResponse', { from: m(3), term: t(4), readSequence: 0 });
@@ -125,7 +125,7 @@ test('a voter honors the lease after it sees a higher term', () => {
 });
 
 test('a voter that has entered a higher term votes in it only after the lease or for a transfer', () => {
-  const voter = new Member({ leaseReads: true });
+  const voter = new RaftMember({ leaseReads: true });
   voter.now = 5_000;
   voter.receive('append', append(2, 1, [0, 0], [1]));
   // A delayed response advances the term.
@@ -141,7 +141,7 @@ test('a voter that has entered a higher term votes in it only after the lease or
   voter.persist();
   assert.equal(granted(), 1);
 
-  const other = new Member({ leaseReads: true });
+  const other = new RaftMember({ leaseReads: true });
   other.now = 5_000;
   other.receive('append', append(2, 1, [0, 0], [1]));
   other.receive('voteResponse', { from: m(3), term: t(4), granted: false });
@@ -155,7 +155,7 @@ test('a voter that has entered a higher term votes in it only after the lease or
 });
 
 test('a follower campaigns early when its connection to the leader closes, but connected followers ignore it', () => {
-  const lost = new Member({ random: () => 0.5 });
+  const lost = new RaftMember({ random: () => 0.5 });
   lost.now = 5_000;
   lost.receive('append', append(2, 1, [0, 0]));
   lost.persist();
@@ -168,7 +168,7 @@ test('a follower campaigns early when its connection to the leader closes, but c
 
   const request = { from: m(1), term: t(1), campaignTerm: t(2), lastIndex: i(0), lastTerm: t(0) };
   const grants = (isLost: boolean): number => {
-    const voter = new Member({ id: 3 });
+    const voter = new RaftMember({ id: 3 });
     voter.receive('append', append(2, 1, [0, 0]));
     voter.persist();
     if (isLost) voter.step({ type: 'peerDisconnected', member: m(2) });
@@ -180,7 +180,7 @@ test('a follower campaigns early when its connection to the leader closes, but c
 });
 
 test('a closed connection has no effect when lease reads are on', () => {
-  const member = new Member({ leaseReads: true });
+  const member = new RaftMember({ leaseReads: true });
   member.receive('append', append(2, 1, [0, 0]));
   const deadline = member.node.nextDeadline();
   member.step({ type: 'peerDisconnected', member: m(2) });

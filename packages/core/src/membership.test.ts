@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Cluster, electionMs, heartbeatMs, Member } from '../testing/fixtures.ts';
+import { Cluster, electionMs, heartbeatMs, RaftMember } from '../testing/fixtures.ts';
 import { decodeConfiguration, isJoint } from './configuration.ts';
 import { EntryKind, type Index, type MemberId, type Term } from './types.ts';
 
@@ -15,17 +15,17 @@ function clusterOf(founders: number, joiners: number = 0): Cluster {
   return new Cluster([...founding, ...Array.from({ length: joiners }, () => ({ voters: [] }))]);
 }
 
-function voters(member: Member): [readonly number[], readonly number[]] {
+function voters(member: RaftMember): [readonly number[], readonly number[]] {
   return [member.configuration.voters, member.configuration.votersOutgoing];
 }
 
-function reasons(member: Member): [number, string][] {
+function reasons(member: RaftMember): [number, string][] {
   return member.failed.map(({ id, reason }) => [id, reason]);
 }
 
 /** Returns the leader of three voters and learner 4, with its no-op committed. */
-function leaderWithLearner(): Member {
-  const member = new Member({ learners: [4] });
+function leaderWithLearner(): RaftMember {
+  const member = new RaftMember({ learners: [4] });
   member.becomeLeader();
   member.receive('appendAccepted', { from: m(2), term: 1 as Term, match: i(1) });
   return member;
@@ -105,7 +105,7 @@ test('learners receive the log but neither campaign nor count toward commits', (
 });
 
 test('a learner grants votes, since it may have been promoted (etcd: campaign_learner_must_vote)', () => {
-  const learner = new Member({ id: 4, voters: [1, 2, 3], learners: [4] });
+  const learner = new RaftMember({ id: 4, voters: [1, 2, 3], learners: [4] });
   learner.receive('vote', { from: m(1), term: 3 as Term, lastIndex: i(0), lastTerm: 0 as Term });
   learner.persist();
   assert.deepEqual(
@@ -115,7 +115,7 @@ test('a learner grants votes, since it may have been promoted (etcd: campaign_le
 });
 
 test('a change is rejected while another is pending or before the first commit of the term (Ongaro, 2015)', () => {
-  const member = new Member({ learners: [4] });
+  const member = new RaftMember({ learners: [4] });
   member.change(1, { remove: ids(4) });
   member.becomeLeader();
   member.change(2, { remove: ids(4) });

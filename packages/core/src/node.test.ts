@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { append, Cluster, electionMs, Member, messageTo } from '../testing/fixtures.ts';
+import { append, Cluster, electionMs, messageTo, RaftMember } from '../testing/fixtures.ts';
 import type { Message } from './message.ts';
 import { RaftNode } from './node.ts';
 import { defaultOptions } from './options.ts';
@@ -30,8 +30,8 @@ function everyMessage(term: Term): Message[] {
 }
 
 for (const role of ['follower', 'candidate', 'leader'] as const) {
-  const memberAs = (): Member => {
-    const member = new Member({ term: 3, log: [1] });
+  const memberAs = (): RaftMember => {
+    const member = new RaftMember({ term: 3, log: [1] });
     if (role === 'leader') member.becomeLeader([3]);
     if (role === 'candidate') {
       member.campaign();
@@ -69,13 +69,13 @@ for (const role of ['follower', 'candidate', 'leader'] as const) {
 }
 
 test('a higher term is written to disk as soon as it is seen (Raft, figure 2)', () => {
-  const member = new Member({ term: 1 });
+  const member = new RaftMember({ term: 1 });
   member.receive('heartbeat', { from, term: t(4), commit: i(0), readSequence: 0 });
   assert.equal(member.writes[0]?.hardState.term, 4);
 });
 
 test('a new commit index is saved with the next write and never triggers one (CRDB #28918)', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.receive('append', append(2, 1, [0, 0], [1]));
   member.persist();
   member.receive('heartbeat', { from, term: t(1), commit: i(1), readSequence: 0 });
@@ -85,7 +85,7 @@ test('a new commit index is saved with the next write and never triggers one (CR
 });
 
 test('a sole voter commits entries once they are durable, and again after a restart', () => {
-  const member = new Member({ voters: [1] });
+  const member = new RaftMember({ voters: [1] });
   member.becomeLeader([]);
   member.propose(1);
   assert.equal(member.committed.length, 1);
@@ -146,7 +146,7 @@ test('invalid options are rejected by name', () => {
 });
 
 test('a clock that goes backward stops the member', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.now = 10;
   member.step({ type: 'tick' });
   member.now = 5;
@@ -154,21 +154,21 @@ test('a clock that goes backward stops the member', () => {
 });
 
 test('a member produces no output after a failed assertion', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.receive('append', append(2, 1, [0, 0]));
   assert.throws(() => member.receive('append', append(3, 1, [0, 0])), { name: 'RaftAssertionError' });
   assert.throws(() => member.node.takeOutput(), { name: 'RaftAssertionError' });
 });
 
 test('an early tick does nothing', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.now = electionMs / 2;
   member.step({ type: 'tick' });
   assert.deepEqual([member.role, member.outbox.length], ['follower', 0]);
 });
 
 test('a leadership change is reported once', () => {
-  const member = new Member({ voters: [1] });
+  const member = new RaftMember({ voters: [1] });
   member.node.step({ type: 'campaign' }, 0);
   assert.equal(member.node.takeOutput().leadership?.role, 'candidate');
   assert.equal(member.node.takeOutput().leadership, null);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Cluster, electionMs, Member } from '../testing/fixtures.ts';
+import { Cluster, electionMs, RaftMember } from '../testing/fixtures.ts';
 import type { Index, MemberId, Term } from './types.ts';
 
 const t = (term: number): Term => term as Term;
@@ -13,7 +13,7 @@ const end = (lastIndex: number, lastTerm: number): { lastIndex: Index; lastTerm:
 });
 
 test('a pre-vote neither increments the term nor writes to disk (thesis §9.6)', () => {
-  const member = new Member({ term: 3 });
+  const member = new RaftMember({ term: 3 });
   member.advance(electionMs);
   assert.equal(member.term, 3);
   assert.deepEqual(member.writes, []);
@@ -27,13 +27,13 @@ test('a pre-vote neither increments the term nor writes to disk (thesis §9.6)',
 });
 
 test('a partitioned member never increments its term (thesis §9.6)', () => {
-  const member = new Member({ term: 3 });
+  const member = new RaftMember({ term: 3 });
   member.advance(100 * electionMs);
   assert.equal(member.term, 3);
 });
 
 test('granting a pre-vote leaves term, vote and timer unchanged (thesis §9.6, hashicorp/raft #609)', () => {
-  const member = new Member({ term: 3 });
+  const member = new RaftMember({ term: 3 });
   const deadline = member.node.nextDeadline();
   member.now = 500;
   for (const from of [2, 3]) member.receive('preVote', { from: m(from), term: t(3), campaignTerm: t(4), ...end(0, 0) });
@@ -76,7 +76,7 @@ test('a pre-candidate yields to a longer log, or to an equal log with a lower id
     [3, end(1, 1), 'pre-candidate'],
     [1, end(0, 0), 'pre-candidate'],
   ] as const) {
-    const member = new Member({ id: 2, term: 1, log: [1] });
+    const member = new RaftMember({ id: 2, term: 1, log: [1] });
     member.campaign();
     member.receive('preVote', { from: m(from), term: t(1), campaignTerm: t(2), ...log });
     assert.equal(member.role, role, `${from}, whose log ends at ${log.lastIndex}`);
@@ -84,7 +84,7 @@ test('a pre-candidate yields to a longer log, or to an equal log with a lower id
 });
 
 test('a pre-candidate that yielded retries well before an election timeout', () => {
-  const member = new Member({ id: 3 });
+  const member = new RaftMember({ id: 3 });
   member.campaign();
   member.receive('preVote', { from: m(1), term: t(0), campaignTerm: t(1), ...end(0, 0) });
   assert.equal(member.role, 'follower');
@@ -93,14 +93,14 @@ test('a pre-candidate that yielded retries well before an election timeout', () 
 });
 
 test("a pre-vote is granted only for a term above the voter's (thesis §9.6)", () => {
-  const member = new Member({ term: 3 });
+  const member = new RaftMember({ term: 3 });
   member.receive('preVote', { from: m(2), term: t(2), campaignTerm: t(3), ...end(9, 3) });
   const [response] = member.takeSent('preVoteResponse');
   assert.deepEqual([response?.granted, response?.term], [false, 3]);
 });
 
 test('a pre-candidate adopts the higher term of a rejection (openraft #1796)', () => {
-  const member = new Member({ term: 2 });
+  const member = new RaftMember({ term: 2 });
   member.campaign();
   member.receive('preVoteResponse', { from: m(2), term: t(7), campaignTerm: t(3), granted: false });
   assert.equal(member.role, 'follower');
@@ -118,7 +118,7 @@ test('a pre-vote granted by a member in an older term counts (thesis §9.6)', ()
 });
 
 test('a pre-vote granted for an earlier term does not count', () => {
-  const member = new Member({ term: 2 });
+  const member = new RaftMember({ term: 2 });
   member.campaign();
   member.receive('preVoteResponse', { from: m(2), term: t(1), campaignTerm: t(2), granted: true });
   assert.equal(member.role, 'pre-candidate');

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { append, Cluster, electionMs, heartbeatMs, Member, type Setup } from '../testing/fixtures.ts';
+import { append, Cluster, electionMs, heartbeatMs, RaftMember, type Setup } from '../testing/fixtures.ts';
 import type { Index, MemberId, Term } from './types.ts';
 
 const i = (index: number): Index => index as Index;
 const m = (member: number): MemberId => member as MemberId;
 
 /** A leader of three that has committed an entry of its term. */
-function leaderOf(setup: Setup = {}): Member {
-  const member = new Member(setup);
+function leaderOf(setup: Setup = {}): RaftMember {
+  const member = new RaftMember(setup);
   member.becomeLeader();
   member.receive('appendAccepted', {
     from: m(2),
@@ -22,18 +22,18 @@ function leaderOf(setup: Setup = {}): Member {
 /** The heartbeat round sent on election. The helpers below number rounds relative to it. */
 const opening = 1;
 
-function confirm(member: Member, from: number, round: number): void {
+function confirm(member: RaftMember, from: number, round: number): void {
   const readSequence = opening + round;
   member.receive('heartbeatResponse', { from: m(from), term: member.term as Term, readSequence });
 }
 
-function rounds(member: Member): number[] {
+function rounds(member: RaftMember): number[] {
   return [...new Set(member.takeSent('heartbeat').map(({ readSequence }) => readSequence - opening))];
 }
 
 /** A follower of member 2, in term 1. */
-function followerOf(setup: Setup = {}): Member {
-  const member = new Member(setup);
+function followerOf(setup: Setup = {}): RaftMember {
+  const member = new RaftMember(setup);
   member.receive('append', append(2, 1, [0, 0], [1]));
   member.persist();
   member.outbox = [];
@@ -67,7 +67,7 @@ test('the read index is the commit index at the start of the round (thesis §6.4
 });
 
 test('reads wait until the leader has committed an entry of its own term (Raft §8; etcd #7331, tikv #6340)', () => {
-  const member = new Member({ log: [1, 1], commit: 1 });
+  const member = new RaftMember({ log: [1, 1], commit: 1 });
   member.becomeLeader();
   member.read(1);
   for (const from of [2, 3]) confirm(member, from, 5);
@@ -78,7 +78,7 @@ test('reads wait until the leader has committed an entry of its own term (Raft �
 });
 
 test('reads on a sole voter also wait for the first commit of the term', () => {
-  const member = new Member({ voters: [1], log: [1, 1] });
+  const member = new RaftMember({ voters: [1], log: [1, 1] });
   member.campaign();
   member.persist();
   assert.equal(member.role, 'leader');
@@ -100,13 +100,13 @@ test('confirming a round releases its reads and those of all earlier rounds', ()
   );
 });
 
-function recipients(member: Member): number[] {
+function recipients(member: RaftMember): number[] {
   return member.takeSent('heartbeat').map(({ to }) => to);
 }
 
 /** A leader whose first round of reads went to all peers and was acknowledged by `fastest`. */
-function busyLeaderOf(fastest: readonly number[], setup: Setup = {}): Member {
-  const member = new Member(setup);
+function busyLeaderOf(fastest: readonly number[], setup: Setup = {}): RaftMember {
+  const member = new RaftMember(setup);
   member.becomeLeader(fastest);
   for (const from of fastest)
     member.receive('appendAccepted', { from: m(from), term: 1 as Term, match: i(member.lastIndex) });
@@ -250,7 +250,7 @@ test('a response to a request from before a restart is ignored', () => {
 });
 
 test('the leader responds once to a request that was queued twice', () => {
-  const member = new Member({ voters: [1, 2, 3, 4, 5] });
+  const member = new RaftMember({ voters: [1, 2, 3, 4, 5] });
   member.becomeLeader([2, 3]);
   for (const request of [5, 5, 6]) member.receive('readIndexRequest', { from: m(3), term: 1 as Term, request });
   for (const from of [2, 4]) member.receive('appendAccepted', { from: m(from), term: 1 as Term, match: i(1) });
@@ -281,7 +281,7 @@ for (const [who, setup] of [
   ['a learner', { voters: [1, 2, 4], learners: [3] }],
 ] as const) {
   test(`a request from ${who} waits for a heartbeat round`, () => {
-    const member = new Member(setup);
+    const member = new RaftMember(setup);
     member.becomeLeader(setup.voters.slice(1));
     for (const from of setup.voters.slice(1))
       member.receive('appendAccepted', { from: m(from), term: 1 as Term, match: i(1) });
@@ -293,7 +293,7 @@ for (const [who, setup] of [
 }
 
 test('a member without a leader rejects reads immediately', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.read(1);
   assert.deepEqual(member.failed, [{ what: 'read', id: 1, reason: 'not-leader', detail: null, leaderHint: null }]);
 });

@@ -1,39 +1,39 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { append, Cluster, entriesOf, heartbeatMs, Member, type Setup, termsOf } from '../testing/fixtures.ts';
+import { append, Cluster, entriesOf, heartbeatMs, RaftMember, type Setup, termsOf } from '../testing/fixtures.ts';
 import { sizeOf } from './log.ts';
 import type { Index, LoadToken, MemberId, Term } from './types.ts';
 
 const i = (index: number): Index => index as Index;
 const m = (member: number): MemberId => member as MemberId;
 
-function leaderOf(setup: Setup = {}, granting: readonly number[] = [2]): Member {
-  const member = new Member(setup);
+function leaderOf(setup: Setup = {}, granting: readonly number[] = [2]): RaftMember {
+  const member = new RaftMember(setup);
   member.becomeLeader(granting);
   return member;
 }
 
-function accept(member: Member, from: number, match: number): void {
+function accept(member: RaftMember, from: number, match: number): void {
   member.receive('appendAccepted', { from: m(from), term: member.term as Term, match: i(match) });
 }
 
-function reject(member: Member, from: number, rejected: number, hint: readonly [number, number]): void {
+function reject(member: RaftMember, from: number, rejected: number, hint: readonly [number, number]): void {
   const [hintIndex, hintTerm] = [i(hint[0]), hint[1] as Term];
   const term = member.term as Term;
   member.receive('appendRejected', { from: m(from), term, rejected: i(rejected), hintIndex, hintTerm });
 }
 
-function ackHeartbeat(member: Member, from: number, hasWaiters = true): void {
+function ackHeartbeat(member: RaftMember, from: number, hasWaiters = true): void {
   member.receive('heartbeatResponse', { from: m(from), term: member.term as Term, readSequence: 0, hasWaiters });
 }
 
 /** Takes the sent appends and returns [to, previous index, entry terms] for each. */
-function appendsOf(member: Member): [number, number, number[]][] {
+function appendsOf(member: RaftMember): [number, number, number[]][] {
   return member.takeSent('append').map((message) => [message.to, message.prevIndex, termsOf(message)]);
 }
 
 test('a new leader appends a no-op and sends it to all followers (Raft §8)', () => {
-  const member = new Member({ log: [1, 1], term: 1 });
+  const member = new RaftMember({ log: [1, 1], term: 1 });
   member.campaign();
   member.receive('preVoteResponse', { from: m(2), term: 1 as Term, campaignTerm: 2 as Term, granted: true });
   member.persist();
@@ -161,7 +161,7 @@ test('a follower without waiters learns of commits from the next append or heart
 const batchMs = heartbeatMs / 5;
 
 /** Returns a leader whose followers have no waiters, and have just acknowledged its first entry. */
-function leaderWithoutWaiters(setup: Setup = {}): Member {
+function leaderWithoutWaiters(setup: Setup = {}): RaftMember {
   const member = leaderOf(setup);
   for (const from of [2, 3]) {
     ackHeartbeat(member, from, false);
@@ -172,7 +172,7 @@ function leaderWithoutWaiters(setup: Setup = {}): Member {
 }
 
 /** Proposes an entry and returns the followers that get it at once. */
-function recipientsOfWrite(member: Member): number[] {
+function recipientsOfWrite(member: RaftMember): number[] {
   member.propose(member.lastIndex);
   member.persist();
   return appendsOf(member).map(([to]) => to);
@@ -320,7 +320,7 @@ test('a lost probe is resent after a heartbeat response', () => {
 });
 
 /** Returns a leader that is probing member 3 with a large entry. */
-function leaderWithLargeProbe(options: Setup['options'] = {}): Member {
+function leaderWithLargeProbe(options: Setup['options'] = {}): RaftMember {
   const member = leaderOf({ options });
   accept(member, 3, 1);
   member.step({ type: 'propose', proposals: [{ id: 1, data: new Uint8Array(1_500_000) }] });
@@ -446,7 +446,7 @@ test('a failed load is retried after a heartbeat, not immediately', () => {
 });
 
 test('a follower rejects proposals with a leader hint', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.receive('append', append(2, 1, [0, 0]));
   member.propose(5);
   assert.deepEqual(member.failed, [{ what: 'proposal', id: 5, reason: 'not-leader', detail: null, leaderHint: 2 }]);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { append, electionMs, entriesOf, heartbeatMs, Member, type Setup } from '../testing/fixtures.ts';
+import { append, electionMs, entriesOf, heartbeatMs, RaftMember, type Setup } from '../testing/fixtures.ts';
 import { configurationOf } from './configuration.ts';
 import type { Index, MemberId, SnapshotMeta, Term } from './types.ts';
 
@@ -13,13 +13,13 @@ function snapshotAt(index: number, term: number, id: string = 'one'): SnapshotMe
   return { id, position: { index: i(index), term: t(term) }, configuration };
 }
 
-function deliverSnapshot(member: Member, snapshot: SnapshotMeta, term: number): void {
+function deliverSnapshot(member: RaftMember, snapshot: SnapshotMeta, term: number): void {
   member.step({ type: 'snapshotReceived', snapshot, term: t(term) });
 }
 
 /** Returns the leader of term 2 with ten committed entries and a compacted log. Member 3 has not responded yet. */
-function compactedLeader(options: Setup['options'] = {}): Member {
-  const member = new Member({ log: [1, 1, 1, 1, 1, 1, 1, 1, 1], options: { keptLogEntries: 3, ...options } });
+function compactedLeader(options: Setup['options'] = {}): RaftMember {
+  const member = new RaftMember({ log: [1, 1, 1, 1, 1, 1, 1, 1, 1], options: { keptLogEntries: 3, ...options } });
   member.becomeLeader();
   member.receive('appendAccepted', { from: m(2), term: t(2), match: i(10) });
   member.checkpoint(10);
@@ -27,7 +27,7 @@ function compactedLeader(options: Setup['options'] = {}): Member {
   return member;
 }
 
-function reject(member: Member, from: number, rejected: number, hint: number): void {
+function reject(member: RaftMember, from: number, rejected: number, hint: number): void {
   const fields = {
     from: m(from),
     term: t(2),
@@ -151,7 +151,7 @@ test('an inactive peer is not sent a snapshot', () => {
 
 test('entries compacted during their load are replaced by a snapshot', () => {
   const options = { keptLogEntries: 3, keptForPeersBytes: 1, maxLogWindowBytes: 1 };
-  const member = new Member({ log: [1, 1, 1, 1, 1, 1, 1, 1, 1], options });
+  const member = new RaftMember({ log: [1, 1, 1, 1, 1, 1, 1, 1, 1], options });
   member.becomeLeader();
   member.receive('appendAccepted', { from: m(2), term: t(2), match: i(10) });
   // The next output evicts the applied entries from memory.
@@ -187,7 +187,7 @@ test('compaction retains the entries after an in-flight snapshot, up to a limit'
 });
 
 /** Commits eight more entries and checkpoints. Member 3 reports `canLead` and acknowledges `more` entries. */
-function writeMore(member: Member, spareBytes: number, { canLead = true, more = 0 } = {}): void {
+function writeMore(member: RaftMember, spareBytes: number, { canLead = true, more = 0 } = {}): void {
   member.propose(1, 2, 3, 4, 5, 6, 7, 8);
   member.persist();
   member.receive('heartbeatResponse', { from: m(3), term: t(2), readSequence: 0, canLead });
@@ -266,7 +266,7 @@ test('compaction retains the entries that an active peer still needs', () => {
 });
 
 test('a snapshot replaces the log in one job and is acknowledged and restored once durable', () => {
-  const member = new Member({ log: [1, 1, 1], term: 1 });
+  const member = new RaftMember({ log: [1, 1, 1], term: 1 });
   member.receive('append', append(2, 2, [9, 2]));
   member.persist();
   member.outbox = [];
@@ -288,7 +288,7 @@ test('a snapshot replaces the log in one job and is acknowledged and restored on
 });
 
 test('entries after a snapshot are accepted before it is durable and applied after it', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.receive('append', append(2, 2, [9, 2]));
   member.persist();
   deliverSnapshot(member, snapshotAt(8, 2), 2);
@@ -304,7 +304,7 @@ test('entries after a snapshot are accepted before it is durable and applied aft
 });
 
 test('installing a snapshot is atomic across a crash', () => {
-  const member = new Member({ log: [1, 1, 1], term: 1 });
+  const member = new RaftMember({ log: [1, 1, 1], term: 1 });
   member.receive('append', append(2, 2, [9, 2]));
   member.persist();
   deliverSnapshot(member, snapshotAt(8, 2), 2);
@@ -319,7 +319,7 @@ test('installing a snapshot is atomic across a crash', () => {
 });
 
 test('a write from before a snapshot does not advance the durable index', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.receive('append', append(2, 1, [0, 0], [1, 1, 1, 1]));
   member.receive('append', append(3, 2, [9, 2]));
   deliverSnapshot(member, snapshotAt(2, 2), 2);
@@ -333,7 +333,7 @@ test('a write from before a snapshot does not advance the durable index', () => 
 });
 
 test('a snapshot that the log already covers is discarded but advances the commit index', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.receive('append', append(2, 1, [0, 0], [1, 1, 1], 1));
   member.persist();
   deliverSnapshot(member, snapshotAt(1, 1, 'old'), 1);
@@ -344,7 +344,7 @@ test('a snapshot that the log already covers is discarded but advances the commi
 });
 
 test('one snapshot is installed at a time', () => {
-  const member = new Member();
+  const member = new RaftMember();
   deliverSnapshot(member, snapshotAt(8, 2, 'first'), 2);
   deliverSnapshot(member, snapshotAt(9, 2, 'second'), 2);
   assert.deepEqual(member.discarded, ['second']);
@@ -358,11 +358,11 @@ test('one snapshot is installed at a time', () => {
 });
 
 test('a leader discards a snapshot, and a candidate ends its campaign to install one', () => {
-  const leader = new Member();
+  const leader = new RaftMember();
   leader.becomeLeader();
   deliverSnapshot(leader, snapshotAt(8, 1), 1);
   assert.deepEqual(leader.discarded, ['one']);
-  const candidate = new Member();
+  const candidate = new RaftMember();
   candidate.campaign();
   deliverSnapshot(candidate, snapshotAt(8, 1), 0);
   assert.equal(candidate.role, 'follower');
@@ -370,7 +370,7 @@ test('a leader discards a snapshot, and a candidate ends its campaign to install
 });
 
 test('a member does not campaign until its snapshot is durable', () => {
-  const member = new Member();
+  const member = new RaftMember();
   deliverSnapshot(member, snapshotAt(8, 2), 2);
   member.advance(3 * electionMs);
   assert.equal(member.role, 'follower');
@@ -380,7 +380,7 @@ test('a member does not campaign until its snapshot is durable', () => {
 });
 
 test('apply and checkpoint reports superseded by a snapshot are ignored', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.receive('append', append(2, 2, [0, 0], [1, 1], 2));
   deliverSnapshot(member, snapshotAt(8, 2), 2);
   member.step({ type: 'applied', index: i(1) });
@@ -391,7 +391,7 @@ test('apply and checkpoint reports superseded by a snapshot are ignored', () => 
 });
 
 test('an append that overlaps compacted entries is accepted', () => {
-  const member = new Member();
+  const member = new RaftMember();
   deliverSnapshot(member, snapshotAt(8, 2), 2);
   member.persist();
   member.receive('append', append(2, 2, [6, 2], [2, 2, 2]));
@@ -401,7 +401,7 @@ test('an append that overlaps compacted entries is accepted', () => {
 });
 
 test('a member that is restoring a snapshot never campaigns and reports that it cannot lead', () => {
-  const member = new Member({ stateMachineStalls: true });
+  const member = new RaftMember({ stateMachineStalls: true });
   deliverSnapshot(member, snapshotAt(8, 2), 2);
   member.persist();
   assert.deepEqual(member.restored.length, 1);
@@ -428,7 +428,7 @@ test('a member that is restoring a snapshot never campaigns and reports that it 
 });
 
 test('a member that is restoring a snapshot accepts entries only up to the backlog limit', () => {
-  const member = new Member({ stateMachineStalls: true, options: { maxUnappliedEntries: 3 } });
+  const member = new RaftMember({ stateMachineStalls: true, options: { maxUnappliedEntries: 3 } });
   deliverSnapshot(member, snapshotAt(8, 2), 2);
   for (let index = 8; index < 20; index++) {
     member.receive('append', append(2, 2, [index, 2], [2], index + 1));

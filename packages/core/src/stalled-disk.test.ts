@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { electionMs, heartbeatMs, Member } from '../testing/fixtures.ts';
+import { electionMs, heartbeatMs, RaftMember } from '../testing/fixtures.ts';
 import type { Index, MemberId, Term } from './types.ts';
 
 const i = (index: number): Index => index as Index;
 const m = (member: number): MemberId => member as MemberId;
 
 /** Advances time while both followers respond to heartbeats. Stops early if the leader steps down. */
-function advanceWithHeartbeats(member: Member, durationMs: number): void {
+function advanceWithHeartbeats(member: RaftMember, durationMs: number): void {
   for (let passed = 0; passed < durationMs; passed += heartbeatMs) {
     if (member.role !== 'leader') return;
     for (const from of [2, 3])
@@ -17,7 +17,7 @@ function advanceWithHeartbeats(member: Member, durationMs: number): void {
 }
 
 test('a leader with a stalled disk resigns in favor of the most caught-up voter (hashicorp/raft #503, #614)', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.becomeLeader();
   member.propose(1);
   member.receive('appendAccepted', { from: m(3), term: 1 as Term, match: i(2) });
@@ -39,7 +39,7 @@ test('a leader with a stalled disk resigns in favor of the most caught-up voter 
 });
 
 test('a leader with a slow disk stays leader while each write finishes within an election timeout', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.becomeLeader();
   for (let id = 1; id <= 20; id++) {
     member.propose(id);
@@ -51,7 +51,7 @@ test('a leader with a slow disk stays leader while each write finishes within an
 });
 
 test('proposals beyond maxUnappliedEntries are rejected', () => {
-  const member = new Member({ options: { maxUnappliedEntries: 3 } });
+  const member = new RaftMember({ options: { maxUnappliedEntries: 3 } });
   member.becomeLeader();
   member.receive('appendAccepted', { from: m(2), term: 1 as Term, match: i(1) });
   member.propose(1, 2, 3, 4);

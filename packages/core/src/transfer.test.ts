@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { append, Cluster, electionMs, heartbeatMs, Member } from '../testing/fixtures.ts';
+import { append, Cluster, electionMs, heartbeatMs, RaftMember } from '../testing/fixtures.ts';
 import type { Message } from './message.ts';
 import type { Index, MemberId, Term } from './types.ts';
 
@@ -11,27 +11,27 @@ function three(): Cluster {
   return new Cluster([{}, {}, {}]);
 }
 
-function leaderOf(): Member {
-  const member = new Member({ learners: [4] });
+function leaderOf(): RaftMember {
+  const member = new RaftMember({ learners: [4] });
   member.becomeLeader();
   accept(member, 2, 1);
   return member;
 }
 
-function accept(member: Member, from: number, match: number): void {
+function accept(member: RaftMember, from: number, match: number): void {
   member.receive('appendAccepted', { from: m(from), term: member.term as Term, match: i(match) });
 }
 
-function ackHeartbeat(member: Member, from: number, canLead = true): void {
+function ackHeartbeat(member: RaftMember, from: number, canLead = true): void {
   member.receive('heartbeatResponse', { from: m(from), term: member.term as Term, readSequence: 0, canLead });
 }
 
-function failures(member: Member): (readonly [number, string])[] {
+function failures(member: RaftMember): (readonly [number, string])[] {
   return member.failed.map(({ id, reason }) => [id, reason] as const);
 }
 
 /** Starts a transfer from 1 to 3 and intercepts the timeoutNow. */
-function startTransfer(): { readonly cluster: Cluster; readonly leader: Member; readonly request: Message } {
+function startTransfer(): { readonly cluster: Cluster; readonly leader: RaftMember; readonly request: Message } {
   const cluster = three();
   const leader = cluster.elect(1);
   cluster.run(heartbeatMs);
@@ -122,7 +122,7 @@ test('a transfer is rejected for an invalid target, during another transfer, and
       [5, 'transferring'],
     ],
   );
-  const follower = new Member();
+  const follower = new RaftMember();
   follower.transfer(1, 2);
   assert.equal(follower.failed[0]?.reason, 'not-leader');
 });
@@ -137,7 +137,7 @@ test('reads continue during a transfer', () => {
 });
 
 test('the target runs a pre-vote and a vote that bypass leader stickiness', () => {
-  const target = new Member();
+  const target = new RaftMember();
   target.receive('heartbeat', { from: m(2), term: 1 as Term, commit: i(0), readSequence: 0 });
   target.persist();
   target.receive('timeoutNow', { from: m(2), term: 1 as Term, lastIndex: i(0) });
@@ -159,7 +159,7 @@ test('the target runs a pre-vote and a vote that bypass leader stickiness', () =
       [true, 2],
     ],
   );
-  const voter = new Member({ id: 3 });
+  const voter = new RaftMember({ id: 3 });
   voter.receive('heartbeat', { from: m(2), term: 1 as Term, commit: i(0), readSequence: 0 });
   const vote = { from: m(1), term: 2 as Term, lastIndex: i(0), lastTerm: 0 as Term };
   const preVote = { from: m(1), term: 1 as Term, campaignTerm: 2 as Term, lastIndex: i(0), lastTerm: 0 as Term };
@@ -176,7 +176,11 @@ test('the target runs a pre-vote and a vote that bypass leader stickiness', () =
 });
 
 test('timeoutNow is ignored from an old term, on a learner, and with a write in flight', () => {
-  const [late, learner, busy] = [new Member({ term: 5 }), new Member({ id: 4, learners: [4] }), new Member({ id: 3 })];
+  const [late, learner, busy] = [
+    new RaftMember({ term: 5 }),
+    new RaftMember({ id: 4, learners: [4] }),
+    new RaftMember({ id: 3 }),
+  ];
   busy.receive('append', append(2, 1, [0, 0], [1]));
   for (const member of [late, learner, busy]) {
     member.receive('timeoutNow', { from: m(2), term: 1 as Term, lastIndex: i(0) });
@@ -199,7 +203,7 @@ test('a transfer to a silent member is rejected', () => {
 });
 
 test('a transfer to a member that is receiving or restoring a snapshot is rejected', () => {
-  const member = new Member({ voters: [1, 2, 3], log: [1, 1, 1], options: { keptLogEntries: 1 } });
+  const member = new RaftMember({ voters: [1, 2, 3], log: [1, 1, 1], options: { keptLogEntries: 1 } });
   member.becomeLeader();
   accept(member, 2, 4);
   member.checkpoint(4);

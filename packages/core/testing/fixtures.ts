@@ -54,7 +54,7 @@ export const electionMs = 1_000;
 export const heartbeatMs = 100;
 
 /** A test driver that records its node's output. Nothing is persisted or delivered until the test says so. */
-export class Member extends Driver {
+export class RaftMember extends Driver {
   now = 0;
   /** Messages sent and not yet taken by the test. */
   outbox: Message[] = [];
@@ -260,16 +260,16 @@ export function termsOf(message: Pick<Append, 'entries'>): number[] {
 
 /** Several members and their links. Messages wait until the test calls `settle` or `run`. */
 export class Cluster {
-  readonly members: readonly Member[];
+  readonly members: readonly RaftMember[];
   readonly #cut = new Set<string>();
 
   constructor(setups: readonly Setup[]) {
     const voters = setups.map((_, i) => i + 1);
     // Fixed, distinct election timeouts make the member with the lowest ID campaign first.
-    this.members = setups.map((setup, i) => new Member({ voters, random: () => i / 10, ...setup, id: i + 1 }));
+    this.members = setups.map((setup, i) => new RaftMember({ voters, random: () => i / 10, ...setup, id: i + 1 }));
   }
 
-  member(id: number): Member {
+  member(id: number): RaftMember {
     const member = this.members[id - 1];
     if (member === undefined) throw new Error(`there is no member ${id}`);
     return member;
@@ -321,7 +321,7 @@ export class Cluster {
   }
 
   /** Makes member `id` campaign and settles the cluster. */
-  elect(id: number): Member {
+  elect(id: number): RaftMember {
     const member = this.member(id);
     member.campaign();
     this.settle();

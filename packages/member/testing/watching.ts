@@ -9,7 +9,7 @@ import {
   type Operation,
   type WatchCreate,
 } from '@conclave/protocol';
-import { Member as StoredMachine } from '@conclave/state-machine/testing/member.ts';
+import { MachineMember } from '@conclave/state-machine/testing/member.ts';
 import { MemberQuotas } from '../src/access/member-quotas.ts';
 import type { Admission } from '../src/admission/admission.ts';
 import { Outbox, OutboxFlusher } from '../src/gateway/outbox.ts';
@@ -35,7 +35,7 @@ function formatEvent(event: KeyEvent): string {
 
 export class WatchWorld extends ManualEventLoop {
   /** The state machine and its store. */
-  readonly state: StoredMachine = new StoredMachine();
+  readonly state: MachineMember = new MachineMember();
   readonly hub: WatchHub;
   readonly admission: Admission;
   readonly flusher: OutboxFlusher;

@@ -25,12 +25,12 @@ const retryBaseMs = 500;
 const retryCapMs = 15_000;
 
 /** The client of one provider, and the mirrors of its hooks. Does nothing until something subscribes. */
-export class Connection {
+export class SharedClient {
   readonly store: Store<{ readonly client: Client | null; readonly error: ConclaveError | null }>;
   readonly #sources = new Map<string, Store<SourceState>>();
 
   constructor(connect: () => Promise<Client>) {
-    this.store = new Store<Connection['store']['state']>({ client: null, error: null }, async (publish, signal) => {
+    this.store = new Store<SharedClient['store']['state']>({ client: null, error: null }, async (publish, signal) => {
       for (let failures = 0; !signal.aborted; failures++) {
         try {
           const client = await connect();

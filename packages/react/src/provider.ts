@@ -11,7 +11,7 @@ import {
   useState,
   useSyncExternalStore,
 } from 'react';
-import { Connection } from './connection.ts';
+import { SharedClient } from './connection.ts';
 
 /** Props of `ConclaveProvider`. */
 export interface ConclaveProviderProps {
@@ -24,12 +24,12 @@ export interface ConclaveProviderProps {
   readonly children?: ReactNode;
 }
 
-const context = createContext<Connection | null>(null);
+const context = createContext<SharedClient | null>(null);
 
 /** Gives the hooks below it one connection, and closes it on unmount. Never connects during server rendering. */
 export function ConclaveProvider({ connect, children }: ConclaveProviderProps): ReactElement {
   check('connect', connect, callback);
-  const [connection] = useState(() => new Connection(connect));
+  const [connection] = useState(() => new SharedClient(connect));
   // Keeps the connection open on pages that use no hook.
   useEffect(() => connection.store.subscribe(() => {}), [connection]);
   return createElement(context.Provider, { value: connection }, children);
@@ -45,7 +45,7 @@ export function useClient(): Client | null {
   );
 }
 
-export function useConnection(): Connection {
+export function useConnection(): SharedClient {
   const connection = useContext(context);
   if (connection !== null) return connection;
   throw new ConclaveError(

@@ -14,7 +14,7 @@ import { Clock } from './clock.ts';
 import { Host } from './host.ts';
 import { Network } from './network.ts';
 import type { Observer } from './observer.ts';
-import { Snapshots } from './snapshots.ts';
+import { SimSnapshots } from './snapshots.ts';
 import type { Settings } from './swarm.ts';
 import type { Trace } from './trace.ts';
 
@@ -23,7 +23,7 @@ const snapshotDeadlineMs = 5_000;
 export interface Cluster {
   readonly hosts: readonly Host[];
   readonly network: Network;
-  readonly snapshots: Snapshots;
+  readonly snapshots: SimSnapshots;
 }
 
 export function createCluster(
@@ -51,7 +51,7 @@ export function createCluster(
     disconnect(hosts[message.from - 1], message.to);
   };
   const network = new Network(scheduler, random.fork('network'), settings.network, deliver, reportUnreachable);
-  const snapshots = new Snapshots(scheduler, random.fork('snapshots'), settings.snapshots, (from, to) =>
+  const snapshots = new SimSnapshots(scheduler, random.fork('snapshots'), settings.snapshots, (from, to) =>
     network.connects(from, to),
   );
   const hosts: Host[] = [...ids, ...spareIds].map((id) => {

@@ -15,7 +15,7 @@ export interface SnapshotCounts {
 }
 
 /** Simulates snapshot transfers, which can be slow, fail, go unreported or arrive twice. */
-export class Snapshots {
+export class SimSnapshots {
   readonly counts: SnapshotCounts = { begun: 0, delivered: 0, failed: 0, unreported: 0, repeated: 0 };
   readonly #scheduler: VirtualScheduler;
   readonly #random: Random;

@@ -12,7 +12,7 @@ import {
   type RevisionEvents,
 } from '@conclave/protocol';
 import * as fc from 'fast-check';
-import { type LogEntry, Member } from '../testing/member.ts';
+import { type LogEntry, MachineMember } from '../testing/member.ts';
 import { Model, type ModelOutcome, type ModelRequest, type ModelRevision } from '../testing/model.ts';
 import { claimOf, nameText } from '../testing/model-locks.ts';
 import { readModel } from '../testing/model-store.ts';
@@ -41,7 +41,7 @@ test('responses, events and notifications match the model', () => {
   fc.assert(
     fc.property(fc.oneof(intents, contention), (log) => {
       const model = new Model();
-      const member = new Member();
+      const member = new MachineMember();
       for (const { entry, outcome } of generateEntries(log, model)) {
         const applied = member.apply(entry);
         compareOutcome(applied, outcome, model);
@@ -58,7 +58,7 @@ test('a request gets DEADLOCK exactly when the model finds a deadlock among lock
   fc.assert(
     fc.property(nestedLocking, (log) => {
       const model = new Model();
-      const member = new Member();
+      const member = new MachineMember();
       for (const { entry, outcome } of generateEntries(log, model)) {
         const { response } = compareOutcome(member.apply(entry), outcome, model);
         if (response?.type === 'lockAcquire' && response.state === 'queued') seen.waits += 1;
@@ -82,7 +82,7 @@ test('reads match the model at every readable revision', () => {
       maintenancePlan,
       (log, queries, between) => {
         const model = new Model();
-        const member = new Member();
+        const member = new MachineMember();
         for (const { entry } of generateEntries(log, model)) {
           member.apply(entry);
           runMaintenance(member, between[member.machine.applied.index % between.length]!, []);
@@ -106,7 +106,7 @@ test('history matches the emitted events across checkpoints, sweeps and restarts
   fc.assert(
     fc.property(intents, maintenancePlan, fc.nat({ max: 400 }), (log, between, maxBytes) => {
       const model = new Model();
-      const member = new Member();
+      const member = new MachineMember();
       const entries: LogEntry[] = [];
       for (const { entry } of generateEntries(log, model)) {
         entries.push(entry);
@@ -127,8 +127,8 @@ test('replaying the log and loading a checkpoint give the same state, digest and
   fc.assert(
     fc.property(fc.oneof(intents, contention, nestedLocking), maintenancePlan, (log, between) => {
       const model = new Model();
-      const steady = new Member();
-      const restarting = new Member();
+      const steady = new MachineMember();
+      const restarting = new MachineMember();
       const entries: LogEntry[] = [];
       for (const { entry } of generateEntries(log, model)) {
         entries.push(entry);
@@ -154,7 +154,7 @@ test('a command takes effect at most once, however it is retried', () => {
   fc.assert(
     fc.property(intents, fc.array(fc.nat({ max: 59 }), { minLength: 1, maxLength: 40 }), (log, again) => {
       const model = new Model();
-      const member = new Member();
+      const member = new MachineMember();
       const entries: LogEntry[] = [];
       const effects = new Map<string, number>();
       const apply = (entry: LogEntry): void => {
@@ -185,7 +185,7 @@ test('revisions and fences only grow, and a lock never has conflicting holders',
   fc.assert(
     fc.property(fc.oneof(intents, contention), (log) => {
       const model = new Model();
-      const member = new Member();
+      const member = new MachineMember();
       let fence = 0;
       for (const { entry } of generateEntries(log, model)) {
         const before = member.machine.revision;
@@ -223,7 +223,7 @@ function* generateEntries(log: readonly Intent[], model: Model): Iterable<{ entr
 }
 
 function runMaintenance(
-  member: Member,
+  member: MachineMember,
   what: typeof maintenance extends fc.Arbitrary<infer C> ? C : never,
   entries: LogEntry[],
 ): void {
@@ -268,7 +268,7 @@ function expectedHistory(model: Model, from: number): unknown {
     });
 }
 
-function readHistory(member: Member, from: number, maxBytes: number): RevisionEvents[] {
+function readHistory(member: MachineMember, from: number, maxBytes: number): RevisionEvents[] {
   const revisions: RevisionEvents[] = [];
   for (let next = from; ; ) {
     const page = member.machine.history(next, maxBytes);
@@ -279,7 +279,7 @@ function readHistory(member: Member, from: number, maxBytes: number): RevisionEv
   }
 }
 
-function compareLists(member: Member, model: Model): void {
+function compareLists(member: MachineMember, model: Model): void {
   const { machine } = member;
   const leases = machine.query({ type: 'leases', after: 0, limit: 0 });
   const expected = model.leases.map(({ id, ttlMs, session }) => ({
@@ -309,7 +309,7 @@ function compareLists(member: Member, model: Model): void {
   }
 }
 
-function keysByPage(machine: Member['machine'], lease: number): Uint8Array[] {
+function keysByPage(machine: MachineMember['machine'], lease: number): Uint8Array[] {
   const keys: Uint8Array[] = [];
   for (;;) {
     const page = machine.query({ type: 'leaseKeys', lease, after: keys.at(-1) ?? null, limit: 2 });
@@ -363,7 +363,7 @@ function plainApplied(applied: Applied): unknown {
 }
 
 /** Returns the records after a full sweep and checkpoint. They must be the same on every member. */
-function finalRecords(member: Member): unknown {
+function finalRecords(member: MachineMember): unknown {
   member.checkpoint();
   while (!member.machine.sweep(3).done);
   member.checkpoint();
@@ -371,7 +371,7 @@ function finalRecords(member: Member): unknown {
   return plain(member.store.comparable());
 }
 
-function sortedDeadlines(member: Member): unknown {
+function sortedDeadlines(member: MachineMember): unknown {
   const { leases, delays } = member.machine.deadlines();
   return { leases, delays: delays.map((delay) => JSON.stringify(plain(delay))).toSorted() };
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { limits, type Mutation, type SeedMember } from '@conclave/protocol';
-import { Member } from '../testing/member.ts';
+import { MachineMember } from '../testing/member.ts';
 
 const joinSecretHash = new Uint8Array(32).fill(7);
 
@@ -16,8 +16,8 @@ function founder(member: number): SeedMember {
   };
 }
 
-function seededMember(...ids: readonly number[]): Member {
-  const member = new Member();
+function seededMember(...ids: readonly number[]): MachineMember {
+  const member = new MachineMember();
   member.do({ type: 'memberSeed', members: ids.map(founder) });
   return member;
 }
@@ -31,7 +31,7 @@ function role(member: number, to: 'voter' | 'learner' | 'removed'): Mutation {
   return { type: 'memberRole', member, role: to };
 }
 
-function assertRejected(member: Member, operation: Mutation, code: string, message: RegExp): void {
+function assertRejected(member: MachineMember, operation: Mutation, code: string, message: RegExp): void {
   const { membersChanged, response } = member.do(operation);
   assert.ok(response?.type === 'error', JSON.stringify(response));
   assert.equal(response.code, code);
@@ -112,7 +112,7 @@ test('only a bounded number of removed members is kept', () => {
 });
 
 test('only the first seed counts, and membership changes before it are rejected', () => {
-  const member = new Member();
+  const member = new MachineMember();
   assertRejected(member, add('d'), 'NOT_FOUND', /not recorded yet/);
   assertRejected(member, role(1, 'removed'), 'NOT_FOUND', /not recorded yet/);
   member.do({ type: 'memberSeed', members: [founder(3), founder(1)] });

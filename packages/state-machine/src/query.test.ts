@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encodeResult, limits, type Operation, type Query, type Result, type Txn } from '@conclave/protocol';
 import * as fc from 'fast-check';
-import { Member } from '../testing/member.ts';
+import { MachineMember } from '../testing/member.ts';
 import { between, compact, everything, one, put, range, remove, txn } from '../testing/operations.ts';
 import { bytes, plain, plainEvents } from '../testing/plain.ts';
 import { visitsPerStep } from './steps.ts';
@@ -11,8 +11,8 @@ const keys = 2 * visitsPerStep + 100;
 const keyOf = (at: number): string => `k${String(at).padStart(5, '0')}`;
 
 /** Returns a member with enough keys that a full range takes several steps. */
-function populatedMember(count = keys): Member {
-  const member = new Member();
+function populatedMember(count = keys): MachineMember {
+  const member = new MachineMember();
   for (let i = 0; i < count; i++) member.do(put(keyOf((i * 7) % count), `${i}`));
   return member;
 }
@@ -33,7 +33,7 @@ const event = fc.record({
 });
 type Event = typeof event extends fc.Arbitrary<infer Value> ? Value : never;
 
-function applyEvent(member: Member, { at, count, type }: Event): void {
+function applyEvent(member: MachineMember, { at, count, type }: Event): void {
   if (type === 'checkpoint') member.checkpoint();
   else if (type === 'sweep') member.machine.sweep(count);
   else if (type === 'delete') member.do(remove(between(keyOf(at), keyOf(at + count))));
@@ -41,7 +41,11 @@ function applyEvent(member: Member, { at, count, type }: Event): void {
   else for (let next = 0; next < count; next++) member.do(put(`${keyOf(at)}/${next}`, 'new'));
 }
 
-function runInSteps(member: Member, query: Query | Txn, betweenSteps: () => void): { result: unknown; steps: number } {
+function runInSteps(
+  member: MachineMember,
+  query: Query | Txn,
+  betweenSteps: () => void,
+): { result: unknown; steps: number } {
   const steps = member.machine.queryInSteps(query);
   for (let count = 1; ; count++) {
     const { done, value } = steps.next();

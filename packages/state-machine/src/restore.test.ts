@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Member } from '../testing/member.ts';
+import { MachineMember } from '../testing/member.ts';
 import {
   acquire,
   election,
@@ -15,7 +15,7 @@ import {
 import { text } from '../testing/plain.ts';
 
 test('a restore ends all sessions and holds, advances fences, and compacts history', () => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do(sessionOpen(1));
   member.do(sessionOpen(2));
   member.do(put('kept', '1'));

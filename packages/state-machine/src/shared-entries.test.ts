@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Command, encodeEvents, maxEntryCommands, type Operation, type RuleChange } from '@conclave/protocol';
 import * as fc from 'fast-check';
-import { commandOf, encodeEntry, Member } from '../testing/member.ts';
+import { commandOf, encodeEntry, MachineMember } from '../testing/member.ts';
 import { put, session, sessionOpen } from '../testing/operations.ts';
 import { plain } from '../testing/plain.ts';
 import type { Applied } from './apply.ts';
@@ -12,8 +12,8 @@ import type { Applied } from './apply.ts';
 const revokedAt = 2;
 const sessions = { ana: 1, bob: 2 };
 
-function start(): Member {
-  const member = new Member();
+function start(): MachineMember {
+  const member = new MachineMember();
   const change = (...changes: RuleChange[]): Applied => member.do({ type: 'rulesSet', changes, ifIndex: null });
   change(
     { type: 'roleSet', role: { name: 'app', grants: [{ permission: 'keys write', range: null }] } },
@@ -30,7 +30,7 @@ function by(author: keyof typeof sessions, sequence: number, operation: Operatio
 }
 
 /** Applies the commands as one entry, and calls `read` after each. */
-function apply<T>({ machine }: Member, commands: readonly Command[], read: (result: Applied) => T): T[] {
+function apply<T>({ machine }: MachineMember, commands: readonly Command[], read: (result: Applied) => T): T[] {
   const results: T[] = [];
   machine.apply(machine.applied.index + 1, 1, encodeEntry(commands), (result, position) => {
     results[position] = read(result);

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import type { LockDescription, LockName } from '@conclave/protocol';
 import type { Applied } from '../src/apply.ts';
-import { Member } from './member.ts';
+import { MachineMember } from './member.ts';
 import { sessionOpen } from './operations.ts';
 
-export function withSessions(count: number): Member {
-  const member = new Member();
+export function withSessions(count: number): MachineMember {
+  const member = new MachineMember();
   for (let i = 0; i < count; i++) member.do(sessionOpen(i));
   return member;
 }
 
-export function describeLock(member: Member, name: LockName): LockDescription {
+export function describeLock(member: MachineMember, name: LockName): LockDescription {
   const found = member.machine.query({ type: 'lock', name });
   assert.ok(found.type === 'lock');
   return found.lock;

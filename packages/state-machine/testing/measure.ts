@@ -2,7 +2,7 @@
 //   node --import tsx --conditions=conclave-source --expose-gc packages/state-machine/testing/measure.ts [keys]
 import { StateLoader } from '../src/checkpoint/load.ts';
 import { StateMachine } from '../src/state-machine.ts';
-import { command, Store } from './member.ts';
+import { command, RecordStore } from './member.ts';
 import { acquire, lock, put, release, session, sessionOpen } from './operations.ts';
 
 const value = 'v'.repeat(256);
@@ -14,7 +14,7 @@ function keyName(i: number): string {
 }
 
 function measurePuts(keys: number, count: number): void {
-  const store = new Store();
+  const store = new RecordStore();
   const machine = new StateMachine({ values: store });
   machine.apply(1, 1, command(sessionOpen()));
   const entries: Uint8Array[] = [];
@@ -47,7 +47,7 @@ function measurePuts(keys: number, count: number): void {
 }
 
 function measureLocks(count: number): void {
-  const machine = new StateMachine({ values: new Store() });
+  const machine = new StateMachine({ values: new RecordStore() });
   machine.apply(1, 1, command(sessionOpen()));
   const name = lock('bench');
   const entries: Uint8Array[] = [];
@@ -71,7 +71,7 @@ function usedBytes(): number {
 }
 
 function measureLoad(keys: number): void {
-  const store = new Store();
+  const store = new RecordStore();
   let machine = new StateMachine({ values: { read: () => undefined } });
   for (let i = 0; i < keys; i++) {
     machine.apply(i + 1, 1, command(put(keyName(i), value)));

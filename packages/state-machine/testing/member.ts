@@ -16,7 +16,7 @@ import { historyTables } from '../src/mvcc/history-tables.ts';
 import { type Checkpoint, StateMachine } from '../src/state-machine.ts';
 import { hex } from './plain.ts';
 
-export class Store implements ValueSource {
+export class RecordStore implements ValueSource {
   readonly records: Map<string, StateRecord> = new Map();
   reads = 0;
 
@@ -47,8 +47,8 @@ export class Store implements ValueSource {
     return this.sorted().filter(({ key }) => key[0] !== historyTables.blocks && key[0] !== historyTables.removedSlots);
   }
 
-  copy(): Store {
-    const copy = new Store();
+  copy(): RecordStore {
+    const copy = new RecordStore();
     for (const [key, record] of this.records) copy.records.set(key, record);
     return copy;
   }
@@ -88,8 +88,8 @@ export function command(operation: Operation | Uint8Array, header: Header = {}):
   return encodeEntry([commandOf(operation, header)], header);
 }
 
-export class Member {
-  store: Store = new Store();
+export class MachineMember {
+  store: RecordStore = new RecordStore();
   machine: StateMachine = new StateMachine({ values: this.store });
   /** The last checkpoint that is durable. */
   saved: Checkpoint | null = null;

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { clusterQuotas, type LockClaim, limits, type Operation, type TxnOperation } from '@conclave/protocol';
 import { maxComparedBytes } from '../src/bounds.ts';
-import { Member } from './member.ts';
+import { MachineMember } from './member.ts';
 import {
   acquire,
   acquireAll,
@@ -25,7 +25,7 @@ const only = process.argv[2] ?? '';
 
 /** Opens sessions and sends their commands, acknowledging responses to stay within the session window. */
 class Sessions {
-  readonly member = new Member();
+  readonly member = new MachineMember();
   #opened = 0;
   readonly #next = new Map<number, number>();
   #client = 0;
@@ -42,7 +42,7 @@ class Sessions {
     return this.#opened - count + 1;
   }
 
-  do(id: number, operation: Operation): ReturnType<Member['do']> {
+  do(id: number, operation: Operation): ReturnType<MachineMember['do']> {
     const sequence = this.#next.get(id) ?? 1;
     this.#next.set(id, sequence + 1);
     const applied = this.member.do(operation, session(id, sequence, Math.max(1, sequence - 500)));
@@ -57,9 +57,9 @@ function mainThreadMs(): number {
   return Number(ns) / 1e6;
 }
 
-function measure(name: string, prepare: () => () => ReturnType<Member['do']> | undefined): void {
+function measure(name: string, prepare: () => () => ReturnType<MachineMember['do']> | undefined): void {
   if (!name.includes(only)) return;
-  let applied: ReturnType<Member['do']> | undefined;
+  let applied: ReturnType<MachineMember['do']> | undefined;
   let took = Number.POSITIVE_INFINITY;
   // Best of three, because the first run includes JIT warm-up.
   for (let run = 0; run < 3; run++) {

@@ -3,7 +3,7 @@ import type { ClientConnection, ClientSocket, Member } from '@conclave/member';
 import type { Path, Timeline, VirtualProcess } from '@conclave/member/testing';
 
 /** An in-memory connection between a test process and a member. */
-export class Connection implements Socket {
+export class MemorySocket implements Socket {
   readonly memberId: number;
   readonly #process: VirtualProcess;
   readonly #timeline: Timeline;

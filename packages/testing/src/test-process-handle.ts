@@ -1,14 +1,14 @@
 import type { Client, ConnectOptions } from '@conclave/client';
 import { check, createClient, type Environment, milliseconds, realEnvironment } from '@conclave/client/internal';
 import { type MemberCluster, type Timeline, VirtualProcess } from '@conclave/member/testing';
-import { Connection } from './connection.ts';
+import { MemorySocket } from './connection.ts';
 import type { TestProcess } from './test-process.ts';
 
 export class TestProcessHandle implements TestProcess {
   readonly virtual: VirtualProcess;
   readonly clients: Client[] = [];
   /** Connections to members. Closed ones are removed when the next one opens. */
-  connections: readonly Connection[] = [];
+  connections: readonly MemorySocket[] = [];
   readonly #endpoints: readonly string[];
   readonly #environment: Environment;
 
@@ -25,7 +25,7 @@ export class TestProcessHandle implements TestProcess {
       random: timeline.random.fork('process').source(),
       openSocket: (url, events) => {
         const memberId = this.#endpoints.indexOf(url) + 1;
-        const connection = new Connection(timeline, virtual, events, memberId, () => members.at(url));
+        const connection = new MemorySocket(timeline, virtual, events, memberId, () => members.at(url));
         if (isCutOffFrom(memberId)) connection.lose();
         this.connections = [...this.connections.filter(({ isClosed }) => !isClosed), connection];
         return connection;

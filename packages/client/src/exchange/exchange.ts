@@ -26,13 +26,13 @@ import {
   DeadlineTimer,
   InFlightRequests,
   type MutationSession,
+  OutgoingRequest,
   type Reply,
-  Request,
   RequestQueue,
   type RequestSpec,
   type SequenceSlot,
 } from './request.ts';
-import { RequestTrace } from './trace.ts';
+import { RequestSpan } from './trace.ts';
 
 /** The result of the operation whose `type` is `T`. */
 export type ResultOf<T extends string> = Extract<
@@ -133,7 +133,7 @@ export class Exchange implements LinkListener {
   /** All queues, highest priority first. Each session adds its own. */
   readonly #queues = new Set([this.#urgentQueue, this.#defaultQueue]);
   readonly #inFlight = new InFlightRequests();
-  readonly #backingOff = new Set<Request>();
+  readonly #backingOff = new Set<OutgoingRequest>();
   /** `null` while disconnected. */
   #welcome: Welcome | null = null;
   #incarnation = 0;
@@ -245,7 +245,7 @@ export class Exchange implements LinkListener {
   }
 
   /** Removes a queue and fails its requests, including those already sent. */
-  removeQueue(queue: RequestQueue, toError: (request: Request) => ConclaveError): void {
+  removeQueue(queue: RequestQueue, toError: (request: OutgoingRequest) => ConclaveError): void {
     for (const request of this.#listPending()) if (request.spec.queue === queue) request.fail(toError(request));
     this.#queues.delete(queue);
   }
@@ -336,8 +336,8 @@ export class Exchange implements LinkListener {
     if (overload !== null) return Promise.reject(overload);
 
     const { report, tracer } = this.#environment;
-    const trace = tracer === undefined || isUrgent ? null : new RequestTrace(tracer, label, report);
-    const request = new Request(spec, deadline, this.#timer, trace);
+    const trace = tracer === undefined || isUrgent ? null : new RequestSpan(tracer, label, report);
+    const request = new OutgoingRequest(spec, deadline, this.#timer, trace);
     if (this.#hasRoom(request) && queue.canBypass(request)) this.#send(request);
     else this.#enqueue(request);
     // #handleResult checks the type of the result.
@@ -353,17 +353,17 @@ export class Exchange implements LinkListener {
     return new ConclaveError('OVERLOADED', message, { details: { limit } });
   }
 
-  #enqueue(request: Request): void {
+  #enqueue(request: OutgoingRequest): void {
     request.spec.queue.add(request);
     this.flush();
   }
 
-  #hasRoom(request: Request): boolean {
+  #hasRoom(request: OutgoingRequest): boolean {
     if (this.#link.isDraining && request.spec.queue !== this.#urgentQueue) return false;
     return this.#link.isReady && this.#welcome !== null && this.#inFlight.fits(request, this.#welcome);
   }
 
-  #send(request: Request): void {
+  #send(request: OutgoingRequest): void {
     const nowMs = this.#environment.clock.nowMs();
     // The member's deadline is a little earlier, so that its report of the outcome arrives in time.
     const remainingMs = Math.max(0, request.deadlineMs - nowMs);
@@ -382,13 +382,13 @@ export class Exchange implements LinkListener {
     this.#link.sendEncoded(encoded);
   }
 
-  #traceAttempt(trace: RequestTrace, message: ClientMessage, id: number): void {
+  #traceAttempt(trace: RequestSpan, message: ClientMessage, id: number): void {
     trace.recordAttempt(message);
     const traceparent = this.#link.isTracing ? trace.parent : null;
     if (traceparent !== null) this.#link.send({ type: 'traced', id, traceparent });
   }
 
-  #handleResult(request: Request, message: MemberMessage): void {
+  #handleResult(request: OutgoingRequest, message: MemberMessage): void {
     const { isHistorical = false, label, resultType } = request.spec;
     try {
       const result = message.type === 'result' ? decodeResult(message.result) : message;
@@ -400,7 +400,7 @@ export class Exchange implements LinkListener {
     }
   }
 
-  #handleError(request: Request, error: ErrorBody): void {
+  #handleError(request: OutgoingRequest, error: ErrorBody): void {
     const delayMs = this.#retryDelayMs(request, error);
     if (delayMs === null) request.reject(error);
     else this.#retryLater(request, error, delayMs);
@@ -410,7 +410,7 @@ export class Exchange implements LinkListener {
   }
 
   /** Returns the backoff before the next attempt, or `null` if the request should fail. */
-  #retryDelayMs(request: Request, error: ErrorBody): number | null {
+  #retryDelayMs(request: OutgoingRequest, error: ErrorBody): number | null {
     if (!request.canRetryAfter(error)) return null;
     const delayMs = backoffMs(request.rejections, this.#environment.random);
     const spareMs = request.deadlineMs - this.#environment.clock.nowMs() - bounds.responseMarginMs;
@@ -420,7 +420,7 @@ export class Exchange implements LinkListener {
     return delayMs;
   }
 
-  #retryLater(request: Request, error: ErrorBody, delayMs: number): void {
+  #retryLater(request: OutgoingRequest, error: ErrorBody, delayMs: number): void {
     request.markRejected(error);
     this.#backingOff.add(request);
     const cancelTimer = this.#environment.timers.after(delayMs, () => {
@@ -449,7 +449,7 @@ export class Exchange implements LinkListener {
     return count;
   }
 
-  #listPending(): readonly Request[] {
+  #listPending(): readonly OutgoingRequest[] {
     const queued = [...this.#queues].flatMap((queue) => queue.toArray());
     return [...queued, ...this.#inFlight.toArray(), ...this.#backingOff].filter(({ isSettled }) => !isSettled);
   }

@@ -3,13 +3,13 @@ import { test } from 'node:test';
 import type { ErrorBody } from '@conclave/protocol';
 import { ConclaveError } from '../error.ts';
 import { realEnvironment } from '../real-environment.ts';
-import { DeadlineTimer, Request, RequestQueue, type RequestSpec } from './request.ts';
+import { DeadlineTimer, OutgoingRequest, RequestQueue, type RequestSpec } from './request.ts';
 
 function createRequest(
   overrides: Partial<RequestSpec>,
   atMs = Number.POSITIVE_INFINITY,
   timer = new DeadlineTimer(realEnvironment),
-): Request {
+): OutgoingRequest {
   const spec: RequestSpec = {
     label: 'put',
     queue: new RequestQueue(),
@@ -20,7 +20,7 @@ function createRequest(
     toMessage: () => assert.fail('these tests send nothing'),
     ...overrides,
   };
-  const request = new Request(spec, { atMs }, timer);
+  const request = new OutgoingRequest(spec, { atMs }, timer);
   request.promise.catch(() => {});
   return request;
 }
@@ -93,7 +93,7 @@ class ManualClock {
     },
   });
 
-  add(label: string, atMs: number, settled: string[] = []): Request {
+  add(label: string, atMs: number, settled: string[] = []): OutgoingRequest {
     const request = createRequest({ label }, atMs, this.deadlines);
     request.onSettled = () => void settled.push(label);
     return request;

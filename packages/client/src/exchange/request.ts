@@ -12,7 +12,7 @@ import {
 import { type Deadline, onAbort } from '../call.ts';
 import type { Cancel, Environment } from '../environment.ts';
 import { type ConclaveError, canceledError, fromBody, timeoutError } from '../error.ts';
-import type { RequestTrace } from './trace.ts';
+import type { RequestSpan } from './trace.ts';
 
 /** A successful response. Times are monotonic milliseconds. */
 export interface Reply<R> {
@@ -92,10 +92,10 @@ const memberErrors: ReadonlySet<ErrorCode> = new Set([
 ] as const);
 
 /** One request from the call until it settles, across all attempts and connections. */
-export class Request {
+export class OutgoingRequest {
   readonly spec: RequestSpec;
   readonly deadlineMs: number;
-  readonly trace: RequestTrace | null;
+  readonly trace: RequestSpan | null;
   readonly promise: Promise<Reply<unknown>>;
   readonly #timer: DeadlineTimer;
   /** Wire ID of the latest attempt. */
@@ -116,7 +116,7 @@ export class Request {
   #resolve!: (reply: Reply<unknown>) => void;
   #reject!: (error: unknown) => void;
 
-  constructor(spec: RequestSpec, { atMs, signal }: Deadline, timer: DeadlineTimer, trace: RequestTrace | null = null) {
+  constructor(spec: RequestSpec, { atMs, signal }: Deadline, timer: DeadlineTimer, trace: RequestSpan | null = null) {
     this.spec = spec;
     this.deadlineMs = atMs;
     this.trace = trace;
@@ -211,11 +211,11 @@ export class RequestQueue {
   /** Why the queue is blocked, if known. Reported when one of its requests times out. */
   lastError: ConclaveError | null = null;
   /** Resends go first. A new request may be waiting for one of them to free the session's window. */
-  #resends = new Set<Request>();
-  readonly #newRequests = new Set<Request>();
-  readonly #canSend: (request: Request) => boolean;
+  #resends = new Set<OutgoingRequest>();
+  readonly #newRequests = new Set<OutgoingRequest>();
+  readonly #canSend: (request: OutgoingRequest) => boolean;
 
-  constructor(canSend: (request: Request) => boolean = () => true) {
+  constructor(canSend: (request: OutgoingRequest) => boolean = () => true) {
     this.#canSend = canSend;
   }
 
@@ -224,31 +224,31 @@ export class RequestQueue {
   }
 
   /** The next request to send, or `null` if the queue is empty or blocked. */
-  get next(): Request | null {
+  get next(): OutgoingRequest | null {
     for (const request of this.#resends) return this.#canSend(request) ? request : null;
     for (const request of this.#newRequests) return this.#canSend(request) ? request : null;
     return null;
   }
 
-  canBypass(request: Request): boolean {
+  canBypass(request: OutgoingRequest): boolean {
     return this.length === 0 && this.#canSend(request);
   }
 
-  add(request: Request): void {
+  add(request: OutgoingRequest): void {
     (request.isResend ? this.#resends : this.#newRequests).add(request);
     this.bytes += request.spec.bytes;
   }
 
-  prepend(requests: readonly Request[]): void {
+  prepend(requests: readonly OutgoingRequest[]): void {
     this.#resends = new Set([...requests, ...this.#resends]);
     for (const request of requests) this.bytes += request.spec.bytes;
   }
 
-  remove(request: Request): void {
+  remove(request: OutgoingRequest): void {
     if (this.#resends.delete(request) || this.#newRequests.delete(request)) this.bytes -= request.spec.bytes;
   }
 
-  toArray(): readonly Request[] {
+  toArray(): readonly OutgoingRequest[] {
     return [...this.#resends, ...this.#newRequests];
   }
 }
@@ -258,7 +258,7 @@ export class DeadlineTimer {
   readonly #environment: Environment;
   readonly #linkError: () => ConclaveError | null;
   /** Unordered. Each request knows its index, so removal takes constant time. */
-  readonly #requests: Request[] = [];
+  readonly #requests: OutgoingRequest[] = [];
   #cancel: Cancel | null = null;
   #firesAtMs = Number.POSITIVE_INFINITY;
 
@@ -268,15 +268,15 @@ export class DeadlineTimer {
     this.#environment = environment;
   }
 
-  add(request: Request): void {
+  add(request: OutgoingRequest): void {
     if (request.deadlineMs === Number.POSITIVE_INFINITY) return;
     request.timerIndex = this.#requests.push(request) - 1;
     this.#fireBy(request.deadlineMs);
   }
 
-  remove(request: Request): void {
+  remove(request: OutgoingRequest): void {
     if (request.timerIndex < 0) return;
-    const last = this.#requests.pop() as Request;
+    const last = this.#requests.pop() as OutgoingRequest;
     if (last !== request) {
       this.#requests[request.timerIndex] = last;
       last.timerIndex = request.timerIndex;
@@ -320,7 +320,7 @@ export class InFlightRequests {
   #count = 0;
   #bytes = 0;
   /** Indexed by the low bits of the ID. A `Map` would retain deleted entries (docs/decisions/id-map.md). */
-  #slots: (Request | undefined)[] = [];
+  #slots: (OutgoingRequest | undefined)[] = [];
   #lastId = 0;
 
   /** Returns the next ID whose slot is free. */
@@ -336,17 +336,17 @@ export class InFlightRequests {
   }
 
   /** Whether the window has room for the request. A single request always fits. */
-  fits(request: Request, { windowBytes, windowRequests }: Welcome): boolean {
+  fits(request: OutgoingRequest, { windowBytes, windowRequests }: Welcome): boolean {
     return this.#count === 0 || (this.#count < windowRequests && this.#bytes + windowCost(request) <= windowBytes);
   }
 
-  add(request: Request): void {
+  add(request: OutgoingRequest): void {
     this.#slots[this.#indexOf(request.id)] = request;
     this.#count++;
     this.#bytes += windowCost(request);
   }
 
-  take(id: number): Request | null {
+  take(id: number): OutgoingRequest | null {
     const index = this.#indexOf(id);
     const request = this.#slots[index];
     if (request?.id !== id) return null;
@@ -363,7 +363,7 @@ export class InFlightRequests {
   }
 
   /** Returns the requests in send order. The order is wrong when IDs wrap around, which sessions tolerate. */
-  toArray(): readonly Request[] {
+  toArray(): readonly OutgoingRequest[] {
     return this.#slots.filter((request) => request !== undefined).toSorted((a, b) => a.id - b.id);
   }
 
@@ -372,6 +372,6 @@ export class InFlightRequests {
   }
 }
 
-function windowCost({ spec }: Request): number {
+function windowCost({ spec }: OutgoingRequest): number {
   return spec.bytes + wireLimits.maxRequestOverheadBytes;
 }

@@ -27,7 +27,7 @@ const errorStatus = 2;
 const sampledFlag = 1;
 
 /** The span of one request, from the call to the response. Each attempt and each transient error is an event. */
-export class RequestTrace {
+export class RequestSpan {
   readonly #report: (error: unknown, where: string) => void;
   #span: Span | null = null;
 

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { append, Cluster, heartbeatMs, Member, messageTo } from '../../testing/fixtures.ts';
+import { append, Cluster, heartbeatMs, messageTo, RaftMember } from '../../testing/fixtures.ts';
 import type { Message } from '../message.ts';
 import type { Index, MemberId, Term } from '../types.ts';
 
@@ -32,8 +32,8 @@ function everyMessage(term: number): Message[] {
   ];
 }
 
-function candidate(): Member {
-  const member = new Member({ term: 1 });
+function candidate(): RaftMember {
+  const member = new RaftMember({ term: 1 });
   member.campaign();
   for (const from of [2, 3])
     if (member.role === 'pre-candidate')
@@ -44,7 +44,7 @@ function candidate(): Member {
 }
 
 test('a follower with a live leader sends only responses (§5.1)', () => {
-  const member = new Member({ term: 1 });
+  const member = new RaftMember({ term: 1 });
   for (let round = 0; round < 20; round++) {
     member.receive('heartbeat', { from: m(2), term: t(1), commit: i(0), readSequence: round });
     assert.equal(member.takeSent('heartbeatResponse').length, 1);
@@ -57,7 +57,7 @@ for (const { type } of everyMessage(5)) {
   // The paper has no pre-vote, which must not advance the term (thesis §9.6).
   const learns = type !== 'preVote';
   test(`${type} from a higher term ${learns ? 'advances' : 'does not advance'} the term (§5.1)`, () => {
-    const member = new Member({ term: 1 });
+    const member = new RaftMember({ term: 1 });
     const message = everyMessage(5).find((sample) => sample.type === type);
     assert.ok(message !== undefined);
     member.deliver(message);
@@ -65,7 +65,7 @@ for (const { type } of everyMessage(5)) {
   });
 
   test(`${type} from a lower term changes nothing (§5.1)`, () => {
-    const member = new Member({ term: 7, vote: 3, log: [1, 7] });
+    const member = new RaftMember({ term: 7, vote: 3, log: [1, 7] });
     const before = JSON.stringify(member.node.status());
     const message = everyMessage(5).find((sample) => sample.type === type);
     assert.ok(message !== undefined);
@@ -86,7 +86,7 @@ test('a candidate becomes a follower when it sees a higher term (§5.1)', () => 
 });
 
 test('the term never decreases, even across a restart (§5.1)', () => {
-  const member = new Member({ term: 3 });
+  const member = new RaftMember({ term: 3 });
   let highest = 3;
   for (const term of [2, 5, 4, 5, 9, 1, 8]) {
     for (const message of everyMessage(term)) {

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { append, Cluster, electionMs, heartbeatMs, Member } from '../../testing/fixtures.ts';
+import { append, Cluster, electionMs, heartbeatMs, RaftMember } from '../../testing/fixtures.ts';
 import type { Index, MemberId, Term } from '../types.ts';
 
 const t = (term: number): Term => term as Term;
@@ -10,7 +10,7 @@ const i = (index: number): Index => index as Index;
 const m = (member: number): MemberId => member as MemberId;
 
 test('granting a vote resets the election timer (§5.2)', () => {
-  const member = new Member({ term: 1 });
+  const member = new RaftMember({ term: 1 });
   member.advance(electionMs - 1);
   member.receive('vote', { from: m(2), term: t(1), lastIndex: i(0), lastTerm: t(0) });
   member.advance(electionMs - 1);
@@ -21,7 +21,7 @@ test('granting a vote resets the election timer (§5.2)', () => {
 });
 
 test('a vote is persisted before it is sent, even if the term is unchanged (§5.2, figure 2)', () => {
-  const member = new Member({ term: 1 });
+  const member = new RaftMember({ term: 1 });
   member.receive('vote', { from: m(2), term: t(1), lastIndex: i(0), lastTerm: t(0) });
   assert.equal(member.takeSent('voteResponse').length, 0);
   member.persist();
@@ -33,7 +33,7 @@ test('a vote is persisted before it is sent, even if the term is unchanged (§5.
 });
 
 test('rejecting a vote does not reset the election timer (§5.2)', () => {
-  const member = new Member({ log: [1, 1], term: 1 });
+  const member = new RaftMember({ log: [1, 1], term: 1 });
   member.advance(electionMs - 1);
   member.receive('vote', { from: m(2), term: t(1), lastIndex: i(1), lastTerm: t(1) });
   member.advance(1);
@@ -42,7 +42,7 @@ test('rejecting a vote does not reset the election timer (§5.2)', () => {
 
 test('a pre-candidate follows a leader of the same or a higher term (§5.2)', () => {
   for (const term of [1, 4]) {
-    const member = new Member({ term: 1 });
+    const member = new RaftMember({ term: 1 });
     member.campaign();
     member.receive('append', append(3, term, [0, 0]));
     assert.deepEqual([member.role, member.leader, member.term], ['follower', 3, term]);
@@ -50,7 +50,7 @@ test('a pre-candidate follows a leader of the same or a higher term (§5.2)', ()
 });
 
 test('a candidate follows a leader of a higher term (§5.2)', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.campaign();
   for (const from of [2, 3])
     if (member.role === 'pre-candidate')
@@ -61,7 +61,7 @@ test('a candidate follows a leader of a higher term (§5.2)', () => {
 });
 
 test('votes from an earlier term are not counted (§5.2)', () => {
-  const member = new Member({ term: 4 });
+  const member = new RaftMember({ term: 4 });
   member.campaign();
   member.receive('preVoteResponse', { from: m(2), term: t(4), campaignTerm: t(5), granted: true });
   member.persist();

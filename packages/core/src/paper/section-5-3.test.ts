@@ -2,20 +2,20 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Cluster, electionMs, heartbeatMs, Member, termsOf } from '../../testing/fixtures.ts';
+import { Cluster, electionMs, heartbeatMs, RaftMember, termsOf } from '../../testing/fixtures.ts';
 import type { Index, MemberId, Term } from '../types.ts';
 
 const t = (term: number): Term => term as Term;
 const i = (index: number): Index => index as Index;
 const m = (member: number): MemberId => member as MemberId;
 
-function accept(member: Member, from: number, match: number): void {
+function accept(member: RaftMember, from: number, match: number): void {
   member.receive('appendAccepted', { from: m(from), term: t(member.term), match: i(match) });
 }
 
 /** Returns a leader whose no-op both followers have acknowledged. */
-function leaderOfThree(): Member {
-  const member = new Member();
+function leaderOfThree(): RaftMember {
+  const member = new RaftMember();
   member.becomeLeader();
   for (const from of [2, 3]) accept(member, from, 1);
   member.outbox = [];
@@ -111,7 +111,7 @@ test('all members apply the same entries once, in log order (§5.3)', () => {
 });
 
 test('a new leader starts replicating from the end of its own log (§5.3)', () => {
-  const member = new Member({ log: [1, 1, 2, 2], term: 2 });
+  const member = new RaftMember({ log: [1, 1, 2, 2], term: 2 });
   member.campaign();
   member.receive('preVoteResponse', { from: m(2), term: t(2), campaignTerm: t(3), granted: true });
   member.persist();

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { append, Cluster, electionMs, heartbeatMs, Member } from '../../testing/fixtures.ts';
+import { append, Cluster, electionMs, heartbeatMs, RaftMember } from '../../testing/fixtures.ts';
 import type { Index, MemberId, Term } from '../types.ts';
 
 const t = (term: number): Term => term as Term;
@@ -71,7 +71,7 @@ test('a crashed follower catches up after it restarts (§5.5)', () => {
 });
 
 test('a follower that crashes between writing and responding accepts the retried append (§5.5)', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.receive('append', append(2, 1, [0, 0], [1, 1], 1));
   member.persist();
   member.restart();
@@ -85,7 +85,7 @@ test('a follower that crashes between writing and responding accepts the retried
 });
 
 test('a restarted candidate campaigns in a higher term (§5.5)', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.campaign();
   member.receive('preVoteResponse', { from: m(2), term: t(0), campaignTerm: t(1), granted: true });
   member.persist();

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Cluster, electionMs, heartbeatMs, type Member } from '../../testing/fixtures.ts';
+import { Cluster, electionMs, heartbeatMs, type RaftMember } from '../../testing/fixtures.ts';
 import { isJoint } from '../configuration.ts';
 import type { MemberId } from '../types.ts';
 
@@ -21,7 +21,7 @@ function threeAndTwoLearners(): Cluster {
 /**
  * Starts replacing 2 and 3 with 4 and 5. The members in `reached` persist the joint entry, but it stays uncommitted.
  */
-function enterJoint(cluster: Cluster, reached: readonly number[]): Member {
+function enterJoint(cluster: Cluster, reached: readonly number[]): RaftMember {
   const leader = cluster.member(1);
   leader.change(2, { promote: ids(4, 5), remove: ids(2, 3) });
   leader.persist();

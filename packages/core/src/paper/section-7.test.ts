@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { append, Cluster, Member } from '../../testing/fixtures.ts';
+import { append, Cluster, RaftMember } from '../../testing/fixtures.ts';
 import { configurationOf } from '../configuration.ts';
 import type { Index, MemberId, SnapshotMeta, Term } from '../types.ts';
 
@@ -29,7 +29,7 @@ test('each member compacts its log independently (§7)', () => {
 });
 
 test('a snapshot covers only committed entries (§7)', () => {
-  const member = new Member();
+  const member = new RaftMember();
   member.becomeLeader();
   member.propose(1);
   member.persist();
@@ -38,7 +38,7 @@ test('a snapshot covers only committed entries (§7)', () => {
 });
 
 test('the last index and term of a snapshot are kept for the consistency check (§7)', () => {
-  const member = new Member({ term: 2 });
+  const member = new RaftMember({ term: 2 });
   member.step({ type: 'snapshotReceived', snapshot, term: t(2) });
   member.persist();
   member.receive('append', append(2, 2, [8, 2], [2]));
@@ -54,7 +54,7 @@ test('the last index and term of a snapshot are kept for the consistency check (
 });
 
 test('the write after a checkpoint compacts the log, except for a tail (§7)', () => {
-  const member = new Member({ voters: [1], options: { keptLogEntries: 2 } });
+  const member = new RaftMember({ voters: [1], options: { keptLogEntries: 2 } });
   member.becomeLeader([]);
   member.propose(1, 2, 3, 4, 5);
   member.persist();
@@ -67,7 +67,7 @@ test('the write after a checkpoint compacts the log, except for a tail (§7)', (
 });
 
 test('a snapshot that conflicts with the log replaces all of it (§7)', () => {
-  const member = new Member({ log: [1, 1, 1, 1, 1, 1, 1, 1, 1, 1], term: 2 });
+  const member = new RaftMember({ log: [1, 1, 1, 1, 1, 1, 1, 1, 1, 1], term: 2 });
   member.step({ type: 'snapshotReceived', snapshot, term: t(2) });
   member.persist();
   assert.deepEqual([member.lastIndex, member.disk.entries.length], [8, 0]);
@@ -75,7 +75,7 @@ test('a snapshot that conflicts with the log replaces all of it (§7)', () => {
 });
 
 test('a snapshot that covers a prefix of the log is discarded, and the log is kept (§7)', () => {
-  const member = new Member({ log: [1, 1, 1, 1, 1, 1, 2, 2, 2, 2], term: 2 });
+  const member = new RaftMember({ log: [1, 1, 1, 1, 1, 1, 2, 2, 2, 2], term: 2 });
   member.step({ type: 'snapshotReceived', snapshot, term: t(2) });
   assert.deepEqual([member.lastIndex, member.commitIndex], [10, 8]);
   assert.deepEqual([member.discarded, member.restored], [['s'], []]);

@@ -8,7 +8,7 @@ import { bytes, someSecret } from '@conclave/member/testing/raw-client.ts';
 import { grant, outcomeOf, SecureMembers, scope } from '@conclave/member/testing/secure-members.ts';
 import { WatchWorld } from '@conclave/member/testing/watching.ts';
 import { type ClientMessage, type Compare, encodeOperation, FairShare, limits } from '@conclave/protocol';
-import { Member } from '@conclave/state-machine/testing/member.ts';
+import { MachineMember } from '@conclave/state-machine/testing/member.ts';
 import { acquire, between, named, txn, write } from './access-requests.ts';
 
 setFlagsFromString('--expose-gc');
@@ -153,7 +153,7 @@ test('abandoned-locks: expired holds count as memory until their lock delay ends
   const { mock } = context.mock.method(FairShare.prototype, 'take');
   const lockBytes = (): number =>
     mock.calls.map((call) => call.this as FairShare).findLast(({ limit }) => limit === 2 ** 30)?.taken ?? 0;
-  const member = new Member();
+  const member = new MachineMember();
   member.do({ type: 'sessionOpen', ttlMs: 1_000, secretHash: new Uint8Array(32), metadata: {} });
   const identity = { by: 'session', session: 1, sequence: 1, acknowledgedBelow: 1, epoch: 0 } as const;
   member.do({ ...acquire('lock', 'a', 'b'), lockDelayMs: 60_000 }, { identity });
@@ -171,7 +171,7 @@ test('abandoned-locks: expired holds count as memory until their lock delay ends
 
 test("abandoned-locks: expired holds stay in their own client's share, also after a restart", (context) => {
   shrinkShare(context, 2 ** 30, 100_000);
-  const member = new Member();
+  const member = new MachineMember();
   let session = 0;
   const takeLocks = (host: string): string | undefined => {
     const secretHash = new Uint8Array(32).fill(++session);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { scope } from '@conclave/member/testing/secure-members.ts';
 import type { Operation } from '@conclave/protocol';
-import { Member } from '@conclave/state-machine/testing/member.ts';
+import { MachineMember } from '@conclave/state-machine/testing/member.ts';
 import { txn, write } from './access-requests.ts';
 
 const unchanged = { ageMs: null, revisions: null, extendedPrefixes: null, extendedAgeMs: null, extendedChanges: null };
@@ -23,7 +23,7 @@ const floods: readonly (readonly [string, number, (round: number) => Operation[]
 
 for (const [name, versionsPerRound, operationsOf] of floods) {
   test(`history-flood: ${name} are compacted at the size limit, also across restarts`, () => {
-    const member = new Member();
+    const member = new MachineMember();
     member.do({ type: 'retentionSet', ...unchanged, bytes: 320_000 });
     for (let round = 1; round <= 100; round++) {
       for (const operation of operationsOf(round)) member.do(operation);
@@ -38,7 +38,7 @@ for (const [name, versionsPerRound, operationsOf] of floods) {
 }
 
 test('history-flood: a flood of ordinary keys leaves the history of configuration alone', () => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do({ type: 'retentionSet', ...unchanged, bytes: 32_000 });
   for (let round = 0; round < 20; round++) {
     member.do(write(round < 3 ? 'config/a' : 'a', { value }));

@@ -5,7 +5,7 @@ import { startMembers } from '@conclave/member/testing/cluster.ts';
 import { RawClient } from '@conclave/member/testing/raw-client.ts';
 import { key, WatchWorld } from '@conclave/member/testing/watching.ts';
 import { decodeEvents, type WatchStart } from '@conclave/protocol';
-import { command, Member } from '@conclave/state-machine/testing/member.ts';
+import { command, MachineMember } from '@conclave/state-machine/testing/member.ts';
 import { compact, one, put, remove, txn } from '@conclave/state-machine/testing/operations.ts';
 import { plainEvents } from '@conclave/state-machine/testing/plain.ts';
 
@@ -16,11 +16,11 @@ test('etcd #13766: a crash during a checkpoint does not change the revision or t
     const operation = n % 7 === 3 ? remove(one('k0')) : txn([put('k0', `${n}`), put(`k${(n % 3) + 1}`, `${n}`)]);
     return { term: 1, command: command(operation, { wallTimeMs: n }) };
   });
-  const steady = new Member();
+  const steady = new MachineMember();
   for (const entry of log) steady.apply(entry);
   const expected = plainEvents(steady.machine.history(1, 1e9).revisions);
   for (let crash = 1; crash < log.length; crash++) {
-    const member = new Member();
+    const member = new MachineMember();
     for (const [i, entry] of log.slice(0, crash).entries()) {
       member.apply(entry);
       if (i % 5 === 0) member.checkpoint();

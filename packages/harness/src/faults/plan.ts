@@ -1,6 +1,6 @@
 // A plan is an endless sequence of rounds, determined by a schedule and a seed. Targets are resolved at injection
 // time, so a seed reproduces the faults and their timing, but not the exact interleaving.
-import { Random } from '../history/testing/random.ts';
+import { HistoryRandom } from '../history/testing/random.ts';
 import type { FaultName } from './injection/faults.ts';
 import type { Target } from './injection/members.ts';
 
@@ -27,7 +27,7 @@ export interface Schedule {
   readonly minRounds: number;
   readonly needsDisks?: boolean;
   readonly needsHolder?: boolean;
-  readonly generate: (random: Random) => Generator<Round, never>;
+  readonly generate: (random: HistoryRandom) => Generator<Round, never>;
 }
 
 const failoverFaults = ['kill', 'terminate', 'isolate'] as const;
@@ -76,7 +76,7 @@ export const schedules: Readonly<Record<ScheduleName, Schedule>> = {
 };
 
 export function createPlan(schedule: ScheduleName, seed: number): Generator<Round, never> {
-  return schedules[schedule].generate(new Random(seed));
+  return schedules[schedule].generate(new HistoryRandom(seed));
 }
 
 export const stormMs = 5_000;
@@ -122,7 +122,7 @@ const stormGroups: readonly FaultGroup[] = [
   },
 ];
 
-function* generateStorms(random: Random): Generator<Round, never> {
+function* generateStorms(random: HistoryRandom): Generator<Round, never> {
   const groups = stormGroups.map((group) => ({ ...group, deck: random.shuffledCycle(group.faults) }));
   for (;;) {
     const steps = groups.flatMap(({ deck, durationMs, leaderProbability, perRound }) =>
@@ -139,7 +139,7 @@ function* generateStorms(random: Random): Generator<Round, never> {
   }
 }
 
-function* generateFailovers(random: Random): Generator<Round, never> {
+function* generateFailovers(random: HistoryRandom): Generator<Round, never> {
   const deck = random.shuffledCycle(failoverFaults);
   for (;;) {
     const fault = deck.next().value;
@@ -148,12 +148,12 @@ function* generateFailovers(random: Random): Generator<Round, never> {
   }
 }
 
-function* generateLeaderFaults(random: Random): Generator<Round, never> {
+function* generateLeaderFaults(random: HistoryRandom): Generator<Round, never> {
   const deck = random.shuffledCycle(leaderFaults);
   for (;;) yield [createStep(random, deck.next().value, { target: 'leader' })];
 }
 
-function* generateHolderFaults(random: Random): Generator<Round, never> {
+function* generateHolderFaults(random: HistoryRandom): Generator<Round, never> {
   const deck = random.shuffledCycle(holderFaults);
   for (;;) {
     const step = createStep(random, deck.next().value);
@@ -161,10 +161,10 @@ function* generateHolderFaults(random: Random): Generator<Round, never> {
   }
 }
 
-function* generateReconnects(random: Random): Generator<Round, never> {
+function* generateReconnects(random: HistoryRandom): Generator<Round, never> {
   for (;;) yield [createStep(random, 'move clients')];
 }
 
-function createStep(random: Random, fault: FaultName, overrides: Partial<Step> = {}): Step {
+function createStep(random: HistoryRandom, fault: FaultName, overrides: Partial<Step> = {}): Step {
   return { fault, target: 'any', startMs: 0, durationMs: null, seed: random.integer(0, 2 ** 31), ...overrides };
 }

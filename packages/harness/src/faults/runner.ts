@@ -11,8 +11,8 @@ import { checkDigests } from './digests.ts';
 import type { System } from './injection/faults.ts';
 import { type FaultEvent, Injector } from './injection/injector.ts';
 import { Members } from './injection/members.ts';
-import { Network } from './injection/network.ts';
-import { Operator } from './injection/operator.ts';
+import { NetworkFaults } from './injection/network.ts';
+import { ProcessOperator } from './injection/operator.ts';
 import { type RunOptions, workloads } from './options.ts';
 import { createPlan, schedules } from './plan.ts';
 import { createReport, listFailures, type Report } from './report.ts';
@@ -79,8 +79,8 @@ class Run {
     const workload = await workloads[name].start({ cluster, scope, seed, clients, directory: this.#directory });
     this.#workload = workload;
     const client = scope.use(await connect({ endpoints: cluster.endpoints, identity: 'idempotency-key' }));
-    const operator = new Operator(cluster, client, (line) => this.#log(line));
-    await this.#runPlan({ cluster, members, network: new Network(cluster), operator, workload });
+    const operator = new ProcessOperator(cluster, client, (line) => this.#log(line));
+    await this.#runPlan({ cluster, members, network: new NetworkFaults(cluster), operator, workload });
     this.#recordFindings(await workload.finish());
   }
 

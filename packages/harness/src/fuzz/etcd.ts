@@ -3,7 +3,7 @@ import { connect, type IncomingHttpHeaders } from 'node:http2';
 import { type Method, methodsByGrpcPath } from '@conclave/etcd/src/methods.ts';
 import { grpcMessage } from '../attacks/grpc-frames.ts';
 import { type Header, type HttpRequest, toHeaderValue, visitHttp } from './http.ts';
-import { type Values, weighted } from './values.ts';
+import { type FuzzValues, weighted } from './values.ts';
 import type { Visit } from './visit.ts';
 
 type MessageType = Method['request']['definition'];
@@ -22,7 +22,7 @@ const bugCodes = new Set(['2', '13']);
 const requiredFields = /^(?:key|name|leader|TTL)$/;
 
 /** `path` has the fields that lead to this message. */
-function generate(values: Values, type: MessageType, path: readonly Field[] = []): Message {
+function generate(values: FuzzValues, type: MessageType, path: readonly Field[] = []): Message {
   const { random } = values;
   const chosen = new Set(type.oneofsArray.map(({ fieldsArray }) => random.pick(fieldsArray)));
   const isPresent = (field: Field): boolean =>
@@ -37,7 +37,7 @@ function generate(values: Values, type: MessageType, path: readonly Field[] = []
   ]);
 }
 
-function generateValue(values: Values, { name, resolvedType, type }: Field, path: readonly Field[]): Value {
+function generateValue(values: FuzzValues, { name, resolvedType, type }: Field, path: readonly Field[]): Value {
   if (type === 'bytes' || type === 'string') return values.bytes(name);
   if (resolvedType === null) return type === 'bool' ? 1n : values.integer(name);
   if ('values' in resolvedType) return values.integer(name, 0, Math.max(...Object.values(resolvedType.values)));
@@ -65,7 +65,7 @@ function varint(value: bigint): Buffer {
   return value < 128n ? Buffer.of(Number(value)) : Buffer.of(128 + Number(value % 128n), ...varint(value / 128n));
 }
 
-function toJson(values: Values, message: Message): string {
+function toJson(values: FuzzValues, message: Message): string {
   const fields: [string, string][] = [];
   for (const [{ long, name, repeated, type }, all] of message) {
     const texts: string[] = [];
@@ -79,7 +79,7 @@ function toJson(values: Values, message: Message): string {
   return values.jsonObject(fields);
 }
 
-function generateCall(values: Values): { method: Method; messages: Message[]; metadata: Header[] } {
+function generateCall(values: FuzzValues): { method: Method; messages: Message[]; metadata: Header[] } {
   const { random } = values;
   const method = random.pick(methods);
   const message = (): Message => generate(values, method.request.definition);
@@ -91,14 +91,14 @@ function generateCall(values: Values): { method: Method; messages: Message[]; me
   return { method, messages, metadata };
 }
 
-export function generateGrpcRequest(values: Values): HttpRequest & { readonly call: Method } {
+export function generateGrpcRequest(values: FuzzValues): HttpRequest & { readonly call: Method } {
   const { messages, metadata, method } = generateCall(values);
   const body = values.corrupt('body', Buffer.concat(messages.map((message) => grpcMessage(toProtobuf(message)))));
   const headers: Header[] = [['content-type', 'application/grpc'], ...metadata];
   return { operation: `gRPC ${method.path}`, method: 'POST', path: method.path, headers, body, call: method };
 }
 
-export function generateGatewayRequest(values: Values): HttpRequest {
+export function generateGatewayRequest(values: FuzzValues): HttpRequest {
   const { messages, metadata, method } = generateCall(values);
   const path = values.random.pick(method.jsonPaths);
   const body = values.corrupt('body', Buffer.from(messages.map((message) => toJson(values, message)).join('\n')));

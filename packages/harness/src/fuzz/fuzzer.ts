@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
 import { setTimeout as delay } from 'node:timers/promises';
-import { Random } from '../history/testing/random.ts';
+import { HistoryRandom } from '../history/testing/random.ts';
 import { waitTimeoutMs } from '../processes/process-cluster.ts';
 import { waitFor } from '../processes/wait-for.ts';
 import { FuzzedCluster, type FuzzedMember } from './cluster.ts';
@@ -59,7 +59,7 @@ export async function fuzz({ log = () => {}, program, requests, seed }: FuzzOpti
     if (problem !== undefined && !stop.signal.aborted) fail(problem);
   };
   const timer = setInterval(checkMembers, checkIntervalMs);
-  const rounds = runRounds({ cluster, journal, fail, signal: stop.signal }, new Random(seed), requests, log);
+  const rounds = runRounds({ cluster, journal, fail, signal: stop.signal }, new HistoryRandom(seed), requests, log);
   const [result] = await Promise.allSettled([Promise.race([rounds, once(stop.signal, 'abort')])]);
   clearInterval(timer);
   // The exit of a member explains whatever else went wrong.
@@ -69,7 +69,12 @@ export async function fuzz({ log = () => {}, program, requests, seed }: FuzzOpti
   return journal;
 }
 
-async function runRounds(run: Run, random: Random, requests: number, log: (line: string) => void): Promise<void> {
+async function runRounds(
+  run: Run,
+  random: HistoryRandom,
+  requests: number,
+  log: (line: string) => void,
+): Promise<void> {
   const { cluster, journal, signal } = run;
   const liveMib = async (): Promise<number[]> =>
     Promise.all(cluster.members.map(async (member) => Math.round((await member.liveBytes()) / 2 ** 20)));
@@ -80,11 +85,11 @@ async function runRounds(run: Run, random: Random, requests: number, log: (line:
 
   const visitUntil = async (total: number, principals: readonly (string | null)[]): Promise<void> => {
     const visitRepeatedly = async (visitor: (typeof visitors)[number]): Promise<void> => {
-      const seeds = new Random(random.integer(0, maxSeed));
+      const seeds = new HistoryRandom(random.integer(0, maxSeed));
       while (journal.total < total && !signal.aborted) {
         using visit = new Visit(
           run,
-          new Random(seeds.integer(0, maxSeed)),
+          new HistoryRandom(seeds.integer(0, maxSeed)),
           seeds.pick(principals),
           visitor.requests,
           total,

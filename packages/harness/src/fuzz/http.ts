@@ -5,7 +5,7 @@ import { get } from 'node:https';
 import { json } from 'node:stream/consumers';
 import type { FuzzedCluster } from './cluster.ts';
 import type { SentRequest } from './journal.ts';
-import { type Values, weighted } from './values.ts';
+import { type FuzzValues, weighted } from './values.ts';
 import type { Visit } from './visit.ts';
 
 interface JsonSchema {
@@ -46,7 +46,7 @@ export interface HttpRequest {
 }
 
 /** Returns the JSON text of a value. */
-function generate(values: Values, schema: JsonSchema, name: string): string {
+function generate(values: FuzzValues, schema: JsonSchema, name: string): string {
   if (schema.anyOf !== undefined) return generate(values, values.random.pick(schema.anyOf), name);
   const { additionalProperties: rest, items, pattern, properties = {}, required = [], type } = schema;
   if (type === 'boolean') return `${values.random.chance(0.5)}`;
@@ -78,7 +78,7 @@ function bodyOf({ requestBody }: ApiOperation): JsonSchema | undefined {
   return requestBody?.content['application/json'].schema;
 }
 
-export function generateApiRequest(values: Values, api: Api): HttpRequest {
+export function generateApiRequest(values: FuzzValues, api: Api): HttpRequest {
   const operation = values.random.pick(api);
   const { method, parameters, template } = operation;
   const given: Record<Place, Header[]> = { path: [], query: [], header: [['content-type', 'application/json']] };

@@ -9,7 +9,7 @@ import { pack } from 'msgpackr';
 import { WebSocket } from 'ws';
 import { waitTimeoutMs } from '../processes/process-cluster.ts';
 import type { SentRequest } from './journal.ts';
-import { type Values, weighted } from './values.ts';
+import { type FuzzValues, weighted } from './values.ts';
 import { type Visit, within } from './visit.ts';
 
 type Variant = Schema & { readonly shape: StructShape };
@@ -34,7 +34,7 @@ const requestsPerFrame = 32;
 const array16 = 0xdc;
 
 /** Returns the MessagePack structure of a value. */
-function generate(values: Values, { shape }: Schema, name: string, presets: Presets): unknown {
+function generate(values: FuzzValues, { shape }: Schema, name: string, presets: Presets): unknown {
   const { random } = values;
   if (values.breaks(`${name} has another type`)) return random.pick([null, true, -1, 0.5, 'a', [], {}, new Date(0)]);
   switch (shape.kind) {
@@ -76,7 +76,7 @@ function toWire(value: bigint): bigint | number {
 }
 
 /** Encodes a variant of `union`. Retries if the result is invalid, because few combinations of fields are valid. */
-function encode(values: Values, union: Schema, variant: Schema, presets: Presets, attempts: number): Buffer {
+function encode(values: FuzzValues, union: Schema, variant: Schema, presets: Presets, attempts: number): Buffer {
   const extremes = values.extremes.length;
   const bytes = values.corrupt('MessagePack', pack(generate(values, variant, '', presets)));
   const isCostly = union === Operation && bytes.length > maxRetriedBytes;

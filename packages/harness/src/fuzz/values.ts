@@ -1,7 +1,7 @@
 // The values of fields, whatever their protocol. Most are plausible, so that a request passes validation and meets
 // existing state. A few per request are extreme.
 import { configKeys, limits, wireLimits } from '@conclave/protocol';
-import type { Random } from '../history/testing/random.ts';
+import type { HistoryRandom } from '../history/testing/random.ts';
 
 const around = (edge: bigint): bigint[] => [edge - 1n, edge, edge + 1n];
 
@@ -41,8 +41,8 @@ const policies = [
 const topics = [/^(?:lease|session)s?$|^ID$/, /revision|^rev$|since/i, /^watch/];
 const maxRememberedPerTopic = 4;
 
-export class Values {
-  readonly random: Random;
+export class FuzzValues {
+  readonly random: HistoryRandom;
   /** Describes each extreme value of the current request. */
   extremes: string[] = [];
   readonly #principal: string | null;
@@ -58,7 +58,7 @@ export class Values {
   /** Makes the keys in a long list distinct. */
   #suffix = '';
 
-  constructor(random: Random, principal: string | null) {
+  constructor(random: HistoryRandom, principal: string | null) {
     this.random = random;
     this.#principal = principal;
   }

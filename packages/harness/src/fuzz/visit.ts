@@ -1,8 +1,8 @@
 import { connect, type TLSSocket } from 'node:tls';
-import type { Random } from '../history/testing/random.ts';
+import type { HistoryRandom } from '../history/testing/random.ts';
 import type { FuzzedCluster, FuzzedMember } from './cluster.ts';
 import type { Journal, SentRequest } from './journal.ts';
-import { Values } from './values.ts';
+import { FuzzValues } from './values.ts';
 
 const minPatienceMs = 100;
 
@@ -16,7 +16,7 @@ export interface Run {
 
 /** A series of requests by one principal to one member. Later requests use the state that earlier ones created. */
 export class Visit implements Disposable {
-  readonly values: Values;
+  readonly values: FuzzValues;
   readonly cluster: FuzzedCluster;
   readonly member: FuzzedMember;
   /** `null` without credentials. */
@@ -28,8 +28,8 @@ export class Visit implements Disposable {
   #requestsLeft: number;
 
   /** The visit ends after `requests`, or once the run has sent `maxTotal`. */
-  constructor(run: Run, random: Random, principal: string | null, requests: number, maxTotal: number) {
-    this.values = new Values(random, principal);
+  constructor(run: Run, random: HistoryRandom, principal: string | null, requests: number, maxTotal: number) {
+    this.values = new FuzzValues(random, principal);
     this.cluster = run.cluster;
     this.member = random.pick(run.cluster.members);
     this.token = principal === null ? null : run.cluster.tokenOf(principal);

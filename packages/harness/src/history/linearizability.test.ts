@@ -6,7 +6,7 @@ import { canonical, type HistoryRecord, type Json, type OperationRecord } from '
 import { type KeyRecord, movesOfKey } from './register.ts';
 import { defaultMaxConfigurations, search } from './search.ts';
 import { isLinearizableByDefinition } from './testing/brute-force.ts';
-import { Random } from './testing/random.ts';
+import { HistoryRandom } from './testing/random.ts';
 import { type StoreSettings, simulateStore } from './testing/simulated-store.ts';
 
 const settings: StoreSettings = { operations: 300, keys: 6, clients: 6, unknown: 0.05, withRevisions: false };
@@ -44,7 +44,7 @@ interface Fault {
   readonly name: string;
   readonly rule: string;
   /** Returns the corrupted history, or `undefined` if the fault does not apply to this one. */
-  readonly inject: (records: readonly HistoryRecord[], random: Random) => HistoryRecord[] | undefined;
+  readonly inject: (records: readonly HistoryRecord[], random: HistoryRandom) => HistoryRecord[] | undefined;
 }
 
 type OkRecord<Op extends 'get' | 'put' | 'cas' | 'delete'> = Extract<OperationRecord<Op>, { status: 'ok' }>;
@@ -66,7 +66,7 @@ function replace(records: readonly HistoryRecord[], old: HistoryRecord, by: Hist
   return records.map((record) => (record === old ? by : record));
 }
 
-function firstOf<T, R>(items: readonly T[], random: Random, make: (item: T) => R | undefined): R | undefined {
+function firstOf<T, R>(items: readonly T[], random: HistoryRandom, make: (item: T) => R | undefined): R | undefined {
   const start = random.integer(0, Math.max(0, items.length - 1));
   for (let index = 0; index < items.length; index++) {
     const made = make(items[(start + index) % items.length] as T);
@@ -176,7 +176,7 @@ for (const { name, rule, inject } of faults) {
   test(`detects ${name}`, () => {
     let injected = 0;
     for (const seed of seeds) {
-      const wrong = inject(simulateStore(seed, settings).records, new Random(seed));
+      const wrong = inject(simulateStore(seed, settings).records, new HistoryRandom(seed));
       if (wrong === undefined) continue;
       injected++;
       assert.ok(rules(wrong).includes(rule), `seed ${seed}: ${rules(wrong).join() || 'nothing'} was reported`);
@@ -188,7 +188,7 @@ for (const { name, rule, inject } of faults) {
 test('a violation is shrunk to a few operations', () => {
   const sizes: number[] = [];
   for (const seed of seeds.slice(0, 20)) {
-    const wrong = faults[0]?.inject(simulateStore(seed, settings).records, new Random(seed));
+    const wrong = faults[0]?.inject(simulateStore(seed, settings).records, new HistoryRandom(seed));
     if (wrong === undefined) continue;
     const message = checkLinearizability(wrong).violations[0]?.message ?? '';
     sizes.push(message.split('\n').length - 1);

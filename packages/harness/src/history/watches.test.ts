@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EventRecord, HistoryRecord, WatchEventRecord, WatchStreamRecord } from './record.ts';
-import { Random } from './testing/random.ts';
+import { HistoryRandom } from './testing/random.ts';
 import { simulateStore } from './testing/simulated-store.ts';
 import { simulateWatch } from './testing/simulated-watches.ts';
 import { checkTruth } from './truth.ts';
@@ -139,7 +139,7 @@ for (const fault of faults) {
         event.op === 'wevent' && at > 3 ? [{ stream, truth, at, event }] : [],
       );
       if (sites.length === 0) continue;
-      const start = new Random(seed).integer(0, sites.length - 1);
+      const start = new HistoryRandom(seed).integer(0, sites.length - 1);
       const wrong = [...sites.slice(start), ...sites.slice(0, start)].map(fault.inject).find((s) => s !== undefined);
       if (wrong === undefined) continue;
       injected++;

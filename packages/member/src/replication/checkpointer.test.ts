@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Configuration, Index } from '@conclave/core';
-import { Member } from '@conclave/state-machine/testing/member.ts';
+import { MachineMember } from '@conclave/state-machine/testing/member.ts';
 import { compact, put } from '@conclave/state-machine/testing/operations.ts';
 import { idleDriver, stub, stubContext } from '../../testing/stubs.ts';
 import { Checkpointer } from './checkpointer.ts';
 import type { DiskMonitor } from './disk-monitor.ts';
 
 test('no sweep reads the state store while a snapshot replaces it', async ({ mock }) => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do(compact(member.do(put('key', 'value')).revision));
   const sweep = mock.method(member.machine, 'sweep');
   const turns: (() => void)[] = [];

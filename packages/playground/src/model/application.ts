@@ -7,7 +7,7 @@ export const ttlMs = 6_000;
 const writeTimeoutMs = 5_000;
 
 /** A client process that takes a lock and writes under its fence, using the SDK as any application would. */
-export class Application {
+export class DemoApplication {
   readonly name: string;
   readonly process: TestProcessHandle;
   /** The state as the application sees it. While it is paused, the cluster may know better. */
@@ -20,7 +20,7 @@ export class Application {
   #lock: Lock | null = null;
   #waiting = new AbortController();
 
-  static async start(name: string, process: TestProcessHandle, tell: (text: string) => void): Promise<Application> {
+  static async start(name: string, process: TestProcessHandle, tell: (text: string) => void): Promise<DemoApplication> {
     const client = await process.connect({
       author: name,
       waitForReady: false,
@@ -31,7 +31,7 @@ export class Application {
       onError: () => {},
       onWarning: () => {},
     });
-    return new Application(name, process, client, tell);
+    return new DemoApplication(name, process, client, tell);
   }
 
   private constructor(name: string, process: TestProcessHandle, client: Client, tell: (text: string) => void) {

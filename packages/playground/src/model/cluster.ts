@@ -2,7 +2,7 @@ import { realEnvironment } from '@conclave/client/internal';
 import type { MemberId, Role } from '@conclave/core';
 import { clientUrls, decodePeerFrame, MemberCluster, type Packet, Timeline } from '@conclave/member/testing';
 import { TestProcessHandle } from '@conclave/testing/src/test-process-handle.ts';
-import { Application } from './application.ts';
+import { DemoApplication } from './application.ts';
 import type { Control } from './control.ts';
 import { type Caption, describeEntry, describeMessage, describeRole } from './wording.ts';
 
@@ -16,8 +16,8 @@ export const maxAdvanceMs = 100;
 export const shownEntries = 8;
 export const maxEvents = 50;
 
-export type Link = readonly [number, number];
-export const links: readonly Link[] = [
+export type MemberPair = readonly [number, number];
+export const links: readonly MemberPair[] = [
   [1, 2],
   [1, 3],
   [2, 3],
@@ -42,9 +42,9 @@ export interface Flight extends Caption, Pick<Packet, 'sentMs' | 'arrivesMs'> {
 }
 
 /** Three members and two applications on a virtual network. Time passes only in `advance`. */
-export class Cluster {
+export class DemoCluster {
   members: readonly MemberState[] = [];
-  readonly applications: Application[] = [];
+  readonly applications: DemoApplication[] = [];
   flights: Flight[] = [];
   /** Past events, newest first. */
   events: readonly { readonly id: number; readonly atMs: number; readonly text: string }[] = [];
@@ -63,12 +63,12 @@ export class Cluster {
   /** Members that are in the middle of stopping or starting. */
   readonly #switching = new Set<number>();
 
-  static async start(): Promise<Cluster> {
-    const cluster = new Cluster();
+  static async start(): Promise<DemoCluster> {
+    const cluster = new DemoCluster();
     await cluster.#hosts.start();
     for (const name of ['Alice', 'Bob']) {
       const process = new TestProcessHandle(cluster.#timeline, cluster.#hosts, () => false);
-      cluster.applications.push(await Application.start(name, process, (text) => cluster.#tell(text)));
+      cluster.applications.push(await DemoApplication.start(name, process, (text) => cluster.#tell(text)));
     }
     await cluster.#observe();
     return cluster;
@@ -91,7 +91,7 @@ export class Cluster {
     ];
   }
 
-  isCut(link: Link): boolean {
+  isCut(link: MemberPair): boolean {
     return this.#hosts.isCut(...link);
   }
 
@@ -109,7 +109,7 @@ export class Cluster {
   }
 
   /** Returns the control that cuts or repairs a link. */
-  link(link: Link): Control {
+  link(link: MemberPair): Control {
     const isCut = this.isCut(link);
     const label = isCut ? 'Repair' : 'Cut';
     const run = (): void => {

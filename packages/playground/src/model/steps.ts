@@ -1,5 +1,5 @@
-import { type Application, ttlMs } from './application.ts';
-import { type Cluster, type Link, links } from './cluster.ts';
+import { type DemoApplication, ttlMs } from './application.ts';
+import { type DemoCluster, links, type MemberPair } from './cluster.ts';
 import type { Control } from './control.ts';
 import { sessionExpired } from './wording.ts';
 
@@ -8,20 +8,20 @@ export interface Step {
   /** Says what to try and what to watch for. */
   readonly prompt: string;
   /** Starts the step. The first step has none, because it starts by itself. */
-  readonly control?: (cluster: Cluster) => Control;
+  readonly control?: (cluster: DemoCluster) => Control;
   /** Whether the step only waits for a timeout, which the player then fast-forwards. */
-  readonly isWaiting?: (cluster: Cluster) => boolean;
-  readonly isDone: (cluster: Cluster) => boolean;
+  readonly isWaiting?: (cluster: DemoCluster) => boolean;
+  readonly isDone: (cluster: DemoCluster) => boolean;
   /** Explains what has just happened. */
-  readonly outcome: (cluster: Cluster) => string;
+  readonly outcome: (cluster: DemoCluster) => string;
 }
 
-const alice = ({ applications }: Cluster): Application => applications[0] as Application;
-const bob = ({ applications }: Cluster): Application => applications[1] as Application;
-const isInLog = ({ leader }: Cluster, text: string): boolean => leader?.log.some((e) => e.text === text) === true;
+const alice = ({ applications }: DemoCluster): DemoApplication => applications[0] as DemoApplication;
+const bob = ({ applications }: DemoCluster): DemoApplication => applications[1] as DemoApplication;
+const isInLog = ({ leader }: DemoCluster, text: string): boolean => leader?.log.some((e) => e.text === text) === true;
 
 /** Returns whether every running member follows the leader and knows that its whole log is committed. */
-function isSettled({ leader, members }: Cluster): boolean {
+function isSettled({ leader, members }: DemoCluster): boolean {
   const running = members.filter(({ role }) => role !== 'down');
   return running.every((member) => member.leader === leader?.id && member.commit === leader.log.at(-1)?.index);
 }
@@ -74,7 +74,7 @@ export const steps: readonly Step[] = [
   {
     title: 'Cut a link',
     prompt: 'One follower will stop hearing the leader, but can still reach the other follower. Can it take over?',
-    control: (cluster) => cluster.link(links.find((link) => link.includes(cluster.leader?.id ?? 1)) as Link),
+    control: (cluster) => cluster.link(links.find((link) => link.includes(cluster.leader?.id ?? 1)) as MemberPair),
     isDone: ({ flights, members }) =>
       members.some(({ role }) => role === 'pre-candidate') && flights.every(({ kind }) => kind !== 'election'),
     outcome: ({ leader }) =>
@@ -84,7 +84,7 @@ export const steps: readonly Step[] = [
   {
     title: 'Repair the link',
     prompt: 'The follower keeps asking until it hears from a leader.',
-    control: (cluster) => cluster.link(links.find((link) => cluster.isCut(link)) as Link),
+    control: (cluster) => cluster.link(links.find((link) => cluster.isCut(link)) as MemberPair),
     isDone: isSettled,
     outcome: () => 'One heartbeat brought the follower back. The cluster was available the whole time.',
   },

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import type { Application } from './application.ts';
+import type { DemoApplication } from './application.ts';
 import { maxAdvanceMs, maxEvents } from './cluster.ts';
 import type { Control } from './control.ts';
 import { Player } from './player.ts';
@@ -39,7 +39,7 @@ test('the story is true, however long the visitor reads between its steps', asyn
   const play = async (delays: readonly number[]): Promise<void> => {
     const story = await Story.at(1);
     const { cluster } = story;
-    const [alice, bob] = cluster.applications as [Application, Application];
+    const [alice, bob] = cluster.applications as [DemoApplication, DemoApplication];
     for (const [position, { title }] of [...steps.entries()].slice(1)) {
       await wait(story, delays[position] ?? 0);
       const term = cluster.leader?.term;
@@ -80,7 +80,7 @@ test('after any actions in any order, the logs agree and the repaired cluster gr
     }
     await press(story, /^(Restart|Repair|Resume)/);
     await press(story, /^(Cancel|Unlock)/);
-    const bob = cluster.applications[1] as Application;
+    const bob = cluster.applications[1] as DemoApplication;
     await press(story, /Lock as Bob/);
     await until(story, () => bob.state === 'holding' && bob.lastWrite !== 'pending');
     await press(story, /Write as Bob/);

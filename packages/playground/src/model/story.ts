@@ -1,4 +1,4 @@
-import { Cluster, maxAdvanceMs } from './cluster.ts';
+import { DemoCluster, maxAdvanceMs } from './cluster.ts';
 import type { Control } from './control.ts';
 import { type Step, steps } from './steps.ts';
 
@@ -7,7 +7,7 @@ const maxReplayMs = 60_000;
 
 /** Leads the visitor through the steps. Any other action starts free play, where the steps no longer apply. */
 export class Story {
-  readonly cluster: Cluster;
+  readonly cluster: DemoCluster;
   /** Index of the current step, or the number of steps at the end. */
   position = 0;
   phase: 'ready' | 'running' | 'free' = 'running';
@@ -16,7 +16,7 @@ export class Story {
 
   /** Starts a new cluster and replays the steps before `position`. */
   static async at(position: number): Promise<Story> {
-    const story = new Story(await Cluster.start());
+    const story = new Story(await DemoCluster.start());
     while (story.position < position) {
       if (story.cluster.nowMs > maxReplayMs) throw new Error(`step ${story.position} took over ${maxReplayMs} ms`);
       if (story.next !== undefined) story.perform(story.next);
@@ -25,7 +25,7 @@ export class Story {
     return story;
   }
 
-  private constructor(cluster: Cluster) {
+  private constructor(cluster: DemoCluster) {
     this.cluster = cluster;
   }
 

@@ -1,5 +1,5 @@
 import type { VNode } from 'preact';
-import type { Application } from '../model/application.ts';
+import type { DemoApplication } from '../model/application.ts';
 import { links } from '../model/cluster.ts';
 import type { Story } from '../model/story.ts';
 import { ControlButton } from './button.tsx';
@@ -85,7 +85,7 @@ export function Stage({ story }: { readonly story: Story }): VNode {
   );
 }
 
-function describe({ guard, isPaused, state }: Application): string {
+function describe({ guard, isPaused, state }: DemoApplication): string {
   if (isPaused) return state === 'holding' ? `Paused while holding fence ${guard?.fence}` : 'Paused';
   if (state === 'holding') return `Holds the lock with fence ${guard?.fence}`;
   if (state === 'lost') return `Lost the lock, had fence ${guard?.fence}`;

@@ -9,11 +9,11 @@ import { Fences } from './invariants/fences.ts';
 import { GrantOrder } from './invariants/grant-order.ts';
 import { Guards } from './invariants/guards.ts';
 import { Holds } from './invariants/holds.ts';
-import { Inspections } from './invariants/inspections.ts';
+import { InspectionChecker } from './invariants/inspections.ts';
 import { LinearizableKeys } from './invariants/linearizable-keys.ts';
 import { Releases } from './invariants/releases.ts';
 import { SessionExpiry } from './invariants/session-expiry.ts';
-import { type Watcher, Watches } from './invariants/watches.ts';
+import { WatchChecker, type Watcher } from './invariants/watches.ts';
 import { LockHistory } from './lock-history.ts';
 import type { MemberObserver } from './observer.ts';
 import type { Oracle } from './oracle.ts';
@@ -38,13 +38,13 @@ export interface CheckCounts {
 export class Checkers {
   readonly keys: LinearizableKeys = new LinearizableKeys();
   readonly history: LockHistory;
-  readonly watches: Watches;
+  readonly watches: WatchChecker;
   readonly #fences = new Fences();
   readonly #sessionExpiry: SessionExpiry;
   readonly #elections: Elections;
   readonly #epochs: Epochs;
   readonly #guards: Guards;
-  readonly #inspections: Inspections;
+  readonly #inspections: InspectionChecker;
   readonly #deduplication = new Deduplication();
 
   /** Adds the invariants to `observers`. The lock history comes first, because others read it. */
@@ -57,12 +57,12 @@ export class Checkers {
   ) {
     const history = new LockHistory(observers);
     this.history = history;
-    this.watches = new Watches(this.keys, readers);
+    this.watches = new WatchChecker(this.keys, readers);
     this.#sessionExpiry = new SessionExpiry(clients);
     this.#elections = new Elections(history, elections);
     this.#epochs = new Epochs(history);
     this.#guards = new Guards(history);
-    this.#inspections = new Inspections(() => oracle.index);
+    this.#inspections = new InspectionChecker(() => oracle.index);
     observers.push(history, this.keys, new ExactlyOnce(), this.#deduplication, this.#sessionExpiry, this.watches);
     observers.push(new Exclusion(), new GrantOrder(), this.#fences, new Holds(clients, history), new Releases(history));
     observers.push(new EndedSessions(history), this.#epochs, this.#guards, this.#elections, this.#inspections);

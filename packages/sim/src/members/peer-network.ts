@@ -40,7 +40,7 @@ interface Direction {
   held: (() => void)[];
 }
 
-interface Link {
+interface NetworkPath {
   /** Identifies the current connection. Frames sent on an earlier one are lost. */
   connection: number;
   isConnecting: boolean;
@@ -74,9 +74,9 @@ export class PeerNetwork {
     clogged: 0,
   };
   readonly #world: PeerWorld;
-  readonly #links: Link[] = [];
+  readonly #links: NetworkPath[] = [];
   /** Keyed by `from * maxMembers + to`. */
-  readonly #directions = new Map<number, { readonly link: Link; readonly side: Direction }>();
+  readonly #directions = new Map<number, { readonly link: NetworkPath; readonly side: Direction }>();
   readonly #cut = new Set<string>();
   #isReliable = false;
 
@@ -92,7 +92,7 @@ export class PeerNetwork {
   /** Links a new host to the existing ones. */
   join(host: MemberHost, others: readonly MemberHost[]): void {
     for (const other of others) {
-      const link: Link = {
+      const link: NetworkPath = {
         connection: 0,
         isConnecting: false,
         sides: [createDirection(other, host), createDirection(host, other)],
@@ -129,7 +129,7 @@ export class PeerNetwork {
     if (link !== undefined) this.#break(link, maxResetMs);
   }
 
-  #linkOf(from: number, to: number): Link | undefined {
+  #linkOf(from: number, to: number): NetworkPath | undefined {
     return this.#links.find(({ sides }) => sides.some((side) => side.from.id === from && side.to.id === to));
   }
 
@@ -164,7 +164,7 @@ export class PeerNetwork {
     return this.#cut.size > 0 && this.#cut.has(`${from}>${to}`);
   }
 
-  #scheduleBreak(link: Link): void {
+  #scheduleBreak(link: NetworkPath): void {
     const { random, scheduler, settings } = this.#world;
     if (settings.linkBreakEveryMs === Number.POSITIVE_INFINITY) return;
     scheduler.after(random.exponential(settings.linkBreakEveryMs), () => {
@@ -174,7 +174,7 @@ export class PeerNetwork {
     });
   }
 
-  #scheduleBulkStall(link: Link): void {
+  #scheduleBulkStall(link: NetworkPath): void {
     const { random, scheduler, settings } = this.#world;
     if (settings.bulkStallEveryMs === Number.POSITIVE_INFINITY) return;
     scheduler.after(random.exponential(settings.bulkStallEveryMs), () => {
@@ -205,7 +205,7 @@ export class PeerNetwork {
     return true;
   }
 
-  #transmit(link: Link, side: Direction, channel: Channel, frame: Uint8Array): void {
+  #transmit(link: NetworkPath, side: Direction, channel: Channel, frame: Uint8Array): void {
     const { random, scheduler, settings, trace } = this.#world;
     const { connection } = link;
     const { from, to } = side;
@@ -234,11 +234,11 @@ export class PeerNetwork {
     });
   }
 
-  #direction(from: MemberId, to: MemberId): { link: Link; side: Direction } | null {
+  #direction(from: MemberId, to: MemberId): { link: NetworkPath; side: Direction } | null {
     return this.#directions.get(from * maxMembers + to) ?? null;
   }
 
-  #break(link: Link, noticeMs: number = maxNoticeMs): void {
+  #break(link: NetworkPath, noticeMs: number = maxNoticeMs): void {
     const { random, scheduler } = this.#world;
     const wasOpen = link.sides.some(({ open }) => open);
     link.connection++;
@@ -267,7 +267,7 @@ export class PeerNetwork {
     this.#reconnectSoon(link);
   }
 
-  #reconnectSoon(link: Link): void {
+  #reconnectSoon(link: NetworkPath): void {
     const { random, scheduler } = this.#world;
     if (link.isConnecting || isDead(link)) return;
     link.isConnecting = true;
@@ -285,7 +285,7 @@ export class PeerNetwork {
   }
 
   /** Exchanges hellos and opens the link once each side has admitted the other. */
-  #handshake(link: Link): void {
+  #handshake(link: NetworkPath): void {
     const { microtasks, random, scheduler, settings } = this.#world;
     const connection = ++link.connection;
     let count = 0;
@@ -348,7 +348,7 @@ export class PeerNetwork {
     );
   }
 
-  #open(link: Link): void {
+  #open(link: NetworkPath): void {
     this.counts.admitted++;
     link.isConnecting = false;
     for (const side of link.sides) {
@@ -381,7 +381,7 @@ function hasOwnKey({ id, member }: MemberHost): boolean {
 }
 
 /** Returns whether either end is lost or removed. */
-function isDead({ sides }: Link): boolean {
+function isDead({ sides }: NetworkPath): boolean {
   return sides.some(({ from }) => !from.isPresent);
 }
 

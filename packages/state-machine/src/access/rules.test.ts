@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type AuditRecord, type AuditSubject, auditKey, type Grant, limits, type RuleChange } from '@conclave/protocol';
-import { type Header, Member } from '../../testing/member.ts';
+import { type Header, MachineMember } from '../../testing/member.ts';
 import { put } from '../../testing/operations.ts';
 import { bytes, hex } from '../../testing/plain.ts';
 import type { Applied } from '../apply.ts';
@@ -30,7 +30,7 @@ function token(id: string, expiresAtMs: number | null = null): Extract<RuleChang
   return { type: 'tokenAdd', id, principal: 'ana', hash: bytes(id.padEnd(32)), note: '', expiresAtMs };
 }
 
-function by(member: Member, author: string): Header {
+function by(member: MachineMember, author: string): Header {
   return { author, rulesIndex: member.machine.rules.index, wallTimeMs: 1_000 };
 }
 
@@ -38,12 +38,12 @@ function outcome({ response }: Applied): string {
   return response?.type === 'error' ? `${response.code} ${response.message}` : 'ok';
 }
 
-function change(member: Member, ...changes: RuleChange[]): string {
+function change(member: MachineMember, ...changes: RuleChange[]): string {
   return outcome(member.do({ type: 'rulesSet', changes, ifIndex: null }, by(member, 'root')));
 }
 
-function start(): Member {
-  const member = new Member();
+function start(): MachineMember {
+  const member = new MachineMember();
   assert.equal(
     change(member, role('app', readOne), principal('ana', 'app'), token('t'), { type: 'issuerSet', issuer }),
     'ok',
@@ -51,7 +51,7 @@ function start(): Member {
   return member;
 }
 
-function trail({ machine }: Member, subject: AuditSubject): AuditRecord[] {
+function trail({ machine }: MachineMember, subject: AuditSubject): AuditRecord[] {
   const result = machine.query({ type: 'history', key: auditKey(subject), before: null, limit: 0 });
   if (result.type !== 'history') assert.fail(result.type);
   return result.changes.map(({ entry }) => JSON.parse(Buffer.from(entry?.value ?? []).toString()) as AuditRecord);
@@ -201,7 +201,7 @@ test('a restore keeps the rules and their enforcement, resets both indexes, and 
 });
 
 test('the rules record is encoded as specified in docs/internals/state-format.md', () => {
-  const member = new Member();
+  const member = new MachineMember();
   change(member, principal('ana'), token('t'), { type: 'modeSet', mode: 'enforce' });
   const record = member.checkpoint().changes.find(({ key }) => hex(key) === '0b')?.value ?? assert.fail('no record');
   const hashes = `91c420${hex(token('t').hash)}`;

@@ -2,7 +2,7 @@
 // release, any change needs a new format number.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Member } from '../../testing/member.ts';
+import { MachineMember } from '../../testing/member.ts';
 import { acquire, election, lock, one, put, remove, session, sessionOpen } from '../../testing/operations.ts';
 import { bytes, hex } from '../../testing/plain.ts';
 
@@ -55,8 +55,8 @@ test('records of format 1 load', () => {
   assert.deepEqual(member.machine.digest(), before.digest());
 });
 
-function populatedMember(): Member {
-  const member = new Member();
+function populatedMember(): MachineMember {
+  const member = new MachineMember();
   const at = { clusterTimeMs: 7, wallTimeMs: 1_790_000_000_000 };
   member.do(sessionOpen(5), { ...at, flow });
   member.do(put('k', 'v'), { ...at, ...session(1, 1), author: 'ann', reason: 'why' });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { commandVersion } from '@conclave/protocol';
-import { command, Member } from '../../testing/member.ts';
+import { command, MachineMember } from '../../testing/member.ts';
 import {
   acquire,
   compact,
@@ -49,7 +49,7 @@ test('loading detects flipped bits and missing, truncated or misplaced records',
 });
 
 test('loading detects missing history, which the state digest does not cover', () => {
-  const member = new Member();
+  const member = new MachineMember();
   for (const value of ['1', '2', '3', '4', '5']) {
     member.do(put('a', value));
     member.checkpoint();
@@ -116,7 +116,7 @@ test('loading names a record that has a valid checksum but does not fit', () => 
 });
 
 test('session metadata keeps any name across a restart (msgpackr#159)', () => {
-  const member = new Member();
+  const member = new MachineMember();
   const metadata = JSON.parse('{"b":"1","__proto__":"2","7":"3"}') as Record<string, string>;
   member.do({ ...sessionOpen(), metadata });
   const before = JSON.stringify(member.machine.query({ type: 'lease', lease: 1 }));
@@ -137,7 +137,7 @@ test('an entry of a later version stops the member', () => {
 });
 
 test('entries are applied in order and once', () => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do(put('a', '1'));
   assert.throws(() => member.machine.apply(1, 1, null), /entry 1 after 1/);
   assert.throws(() => member.machine.apply(3, 1, null), /entry 3 after 1/);
@@ -146,7 +146,7 @@ test('entries are applied in order and once', () => {
 });
 
 test('a checkpoint encodes each changed record once and skips short-lived records', () => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do(sessionOpen());
   member.checkpoint();
   let fence = 0;
@@ -164,7 +164,7 @@ test('a checkpoint encodes each changed record once and skips short-lived record
 });
 
 test('values stay in memory until a durable checkpoint holds them', () => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do(put('a', '1'));
   const taken = member.machine.takeCheckpoint();
   member.do(put('b', '2'));
@@ -177,8 +177,8 @@ test('values stay in memory until a durable checkpoint holds them', () => {
 });
 
 /** Returns a checkpointed member with keys, sessions, locks and cached responses. */
-function populatedMember(): Member {
-  const member = new Member();
+function populatedMember(): MachineMember {
+  const member = new MachineMember();
   member.do(sessionOpen(1));
   member.do(sessionOpen(2));
   member.do(put('k', 'kept', { lease: 2 }), session(2, 1));

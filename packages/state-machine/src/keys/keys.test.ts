@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encodeOperation, encodeResult, limits, type Operation, type RangeResult } from '@conclave/protocol';
-import { command, Member } from '../../testing/member.ts';
+import { command, MachineMember } from '../../testing/member.ts';
 import { between, compact, everything, one, put, range, remove, txn } from '../../testing/operations.ts';
 import { bytes, fromHex, plain, plainEvents, text } from '../../testing/plain.ts';
 import { maxComparedBytes } from '../bounds.ts';
@@ -9,7 +9,7 @@ import { maxComparedBytes } from '../bounds.ts';
 const kib = 1_024;
 
 test('a delete over the quota of the cluster deletes nothing, and the error says how to raise it', () => {
-  const member = new Member();
+  const member = new MachineMember();
   const allow = (limit: number) =>
     member.do({ type: 'quotaSet', prefixes: [], principals: [], cluster: [{ resource: 'deleteKeys', limit }] });
   allow(1_024);
@@ -27,7 +27,7 @@ test('a delete over the quota of the cluster deletes nothing, and the error says
 });
 
 test('the size of the values limits neither a delete nor a lease', () => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do({ type: 'leaseGrant', ttlMs: 1_000 });
   const value = new Uint8Array(limits.maxValueBytes);
   for (let i = 0; i < 24; i++) member.do({ ...put(`k${i}`, '', { lease: 1 }), value });
@@ -35,7 +35,7 @@ test('the size of the values limits neither a delete nor a lease', () => {
 });
 
 test('the largest value can be read in a transaction, compared and returned as the previous one', () => {
-  const member = new Member();
+  const member = new MachineMember();
   const value = new Uint8Array(limits.maxRaisedValueBytes);
   const apply = (operation: Operation) => {
     const { response } = member.do(encodeOperation(operation, limits.maxRaisedOperationBytes));
@@ -51,7 +51,7 @@ test('the largest value can be read in a transaction, compared and returned as t
 });
 
 test('a delete is rejected if the previous entries it returns are too large', () => {
-  const member = new Member();
+  const member = new MachineMember();
   const large = 'x'.repeat(900 * kib);
   for (const key of ['a', 'b']) member.do(put(key, large));
   assert.equal(codeOf(member.do(remove(everything, true)).response), 'TOO_LARGE');
@@ -59,7 +59,7 @@ test('a delete is rejected if the previous entries it returns are too large', ()
 });
 
 test('a writing command reads at most maxReadsPerEntry entries', () => {
-  const member = new Member();
+  const member = new MachineMember();
   for (let i = 0; i < limits.maxReadsPerEntry + 10; i++) member.do(put(`k${i}`, 'v'));
   const { response } = member.do(txn([put('a', '1'), range(between('k', 'l'), { limit: 300 }), range(everything)]));
   assert.ok(response?.type === 'txn');
@@ -73,7 +73,7 @@ test('a writing command reads at most maxReadsPerEntry entries', () => {
 });
 
 test('the compares of a transaction read a bounded number of bytes', () => {
-  const member = new Member();
+  const member = new MachineMember();
   const large = 'v'.repeat(limits.maxValueBytes);
   const keys = Array.from({ length: 12 }, (_, i) => `large ${i}`);
   for (const key of keys) member.do(put(key, large));
@@ -92,7 +92,7 @@ test('the compares of a transaction read a bounded number of bytes', () => {
 });
 
 test('a transaction with one invalid step changes nothing', () => {
-  const member = new Member();
+  const member = new MachineMember();
   const lease = member.do({ type: 'leaseGrant', ttlMs: 5_000 }).response;
   assert.ok(lease?.type === 'leaseGrant');
   const steps = [put('a', '1'), put('b', '2', { lease: lease.lease + 1 })];
@@ -102,7 +102,7 @@ test('a transaction with one invalid step changes nothing', () => {
 });
 
 test('keys that begin with 0x00 cannot be written', () => {
-  const member = new Member();
+  const member = new MachineMember();
   // A put of the key 0x00 0x01, encoded by hand because the codec rejects it.
   const put00 = Uint8Array.of(0x95, 0x01, 0xc4, 0x02, 0x00, 0x01, 0xc4, 0x00, 0xc0, 0xc2);
   const { response } = member.do(put00);
@@ -112,7 +112,7 @@ test('keys that begin with 0x00 cannot be written', () => {
 });
 
 test('a range returns the entries that fit, at least one, and reports whether there are more', () => {
-  const member = new Member();
+  const member = new MachineMember();
   for (const key of ['a', 'b', 'c']) member.do(put(key, 'x'.repeat(700 * kib)));
   const first = read(member);
   assert.deepEqual([first.entries.length, first.more, first.count], [1, true, 3]);
@@ -123,7 +123,7 @@ test('a range returns the entries that fit, at least one, and reports whether th
 });
 
 test('the largest value can be read in a transaction and returned as the previous entry', () => {
-  const member = new Member();
+  const member = new MachineMember();
   const largest = 'x'.repeat(limits.maxValueBytes);
   for (const key of ['a', 'b']) member.do(put(key, largest));
   const reads = [range(one('a')), range(one('b'))];
@@ -140,7 +140,7 @@ test('the largest value can be read in a transaction and returned as the previou
 });
 
 test('keys are ordered as bytes', () => {
-  const member = new Member();
+  const member = new MachineMember();
   for (const key of ['\u00ff', 'b', '\u0080', 'ab', 'a', '\u0001']) member.do(put(key, ''));
   assert.deepEqual(
     read(member).entries.map(({ key }) => text(key)),
@@ -149,7 +149,7 @@ test('keys are ordered as bytes', () => {
 });
 
 test('a read in a transaction sees earlier writes and reports their revision', () => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do(put('a', '1'));
   const { response } = member.do(txn([range(everything), put('b', '2'), remove(one('a')), range(everything)]));
   assert.ok(response?.type === 'txn');
@@ -160,7 +160,7 @@ test('a read in a transaction sees earlier writes and reports their revision', (
 });
 
 test('a read-only transaction and a delete of nothing do not advance the revision', () => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do(put('a', '1'));
   for (const operation of [txn([range(everything)]), remove(one('b')), txn([remove(one('b'))])]) {
     const { revision, events } = member.do(operation);
@@ -169,7 +169,7 @@ test('a read-only transaction and a delete of nothing do not advance the revisio
 });
 
 test('values read from disk are cached, except in large scans', () => {
-  const member = new Member();
+  const member = new MachineMember();
   for (let i = 0; i < 1_001; i++) member.do(put(`many/${1_000 + i}`, 'v'));
   member.do(put('few', 'v'));
   member.checkpoint();
@@ -193,7 +193,7 @@ test('values read from disk are cached, except in large scans', () => {
 });
 
 test('a delete at the compacted revision is still delivered to a watch from there (etcd#18089, #19179)', () => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do(put('a', '1'));
   member.do(remove(one('a')));
   const live = [member.do(put('b', '1')).events!];
@@ -215,7 +215,7 @@ test('a delete at the compacted revision is still delivered to a watch from ther
 });
 
 test('a read inside a transaction cannot specify a revision (etcd#18667)', () => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do(put('a', '1'));
   // The encoder rejects such a transaction, and apply rejects a hand-encoded one.
   assert.throws(() => command(txn([range(one('a'), { revision: 1 })])), { code: 'INVALID_ARGUMENT' });
@@ -226,7 +226,7 @@ test('a read inside a transaction cannot specify a revision (etcd#18667)', () =>
 });
 
 test('the compacted revision is the oldest readable one', () => {
-  const member = new Member();
+  const member = new MachineMember();
   for (const value of ['2', '3', '4']) member.do(put('a', value));
   member.do(compact(3));
   assert.equal(text(read(member, { revision: 3 }).entries[0]!.value!), '3');
@@ -237,7 +237,7 @@ test('the compacted revision is the oldest readable one', () => {
 });
 
 test('sweeping removes what was compacted, a bounded number of records at a time', () => {
-  const member = new Member();
+  const member = new MachineMember();
   for (let i = 0; i < 50; i++) member.do(put('a', `${i}`));
   member.do(remove(one('a')));
   member.checkpoint();
@@ -256,7 +256,7 @@ test('sweeping removes what was compacted, a bounded number of records at a time
 });
 
 test('history keeps the author, reason and time of each revision', () => {
-  const member = new Member();
+  const member = new MachineMember();
   const author = { author: 'ann', reason: 'rollout 7 \u{1f680}', wallTimeMs: 1_790_000_000_000 };
   member.do(put('a', '1'), author);
   member.checkpoint();
@@ -266,7 +266,7 @@ test('history keeps the author, reason and time of each revision', () => {
 });
 
 test('modifiedSince omits unchanged values', () => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do(put('a', '1'));
   member.do(put('b', '2'));
   const { entries } = read(member, { modifiedSince: 2 });
@@ -274,7 +274,7 @@ test('modifiedSince omits unchanged values', () => {
 });
 
 test('a range can return only its first entry by revision', () => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do(put('d', ''));
   member.do(txn([put('c', ''), put('b', '')]));
   member.do(put('a', ''));
@@ -293,7 +293,7 @@ test('a range can return only its first entry by revision', () => {
   assert.deepEqual(find('modRevision', 2), ['', false, 3]);
 });
 
-function read(member: Member, more: Parameters<typeof range>[1] = {}): RangeResult {
+function read(member: MachineMember, more: Parameters<typeof range>[1] = {}): RangeResult {
   const result = member.machine.query(range(everything, more));
   assert.ok(result.type === 'range');
   return result;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { HistoryResult, RetentionSet } from '@conclave/protocol';
 import * as fc from 'fast-check';
-import { Member } from '../../testing/member.ts';
+import { MachineMember } from '../../testing/member.ts';
 import {
   acquire,
   between,
@@ -35,7 +35,11 @@ function rules(changes: Partial<RetentionSet>): RetentionSet {
   return { type: 'retentionSet', ...same, ...changes };
 }
 
-function historyOf(member: Member, key: string | null, more: { before?: number; limit?: number } = {}): HistoryResult {
+function historyOf(
+  member: MachineMember,
+  key: string | null,
+  more: { before?: number; limit?: number } = {},
+): HistoryResult {
   const { before = null, limit = 0 } = more;
   const found = member.machine.query({ type: 'history', key: key === null ? null : bytes(key), before, limit });
   assert.ok(found.type === 'history');
@@ -47,14 +51,14 @@ function formatChanges({ changes }: HistoryResult): string {
   return changes.map(({ entry, revision }) => (entry ? `${revision}=${text(entry.value!)}` : `${revision}-`)).join(' ');
 }
 
-function readAt(member: Member, key: string, revision: number): string {
+function readAt(member: MachineMember, key: string, revision: number): string {
   const found = member.machine.query(range(one(key), { revision }));
   if (found.type === 'error') return found.code;
   return found.type === 'range' && found.entries[0] !== undefined ? text(found.entries[0].value!) : 'none';
 }
 
 test('replaced values are compacted after ageMs, and an idle cluster stops compacting', () => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do(rules({ ageMs: 16 * hourMs, revisions: 0 }), { clusterTimeMs: 0 });
   let appliedAt = 0;
   for (let hour = 1; hour <= 40; hour++) {
@@ -78,7 +82,7 @@ test('replaced values are compacted after ageMs, and an idle cluster stops compa
 });
 
 test('the revision limit applies regardless of age', () => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do(rules({ ageMs: 0, revisions: 160 }));
   for (let n = 2; n <= 1_000; n++) {
     member.do(put('k', `${n}`));
@@ -96,14 +100,14 @@ test('the size limit still applies when the running total wraps around', () => {
 });
 
 test('creating keys does not count toward the size limit', () => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do(rules({ bytes: 1 }));
   for (const key of ['a', 'b', 'c']) for (const operation of [put(key, 'v'), apply]) member.do(operation);
   assert.equal(member.machine.compacted, 0);
 });
 
 test('nothing is compacted before the first retention command, and the defaults are as documented', () => {
-  const member = new Member();
+  const member = new MachineMember();
   for (let n = 1; n <= 10; n++) member.do(put('k', `${n}`), { clusterTimeMs: n * 1e12 });
   assert.equal(member.machine.compacted, 0);
   const { retention } = historyOf(member, null);
@@ -119,7 +123,7 @@ test('nothing is compacted before the first retention command, and the defaults 
 });
 
 test('extended-retention keys keep their values and authors after other keys are compacted', () => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do(rules({ ageMs: 0, revisions: 16, extendedAgeMs: 0, extendedChanges: 16 }));
   const by = { author: 'ann', reason: 'why', wallTimeMs: 7 };
   member.do(txn([put('other', '2'), put('config/a', '2')]), by);
@@ -165,7 +169,7 @@ test('extended-retention keys keep their values and authors after other keys are
 });
 
 test('a compaction with keepExtended spares extended history, even before the first retention command', () => {
-  const member = new Member();
+  const member = new MachineMember();
   for (const value of ['old', 'new']) member.do(txn([put('other', value), put('config/a', value)]));
   const readOld = (): string[] => {
     member.checkpoint();
@@ -181,7 +185,7 @@ test('a compaction with keepExtended spares extended history, even before the fi
 });
 
 test('an old range of extended-retention keys is complete when only lock grants are left uncompacted', () => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do(rules({ ageMs: 0, revisions: 16 }));
   const { revision } = member.do(txn([put('config/a', '1'), put('config/b', '1')]));
   member.do(remove(one('config/a')));
@@ -195,7 +199,7 @@ test('an old range of extended-retention keys is complete when only lock grants 
 });
 
 test('manual compaction sweeps an extended-retention key that was written at the compacted revision', () => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do(rules({ extendedPrefixes: [bytes('l/')] }));
   const sweep = (): void => {
     member.checkpoint();
@@ -225,10 +229,10 @@ const step = fc.oneof(
 test('historical reads are correct on members that sweep and restart at different times', () => {
   fc.assert(
     fc.property(fc.array(step, { minLength: 20, maxLength: 120, size: 'max' }), (steps) => {
-      const [idle, busy] = [new Member(), new Member()];
+      const [idle, busy] = [new MachineMember(), new MachineMember()];
       const members = [idle, busy];
-      const log: Parameters<Member['do']>[0][] = [];
-      const run = (operation: Parameters<Member['do']>[0]): void => {
+      const log: Parameters<MachineMember['do']>[0][] = [];
+      const run = (operation: Parameters<MachineMember['do']>[0]): void => {
         log.push(operation);
         for (const member of members) member.do(operation);
       };

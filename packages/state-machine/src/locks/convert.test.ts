@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { LockClaim, LockConvert, LockConvertResult, LockDescription } from '@conclave/protocol';
 import { codeOf, withSessions } from '../../testing/lock-scenarios.ts';
-import type { Member } from '../../testing/member.ts';
+import type { MachineMember } from '../../testing/member.ts';
 import { acquire, acquireAll, election, expire, lock, release, session, share, txn } from '../../testing/operations.ts';
 import type { Applied } from '../apply.ts';
 
@@ -53,7 +53,7 @@ test('an upgrade waits for the other readers and blocks new ones', () => {
 });
 
 test('a pending upgrade keeps its shared hold, and abandoning it unblocks the queue', () => {
-  const ways: readonly ((member: Member) => Applied)[] = [
+  const ways: readonly ((member: MachineMember) => Applied)[] = [
     (member) => member.do(downgrade(1), session(1, 3)),
     (member) => member.do(release(1, 2), session(1, 3)),
     (member) => member.do({ type: 'lockCancel', sequence: 1 }, session(1, 3)),
@@ -78,7 +78,7 @@ test('a pending upgrade keeps its shared hold, and abandoning it unblocks the qu
 
 test('revoking all holders does not grant a pending upgrade midway', () => {
   const everything = { type: 'lockRevoke', name: a, fence: 3, holder: null } as const;
-  const others: readonly ((member: Member) => void)[] = [
+  const others: readonly ((member: MachineMember) => void)[] = [
     () => {},
     // Only a delayed hold blocks the upgrade, and the final revocation removes it too.
     (member) => member.do({ ...everything, holder: { session: 1, sequence: 1 }, now: false }),
@@ -234,17 +234,17 @@ function downgrade(sequence: number): LockConvert {
   return { type: 'lockConvert', sequence, mode: 'shared', wait: false, heldLocks: [] };
 }
 
-function describe(member: Member): LockDescription {
+function describe(member: MachineMember): LockDescription {
   const found = member.machine.query({ type: 'lock', name: a });
   assert.ok(found.type === 'lock');
   return found.lock;
 }
 
-function modes(member: Member): string[] {
+function modes(member: MachineMember): string[] {
   return describe(member).holders.map(({ mode }) => mode);
 }
 
-function isGuarded(member: Member, fence: number): boolean {
+function isGuarded(member: MachineMember, fence: number): boolean {
   const guard = { target: 'lock', name: a, fence, holder: { session: 1, sequence: 1 } } as const;
   const { response } = member.do(txn([], { compares: [guard] }));
   return response?.type === 'txn' && response.succeeded;

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { LockClaim } from '@conclave/protocol';
 import { codeOf, describeLock, granted, stateOf, withSessions } from '../../testing/lock-scenarios.ts';
-import { Member } from '../../testing/member.ts';
+import { MachineMember } from '../../testing/member.ts';
 import {
   acquire,
   acquireAll,
@@ -102,7 +102,7 @@ test('the search stops after maxDeadlockSteps, and the request then waits', () =
   // Each link of the ring costs three steps: a claim, a holder and an edge.
   const longest = Math.floor(maxDeadlockSteps / 3);
   for (const length of [longest, longest + 2]) {
-    const member = new Member();
+    const member = new MachineMember();
     for (let id = 1; id <= length; id++) {
       member.do({ ...sessionOpen(), secretHash: bytes(`${id}`.padStart(32)) });
       member.do(acquire(lock(`${id}`)), session(id, 1));

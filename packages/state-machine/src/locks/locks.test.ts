@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { electionKey, type LockName, limits, type Result, unnumbered } from '@conclave/protocol';
 import { withSessions } from '../../testing/lock-scenarios.ts';
-import { Member } from '../../testing/member.ts';
+import { MachineMember } from '../../testing/member.ts';
 import {
   acquire,
   election,
@@ -270,7 +270,7 @@ test('a session cannot have more holds and keys than one entry can remove', () =
 });
 
 test("a lease's keys are limited by the size of their delete events, including keys that move to it", () => {
-  const member = new Member();
+  const member = new MachineMember();
   for (let i = 0; i < 2; i++) member.do({ type: 'leaseGrant', ttlMs: 5_000 });
   const key = new Uint8Array(limits.maxKeyBytes).fill(1);
   const attach = (i: number, lease: number): string | null => {
@@ -300,7 +300,7 @@ test('an unnumbered cancel is not deduplicated, and an unnumbered acquire is rej
   assert.equal(response?.type === 'error' && response.code, 'INVALID_ARGUMENT');
 });
 
-function requestLock(member: Member, id: number, sequence: number, name: LockName): object {
+function requestLock(member: MachineMember, id: number, sequence: number, name: LockName): object {
   return stateOf(member.do(acquire(name), session(id, sequence)).response);
 }
 
@@ -310,7 +310,7 @@ function stateOf(response: Result | ErrorResponse | null): { readonly state: str
   return state;
 }
 
-function published(member: Member, name: string): object {
+function published(member: MachineMember, name: string): object {
   const found = member.machine.query(range({ key: electionKey(bytes(name)), end: null }));
   assert.ok(found.type === 'range');
   const { key: _, value, ...entry } = found.entries[0]!;

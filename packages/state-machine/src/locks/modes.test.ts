@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type LockClaim, type LockName } from '@conclave/protocol';
 import { describeLock, granted, stateOf, withSessions } from '../../testing/lock-scenarios.ts';
-import type { Member } from '../../testing/member.ts';
+import type { MachineMember } from '../../testing/member.ts';
 import {
   acquire,
   acquireAll,
@@ -54,9 +54,9 @@ test('adjacent readers are granted in one revision, up to the next writer', () =
 
 test('a writer that leaves the queue unblocks the readers behind it', () => {
   for (const leaves of [
-    (member: Member) => member.do({ type: 'lockCancel', sequence: 1 }, session(2, 2)),
-    (member: Member) => member.do({ type: 'sessionClose', session: 2 }),
-    (member: Member) => member.do(expire(2, member.term)),
+    (member: MachineMember) => member.do({ type: 'lockCancel', sequence: 1 }, session(2, 2)),
+    (member: MachineMember) => member.do({ type: 'sessionClose', session: 2 }),
+    (member: MachineMember) => member.do(expire(2, member.term)),
   ]) {
     const member = withSessions(3);
     member.do(share(a), session(1, 1));

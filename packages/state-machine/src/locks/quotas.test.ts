@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Flow, limits, type Operation } from '@conclave/protocol';
 import { codeOf } from '../../testing/lock-scenarios.ts';
-import { Member } from '../../testing/member.ts';
+import { MachineMember } from '../../testing/member.ts';
 import { acquire, expire, lock, session, sessionOpen, share } from '../../testing/operations.ts';
 import type { Applied } from '../apply.ts';
 import { maxWaitingRequestsPerSession } from '../bounds.ts';
@@ -15,7 +15,7 @@ const other: Flow = { client: '10.0.0.2', connection: 1 };
 
 /** Session 1 holds locks 0 to 19, and others wait for them. */
 class Waiters {
-  readonly member: Member = new Member();
+  readonly member: MachineMember = new MachineMember();
   readonly #next = new Map<number, number>();
   #sessions = 0;
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Operation } from '@conclave/protocol';
 import * as fc from 'fast-check';
-import { command, type LogEntry, Member } from '../../testing/member.ts';
+import { command, type LogEntry, MachineMember } from '../../testing/member.ts';
 import { between, compact, everything, one, put, range, remove, txn } from '../../testing/operations.ts';
 import { bytes, plain, plainEvents, text } from '../../testing/plain.ts';
 import { RunningDigest } from '../encoding/digest.ts';
@@ -29,7 +29,7 @@ function runAgainstModel(seed: number): void {
     seed = (Math.imul(seed, 1_664_525) + 1_013_904_223) >>> 0;
     return Math.floor((seed / 2 ** 32) * bound);
   };
-  const [idle, busy] = [new Member(), new Member()];
+  const [idle, busy] = [new MachineMember(), new MachineMember()];
   const log: LogEntry[] = [];
   const current = new Map<string, string>();
   // Revisions 0 and 1 have no keys.
@@ -81,7 +81,7 @@ function randomCompaction(random: Random, revision: number): Operation {
   return { type: 'retentionSet', extendedPrefixes, ...limits };
 }
 
-function maintain(member: Member, random: Random, log: readonly LogEntry[]): void {
+function maintain(member: MachineMember, random: Random, log: readonly LogEntry[]): void {
   if (random(4) === 0) member.machine.sweep(random(60));
   if (random(40) === 0) member.beginCheckpoint();
   if (random(40) === 0) member.finishCheckpoint();
@@ -99,7 +99,7 @@ test('a paused read is correct while a sweep frees rows and writes reuse them', 
   const putAll = (prefix: string, value: number): Operation =>
     txn(Array.from({ length: 60 }, (_, i) => put(`${prefix}/${i}`, `${value}`)));
   for (const begin of reads) {
-    const member = new Member();
+    const member = new MachineMember();
     for (let revision = 1; revision <= 40; revision++) member.do(putAll('k', revision));
     member.do(compact(20));
     const expected = plain(runToCompletion(begin(member.machine)));
@@ -116,7 +116,7 @@ test('a paused read is correct while a sweep frees rows and writes reuse them', 
 });
 
 test('a value from disk does not keep its block in memory', () => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do(txn([put('a', 'small'), put('b', 'x'.repeat(5_000))]));
   member.checkpoint();
   const result = member.machine.query(range(one('a')));
@@ -124,7 +124,7 @@ test('a value from disk does not keep its block in memory', () => {
 });
 
 test('an updated value is read from the cache, unless its key is new or changes several times per checkpoint', () => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do(txn([put('updated', '0'), put('counter', '0')]));
   member.checkpoint();
   member.do(put('counter', '1'));
@@ -145,7 +145,7 @@ test('an updated value is read from the cache, unless its key is new or changes 
 });
 
 test('the entries of a range do not keep the segments of the cache in memory', () => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do(put('a', 'small'));
   member.checkpoint();
   member.machine.query(range(one('a')));
@@ -181,8 +181,8 @@ test('loading detects that the record of removed slots is missing', () => {
   assert.throws(() => member.restart(), DamagedStateError);
 });
 
-function withRemovedPut(): Member {
-  const member = new Member();
+function withRemovedPut(): MachineMember {
+  const member = new MachineMember();
   for (const steps of [[put('doomed', ''), put('kept', 'v'.repeat(500))], [remove(one('doomed'))], [put('last', '')]]) {
     member.do(txn(steps));
     member.checkpoint();
@@ -193,7 +193,7 @@ function withRemovedPut(): Member {
 
 test('small long-lived keys do not keep their large neighbors on disk', () => {
   for (const valueBytes of [300, 4_000, 50_000]) {
-    const member = new Member();
+    const member = new MachineMember();
     for (let i = 0; i < 100; i++) member.do(txn([put(`kept/${i}`, 'v'), put('busy', 'x'.repeat(valueBytes))]));
     member.do(remove(one('busy')));
     member.checkpoint();
@@ -206,7 +206,7 @@ test('small long-lived keys do not keep their large neighbors on disk', () => {
 });
 
 test('a block can be read and rewritten again before its rewrite is durable', () => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do(txn([put('a', 'x'.repeat(5_000)), put('b', 'x'.repeat(1_000)), put('c', 'kept')]));
   member.checkpoint();
   for (const key of ['a', 'b']) {
@@ -221,7 +221,7 @@ test('a block can be read and rewritten again before its rewrite is durable', ()
 });
 
 test('a checkpoint reports the size of each block that it rewrites or deletes', () => {
-  const member = new Member();
+  const member = new MachineMember();
   const writeBlock = (): unknown => member.do(txn([put('a', 'x'.repeat(5_000)), put('b', 'kept')]));
   const removeAndCheck = (key: string): void => {
     const before = member.store.copy();
@@ -242,7 +242,7 @@ test('a checkpoint reports the size of each block that it rewrites or deletes', 
 });
 
 test('a rewrite does not give a damaged value a valid checksum', () => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do(txn([put('a', 'x'.repeat(5_000)), put('b', 'kept')]));
   member.checkpoint();
   const { value } = member.store.sorted().at(-1)!;
@@ -285,25 +285,25 @@ function bareStore() {
   return { append, keys, sweeper: new Sweeper(keys, blocks) };
 }
 
-function compactAll(member: Member): void {
+function compactAll(member: MachineMember): void {
   member.do(compact(member.machine.revision));
   while (!member.machine.sweep(100).done);
   member.checkpoint();
 }
 
-function read(member: Member, query = range(everything)): Map<string, string> {
+function read(member: MachineMember, query = range(everything)): Map<string, string> {
   const result = member.machine.query(query);
   assert.ok(result.type === 'range', result.type);
   assert.equal(result.count, result.entries.length);
   return new Map(result.entries.map(({ key, value }) => [text(key), Buffer.from(value!).toString()]));
 }
 
-function storedText(member: Member): string {
+function storedText(member: MachineMember): string {
   return Buffer.concat(member.store.sorted().map(({ value }) => value)).toString('latin1');
 }
 
 test('block memory is reused, but never under a returned value or a block that is not durable', () => {
-  const member = new Member();
+  const member = new MachineMember();
   const valueOf = (i: number): string => `${i} `.repeat(i === 50 ? 100_000 : 10_000);
   const buffers = new Set<ArrayBufferLike>();
   const results = [];

@@ -7,7 +7,7 @@ import {
   type QuotaSet,
   type QuotasResult,
 } from '@conclave/protocol';
-import { type Header, Member } from '../../testing/member.ts';
+import { type Header, MachineMember } from '../../testing/member.ts';
 import {
   acquire,
   between,
@@ -45,22 +45,22 @@ function outcome({ response }: Applied): string {
   return response?.type === 'error' ? response.message : 'ok';
 }
 
-function read({ machine }: Member, principal: string | null = null): QuotasResult {
+function read({ machine }: MachineMember, principal: string | null = null): QuotasResult {
   const result = machine.query({ type: 'quotas', principal });
   return result.type === 'quotas' ? result : assert.fail(result.type);
 }
 
-function prefixUsage(member: Member): number[] {
+function prefixUsage(member: MachineMember): number[] {
   return read(member).prefixes.map(({ used }) => used);
 }
 
-function reload(member: Member): void {
+function reload(member: MachineMember): void {
   member.checkpoint();
   member.restart();
 }
 
 test('a write must fit every quota that covers its key', () => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do(put('a/b/1', 'xyz'));
   member.do(limitPrefix('a/', 'bytes', 12));
   member.do(limitPrefix('a/b/', 'keys', 1));
@@ -75,7 +75,7 @@ test('a write must fit every quota that covers its key', () => {
 });
 
 test('above the limit, a command passes unless its net effect is growth', () => {
-  const member = new Member();
+  const member = new MachineMember();
   for (const key of ['a1', 'a2', 'a3']) member.do(put(key, 'xx'));
   member.do(limitPrefix('a', 'bytes', 0));
   member.do(limitPrefix('a', 'keys', 0));
@@ -90,7 +90,7 @@ test('above the limit, a command passes unless its net effect is growth', () => 
 });
 
 test('expiry and a restore free the quota, and reserved keys do not count', () => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do(limitPrefix('', 'keys', 2), by('ana'));
   for (const lease of [1, 2]) {
     member.do(sessionOpen(lease));
@@ -105,11 +105,11 @@ test('expiry and a restore free the quota, and reserved keys do not count', () =
 });
 
 test('a large prefix is counted over many entries, exactly, despite writes and a restart', () => {
-  const [steady, restarted] = [new Member(), new Member()];
+  const [steady, restarted] = [new MachineMember(), new MachineMember()];
   const total = keysCountedPerQuotaSet + 1_000;
   const keyOf = (i: number): string => `k${10_000 + i}`;
   const values = new Map(Array.from({ length: total }, (_, i) => [keyOf(i), 'v']));
-  const run = (operation: Parameters<Member['do']>[0]): void => {
+  const run = (operation: Parameters<MachineMember['do']>[0]): void => {
     for (const member of [steady, restarted]) assert.equal(outcome(member.do(operation)), 'ok');
   };
   const puts = [...values].map(([key, value]) => put(key, value));
@@ -133,7 +133,7 @@ test('a large prefix is counted over many entries, exactly, despite writes and a
 });
 
 test('an invalid quotaSet changes nothing', () => {
-  const member = new Member();
+  const member = new MachineMember();
   const { principals } = limitPrincipal('typo', 'sessions', 1);
   assert.equal(outcome(member.do({ ...limitPrefix('a', 'keys', 1), principals })), 'there is no principal "typo"');
   assert.equal(outcome(member.do(limitPrincipal('host/1', 'sessions', 1))), 'there is no issuer "host"');
@@ -145,7 +145,7 @@ test('an invalid quotaSet changes nothing', () => {
 });
 
 test("sessions and leases count by owner, and a principal's own limit replaces the default", () => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do({
     type: 'rulesSet',
     changes: [{ type: 'principalSet', principal: { name: 'ana', roles: [] } }],
@@ -167,7 +167,7 @@ test("sessions and leases count by owner, and a principal's own limit replaces t
 });
 
 test('waiting requests count by owner, including those of an adopted session', () => {
-  const member = new Member();
+  const member = new MachineMember();
   const usage = (): number[] =>
     read(member, 'ana')
       .principals.slice(2)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { limits, type Operation } from '@conclave/protocol';
-import { commandOf, encodeEntry, type Header, Member } from '../../testing/member.ts';
+import { commandOf, encodeEntry, type Header, MachineMember } from '../../testing/member.ts';
 import { one, put, remove } from '../../testing/operations.ts';
 import { bytes } from '../../testing/plain.ts';
 import type { Applied } from '../apply.ts';
@@ -11,7 +11,7 @@ const write = put('a', '1');
 const flood = { client: '10.0.0.1', connection: 1 };
 
 test('an idempotency key can be reused after its TTL', () => {
-  const member = new Member();
+  const member = new MachineMember();
   assert.equal(member.do(write, withKey('once', { clusterTimeMs: 1_000 })).repeated, false);
   const expiresAtMs = 1_000 + limits.idempotencyTtlMs;
   assert.equal(member.do(write, withKey('once', { clusterTimeMs: expiresAtMs - 1 })).repeated, true);
@@ -20,7 +20,7 @@ test('an idempotency key can be reused after its TTL', () => {
 });
 
 test('an expired key can be reused before it is evicted', () => {
-  const member = new Member();
+  const member = new MachineMember();
   const count = maxEvictionsPerEntry * 3;
   for (let i = 0; i < count; i++) member.do(write, withKey(`${i}`));
   const later = { clusterTimeMs: limits.idempotencyTtlMs };
@@ -31,7 +31,7 @@ test('an expired key can be reused before it is evicted', () => {
 });
 
 test('reusing a key for another command is rejected without revealing the cached response', () => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do(put('a', 'secret'));
   const first = withKey('deploy', { author: 'ann' });
   const readAndRemove = remove(one('a'), true);
@@ -60,7 +60,7 @@ test('reusing a key for another command is rejected without revealing the cached
 });
 
 test('a flood of keys leaves room for other connections and clients and evicts no key', () => {
-  const member = new Member();
+  const member = new MachineMember();
   let taken = 0;
   while (isAccepted(member.do(write, withKey(`${taken}`, { flow: flood })))) taken += 1;
   assert.ok(taken > limits.maxIdempotencyKeys / 3 && taken < limits.maxIdempotencyKeys / 2, `${taken} keys`);
@@ -87,7 +87,7 @@ test('a flood of keys leaves room for other connections and clients and evicts n
 });
 
 test('operator commands use a reserved quota when the client has used up its share', () => {
-  const member = new Member();
+  const member = new MachineMember();
   const flow = flood;
   for (let i = 0; isAccepted(member.do(write, withKey(`${i}`, { flow }))); i++);
   const commands: readonly Operation[] = [
@@ -124,7 +124,7 @@ test('operator commands use a reserved quota when the client has used up its sha
 });
 
 test('one entry removes a bounded number of expired keys, however many commands it has', () => {
-  const member = new Member();
+  const member = new MachineMember();
   for (let i = 0; i < maxEvictionsPerEntry * 2; i++) member.do(write, withKey(`${i}`));
   member.checkpoint();
   const command = encodeEntry([commandOf(write), commandOf(write)], { clusterTimeMs: limits.idempotencyTtlMs });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { limits } from '@conclave/protocol';
-import { Member } from '../../testing/member.ts';
+import { MachineMember } from '../../testing/member.ts';
 import {
   acquire,
   compact,
@@ -194,7 +194,7 @@ test('the response cache of one session is bounded', () => {
 });
 
 test('one client cannot use more than its share of the response cache', () => {
-  const member = new Member();
+  const member = new MachineMember();
   const flood = { flow: { client: '10.0.0.1', connection: 1 } };
   member.do(put('a', 'x'.repeat(60_000)));
   const read = txn([range(everything)]);
@@ -218,7 +218,7 @@ test('one client cannot use more than its share of the response cache', () => {
 });
 
 test('cluster time never goes back', () => {
-  const member = new Member();
+  const member = new MachineMember();
   member.do(put('a', '1'), { clusterTimeMs: 5_000 });
   member.do(put('a', '1'), { clusterTimeMs: 4_000 });
   assert.equal(member.machine.clusterTimeMs, 5_000);
@@ -246,15 +246,15 @@ test('a duplicate sessionOpen returns the same session until it ends', () => {
 });
 
 test('a lock needs a session', () => {
-  assert.equal(codeOf(new Member().do(acquire(lock('a'))).response), 'INVALID_ARGUMENT');
+  assert.equal(codeOf(new MachineMember().do(acquire(lock('a'))).response), 'INVALID_ARGUMENT');
 });
 
 test('a query in the log is rejected', () => {
-  assert.equal(codeOf(new Member().do(range(everything)).response), 'INVALID_ARGUMENT');
+  assert.equal(codeOf(new MachineMember().do(range(everything)).response), 'INVALID_ARGUMENT');
 });
 
-function withSession(): Member {
-  const member = new Member();
+function withSession(): MachineMember {
+  const member = new MachineMember();
   member.do(sessionOpen());
   return member;
 }

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { sweptRecordsPerBatch } from '../../src/bounds.ts';
 import { bytes, entries, entry, founders, hasCode, index, job, member, plain, position } from './fixtures.ts';
-import type { Harness } from './harness.ts';
+import type { StorageHarness } from './harness.ts';
 
-export function compactionTests(harness: () => Harness): void {
+export function compactionTests(harness: () => StorageHarness): void {
   const log = () => harness().storage.log;
   const checkpoint = async (appliedIndex: number, term = 1) =>
     harness().storage.state.checkpoint({

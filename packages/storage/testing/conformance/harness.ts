@@ -17,7 +17,7 @@ export interface Implementation {
 }
 
 /** An open storage that a test can reopen. */
-export class Harness {
+export class StorageHarness {
   storage: Storage;
   readonly subject: Subject;
 
@@ -26,9 +26,9 @@ export class Harness {
     this.storage = storage;
   }
 
-  static async start(implementation: Implementation): Promise<Harness> {
+  static async start(implementation: Implementation): Promise<StorageHarness> {
     const subject = await implementation.create();
-    return new Harness(subject, await subject.open());
+    return new StorageHarness(subject, await subject.open());
   }
 
   async reopen(): Promise<Storage> {

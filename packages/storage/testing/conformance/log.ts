@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { maxPeerStores, maxRecordBytes } from '../../src/bounds.ts';
 import { entries, entry, founders, hasCode, index, job, member, plain } from './fixtures.ts';
-import type { Harness, Implementation } from './harness.ts';
+import type { Implementation, StorageHarness } from './harness.ts';
 
 const peerUuid = '11111111-2222-4333-8444-555555555555';
 const otherUuid = '99999999-2222-4333-8444-555555555555';
 
-export function logTests(implementation: Implementation, harness: () => Harness): void {
+export function logTests(implementation: Implementation, harness: () => StorageHarness): void {
   const log = () => harness().storage.log;
   const readAll = async () => plain(await log().read(index(1), log().tail, Number.MAX_SAFE_INTEGER));
 

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import type { Entry, PersistJob } from '@conclave/core';
 import * as fc from 'fast-check';
 import { bytes, entries, entry, founders, index, job, plain, position, text } from './fixtures.ts';
-import { Harness, type Implementation } from './harness.ts';
+import { type Implementation, StorageHarness } from './harness.ts';
 
 type Step =
   | { readonly kind: 'persist'; readonly jobs: readonly JobPlan[] }
@@ -110,7 +110,7 @@ export function modelTests(implementation: Implementation): void {
   test('any sequence of jobs, compactions, checkpoints, snapshots and reopens matches the model', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(anyStep, { minLength: 1, maxLength: 12 }), async (steps) => {
-        const harness = await Harness.start(implementation);
+        const harness = await StorageHarness.start(implementation);
         try {
           const model = new Model();
           for (const step of steps) await run(step, harness, model, implementation);
@@ -125,7 +125,7 @@ export function modelTests(implementation: Implementation): void {
   });
 }
 
-async function run(step: Step, harness: Harness, model: Model, implementation: Implementation): Promise<void> {
+async function run(step: Step, harness: StorageHarness, model: Model, implementation: Implementation): Promise<void> {
   const { log, state } = harness.storage;
   switch (step.kind) {
     case 'persist':
@@ -160,11 +160,11 @@ async function run(step: Step, harness: Harness, model: Model, implementation: I
 /** Stages a snapshot from a later term, and switches to it if `finished`. */
 async function receive(
   { ahead, finished }: Extract<Step, { kind: 'snapshot' }>,
-  harness: Harness,
+  harness: StorageHarness,
   model: Model,
   implementation: Implementation,
 ): Promise<void> {
-  const source = await Harness.start(implementation);
+  const source = await StorageHarness.start(implementation);
   const snapshotIndex = model.log.length + ahead;
   const term = model.term + 1;
   const log = [...model.log, ...entries(model.log.length + 1, snapshotIndex, term, 10)];
@@ -201,7 +201,7 @@ async function receive(
   });
 }
 
-async function compare(harness: Harness, model: Model): Promise<void> {
+async function compare(harness: StorageHarness, model: Model): Promise<void> {
   const { log, state } = harness.storage;
   const { recovered } = log;
   assert.equal(recovered.tail, model.log.length);

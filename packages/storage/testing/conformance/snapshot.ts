@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { maxSnapshotChunkBytes, maxSnapshotExports } from '../../src/bounds.ts';
 import type { SnapshotExport, SnapshotStaging, StateStore, Storage } from '../../src/storage.ts';
 import { bytes, entries, entry, founders, hasCode, index, job, member, plain, position, text } from './fixtures.ts';
-import { Harness, type Implementation } from './harness.ts';
+import { type Implementation, StorageHarness } from './harness.ts';
 
 const configuration = { ...founders, learners: [member(7)] };
 
@@ -53,12 +53,12 @@ async function receive(staging: SnapshotStaging, chunks: readonly Uint8Array[]):
   for (const chunk of chunks) await staging.write(chunk);
 }
 
-export function snapshotTests(implementation: Implementation, harness: () => Harness): void {
+export function snapshotTests(implementation: Implementation, harness: () => StorageHarness): void {
   const state = () => harness().storage.state;
   const snapshots = () => harness().storage.snapshots;
   /** Creates a member that is far ahead, and exports its snapshot. */
   const createSource = async (appliedIndex = 50, content = records(1)) => {
-    const source = await Harness.start(implementation);
+    const source = await StorageHarness.start(implementation);
     await source.storage.log.persist([job({ term: 3, commit: appliedIndex, entries: entries(1, appliedIndex, 3) })]);
     await checkpoint(source.storage, appliedIndex, 3, content);
     const exported = await source.storage.snapshots.export();
@@ -146,7 +146,7 @@ export function snapshotTests(implementation: Implementation, harness: () => Har
       ]);
     }
     assert.deepEqual(await chunksOf(exported), chunks);
-    const target = await Harness.start(implementation);
+    const target = await StorageHarness.start(implementation);
     const staging = await target.storage.snapshots.stage(exported.meta);
     await receive(staging, chunks);
     await staging.finish();

@@ -3,14 +3,14 @@ import { test } from 'node:test';
 import { scanBatchBytes, scanBatchRecords } from '../../src/bounds.ts';
 import type { StateChange } from '../../src/storage.ts';
 import { bytes, entries, founders, hasCode, index, job, position, text } from './fixtures.ts';
-import type { Harness, Implementation } from './harness.ts';
+import type { Implementation, StorageHarness } from './harness.ts';
 
 const puts = (values: Record<string, string | null>): StateChange[] =>
   Object.entries(values).map(([key, value]) => ({ key: bytes(key), value: value === null ? null : bytes(value) }));
 
 const valuesOf = (lines: readonly string[]): string => lines.map((line) => line.split('=')[1]).join('');
 
-export function stateTests(implementation: Implementation, harness: () => Harness): void {
+export function stateTests(implementation: Implementation, harness: () => StorageHarness): void {
   const state = () => harness().storage.state;
   const checkpoint = async (
     appliedIndex: number,

@@ -1,7 +1,7 @@
 // The conformance suite: tests that every implementation of Storage must pass.
 import { afterEach, beforeEach, describe } from 'node:test';
 import { compactionTests } from './compaction.ts';
-import { Harness, type Implementation } from './harness.ts';
+import { type Implementation, StorageHarness } from './harness.ts';
 import { logTests } from './log.ts';
 import { modelTests } from './model.ts';
 import { snapshotTests } from './snapshot.ts';
@@ -9,9 +9,9 @@ import { stateTests } from './state.ts';
 
 export function conformance(implementation: Implementation): void {
   describe(implementation.name, () => {
-    let harness: Harness;
+    let harness: StorageHarness;
     beforeEach(async () => {
-      harness = await Harness.start(implementation);
+      harness = await StorageHarness.start(implementation);
     });
     afterEach(async () => harness.stop());
     logTests(implementation, () => harness);

@@ -6,13 +6,13 @@ import { initStorage } from '../../src/init.ts';
 import { founders } from '../conformance/fixtures.ts';
 import { identity, reopen } from './directories.ts';
 import { exited, hasCommand, linesOf, start } from './processes.ts';
-import { SmallDisk } from './small-disk.ts';
+import { SmallFileSystem } from './small-disk.ts';
 
 const skip = hasCommand('python3') ? false : 'simulating a power loss needs python3';
 const killNothing = async (): Promise<void> => undefined;
 
 test('a newly initialized member survives a power loss', { skip }, async (context) => {
-  const disk = await SmallDisk.mount(context);
+  const disk = await SmallFileSystem.mount(context);
   if (typeof disk === 'string') return context.skip(disk);
   const directory = join(disk.path, 'somewhere', 'deep', 'member');
   await initStorage({ directory, ...identity, reserveBytes: 0, configuration: founders });
@@ -21,7 +21,7 @@ test('a newly initialized member survives a power loss', { skip }, async (contex
 });
 
 test('durable jobs survive repeated power losses', { skip }, async (context) => {
-  const disk = await SmallDisk.mount(context);
+  const disk = await SmallFileSystem.mount(context);
   if (typeof disk === 'string') return context.skip(disk);
   const directory = join(disk.path, 'member');
   await initStorage({ directory, ...identity, reserveBytes: 0, configuration: founders });

@@ -6,7 +6,7 @@ import { initStorage } from '../../src/init.ts';
 import { entries, founders, hasCode, index, job, plain } from '../conformance/fixtures.ts';
 import { identity, newDirectory, reopen, temporaryDirectory } from './directories.ts';
 import { exited, hasCommand, linesOf, start } from './processes.ts';
-import { SmallDisk } from './small-disk.ts';
+import { SmallFileSystem } from './small-disk.ts';
 
 const writer = './writer.process.ts';
 const lacksStrace = hasCommand('strace') ? false : 'strace is not installed';
@@ -128,7 +128,7 @@ async function fillUp(folder: string): Promise<void> {
 }
 
 test('a full disk loses nothing, and the reserve lets the member reopen', async (context) => {
-  const disk = await SmallDisk.mount(context);
+  const disk = await SmallFileSystem.mount(context);
   if (typeof disk === 'string') return context.skip(disk);
   const directory = join(disk.path, 'member');
   const options = { reserveBytes: 12_000_000, lowSpaceBytes: 12_000_000 };

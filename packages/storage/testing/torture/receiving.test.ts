@@ -7,7 +7,7 @@ import { initStorage } from '../../src/init.ts';
 import { entries, entry, founders, hasCode, index, job, plain } from '../conformance/fixtures.ts';
 import { identity, newDirectory, reopen } from './directories.ts';
 import { exited, hasCommand, linesOf, start } from './processes.ts';
-import { SmallDisk } from './small-disk.ts';
+import { SmallFileSystem } from './small-disk.ts';
 import { assertReceived, createSnapshotSource, stateNames } from './snapshot-source.ts';
 
 const lacksPython = hasCommand('python3') ? false : 'simulating a power loss needs python3';
@@ -44,7 +44,7 @@ for (const [line, switched] of [
   test(`a power loss after "${line}" leaves one intact state`, {
     skip: lacksPython,
   }, async (context) => {
-    const disk = await SmallDisk.mount(context);
+    const disk = await SmallFileSystem.mount(context);
     if (typeof disk === 'string') return context.skip(disk);
     const sender = await createSnapshotSource(context, 300);
     const directory = join(disk.path, 'member');
@@ -107,7 +107,7 @@ test('a failed fdatasync of a snapshot affects neither log nor state', {
 });
 
 test('an oversized snapshot is removed before it fills the disk', async (context) => {
-  const disk = await SmallDisk.mount(context);
+  const disk = await SmallFileSystem.mount(context);
   if (typeof disk === 'string') return context.skip(disk);
   const sender = await createSnapshotSource(context, 3000);
   const source = await reopen(sender.directory);

@@ -9,7 +9,7 @@ import type { TestContext } from 'node:test';
 const shutdown =
   'import fcntl,os,struct,sys;fcntl.ioctl(os.open(sys.argv[1],os.O_RDONLY),0x8004587d,struct.pack("I",2))';
 
-export class SmallDisk {
+export class SmallFileSystem {
   readonly path: string;
   readonly #root: string;
 
@@ -19,9 +19,9 @@ export class SmallDisk {
   }
 
   /** Mounts a 40 MiB disk, or returns the reason to skip the test. */
-  static async mount(context: TestContext): Promise<SmallDisk | string> {
+  static async mount(context: TestContext): Promise<SmallFileSystem | string> {
     if (process.getuid?.() !== 0) return 'mounting a small file system needs root';
-    const disk = new SmallDisk(await mkdtemp(join(tmpdir(), 'conclave-disk-')));
+    const disk = new SmallFileSystem(await mkdtemp(join(tmpdir(), 'conclave-disk-')));
     context.after(async () => {
       run(disk.#root, 'umount disk || umount -l disk');
       await rm(disk.#root, { recursive: true });

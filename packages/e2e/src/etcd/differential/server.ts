@@ -4,7 +4,7 @@
 // - Every scenario starts with no keys at revision `firstRevision`, and older revisions are compacted.
 // - Lease N is the Nth lease that the scenario was granted. Any other ID is sent as it is, and belongs to no lease.
 import { Etcd3 } from 'etcd3';
-import { Watches } from './watches.ts';
+import { WatchRecorder } from './watches.ts';
 
 export const firstRevision = 2;
 
@@ -24,7 +24,7 @@ export class Server implements Disposable {
   readonly client: Etcd3;
   /** The IDs of the leases that the current scenario was granted. */
   readonly leases: string[] = [];
-  #watches: Watches | null = null;
+  #watches: WatchRecorder | null = null;
   #revisionOffset = 0;
 
   constructor(url: string, token?: string) {
@@ -39,8 +39,8 @@ export class Server implements Disposable {
   }
 
   /** The watch stream of the current scenario. */
-  get watches(): Watches {
-    return (this.#watches ??= new Watches(this.url));
+  get watches(): WatchRecorder {
+    return (this.#watches ??= new WatchRecorder(this.url));
   }
 
   /** Prepares the server for the next scenario. */

@@ -12,7 +12,7 @@ interface Watch {
   ending: IWatchResponse | null;
 }
 
-export class Watches implements Disposable {
+export class WatchRecorder implements Disposable {
   /** `etcd3` closes its channel after a canceled stream, so the stream has a client of its own. */
   readonly #client: Etcd3;
   readonly #stream: Promise<IDuplexStream<IWatchRequest, IWatchResponse>>;

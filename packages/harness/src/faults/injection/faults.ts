@@ -1,26 +1,26 @@
 // The catalog of faults. To add one, define it here and put it into a schedule in ../plan.ts.
-import type { Random } from '../../history/testing/random.ts';
+import type { HistoryRandom } from '../../history/testing/random.ts';
 import type { ProcessCluster } from '../../processes/process-cluster.ts';
 import type { Direction } from '../../processes/proxy.ts';
 import type { Contest } from '../../workers/contest.ts';
 import type { Worker } from '../../workers/worker.ts';
 import type { Workload } from '../workload.ts';
 import type { Injection, Members, Target } from './members.ts';
-import { bothWays, type Network, oneWay, type Route } from './network.ts';
-import type { Operator } from './operator.ts';
+import { bothWays, type NetworkFaults, oneWay, type Route } from './network.ts';
+import type { ProcessOperator } from './operator.ts';
 
 /** Everything that a fault can act on. */
 export interface System {
   readonly cluster: ProcessCluster;
   readonly members: Members;
-  readonly network: Network;
-  readonly operator: Operator;
+  readonly network: NetworkFaults;
+  readonly operator: ProcessOperator;
   readonly workload: Workload;
 }
 
 interface FaultContext extends System {
   readonly target: Target;
-  readonly random: Random;
+  readonly random: HistoryRandom;
 }
 
 /** Injects a fault. Returns null if that is not possible right now, for example because all members are down. */
@@ -133,7 +133,7 @@ function cutHolder(...directions: readonly Direction[]): Fault {
 }
 
 /** Picks the requests to a member, its responses, or both. */
-function pickClientRoutes(id: number, random: Random): Route[] {
+function pickClientRoutes(id: number, random: HistoryRandom): Route[] {
   return random.pick([oneWay(['clients'], [id]), oneWay([id], ['clients']), bothWays([id], ['clients'])]);
 }
 
@@ -142,7 +142,7 @@ function betweenHalves(ids: readonly number[]): Route[] {
   return bothWays(ids.slice(0, middle), ids.slice(middle));
 }
 
-function shuffle(ids: readonly number[], random: Random): number[] {
+function shuffle(ids: readonly number[], random: HistoryRandom): number[] {
   const deck = random.shuffledCycle(ids);
   return ids.map(() => deck.next().value);
 }

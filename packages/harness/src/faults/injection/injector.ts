@@ -1,6 +1,6 @@
 // Executes the rounds of a plan: injects each fault on time, heals it, and waits for the cluster to recover.
 import { setTimeout as delay } from 'node:timers/promises';
-import { Random } from '../../history/testing/random.ts';
+import { HistoryRandom } from '../../history/testing/random.ts';
 import { waitFor } from '../../processes/wait-for.ts';
 import type { Round, Step } from '../plan.ts';
 import { type FaultName, faults, type System } from './faults.ts';
@@ -56,7 +56,7 @@ export class Injector {
   async #runStep({ durationMs, fault, seed, startMs, target }: Step): Promise<Heal | null> {
     await delay(startMs);
     const elapsed = delay(durationMs ?? 0);
-    const injection = await faults[fault]({ ...this.#system, target, random: new Random(seed) });
+    const injection = await faults[fault]({ ...this.#system, target, random: new HistoryRandom(seed) });
     this.#onEvent({ fault, outcome: injection === null ? 'skipped' : 'injected', detail: injection?.detail ?? '' });
     if (injection?.heal === undefined) return null;
     const heal = async (): Promise<void> => {

@@ -1,5 +1,5 @@
 // Process and disk faults. A member has at most one of them at a time.
-import type { Random } from '../../history/testing/random.ts';
+import type { HistoryRandom } from '../../history/testing/random.ts';
 import { type ProcessCluster, waitTimeoutMs } from '../../processes/process-cluster.ts';
 import type { SmallDisk } from '../../processes/small-disk.ts';
 
@@ -39,7 +39,11 @@ export class Members {
   }
 
   /** Returns the target if it is a healthy candidate, otherwise a random one, or `null` if there is none. */
-  async select(target: Target, random: Random, candidates: readonly number[] = this.healthy): Promise<number | null> {
+  async select(
+    target: Target,
+    random: HistoryRandom,
+    candidates: readonly number[] = this.healthy,
+  ): Promise<number | null> {
     const leader = target === 'any' ? null : await this.#cluster.leaderAmong(this.healthy);
     const ids = this.healthy.filter((id) => candidates.includes(id));
     if (target === 'busiest follower') return this.sortByClients(ids).find((id) => id !== leader) ?? null;

@@ -18,7 +18,7 @@ export function bothWays(left: readonly Endpoint[], right: readonly Endpoint[]):
   return [...oneWay(left, right), ...oneWay(right, left)];
 }
 
-export class Network {
+export class NetworkFaults {
   readonly #cluster: ProcessCluster;
   readonly #rules = new Set<{ readonly routes: readonly Route[]; readonly impairment: Impairment }>();
 

@@ -21,7 +21,7 @@ const replaceTimeoutMs = 60_000;
 const listTimeoutMs = 5_000;
 const transferTimeoutMs = 2_000;
 
-export class Operator {
+export class ProcessOperator {
   readonly #cluster: ProcessCluster;
   readonly #client: Client;
   readonly #log: (line: string) => void;

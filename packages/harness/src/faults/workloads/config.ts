@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, connect } from '@conclave/client';
 import { monotonicNs } from '../../history/recorder.ts';
-import { Random } from '../../history/testing/random.ts';
+import { HistoryRandom } from '../../history/testing/random.ts';
 import { Child } from '../../processes/child.ts';
 import { scriptArguments } from '../../processes/script.ts';
 import type { Findings } from '../checks.ts';
@@ -38,7 +38,7 @@ export async function startConfigWorkload({
 }: WorkloadContext): Promise<Workload> {
   const endpoints = cluster.advertisedEndpoints;
   const client = scope.use(await connect({ endpoints }));
-  const versions = generateVersions(new Random(seed));
+  const versions = generateVersions(new HistoryRandom(seed));
   const writes = [await writeVersion(client, versions.next().value)];
   const subscribers = Array.from({ length: clients }, (_, index) =>
     scope.use(new Subscriber(join(directory, `subscriber-${index + 1}.jsonl`), endpoints)),
@@ -88,7 +88,7 @@ export async function startConfigWorkload({
 }
 
 /** Yields documents whose shares add up to 100, with isolated invalid ones in between. The first one is valid. */
-function* generateVersions(random: Random): Generator<Version, never> {
+function* generateVersions(random: HistoryRandom): Generator<Version, never> {
   for (let version = 1; ; version++) {
     const left = random.integer(0, 100);
     const text = JSON.stringify({ version, left, right: 100 - left });

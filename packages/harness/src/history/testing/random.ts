@@ -1,6 +1,6 @@
 // A seeded random number generator, so that failures are reproducible.
 
-export class Random {
+export class HistoryRandom {
   #state: number;
 
   constructor(seed: number) {

@@ -1,7 +1,7 @@
 // Generates lock histories that are valid by construction. Holds are sequential and end by a release, an unacknowledged
 // release, an expiry or a crash. Other clients observe the lock or fail to acquire it.
 import type { HistoryRecord } from '../record.ts';
-import { Random } from './random.ts';
+import { HistoryRandom } from './random.ts';
 
 export interface LockSettings {
   readonly locks: number;
@@ -11,7 +11,7 @@ export interface LockSettings {
 const ttlNs = 10_000;
 
 export function simulateLocks(seed: number, settings: LockSettings): HistoryRecord[] {
-  const random = new Random(seed);
+  const random = new HistoryRandom(seed);
   const records: HistoryRecord[] = [];
   let token = 0;
   for (let lock = 0; lock < settings.locks; lock++) {
@@ -27,7 +27,7 @@ export function simulateLocks(seed: number, settings: LockSettings): HistoryReco
 
 /** Records one hold that is granted at `nowNs`. Returns a time after its end. */
 function simulateHold(
-  random: Random,
+  random: HistoryRandom,
   records: HistoryRecord[],
   key: string,
   token: number,

@@ -1,7 +1,7 @@
 // Generates key histories that are valid by construction, because each operation takes effect at a single instant. The
 // checker tests inject faults into them.
 import type { EventRecord, HistoryRecord, InitRecord, Json, KeyOperationName, OperationRecord } from '../record.ts';
-import { Random } from './random.ts';
+import { HistoryRandom } from './random.ts';
 
 export interface StoreSettings {
   readonly operations: number;
@@ -28,7 +28,7 @@ interface Plan {
 const longestOperationNs = 1_000;
 
 export function simulateStore(seed: number, settings: StoreSettings): StoreHistory {
-  const random = new Random(seed);
+  const random = new HistoryRandom(seed);
   const keys = Array.from({ length: settings.keys }, (_, index) => `${index % 2 === 0 ? 'a' : 'b'}/${index}`);
   const values = new Map<string, Json>();
   const everWritten = new Map<string, Json[]>();
@@ -111,7 +111,7 @@ export function simulateStore(seed: number, settings: StoreSettings): StoreHisto
 }
 
 /** Returns the timing of each operation, sorted by when it takes effect. */
-function planOperations(random: Random, settings: StoreSettings): Plan[] {
+function planOperations(random: HistoryRandom, settings: StoreSettings): Plan[] {
   const freeNs = Array.from({ length: settings.clients }, () => random.integer(1, longestOperationNs));
   const generations = freeNs.map(() => 1);
   const plans: Plan[] = [];

@@ -1,9 +1,9 @@
 // Generates valid watch streams from a final history, including progress, resumption and compaction.
 import type { EventRecord, WatchRecord, WatchStreamRecord } from '../record.ts';
-import { Random } from './random.ts';
+import { HistoryRandom } from './random.ts';
 
 export function simulateWatch(seed: number, name: string, truth: readonly EventRecord[]): WatchStreamRecord[] {
-  const random = new Random(seed);
+  const random = new HistoryRandom(seed);
   const lastRev = truth.at(-1)?.rev ?? 0;
   const selectors: Partial<WatchRecord>[] = [
     {},

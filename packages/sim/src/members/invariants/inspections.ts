@@ -13,7 +13,7 @@ interface Version {
 const maxVersions = 4_096;
 
 /** Inspecting a lock returns the holders and queue it had at some moment during the call. */
-export class Inspections implements MemberObserver {
+export class InspectionChecker implements MemberObserver {
   readonly name = 'inspections are linearizable';
   readonly #versions = new Map<string, Version[]>();
   readonly #index: () => number;

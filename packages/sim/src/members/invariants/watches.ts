@@ -19,7 +19,7 @@ export interface Watcher {
  * A watch delivers each revision once, whole and in order, with the right author and previous values. Progress
  * notifications never skip an event, and snapshots match the state at their revision.
  */
-export class Watches implements MemberObserver {
+export class WatchChecker implements MemberObserver {
   readonly name = 'watches miss and repeat nothing';
   readonly #keys: LinearizableKeys;
   readonly #readers: readonly Watcher[];
