@@ -112,6 +112,10 @@ test('a compare of a range notices a key that a concurrent transaction adds', as
     const outcomes = await concurrently(12, (i) => txn([isEmpty], [put(`seat/${round}/${i}`)]));
     assert.equal(outcomes.filter(({ succeeded }) => succeeded).length, 1);
   }
+  // The adapter evaluates a nested compare itself.
+  const isEmpty = { ...prefix('seat/nested/'), target: targets.create, create_revision: 0 };
+  await concurrently(12, (i) => atomically(txn([isEmpty], [put(`seat/nested/${i}`)])));
+  assert.equal((await etcd.call('Range', prefix('seat/nested/'))).count, 1);
 });
 
 test('only one of several concurrent nested transactions passes the same compare', async () => {
