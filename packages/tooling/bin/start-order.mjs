@@ -13,7 +13,6 @@ const longFiles = [
   'dashboard/dashboard',
   'operations/production',
   'failures/kill-members',
-  'leader/space-guard',
 ];
 
 /**

@@ -9,7 +9,7 @@ const maxHeaderLength = 9;
 /**
  * Writes the MessagePack subset of this protocol into one reusable buffer.
  *
- * It encodes a mutation in half the time that msgpackr takes, and saves browsers 6 KB gzipped. The tests use msgpackr
+ * It encodes a mutation in half the time that msgpackr takes, and keeps that library out of browsers. The tests use it
  * as their oracle.
  */
 export class Writer {
