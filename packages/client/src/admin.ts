@@ -33,7 +33,7 @@ export {
   type MemberInfo,
   promoteMember,
   removeMember,
-  transferLeader,
+  transferLeadership,
   updateMember,
 } from './admin/members.ts';
 export { deleteQuota, listQuotas, type Quota, type Quotas, setQuota } from './admin/quotas.ts';

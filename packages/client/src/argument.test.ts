@@ -11,7 +11,7 @@ import {
   revokeLease,
   revokeLock,
   saveSnapshot,
-  transferLeader,
+  transferLeadership,
 } from './admin.ts';
 import { checkOptions, integer, needsValue } from './argument.ts';
 import type { Client } from './client.ts';
@@ -166,7 +166,7 @@ const wrongCalls: readonly (readonly [(client: Untyped, typed: Client) => unknow
   ],
   [(client) => client.on('stat', () => {}), 'event must be one of "state", "unauthenticated", got "stat"'],
   [(client) => client.on('state'), 'listener must be a function, got undefined'],
-  [(_, client) => transferLeader(client, '2' as never), 'to must be an integer of at least 1, or null, got "2"'],
+  [(_, client) => transferLeadership(client, '2' as never), 'to must be an integer of at least 1, or null, got "2"'],
   [(_, client) => perform(client, undefined as never), 'operation must be an object, got undefined'],
   [(client) => client.status({ timeoutMs: -1 }), 'timeoutMs must be a number of at least 0, got -1'],
   [

@@ -2,7 +2,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Client } from '@conclave/client';
 import { setQuota } from '@conclave/client/admin';
-import { approveRelease, deleteDocument, inspectRelease, rollBack, setDocuments, updatePolicy } from '@conclave/config';
+import {
+  approveRelease,
+  deleteDocument,
+  inspectRelease,
+  rollbackDocument,
+  setDocuments,
+  updatePolicy,
+} from '@conclave/config';
 import { type App, ConfigCluster } from '../testing/cluster.ts';
 
 const rollout = { steps: ['5%', '25%', '100%'], bakeMs: 2_000, maxFailedPercent: 5 };
@@ -40,7 +47,7 @@ test('a healthy release reaches 1, 5 and 20 instances, and each gets one event',
   assert.equal((await client.get('config/limits'))?.text(), '2');
   for (const { errors, seen } of apps) assert.deepEqual([seen, errors], [[2], []]);
 
-  await rollBack(client, 'limits');
+  await rollbackDocument(client, 'limits');
   await cluster.until(() => apps.every(({ config }) => config.value === 1));
   assert.deepEqual(cluster.hosts.logs, []);
 });
@@ -189,7 +196,7 @@ test('a delete that has taken effect succeeds, even if deleting the reports is c
   await using cluster = await ConfigCluster.start();
   const client = await manage(cluster);
   await propose(client, '2');
-  await rollBack(client, 'limits');
+  await rollbackDocument(client, 'limits');
   const reports = client.namespace('conclave/instances/config/limits@1/');
   await reports.txn({ then: Array.from({ length: 600 }, (_, i) => ({ put: `web-${i}`, value: '' })) });
   const interrupted = new AbortController();

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Client } from '@conclave/client';
 import { setQuota } from '@conclave/client/admin';
-import { inspectDocument, rollBack, setDocuments } from '@conclave/config';
+import { inspectDocument, rollbackDocument, setDocuments } from '@conclave/config';
 import { ConfigCluster } from '../testing/cluster.ts';
 import { manage } from '../testing/documents.ts';
 
@@ -55,8 +55,8 @@ for (const [name, begin] of Object.entries(troubles)) {
     const ana = await connect('ana', 'editor', grants);
     await assert.rejects(ana.put('config/plain', good, { timeoutMs: 15_000 }), { code: /NO_SPACE|LIMIT_EXCEEDED/ });
 
-    for (const item of ['open', 'completed']) await rollBack(ana, item);
-    await rollBack(ana, 'plain', { to });
+    for (const item of ['open', 'completed']) await rollbackDocument(ana, item);
+    await rollbackDocument(ana, 'plain', { to });
     await setDocuments(ana, [{ name: 'forced', text: good }], { force: true });
     await setDocuments(ana, [{ name: 'older', text: good }], { reason: `rollback to revision ${to}` });
     isHealthy = false;
@@ -65,7 +65,7 @@ for (const [name, begin] of Object.entries(troubles)) {
     assert.equal((await inspectDocument(ana, 'older')).text, good);
     assert.match((await inspectDocument(ana, 'failing')).release?.outcome ?? '', /returned false$/);
     for (const { value } of configs) assert.equal(JSON.stringify(value), good);
-    for (const item of ['older', 'completed']) await assert.rejects(rollBack(ana, item), { code: 'NOT_FOUND' });
+    for (const item of ['older', 'completed']) await assert.rejects(rollbackDocument(ana, item), { code: 'NOT_FOUND' });
   });
 
   test(`a client that calls every write a rollback gets only a reserve under ${name}`, async () => {
@@ -86,7 +86,7 @@ for (const [name, begin] of Object.entries(troubles)) {
     await assert.rejects(async () => {
       for (let i = 0; i < 17; i++) await write(`config/${i}`);
     }, full);
-    assert.equal((await rollBack(ana, 'limits')).ok, true);
+    assert.equal((await rollbackDocument(ana, 'limits')).ok, true);
   });
 }
 
@@ -104,6 +104,6 @@ test('a writer that takes every byte of its overdraft cannot block the rollback 
     eve.put(key, new Uint8Array(bytes), { reason: 'rollback' });
   for (const key of ['config/a', 'config/b', 'config/c', 'config/d']) await write(key, 1_048_576 - key.length);
   await assert.rejects(write('config/e', 0), { code: 'LIMIT_EXCEEDED' });
-  await rollBack(ana, 'limits');
+  await rollbackDocument(ana, 'limits');
   assert.equal((await inspectDocument(ana, 'limits')).text, good);
 });

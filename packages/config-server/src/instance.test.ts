@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Client, Config, ConfigCache, StandardSchema } from '@conclave/client';
 import { listLeases, setRole } from '@conclave/client/admin';
-import { inspectRelease, instance, listInstances, rollBack, setDocuments } from '@conclave/config';
+import { inspectRelease, instance, listInstances, rollbackDocument, setDocuments } from '@conclave/config';
 import { anything, ConfigCluster } from '../testing/cluster.ts';
 import { manage } from '../testing/documents.ts';
 
@@ -194,7 +194,7 @@ test('after a rollback, an instance follows the stable value again, with rising 
   const changes: { revision: number; author: string | null; reason: string | null }[] = [];
   config.on('change', (change) => void changes.push(change));
   for (const end of [
-    async () => rollBack(client, 'limits'),
+    async () => rollbackDocument(client, 'limits'),
     async () => setDocuments(client, [{ name: 'limits', text: '3' }], { force: true }),
   ]) {
     await propose('2');
@@ -276,7 +276,7 @@ test('releases of different documents are tried side by side', async () => {
   await propose('3', 'other');
   await cluster.until(() => config.value.limits === 2 && config.value.other === 3);
   const seen = record(config);
-  await rollBack(client, 'other');
+  await rollbackDocument(client, 'other');
   assert.deepEqual([await outcome(), seen], ['completed', [{ limits: 2, other: 1 }]]);
 });
 
@@ -288,7 +288,7 @@ test('releases that one transaction has proposed are tried separately, although 
   const config = await (await cluster.connect()).config(documents, { rollout: instance({ id: 'web' }) });
   await propose('2', 'limits', 'other');
   await cluster.until(() => config.value.limits === 2 && config.value.other === 2);
-  await rollBack(client, 'other');
+  await rollbackDocument(client, 'other');
   assert.deepEqual([await outcome(), config.value], ['completed', { limits: 2, other: 1 }]);
 });
 

@@ -9,7 +9,7 @@ import {
   inspectDocument,
   inspectRelease,
   listInstances,
-  rollBack,
+  rollbackDocument,
   setDocuments,
 } from '@conclave/config';
 import { policyKey, releaseKey } from '@conclave/config/internal';
@@ -64,7 +64,7 @@ test('the documented grants suffice for each party, from the first policy to the
   const { release } = await cluster.ended(ana);
   assert.deepEqual([release.state, release.author, release.approver], ['completed', 'ana', 'bo']);
   assert.deepEqual([web.value, plain.value], [2, 2]);
-  await rollBack(ana, 'limits');
+  await rollbackDocument(ana, 'limits');
 
   await assert.rejects(propose(ana, '3', true), denied);
   await refused(deleteDocument(ana, 'limits'), 'delete');
@@ -117,7 +117,7 @@ test('an approval takes a second principal with the role, and holds only for the
   await refused(forge({ approver: 'bo', author: 'carl' }), 'transition', /author/);
   await refused(forge({ state: 'rolling' }), 'transition', /only by the leader/);
 
-  await rollBack(ana, 'limits', { ifRevision: revisions.release });
+  await rollbackDocument(ana, 'limits', { ifRevision: revisions.release });
   await propose(ana, '666');
   assert.equal((await approve(bo, revisions.release)).ok, false);
   await cluster.sleep(2_000);

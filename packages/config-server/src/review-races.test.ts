@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { connectedMember } from '@conclave/client/internal';
-import { rollBack, setDocuments } from '@conclave/config';
+import { rollbackDocument, setDocuments } from '@conclave/config';
 import { policyKey, releaseKey } from '@conclave/config/internal';
 import { Permissions, ProtocolError } from '@conclave/protocol';
 import { ConfigCluster } from '../testing/cluster.ts';
@@ -132,7 +132,7 @@ test('a waiting review delays no other write and no rollback, and a write that h
   });
   await cluster.until(() => gate.waiting > 0);
   await slow.put('config/unmanaged', '1');
-  for (const name of ['open', 'completed']) await rollBack(other, name);
+  for (const name of ['open', 'completed']) await rollbackDocument(other, name);
   await other.put('config/a', '3');
   await writing;
   await cluster.sleep(1_000);
@@ -152,7 +152,7 @@ test('a rollback passes a full pool of reviews', async () => {
   for (let i = 0; i < 256; i++) (await cluster.connect()).put('config/a', '1', { timeoutMs: 60_000 }).catch(() => {});
   await cluster.sleep(100);
   await assert.rejects(client.put('config/a', '2', { timeoutMs: 1_000 }), /wait for their review/);
-  assert.equal((await rollBack(client, 'open', { timeoutMs: 1_000 })).ok, true);
+  assert.equal((await rollbackDocument(client, 'open', { timeoutMs: 1_000 })).ok, true);
   gate.open();
 });
 

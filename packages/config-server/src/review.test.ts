@@ -3,7 +3,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Client, TxnStep } from '@conclave/client';
 import { grantLease } from '@conclave/client/admin';
-import { deleteDocument, inspectDocument, type Policy, rollBack, setDocuments, updatePolicy } from '@conclave/config';
+import {
+  deleteDocument,
+  inspectDocument,
+  type Policy,
+  rollbackDocument,
+  setDocuments,
+  updatePolicy,
+} from '@conclave/config';
 import { policyKey, releaseKey } from '@conclave/config/internal';
 import { ConfigCluster } from '../testing/cluster.ts';
 import { manage, refused } from '../testing/documents.ts';
@@ -156,7 +163,7 @@ test('one write affects at most 32 managed documents, and the largest release ca
   for (const { name } of changes) await manage(client, name, { rollout: { ...rollout, steps } });
   await setDocuments(client, changes, { reason: '\x01'.repeat(512) });
   await cluster.until(async () => (await inspectDocument(client, 'd1')).release?.state === 'rolling');
-  assert.equal((await rollBack(client, 'd32', { reason: '\x01'.repeat(512) })).ok, true);
+  assert.equal((await rollbackDocument(client, 'd32', { reason: '\x01'.repeat(512) })).ok, true);
 
   const half = JSON.stringify('x'.repeat(800_000));
   await setDocuments(client, [{ name: 'd1', text: half }], { force: true });
@@ -263,9 +270,9 @@ test('R6: undoing a release restores exactly the replaced value, once, and only 
   await refused(undo('1'), 'transition', /swap/);
   await refused(undo('\ufeff1\r\n', '3'), 'transition', /swap/);
   await updatePolicy(client, 'a', () => ({ schema: { minimum: 2 } }));
-  await refused(rollBack(client, 'a'), 'schema');
+  await refused(rollbackDocument(client, 'a'), 'schema');
   await updatePolicy(client, 'a', () => ({}));
-  await rollBack(client, 'a');
+  await rollbackDocument(client, 'a');
   assert.equal((await client.get('config/a'))?.text(), '\ufeff1\r\n');
   await refused(undo('2', '\ufeff1\r\n'), 'transition', /not open/);
 

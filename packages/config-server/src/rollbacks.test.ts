@@ -1,4 +1,4 @@
-// `rollBack` and the history functions of `@conclave/config`, against members that review.
+// `rollbackDocument` and the history functions of `@conclave/config`, against members that review.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { compact } from '@conclave/client/admin';
@@ -7,7 +7,7 @@ import {
   inspectDocument,
   listDocumentHistory,
   type Policy,
-  rollBack,
+  rollbackDocument,
   setDocuments,
   updateDocument,
   updatePolicy,
@@ -51,10 +51,10 @@ for (const [kind, policy] of Object.entries(policies)) {
       await setDocuments(client, [{ name, text: '"bad"' }]);
       await cluster.until(async () => (await stored(name)) === '"bad"');
       await updatePolicy(client, name, () => policy);
-      const result = await rollBack(client, name);
+      const result = await rollbackDocument(client, name);
       assert.equal(result.ok && result.proposed, kind === 'rollout' && order === 'after');
       await cluster.until(async () => (await stored(name)) === '"good"');
-      await assert.rejects(rollBack(client, name), notFound);
+      await assert.rejects(rollbackDocument(client, name), notFound);
     });
   }
 }
@@ -63,23 +63,26 @@ test('a second rollback does not withdraw the proposal of the first, but one to 
   await write('twice', '"good"');
   const bad = await write('twice', '"bad"');
   await manage(client, 'twice', { rollout });
-  await rollBack(client, 'twice');
-  await assert.rejects(rollBack(client, 'twice'), { ...notFound, message: /already rolling config\/twice back/ });
+  await rollbackDocument(client, 'twice');
+  await assert.rejects(rollbackDocument(client, 'twice'), {
+    ...notFound,
+    message: /already rolling config\/twice back/,
+  });
   assert.equal((await inspectDocument(client, 'twice')).release?.text, '"good"');
-  await rollBack(client, 'twice', { to: bad });
+  await rollbackDocument(client, 'twice', { to: bad });
   assert.equal((await inspectDocument(client, 'twice')).release?.state, 'rolled-back');
   // A reason alone does not protect a release.
   await setDocuments(client, [{ name: 'twice', text: '"worse"' }], { reason: 'rollback' });
-  assert.equal((await rollBack(client, 'twice')).ok, true);
+  assert.equal((await rollbackDocument(client, 'twice')).ok, true);
 });
 
 test('a forced change is undone only by naming a revision', async () => {
   const to = await write('forced', '1');
   await manage(client, 'forced', { rollout });
   await setDocuments(client, [{ name: 'forced', text: '2' }], { force: true });
-  await assert.rejects(rollBack(client, 'forced'), { ...notFound, message: /was forced/ });
-  await assert.rejects(rollBack(client, 'forced', { force: true }), { code: 'INVALID_ARGUMENT' });
-  await rollBack(client, 'forced', { to, force: true });
+  await assert.rejects(rollbackDocument(client, 'forced'), { ...notFound, message: /was forced/ });
+  await assert.rejects(rollbackDocument(client, 'forced', { force: true }), { code: 'INVALID_ARGUMENT' });
+  await rollbackDocument(client, 'forced', { to, force: true });
   assert.equal(await stored('forced'), '1');
 });
 
@@ -95,7 +98,7 @@ test('a release is not undone if another of its documents has changed since', as
   );
   await cluster.ended(client, 'left');
   await setDocuments(client, [{ name: 'right', text: '3' }], { force: true });
-  await assert.rejects(rollBack(client, 'left'), { ...notFound, message: /config\/right has changed since/ });
+  await assert.rejects(rollbackDocument(client, 'left'), { ...notFound, message: /config\/right has changed since/ });
 });
 
 test('a rollback yields to a concurrent write, and follows a policy that appears during the call', async () => {
@@ -111,9 +114,9 @@ test('a rollback yields to a concurrent write, and follows a policy that appears
   await manage(ana, 'a', {});
   await ana.put('config/a', '2');
   meanwhile = async () => bo.put('config/a', '3');
-  assert.deepEqual(await rollBack(ana, 'a'), { ok: false });
+  assert.deepEqual(await rollbackDocument(ana, 'a'), { ok: false });
   meanwhile = async () => manage(bo, 'a', { rollout });
-  await rollBack(ana, 'a');
+  await rollbackDocument(ana, 'a');
   const { release, text } = await inspectDocument(ana, 'a');
   assert.deepEqual([text, release?.text], ['3', '2']);
 });
@@ -123,31 +126,31 @@ test('an application needs no grants under conclave/ to update and roll back a d
   const app = await (await own.secure())('app', 'app', ['keys read,write config/a']);
   await manage(own.admin, 'a', { schema: { type: 'array' } }, '[]');
   await updateDocument<number[]>(app, 'a', (list) => void list.push(1));
-  await rollBack(app, 'a');
+  await rollbackDocument(app, 'a');
   const { revisions } = await listDocumentHistory(app, 'a');
   assert.equal(revisions.map(({ entry }) => entry?.text()).join(' '), '[] [1] []');
 });
 
 test('a rollback skips writes that changed nothing, undoes a deletion, and records its reason', async () => {
   const first = await write('plain', '1', '2', '2');
-  assert.deepEqual(await rollBack(client, 'plain', { ifRevision: first }), { ok: false });
-  const result = await rollBack(client, 'plain', { reason: 'slow' });
+  assert.deepEqual(await rollbackDocument(client, 'plain', { ifRevision: first }), { ok: false });
+  const result = await rollbackDocument(client, 'plain', { reason: 'slow' });
   const [latest] = (await listDocumentHistory(client, 'plain')).revisions;
   assert.deepEqual([latest?.author, latest?.reason], ['ann', `rollback to revision ${first}: slow`]);
   const expected = { ok: true, revision: latest?.revision, documents: ['config/plain'], restored: first };
   assert.deepEqual(result, { ...expected, changed: true, proposed: false, previous: null });
-  assert.deepEqual(await rollBack(client, 'plain', { to: first }), { ...result, changed: false });
+  assert.deepEqual(await rollbackDocument(client, 'plain', { to: first }), { ...result, changed: false });
   await client.delete('config/plain');
-  await rollBack(client, 'plain');
+  await rollbackDocument(client, 'plain');
   assert.equal(await stored('plain'), '1');
-  await assert.rejects(rollBack(client, 'plain', { to: first - 1 }), notFound);
-  await assert.rejects(rollBack(client, 'missing'), notFound);
-  await assert.rejects(rollBack(client, 'plain', { to: undefined as never }), { code: 'INVALID_ARGUMENT' });
+  await assert.rejects(rollbackDocument(client, 'plain', { to: first - 1 }), notFound);
+  await assert.rejects(rollbackDocument(client, 'missing'), notFound);
+  await assert.rejects(rollbackDocument(client, 'plain', { to: undefined as never }), { code: 'INVALID_ARGUMENT' });
 });
 
 test('a rollback restores the exact bytes, whether they are JSON or not', async () => {
   for (const value of ['\ufeff{ "a" : 1e400 }\n', 'no JSON', '', Uint8Array.of(0xff, 0)]) {
-    await rollBack(client, 'bytes', { to: await write('bytes', value, Uint8Array.of(0xfe, 0)) });
+    await rollbackDocument(client, 'bytes', { to: await write('bytes', value, Uint8Array.of(0xfe, 0)) });
     assert.deepEqual(Buffer.from((await client.get('config/bytes'))?.value ?? []), Buffer.from(value as string));
   }
 });
@@ -156,7 +159,7 @@ test('a document stays attached to its session after an update and a rollback', 
   await using session = await client.session();
   await client.put('config/leased', '[]', { session });
   await updateDocument<number[]>(client, 'leased', (list) => void list.push(1));
-  await rollBack(client, 'leased');
+  await rollbackDocument(client, 'leased');
   const entry = await client.get('config/leased');
   assert.deepEqual([entry?.text(), entry?.version, entry?.lease], ['[]', 3, session.id]);
 });
@@ -178,7 +181,7 @@ test('the value at the compaction point can be restored, but no older one', asyn
   const to = await write('compacted', '1', '2');
   await compact(client, await write('other', '0'));
   await write('compacted', '3');
-  await assert.rejects(rollBack(client, 'compacted', { to }), { code: 'COMPACTED' });
-  await rollBack(client, 'compacted');
+  await assert.rejects(rollbackDocument(client, 'compacted', { to }), { code: 'COMPACTED' });
+  await rollbackDocument(client, 'compacted');
   assert.equal(await stored('compacted'), '2');
 });

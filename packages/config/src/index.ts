@@ -5,6 +5,6 @@ export { diffDocument, listDocumentHistory } from './history.ts';
 export { type InstanceOptions, instance } from './instance/instance.ts';
 export type { Policy, Release, Schema } from './records.ts';
 export { approveRelease, inspectRelease, type ReleaseStatus } from './releases.ts';
-export { rollBack } from './rollback.ts';
+export { rollbackDocument } from './rollback.ts';
 export { inspectDocument, type StoredDocument } from './stored-document.ts';
 export { updateDocument } from './update.ts';

@@ -19,7 +19,7 @@ import { isOpen, policyKey, type ReleaseState, releaseKey } from './records.ts';
 import { undoRelease } from './releases.ts';
 import { keyOf, readStored, type StoredDocument } from './stored-document.ts';
 
-/** Options for `rollBack`. `force` requires `to`. */
+/** Options for `rollbackDocument`. `force` requires `to`. */
 export interface RollbackOptions extends SetOptions {
   /** Restores the value that the document had at this revision. Default: undoes the latest change. */
   readonly to?: Revision;
@@ -30,7 +30,7 @@ export interface RollbackOptions extends SetOptions {
   readonly ifRevision?: Revision;
 }
 
-/** The result of `rollBack`. `ok` is false if `ifRevision` did not match, or another writer came first. */
+/** The result of `rollbackDocument`. `ok` is false if `ifRevision` did not match, or another writer came first. */
 export type RollbackResult =
   | {
       readonly ok: true;
@@ -62,7 +62,11 @@ const rollbackRules: Rules<RollbackOptions> = {
  * @throws `COMPACTED` if the revision `to` is no longer available.
  * @throws `POLICY_VIOLATION` if a newer schema rejects the old value.
  */
-export async function rollBack(client: Client, name: string, options: RollbackOptions = {}): Promise<RollbackResult> {
+export async function rollbackDocument(
+  client: Client,
+  name: string,
+  options: RollbackOptions = {},
+): Promise<RollbackResult> {
   checkOptions(options, rollbackRules);
   const { force = false, ifRevision, to, ...call } = options;
   if (force && to === undefined) throw new ConclaveError('INVALID_ARGUMENT', 'force requires the option to');

@@ -77,7 +77,7 @@ export function campaignNow(raft: Raft): void {
  * Starts a campaign at the leader's request (thesis §3.10).
  *
  * The request may arrive after the leader has aborted the transfer. This member therefore runs a pre-vote first and
- * stays a follower until a quorum agrees, which makes a stale request harmless. See `transferLeader`.
+ * stays a follower until a quorum agrees, which makes a stale request harmless. See `transferLeadership`.
  */
 export function handleTimeoutNow(raft: Raft, message: TimeoutNow): void {
   recordLeaderContact(raft, message.from);

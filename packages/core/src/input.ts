@@ -32,7 +32,7 @@ export type Input =
       readonly context: Uint8Array;
     }
   /** Transfers leadership. 'best' picks the most caught-up voter. The result appears in `transferred` or `failed`. */
-  | { readonly type: 'transferLeader'; readonly id: TransferId; readonly to: MemberId | 'best' }
+  | { readonly type: 'transferLeadership'; readonly id: TransferId; readonly to: MemberId | 'best' }
   | { readonly type: 'readIndex'; readonly id: ReadId }
   /** This persist job and all before it are durable. */
   | { readonly type: 'persisted'; readonly sequence: PersistSequence }

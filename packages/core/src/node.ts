@@ -36,7 +36,7 @@ import { Reads } from './reads.ts';
 import { entriesLoaded, handleAppendAccepted, handleAppendRejected, replicate, unreachable } from './replication.ts';
 import { restored, snapshotFailed, snapshotProgress, snapshotReceived, snapshotSent } from './snapshot.ts';
 import { type RaftStatus, statusOf } from './status.ts';
-import { abortDoomedTransfer, advanceTransfer, transferLeader, transferTimeout } from './transfer.ts';
+import { abortDoomedTransfer, advanceTransfer, transferLeadership, transferTimeout } from './transfer.ts';
 import type { BootState, Configuration, Index, Millis, PersistSequence } from './types.ts';
 
 /**
@@ -175,8 +175,8 @@ export class RaftNode {
         return propose(raft, input.proposals);
       case 'changeConfiguration':
         return changeConfiguration(raft, input.id, input.change, input.context);
-      case 'transferLeader':
-        return transferLeader(raft, input.id, input.to);
+      case 'transferLeadership':
+        return transferLeadership(raft, input.id, input.to);
       case 'readIndex':
         return readIndex(raft, input.id);
       case 'persisted':

@@ -16,7 +16,7 @@ const maxSilenceFraction = 0.5;
  * when it aborts. A target that has the no-op sees that the request is stale. A target that lacks it loses the pre-vote
  * once the no-op has reached a quorum.
  */
-export function transferLeader(raft: Raft, id: TransferId, to: MemberId | 'best'): void {
+export function transferLeadership(raft: Raft, id: TransferId, to: MemberId | 'best'): void {
   const target = to === 'best' ? mostCaughtUp(raft) : to;
   const reason = checkTransfer(raft, target);
   if (reason !== null || target === null) {
@@ -73,7 +73,7 @@ function abortTransfer(raft: Raft, reason: Failure['reason']): void {
   if (transfer === null) return;
   raft.transfer = null;
   raft.outbox.failed.push(failure(raft, transfer.id, reason));
-  // Invalidate any timeoutNow still in flight. See `transferLeader`.
+  // Invalidate any timeoutNow still in flight. See `transferLeadership`.
   if (transfer.sentTimeoutNow) appendAsLeader(raft, EntryKind.Noop, new Uint8Array(0));
 }
 

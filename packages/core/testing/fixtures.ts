@@ -181,7 +181,7 @@ export class RaftMember extends Driver {
   }
 
   transfer(id: number, to: number | 'best'): void {
-    this.step({ type: 'transferLeader', id, to: to as MemberId | 'best' });
+    this.step({ type: 'transferLeadership', id, to: to as MemberId | 'best' });
   }
 
   read(id: number): void {

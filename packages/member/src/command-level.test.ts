@@ -37,7 +37,7 @@ test('the cluster level rises automatically when the last member is upgraded, an
   await upgrade(2);
   const [newer, older] = [await connectTo(cluster, 1), await connectTo(cluster, 3)];
   // Only an upgraded leader could raise the level too early.
-  if (cluster.leader === 3) await cluster.member(3)?.transferLeader(1 as MemberId);
+  if (cluster.leader === 3) await cluster.member(3)?.transferLeadership(1 as MemberId);
   await until(() => cluster.leader === 1 || cluster.leader === 2);
   // Even with reports from all members, the oldest release determines the level.
   const allReported = (): boolean =>

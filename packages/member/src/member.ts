@@ -231,7 +231,7 @@ export class Member {
   }
 
   /** Transfers leadership to `to`, or to the most up-to-date voter. Rejects with `TransferError`. */
-  async transferLeader(to: MemberId | null, cause: 'requested' | 'shutdown' = 'requested'): Promise<void> {
+  async transferLeadership(to: MemberId | null, cause: 'requested' | 'shutdown' = 'requested'): Promise<void> {
     await this.#replication.transfers.begin(to, cause);
   }
 

@@ -20,7 +20,7 @@ class FakeMember {
     this.#transfer = transfer;
   }
 
-  async transferLeader(): Promise<void> {
+  async transferLeadership(): Promise<void> {
     this.transfers++;
     await this.#transfer();
   }

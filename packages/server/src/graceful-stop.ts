@@ -3,7 +3,7 @@ import { type Member, type MemberId, TransferError } from '@conclave/member';
 import type { Logger } from 'pino';
 import { bounds } from './bounds.ts';
 
-type StoppingMember = Pick<Member, 'raft' | 'transferLeader'>;
+type StoppingMember = Pick<Member, 'raft' | 'transferLeadership'>;
 
 export interface GracefulStopOptions {
   /** Whether this member is connected to a peer. */
@@ -60,7 +60,7 @@ async function transferLeadership(member: StoppingMember, timeoutMs: number): Pr
   while (member.raft.role === 'leader' && !timeout.signal.aborted) {
     const failure = await Promise.race([
       expired,
-      member.transferLeader(null, 'shutdown').then(
+      member.transferLeadership(null, 'shutdown').then(
         () => null,
         (error: unknown) => error,
       ),

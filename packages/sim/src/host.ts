@@ -154,7 +154,7 @@ export class Host extends Driver {
   }
 
   transfer(to: MemberId | 'best', onTransferred: () => void): void {
-    this.enqueue({ type: 'transferLeader', id: this.#requests.addTransfer(onTransferred), to });
+    this.enqueue({ type: 'transferLeadership', id: this.#requests.addTransfer(onTransferred), to });
   }
 
   protected override onStep(): void {

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, connect } from '@conclave/client';
-import { transferLeader } from '@conclave/client/admin';
+import { transferLeadership } from '@conclave/client/admin';
 import { inspectMember } from '@conclave/client/internal';
 import { formatNumber, formatTable, formatVerdict } from '../harness/format.ts';
 import { RunDirectory } from '../harness/machine.ts';
@@ -52,7 +52,7 @@ export async function measureMoves({ connections, directory, progress }: MovesOp
   const before = await readers.measure('before', sleep(steadyMs));
 
   progress('transferring the leadership');
-  const moving = transferLeader(operator).then(async (leader) => waitForClients(operator, leader, connections));
+  const moving = transferLeadership(operator).then(async (leader) => waitForClients(operator, leader, connections));
   const phases = [before, await readers.measure('moving', moving), await readers.measure('after', sleep(steadyMs))];
   const [moved, failedReads] = [await moving, readers.failures];
   return { clients: connections, moved, failedReads, phases, met: moved === connections && failedReads === 0 };

@@ -1,5 +1,5 @@
 import { ConclaveError } from '@conclave/client';
-import { transferLeader } from '@conclave/client/admin';
+import { transferLeadership } from '@conclave/client/admin';
 import { type Connection, clientFlags, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { parseInteger } from '../command-line/flag.ts';
@@ -28,7 +28,7 @@ interface TransferResult {
 
 async function transferTo({ call, client }: Connection, to: number | null): Promise<TransferResult> {
   try {
-    return { leader: await transferLeader(client, to, call), wasLeader: false };
+    return { leader: await transferLeadership(client, to, call), wasLeader: false };
   } catch (error) {
     if (to === null || !ConclaveError.is(error, 'INVALID_ARGUMENT')) throw error;
     const { leader: leaderId, members } = await client.status(call);

@@ -136,7 +136,7 @@ async function recordRole(
  * @throws `INVALID_ARGUMENT` if there is no such voter.
  * @throws `UNAVAILABLE` if the transfer did not complete. If `outcome` is `unknown`, leadership may still move.
  */
-export async function transferLeader(
+export async function transferLeadership(
   client: Client,
   to: number | null = null,
   options: CallOptions = {},
@@ -145,7 +145,9 @@ export async function transferLeader(
   check('to', to, orNull(integer(1)));
   checkOptions(options, callRules);
   // A retry could move leadership a second time.
-  const { leaderId } = await core.control('transferLeader', 'transferLeader', { to }, options, { retry: false });
+  const { leaderId } = await core.control('transferLeadership', 'transferLeadership', { to }, options, {
+    retry: false,
+  });
   return leaderId;
 }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
-import { demoteMember, setQuota, transferLeader } from '../admin.ts';
+import { demoteMember, setQuota, transferLeadership } from '../admin.ts';
 import type { Client } from '../client.ts';
 import { clusterHealth, findProblems, memberStats, type Problem, type TermCause } from '../internal.ts';
 
@@ -54,7 +54,7 @@ test('each leadership transfer records its reason, and none counts as a lost lea
     await harness.sleep(3_000);
     return (await clusterHealth(client)).terms.at(-1)?.cause;
   };
-  assert.equal(await causeOf(async () => transferLeader(client)), 'requested');
+  assert.equal(await causeOf(async () => transferLeadership(client)), 'requested');
   assert.equal(await causeOf((leader) => cluster.setDiskLow(leader, true)), 'diskLow');
   for (const id of cluster.ids) cluster.setDiskLow(id, false);
   const stall = async (leader: number): Promise<void> => {

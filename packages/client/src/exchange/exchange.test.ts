@@ -22,7 +22,7 @@ function createExchange(environment = realEnvironment): {
   const exchange = new Exchange(environment, { isReady: true, sendEncoded } as unknown as Link);
   exchange.connected(welcome);
   const request = async (to: number): Promise<number> => {
-    const { result } = await exchange.control('transferLeader', { to }, { label: `${to}`, deadline: noDeadline });
+    const { result } = await exchange.control('transferLeadership', { to }, { label: `${to}`, deadline: noDeadline });
     return result.leaderId;
   };
   return { exchange, sent, request };
@@ -30,7 +30,7 @@ function createExchange(environment = realEnvironment): {
 
 /** Echoes the request's argument, so that the test can match responses to requests. */
 function respond(exchange: Exchange, message: ClientMessage | undefined): void {
-  assert.ok(message?.type === 'transferLeader');
+  assert.ok(message?.type === 'transferLeadership');
   exchange.handleMessage({ type: 'transferred', id: message.id, leaderId: message.to ?? 0 });
 }
 
@@ -60,7 +60,7 @@ test('a request keeps only the timer of its latest backoff', async () => {
   const result = request(1);
   for (let attempt = 0; attempt < 100; attempt++) {
     const message = sent.pop();
-    assert.ok(message?.type === 'transferLeader', `attempt ${attempt} was not sent`);
+    assert.ok(message?.type === 'transferLeadership', `attempt ${attempt} was not sent`);
     const error = toErrorBody(new ProtocolError('UNAVAILABLE', 'no leader'));
     exchange.handleMessage({ type: 'error', id: message.id, error });
     due.pop()?.();
@@ -119,7 +119,7 @@ test('opening a session bypasses a full queue', async (context) => {
 test('a lost connection leaves the outcome of a leadership transfer unknown, but not that of a read', async () => {
   const { exchange } = createExchange();
   const options = { label: 'request', deadline: noDeadline, retry: false };
-  const transfer = exchange.control('transferLeader', { to: null }, options);
+  const transfer = exchange.control('transferLeadership', { to: null }, options);
   const read = exchange.control('backupRead', { chunk: 1 }, options);
   exchange.disconnected();
   await assert.rejects(transfer, { code: 'UNAVAILABLE', outcome: 'unknown', retryable: false });

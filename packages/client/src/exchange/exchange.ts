@@ -53,7 +53,7 @@ const controlResultTypes = {
   sessionResume: 'sessionsResumed',
   statsRequest: 'statsResponse',
   statusRequest: 'status',
-  transferLeader: 'transferred',
+  transferLeadership: 'transferred',
 } as const;
 
 export type ControlType = keyof typeof controlResultTypes;
@@ -209,7 +209,7 @@ export class Exchange implements LinkListener {
       label,
       queue: urgent ? this.#urgentQueue : queue,
       bytes: 0,
-      mutates: type === 'transferLeader',
+      mutates: type === 'transferLeadership',
       retry,
       resultType: controlResultTypes[type],
       toMessage: (id) => {

@@ -3,7 +3,7 @@ import { type TestContext, test } from 'node:test';
 import { Harness, until } from '../../testing/harness.ts';
 import type { TestNetwork } from '../../testing/network.ts';
 import { startSecured } from '../../testing/secured.ts';
-import { compact, saveSnapshot, transferLeader } from '../admin.ts';
+import { compact, saveSnapshot, transferLeadership } from '../admin.ts';
 import type { Client } from '../client.ts';
 import { type ConnectOptions, createClient } from '../connect.ts';
 import { connectedMember } from '../internal.ts';
@@ -243,7 +243,7 @@ test('after a leadership transfer, clients arrive one by one', async (context) =
   const { cluster } = harness;
   const endpoints = [cluster.endpoints[(cluster.leader ?? 0) - 1] as string];
   const all = await Promise.all(Array.from({ length: 40 }, async () => harness.client({ endpoints })));
-  const leader = await transferLeader((await harness.client({ endpoints })).client);
+  const leader = await transferLeadership((await harness.client({ endpoints })).client);
   const arrived = (): number => all.filter(({ client }) => connectedMember(client) === leader).length;
   const work = Promise.all(all.map(async ({ client }) => keepBusy(harness, client, 1_200)));
   await until(() => arrived() > 0);

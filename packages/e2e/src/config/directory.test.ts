@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 import { perform } from '@conclave/client/internal';
-import { inspectDocument, instance, type Policy, rollBack, setDocuments, updatePolicy } from '@conclave/config';
+import { inspectDocument, instance, type Policy, rollbackDocument, setDocuments, updatePolicy } from '@conclave/config';
 import { type CommandResult, conclave, readOutput, runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
@@ -174,7 +174,7 @@ test('apply proposes once, follows its release on a second run, and respects ano
     env: environment,
   });
   await waiting.line(/waiting for an instance/, waitTimeoutMs);
-  await rollBack(team, 'b');
+  await rollbackDocument(team, 'b');
   assert.equal((await waiting.waitForExit(waitTimeoutMs)).code, 1);
   assert.match(readOutput(waiting, 'stdout'), /^already proposed: a\n[^]*no changes/);
   assert.match((await apply('team', 1)).stderr, /had this same value, and was rolled back/);
@@ -244,7 +244,7 @@ test('status --wait outlasts a lost quorum, and reports its own release although
   await cluster.leader();
   {
     using _paused = waiting.pause();
-    await rollBack(app, 'd', { reason: 'too slow' });
+    await rollbackDocument(app, 'd', { reason: 'too slow' });
     await using _config = await app.config('d', z.number(), { rollout: instance({ id: 'one' }) });
     await setDocuments(app, [{ name: 'd', text: '3' }]);
     await run('status d --wait --namespace wait/', 0, cluster.environment);

@@ -1,7 +1,14 @@
 // Replays configuration changes that caused public outages, on 20 processes with steps of 5%, 25% and 100%.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { inspectDocument, inspectRelease, type Policy, type Release, rollBack, updatePolicy } from '@conclave/config';
+import {
+  inspectDocument,
+  inspectRelease,
+  type Policy,
+  type Release,
+  rollbackDocument,
+  updatePolicy,
+} from '@conclave/config';
 import { isOpen } from '@conclave/config/internal';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
@@ -49,7 +56,7 @@ function scenario(title: string, body: (run: Run) => Promise<void>, usual = { ki
 }
 
 async function manage({ bakeMs = 100, ...policy }: Policy & { readonly bakeMs?: number } = {}): Promise<void> {
-  if (isOpen((await inspectDocument(client, 'service')).release)) await rollBack(client, 'service');
+  if (isOpen((await inspectDocument(client, 'service')).release)) await rollbackDocument(client, 'service');
   const rollout = { steps, bakeMs, maxFailedPercent: 5 };
   await updatePolicy(client, 'service', () => ({ approval: 'reviewer', rollout, ...policy }));
 }

@@ -4,7 +4,14 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { deletePrincipal } from '@conclave/client/admin';
-import { inspectRelease, listInstances, type Release, rollBack, setDocuments, updatePolicy } from '@conclave/config';
+import {
+  inspectRelease,
+  listInstances,
+  type Release,
+  rollbackDocument,
+  setDocuments,
+  updatePolicy,
+} from '@conclave/config';
 import { Child } from '@conclave/harness/processes/child';
 import {
   type CommandResult,
@@ -266,7 +273,7 @@ test('a withdrawal reaches a program that waits for a newer modification time', 
   await set('polled', 'b');
   await host.until('app.conf', 'b');
   const { mtimeMs } = fs.statSync(host.path());
-  await rollBack(client, 'polled');
+  await rollbackDocument(client, 'polled');
   await host.until('app.conf', 'stable');
   assert.ok(fs.statSync(host.path()).mtimeMs > mtimeMs);
 });
@@ -279,7 +286,7 @@ test('a candidate and its withdrawal reach every hard link', async () => {
   await using _render = host.start();
   await set('linked', 'b');
   await host.until('chroot.conf', 'b');
-  await rollBack(client, 'linked');
+  await rollbackDocument(client, 'linked');
   await host.until('chroot.conf', 'stable');
 });
 
@@ -382,7 +389,7 @@ test('on a full disk, a rollback still works and only a larger value waits for s
   await set('full', 'b');
   await render.line(/now has a candidate/, waitTimeoutMs);
   disk.fill();
-  await rollBack(client, 'full');
+  await rollbackDocument(client, 'full');
   await host.until('app.conf', 'a');
 
   disk.fill();

@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { StandardSchema } from '@conclave/client';
-import { inspectRelease, instance, rollBack, setDocuments, updatePolicy } from '@conclave/config';
+import { inspectRelease, instance, rollbackDocument, setDocuments, updatePolicy } from '@conclave/config';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
@@ -49,6 +49,6 @@ test('a restore rolls back the release that was rolling, and keeps policies and 
   await assert.rejects(setDocuments(operator, [{ name: 'limits', text: '"many"' }]), { code: 'POLICY_VIOLATION' });
   await setDocuments(operator, [{ name: 'limits', text: '3' }]);
   await shows(3);
-  await rollBack(operator, 'limits');
+  await rollbackDocument(operator, 'limits');
   await shows(1);
 });

@@ -3,7 +3,14 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
-import { inspectDocument, instance, listInstances, rollBack, setDocuments, updatePolicy } from '@conclave/config';
+import {
+  inspectDocument,
+  instance,
+  listInstances,
+  rollbackDocument,
+  setDocuments,
+  updatePolicy,
+} from '@conclave/config';
 import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
 import { requires } from '@conclave/harness/processes/requires';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
@@ -169,7 +176,7 @@ test('an approval or a rollback applies only to the release that was shown', opt
   await reviewer.setViewportSize(phone);
   await rows(reviewer).filter({ hasText: 'Proposed' }).click();
   await button(reviewer, 'Approve').click();
-  await rollBack(shop, 'limits');
+  await rollbackDocument(shop, 'limits');
   await setDocuments(shop, [{ name: 'limits', text: stored(666) }]);
   await expectText(reviewer, '"perSecond": 666');
   const dialog = reviewer.getByRole('dialog');
@@ -178,7 +185,7 @@ test('an approval or a rollback applies only to the release that was shown', opt
   await expectText(dialog, 'nothing was approved');
   await confirm(reviewer, 'Cancel');
   await button(reviewer, 'Roll back').click();
-  await rollBack(shop, 'limits');
+  await rollbackDocument(shop, 'limits');
   // The padding makes the value too large for a line diff.
   await setDocuments(shop, [{ name: 'limits', text: stored(777) + ' '.repeat(300_000) }]);
   await expectText(reviewer, '/perSecond: 777');

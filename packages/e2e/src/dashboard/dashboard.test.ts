@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { type Client, connect } from '@conclave/client';
-import { grantLease, inspectLock, revokeLease, transferLeader } from '@conclave/client/admin';
+import { grantLease, inspectLock, revokeLease, transferLeadership } from '@conclave/client/admin';
 import { cron, once } from '@conclave/client/jobs';
 import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
 import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
@@ -428,7 +428,7 @@ test('the page fails over when its member is killed, and the chart shows a gap',
     () => "the leader's writes were not plotted",
   );
   // Leadership can move on a busy machine, and the assertions below need the killed member to be the leader.
-  if ((await cluster.leader()) !== leader) await transferLeader(writer, leader);
+  if ((await cluster.leader()) !== leader) await transferLeadership(writer, leader);
   await cluster.kill(leader);
   await expectText(page, new RegExp(`Connected to member [^${leader}]`));
   await open('#/cluster');

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, connect } from '@conclave/client';
-import { createToken, setAccessMode, transferLeader } from '@conclave/client/admin';
+import { createToken, setAccessMode, transferLeadership } from '@conclave/client/admin';
 import { Child } from '@conclave/harness/processes/child';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { startEtcd } from '@conclave/harness/processes/etcd-server';
@@ -166,7 +166,7 @@ async function killAsLeader(cluster: ProcessCluster, admin: Client, id: number):
   await eventually(async () => {
     const { leader, members } = await admin.status();
     assert.ok(!members.some(({ role }) => role === 'unreachable'), 'a member has not returned');
-    if (leader !== id) await transferLeader(admin, id);
+    if (leader !== id) await transferLeadership(admin, id);
   });
   await cluster.kill(id);
 }

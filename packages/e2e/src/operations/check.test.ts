@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ConclaveError } from '@conclave/client';
-import { transferLeader } from '@conclave/client/admin';
+import { transferLeadership } from '@conclave/client/admin';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
@@ -97,7 +97,7 @@ test('check does not report requested leadership transfers, so it cannot block a
   for (let transfer = 0; transfer < 5; transfer++) {
     await waitFor(
       async () =>
-        transferLeader(client).then(
+        transferLeadership(client).then(
           () => true,
           // A new leader only transfers to a follower that has responded in its term.
           (error: unknown) => (ConclaveError.is(error, 'UNAVAILABLE') ? null : Promise.reject(error)),

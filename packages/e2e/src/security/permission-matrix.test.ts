@@ -230,7 +230,7 @@ const messages: Cases<Exclude<ClientMessage, { type: CoveredSeparately }>> = {
   ],
   statusRequest: [[monitors, ({ id }) => ({ id })]],
   statsRequest: [[monitors, ({ id }) => ({ id, query: encodeStatsQuery({ about: 'health' }) })]],
-  transferLeader: [[operators, ({ id }) => ({ id, to: 9 })]],
+  transferLeadership: [[operators, ({ id }) => ({ id, to: 9 })]],
   backupRead: [[adminOnly, ({ id }) => ({ id, chunk: 0 })]],
   issuerCheck: [[adminOnly, ({ id }) => ({ id, issuer })]],
 };

@@ -20,7 +20,7 @@ const nameOf = ({ shape }: Variant): string => shape.tag?.name ?? '';
 const variantsOf = ({ shape }: Schema): readonly Variant[] => (shape.kind === 'union' ? shape.variants : []);
 
 /** An admin can cause an election or end the quorum with these. */
-const disruptive = new Set(['transferLeader', 'memberAdd', 'memberUpdate', 'memberRole']);
+const disruptive = new Set(['transferLeadership', 'memberAdd', 'memberUpdate', 'memberRole']);
 const allowedIn = (union: Schema): Variant[] => variantsOf(union).filter((variant) => !disruptive.has(nameOf(variant)));
 const messages = new Map(variantsOf(ClientMessage).map((variant) => [nameOf(variant), variant]));
 const controls = allowedIn(ClientMessage).filter(

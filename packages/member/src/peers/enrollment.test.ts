@@ -92,7 +92,7 @@ class Fixture {
     await this.add(id);
     await this.cluster.join(id, joinSecret);
     await this.until(() => this.member(id).status.members.at(-1)?.membership === 'voter');
-    await this.run(this.member(this.cluster.leader).transferLeader(id as MemberId));
+    await this.run(this.member(this.cluster.leader).transferLeadership(id as MemberId));
     await this.until(() => this.cluster.leader === id);
   }
 

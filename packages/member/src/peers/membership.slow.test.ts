@@ -236,7 +236,7 @@ test('a leader change is not broadcast to clients', async (context) => {
   const leader = fixture.cluster.leader ?? 0;
   const clients = fixture.cluster.ids.map((id) => new RawClient(fixture.cluster.member(id) as Member));
   for (const client of clients) await client.wait('welcome');
-  await fixture.cluster.member(leader)?.transferLeader(null);
+  await fixture.cluster.member(leader)?.transferLeadership(null);
   await until(() => ![null, leader].includes(fixture.cluster.leader));
   // Any notification about the election would arrive before these responses.
   for (const client of clients)

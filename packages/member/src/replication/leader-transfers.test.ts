@@ -35,7 +35,7 @@ test('leadership is transferred under load without failing a write', async (cont
   for (let time = 0; time < 5; time++) {
     const from = cluster.leader ?? 0;
     const to = cluster.ids.find((id) => id !== from) as MemberId;
-    await cluster.member(from)?.transferLeader(time % 2 === 0 ? to : null);
+    await cluster.member(from)?.transferLeadership(time % 2 === 0 ? to : null);
     await until(() => cluster.leader !== null);
     if (time % 2 === 0) assert.equal(cluster.leader, to);
     else assert.notEqual(cluster.leader, from);
@@ -48,14 +48,14 @@ test('a failed transfer reports its reason, and the leader continues', async (co
   const cluster = await startCluster(context);
   const leader = cluster.member(cluster.leader ?? 0) as Member;
   const other = cluster.ids.find((id) => id !== cluster.leader) as MemberId;
-  await assert.rejects(leader.transferLeader(9 as MemberId), { reason: 'invalid-target' });
+  await assert.rejects(leader.transferLeadership(9 as MemberId), { reason: 'invalid-target' });
   const follower = cluster.member(other) as Member;
-  await assert.rejects(follower.transferLeader(null), { reason: 'not-leader' });
+  await assert.rejects(follower.transferLeadership(null), { reason: 'not-leader' });
   cluster.isolate(other);
   const client = new RawClient(leader);
   await client.wait('welcome');
   await client.call(put('k', 'v'));
-  const transfer = assert.rejects(leader.transferLeader(other), { reason: 'target-unreachable' });
+  const transfer = assert.rejects(leader.transferLeadership(other), { reason: 'target-unreachable' });
   // This write waits, and is proposed after the transfer has failed.
   await client.call(put('k', 'w'));
   await transfer;

@@ -68,7 +68,7 @@ export class LeaderTransfers {
       const id = this.#nextId++;
       this.#inFlight.set(id, { resolve, reject, cause });
       this.#isInProgress = this.#isLeader;
-      this.#driver.push({ type: 'transferLeader', id, to: to ?? 'best' });
+      this.#driver.push({ type: 'transferLeadership', id, to: to ?? 'best' });
     });
   }
 

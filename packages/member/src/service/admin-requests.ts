@@ -9,7 +9,7 @@ import {
   type StatsRequest,
   type StatsResult,
   type StatusRequest,
-  type TransferLeader,
+  type TransferLeadership,
   wireLimits,
 } from '@conclave/protocol';
 import type { AccessControl } from '../access/access-control.ts';
@@ -102,8 +102,8 @@ export class AdminRequests {
     return { ...this.#job(request, wireLimits.maxBackupChunkBytes, reply), recheck: () => recheck(request, call) };
   }
 
-  transferLeader(request: Request, { id, to }: TransferLeader): Job {
-    const audit = (action: string): void => request.client.caller.audit('action', 'transferLeader', [action]);
+  transferLeadership(request: Request, { id, to }: TransferLeadership): Job {
+    const audit = (action: string): void => request.client.caller.audit('action', 'transferLeadership', [action]);
     return this.#job(request, 0, async () => {
       const leaderId = await this.#transfers.request(to as MemberId | null).catch((error: unknown) => {
         const isInvalid = error instanceof TransferError && error.reason === 'invalid-target';

@@ -198,8 +198,8 @@ export class RequestService implements Component {
         return this.#admin.queryStats(request, call);
       case 'backupRead':
         return this.#admin.readBackup(request, call);
-      case 'transferLeader':
-        return this.#admin.transferLeader(request, call);
+      case 'transferLeadership':
+        return this.#admin.transferLeadership(request, call);
       case 'issuerCheck':
         return this.#admin.checkIssuer(request, call);
       case 'statsSubscribe':

@@ -110,7 +110,7 @@ const messages: Table<ClientMessage> = {
   statusRequest: clusterRead,
   statsRequest: clusterRead,
   statsSubscribe: (sender, { on }) => (on ? all(sender, 'cluster read') : null),
-  transferLeader: clusterOperate,
+  transferLeadership: clusterOperate,
   backupRead: admin,
   issuerCheck: admin,
 };

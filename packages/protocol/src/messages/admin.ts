@@ -70,14 +70,14 @@ export const StatusMessage = variant('status', 77, { id: requestId, status: Clus
  * Transfers leadership. Fails with `INVALID_ARGUMENT` if the target is not a voter, or with `UNAVAILABLE` if it does
  * not take over within an election timeout.
  */
-export interface TransferLeader extends Infer<typeof TransferLeader> {}
-export const TransferLeader = variant('transferLeader', 11, {
+export interface TransferLeadership extends Infer<typeof TransferLeadership> {}
+export const TransferLeadership = variant('transferLeadership', 11, {
   id: requestId,
   /** `null` selects the most up-to-date voter. */
   to: nullable(memberId),
 });
 
-/** The response to `transferLeader`. */
+/** The response to `transferLeadership`. */
 export interface Transferred extends Infer<typeof Transferred> {}
 export const Transferred = variant('transferred', 81, { id: requestId, leaderId: memberId });
 

@@ -31,7 +31,7 @@ export const ClientMessage = union('client message', [
   watches.WatchCancel,
   watches.ProgressRequest,
   admin.StatusRequest,
-  admin.TransferLeader,
+  admin.TransferLeadership,
   admin.BackupRead,
   admin.StatsSubscribe,
   admin.StatsRequest,

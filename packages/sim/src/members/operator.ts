@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Client } from '@conclave/client';
-import { transferLeader } from '@conclave/client/admin';
+import { transferLeadership } from '@conclave/client/admin';
 import { ConclaveError, perform } from '@conclave/client/internal';
 import { type Configuration, isJoint, type MemberId, membersOf } from '@conclave/core';
 import type { Random, VirtualScheduler } from '@conclave/member/testing';
@@ -218,7 +218,7 @@ export class MemberOperator implements MemberObserver {
     const { hosts, random } = this.#world;
     const to = random.chance(0.3) ? null : random.pick(hosts).id;
     this.counts.transfers++;
-    await transferLeader(sdk, to, { timeoutMs });
+    await transferLeadership(sdk, to, { timeoutMs });
     this.counts.transferred++;
   }
 }

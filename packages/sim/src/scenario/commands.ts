@@ -29,7 +29,7 @@ export const commands: Readonly<Record<string, Command>> = {
     const member = world.member(line.member());
     const to = line.value('to') ?? 'best';
     const target = to === 'best' ? to : (Number(to) as MemberId);
-    member.step({ type: 'transferLeader', id: world.name(`to ${to}`), to: target });
+    member.step({ type: 'transferLeadership', id: world.name(`to ${to}`), to: target });
   },
   read: (world, line) => {
     const member = world.member(line.member());

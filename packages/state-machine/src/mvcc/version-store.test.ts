@@ -1,4 +1,4 @@
-// The logs in agreement.slow.test.ts are too short to fill blocks, reuse rows or need shortcuts. These tests do all three.
+// The logs of the agreement test are too short to fill blocks, reuse rows or need shortcuts. These tests do all three.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Operation } from '@conclave/protocol';

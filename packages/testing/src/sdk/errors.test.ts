@@ -5,7 +5,7 @@ import type { Client, StandardSchema } from '@conclave/client';
 import { compact, listLeases, listMembers, saveSnapshot } from '@conclave/client/admin';
 import { listKeyHistory } from '@conclave/client/history';
 import { once } from '@conclave/client/jobs';
-import { diffDocument, rollBack } from '@conclave/config';
+import { diffDocument, rollbackDocument } from '@conclave/config';
 import { createTestCluster, type TestCluster } from '../index.ts';
 
 const anything: StandardSchema = { '~standard': { version: 1, vendor: 'test', validate: (value) => ({ value }) } };
@@ -33,7 +33,7 @@ test('every read of a compacted revision reports the oldest readable revision', 
     pages: async () => drain(client.list({ all: true }, { revision: 1 })),
     watch: async () => drain(client.watch({ all: true }, { from: 1 })),
     diff: async () => diffDocument(client, 'd', { from: 1 }),
-    rollback: async () => rollBack(client, 'd', { to: 1 }),
+    rollback: async () => rollbackDocument(client, 'd', { to: 1 }),
   };
   for (const [name, read] of Object.entries(reads)) {
     await assert.rejects(read, { name: 'ConclaveError', code: 'COMPACTED', details: { oldest, revision: 1 } }, name);

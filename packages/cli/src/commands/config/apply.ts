@@ -1,5 +1,11 @@
 import { emergencyOf, unwrap } from '@conclave/client/internal';
-import { type DocumentChange, inspectRelease, type ReleaseStatus, rollBack, setDocuments } from '@conclave/config';
+import {
+  type DocumentChange,
+  inspectRelease,
+  type ReleaseStatus,
+  rollbackDocument,
+  setDocuments,
+} from '@conclave/config';
 import { isAt, policyKey, recordsUnchanged, toReason } from '@conclave/config/internal';
 import { type Connection, reason, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
@@ -75,7 +81,7 @@ async function carryOut({ call, client }: Connection, changes: readonly Change[]
   const withdrawn = new Map<string, number>();
   for (const { name, stored, value } of changes) {
     if (value?.action !== 'withdraw' || withdrawn.has(stored.key)) continue;
-    const result = await rollBack(client, name, { ...call, ifRevision: stored.revisions.release });
+    const result = await rollbackDocument(client, name, { ...call, ifRevision: stored.revisions.release });
     if (!result.ok) throw outdated(name);
     for (const key of result.documents) withdrawn.set(key, result.revision);
   }

@@ -1,4 +1,4 @@
-import { type AddedMember, addMember, promoteMember, removeMember, transferLeader } from '@conclave/client/admin';
+import { type AddedMember, addMember, promoteMember, removeMember, transferLeadership } from '@conclave/client/admin';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { client } from '../../cluster/connection.ts';
@@ -22,7 +22,7 @@ export function MemberDialog({ action, member, onClose }: MemberDialogProps): JS
   const { id, name } = member;
   if (action === 'lead') {
     const transfer = async (): Promise<void> => {
-      const leader = await transferLeader(client, id);
+      const leader = await transferLeadership(client, id);
       notify(`Member ${leader} is now the leader.`);
       refreshNow();
     };

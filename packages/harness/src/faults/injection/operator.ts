@@ -1,7 +1,7 @@
 // Changes leadership and membership as an operator would. Other faults are active at the same time, so any command
 // may fail. The methods then return null.
 import { type Client, ConclaveError } from '@conclave/client';
-import { transferLeader } from '@conclave/client/admin';
+import { transferLeadership } from '@conclave/client/admin';
 import { perform } from '@conclave/client/internal';
 import { conclave, runConclave } from '../../processes/conclave-program.ts';
 import { type MemberAddress, type ProcessCluster, waitTimeoutMs } from '../../processes/process-cluster.ts';
@@ -36,7 +36,7 @@ export class ProcessOperator {
 
   async transferLeadership(id: number): Promise<Injection | null> {
     try {
-      await transferLeader(this.#client, id, { timeoutMs: transferTimeoutMs });
+      await transferLeadership(this.#client, id, { timeoutMs: transferTimeoutMs });
       return { detail: `to member ${id}` };
     } catch (error) {
       if (!ConclaveError.is(error)) throw error;

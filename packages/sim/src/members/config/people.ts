@@ -204,7 +204,7 @@ export class People implements MemberObserver {
   async #rollBack({ name, options, sdk }: Call): Promise<boolean> {
     const { history, random } = this.#world;
     if (history.document(name).record?.state !== 'completed' && random.chance(0.8)) return false;
-    // `rollBack` could propose an earlier value again, but the invariants identify a candidate by its text.
+    // `rollbackDocument` could propose an earlier value again, but the invariants identify a candidate by its text.
     return (await undoRelease(sdk, name, undefined, options)).ok;
   }
 
