@@ -90,6 +90,15 @@ test('an update that changes nothing writes nothing, unless it creates the docum
   assert.equal(await stored('same'), '{}');
 });
 
+test('an update that keeps the stable value succeeds during a release, and leaves it open', async () => {
+  await manage(client, 'kept', { rollout }, '{"n":0}');
+  await updateDocument(client, 'kept', increment);
+  const { changed } = await updateDocument<Counter>(client, 'kept', (document) => {
+    document.n = 0;
+  });
+  assert.deepEqual([changed, (await inspectDocument(client, 'kept')).release?.text], [false, '{"n":1}']);
+});
+
 test('endless contention ends after 100 attempts, or at the timeout of the whole call', async () => {
   await client.put('config/busy', '{"n":0}');
   let attempts = 0;

@@ -23,8 +23,11 @@ export interface UpdateResult {
 
 /**
  * Changes part of a document, or proposes the change if its policy requires a release. `edit` modifies the parsed JSON
- * in place, and runs again after a conflict with another writer. Other fields and the indentation stay as they are.
- * Nothing checks that the stored JSON is a `T`.
+ * in place, and runs again after a conflict with another writer. Other fields and the indentation are kept, but the
+ * text is printed anew. Nothing checks that the stored JSON is a `T`.
+ *
+ * `edit` gets the stable value. If it changes nothing, the call succeeds even while an open release is about to replace
+ * that value. To stop the release, use `rollBack`.
  * @throws `NOT_FOUND` if the document does not exist and there is no `default`.
  * @throws `INVALID_ARGUMENT` if the document or the result is not JSON, or has more than 100 levels, if the document
  * has a number that JavaScript would round, or if `edit` returns another value.

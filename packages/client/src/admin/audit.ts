@@ -14,7 +14,7 @@ import { listKeyHistory } from '../history/key-history.ts';
 import { KeySpace } from '../keys/key-space.ts';
 import { toText } from '../text.ts';
 
-/** An administrative action, such as a change to the access rules or a forced lock release. */
+/** An administrative action, such as a change to the access rules or the revocation of a lock. */
 export interface AuditEntry {
   readonly revision: Revision;
   /** Time on the leader's wall clock. */
