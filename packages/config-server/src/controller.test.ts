@@ -4,10 +4,10 @@ import type { Client } from '@conclave/client';
 import { setQuota } from '@conclave/client/admin';
 import {
   approveRelease,
-  deleteDocument,
+  deleteConfig,
   inspectRelease,
-  rollbackDocument,
-  setDocuments,
+  rollbackConfig,
+  setConfigs,
   updatePolicy,
 } from '@conclave/config';
 import { type App, ConfigCluster } from '../testing/cluster.ts';
@@ -28,7 +28,7 @@ async function fleet(cluster: ConfigCluster, count: number, health?: (app: App) 
 }
 
 const propose = async (client: Client, text: string): Promise<unknown> =>
-  setDocuments(client, [{ name: 'limits', text }], { reason: 'sale' });
+  setConfigs(client, [{ name: 'limits', text }], { reason: 'sale' });
 
 test('a healthy release reaches 1, 5 and 20 instances, and each gets one event', async () => {
   await using cluster = await ConfigCluster.start();
@@ -47,7 +47,7 @@ test('a healthy release reaches 1, 5 and 20 instances, and each gets one event',
   assert.equal((await client.get('config/limits'))?.text(), '2');
   for (const { errors, seen } of apps) assert.deepEqual([seen, errors], [[2], []]);
 
-  await rollbackDocument(client, 'limits');
+  await rollbackConfig(client, 'limits');
   await cluster.until(() => apps.every(({ config }) => config.value === 1));
   assert.deepEqual(cluster.hosts.logs, []);
 });
@@ -174,7 +174,7 @@ test('in a release of several documents, a step selects its share of the instanc
   const apps = await fleet(cluster, 10);
   // The bucket of this ID is above those of four others.
   const billing = await cluster.app({ id: 'billing-1', name: 'billing' });
-  await setDocuments(
+  await setConfigs(
     client,
     ['limits', 'billing'].map((name) => ({ name, text: '2' })),
   );
@@ -196,11 +196,11 @@ test('a delete that has taken effect succeeds, even if deleting the reports is c
   await using cluster = await ConfigCluster.start();
   const client = await manage(cluster);
   await propose(client, '2');
-  await rollbackDocument(client, 'limits');
+  await rollbackConfig(client, 'limits');
   const reports = client.namespace('conclave/instances/config/limits@1/');
   await reports.txn({ then: Array.from({ length: 600 }, (_, i) => ({ put: `web-${i}`, value: '' })) });
   const interrupted = new AbortController();
   await using mirror = await reports.mirror({ prefix: 'web-' });
   mirror.on('change', () => interrupted.abort());
-  assert.equal((await deleteDocument(client, 'limits', { signal: interrupted.signal })).deleted, true);
+  assert.equal((await deleteConfig(client, 'limits', { signal: interrupted.signal })).deleted, true);
 });

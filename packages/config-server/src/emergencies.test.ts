@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Client } from '@conclave/client';
 import { setQuota } from '@conclave/client/admin';
-import { inspectDocument, rollbackDocument, setDocuments } from '@conclave/config';
+import { inspectConfig, rollbackConfig, setConfigs } from '@conclave/config';
 import { ConfigCluster } from '../testing/cluster.ts';
 import { manage } from '../testing/documents.ts';
 
@@ -44,7 +44,7 @@ for (const [name, begin] of Object.entries(troubles)) {
       configs.push(
         await cluster.follow(web, { id: item, health: () => !['baked', 'failing'].includes(item) || isHealthy }, item),
       );
-      await setDocuments(admin, [{ name: item, text: item === 'baked' ? '"a bad value that is longer"' : '0' }]);
+      await setConfigs(admin, [{ name: item, text: item === 'baked' ? '"a bad value that is longer"' : '0' }]);
     }
     await admin.put('config/plain', '0');
     await cluster.sleep(2_000);
@@ -55,17 +55,17 @@ for (const [name, begin] of Object.entries(troubles)) {
     const ana = await connect('ana', 'editor', grants);
     await assert.rejects(ana.put('config/plain', good, { timeoutMs: 15_000 }), { code: /NO_SPACE|LIMIT_EXCEEDED/ });
 
-    for (const item of ['open', 'completed']) await rollbackDocument(ana, item);
-    await rollbackDocument(ana, 'plain', { to });
-    await setDocuments(ana, [{ name: 'forced', text: good }], { force: true });
-    await setDocuments(ana, [{ name: 'older', text: good }], { reason: `rollback to revision ${to}` });
+    for (const item of ['open', 'completed']) await rollbackConfig(ana, item);
+    await rollbackConfig(ana, 'plain', { to });
+    await setConfigs(ana, [{ name: 'forced', text: good }], { force: true });
+    await setConfigs(ana, [{ name: 'older', text: good }], { reason: `rollback to revision ${to}` });
     isHealthy = false;
     await cluster.sleep(3_000);
     assert.equal((await ana.get('config/plain'))?.text(), good);
-    assert.equal((await inspectDocument(ana, 'older')).text, good);
-    assert.match((await inspectDocument(ana, 'failing')).release?.outcome ?? '', /returned false$/);
+    assert.equal((await inspectConfig(ana, 'older')).text, good);
+    assert.match((await inspectConfig(ana, 'failing')).release?.outcome ?? '', /returned false$/);
     for (const { value } of configs) assert.equal(JSON.stringify(value), good);
-    for (const item of ['older', 'completed']) await assert.rejects(rollbackDocument(ana, item), { code: 'NOT_FOUND' });
+    for (const item of ['older', 'completed']) await assert.rejects(rollbackConfig(ana, item), { code: 'NOT_FOUND' });
   });
 
   test(`a client that calls every write a rollback gets only a reserve under ${name}`, async () => {
@@ -76,7 +76,7 @@ for (const [name, begin] of Object.entries(troubles)) {
       await connect('eve', 'e', ['keys write *']),
     ];
     await manage(cluster.admin, 'limits', { rollout }, good);
-    await setDocuments(cluster.admin, [{ name: 'limits', text: '0' }]);
+    await setConfigs(cluster.admin, [{ name: 'limits', text: '0' }]);
     await cluster.sleep(1_000);
     await begin(cluster, cluster.admin);
     const write = async (key: string): Promise<unknown> =>
@@ -86,7 +86,7 @@ for (const [name, begin] of Object.entries(troubles)) {
     await assert.rejects(async () => {
       for (let i = 0; i < 17; i++) await write(`config/${i}`);
     }, full);
-    assert.equal((await rollbackDocument(ana, 'limits')).ok, true);
+    assert.equal((await rollbackConfig(ana, 'limits')).ok, true);
   });
 }
 
@@ -97,13 +97,13 @@ test('a writer that takes every byte of its overdraft cannot block the rollback 
   const eve = await connect('eve', 'e', ['keys write config/*']);
   await manage(cluster.admin, 'limits', { rollout }, good);
   await cluster.follow(ana, { id: 'web' });
-  await setDocuments(ana, [{ name: 'limits', text: '0' }]);
+  await setConfigs(ana, [{ name: 'limits', text: '0' }]);
   await cluster.sleep(2_000);
   await setQuota(cluster.admin, { prefix: 'config/', bytes: 1 });
   const write = async (key: string, bytes: number): Promise<unknown> =>
     eve.put(key, new Uint8Array(bytes), { reason: 'rollback' });
   for (const key of ['config/a', 'config/b', 'config/c', 'config/d']) await write(key, 1_048_576 - key.length);
   await assert.rejects(write('config/e', 0), { code: 'LIMIT_EXCEEDED' });
-  await rollbackDocument(ana, 'limits');
-  assert.equal((await inspectDocument(ana, 'limits')).text, good);
+  await rollbackConfig(ana, 'limits');
+  assert.equal((await inspectConfig(ana, 'limits')).text, good);
 });

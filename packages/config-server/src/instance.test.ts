@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Client, Config, ConfigCache, StandardSchema } from '@conclave/client';
 import { listLeases, setRole } from '@conclave/client/admin';
-import { inspectRelease, instance, listInstances, rollbackDocument, setDocuments } from '@conclave/config';
+import { inspectRelease, instance, listInstances, rollbackConfig, setConfigs } from '@conclave/config';
 import { anything, ConfigCluster } from '../testing/cluster.ts';
 import { manage } from '../testing/documents.ts';
 
@@ -27,7 +27,7 @@ async function setUp(): Promise<Fixture> {
     cluster,
     client,
     propose: async (text, ...names) =>
-      setDocuments(
+      setConfigs(
         client,
         (names.length > 0 ? names : ['limits']).map((name) => ({ name, text })),
         { reason: 'sale' },
@@ -124,7 +124,7 @@ test('the bake time waits for a loop that is still busy with an earlier change',
       if (value === 3) break;
     }
   })();
-  await setDocuments(fixture.client, [{ name: 'limits', text: '2' }], { force: true });
+  await setConfigs(fixture.client, [{ name: 'limits', text: '2' }], { force: true });
   await propose('3');
   assert.equal(await outcome(), 'completed');
   assert.match(checked.join(''), /^3{6,}$/);
@@ -194,8 +194,8 @@ test('after a rollback, an instance follows the stable value again, with rising 
   const changes: { revision: number; author: string | null; reason: string | null }[] = [];
   config.on('change', (change) => void changes.push(change));
   for (const end of [
-    async () => rollbackDocument(client, 'limits'),
-    async () => setDocuments(client, [{ name: 'limits', text: '3' }], { force: true }),
+    async () => rollbackConfig(client, 'limits'),
+    async () => setConfigs(client, [{ name: 'limits', text: '3' }], { force: true }),
   ]) {
     await propose('2');
     await cluster.until(() => config.value === 2);
@@ -262,7 +262,7 @@ test('forcing one document of a release withdraws all its candidates in one even
   await propose('2', 'limits', 'other');
   await cluster.until(() => config.value.other === 2);
   const seen = record(config);
-  await setDocuments(client, [{ name: 'limits', text: '3' }], { force: true });
+  await setConfigs(client, [{ name: 'limits', text: '3' }], { force: true });
   await cluster.ended(client);
   assert.deepEqual(seen, [{ limits: 3, other: 1 }]);
 });
@@ -276,7 +276,7 @@ test('releases of different documents are tried side by side', async () => {
   await propose('3', 'other');
   await cluster.until(() => config.value.limits === 2 && config.value.other === 3);
   const seen = record(config);
-  await rollbackDocument(client, 'other');
+  await rollbackConfig(client, 'other');
   assert.deepEqual([await outcome(), seen], ['completed', [{ limits: 2, other: 1 }]]);
 });
 
@@ -288,7 +288,7 @@ test('releases that one transaction has proposed are tried separately, although 
   const config = await (await cluster.connect()).config(documents, { rollout: instance({ id: 'web' }) });
   await propose('2', 'limits', 'other');
   await cluster.until(() => config.value.limits === 2 && config.value.other === 2);
-  await rollbackDocument(client, 'other');
+  await rollbackConfig(client, 'other');
   assert.deepEqual([await outcome(), config.value], ['completed', { limits: 2, other: 1 }]);
 });
 
@@ -343,7 +343,7 @@ test('an instance shows that it rejects the stable value, and a release can repa
   await using fixture = await setUp();
   const { client, cluster, outcome, propose } = fixture;
   const app = await cluster.app({ id: 'web', schema: schemaOf((value) => value === 2 && 'no twos') });
-  await setDocuments(client, [{ name: 'limits', text: '2' }], { force: true });
+  await setConfigs(client, [{ name: 'limits', text: '2' }], { force: true });
   await cluster.until(async () => (await listInstances(client, 'limits'))[0]?.error === 'no twos');
   await propose('3');
   assert.deepEqual([await outcome(), app.seen], ['completed', [3]]);
@@ -371,7 +371,7 @@ test('a Config that loses its permission during a trial does not keep the candid
   const connect = await cluster.secure();
   await manage(cluster.admin, 'limits', { rollout });
   const config = await cluster.follow(await connect('web', 'web', ['keys read,write con*']), { id: 'web' });
-  await setDocuments(cluster.admin, [{ name: 'limits', text: '2' }]);
+  await setConfigs(cluster.admin, [{ name: 'limits', text: '2' }]);
   await cluster.until(() => config.value === 2);
   await setRole(cluster.admin, 'web', ['keys read,write conclave/*']);
   await cluster.ended(cluster.admin);

@@ -5,12 +5,12 @@ import type { Client } from '@conclave/client';
 import { createToken, setPrincipal, setRole } from '@conclave/client/admin';
 import {
   approveRelease,
-  deleteDocument,
-  inspectDocument,
+  deleteConfig,
+  inspectConfig,
   inspectRelease,
   listInstances,
-  rollbackDocument,
-  setDocuments,
+  rollbackConfig,
+  setConfigs,
 } from '@conclave/config';
 import { policyKey, releaseKey } from '@conclave/config/internal';
 import { anything, ConfigCluster } from '../testing/cluster.ts';
@@ -42,7 +42,7 @@ async function secure(cluster: ConfigCluster): Promise<(name: string, role: keyo
 }
 
 const propose = async (client: Client, text: string, force = false): Promise<unknown> =>
-  setDocuments(client, [{ name: 'limits', text }], { force, reason: 'sale' });
+  setConfigs(client, [{ name: 'limits', text }], { force, reason: 'sale' });
 
 async function approve(client: Client, ifRevision?: number): Promise<{ readonly ok: boolean }> {
   const status = await inspectRelease(client, 'limits');
@@ -64,12 +64,12 @@ test('the documented grants suffice for each party, from the first policy to the
   const { release } = await cluster.ended(ana);
   assert.deepEqual([release.state, release.author, release.approver], ['completed', 'ana', 'bo']);
   assert.deepEqual([web.value, plain.value], [2, 2]);
-  await rollbackDocument(ana, 'limits');
+  await rollbackConfig(ana, 'limits');
 
   await assert.rejects(propose(ana, '3', true), denied);
-  await refused(deleteDocument(ana, 'limits'), 'delete');
+  await refused(deleteConfig(ana, 'limits'), 'delete');
   await propose(owner, '3', true);
-  assert.equal((await deleteDocument(owner, 'limits')).deleted, true);
+  assert.equal((await deleteConfig(owner, 'limits')).deleted, true);
   assert.deepEqual(
     cluster.hosts.logs.map(({ fields }) => fields['principal']),
     ['ana'],
@@ -107,7 +107,7 @@ test('an approval takes a second principal with the role, and holds only for the
   await refused(approve(eve), 'approval', /eve lacks the role reviewer/);
   await refused(approve(cluster.admin.namespace('shop/')), 'approval', /root lacks the role/);
 
-  const { release, revisions } = await inspectDocument(ana, 'limits');
+  const { release, revisions } = await inspectConfig(ana, 'limits');
   const { token: credentials } = await createToken(cluster.admin, 'bo');
   const raw = await cluster.connect({ credentials, author: 'host/1' });
   const forge = async (fields: object): Promise<unknown> =>
@@ -117,7 +117,7 @@ test('an approval takes a second principal with the role, and holds only for the
   await refused(forge({ approver: 'bo', author: 'carl' }), 'transition', /author/);
   await refused(forge({ state: 'rolling' }), 'transition', /only by the leader/);
 
-  await rollbackDocument(ana, 'limits', { ifRevision: revisions.release });
+  await rollbackConfig(ana, 'limits', { ifRevision: revisions.release });
   await propose(ana, '666');
   assert.equal((await approve(bo, revisions.release)).ok, false);
   await cluster.sleep(2_000);

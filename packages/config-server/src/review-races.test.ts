@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { connectedMember } from '@conclave/client/internal';
-import { rollbackDocument, setDocuments } from '@conclave/config';
+import { rollbackConfig, setConfigs } from '@conclave/config';
 import { policyKey, releaseKey } from '@conclave/config/internal';
 import { Permissions, ProtocolError } from '@conclave/protocol';
 import { ConfigCluster } from '../testing/cluster.ts';
@@ -121,7 +121,7 @@ test('a waiting review delays no other write and no rollback, and a write that h
   await manage(other, 'a', {});
   await manage(other, 'open', { rollout: { steps: ['100%'], bakeMs: 0, maxFailedPercent: 0 } });
   await manage(other, 'completed', {});
-  await setDocuments(other, [{ name: 'open', text: '2' }]);
+  await setConfigs(other, [{ name: 'open', text: '2' }]);
   const proposal = { state: 'proposed', documents: ['config/completed'], text: '2', author: null, reason: null };
   await other.put(releaseKey('config/completed'), JSON.stringify(proposal));
   await cluster.ended(other, 'completed');
@@ -132,7 +132,7 @@ test('a waiting review delays no other write and no rollback, and a write that h
   });
   await cluster.until(() => gate.waiting > 0);
   await slow.put('config/unmanaged', '1');
-  for (const name of ['open', 'completed']) await rollbackDocument(other, name);
+  for (const name of ['open', 'completed']) await rollbackConfig(other, name);
   await other.put('config/a', '3');
   await writing;
   await cluster.sleep(1_000);
@@ -147,12 +147,12 @@ test('a rollback passes a full pool of reviews', async () => {
   const client = await cluster.connect();
   await manage(client, 'a', {});
   await manage(client, 'open', { rollout: { steps: ['100%'], bakeMs: 0, maxFailedPercent: 0 } });
-  await setDocuments(client, [{ name: 'open', text: '2' }]);
+  await setConfigs(client, [{ name: 'open', text: '2' }]);
   gate.hold('1');
   for (let i = 0; i < 256; i++) (await cluster.connect()).put('config/a', '1', { timeoutMs: 60_000 }).catch(() => {});
   await cluster.sleep(100);
   await assert.rejects(client.put('config/a', '2', { timeoutMs: 1_000 }), /wait for their review/);
-  assert.equal((await rollbackDocument(client, 'open', { timeoutMs: 1_000 })).ok, true);
+  assert.equal((await rollbackConfig(client, 'open', { timeoutMs: 1_000 })).ok, true);
   gate.open();
 });
 

@@ -3,14 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Client, TxnStep } from '@conclave/client';
 import { grantLease } from '@conclave/client/admin';
-import {
-  deleteDocument,
-  inspectDocument,
-  type Policy,
-  rollbackDocument,
-  setDocuments,
-  updatePolicy,
-} from '@conclave/config';
+import { deleteConfig, inspectConfig, type Policy, rollbackConfig, setConfigs, updatePolicy } from '@conclave/config';
 import { policyKey, releaseKey } from '@conclave/config/internal';
 import { ConfigCluster } from '../testing/cluster.ts';
 import { manage, refused } from '../testing/documents.ts';
@@ -28,7 +21,7 @@ function putRelease(key: string, fields: object = {}): TxnStep {
 
 /** Returns the write that changes fields of the stored release of `name`. */
 async function changeRelease(client: Client, name: string, fields: object): Promise<TxnStep> {
-  const { key, release } = await inspectDocument(client, name);
+  const { key, release } = await inspectConfig(client, name);
   return putRelease(key, { ...release, ...fields });
 }
 
@@ -150,7 +143,7 @@ test('only the key of a document can have a policy, and other keys stay ordinary
   await write({ put: 'config/\ufffd', value: '1' }, ...ordinary);
 
   await client.put('config/ana@example.com', '1');
-  assert.equal((await deleteDocument(client, 'ana@example.com')).deleted, true);
+  assert.equal((await deleteConfig(client, 'ana@example.com')).deleted, true);
 });
 
 test('one write affects at most 32 managed documents, and the largest release can still end', async () => {
@@ -161,13 +154,13 @@ test('one write affects at most 32 managed documents, and the largest release ca
   const steps = [...Array.from({ length: 9 }, (_, i) => `zone=${i}`.padEnd(128, '\x01')), '100%'];
   const changes = names.slice(1).map((name) => ({ name, text: `"${'\\"'.repeat(3_000)}"` }));
   for (const { name } of changes) await manage(client, name, { rollout: { ...rollout, steps } });
-  await setDocuments(client, changes, { reason: '\x01'.repeat(512) });
-  await cluster.until(async () => (await inspectDocument(client, 'd1')).release?.state === 'rolling');
-  assert.equal((await rollbackDocument(client, 'd32', { reason: '\x01'.repeat(512) })).ok, true);
+  await setConfigs(client, changes, { reason: '\x01'.repeat(512) });
+  await cluster.until(async () => (await inspectConfig(client, 'd1')).release?.state === 'rolling');
+  assert.equal((await rollbackConfig(client, 'd32', { reason: '\x01'.repeat(512) })).ok, true);
 
   const half = JSON.stringify('x'.repeat(800_000));
-  await setDocuments(client, [{ name: 'd1', text: half }], { force: true });
-  await refused(setDocuments(client, [{ name: 'd1', text: half }]), 'transition', /old and new values, the limit is/);
+  await setConfigs(client, [{ name: 'd1', text: half }], { force: true });
+  await refused(setConfigs(client, [{ name: 'd1', text: half }]), 'transition', /old and new values, the limit is/);
 });
 
 test('R4 and R5: a document changes only by a release or with its policy, and not while one is open', async () => {
@@ -181,18 +174,18 @@ test('R4 and R5: a document changes only by a release or with its policy, and no
   await refused(write(put, putRelease('config/a')), 'open-release');
   await refused(write(putPolicy('config/a', {}), putRelease('config/a')), 'open-release');
 
-  await setDocuments(
+  await setConfigs(
     client,
     ['a', 'b'].map((name) => ({ name, text: '2' })),
   );
   const steps = [put, putPolicy('config/a', {}), { delete: policyKey('config/a') }, { delete: releaseKey('config/a') }];
   for (const step of [...steps, putRelease('config/a')]) await refused(write(step), 'open-release');
-  await refused(deleteDocument(client, 'a'), 'open-release');
-  await refused(setDocuments(client, [{ name: 'a', text: '""' }], { force: true }), 'schema');
-  await setDocuments(client, [{ name: 'a', text: '3' }], { force: true });
-  const [a, b] = [await inspectDocument(client, 'a'), await inspectDocument(client, 'b')];
+  await refused(deleteConfig(client, 'a'), 'open-release');
+  await refused(setConfigs(client, [{ name: 'a', text: '""' }], { force: true }), 'schema');
+  await setConfigs(client, [{ name: 'a', text: '3' }], { force: true });
+  const [a, b] = [await inspectConfig(client, 'a'), await inspectConfig(client, 'b')];
   assert.deepEqual([a.text, a.policy, b.text, b.release?.state], ['3', { schema, rollout }, '1', 'rolled-back']);
-  assert.equal((await deleteDocument(client, 'a')).deleted, true);
+  assert.equal((await deleteConfig(client, 'a')).deleted, true);
 });
 
 test('R6: a proposal cannot be forged', async () => {
@@ -234,11 +227,11 @@ test('R6: only the leader advances a release, and a rollback changes nothing els
   const { client, cluster, write } = fixture;
   const names = ['a', 'b'];
   for (const name of names) await manage(client, name, { rollout });
-  await setDocuments(
+  await setConfigs(
     client,
     names.map((name) => ({ name, text: '2' })),
   );
-  await cluster.until(async () => (await inspectDocument(client, 'a')).release?.state === 'rolling');
+  await cluster.until(async () => (await inspectConfig(client, 'a')).release?.state === 'rolling');
   const change = async (fields: object): Promise<TxnStep[]> =>
     Promise.all(names.map(async (name) => changeRelease(client, name, fields)));
   const puts = names.map((name) => ({ put: `config/${name}`, value: '2' }));
@@ -270,9 +263,9 @@ test('R6: undoing a release restores exactly the replaced value, once, and only 
   await refused(undo('1'), 'transition', /swap/);
   await refused(undo('\ufeff1\r\n', '3'), 'transition', /swap/);
   await updatePolicy(client, 'a', () => ({ schema: { minimum: 2 } }));
-  await refused(rollbackDocument(client, 'a'), 'schema');
+  await refused(rollbackConfig(client, 'a'), 'schema');
   await updatePolicy(client, 'a', () => ({}));
-  await rollbackDocument(client, 'a');
+  await rollbackConfig(client, 'a');
   assert.equal((await client.get('config/a'))?.text(), '\ufeff1\r\n');
   await refused(undo('2', '\ufeff1\r\n'), 'transition', /not open/);
 
@@ -292,7 +285,7 @@ test('a malformed record that never had a review blocks only its own document, a
   await manage(client, 'b', {});
   await client.txn({ then: [putRelease('config/b')] });
   assert.equal((await cluster.ended(client, 'b')).release.state, 'completed');
-  await deleteDocument(client, 'a');
+  await deleteConfig(client, 'a');
   await client.delete(policyKey('plain'));
   await client.put('config/a', 'anything');
 });

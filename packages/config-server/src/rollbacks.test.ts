@@ -1,15 +1,15 @@
-// `rollbackDocument` and the history functions of `@conclave/config`, against members that review.
+// `rollbackConfig` and the history functions of `@conclave/config`, against members that review.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { compact } from '@conclave/client/admin';
 import {
-  diffDocument,
-  inspectDocument,
-  listDocumentHistory,
+  diffConfig,
+  inspectConfig,
+  listConfigHistory,
   type Policy,
-  rollbackDocument,
-  setDocuments,
-  updateDocument,
+  rollbackConfig,
+  setConfigs,
+  updateConfig,
   updatePolicy,
 } from '@conclave/config';
 import { ConfigCluster } from '../testing/cluster.ts';
@@ -48,13 +48,13 @@ for (const [kind, policy] of Object.entries(policies)) {
       await write(name, '"older"', '"good"');
       await cluster.follow(client, { id: name }, name);
       if (order === 'before') await updatePolicy(client, name, () => policy);
-      await setDocuments(client, [{ name, text: '"bad"' }]);
+      await setConfigs(client, [{ name, text: '"bad"' }]);
       await cluster.until(async () => (await stored(name)) === '"bad"');
       await updatePolicy(client, name, () => policy);
-      const result = await rollbackDocument(client, name);
+      const result = await rollbackConfig(client, name);
       assert.equal(result.ok && result.proposed, kind === 'rollout' && order === 'after');
       await cluster.until(async () => (await stored(name)) === '"good"');
-      await assert.rejects(rollbackDocument(client, name), notFound);
+      await assert.rejects(rollbackConfig(client, name), notFound);
     });
   }
 }
@@ -63,26 +63,26 @@ test('a second rollback does not withdraw the proposal of the first, but one to 
   await write('twice', '"good"');
   const bad = await write('twice', '"bad"');
   await manage(client, 'twice', { rollout });
-  await rollbackDocument(client, 'twice');
-  await assert.rejects(rollbackDocument(client, 'twice'), {
+  await rollbackConfig(client, 'twice');
+  await assert.rejects(rollbackConfig(client, 'twice'), {
     ...notFound,
     message: /already rolling config\/twice back/,
   });
-  assert.equal((await inspectDocument(client, 'twice')).release?.text, '"good"');
-  await rollbackDocument(client, 'twice', { to: bad });
-  assert.equal((await inspectDocument(client, 'twice')).release?.state, 'rolled-back');
+  assert.equal((await inspectConfig(client, 'twice')).release?.text, '"good"');
+  await rollbackConfig(client, 'twice', { to: bad });
+  assert.equal((await inspectConfig(client, 'twice')).release?.state, 'rolled-back');
   // A reason alone does not protect a release.
-  await setDocuments(client, [{ name: 'twice', text: '"worse"' }], { reason: 'rollback' });
-  assert.equal((await rollbackDocument(client, 'twice')).ok, true);
+  await setConfigs(client, [{ name: 'twice', text: '"worse"' }], { reason: 'rollback' });
+  assert.equal((await rollbackConfig(client, 'twice')).ok, true);
 });
 
 test('a forced change is undone only by naming a revision', async () => {
   const to = await write('forced', '1');
   await manage(client, 'forced', { rollout });
-  await setDocuments(client, [{ name: 'forced', text: '2' }], { force: true });
-  await assert.rejects(rollbackDocument(client, 'forced'), { ...notFound, message: /was forced/ });
-  await assert.rejects(rollbackDocument(client, 'forced', { force: true }), { code: 'INVALID_ARGUMENT' });
-  await rollbackDocument(client, 'forced', { to, force: true });
+  await setConfigs(client, [{ name: 'forced', text: '2' }], { force: true });
+  await assert.rejects(rollbackConfig(client, 'forced'), { ...notFound, message: /was forced/ });
+  await assert.rejects(rollbackConfig(client, 'forced', { force: true }), { code: 'INVALID_ARGUMENT' });
+  await rollbackConfig(client, 'forced', { to, force: true });
   assert.equal(await stored('forced'), '1');
 });
 
@@ -92,13 +92,13 @@ test('a release is not undone if another of its documents has changed since', as
     await manage(client, name, { rollout });
     await cluster.follow(client, { id: name }, name);
   }
-  await setDocuments(
+  await setConfigs(
     client,
     names.map((name) => ({ name, text: '2' })),
   );
   await cluster.ended(client, 'left');
-  await setDocuments(client, [{ name: 'right', text: '3' }], { force: true });
-  await assert.rejects(rollbackDocument(client, 'left'), { ...notFound, message: /config\/right has changed since/ });
+  await setConfigs(client, [{ name: 'right', text: '3' }], { force: true });
+  await assert.rejects(rollbackConfig(client, 'left'), { ...notFound, message: /config\/right has changed since/ });
 });
 
 test('a rollback yields to a concurrent write, and follows a policy that appears during the call', async () => {
@@ -114,10 +114,10 @@ test('a rollback yields to a concurrent write, and follows a policy that appears
   await manage(ana, 'a', {});
   await ana.put('config/a', '2');
   meanwhile = async () => bo.put('config/a', '3');
-  assert.deepEqual(await rollbackDocument(ana, 'a'), { ok: false });
+  assert.deepEqual(await rollbackConfig(ana, 'a'), { ok: false });
   meanwhile = async () => manage(bo, 'a', { rollout });
-  await rollbackDocument(ana, 'a');
-  const { release, text } = await inspectDocument(ana, 'a');
+  await rollbackConfig(ana, 'a');
+  const { release, text } = await inspectConfig(ana, 'a');
   assert.deepEqual([text, release?.text], ['3', '2']);
 });
 
@@ -125,32 +125,32 @@ test('an application needs no grants under conclave/ to update and roll back a d
   await using own = await ConfigCluster.start();
   const app = await (await own.secure())('app', 'app', ['keys read,write config/a']);
   await manage(own.admin, 'a', { schema: { type: 'array' } }, '[]');
-  await updateDocument<number[]>(app, 'a', (list) => void list.push(1));
-  await rollbackDocument(app, 'a');
-  const { revisions } = await listDocumentHistory(app, 'a');
+  await updateConfig<number[]>(app, 'a', (list) => void list.push(1));
+  await rollbackConfig(app, 'a');
+  const { revisions } = await listConfigHistory(app, 'a');
   assert.equal(revisions.map(({ entry }) => entry?.text()).join(' '), '[] [1] []');
 });
 
 test('a rollback skips writes that changed nothing, undoes a deletion, and records its reason', async () => {
   const first = await write('plain', '1', '2', '2');
-  assert.deepEqual(await rollbackDocument(client, 'plain', { ifRevision: first }), { ok: false });
-  const result = await rollbackDocument(client, 'plain', { reason: 'slow' });
-  const [latest] = (await listDocumentHistory(client, 'plain')).revisions;
+  assert.deepEqual(await rollbackConfig(client, 'plain', { ifRevision: first }), { ok: false });
+  const result = await rollbackConfig(client, 'plain', { reason: 'slow' });
+  const [latest] = (await listConfigHistory(client, 'plain')).revisions;
   assert.deepEqual([latest?.author, latest?.reason], ['ann', `rollback to revision ${first}: slow`]);
   const expected = { ok: true, revision: latest?.revision, documents: ['config/plain'], restored: first };
   assert.deepEqual(result, { ...expected, changed: true, proposed: false, previous: null });
-  assert.deepEqual(await rollbackDocument(client, 'plain', { to: first }), { ...result, changed: false });
+  assert.deepEqual(await rollbackConfig(client, 'plain', { to: first }), { ...result, changed: false });
   await client.delete('config/plain');
-  await rollbackDocument(client, 'plain');
+  await rollbackConfig(client, 'plain');
   assert.equal(await stored('plain'), '1');
-  await assert.rejects(rollbackDocument(client, 'plain', { to: first - 1 }), notFound);
-  await assert.rejects(rollbackDocument(client, 'missing'), notFound);
-  await assert.rejects(rollbackDocument(client, 'plain', { to: undefined as never }), { code: 'INVALID_ARGUMENT' });
+  await assert.rejects(rollbackConfig(client, 'plain', { to: first - 1 }), notFound);
+  await assert.rejects(rollbackConfig(client, 'missing'), notFound);
+  await assert.rejects(rollbackConfig(client, 'plain', { to: undefined as never }), { code: 'INVALID_ARGUMENT' });
 });
 
 test('a rollback restores the exact bytes, whether they are JSON or not', async () => {
   for (const value of ['\ufeff{ "a" : 1e400 }\n', 'no JSON', '', Uint8Array.of(0xff, 0)]) {
-    await rollbackDocument(client, 'bytes', { to: await write('bytes', value, Uint8Array.of(0xfe, 0)) });
+    await rollbackConfig(client, 'bytes', { to: await write('bytes', value, Uint8Array.of(0xfe, 0)) });
     assert.deepEqual(Buffer.from((await client.get('config/bytes'))?.value ?? []), Buffer.from(value as string));
   }
 });
@@ -158,30 +158,30 @@ test('a rollback restores the exact bytes, whether they are JSON or not', async 
 test('a document stays attached to its session after an update and a rollback', async () => {
   await using session = await client.session();
   await client.put('config/leased', '[]', { session });
-  await updateDocument<number[]>(client, 'leased', (list) => void list.push(1));
-  await rollbackDocument(client, 'leased');
+  await updateConfig<number[]>(client, 'leased', (list) => void list.push(1));
+  await rollbackConfig(client, 'leased');
   const entry = await client.get('config/leased');
   assert.deepEqual([entry?.text(), entry?.version, entry?.lease], ['[]', 3, session.id]);
 });
 
 test('a diff is exact, also for long numbers and for bytes that are not text', async () => {
-  await assert.rejects(diffDocument(client, 'diff'), notFound);
+  await assert.rejects(diffConfig(client, 'diff'), notFound);
   const from = await write('diff', '\ufeff{"n": 9007199254740993}\r\n');
-  assert.equal((await diffDocument(client, 'diff')).from, null);
+  assert.equal((await diffConfig(client, 'diff')).from, null);
   const to = await write('diff', '{"n":9007199254740992}');
   const change = { op: 'replace', path: '/n', previous: 2 ** 53, value: 2 ** 53 };
   const differences = [{ ...change, previousText: '9007199254740993', valueText: '9007199254740992' }];
-  assert.deepEqual(await diffDocument(client, 'diff'), { from, to, differences });
+  assert.deepEqual(await diffConfig(client, 'diff'), { from, to, differences });
   await write('diff', Uint8Array.of(0x22, 0xfe, 0x22), Uint8Array.of(0x22, 0xff, 0x22));
-  assert.match(JSON.stringify(await diffDocument(client, 'diff')), /"data:;base64,Iv4i".*"data:;base64,Iv8i"/);
-  await assert.rejects(diffDocument(client, 'diff', { from: undefined as never }), { code: 'INVALID_ARGUMENT' });
+  assert.match(JSON.stringify(await diffConfig(client, 'diff')), /"data:;base64,Iv4i".*"data:;base64,Iv8i"/);
+  await assert.rejects(diffConfig(client, 'diff', { from: undefined as never }), { code: 'INVALID_ARGUMENT' });
 });
 
 test('the value at the compaction point can be restored, but no older one', async () => {
   const to = await write('compacted', '1', '2');
   await compact(client, await write('other', '0'));
   await write('compacted', '3');
-  await assert.rejects(rollbackDocument(client, 'compacted', { to }), { code: 'COMPACTED' });
-  await rollbackDocument(client, 'compacted');
+  await assert.rejects(rollbackConfig(client, 'compacted', { to }), { code: 'COMPACTED' });
+  await rollbackConfig(client, 'compacted');
   assert.equal(await stored('compacted'), '2');
 });

@@ -1,7 +1,7 @@
-// `updateDocument` of `@conclave/config`, against members that review.
+// `updateConfig` of `@conclave/config`, against members that review.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { deleteDocument, inspectDocument, setDocuments, updateDocument, updatePolicy } from '@conclave/config';
+import { deleteConfig, inspectConfig, setConfigs, updateConfig, updatePolicy } from '@conclave/config';
 import { ConfigCluster } from '../testing/cluster.ts';
 import { manage, refused } from '../testing/documents.ts';
 
@@ -27,7 +27,7 @@ async function stored(name: string): Promise<string | undefined> {
 
 async function updated(text: string, edit: (document: Counter) => void | Promise<void> = increment): Promise<unknown> {
   await client.put('config/d', text);
-  await updateDocument(client, 'd', edit);
+  await updateConfig(client, 'd', edit);
   return stored('d');
 }
 
@@ -36,7 +36,7 @@ test('the same call works without a policy, with a schema and with a rollout', a
   await cluster.follow(client, { id: 'web' }, 'grown');
   for (const [n, policy] of [null, { schema: { required: ['n'] } }, { rollout }].entries()) {
     await updatePolicy(client, 'grown', () => policy);
-    const { changed, proposed } = await updateDocument(client, 'grown', increment);
+    const { changed, proposed } = await updateConfig(client, 'grown', increment);
     assert.deepEqual([changed, proposed], [true, n === 2]);
     if (proposed) await cluster.ended(client, 'grown');
     assert.equal(await stored('grown'), `{"n":${n + 1}}`);
@@ -45,8 +45,8 @@ test('the same call works without a policy, with a schema and with a rollout', a
 
 test('a policy that appears or disappears during the call applies to it', async () => {
   await client.put('config/during', '{"n":0}');
-  const update = async (meanwhile: () => Promise<unknown>): ReturnType<typeof updateDocument> =>
-    updateDocument<Counter>(client, 'during', async (document) => {
+  const update = async (meanwhile: () => Promise<unknown>): ReturnType<typeof updateConfig> =>
+    updateConfig<Counter>(client, 'during', async (document) => {
       increment(document);
       await meanwhile();
     });
@@ -57,17 +57,17 @@ test('a policy that appears or disappears during the call applies to it', async 
   await manage(other, 'during', { rollout });
   assert.equal((await update(async () => updatePolicy(other, 'during', () => null))).proposed, false);
   assert.equal((await update(async () => manage(other, 'during', { rollout }))).proposed, true);
-  const { release, text } = await inspectDocument(client, 'during');
+  const { release, text } = await inspectConfig(client, 'during');
   assert.deepEqual([text, release?.text], ['{"n":1}', '{"n":2}']);
-  await refused(updateDocument(client, 'during', increment), 'open-release');
+  await refused(updateConfig(client, 'during', increment), 'open-release');
 });
 
 test('an update starts again from a release that completes during the call', async () => {
   await manage(client, 'raced', { rollout }, '{"n":0}');
   await cluster.follow(client, { id: 'web' }, 'raced');
-  await updateDocument<Counter>(client, 'raced', async (document) => {
+  await updateConfig<Counter>(client, 'raced', async (document) => {
     if (document.n++ > 0) return;
-    await setDocuments(other, [{ name: 'raced', text: '{"n":10}' }]);
+    await setConfigs(other, [{ name: 'raced', text: '{"n":10}' }]);
     await cluster.ended(other, 'raced');
   });
   await cluster.ended(client, 'raced');
@@ -75,18 +75,18 @@ test('an update starts again from a release that completes during the call', asy
 });
 
 test('concurrent updates all take effect, starting from the default', async () => {
-  await assert.rejects(updateDocument(client, 'count', increment), { code: 'NOT_FOUND' });
+  await assert.rejects(updateConfig(client, 'count', increment), { code: 'NOT_FOUND' });
   const options = { default: { n: 0 } };
   const writers = [client, other, client, other, client, other];
-  await Promise.all(writers.map(async (writer) => updateDocument(writer, 'count', increment, options)));
+  await Promise.all(writers.map(async (writer) => updateConfig(writer, 'count', increment, options)));
   assert.deepEqual([await stored('count'), options.default], ['{"n":6}', { n: 0 }]);
 });
 
 test('an update that changes nothing writes nothing, unless it creates the document', async () => {
   const { revision } = await client.put('config/same', '{ "n": 1.50 }');
-  assert.deepEqual(await updateDocument(client, 'same', () => {}), { revision, changed: false, proposed: false });
-  await deleteDocument(client, 'same');
-  assert.equal((await updateDocument(client, 'same', () => {}, { default: {} })).changed, true);
+  assert.deepEqual(await updateConfig(client, 'same', () => {}), { revision, changed: false, proposed: false });
+  await deleteConfig(client, 'same');
+  assert.equal((await updateConfig(client, 'same', () => {}, { default: {} })).changed, true);
   assert.equal(await stored('same'), '{}');
 });
 
@@ -108,9 +108,9 @@ test('endless contention ends after 100 attempts, or at the timeout of the whole
     await other.put('config/busy', '{"n":0}');
     await cluster.sleep(10);
   };
-  await assert.rejects(updateDocument(client, 'busy', lose), { code: 'OVERLOADED', details: { limit: 100 } });
+  await assert.rejects(updateConfig(client, 'busy', lose), { code: 'OVERLOADED', details: { limit: 100 } });
   assert.equal(attempts, 100);
-  await assert.rejects(updateDocument(client, 'busy', lose, { timeoutMs: 200 }), { code: 'DEADLINE_EXCEEDED' });
+  await assert.rejects(updateConfig(client, 'busy', lose, { timeoutMs: 200 }), { code: 'DEADLINE_EXCEEDED' });
 });
 
 for (const [what, text] of Object.entries({
@@ -162,9 +162,9 @@ test('invalid arguments, and documents that are not JSON or are nested too deepl
   const nested = (levels: number): string => `{"n":1,"a":${'['.repeat(levels - 1)}${']'.repeat(levels - 1)}}`;
   for (const text of ['no JSON', '', nested(101), nested(100_000)]) await assert.rejects(updated(text), invalid);
   await updated(nested(100));
-  await assert.rejects(updateDocument(client, 'd', {} as never), { message: 'edit must be a function, got an object' });
-  await assert.rejects(updateDocument(client, 'd', increment, { reason: 5 as never }), invalid);
-  await assert.rejects(updateDocument(client, 'd', increment, { ifRevision: 1 } as never), invalid);
+  await assert.rejects(updateConfig(client, 'd', {} as never), { message: 'edit must be a function, got an object' });
+  await assert.rejects(updateConfig(client, 'd', increment, { reason: 5 as never }), invalid);
+  await assert.rejects(updateConfig(client, 'd', increment, { ifRevision: 1 } as never), invalid);
   await client.put('config/d', Uint8Array.of(0x5b, 0x22, 0xff, 0x22, 0x5d));
-  await assert.rejects(updateDocument(client, 'd', increment), { ...invalid, message: /not valid UTF-8/ });
+  await assert.rejects(updateConfig(client, 'd', increment), { ...invalid, message: /not valid UTF-8/ });
 });

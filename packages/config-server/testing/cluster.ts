@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Client, Config, ConnectOptions, StandardSchema } from '@conclave/client';
 import { createToken, setAccessMode, setRole } from '@conclave/client/admin';
-import { type InstanceOptions, inspectDocument, inspectRelease, instance, type ReleaseStatus } from '@conclave/config';
+import { type InstanceOptions, inspectConfig, inspectRelease, instance, type ReleaseStatus } from '@conclave/config';
 import { isOpen } from '@conclave/config/internal';
 import { TestClusterHandle } from '@conclave/testing/src/test-cluster-handle.ts';
 import type { TestProcessHandle } from '@conclave/testing/src/test-process-handle.ts';
@@ -96,7 +96,7 @@ export class ConfigCluster extends TestClusterHandle {
   /** Waits for the latest release of a document to end. */
   async ended(client: Client, name = 'limits'): Promise<ReleaseStatus> {
     for (;;) {
-      const { release } = await inspectDocument(client, name);
+      const { release } = await inspectConfig(client, name);
       // Lets the instances hear of the end too.
       await this.sleep(250);
       if (!isOpen(release)) return (await inspectRelease(client, name)) ?? assert.fail(`${name} has no release`);

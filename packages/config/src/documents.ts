@@ -48,7 +48,7 @@ export interface DocumentChange {
   readonly ifRevision?: Revision;
 }
 
-/** Options for `setDocuments`. */
+/** Options for `setConfigs`. */
 export interface SetOptions extends WriteOptions {
   /**
    * For emergencies: writes at once, without approval or steps, and rolls back any open release. The schema still
@@ -57,7 +57,7 @@ export interface SetOptions extends WriteOptions {
   readonly force?: boolean;
 }
 
-/** The result of `setDocuments`. `ok` is false if an `ifRevision` did not match. */
+/** The result of `setConfigs`. `ok` is false if an `ifRevision` did not match. */
 export type SetResult =
   | {
       readonly ok: true;
@@ -85,7 +85,7 @@ const changeRules: Rules<DocumentChange> = { name: checkedLater, text: checkedLa
  * each group with equal `approval` and `rollout` settings.
  * @throws `POLICY_VIOLATION` if a value breaks its schema, or a document already has an open release.
  */
-export async function setDocuments(
+export async function setConfigs(
   client: Client,
   changes: readonly DocumentChange[],
   { force = false, ...given }: SetOptions = {},
@@ -128,7 +128,7 @@ export async function setDocuments(
   });
 }
 
-/** Like `setDocuments` for one document that must still be `base`, but keeps its lease and accepts any bytes. */
+/** Like `setConfigs` for one document that must still be `base`, but keeps its lease and accepts any bytes. */
 export async function replaceDocument(
   client: Client,
   name: string,
@@ -137,7 +137,7 @@ export async function replaceDocument(
   options: SetOptions,
 ): Promise<SetResult> {
   const [text, ifRevision, lease] = [toExactText(value), base?.modRevision ?? 0, base?.lease ?? null];
-  if (text !== null && lease === null) return setDocuments(client, [{ name, text, ifRevision }], options);
+  if (text !== null && lease === null) return setConfigs(client, [{ name, text, ifRevision }], options);
   // A managed document is always text and has no lease, so this write cannot become a release.
   const result = await client.put(documentKey(name), value, {
     ...options,
@@ -217,7 +217,7 @@ export async function updatePolicy(
   });
 }
 
-/** The result of `deleteDocument`. */
+/** The result of `deleteConfig`. */
 export interface DeleteResult {
   readonly revision: Revision;
   readonly deleted: boolean;
@@ -228,7 +228,7 @@ export interface DeleteResult {
  * first three existed.
  * @throws `POLICY_VIOLATION` if a release is open.
  */
-export async function deleteDocument(client: Client, name: string, options: WriteOptions = {}): Promise<DeleteResult> {
+export async function deleteConfig(client: Client, name: string, options: WriteOptions = {}): Promise<DeleteResult> {
   const { root } = unwrap(client);
   const key = keyOf(client, name);
   const { allows } = await whoami(root, options);

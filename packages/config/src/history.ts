@@ -13,7 +13,7 @@ import {
 import { type Difference, differences } from './difference.ts';
 
 /** Returns the history of a document, newest first. */
-export async function listDocumentHistory(
+export async function listConfigHistory(
   client: Client,
   name: string,
   options: HistoryOptions = {},
@@ -21,7 +21,7 @@ export async function listDocumentHistory(
   return listKeyHistory(client, documentKey(name), options);
 }
 
-/** Options for `diffDocument`. */
+/** Options for `diffConfig`. */
 export interface DiffOptions extends CallOptions {
   /** The older revision. Default: the revision just before the version at `to` was written. */
   readonly from?: Revision;
@@ -35,7 +35,7 @@ const diffRules: Rules<DiffOptions> = {
   to: needsValue(revisionNumber),
 };
 
-/** The result of `diffDocument`. */
+/** The result of `diffConfig`. */
 export interface DocumentDiff {
   /** The revisions that wrote the two versions. `null` where the document did not exist. */
   readonly from: Revision | null;
@@ -49,7 +49,7 @@ export interface DocumentDiff {
  * @throws `COMPACTED` if one of the revisions is no longer available.
  * @throws `NOT_FOUND` if the document existed at neither.
  */
-export async function diffDocument(client: Client, name: string, options: DiffOptions = {}): Promise<DocumentDiff> {
+export async function diffConfig(client: Client, name: string, options: DiffOptions = {}): Promise<DocumentDiff> {
   checkClient(client);
   checkOptions(options, diffRules);
   const { from, to, ...call } = options;

@@ -1,10 +1,10 @@
 export type { Difference } from './difference.ts';
-export { type DocumentChange, deleteDocument, type SetResult, setDocuments, updatePolicy } from './documents.ts';
+export { type DocumentChange, deleteConfig, type SetResult, setConfigs, updatePolicy } from './documents.ts';
 export { type LiveInstance, listInstances } from './fleet.ts';
-export { diffDocument, listDocumentHistory } from './history.ts';
+export { diffConfig, listConfigHistory } from './history.ts';
 export { type InstanceOptions, instance } from './instance/instance.ts';
 export type { Policy, Release, Schema } from './records.ts';
 export { approveRelease, inspectRelease, type ReleaseStatus } from './releases.ts';
-export { rollbackDocument } from './rollback.ts';
-export { inspectDocument, type StoredDocument } from './stored-document.ts';
-export { updateDocument } from './update.ts';
+export { rollbackConfig } from './rollback.ts';
+export { inspectConfig, type StoredDocument } from './stored-document.ts';
+export { updateConfig } from './update.ts';

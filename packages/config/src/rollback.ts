@@ -14,12 +14,12 @@ import {
 } from '@conclave/client/internal';
 import { compareBytes } from '@conclave/protocol';
 import { replaceDocument, type SetOptions } from './documents.ts';
-import { listDocumentHistory } from './history.ts';
+import { listConfigHistory } from './history.ts';
 import { isOpen, policyKey, type ReleaseState, releaseKey } from './records.ts';
 import { undoRelease } from './releases.ts';
 import { keyOf, readStored, type StoredDocument } from './stored-document.ts';
 
-/** Options for `rollbackDocument`. `force` requires `to`. */
+/** Options for `rollbackConfig`. `force` requires `to`. */
 export interface RollbackOptions extends SetOptions {
   /** Restores the value that the document had at this revision. Default: undoes the latest change. */
   readonly to?: Revision;
@@ -30,7 +30,7 @@ export interface RollbackOptions extends SetOptions {
   readonly ifRevision?: Revision;
 }
 
-/** The result of `rollbackDocument`. `ok` is false if `ifRevision` did not match, or another writer came first. */
+/** The result of `rollbackConfig`. `ok` is false if `ifRevision` did not match, or another writer came first. */
 export type RollbackResult =
   | {
       readonly ok: true;
@@ -57,12 +57,12 @@ const rollbackRules: Rules<RollbackOptions> = {
 
 /**
  * Undoes the latest change of a document. A release is withdrawn or undone in all its documents, without approval or
- * steps. Any other value is restored as `setDocuments` would write it. This works when disks or quotas are full.
+ * steps. Any other value is restored as `setConfigs` would write it. This works when disks or quotas are full.
  * @throws `NOT_FOUND` if there is nothing to undo. Without `to`, that includes a rollback and a forced change.
  * @throws `COMPACTED` if the revision `to` is no longer available.
  * @throws `POLICY_VIOLATION` if a newer schema rejects the old value.
  */
-export async function rollbackDocument(
+export async function rollbackConfig(
   client: Client,
   name: string,
   options: RollbackOptions = {},
@@ -127,7 +127,7 @@ async function isUnderWay(
 
 /** Returns the value before the latest change, or why there is none to restore. Skips writes that changed nothing. */
 async function findPrevious(client: Client, name: string, options: CallOptions): Promise<Entry | string> {
-  const { revisions } = await listDocumentHistory(client, name, options);
+  const { revisions } = await listConfigHistory(client, name, options);
   for (const { entry, reason, revision } of revisions) {
     if (!isSame(entry, revisions[0]?.entry ?? null)) return entry ?? `did not exist at revision ${revision}`;
     const emergency = emergencyOf(reason);

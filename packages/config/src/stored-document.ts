@@ -30,11 +30,7 @@ export type ReadAt = CallOptions & { readonly revision?: Revision };
  * Reads the document `config/NAME` in the client's namespace, with its policy and its release.
  * @throws `PERMISSION_DENIED` unless the client may read all three keys.
  */
-export async function inspectDocument(
-  client: Client,
-  name: string,
-  options: CallOptions = {},
-): Promise<StoredDocument> {
+export async function inspectConfig(client: Client, name: string, options: CallOptions = {}): Promise<StoredDocument> {
   return readStored(unwrap(client).root, keyOf(client, name), options);
 }
 

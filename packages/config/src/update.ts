@@ -5,13 +5,13 @@ import { replaceDocument } from './documents.ts';
 import { findRoundedNumber, pointer } from './json-text.ts';
 import { configLimits } from './records.ts';
 
-/** Options for `updateDocument`. */
+/** Options for `updateConfig`. */
 export interface UpdateOptions<T> extends WriteOptions {
   /** The value to start from if the document does not exist. Default: the document is required. */
   readonly default?: T;
 }
 
-/** The result of `updateDocument`. */
+/** The result of `updateConfig`. */
 export interface UpdateResult {
   /** The revision of the write or the proposal. If nothing changed, the document's `modRevision`. */
   readonly revision: Revision;
@@ -34,7 +34,7 @@ export interface UpdateResult {
  * @throws `POLICY_VIOLATION` if the result breaks the stored schema, or the document has an open release.
  * @throws `OVERLOADED` after 100 conflicts with other writers.
  */
-export async function updateDocument<T extends object = Record<string, unknown>>(
+export async function updateConfig<T extends object = Record<string, unknown>>(
   client: Client,
   name: string,
   edit: (document: T) => void | Promise<void>,
@@ -50,7 +50,7 @@ export async function updateDocument<T extends object = Record<string, unknown>>
     const document = (entry === null ? JSON.parse(text) : entry.json()) as T;
     const rounded = findRoundedNumber(text);
     if (rounded !== null) {
-      const advice = 'Store it as a string, or replace the whole text with setDocuments()';
+      const advice = 'Store it as a string, or replace the whole text with setConfigs()';
       throw invalidArgument(`each number in ${key}`, 'one that JavaScript does not round', rounded, advice);
     }
     const before = stringify(key, document);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, afterEach, before, test } from 'node:test';
 import type { Client, ConfigCache } from '@conclave/client';
 import { setRole } from '@conclave/client/admin';
-import { instance, listInstances, setDocuments, updatePolicy } from '@conclave/config';
+import { instance, listInstances, setConfigs, updatePolicy } from '@conclave/config';
 import { ConfigCluster } from '@conclave/config-server/testing/cluster.ts';
 import { type Client as FlagClient, OpenFeature, ProviderEvents } from '@openfeature/server-sdk';
 import { OpenFeature as WebOpenFeature, ProviderEvents as WebProviderEvents } from '@openfeature/web-sdk';
@@ -270,7 +270,7 @@ test('a release reaches only the canary, whose health check sends it back', asyn
   const other = start(await cluster.connect(), 'released', { rollout: instance({ id: 'other' }) });
   await cluster.until(async () => (await listInstances(admin, 'released')).length === 2);
   const release = async (sale: object): Promise<string> => {
-    await setDocuments(admin, [{ name: 'released', text: text(sale) }]);
+    await setConfigs(admin, [{ name: 'released', text: text(sale) }]);
     return (await cluster.ended(admin, 'released')).release.state;
   };
 

@@ -3,7 +3,7 @@ import { on } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client, WatchBatch } from '@conclave/client';
-import { type InstanceOptions, type Release, setDocuments, updatePolicy } from '@conclave/config';
+import { type InstanceOptions, type Release, setConfigs, updatePolicy } from '@conclave/config';
 import { isOpen } from '@conclave/config/internal';
 import { DevCluster } from '../harness/dev-cluster.ts';
 import { formatNumber, formatTable, formatVerdict } from '../harness/format.ts';
@@ -219,7 +219,7 @@ async function release(
   name: string,
   value: string,
 ): Promise<{ state: Release['state']; endedMs: number }> {
-  const result = await setDocuments(client, [{ name, text: JSON.stringify(value) }]);
+  const result = await setConfigs(client, [{ name, text: JSON.stringify(value) }]);
   if (!result.ok) throw new Error(`cannot propose ${value}`);
   const options = { from: result.revision, signal: AbortSignal.timeout(timeoutMs) };
   for await (const batch of client.watch(`conclave/release/config/${name}`, options)) {

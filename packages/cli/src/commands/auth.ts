@@ -1,5 +1,5 @@
 import { type Command } from '../command-line/command.ts';
-import { enforce, observe, off, showIdentity, showStatus } from './auth/mode.ts';
+import { disable, enforce, observe, showIdentity, showStatus } from './auth/mode.ts';
 import { recover } from './auth/recovery.ts';
 
 export const auth: Command = {
@@ -8,5 +8,5 @@ export const auth: Command = {
     'The commands role, principal, token and issuer change the rules. All except `auth whoami` require the admin role.',
     'See docs/operations/security.md.',
   ],
-  subcommands: { whoami: showIdentity, status: showStatus, observe, enforce, off, recover },
+  subcommands: { whoami: showIdentity, status: showStatus, observe, enforce, disable, recover },
 };

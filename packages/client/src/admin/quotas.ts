@@ -107,7 +107,7 @@ export async function setQuota(client: Client, quota: Quota, options: WriteOptio
   await change(client, 'setQuota', quota, undefined, options);
 }
 
-/** Resets all limits of a prefix, a principal or the cluster. Requires `admin`. */
+/** Deletes the quota of a prefix, a principal or the cluster, which resets all its limits. Requires `admin`. */
 export async function deleteQuota(
   client: Client,
   quota: Pick<PrefixQuota, 'prefix'> | Pick<PrincipalQuota, 'principal'> | Pick<ClusterQuota, 'cluster'>,

@@ -6,12 +6,12 @@ import { after, test } from 'node:test';
 import type { ConclaveError } from '@conclave/client';
 import { perform } from '@conclave/client/internal';
 import {
-  inspectDocument,
+  inspectConfig,
   instance,
   listInstances,
   type Policy,
-  setDocuments,
-  updateDocument,
+  setConfigs,
+  updateConfig,
   updatePolicy,
 } from '@conclave/config';
 import { Child } from '@conclave/harness/processes/child';
@@ -72,7 +72,7 @@ async function manage(name: string, policy: Policy): Promise<number> {
 }
 
 async function valueOf(name: string): Promise<string | null> {
-  return (await inspectDocument(shop, name)).text;
+  return (await inspectConfig(shop, name)).text;
 }
 
 test('a value that violates the schema is refused through the SDK, a transaction, the CLI and HTTP', async () => {
@@ -81,7 +81,7 @@ test('a value that violates the schema is refused through the SDK, a transaction
   const details = { key, rule: 'schema', path: '/n' };
   for (const write of [
     async () => shop.put('config/strict', bad),
-    async () => updateDocument(shop, 'strict', (document) => void (document['n'] = 'secret')),
+    async () => updateConfig(shop, 'strict', (document) => void (document['n'] = 'secret')),
     async () =>
       shop.txn({
         then: [
@@ -156,7 +156,7 @@ test('an approval is tied to the proposal that was read, and needs a second prin
 
 test('on a terminal, approve shows every document of the release and asks', { skip: requires('script') }, async () => {
   for (const name of ['blue', 'green']) await manage(name, { approval: 'reviewer' });
-  await setDocuments(shop, [
+  await setConfigs(shop, [
     { name: 'blue', text: '{"n":2}' },
     { name: 'green', text: '{"n":3}' },
   ]);
@@ -172,11 +172,11 @@ test('rollback --to proposes, and --force needs an owner and ends the open relea
   assert.match((await run('delete urgent', 1)).stderr, /has an open release/);
   assert.equal(await valueOf('urgent'), '{"n":2}');
   await run(`rollback urgent --to ${old} --force`);
-  const { release, text } = await inspectDocument(shop, 'urgent');
+  const { release, text } = await inspectConfig(shop, 'urgent');
   assert.deepEqual([text, release?.state], ['{"n":1}', 'rolled-back']);
   assert.match((await run('list')).stdout, /^urgent +\d+ +approval +rolled-back$/m);
   await run('delete urgent');
-  assert.deepEqual((await inspectDocument(shop, 'urgent')).revisions, { text: 0, policy: 0, release: 0 });
+  assert.deepEqual((await inspectConfig(shop, 'urgent')).revisions, { text: 0, policy: 0, release: 0 });
 });
 
 test('a principal without grants under conclave/ can use documents that require no release', async () => {
@@ -216,7 +216,7 @@ test('status escapes what instances report, and lists those that reject the stab
     waitTimeoutMs,
     () => 'no rejection',
   );
-  await setDocuments(shop, [{ name: 'hostile', text: '{"n":2}' }]);
+  await setConfigs(shop, [{ name: 'hostile', text: '{"n":2}' }]);
   const { stderr, stdout } = await run('status hostile --wait', 1);
   assert.match(stdout, /^ {2}failed {2}id\\u001b.*owned.*\n {2}rejects the stable value {2}id\\u001b.*owned/m);
   for (const text of [stdout, stderr, (await run('status hostile --json')).stdout])

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 import { perform } from '@conclave/client/internal';
-import { inspectDocument, instance, type Policy, rollbackDocument, setDocuments, updatePolicy } from '@conclave/config';
+import { inspectConfig, instance, type Policy, rollbackConfig, setConfigs, updatePolicy } from '@conclave/config';
 import { type CommandResult, conclave, readOutput, runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
@@ -165,7 +165,7 @@ test('apply proposes once, follows its release on a second run, and respects ano
   await apply('team');
   values('2');
   await apply('team');
-  assert.deepEqual((await inspectDocument(team, 'a')).release?.documents, ['team/config/a', 'team/config/b']);
+  assert.deepEqual((await inspectConfig(team, 'a')).release?.documents, ['team/config/a', 'team/config/b']);
   values('3');
   assert.match((await apply('team', 1)).stderr, /^a: another release is open/);
   values('2');
@@ -174,7 +174,7 @@ test('apply proposes once, follows its release on a second run, and respects ano
     env: environment,
   });
   await waiting.line(/waiting for an instance/, waitTimeoutMs);
-  await rollbackDocument(team, 'b');
+  await rollbackConfig(team, 'b');
   assert.equal((await waiting.waitForExit(waitTimeoutMs)).code, 1);
   assert.match(readOutput(waiting, 'stdout'), /^already proposed: a\n[^]*no changes/);
   assert.match((await apply('team', 1)).stderr, /had this same value, and was rolled back/);
@@ -185,7 +185,7 @@ test('apply proposes once, follows its release on a second run, and respects ano
   // Reverting one document and its policy withdraws the release, and proposes the other document again.
   writeFiles('team', { 'documents/a.json': '1', 'policies/a.json': { rollout, schema: true } });
   assert.match((await apply('team')).stdout, /^roll back the open release of a$/m);
-  const [a, b] = [await inspectDocument(team, 'a'), await inspectDocument(team, 'b')];
+  const [a, b] = [await inspectConfig(team, 'a'), await inspectConfig(team, 'b')];
   assert.deepEqual(
     [a.release?.state, a.policy?.schema, b.release?.documents],
     ['rolled-back', true, ['team/config/b']],
@@ -202,7 +202,7 @@ test('neither apply nor a second rollback undoes an emergency change (argo-cd#95
   await run('rollback plain --namespace urgent/ --reason slow');
   assert.match((await run('rollback plain --namespace urgent/', 1)).stderr, /already rolled back/);
   assert.equal((await app.get('config/plain'))?.text(), '1');
-  await setDocuments(app, [{ name: 'managed', text: '{"a":0}' }], { force: true, reason: 'incident' });
+  await setConfigs(app, [{ name: 'managed', text: '{"a":0}' }], { force: true, reason: 'incident' });
   writeFiles('urgent', { 'documents/managed.json': '{"a":1,"b":1}' });
   const { stderr } = await apply('urgent', 1);
   assert.match(
@@ -218,14 +218,14 @@ test('a commit message does not make a change a rollback, and a rollback to the 
   const app = client.namespace('worded/');
   const { revision } = await app.put('config/a', '1');
   await updatePolicy(app, 'a', () => ({ rollout }));
-  const state = async (): Promise<unknown> => (await inspectDocument(app, 'a')).release?.state;
+  const state = async (): Promise<unknown> => (await inspectConfig(app, 'a')).release?.state;
   writeFiles('worded', { 'documents/a.json': '2' });
   await apply('worded', 0, ' --reason rollback:plan');
   writeFiles('worded', { 'documents/a.json': '1' });
   await apply('worded');
   assert.equal(await state(), 'rolled-back');
 
-  await setDocuments(app, [{ name: 'a', text: '3' }]);
+  await setConfigs(app, [{ name: 'a', text: '3' }]);
   await run(`rollback a --to ${revision} --namespace worded/`);
   assert.equal(await state(), 'rolled-back');
 });
@@ -234,7 +234,7 @@ test('status --wait outlasts a lost quorum, and reports its own release although
   const app = client.namespace('wait/');
   await app.put('config/d', '1');
   await updatePolicy(app, 'd', () => ({ rollout }));
-  await setDocuments(app, [{ name: 'd', text: '2' }]);
+  await setConfigs(app, [{ name: 'd', text: '2' }]);
   const words = ['config', 'status', 'd', '--wait', '--json', '--namespace', 'wait/'];
   await using waiting = conclave(words, { env: cluster.environment });
   await waiting.line(/waiting for an instance/, waitTimeoutMs);
@@ -244,9 +244,9 @@ test('status --wait outlasts a lost quorum, and reports its own release although
   await cluster.leader();
   {
     using _paused = waiting.pause();
-    await rollbackDocument(app, 'd', { reason: 'too slow' });
+    await rollbackConfig(app, 'd', { reason: 'too slow' });
     await using _config = await app.config('d', z.number(), { rollout: instance({ id: 'one' }) });
-    await setDocuments(app, [{ name: 'd', text: '3' }]);
+    await setConfigs(app, [{ name: 'd', text: '3' }]);
     await run('status d --wait --namespace wait/', 0, cluster.environment);
   }
   assert.equal((await waiting.waitForExit(waitTimeoutMs)).code, 1, waiting.output());

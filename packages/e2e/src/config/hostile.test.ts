@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 import { type Client, connect } from '@conclave/client';
 import { createToken } from '@conclave/client/admin';
-import { rollbackDocument, type Schema, setDocuments, updatePolicy } from '@conclave/config';
+import { rollbackConfig, type Schema, setConfigs, updatePolicy } from '@conclave/config';
 import { isRunning } from '@conclave/harness/processes/family';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { requires } from '@conclave/harness/processes/requires';
@@ -57,7 +57,7 @@ function validatorPid(): number {
 test('hostile schemas hold up neither other keys nor a rollback, and clients take turns', options, async () => {
   const rollout = { steps: ['100%'], bakeMs: 0, maxFailedPercent: 0 };
   await updatePolicy(client, 'open', () => ({ rollout }), { initialText: '1' });
-  await setDocuments(client, [{ name: 'open', text: '2' }]);
+  await setConfigs(client, [{ name: 'open', text: '2' }]);
   const names = Array.from({ length: 8 }, (_, i) => `small-${i}`);
   for (const name of names) await updatePolicy(client, name, () => ({ schema: { type: 'number' } }));
   const pid = validatorPid();
@@ -72,7 +72,7 @@ test('hostile schemas hold up neither other keys nor a rollback, and clients tak
   await Promise.all(attackers.map(async (attacker) => attacker.put('plain', '')));
 
   await client.put('plain', '');
-  await rollbackDocument(client, 'open');
+  await rollbackConfig(client, 'open');
   assert.deepEqual(errors, []);
   await client.txn({ then: names.map((name) => ({ put: `config/${name}`, value: '1' })) }, patient);
   assert.ok(errors.length >= 1 && errors.length <= 2, `the write has waited for ${errors.length} of 8 validations`);

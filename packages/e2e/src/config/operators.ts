@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Client } from '@conclave/client';
 import { createToken, setRole } from '@conclave/client/admin';
-import { inspectDocument, type Release, type StoredDocument } from '@conclave/config';
+import { inspectConfig, type Release, type StoredDocument } from '@conclave/config';
 import { isOpen } from '@conclave/config/internal';
 import type { Child } from '@conclave/harness/processes/child';
 import { type CommandResult, conclave, runConclave } from '@conclave/harness/processes/conclave-program';
@@ -94,7 +94,7 @@ export class Operators {
   /** Runs a command that changes the release, and returns the revision of that change. */
   async #write(step: string, person: Person, ...args: readonly string[]): Promise<number> {
     const { client, cluster } = this.#site;
-    const before = (await inspectDocument(client, 'service')).revisions.release;
+    const before = (await inspectConfig(client, 'service')).revisions.release;
     const changed = async (): Promise<number> =>
       (await this.#until(({ revisions }) => revisions.release > before)).revisions.release;
     if (!this.#kills) {
@@ -130,7 +130,7 @@ export class Operators {
   async #until(condition: (stored: StoredDocument) => boolean): Promise<StoredDocument> {
     let stored: StoredDocument;
     const read = async (): Promise<StoredDocument | null> => {
-      stored = await inspectDocument(this.#site.client, 'service', { timeoutMs: waitTimeoutMs });
+      stored = await inspectConfig(this.#site.client, 'service', { timeoutMs: waitTimeoutMs });
       return condition(stored) ? stored : null;
     };
     return waitFor(read, waitTimeoutMs, () => JSON.stringify(stored.release));

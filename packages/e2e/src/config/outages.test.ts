@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import {
-  inspectDocument,
+  inspectConfig,
   inspectRelease,
   type Policy,
   type Release,
-  rollbackDocument,
+  rollbackConfig,
   updatePolicy,
 } from '@conclave/config';
 import { isOpen } from '@conclave/config/internal';
@@ -56,7 +56,7 @@ function scenario(title: string, body: (run: Run) => Promise<void>, usual = { ki
 }
 
 async function manage({ bakeMs = 100, ...policy }: Policy & { readonly bakeMs?: number } = {}): Promise<void> {
-  if (isOpen((await inspectDocument(client, 'service')).release)) await rollbackDocument(client, 'service');
+  if (isOpen((await inspectConfig(client, 'service')).release)) await rollbackConfig(client, 'service');
   const rollout = { steps, bakeMs, maxFailedPercent: 5 };
   await updatePolicy(client, 'service', () => ({ approval: 'reviewer', rollout, ...policy }));
 }
@@ -117,7 +117,7 @@ scenario(
     await fleet.restart(fleet.canary, shortTtlMs);
     const crashLater = async (): Promise<void> => {
       const hasPassed = async (): Promise<boolean> => {
-        const { release } = await inspectDocument(client, 'service');
+        const { release } = await inspectConfig(client, 'service');
         return release?.state === 'rolling' && release.step?.index === 1;
       };
       await waitFor(hasPassed, 2 * waitTimeoutMs, () => 'the canary has not passed');

@@ -8,8 +8,8 @@ import {
   inspectRelease,
   listInstances,
   type Release,
-  rollbackDocument,
-  setDocuments,
+  rollbackConfig,
+  setConfigs,
   updatePolicy,
 } from '@conclave/config';
 import { Child } from '@conclave/harness/processes/child';
@@ -83,7 +83,7 @@ class Host {
 }
 
 async function set(name: string, value: unknown): Promise<void> {
-  await setDocuments(client, [{ name, text: JSON.stringify(value) }]);
+  await setConfigs(client, [{ name, text: JSON.stringify(value) }]);
 }
 
 async function manage(name: string, value: unknown, bakeMs: number, steps = ['100%']): Promise<void> {
@@ -273,7 +273,7 @@ test('a withdrawal reaches a program that waits for a newer modification time', 
   await set('polled', 'b');
   await host.until('app.conf', 'b');
   const { mtimeMs } = fs.statSync(host.path());
-  await rollbackDocument(client, 'polled');
+  await rollbackConfig(client, 'polled');
   await host.until('app.conf', 'stable');
   assert.ok(fs.statSync(host.path()).mtimeMs > mtimeMs);
 });
@@ -286,7 +286,7 @@ test('a candidate and its withdrawal reach every hard link', async () => {
   await using _render = host.start();
   await set('linked', 'b');
   await host.until('chroot.conf', 'b');
-  await rollbackDocument(client, 'linked');
+  await rollbackConfig(client, 'linked');
   await host.until('chroot.conf', 'stable');
 });
 
@@ -389,15 +389,15 @@ test('on a full disk, a rollback still works and only a larger value waits for s
   await set('full', 'b');
   await render.line(/now has a candidate/, waitTimeoutMs);
   disk.fill();
-  await rollbackDocument(client, 'full');
+  await rollbackConfig(client, 'full');
   await host.until('app.conf', 'a');
 
   disk.fill();
-  await setDocuments(client, [{ name: 'full', text: '"small"' }], { force: true });
+  await setConfigs(client, [{ name: 'full', text: '"small"' }], { force: true });
   await host.until('app.conf', 'small');
 
   const large = 'c'.repeat(100_000);
-  await setDocuments(client, [{ name: 'full', text: JSON.stringify(large) }], { force: true });
+  await setConfigs(client, [{ name: 'full', text: JSON.stringify(large) }], { force: true });
   await render.line(/ENOSPC/, waitTimeoutMs);
   assert.equal(host.read(), 'small');
   disk.free();
@@ -415,7 +415,7 @@ test('the grants of an instance are enough, and losing them withdraws the candid
   const { CONCLAVE_CA: ca, CONCLAVE_ENDPOINTS: endpoints } = secure.environment;
   await using render = host.start('--reload', logReload, '--endpoints', endpoints, '--ca', ca, '--token-file', 'token');
   await host.until('loaded', 'a');
-  await setDocuments(secure.admin, [{ name: 'guarded', text: '"b"' }]);
+  await setConfigs(secure.admin, [{ name: 'guarded', text: '"b"' }]);
   await host.until('loaded', 'ab');
   await deletePrincipal(secure.admin, 'web');
   assert.equal((await render.waitForExit(waitTimeoutMs)).code, 7, render.output());

@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { StandardSchema } from '@conclave/client';
-import { inspectRelease, instance, rollbackDocument, setDocuments, updatePolicy } from '@conclave/config';
+import { inspectRelease, instance, rollbackConfig, setConfigs, updatePolicy } from '@conclave/config';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
@@ -29,7 +29,7 @@ test('a restore rolls back the release that was rolling, and keeps policies and 
       waitTimeoutMs,
       () => `the instance has ${String(config.value)}`,
     );
-  await setDocuments(client, [{ name: 'limits', text: '2' }]);
+  await setConfigs(client, [{ name: 'limits', text: '2' }]);
   await shows(2);
 
   const [file, data] = [join(cluster.directory.path, 'backup'), cluster.directoryOf(1)];
@@ -46,9 +46,9 @@ test('a restore rolls back the release that was rolling, and keeps policies and 
   await using operator = await cluster.connect();
   const outcome = async (): Promise<string | undefined> => (await inspectRelease(operator, 'limits'))?.release.outcome;
   assert.match(await waitFor(outcome, waitTimeoutMs, () => 'the release is open'), /lost its connection/);
-  await assert.rejects(setDocuments(operator, [{ name: 'limits', text: '"many"' }]), { code: 'POLICY_VIOLATION' });
-  await setDocuments(operator, [{ name: 'limits', text: '3' }]);
+  await assert.rejects(setConfigs(operator, [{ name: 'limits', text: '"many"' }]), { code: 'POLICY_VIOLATION' });
+  await setConfigs(operator, [{ name: 'limits', text: '3' }]);
   await shows(3);
-  await rollbackDocument(operator, 'limits');
+  await rollbackConfig(operator, 'limits');
   await shows(1);
 });

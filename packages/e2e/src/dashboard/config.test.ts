@@ -3,14 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Client } from '@conclave/client';
-import {
-  inspectDocument,
-  instance,
-  listInstances,
-  rollbackDocument,
-  setDocuments,
-  updatePolicy,
-} from '@conclave/config';
+import { inspectConfig, instance, listInstances, rollbackConfig, setConfigs, updatePolicy } from '@conclave/config';
 import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
 import { requires } from '@conclave/harness/processes/requires';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
@@ -107,7 +100,7 @@ async function expectState(page: Page, state: string): Promise<void> {
 }
 
 async function textOf(name: string): Promise<string | null> {
-  return (await inspectDocument(shop, name)).text;
+  return (await inspectConfig(shop, name)).text;
 }
 
 function schemaOf<Validate>(validate: Validate): { '~standard': { version: 1; vendor: string; validate: Validate } } {
@@ -176,8 +169,8 @@ test('an approval or a rollback applies only to the release that was shown', opt
   await reviewer.setViewportSize(phone);
   await rows(reviewer).filter({ hasText: 'Proposed' }).click();
   await button(reviewer, 'Approve').click();
-  await rollbackDocument(shop, 'limits');
-  await setDocuments(shop, [{ name: 'limits', text: stored(666) }]);
+  await rollbackConfig(shop, 'limits');
+  await setConfigs(shop, [{ name: 'limits', text: stored(666) }]);
   await expectText(reviewer, '"perSecond": 666');
   const dialog = reviewer.getByRole('dialog');
   await expectText(dialog, '"perSecond": 50');
@@ -185,9 +178,9 @@ test('an approval or a rollback applies only to the release that was shown', opt
   await expectText(dialog, 'nothing was approved');
   await confirm(reviewer, 'Cancel');
   await button(reviewer, 'Roll back').click();
-  await rollbackDocument(shop, 'limits');
+  await rollbackConfig(shop, 'limits');
   // The padding makes the value too large for a line diff.
-  await setDocuments(shop, [{ name: 'limits', text: stored(777) + ' '.repeat(300_000) }]);
+  await setConfigs(shop, [{ name: 'limits', text: stored(777) + ' '.repeat(300_000) }]);
   await expectText(reviewer, '/perSecond: 777');
   await expectText(dialog, '"perSecond": 666');
   await button(dialog, 'Roll back').click();
@@ -317,7 +310,7 @@ test('a phone switches a flag, directly, by a release and by force', options, as
   await alice.getByLabel('Emergency').check();
   await checkAppearance(alice, 'config-force');
   await confirm(alice, 'Force now');
-  const { release, text } = await inspectDocument(shop, 'flags');
+  const { release, text } = await inspectConfig(shop, 'flags');
   assert.deepEqual([release?.state, text], ['rolled-back', switched.replace('{"if": [true, "on"]}', '{}')]);
   assert.deepEqual(problems.flat(), []);
 });

@@ -37,7 +37,8 @@ interface PackageManager {
 const npx = (name: string, program: string): string[] => ['npx', '--yes', '--prefer-offline', '-p', name, program];
 const pnpm = npx('pnpm@10.34.8', 'pnpm');
 const yarn = npx('@yarnpkg/cli-dist@4.19.0', 'yarn');
-const yarnClassic = npx('yarn@1.22.22', 'yarn');
+// Yarn 1 caches a tarball by its version, so a shared cache would install the packages of an earlier run.
+const yarnClassic = [...npx('yarn@1.22.22', 'yarn'), '--cache-folder', join(directory.path, 'yarn-cache')];
 const { bun } = installRuntimes(join(directory.path, 'runtimes'));
 
 const managers: Readonly<Record<string, PackageManager>> = {
@@ -79,10 +80,10 @@ const useSdk = `
 
 /** The internals of the SDK refuse a client that another copy of the SDK has created. */
 const useBindings = `
-  import { inspectDocument } from '@conclave/config';
+  import { inspectConfig } from '@conclave/config';
   import { createTestCluster } from '@conclave/testing';
   const cluster = await createTestCluster({ members: 1 });
-  await inspectDocument(await cluster.connect(), 'limits');
+  await inspectConfig(await cluster.connect(), 'limits');
   await cluster.close();`;
 
 for (const [name, { add, exec, node = [process.execPath] }] of Object.entries(managers)) {

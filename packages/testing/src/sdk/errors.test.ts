@@ -5,7 +5,7 @@ import type { Client, StandardSchema } from '@conclave/client';
 import { compact, listLeases, listMembers, saveSnapshot } from '@conclave/client/admin';
 import { listKeyHistory } from '@conclave/client/history';
 import { once } from '@conclave/client/jobs';
-import { diffDocument, rollbackDocument } from '@conclave/config';
+import { diffConfig, rollbackConfig } from '@conclave/config';
 import { createTestCluster, type TestCluster } from '../index.ts';
 
 const anything: StandardSchema = { '~standard': { version: 1, vendor: 'test', validate: (value) => ({ value }) } };
@@ -32,8 +32,8 @@ test('every read of a compacted revision reports the oldest readable revision', 
     list: async () => client.list({ all: true }, { revision: 1 }),
     pages: async () => drain(client.list({ all: true }, { revision: 1 })),
     watch: async () => drain(client.watch({ all: true }, { from: 1 })),
-    diff: async () => diffDocument(client, 'd', { from: 1 }),
-    rollback: async () => rollbackDocument(client, 'd', { to: 1 }),
+    diff: async () => diffConfig(client, 'd', { from: 1 }),
+    rollback: async () => rollbackConfig(client, 'd', { to: 1 }),
   };
   for (const [name, read] of Object.entries(reads)) {
     await assert.rejects(read, { name: 'ConclaveError', code: 'COMPACTED', details: { oldest, revision: 1 } }, name);

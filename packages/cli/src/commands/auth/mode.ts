@@ -50,7 +50,7 @@ export const showStatus: Command = command({
 });
 
 export const observe: Command = relax('observe', 'Allow requests that the rules would refuse, but log and count them.');
-export const off: Command = relax('off', 'Stop applying the rules.');
+export const disable: Command = relax('off', 'Stop applying the access rules.');
 
 function relax(mode: 'observe' | 'off', summary: string): Command {
   return command({

@@ -1,11 +1,5 @@
 import { emergencyOf, unwrap } from '@conclave/client/internal';
-import {
-  type DocumentChange,
-  inspectRelease,
-  type ReleaseStatus,
-  rollbackDocument,
-  setDocuments,
-} from '@conclave/config';
+import { type DocumentChange, inspectRelease, type ReleaseStatus, rollbackConfig, setConfigs } from '@conclave/config';
 import { isAt, policyKey, recordsUnchanged, toReason } from '@conclave/config/internal';
 import { type Connection, reason, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
@@ -81,7 +75,7 @@ async function carryOut({ call, client }: Connection, changes: readonly Change[]
   const withdrawn = new Map<string, number>();
   for (const { name, stored, value } of changes) {
     if (value?.action !== 'withdraw' || withdrawn.has(stored.key)) continue;
-    const result = await rollbackDocument(client, name, { ...call, ifRevision: stored.revisions.release });
+    const result = await rollbackConfig(client, name, { ...call, ifRevision: stored.revisions.release });
     if (!result.ok) throw outdated(name);
     for (const key of result.documents) withdrawn.set(key, result.revision);
   }
@@ -98,7 +92,7 @@ async function carryOut({ call, client }: Connection, changes: readonly Change[]
     if (!(await unwrap(client).root.txn(request, call)).ok) throw outdated(name);
   }
   if (last.length === 0) return proposals;
-  const result = await setDocuments(client, last, call);
+  const result = await setConfigs(client, last, call);
   if (!result.ok) throw outdated('a document');
   return [...proposals, ...result.proposed.map((name) => ({ name, revision: result.revision }))];
 }

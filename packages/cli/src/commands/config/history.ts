@@ -1,5 +1,5 @@
 import type { KeyRevision } from '@conclave/client/history';
-import { diffDocument, listDocumentHistory } from '@conclave/config';
+import { diffConfig, listConfigHistory } from '@conclave/config';
 import { type Command, command } from '../../command-line/command.ts';
 import { given, integer, withDefault } from '../../command-line/flag.ts';
 import { exitCode } from '../../exit.ts';
@@ -24,7 +24,7 @@ export const history: Command = command({
   async run(flags, name) {
     const { before, limit } = flags;
     const { compacted, next, revisions } = await withDocument(flags, name, async ({ call, client }) =>
-      listDocumentHistory(client, name, { ...call, ...given({ before, limit }) }),
+      listConfigHistory(client, name, { ...call, ...given({ before, limit }) }),
     );
     if (flags.json) printJson({ name, revisions: revisions.map(jsonRevision), next, compacted });
     else {
@@ -46,7 +46,7 @@ export const diff: Command = command({
   flags: { from: integer('N', 'base revision', 1), to: integer('N', 'target revision', 1), ...documentFlags },
   async run(flags, name) {
     const result = await withDocument(flags, name, async ({ call, client }) =>
-      diffDocument(client, name, { ...call, ...given({ from: flags.from, to: flags.to }) }),
+      diffConfig(client, name, { ...call, ...given({ from: flags.from, to: flags.to }) }),
     );
     if (flags.json) return printJson({ name, ...result, differences: result.differences.map(jsonDifference) });
     printError(`config ${name}: from ${result.from ?? '(none)'} to ${result.to ?? '(none)'}`);

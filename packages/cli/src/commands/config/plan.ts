@@ -2,7 +2,7 @@
 // because the validator takes long to load.
 import { readFile } from 'node:fs/promises';
 import { limits } from '@conclave/client/internal';
-import { type Difference, inspectDocument, type Policy, type StoredDocument } from '@conclave/config';
+import { type Difference, inspectConfig, type Policy, type StoredDocument } from '@conclave/config';
 import { differences, isOpen, requiresRelease } from '@conclave/config/internal';
 import { parsePolicy } from '@conclave/config-server';
 import { validate } from '@conclave/config-server/validate';
@@ -56,7 +56,7 @@ export async function makePlan(connection: Connection, directory: string, reappl
   const problems = new Map<string, string>();
   const all = new Set([...names.documents, ...names.policies]);
   for (const name of all) {
-    const stored = await inspectDocument(client, name, call);
+    const stored = await inspectConfig(client, name, call);
     const read = async (folder: Folder): Promise<ReturnType<typeof parseJson> | null> => {
       const path = fileOf(directory, folder, name);
       return names[folder].has(name) ? parseJson(path, await readFile(path)) : null;

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
-import { inspectDocument, type Policy, type Schema, updatePolicy } from '@conclave/config';
+import { inspectConfig, type Policy, type Schema, updatePolicy } from '@conclave/config';
 import { configLimits, type PolicyResult, rolloutDefaults } from '@conclave/config/internal';
 import { formatDuration } from '@conclave/server/units';
 import { reason } from '../../client.ts';
@@ -91,7 +91,7 @@ async function printSchema(flags: DocumentFlags, name: string): Promise<void> {
 }
 
 async function readPolicy(flags: DocumentFlags, name: string): Promise<Policy | null> {
-  return withDocument(flags, name, async ({ call, client }) => (await inspectDocument(client, name, call)).policy);
+  return withDocument(flags, name, async ({ call, client }) => (await inspectConfig(client, name, call)).policy);
 }
 
 /** Removes the policy together with its last setting. */

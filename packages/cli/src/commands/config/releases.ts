@@ -1,4 +1,4 @@
-import { approveRelease, inspectDocument, inspectRelease, listInstances } from '@conclave/config';
+import { approveRelease, inspectConfig, inspectRelease, listInstances } from '@conclave/config';
 import { type Connection, reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { integer, toggle } from '../../command-line/flag.ts';
@@ -27,7 +27,7 @@ export const status: Command = command({
   async run(flags, name) {
     return withDocument(flags, name, async (connection) => {
       const { call, client } = connection;
-      const stored = await inspectDocument(client, name, call);
+      const stored = await inspectConfig(client, name, call);
       if (stored.text === null && stored.policy === null) throw notFound(flags, name);
       const { revision = stored.revision } = flags;
       const shown =

@@ -1,7 +1,7 @@
 // A directory lags behind what people do in an emergency. Applying it must not bring the bad value back.
 import { listKeyHistory } from '@conclave/client/history';
 import { emergencyOf, unwrap } from '@conclave/client/internal';
-import { type Difference, listDocumentHistory, type StoredDocument } from '@conclave/config';
+import { type Difference, listConfigHistory, type StoredDocument } from '@conclave/config';
 import { differences, isOpen, policyKey, readReleased } from '@conclave/config/internal';
 import type { Connection } from '../../client.ts';
 
@@ -41,7 +41,7 @@ async function findInHistory(
   stored: StoredDocument,
   text: string,
 ): Promise<string | null> {
-  const { revisions } = await listDocumentHistory(client, name, call);
+  const { revisions } = await listConfigHistory(client, name, call);
   for (const [index, { entry, reason, revision, time }] of revisions.entries()) {
     const [after, before] = [entry?.text() ?? null, revisions[index + 1]?.entry?.text() ?? null];
     if (time === null && revision === stored.revisions.policy) {

@@ -1,5 +1,5 @@
 import { ConclaveError } from '@conclave/client';
-import { rollbackDocument } from '@conclave/config';
+import { rollbackConfig } from '@conclave/config';
 import { reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { given, integer } from '../../command-line/flag.ts';
@@ -26,7 +26,7 @@ export const rollback: Command = command({
     if (flags.force && to === undefined) throw new UsageError('--force requires --to N');
     await withDocument(flags, name, async (connection) => {
       const options = { ...connection.call, ...given({ to }), force: flags.force };
-      const result = await rollbackDocument(connection.client, name, options).catch((error: unknown) => {
+      const result = await rollbackConfig(connection.client, name, options).catch((error: unknown) => {
         if (to !== undefined || !ConclaveError.is(error, 'NOT_FOUND')) throw error;
         const advice = `Pass --to with a revision of \`${formatCommand(flags, 'history', name)}\``;
         throw new NegativeResult(`${error.message}. ${advice}, or set a value with --force`);

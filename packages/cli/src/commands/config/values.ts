@@ -1,6 +1,6 @@
 import { buffer } from 'node:stream/consumers';
 import { documentKey } from '@conclave/client/internal';
-import { type DocumentChange, deleteDocument, diffDocument, inspectRelease, setDocuments } from '@conclave/config';
+import { type DocumentChange, deleteConfig, diffConfig, inspectRelease, setConfigs } from '@conclave/config';
 import { differences } from '@conclave/config/internal';
 import { type Connection, reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
@@ -61,7 +61,7 @@ export const remove: Command = command({
   flags: { reason, ...documentFlags },
   async run(flags, name) {
     const { deleted, revision } = await withDocument(flags, name, async ({ call, client }) =>
-      deleteDocument(client, name, call),
+      deleteConfig(client, name, call),
     );
     if (!deleted) throw notFound(flags, name);
     report(flags, { name, revision }, `deleted ${name} at revision ${revision}`);
@@ -80,7 +80,7 @@ export async function write(
   { call, client }: Connection,
   change: DocumentChange,
 ): Promise<Written> {
-  const result = await setDocuments(client, [change], { ...call, force: flags.force });
+  const result = await setConfigs(client, [change], { ...call, force: flags.force });
   if (result.ok) return { revision: result.revision, proposed: result.proposed.length > 0 };
   const cause = change.ifRevision === 0 ? 'it exists already' : `it is not at revision ${change.ifRevision}`;
   throw new NegativeResult(`${change.name} was not written: ${cause}`);
@@ -102,7 +102,7 @@ export async function reportWrite(
       for (const { base, candidate } of status.documents) printDifferences(differences(base, candidate));
       return printNextSteps(flags, name, status);
     }
-    const diff = await diffDocument(client, name, { ...call, to: revision });
+    const diff = await diffConfig(client, name, { ...call, to: revision });
     printDifferences(diff.differences);
     if (diff.from !== null && diff.differences.length > 0)
       printLine(`to undo: ${formatCommand(flags, 'rollback', name, '--to', diff.from)}`);

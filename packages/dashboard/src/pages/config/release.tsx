@@ -1,6 +1,6 @@
 import type { Entry, WriteOptions } from '@conclave/client';
 import { emergencyOf } from '@conclave/client/internal';
-import { approveRelease, inspectRelease, type ReleaseStatus, rollbackDocument } from '@conclave/config';
+import { approveRelease, inspectRelease, type ReleaseStatus, rollbackConfig } from '@conclave/config';
 import { isOpen, type ReleasedDocument, type ReleaseState } from '@conclave/config/internal';
 import type { JSX } from 'preact';
 import { useMemo, useRef, useState } from 'preact/hooks';
@@ -157,7 +157,7 @@ function Actions({ document: { key, name, namespace }, entry, status }: ActionsP
   const undo = async (options: WriteOptions): Promise<void> => {
     if (valuesOf(undoing ?? []) !== valuesOf(documents))
       throw new Error('Another release has replaced this one, so nothing was rolled back. Cancel, and review it.');
-    const { ok } = await rollbackDocument(clientIn(namespace), name, { ...options, ifRevision: revision });
+    const { ok } = await rollbackConfig(clientIn(namespace), name, { ...options, ifRevision: revision });
     if (!ok) throw new Error('The release has just changed, so nothing was rolled back. Check it, and try again.');
     notify(`Rolled back the release of ${key}.`);
   };

@@ -1,13 +1,6 @@
 import type { Client, ConclaveErrorCode, TxnStep, WriteOptions } from '@conclave/client';
 import { perform } from '@conclave/client/internal';
-import {
-  approveRelease,
-  deleteDocument,
-  inspectRelease,
-  type Policy,
-  setDocuments,
-  updatePolicy,
-} from '@conclave/config';
+import { approveRelease, deleteConfig, inspectRelease, type Policy, setConfigs, updatePolicy } from '@conclave/config';
 import { undoRelease } from '@conclave/config/internal';
 import type { Random } from '@conclave/member/testing';
 import { Violation } from '../../violation.ts';
@@ -166,7 +159,7 @@ export class People implements MemberObserver {
 
   /** Removes the policy, or the document with its records. */
   async #remove({ name, options, sdk }: Call): Promise<boolean> {
-    if (this.#world.random.chance(0.5)) return (await deleteDocument(sdk, name, options)).deleted;
+    if (this.#world.random.chance(0.5)) return (await deleteConfig(sdk, name, options)).deleted;
     return (await sdk.delete(policyKey(name), options)).deleted > 0;
   }
 
@@ -184,7 +177,7 @@ export class People implements MemberObserver {
     if ((force ? record?.state !== 'rolling' : isOpen(record)) && random.chance(0.8)) return false;
     const names = settings.documents.filter((other) => other === name || random.chance(force ? 0.2 : 0.6));
     const changes = names.map((other) => ({ name: other, text: values.any() }));
-    return (await setDocuments(sdk, changes, { ...options, force })).ok;
+    return (await setConfigs(sdk, changes, { ...options, force })).ok;
   }
 
   /** Authors and editors without the role try it too. */
@@ -204,7 +197,7 @@ export class People implements MemberObserver {
   async #rollBack({ name, options, sdk }: Call): Promise<boolean> {
     const { history, random } = this.#world;
     if (history.document(name).record?.state !== 'completed' && random.chance(0.8)) return false;
-    // `rollbackDocument` could propose an earlier value again, but the invariants identify a candidate by its text.
+    // `rollbackConfig` could propose an earlier value again, but the invariants identify a candidate by its text.
     return (await undoRelease(sdk, name, undefined, options)).ok;
   }
 
