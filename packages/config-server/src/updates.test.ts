@@ -92,11 +92,11 @@ test('an update that changes nothing writes nothing, unless it creates the docum
 
 test('an update that keeps the stable value succeeds during a release, and leaves it open', async () => {
   await manage(client, 'kept', { rollout }, '{"n":0}');
-  await updateDocument(client, 'kept', increment);
-  const { changed } = await updateDocument<Counter>(client, 'kept', (document) => {
+  await updateConfig(client, 'kept', increment);
+  const { changed } = await updateConfig<Counter>(client, 'kept', (document) => {
     document.n = 0;
   });
-  assert.deepEqual([changed, (await inspectDocument(client, 'kept')).release?.text], [false, '{"n":1}']);
+  assert.deepEqual([changed, (await inspectConfig(client, 'kept')).release?.text], [false, '{"n":1}']);
 });
 
 test('endless contention ends after 100 attempts, or at the timeout of the whole call', async () => {

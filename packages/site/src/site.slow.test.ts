@@ -107,7 +107,8 @@ test('the site', { skip: requires('chromium') }, async (t) => {
       await page.getByRole('searchbox').fill(query);
       const href = await results.locator('.result').first().getAttribute('href');
       assert.equal(href?.split('#')[0], `${base}docs/${path}`, query);
-      assert.equal(await results.locator('[href*="/internals/"], [href*="/decisions/"]').count(), 0, query);
+      const forContributors = results.locator('.result:is([href*="/internals/"], [href*="/decisions/"])');
+      assert.equal(await forContributors.count(), 0, query);
     }
   });
 

@@ -186,7 +186,7 @@ test('a function that outlives its term blocks only its own next call', async (c
 });
 
 const losses: Record<string, (leader: Candidate, term: LeaderContext, harness: Harness) => Promise<unknown>> = {
-  'a forced release': async ({ client }, { fence }) => revokeLock(client, 'e', { kind: 'election', fence }),
+  'a revocation': async ({ client }, { fence }) => revokeLock(client, 'e', { kind: 'election', fence }),
   'a pause': async ({ network }) => {
     network.skippedMs += ttlMs;
   },

@@ -16,7 +16,7 @@ const maxEarlyKeepalivesPerTtl = 20;
 /**
  * Renews all sessions of a client with one keepalive, and runs the timer for their local deadlines.
  *
- * Keepalives also confirm holds. A forced release is pushed only once, so this is how a holder that was disconnected at
+ * Keepalives also confirm holds. A revocation is pushed only once, so this is how a holder that was disconnected at
  * the time finds out.
  */
 export class KeepaliveLoop {

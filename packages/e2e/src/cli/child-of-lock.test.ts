@@ -68,7 +68,7 @@ test('lock exits with 127 if the command is missing and 126 if it is not executa
   assert.equal((await runConclave(['lock', 'typo', ...endpoints, '--', '/'])).code, 126);
 });
 
-test("a forced release gives the command its grace period and prints the operator's reason", { timeout }, async () => {
+test("a revocation gives the command its grace period and prints the operator's reason", { timeout }, async () => {
   await using holder = lock('taken', ['--ttl', `${longTtlMs}ms`, '--kill-after', '10s'], exitsOnTerm);
   await readPid(holder);
   await release('taken', '--reason', 'ticket 4711');

@@ -134,12 +134,12 @@ for (const role of ['viewer', 'operator']) {
     assert.equal(await button(page, /^(Add member|Remove)/).count(), 0);
     await visit(page, 'load', 'Write latency');
     await visit(page, 'locks?lock=shop/checkout', 'No waiters');
-    await expectOffer('Force release');
+    await expectOffer('Revoke hold');
     await visit(page, 'locks?show=waits', 'No sessions are waiting');
     await visit(page, 'services', 'no access');
     await page.getByRole('region', { name: 'services/api/' }).getByRole('link', { name: /root/ }).click();
     await expectText(page, 'services/api/web-1');
-    await expectOffer('End session');
+    await expectOffer('Revoke session');
     await visit(page, 'clients', `a-${role}`);
     await visit(page, 'keys?key=config/secret', noAccess);
     await visit(page, 'jobs', 'keys read jobs/');

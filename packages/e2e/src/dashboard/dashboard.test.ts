@@ -240,8 +240,8 @@ test('Locks: shows holders and waiters, and forces a release', options, async ()
   const panel = page.getByRole('region', { name: 'orders/42' });
   await expectText(panel, 'Queue (1)');
   await expectText(panel, `web-2\ufffd · pid ${process.pid} · `);
-  await button('Force release').click();
-  await confirm('its host is gone', 'Force release');
+  await button('Revoke hold').click();
+  await confirm('its host is gone', 'Revoke hold');
   await using granted = await next;
   assert.equal(held.signal.aborted && granted.fence > held.fence, true);
   await expectText(panel, /revoked/);

@@ -26,7 +26,7 @@ export function LockDetail({ kind, name }: LockDetailProps): JSX.Element {
   const { error, value: lock } = useQuery(`${kind} ${name}`, (signal) =>
     inspectLock(client, parseKey(name), { kind, signal }),
   );
-  const [releasing, setReleasing] = useState<LockHolderInfo | null>(null);
+  const [revoking, setRevoking] = useState<LockHolderInfo | null>(null);
   return (
     <section class="panel" aria-labelledby="lock">
       <header>
@@ -43,10 +43,10 @@ export function LockDetail({ kind, name }: LockDetailProps): JSX.Element {
       {lock === undefined ? (
         <Empty title="Loading…" />
       ) : (
-        <LockState lock={lock} onRelease={may.value.revokeLock(kind, name) ? setReleasing : null} />
+        <LockState lock={lock} onRelease={may.value.revokeLock(kind, name) ? setRevoking : null} />
       )}
-      {releasing === null ? null : (
-        <ForceRelease kind={kind} name={name} holder={releasing} onClose={() => setReleasing(null)} />
+      {revoking === null ? null : (
+        <RevokeHold kind={kind} name={name} holder={revoking} onClose={() => setRevoking(null)} />
       )}
     </section>
   );
@@ -77,7 +77,7 @@ function LockState({ lock, onRelease }: LockStateProps): JSX.Element {
             </div>
             {holder.delayMs === null && onRelease !== null ? (
               <button type="button" class="button" onClick={() => onRelease(holder)}>
-                Force release
+                Revoke hold
               </button>
             ) : null}
           </li>
@@ -128,30 +128,28 @@ function formatMode({ count, mode }: Pick<LockHolderInfo, 'count' | 'mode'>): st
   return mode === 'shared' ? 'shared · ' : '';
 }
 
-interface ForceReleaseProps extends LockDetailProps {
+interface RevokeHoldProps extends LockDetailProps {
   readonly holder: LockHolderInfo;
   readonly onClose: () => void;
 }
 
-function ForceRelease({ holder, kind, name, onClose }: ForceReleaseProps): JSX.Element {
+function RevokeHold({ holder, kind, name, onClose }: RevokeHoldProps): JSX.Element {
   const [isNow, setNow] = useState(false);
   const { fence, sequence, session } = holder;
-  const release = async (options: WriteOptions): Promise<void> => {
+  const revoke = async (options: WriteOptions): Promise<void> => {
     const request = { ...options, kind, fence, holder: { session, sequence }, now: isNow };
     const { revoked, delayMs } = await revokeLock(client, parseKey(name), request);
     if (!revoked) throw new Error('This holder has already released the lock.');
-    notify(
-      delayMs === 0 ? `Released ${name}.` : `Released ${name}. It becomes available in ${formatDuration(delayMs)}.`,
-    );
+    notify(delayMs === 0 ? `Revoked ${name}.` : `Revoked ${name}. It becomes available in ${formatDuration(delayMs)}.`);
   };
   return (
     <ChangeDialog
-      title={`Force session ${session} to release ${name}?`}
-      action="Force release"
+      title={`Revoke the hold of session ${session} on ${name}?`}
+      action="Revoke hold"
       danger
       needsReason
       onClose={onClose}
-      change={release}
+      change={revoke}
     >
       <p>
         Held by session <SessionLink id={session} owner={holder.owner} />

@@ -32,7 +32,7 @@ export function SessionDetail({ id }: { readonly id: number }): JSX.Element {
     `held by ${id}`,
     ({ holder }) => holder?.session === id && holder.delayMs === null,
   );
-  const [isEnding, setEnding] = useState(false);
+  const [isRevoking, setRevoking] = useState(false);
   const info = data?.info ?? null;
   return (
     <section class="panel" aria-labelledby="session">
@@ -43,8 +43,8 @@ export function SessionDetail({ id }: { readonly id: number }): JSX.Element {
         </h2>
         <div class="toolbar side">
           {may.value.revokeSessions ? (
-            <button type="button" class="button" disabled={info === null} onClick={() => setEnding(true)}>
-              End session
+            <button type="button" class="button" disabled={info === null} onClick={() => setRevoking(true)}>
+              Revoke session
             </button>
           ) : null}
           <a class="button quiet icon-only wide-only" href={hrefTo('locks', { show: 'sessions' })} aria-label="Close">
@@ -105,7 +105,7 @@ export function SessionDetail({ id }: { readonly id: number }): JSX.Element {
           </ul>
         </div>
       )}
-      {isEnding && info !== null ? <EndSession info={info} onClose={() => setEnding(false)} /> : null}
+      {isRevoking && info !== null ? <RevokeSession info={info} onClose={() => setRevoking(false)} /> : null}
     </section>
   );
 }
@@ -123,14 +123,21 @@ async function fetchSession(id: number, signal: AbortSignal): Promise<SessionDat
   return { info, leftMs: timesLeft[0] ?? null, keys };
 }
 
-function EndSession({ info, onClose }: { readonly info: LeaseInfo; readonly onClose: () => void }): JSX.Element {
+function RevokeSession({ info, onClose }: { readonly info: LeaseInfo; readonly onClose: () => void }): JSX.Element {
   const { holds, id, keys } = info;
-  const end = async (options: WriteOptions): Promise<void> => {
+  const revoke = async (options: WriteOptions): Promise<void> => {
     await revokeLease(client, id, options);
-    notify(`Session ${id} ended.`);
+    notify(`Revoked session ${id}.`);
   };
   return (
-    <ChangeDialog title={`End session ${id}?`} action="End session" danger needsReason onClose={onClose} change={end}>
+    <ChangeDialog
+      title={`Revoke session ${id}?`}
+      action="Revoke session"
+      danger
+      needsReason
+      onClose={onClose}
+      change={revoke}
+    >
       <p>
         The client is notified and loses {formatCount(holds)} {holds === 1 ? 'lock' : 'locks'} and {formatCount(keys)}{' '}
         {keys === 1 ? 'key' : 'keys'}. Its locks become available after one TTL.
