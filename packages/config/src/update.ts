@@ -27,7 +27,7 @@ export interface UpdateResult {
  * text is printed anew. Nothing checks that the stored JSON is a `T`.
  *
  * `edit` gets the stable value. If it changes nothing, the call succeeds even while an open release is about to replace
- * that value. To stop the release, use `rollBack`.
+ * that value. To stop the release, use `rollbackConfig`.
  * @throws `NOT_FOUND` if the document does not exist and there is no `default`.
  * @throws `INVALID_ARGUMENT` if the document or the result is not JSON, or has more than 100 levels, if the document
  * has a number that JavaScript would round, or if `edit` returns another value.
