@@ -131,7 +131,7 @@ test('issuer set stores nothing if the member gets no usable key, and says why',
     [{ ...defaults, 'keys-url': `${issuer}/typo` }, /member 1 cannot load the keys of issuer new: GET .* got 404/],
     [{ ...defaults, issuer: `${issuer}/` }, /the discovery document is for the issuer/],
     [{ ...defaults, 'bearer-file': weak }, /weak.pem must contain a JWT/],
-    [{ issuer, audience, rule: defaults.rule, keys: weak }, /fewer than 2048 bits/],
+    [{ issuer, audience, rule: defaults.rule, 'keys-file': weak }, /fewer than 2048 bits/],
   ] as const) {
     assert.match((await setIssuer('new', flags)).stderr, reason);
   }
