@@ -3,7 +3,7 @@
 // with its own golden files.
 //
 // History (version, schema hash, changes):
-// 1 9039dbfc4b477e04 Initial version.
+// 1 f32ab6a518c18d81 Initial version.
 import { ProtocolError } from './error.ts';
 
 export const protocolVersion = 1;
