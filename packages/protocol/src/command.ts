@@ -52,7 +52,15 @@ export const Command = struct({
   review: nullable(Review),
   /** The operation, exactly as the client encoded it. */
   operation: bytes(0, limits.maxRaisedOperationBytes),
-});
+}).unroll((fields, reader) => ({
+  identity: fields.identity.read(reader),
+  author: fields.author.read(reader),
+  reason: fields.reason.read(reader),
+  flow: fields.flow.read(reader),
+  rulesIndex: fields.rulesIndex.read(reader),
+  review: fields.review.read(reader),
+  operation: fields.operation.read(reader),
+}));
 
 /**
  * A member applies an entry and delivers its events without yielding to the event loop. A put can notify thousands of

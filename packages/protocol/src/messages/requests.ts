@@ -32,7 +32,13 @@ export const Identity = union('identity', [
     acknowledgedBelow: sequence,
     /** The epoch with which this connection resumed the session, or 0 if it opened the session. */
     epoch: integer(0),
-  }),
+  }).unroll((fields, reader) => ({
+    by: 'session',
+    session: fields.session.read(reader),
+    sequence: fields.sequence.read(reader),
+    acknowledgedBelow: fields.acknowledgedBelow.read(reader),
+    epoch: fields.epoch.read(reader),
+  })),
   /** An idempotency key, for callers without a session. */
   variantBy('by', 'key', 2, { key: bytes(1, limits.maxIdempotencyKeyBytes) }),
 ]);
@@ -47,7 +53,16 @@ export const Mutate = variant('mutate', 2, {
   /** Remaining timeout at send time. A mutation that is not proposed in time fails with `DEADLINE_EXCEEDED`. */
   deadlineMs,
   operation: encodedOperation,
-}).reserve(2);
+})
+  .unroll((fields, reader) => ({
+    type: 'mutate',
+    id: fields.id.read(reader),
+    identity: fields.identity.read(reader),
+    reason: fields.reason.read(reader),
+    deadlineMs: fields.deadlineMs.read(reader),
+    operation: fields.operation.read(reader),
+  }))
+  .reserve(2);
 
 /**
  * A `linearizable` read sees every write acknowledged before it was sent. A `local` read may be stale, but works
@@ -66,7 +81,16 @@ export const QueryRequest = variant('query', 3, {
   /** Remaining timeout at send time. */
   deadlineMs,
   operation: encodedOperation,
-}).reserve(2);
+})
+  .unroll((fields, reader) => ({
+    type: 'query',
+    id: fields.id.read(reader),
+    consistency: fields.consistency.read(reader),
+    minRevision: fields.minRevision.read(reader),
+    deadlineMs: fields.deadlineMs.read(reader),
+    operation: fields.operation.read(reader),
+  }))
+  .reserve(2);
 
 export interface ResultMessage extends Infer<typeof ResultMessage> {}
 export const ResultMessage = variant('result', 65, {
@@ -74,7 +98,12 @@ export const ResultMessage = variant('result', 65, {
   /** For a local read, the time since the leader last confirmed this member's state. Otherwise `null`. */
   stalenessMs: nullable(integer(0)),
   result: bytes(1, limits.maxResponseBytes),
-});
+}).unroll((fields, reader) => ({
+  type: 'result',
+  id: fields.id.read(reader),
+  stalenessMs: fields.stalenessMs.read(reader),
+  result: fields.result.read(reader),
+}));
 
 /**
  * Attaches a trace context to the `mutate` or `query` that follows it. Send it only if `welcome.tracing` is set. It has

@@ -25,11 +25,16 @@ export const KeyRange = struct({
   key: rangeBound,
   /** Exclusive upper bound. Empty for no bound, or `null` to select only `key`. */
   end: nullable(rangeBound),
-}).where(({ end, key }) => {
-  const max = limits.maxKeyBytes;
-  if (end !== null || (key.length >= 1 && key.length <= max)) return;
-  throw new SchemaViolation(`must have 1 to ${max} bytes, got ${key.length}`, key.length > max ? max : null, 'key');
-});
+})
+  .unroll((fields, reader) => ({
+    key: fields.key.read(reader),
+    end: fields.end.read(reader),
+  }))
+  .where(({ end, key }) => {
+    const max = limits.maxKeyBytes;
+    if (end !== null || (key.length >= 1 && key.length <= max)) return;
+    throw new SchemaViolation(`must have 1 to ${max} bytes, got ${key.length}`, key.length > max ? max : null, 'key');
+  });
 
 /** A key and its value at some revision. */
 export interface KeyValue extends Infer<typeof KeyValue> {}
@@ -44,7 +49,14 @@ export const KeyValue = struct({
   /** Number of writes since the key was created, starting at 1. */
   version: integer(1),
   lease: nullable(LeaseId),
-});
+}).unroll((fields, reader) => ({
+  key: fields.key.read(reader),
+  value: fields.value.read(reader),
+  createRevision: fields.createRevision.read(reader),
+  modRevision: fields.modRevision.read(reader),
+  version: fields.version.read(reader),
+  lease: fields.lease.read(reader),
+}));
 
 /** Writes one key. */
 export interface Put extends Infer<typeof Put> {}
@@ -54,14 +66,24 @@ export const Put = variant('put', 1, {
   /** If set, the key is deleted when this lease or session ends. */
   lease: nullable(LeaseId),
   returnPrevious: boolean,
-});
+}).unroll((fields, reader) => ({
+  type: 'put',
+  key: fields.key.read(reader),
+  value: fields.value.read(reader),
+  lease: fields.lease.read(reader),
+  returnPrevious: fields.returnPrevious.read(reader),
+}));
 
 export interface PutResult extends Infer<typeof PutResult> {}
 export const PutResult = variant('put', 1, {
   revision: Revision,
   /** `null` if the key is new or `returnPrevious` was false. */
   previous: nullable(KeyValue),
-});
+}).unroll((fields, reader) => ({
+  type: 'put',
+  revision: fields.revision.read(reader),
+  previous: fields.previous.read(reader),
+}));
 
 /** Deletes as many keys as the quota `deleteKeys` allows, or up to `maxReadsPerEntry` with `returnPrevious`. */
 export interface Delete extends Infer<typeof Delete> {}
@@ -92,7 +114,16 @@ export const Range = variant('range', 32, {
   countOnly: boolean,
   /** If set, values that have not been written after this revision are omitted. */
   modifiedSince: nullable(Revision),
-});
+}).unroll((fields, reader) => ({
+  type: 'range',
+  range: fields.range.read(reader),
+  revision: fields.revision.read(reader),
+  limit: fields.limit.read(reader),
+  order: fields.order.read(reader),
+  keysOnly: fields.keysOnly.read(reader),
+  countOnly: fields.countOnly.read(reader),
+  modifiedSince: fields.modifiedSince.read(reader),
+}));
 
 /** Returns a read of `range`. By default, it gets the latest values in key order. */
 export function rangeQuery(
@@ -111,7 +142,13 @@ export const RangeResult = variant('range', 32, {
   more: boolean,
   /** Number of keys in the whole range, regardless of `limit`. */
   count,
-});
+}).unroll((fields, reader) => ({
+  type: 'range',
+  revision: fields.revision.read(reader),
+  entries: fields.entries.read(reader),
+  more: fields.more.read(reader),
+  count: fields.count.read(reader),
+}));
 
 /** Compares two keys like memcmp. A prefix sorts before the keys that extend it. */
 export function compareBytes(a: Uint8Array, b: Uint8Array): number {

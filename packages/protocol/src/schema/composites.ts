@@ -95,24 +95,38 @@ export class Struct<T = unknown> implements Schema<T> {
   readonly #schemas: readonly Schema[];
   readonly #length: number;
   readonly #check: ((value: never) => void) | null;
+  readonly #unrolled: ((fields: never, reader: Reader) => T) | null;
 
-  constructor(shape: StructShape, check: ((value: never) => void) | null = null) {
+  constructor(
+    shape: StructShape,
+    check: ((value: never) => void) | null = null,
+    unrolled: ((fields: never, reader: Reader) => T) | null = null,
+  ) {
     const { fields, reserved, tag } = shape;
     this.shape = shape;
     this.#names = Object.keys(fields);
     this.#schemas = Object.values(fields);
     this.#length = (tag === null ? 0 : 1) + this.#names.length + reserved;
     this.#check = check;
+    this.#unrolled = unrolled;
   }
 
   /** Sets a constraint across fields. `check` throws `SchemaViolation`. Describe it in the type's doc comment. */
   where(check: (value: T) => void): Struct<T> {
-    return new Struct(this.shape, check);
+    return new Struct(this.shape, check, this.#unrolled);
   }
 
   /** Appends elements that must be null. They exist only on the wire. */
   reserve(reserved: number): Struct<T> {
-    return new Struct({ ...this.shape, reserved }, this.#check);
+    return new Struct({ ...this.shape, reserved }, this.#check, this.#unrolled);
+  }
+
+  /**
+   * Spells out the loop that reads the fields, for a struct that every put or get contains. V8 cannot optimize the
+   * loop, because it sees the fields of all structs. `read` must read each field once, in the order of declaration.
+   */
+  unroll(read: (fields: FieldSchemas<T>, reader: Reader) => T): Struct<T> {
+    return new Struct(this.shape, this.#check, read);
   }
 
   write(value: T, writer: Writer): void {
@@ -139,8 +153,27 @@ export class Struct<T = unknown> implements Schema<T> {
   /** Reads the rest of an array of `length` elements, after its header and tag. */
   readFields(reader: Reader, length: number): T {
     if (length !== this.#length) throw new SchemaViolation(`expected ${this.#length} elements, got ${length}`);
+    const value = this.#readUnrolled(reader) ?? this.#readEach(reader);
+    for (let left = this.shape.reserved; left > 0; left--) reader.null('null in a reserved position');
+    this.#check?.(value as never);
+    return value;
+  }
+
+  /** Rewinds and returns `null` if a field is invalid, because only `#readEach` can name it. */
+  #readUnrolled(reader: Reader): T | null {
+    if (this.#unrolled === null) return null;
+    const { offset } = reader;
+    try {
+      return this.#unrolled(this.shape.fields as never, reader);
+    } catch {
+      reader.rewind(offset);
+      return null;
+    }
+  }
+
+  #readEach(reader: Reader): T {
     const names = this.#names;
-    const { reserved, tag } = this.shape;
+    const { tag } = this.shape;
     // Adding the fields one by one is faster than cloning a template, because this code sees every struct.
     const value: Record<string, unknown> = {};
     if (tag !== null) value[tag.property] = tag.name;
@@ -150,11 +183,11 @@ export class Struct<T = unknown> implements Schema<T> {
     } catch (error) {
       throw prependPath(error, names[i]!);
     }
-    for (let left = reserved; left > 0; left--) reader.null('null in a reserved position');
-    this.#check?.(value as never);
     return value as T;
   }
 }
+
+type FieldSchemas<T> = { readonly [Name in keyof T]: Schema<T[Name]> };
 
 /** A tagged union of variants that share a discriminating property. `label` names it in error messages. */
 export function union<V extends Struct>(label: string, variants: readonly V[]): Schema<Infer<V>> {

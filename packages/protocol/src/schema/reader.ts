@@ -55,6 +55,15 @@ export class Reader {
     return this;
   }
 
+  get offset(): number {
+    return this.#offset;
+  }
+
+  /** Returns to an earlier `offset`. */
+  rewind(offset: number): void {
+    this.#offset = offset;
+  }
+
   get isAtEnd(): boolean {
     return this.#offset === this.#bytes.length;
   }
