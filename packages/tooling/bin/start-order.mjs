@@ -13,6 +13,7 @@ const longFiles = [
   'dashboard/dashboard',
   'operations/production',
   'failures/kill-members',
+  'storage/src/level.test',
 ];
 
 /**
