@@ -65,7 +65,7 @@ export class ConfigCluster extends TestClusterHandle {
     return async (principal, role, grants, options) => {
       await setRole(admin, role, grants);
       const { token: credentials } = await createToken(admin, principal, { roles: [role] });
-      return this.connect({ credentials, onError: () => {}, ...options });
+      return this.connect({ credentials, onError: () => {}, onWarning: () => {}, ...options });
     };
   }
 
