@@ -1,5 +1,5 @@
 import type { Entry, MemberId, Output } from '@conclave/core';
-import type { Host } from './host.ts';
+import type { Driver } from '@conclave/core/testing/driver.ts';
 import type { Observer } from './observer.ts';
 
 /** The entry committed at one index. */
@@ -23,7 +23,7 @@ export class Ledger implements Observer {
   readonly committed: Committed[] = [{ chain: 0, inTerm: 0, term: 0 }];
   readonly #diskEntries = new Map<MemberId, { readonly base: number; readonly entries: Entry[] }>();
 
-  onStart(host: Host): void {
+  onStart(host: Driver): void {
     const { base, entries } = host.disk;
     const chain = this.#committedChain(base.index);
     for (const entry of entries) chain.push(extendChain(chain.at(-1) ?? 0, entry));
@@ -32,7 +32,7 @@ export class Ledger implements Observer {
     this.#diskEntries.set(host.id, { base: base.index, entries: [...entries] });
   }
 
-  onOutput(host: Host, { persist }: Output): void {
+  onOutput(host: Driver, { persist }: Output): void {
     if (persist === null) return;
     if (persist.snapshot !== null) this.memory.set(host.id, this.#committedChain(persist.snapshot.position.index));
     const first = persist.entries[0];
@@ -47,7 +47,7 @@ export class Ledger implements Observer {
     return this.committed.slice(0, upTo + 1).map(({ chain }) => chain);
   }
 
-  onDurable(host: Host): void {
+  onDurable(host: Driver): void {
     let chain = this.diskOf(host.id);
     const previous = this.#diskEntries.get(host.id) ?? { base: 0, entries: [] };
     const { base, entries } = host.disk;

@@ -80,12 +80,13 @@ export class Nemesis implements Observer {
     }
   }
 
-  onSend(host: FaultTarget, message: Message): void {
+  onSend(_host: unknown, message: Message): void {
     const probability = (crashRates.get(message.type) ?? 0) * this.#settings.crashAfterSendRate;
     if (this.#stopped || !this.#random.chance(probability)) return;
     this.counts.crashAfterSend++;
     this.#scheduler.after(0, () => {
-      if (!this.#stopped && host.isUp) this.#crash(host, maxQuickRestartMs);
+      const host = this.#cluster.hosts.find(({ id }) => id === message.from);
+      if (!this.#stopped && host?.isUp) this.#crash(host, maxQuickRestartMs);
     });
   }
 

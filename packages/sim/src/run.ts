@@ -68,7 +68,7 @@ export function simulate(seed: number, settings: Settings, print: ((line: string
   nemesis.stop();
   surviveLastingPartition(cluster, scheduler, random.fork('lasting partition'), settings);
   heal(cluster, scheduler, settings);
-  for (const observer of observers) observer.onEnd?.(cluster.hosts);
+  for (const observer of observers) observer.onEnd?.(currentMembers(cluster.hosts));
   return report(cluster, scheduler, trace, { nemesis, load, operator });
 }
 

@@ -1,5 +1,5 @@
 import type { Configuration, Entry, Index, Output } from '@conclave/core';
-import type { Host } from '../host.ts';
+import type { Driver } from '@conclave/core/testing/driver.ts';
 import type { Ledger } from '../ledger.ts';
 import type { Observer } from '../observer.ts';
 import { assertInvariant } from '../violation.ts';
@@ -18,19 +18,19 @@ export class Commitment implements Observer {
     this.#ledger = ledger;
   }
 
-  onStart(host: Host): void {
+  onStart(host: Driver): void {
     this.#checkedIndexes.set(host.id, 0);
   }
 
   /** Checks after every input, because the next one may change the configuration that the leader used. */
-  onStep(host: Host): void {
+  onStep(host: Driver): void {
     const state = host.node?.state;
     if (state?.role !== 'leader') return;
     const { committed } = this.#ledger;
     while (committed.length <= state.log.committed) this.#recordCommit(host, committed.length, state.configuration);
   }
 
-  onOutput(host: Host): void {
+  onOutput(host: Driver): void {
     const state = host.node?.state;
     if (state === undefined) return;
     const chain = this.#ledger.memoryOf(host.id);
@@ -46,7 +46,7 @@ export class Commitment implements Observer {
     this.#checkedIndexes.set(host.id, state.log.committed);
   }
 
-  #recordCommit(host: Host, index: number, configuration: Configuration): void {
+  #recordCommit(host: Driver, index: number, configuration: Configuration): void {
     const chain = this.#ledger.memoryOf(host.id)[index] as number;
     const state = host.node?.state;
     const inTerm = state?.term ?? 0;
@@ -70,7 +70,7 @@ export class LeaderCompleteness implements Observer {
     this.#ledger = ledger;
   }
 
-  onOutput(host: Host, { leadership }: Output): void {
+  onOutput(host: Driver, { leadership }: Output): void {
     if (leadership?.role !== 'leader') return;
     const { committed } = this.#ledger;
     // Delayed votes can elect a leader in an old term. It may lack entries that were committed in newer terms.
@@ -95,7 +95,7 @@ export class AppliedInOrder implements Observer {
     this.#ledger = ledger;
   }
 
-  onApply(host: Host, entry: Entry): void {
+  onApply(host: Driver, entry: Entry): void {
     const { index } = entry;
     assertInvariant(
       index === host.appliedIndex + 1,

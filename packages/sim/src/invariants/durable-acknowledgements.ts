@@ -1,5 +1,4 @@
-import { currentMembers } from '../cluster.ts';
-import type { Host } from '../host.ts';
+import type { Driver } from '@conclave/core/testing/driver.ts';
 import type { Ledger } from '../ledger.ts';
 import type { Observer } from '../observer.ts';
 import { assertInvariant } from '../violation.ts';
@@ -20,9 +19,9 @@ export class DurableAcknowledgements implements Observer {
     this.#acknowledged.set(index, chain as number);
   }
 
-  onEnd(hosts: readonly Host[]): void {
+  onEnd(members: readonly Driver[]): void {
     for (const [index, chain] of this.#acknowledged) {
-      for (const host of currentMembers(hosts)) {
+      for (const host of members) {
         const isOnDisk = this.#ledger.diskOf(host.id)[index] === chain;
         assertInvariant(isOnDisk, this.name, () => `write ${index} is missing on the disk of ${host.id}`);
       }

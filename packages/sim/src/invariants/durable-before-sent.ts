@@ -1,5 +1,5 @@
 import type { AppendAccepted, Message, Vote, VoteResponse } from '@conclave/core';
-import type { Host } from '../host.ts';
+import type { Driver } from '@conclave/core/testing/driver.ts';
 import type { Ledger } from '../ledger.ts';
 import type { Observer } from '../observer.ts';
 import { assertInvariant } from '../violation.ts';
@@ -23,7 +23,7 @@ export class DurableBeforeSent implements Observer {
     this.#ledger = ledger;
   }
 
-  onStart(host: Host): void {
+  onStart(host: Driver): void {
     const reported = this.#reportedBy(host);
     const { acknowledged, hardState } = host.disk;
     assertInvariant(
@@ -41,13 +41,13 @@ export class DurableBeforeSent implements Observer {
     );
   }
 
-  onSend(host: Host, message: Message): void {
+  onSend(host: Driver, message: Message): void {
     if (message.type === 'vote' || message.type === 'voteResponse') this.#checkVote(host, message);
     else if (message.type === 'appendAccepted') this.#checkAcknowledgement(host, message);
     else if (message.type === 'appendRejected' || message.type === 'preVoteResponse') this.#checkTerm(host, message);
   }
 
-  #checkVote(host: Host, message: Vote | VoteResponse): void {
+  #checkVote(host: Driver, message: Vote | VoteResponse): void {
     this.#checkTerm(host, message);
     const { hardState } = host.disk;
     const candidate = message.type === 'vote' ? host.id : message.to;
@@ -61,7 +61,7 @@ export class DurableBeforeSent implements Observer {
     if (message.type === 'vote') this.#checkLastEntry(host, message);
   }
 
-  #checkAcknowledgement(host: Host, message: AppendAccepted): void {
+  #checkAcknowledgement(host: Driver, message: AppendAccepted): void {
     this.#checkTerm(host, message);
     this.#checkMatch(host, message);
     const reported = this.#reportedBy(host);
@@ -71,7 +71,7 @@ export class DurableBeforeSent implements Observer {
     }
   }
 
-  #checkTerm(host: Host, message: Message): void {
+  #checkTerm(host: Driver, message: Message): void {
     const { term } = host.disk.hardState;
     assertInvariant(
       term >= message.term,
@@ -82,7 +82,7 @@ export class DurableBeforeSent implements Observer {
     reported.term = Math.max(reported.term, message.term);
   }
 
-  #checkLastEntry(host: Host, { lastIndex, lastTerm }: Vote): void {
+  #checkLastEntry(host: Driver, { lastIndex, lastTerm }: Vote): void {
     const { base, entries } = host.disk;
     const term = lastIndex === base.index ? base.term : entries[lastIndex - base.index - 1]?.term;
     assertInvariant(
@@ -92,7 +92,7 @@ export class DurableBeforeSent implements Observer {
     );
   }
 
-  #checkMatch(host: Host, { match, term }: AppendAccepted): void {
+  #checkMatch(host: Driver, { match, term }: AppendAccepted): void {
     const disk = this.#ledger.diskOf(host.id)[match];
     // A newer leader may have overwritten the entry in memory later in the same batch.
     const expected = host.node?.state.term === term ? this.#ledger.memoryOf(host.id)[match] : disk;
@@ -103,7 +103,7 @@ export class DurableBeforeSent implements Observer {
     );
   }
 
-  #reportedBy(host: Host): Reported {
+  #reportedBy(host: Driver): Reported {
     const existing = this.#reported.get(host.id);
     if (existing !== undefined) return existing;
     const initial = { term: 0, acknowledgedTerm: 0, acknowledgedIndex: 0 };

@@ -1,5 +1,5 @@
 import type { Message, Output } from '@conclave/core';
-import type { Host } from '../host.ts';
+import type { Driver } from '@conclave/core/testing/driver.ts';
 import type { Observer } from '../observer.ts';
 import { assertInvariant } from '../violation.ts';
 
@@ -8,7 +8,7 @@ export class ElectionSafety implements Observer {
   readonly name = 'election safety';
   readonly #leaders = new Map<number, number>();
 
-  onOutput(host: Host, { leadership }: Output): void {
+  onOutput(host: Driver, { leadership }: Output): void {
     if (leadership?.role !== 'leader') return;
     const other = this.#leaders.get(leadership.term) ?? host.id;
     assertInvariant(other === host.id, this.name, () => `${other} and ${host.id} both led term ${leadership.term}`);
@@ -21,7 +21,7 @@ export class OneVotePerTerm implements Observer {
   readonly name = 'one vote per term';
   readonly #votes = new Map<string, number>();
 
-  onSend(host: Host, message: Message): void {
+  onSend(host: Driver, message: Message): void {
     if (message.type === 'vote') this.#cast(host.id, message.term, host.id);
     if (message.type === 'voteResponse' && message.granted) this.#cast(host.id, message.term, message.to);
   }

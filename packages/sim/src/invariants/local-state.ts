@@ -1,4 +1,4 @@
-import type { Host } from '../host.ts';
+import type { Driver } from '@conclave/core/testing/driver.ts';
 import type { Observer } from '../observer.ts';
 import { assertInvariant } from '../violation.ts';
 
@@ -7,11 +7,11 @@ export class LocalState implements Observer {
   readonly name = 'local state';
   readonly #last = new Map<number, { term: number; committed: number }>();
 
-  onStart(host: Host): void {
+  onStart(host: Driver): void {
     this.#last.set(host.id, { term: host.disk.hardState.term, committed: 0 });
   }
 
-  onOutput(host: Host): void {
+  onOutput(host: Driver): void {
     const raft = host.node?.state;
     const last = this.#last.get(host.id);
     if (raft === undefined || last === undefined) return;

@@ -1,5 +1,5 @@
 import type { Output } from '@conclave/core';
-import type { Host } from '../host.ts';
+import type { Driver } from '@conclave/core/testing/driver.ts';
 import type { Ledger } from '../ledger.ts';
 import type { Observer } from '../observer.ts';
 import { assertInvariant } from '../violation.ts';
@@ -15,7 +15,7 @@ export class LogMatching implements Observer {
     this.#ledger = ledger;
   }
 
-  onOutput(host: Host, { persist }: Output): void {
+  onOutput(host: Driver, { persist }: Output): void {
     const chain = this.#ledger.memoryOf(host.id);
     for (const { index, term } of persist?.entries ?? []) {
       const byTerm = (this.#chains[index] ??= new Map<number, number>());
@@ -35,12 +35,12 @@ export class LeaderAppendOnly implements Observer {
   readonly name = 'leader append-only';
   readonly #tails = new Map<number, number>();
 
-  onStart(host: Host): void {
+  onStart(host: Driver): void {
     const { base, entries } = host.disk;
     this.#tails.set(host.id, base.index + entries.length);
   }
 
-  onOutput(host: Host, { persist }: Output): void {
+  onOutput(host: Driver, { persist }: Output): void {
     if (persist === null) return;
     const tail = this.#tails.get(host.id) ?? 0;
     const first = persist.entries[0]?.index ?? tail + 1;

@@ -7,7 +7,7 @@ import {
   type Message,
   type Output,
 } from '@conclave/core';
-import type { Host } from '../host.ts';
+import type { Driver } from '@conclave/core/testing/driver.ts';
 import type { Observer } from '../observer.ts';
 import { assertInvariant } from '../violation.ts';
 import { disjointQuorums, isQuorum } from './quorum.ts';
@@ -26,7 +26,7 @@ export class Configurations implements Observer {
   readonly #histories = new Map<MemberId, LoggedConfiguration[]>();
   readonly #compared = new Set<string>();
 
-  onStart(host: Host): void {
+  onStart(host: Driver): void {
     const { checkpoint, entries } = host.disk;
     const history: LoggedConfiguration[] = [
       { index: checkpoint.position.index, configuration: checkpoint.configuration },
@@ -39,7 +39,7 @@ export class Configurations implements Observer {
     this.#checkCurrent(host, history);
   }
 
-  onOutput(host: Host, { persist }: Output): void {
+  onOutput(host: Driver, { persist }: Output): void {
     let history = this.#histories.get(host.id) ?? [];
     if (persist === null) return;
     if (persist.snapshot !== null) {
@@ -75,7 +75,7 @@ export class Configurations implements Observer {
     );
   }
 
-  #checkCurrent(host: Host, history: readonly LoggedConfiguration[]): void {
+  #checkCurrent(host: Driver, history: readonly LoggedConfiguration[]): void {
     const raft = host.node?.state;
     const last = history.at(-1);
     if (raft === undefined || last === undefined) return;
@@ -96,7 +96,7 @@ export class ElectedByVoters implements Observer {
   readonly name = 'elected by voters';
   readonly #granted = new Map<string, Set<MemberId>>();
 
-  onSend(_host: Host, message: Message): void {
+  onSend(_host: Driver, message: Message): void {
     if (message.type !== 'voteResponse' || !message.granted) return;
     const key = `${message.to}@${message.term}`;
     const granted = this.#granted.get(key) ?? new Set([message.to]);
@@ -104,7 +104,7 @@ export class ElectedByVoters implements Observer {
     this.#granted.set(key, granted);
   }
 
-  onOutput(host: Host, { leadership }: Output): void {
+  onOutput(host: Driver, { leadership }: Output): void {
     if (leadership?.role !== 'leader') return;
     const granted = this.#granted.get(`${host.id}@${leadership.term}`) ?? new Set([host.id]);
     const configuration = host.node?.state.configuration;
@@ -126,7 +126,7 @@ export class RestoredSnapshots implements Observer {
     this.#committedTerm = committedTerm;
   }
 
-  onRestore(host: Host, index: number, term: number): void {
+  onRestore(host: Driver, index: number, term: number): void {
     assertInvariant(
       index > host.appliedIndex,
       this.name,

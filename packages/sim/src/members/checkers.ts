@@ -55,7 +55,9 @@ export class Checkers {
     oracle: Pick<Oracle, 'index'>,
     elections: readonly string[],
   ) {
-    const history = new LockHistory(observers);
+    const history = new LockHistory((entry) => {
+      for (const observer of observers) observer.onLockChange?.(entry);
+    });
     this.history = history;
     this.watches = new WatchChecker(this.keys, readers);
     this.#sessionExpiry = new SessionExpiry(clients);

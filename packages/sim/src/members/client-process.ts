@@ -7,14 +7,7 @@ import { SimulatedSocket, type SocketWorld } from './client-socket.ts';
 import type { MemberHost } from './host.ts';
 import type { Microtasks } from './microtasks.ts';
 import type { Claim } from './observer.ts';
-
-/** Settings for pauses at the moments when a client is most likely to overestimate its session's TTL. */
-export interface TargetedPauses {
-  /** Fraction of sent frames that are followed by a short pause and then a long one. */
-  readonly afterSendShare: number;
-  /** Fraction of connections whose welcome message is followed by a pause. */
-  readonly afterWelcomeShare: number;
-}
+import type { TargetedPauses } from './settings.ts';
 
 export interface ClientAccess {
   /** Whether the client can lose permissions, lose its token or be blocked. */

@@ -1,5 +1,4 @@
 import type { LockClaim, LockName } from '@conclave/protocol';
-import type { MemberObserver } from './observer.ts';
 import { type AppliedCommand, textOf } from './oracle.ts';
 
 /** The part of a request that concerns one lock. */
@@ -74,19 +73,19 @@ export interface LockEntry extends AppliedCommand {
  * Reconstructs locks and sessions from applied commands, responses and notifications. It enforces no rules itself, and
  * exists for the lock invariants to inspect.
  */
-export class LockHistory implements MemberObserver {
+export class LockHistory {
   readonly name = 'lock history';
   readonly locks: Map<string, LoggedLock> = new Map();
   readonly sessions: Map<number, LoggedSession> = new Map();
   readonly #requests = new Map<string, LoggedRequest>();
   readonly #bySession = new Map<number, Set<LoggedRequest>>();
-  readonly #observers: readonly MemberObserver[];
+  readonly #listener: (entry: LockEntry) => void;
   #steps: LockStep[] = [];
   #touched = new Set<LoggedLock>();
   #entry: LockEntry | null = null;
 
-  constructor(observers: readonly MemberObserver[]) {
-    this.#observers = observers;
+  constructor(listener: (entry: LockEntry) => void) {
+    this.#listener = listener;
   }
 
   request(session: number, sequence: number): LoggedRequest | null {
@@ -166,7 +165,7 @@ export class LockHistory implements MemberObserver {
     const entry = this.#entry;
     this.#entry = null;
     if (entry === null || entry.steps.length === 0) return;
-    for (const observer of this.#observers) observer.onLockChange?.(entry);
+    this.#listener(entry);
   }
 
   #recordRequest({ applied: { response }, command, entry }: AppliedCommand): void {

@@ -1,7 +1,5 @@
-import type { ClientProcess } from './client-process.ts';
-import type { MemberHost } from './host.ts';
 import type { LockEntry } from './lock-history.ts';
-import type { AppliedCommand, Oracle } from './oracle.ts';
+import type { AppliedCommand, Change } from './oracle.ts';
 
 /** An SDK operation, with the arguments that the invariants need. */
 export type Action =
@@ -15,10 +13,14 @@ export type Action =
   | { readonly type: 'list'; readonly prefix: string }
   | { readonly type: 'compact' | 'revokeLock' | 'revokeSession' | 'proclaim' | 'releaseStale' };
 
+export interface ObservedClient {
+  readonly name: string;
+}
+
 /** One SDK call and what was known when it began. */
 export interface Call {
   readonly id: number;
-  readonly client: ClientProcess;
+  readonly client: ObservedClient;
   readonly action: Action;
   readonly consistency: 'linearizable' | 'local';
   /** The unique value that the call writes, if any. */
@@ -49,14 +51,6 @@ export interface CallResult {
   readonly lockState?: string;
 }
 
-/** A change to one key. `value` is null for a deletion. */
-export interface Change {
-  readonly key: string;
-  readonly value: string | null;
-  /** The previous value reported by a watch. `null` if there was none or it was compacted, absent if not requested. */
-  readonly previous?: string | null;
-}
-
 /** Hooks through which an invariant watches a whole-member run. */
 export interface MemberObserver {
   readonly name: string;
@@ -75,12 +69,12 @@ export interface MemberObserver {
   onWatchProgress?(watch: WatchRecord, revision: number): void;
   /** An election observer saw a leader. `gap` is set if the SDK reported that it may have missed some. */
   onLeaderObserved?(record: LeaderRecord, leader: ObservedLeader | null, gap: boolean): void;
-  onEnd?(oracle: Oracle, hosts: readonly MemberHost[]): void;
+  onEnd?(): void;
 }
 
 /** An application's belief that it has a hold or a live session. It lasts until `signal` aborts. */
 export interface Claim {
-  readonly client: ClientProcess;
+  readonly client: ObservedClient;
   readonly session: number;
   /** The acquire's sequence number, or null for a claim on the session itself. */
   readonly sequence: number | null;

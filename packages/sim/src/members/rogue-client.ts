@@ -16,16 +16,7 @@ import { assertInvariant } from '../violation.ts';
 import { SimulatedSocket, type SocketWorld } from './client-socket.ts';
 import type { MemberHost } from './host.ts';
 import type { MemberObserver } from './observer.ts';
-
-export interface RogueSettings {
-  readonly count: number;
-  readonly ttlMs: number;
-  readonly moveEveryMs: number;
-  readonly sendEveryMs: number;
-  /** Fraction of requests sent on a superseded connection. */
-  readonly oldShare: number;
-  readonly locks: number;
-}
+import type { RogueSettings } from './settings.ts';
 
 export interface RogueCounts {
   moves: number;

@@ -358,7 +358,7 @@ class MemberRun {
     const config = this.#config;
     if (config !== undefined) this.#runUntilSettled(config.endingRollouts.name, '', () => config.isSettled);
     config?.stop();
-    for (const observer of this.#observers) observer.onEnd?.(this.#oracle, this.#hosts);
+    for (const observer of this.#observers) observer.onEnd?.();
   }
 
   /** Checks durability: after all members crash at once, each must recover the whole history. */

@@ -1,10 +1,7 @@
 import { defaultLeaseCheckpointSchedule, type LeaseCheckpointSchedule } from '@conclave/member';
 import { Random } from '@conclave/member/testing';
+import type { AccessMode } from '@conclave/protocol';
 import { type DiskSettings, type FaultSettings, leaderFaults } from '../swarm.ts';
-import type { AccessSettings } from './access/settings.ts';
-import type { TargetedPauses } from './client-process.ts';
-import type { ConfigSettings } from './config/settings.ts';
-import type { RogueSettings } from './rogue-client.ts';
 
 /**
  * The parameters of a whole-member run, derived from its seed as in swarm.ts. Each `…EveryMs` field is a mean interval,
@@ -94,6 +91,55 @@ export interface ClientSettings {
   /** Fraction of operations that inspect a lock or revoke a hold or session. */
   readonly adminShare: number;
   readonly watchBufferBytes: number;
+}
+
+/** Settings for pauses at the moments when a client is most likely to overestimate its session's TTL. */
+export interface TargetedPauses {
+  /** Fraction of sent frames that are followed by a short pause and then a long one. */
+  readonly afterSendShare: number;
+  /** Fraction of connections whose welcome message is followed by a pause. */
+  readonly afterWelcomeShare: number;
+}
+
+export interface RogueSettings {
+  readonly count: number;
+  readonly ttlMs: number;
+  readonly moveEveryMs: number;
+  readonly sendEveryMs: number;
+  /** Fraction of requests sent on a superseded connection. */
+  readonly oldShare: number;
+  readonly locks: number;
+}
+
+export interface AccessSettings {
+  /** The `access` setting of all members. */
+  readonly exposure: 'open' | 'insecure' | 'enforced';
+  readonly initialMode: AccessMode;
+  /** Probability that a write of the rules administrator changes the rules. */
+  readonly changeShare: number;
+  /** Mean interval between the intruder's requests. */
+  readonly intrudeEveryMs: number;
+}
+
+export interface ConfigSettings {
+  /** The names of the documents. */
+  readonly documents: readonly string[];
+  /** Without enforcement, one editor has no credentials and claims the name of an approver. */
+  readonly isEnforced: boolean;
+  /** Mean duration of a validation. A slow one lets other writes outdate its verdict. */
+  readonly meanValidationMs: number;
+  /** Fraction of validations that hit the time limit, so that two attempts of one write can get different verdicts. */
+  readonly killedValidationShare: number;
+  /** Fraction of reviewed writes whose connection is lost as they are applied, so that the SDK sends them again. */
+  readonly lostResponseShare: number;
+  /** Interval between the actions of each person. */
+  readonly actEveryMs: number;
+  /** Fraction of values that harm some or all applications. */
+  readonly harmfulShare: number;
+  readonly instances: number;
+  readonly instanceTtlMs: number;
+  /** Interval between the crashes, exits and pauses of each application. */
+  readonly applicationFaultEveryMs: number;
 }
 
 /** Keeps any two clocks within the SDK's safety margin of 1% of the TTL. */

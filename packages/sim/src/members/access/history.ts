@@ -1,7 +1,7 @@
 import type { MemberObserver } from '../observer.ts';
 import { type AppliedCommand, type DecodedCommand, textOf } from '../oracle.ts';
+import type { AccessSettings } from '../settings.ts';
 import { covers, grantsOf, type Need, noRules, type Rules, withChanges } from './naive-rules.ts';
-import type { AccessSettings } from './settings.ts';
 
 /** A lease or session, reconstructed from the log. The `…At` fields are log indexes. */
 interface LoggedLease {

@@ -3,9 +3,9 @@ import type { Random, VirtualProcess } from '@conclave/member/testing';
 import type { Grant, KeyRange, Permission, RuleChange } from '@conclave/protocol';
 import type { SocketWorld } from '../client-socket.ts';
 import type { MemberHost } from '../host.ts';
+import type { AccessSettings } from '../settings.ts';
 import type { AccessHistory } from './history.ts';
 import { tokensOf } from './naive-rules.ts';
-import type { AccessSettings } from './settings.ts';
 import { WireClient } from './wire-client.ts';
 
 export interface ActorWorld {

@@ -1,16 +1,5 @@
 import { Random } from '@conclave/member/testing';
-import type { AccessMode } from '@conclave/protocol';
 import { type MemberRunSettings, memberSettingsFor } from '../settings.ts';
-
-export interface AccessSettings {
-  /** The `access` setting of all members. */
-  readonly exposure: 'open' | 'insecure' | 'enforced';
-  readonly initialMode: AccessMode;
-  /** Probability that a write of the rules administrator changes the rules. */
-  readonly changeShare: number;
-  /** Mean interval between the intruder's requests. */
-  readonly intrudeEveryMs: number;
-}
 
 /** Returns the settings of a whole-member run in which the access rules change. */
 export function rulesSettingsFor(seed: number, members: number | null, faultPhaseMs: number): MemberRunSettings {

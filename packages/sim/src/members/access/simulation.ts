@@ -11,11 +11,11 @@ import type { LockHistory } from '../lock-history.ts';
 import type { MemberObserver } from '../observer.ts';
 import type { Oracle } from '../oracle.ts';
 import type { PeerNetwork } from '../peer-network.ts';
+import type { AccessSettings } from '../settings.ts';
 import { AccessHistory } from './history.ts';
 import { Intruder, intruderTtlMs } from './intruder.ts';
 import { tokensOf } from './naive-rules.ts';
 import { applications, RulesAdmin, root } from './rules-admin.ts';
-import type { AccessSettings } from './settings.ts';
 import type { WireObserver } from './wiretap.ts';
 
 interface World {

@@ -4,9 +4,9 @@ import type { Random, VirtualScheduler } from '@conclave/member/testing';
 import { assertInvariant } from '../../violation.ts';
 import { expectedError } from '../calls.ts';
 import { ApplicationError, type ClientProcess } from '../client-process.ts';
-import { bucketOf } from './history.ts';
-import type { ConfigObserver, Texts, Witness } from './observer.ts';
-import type { ConfigSettings } from './settings.ts';
+import type { ConfigSettings } from '../settings.ts';
+import { bucketOf, type Texts } from './history.ts';
+import type { ConfigObserver, Witness } from './observer.ts';
 import { type Harm, isJson, type Values } from './values.ts';
 
 interface World {

@@ -1,7 +1,7 @@
 import type { AppliedCommand } from '../oracle.ts';
-import { type ConfigHistory, isOpen, type LoggedRevision, namesOf } from './history.ts';
+import { type ConfigHistory, isOpen, type LoggedRevision, namesOf, type Texts } from './history.ts';
 import { callPrefix } from './invariants/reviewed-writes.ts';
-import type { ConfigObserver, Texts, Witness } from './observer.ts';
+import type { ConfigObserver, Witness } from './observer.ts';
 
 const counterNames = [
   'reviewsPassed',

@@ -5,13 +5,21 @@ import type { ReleaseRecord, Step } from '@conclave/config/internal';
 import { principalOf } from '../access/history.ts';
 import type { MemberObserver } from '../observer.ts';
 import { type AppliedCommand, textOf } from '../oracle.ts';
-import type { ConfigObserver, InstanceIdentity, Texts } from './observer.ts';
 
 export const documentKey = (name: string): string => `config/${name}`;
 export const policyKey = (name: string): string => `conclave/policy/config/${name}`;
 export const releaseKey = (name: string): string => `conclave/release/config/${name}`;
 export const livePrefix = (name: string): string => `conclave/instances/config/${name}@live/`;
 export const reportsPrefix = (name: string, release: number): string => `conclave/instances/config/${name}@${release}/`;
+
+/** The values of some documents, by their names. */
+export type Texts = ReadonlyMap<string, string>;
+
+export interface InstanceIdentity {
+  readonly id: string;
+  readonly bucket: number;
+  readonly labels: Readonly<Record<string, string>>;
+}
 
 export interface StoredKey {
   readonly text: string;
@@ -82,7 +90,7 @@ export class ConfigHistory implements MemberObserver {
   /** Every combination of stable values that the store has held. */
   readonly stableStates: Texts[] = [];
   readonly #names: readonly string[];
-  readonly #observers: readonly ConfigObserver[];
+  readonly #listener: (revision: LoggedRevision) => void;
   readonly #keys = new Map<string, StoredKey>();
   readonly #documents = new Map<string, DocumentState>();
   /** By text, which is unique. */
@@ -91,9 +99,9 @@ export class ConfigHistory implements MemberObserver {
   readonly #latest = new Map<string, LoggedCandidate>();
   readonly #stableTexts = new Set<string>();
 
-  constructor(names: readonly string[], observers: readonly ConfigObserver[]) {
+  constructor(names: readonly string[], listener: (revision: LoggedRevision) => void) {
     this.#names = names;
-    this.#observers = observers;
+    this.#listener = listener;
   }
 
   document(name: string): DocumentState {
@@ -143,8 +151,7 @@ export class ConfigHistory implements MemberObserver {
     if (documents.some(({ writes }) => writes.text))
       this.stableStates.push(new Map(this.#names.map((name) => [name, this.document(name).text ?? ''])));
     const [principal, reason] = command === null ? [null, null] : [principalOf(command), command.reason];
-    for (const observer of this.#observers)
-      observer.onRevision?.({ revision, atMs, principal, reason, keys, documents });
+    this.#listener({ revision, atMs, principal, reason, keys, documents });
   }
 
   #update(name: string, keys: ReadonlySet<string>, revision: number): DocumentChange | null {

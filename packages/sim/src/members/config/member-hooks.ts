@@ -4,7 +4,7 @@ import type { Environment } from '@conclave/member';
 import type { Random } from '@conclave/member/testing';
 import { ProtocolError } from '@conclave/protocol';
 import { textOf } from '../oracle.ts';
-import type { ConfigSettings } from './settings.ts';
+import type { ConfigSettings } from '../settings.ts';
 import { withoutId } from './values.ts';
 
 /** Compiling a schema would take most of a run's time. All runs together have only a few dozen distinct cases. */

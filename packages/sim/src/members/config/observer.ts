@@ -1,14 +1,5 @@
 import type { MemberObserver } from '../observer.ts';
-import type { LoggedRevision } from './history.ts';
-
-/** The values of some documents, by their names. */
-export type Texts = ReadonlyMap<string, string>;
-
-export interface InstanceIdentity {
-  readonly id: string;
-  readonly bucket: number;
-  readonly labels: Readonly<Record<string, string>>;
-}
+import type { InstanceIdentity, LoggedRevision, Texts } from './history.ts';
 
 /** One run of an application, from its start to its end. */
 export interface Witness {

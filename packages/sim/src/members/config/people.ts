@@ -9,12 +9,12 @@ import { expectedError } from '../calls.ts';
 import type { ClientProcess } from '../client-process.ts';
 import type { MemberObserver } from '../observer.ts';
 import type { AppliedCommand } from '../oracle.ts';
+import type { ConfigSettings } from '../settings.ts';
 import { forgeTransition } from './forgery.ts';
 import { type ConfigHistory, documentKey, isOpen, policyKey } from './history.ts';
 import { callPrefix } from './invariants/reviewed-writes.ts';
 import type { ConfigObserver } from './observer.ts';
 import { editors, reviewer } from './principals.ts';
-import type { ConfigSettings } from './settings.ts';
 import { randomSchema, type Values } from './values.ts';
 
 interface World {

@@ -1,28 +1,6 @@
 import { Random } from '@conclave/member/testing';
 import { type MemberRunSettings, memberSettingsFor } from '../settings.ts';
 
-/** Each `…EveryMs` field is a mean interval, or Infinity to disable the event. */
-export interface ConfigSettings {
-  /** The names of the documents. */
-  readonly documents: readonly string[];
-  /** Without enforcement, one editor has no credentials and claims the name of an approver. */
-  readonly isEnforced: boolean;
-  /** Mean duration of a validation. A slow one lets other writes outdate its verdict. */
-  readonly meanValidationMs: number;
-  /** Fraction of validations that hit the time limit, so that two attempts of one write can get different verdicts. */
-  readonly killedValidationShare: number;
-  /** Fraction of reviewed writes whose connection is lost as they are applied, so that the SDK sends them again. */
-  readonly lostResponseShare: number;
-  /** Interval between the actions of each person. */
-  readonly actEveryMs: number;
-  /** Fraction of values that harm some or all applications. */
-  readonly harmfulShare: number;
-  readonly instances: number;
-  readonly instanceTtlMs: number;
-  /** Interval between the crashes, exits and pauses of each application. */
-  readonly applicationFaultEveryMs: number;
-}
-
 /** Returns the settings of a whole-member run with managed configuration. */
 export function configSettingsFor(seed: number, members: number | null, faultPhaseMs: number): MemberRunSettings {
   const random = new Random(seed).fork('config settings');

@@ -5,6 +5,7 @@ import type { ClientAccess, ClientProcess } from '../client-process.ts';
 import type { SocketWorld } from '../client-socket.ts';
 import type { MemberHost } from '../host.ts';
 import type { MemberObserver } from '../observer.ts';
+import type { ConfigSettings } from '../settings.ts';
 import { Application } from './application.ts';
 import { ConfigCounts } from './counts.ts';
 import { ConfigHistory } from './history.ts';
@@ -20,7 +21,6 @@ import { ValidDocuments } from './invariants/valid-documents.ts';
 import type { ConfigObserver } from './observer.ts';
 import { People } from './people.ts';
 import { application, createPrincipals, editors } from './principals.ts';
-import type { ConfigSettings } from './settings.ts';
 import { Values } from './values.ts';
 
 interface World {
@@ -50,7 +50,9 @@ export class ConfigSimulation {
     this.#world = world;
     this.#random = random;
     const observers: ConfigObserver[] = [];
-    const history = new ConfigHistory(documents, observers);
+    const history = new ConfigHistory(documents, (revision) => {
+      for (const observer of observers) observer.onRevision?.(revision);
+    });
     const counter = new ConfigCounts(history);
     const { counts } = counter;
     this.counts = counts;

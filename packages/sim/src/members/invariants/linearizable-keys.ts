@@ -1,7 +1,7 @@
 import { assertInvariant } from '../../violation.ts';
 import { describe } from '../calls.ts';
-import type { Call, CallResult, Change, Item, MemberObserver } from '../observer.ts';
-import type { AppliedCommand } from '../oracle.ts';
+import type { Call, CallResult, Item, MemberObserver } from '../observer.ts';
+import type { AppliedCommand, Change } from '../oracle.ts';
 
 interface Version {
   readonly revision: number;

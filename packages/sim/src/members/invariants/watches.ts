@@ -1,6 +1,6 @@
 import { assertInvariant, Violation } from '../../violation.ts';
-import type { Change, Item, MemberObserver, WatchRecord } from '../observer.ts';
-import type { AppliedCommand } from '../oracle.ts';
+import type { Item, MemberObserver, WatchRecord } from '../observer.ts';
+import type { AppliedCommand, Change } from '../oracle.ts';
 import type { LinearizableKeys } from './linearizable-keys.ts';
 
 interface HistoryRevision {

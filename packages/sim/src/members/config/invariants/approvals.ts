@@ -1,7 +1,7 @@
 import { assertInvariant } from '../../../violation.ts';
 import type { AccessHistory } from '../../access/history.ts';
-import { isOpen, type LoggedRevision } from '../history.ts';
-import { type ConfigObserver, formatTexts, type Texts } from '../observer.ts';
+import { isOpen, type LoggedRevision, type Texts } from '../history.ts';
+import { type ConfigObserver, formatTexts } from '../observer.ts';
 
 /**
  * Under `approval`, a candidate rolls or completes only if a second principal with the role has approved its exact

@@ -1,6 +1,6 @@
 import { assertInvariant } from '../../../violation.ts';
-import { type ConfigHistory, type LoggedRevision, namesOf } from '../history.ts';
-import { type ConfigObserver, formatTexts, type Texts, type Witness } from '../observer.ts';
+import { type ConfigHistory, type LoggedRevision, namesOf, type Texts } from '../history.ts';
+import { type ConfigObserver, formatTexts, type Witness } from '../observer.ts';
 
 /** A release changes all its documents at one revision, and no `Config` shows part of a release. */
 export class AtomicReleases implements ConfigObserver {

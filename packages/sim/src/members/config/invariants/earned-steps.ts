@@ -3,6 +3,7 @@ import { assertInvariant } from '../../../violation.ts';
 import {
   type ConfigHistory,
   type DocumentChange,
+  type InstanceIdentity,
   isOpen,
   isSelected,
   type LoggedRevision,
@@ -10,8 +11,9 @@ import {
   namesOf,
   releaseKey,
   reportsPrefix,
+  type Texts,
 } from '../history.ts';
-import type { ConfigObserver, InstanceIdentity, Texts, Witness } from '../observer.ts';
+import type { ConfigObserver, Witness } from '../observer.ts';
 
 interface Report {
   readonly result: string;

@@ -1,8 +1,8 @@
 import type { Release } from '@conclave/config';
 import type { Step } from '@conclave/config/internal';
 import { assertInvariant } from '../../../violation.ts';
-import { type ConfigHistory, isSelected, type LoggedRevision, reportsPrefix } from '../history.ts';
-import type { ConfigObserver, Texts, Witness } from '../observer.ts';
+import { type ConfigHistory, isSelected, type LoggedRevision, reportsPrefix, type Texts } from '../history.ts';
+import type { ConfigObserver, Witness } from '../observer.ts';
 
 /** An instance receives a candidate only if a step selects it and its report is committed, and only once per ID. */
 export class ReportedTrials implements ConfigObserver {

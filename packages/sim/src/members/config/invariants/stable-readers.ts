@@ -1,6 +1,6 @@
 import { assertInvariant } from '../../../violation.ts';
-import type { ConfigHistory } from '../history.ts';
-import type { ConfigObserver, Texts, Witness } from '../observer.ts';
+import type { ConfigHistory, Texts } from '../history.ts';
+import type { ConfigObserver, Witness } from '../observer.ts';
 
 /** No candidate reaches a plain reader, a cache or a starting instance before its release completes. */
 export class StableReaders implements ConfigObserver {
