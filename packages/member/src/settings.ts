@@ -186,6 +186,8 @@ export const bounds = {
   fullKeepaliveBatch: 512,
   /** Time that a renewed keepalive waits for the read barrier that confirms its locks. */
   holdCheckTimeoutMs: 100,
+  /** A member whose read barrier takes longer tells its clients to leave. Must be below `renewalTimeoutMs`. */
+  maxBarrierDelayMs: 2_000,
   /** Time for a peer to respond to an inspection. */
   inspectionTimeoutMs: peerTimeoutMs,
   /** Time for which a member caches statistics that are expensive to collect: its clients, and its metrics. */

@@ -67,3 +67,18 @@ test('a client leaves a follower whose disk has stalled, and keeps its lock', as
   await harness.sleep(30_000);
   lock.assertHeld();
 });
+
+test('a client leaves a follower whose messages are slow to reach the leader, and keeps its lock', async (context) => {
+  const harness = await Harness.start(context);
+  const { endpoints, leader, world } = harness.cluster;
+  const follower = leader === 1 ? 2 : 1;
+  const { client } = await harness.client({ endpoints: [endpoints[follower - 1] as string] });
+  const lock = await client.lock('held');
+  const { carry } = world;
+  context.mock.method(world, 'carry', (path: string, deliver: () => void, frame: Uint8Array) => {
+    if (path === `${follower}>${leader}`) world.timers.after(4_000, deliver);
+    else carry(path, deliver, frame);
+  });
+  await harness.sleep(30_000);
+  lock.assertHeld();
+});

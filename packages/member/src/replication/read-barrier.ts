@@ -25,6 +25,8 @@ export class ReadBarrier {
   /** Confirmed rounds whose read index is not applied yet. */
   #parked: { readonly index: Index; readonly round: Round }[] = [];
   #nextId: ReadId = 1;
+  /** The lowest ID in flight, or `#nextId`. */
+  #oldestId: ReadId = 1;
   #applied: Index;
   #isStopped = false;
   #lastRoundMs: number = Number.NEGATIVE_INFINITY;
@@ -44,6 +46,12 @@ export class ReadBarrier {
   /** The local state contains every write that was acknowledged before this time. */
   get confirmedMs(): number {
     return this.#confirmedMs;
+  }
+
+  /** How long the oldest pending round has waited, for the leader or for entries. 0 if there is none. */
+  get delayMs(): number {
+    const oldest = this.#parked[0]?.round ?? this.#inFlight.get(this.#oldestId);
+    return oldest === undefined ? 0 : this.#clock.nowMs() - oldest.startedMs;
   }
 
   /** Identifies the round that a call to `wait` would join, or is `null` if it would start one. */
@@ -106,6 +114,7 @@ export class ReadBarrier {
   #take(id: ReadId): Round {
     const round = this.#inFlight.delete(id);
     if (round === undefined) throw new Error(`Raft reported on unknown read ${id}`);
+    while (this.#oldestId < this.#nextId && this.#inFlight.get(this.#oldestId) === undefined) this.#oldestId++;
     return round;
   }
 }

@@ -18,6 +18,7 @@ import { asError, type Leadership, type MemberContext } from '../component.ts';
 import { copyViews } from '../copy-views.ts';
 import { TransferError } from '../replication/leader-transfers.ts';
 import type { Replication } from '../replication/replication.ts';
+import { bounds } from '../settings.ts';
 import { Backups } from './backups.ts';
 import type { Reply } from './calls.ts';
 import type { Job } from './job.ts';
@@ -41,6 +42,7 @@ const shortReplyBytes = admissionLimits.requestOverheadBytes;
 export class AdminRequests {
   readonly #context: MemberContext;
   readonly #transfers: Replication['transfers'];
+  readonly #barrier: Replication['barrier'];
   readonly #access: AccessControl;
   readonly #stats: () => StatsService;
   readonly #backups: Backups;
@@ -49,6 +51,7 @@ export class AdminRequests {
   constructor(context: MemberContext, replication: Replication, access: AccessControl, stats: () => StatsService) {
     this.#context = context;
     this.#transfers = replication.transfers;
+    this.#barrier = replication.barrier;
     this.#access = access;
     this.#stats = stats;
     this.#backups = new Backups(context, replication.barrier, replication.checkpointer);
@@ -58,10 +61,12 @@ export class AdminRequests {
     return this.#job(request, shortReplyBytes, () => ({ type: 'pong', id: request.id, hasQuorum: this.#isUsable }));
   }
 
-  /** A follower with a stalled disk applies nothing. It cannot confirm locks, so its clients must leave in time. */
+  /** A follower that has a stalled disk or lags far behind cannot confirm locks, so its clients must leave in time. */
   get #isUsable(): boolean {
     const { raft, settings } = this.#context;
-    return this.#hasLeader && raft.status().diskBehindMs <= settings.electionMs;
+    const isStuck =
+      raft.status().diskBehindMs > settings.electionMs || this.#barrier.delayMs > bounds.maxBarrierDelayMs;
+    return this.#hasLeader && !isStuck;
   }
 
   describeAccess(request: Request): Job {

@@ -62,7 +62,7 @@ export const Ping = variant('ping', 25, { id: requestId });
 export interface Pong extends Infer<typeof Pong> {}
 export const Pong = variant('pong', 94, {
   id: requestId,
-  /** False if the member has had no recent contact with a leader, or if its disk has stalled. */
+  /** False if the member has had no recent contact with a leader, has a stalled disk, or lags far behind. */
   hasQuorum: boolean,
 });
 
