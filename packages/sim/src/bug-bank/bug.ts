@@ -14,6 +14,7 @@ export type Precondition =
   | 'stale leaders with leases'
   | 'leader churn'
   | 'busy clients'
+  | 'disks that stall for good'
   /** Whole members only: a leader loses its peer links but keeps serving clients for a long election timeout. */
   | 'severed leaders';
 

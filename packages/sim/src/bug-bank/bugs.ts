@@ -9,6 +9,7 @@ import { logBugs } from './bugs/log.ts';
 import { membershipBugs } from './bugs/membership.ts';
 import { readBugs } from './bugs/reads.ts';
 import { snapshotBugs } from './bugs/snapshots.ts';
+import { stalledDiskBugs } from './bugs/stalled-disks.ts';
 import { wholeBugs } from './bugs/whole.ts';
 
 export const bugs: readonly Bug[] = [
@@ -21,6 +22,7 @@ export const bugs: readonly Bug[] = [
   ...wholeBugs,
   ...batchBugs,
   ...lockBugs,
+  ...stalledDiskBugs,
   ...accessBugs,
   ...configBugs,
 ];

@@ -21,6 +21,9 @@ const preconditions: Readonly<Record<Precondition, (seed: number, faultPhaseMs: 
   ),
   'leader churn': corePrecondition(({ faults }) => faults.leaderEveryMs <= 300),
   'busy clients': corePrecondition(({ load }) => load.operationsPerSecond >= 400),
+  'disks that stall for good': memberPrecondition(
+    ({ lasting, members }) => members >= 3 && lasting?.faults.every((fault) => fault === 'stalledDisk') === true,
+  ),
   'severed leaders': memberPrecondition(
     ({ electionMs, members, operator, staleLeaderEveryMs }) =>
       members >= 3 && !operator.leaseReads && electionMs >= 400 && staleLeaderEveryMs < Number.POSITIVE_INFINITY,

@@ -268,6 +268,11 @@ export class ClientProcess {
     for (const socket of this.#sockets) if (socket.isOpen) socket.lose();
   }
 
+  /** Resets the open connections, which the SDK notices at once. */
+  reconnect(): void {
+    for (const socket of this.#sockets) if (socket.isOpen) socket.lose(true);
+  }
+
   onHostCrash(host: MemberHost): void {
     for (const socket of this.#sockets) socket.onHostCrash(host);
   }

@@ -78,10 +78,10 @@ export class SimulatedSocket implements Socket {
   }
 
   /** Drops all further traffic. The member notices after a delay, and the client may never notice. */
-  lose(): void {
+  lose(isReset: boolean = this.#world.random.chance(resetProbability)): void {
     const { random, scheduler } = this.#world;
     this.#isLost = true;
-    if (random.chance(resetProbability)) this.#scheduleReset();
+    if (isReset) this.#scheduleReset();
     scheduler.after(random.between(0, maxNoticeMs), () => this.#runInMember(() => this.#closedByClient()));
   }
 
@@ -100,9 +100,8 @@ export class SimulatedSocket implements Socket {
   }
 
   #toMember(action: () => void): void {
-    const { meanDelayMs, minDelayMs, random, scheduler } = this.#world;
-    this.#toMemberAt = Math.max(this.#toMemberAt, scheduler.now + minDelayMs + random.exponential(meanDelayMs));
-    scheduler.at(this.#toMemberAt, () => {
+    this.#toMemberAt = Math.max(this.#toMemberAt, this.#arrivalMs());
+    this.#world.scheduler.at(this.#toMemberAt, () => {
       if (this.#isLost) return;
       if (this.#host.incarnation !== this.#incarnation || !this.#host.isUp) return this.#scheduleReset();
       this.#runInMember(() => {
@@ -110,6 +109,11 @@ export class SimulatedSocket implements Socket {
         else this.#unread.push(action);
       });
     });
+  }
+
+  #arrivalMs(): number {
+    const { meanDelayMs, minDelayMs, random, scheduler } = this.#world;
+    return scheduler.now + this.#host.slowness.clientsMs + minDelayMs + random.exponential(meanDelayMs);
   }
 
   #runInMember(action: () => void): void {
@@ -126,9 +130,8 @@ export class SimulatedSocket implements Socket {
   }
 
   #toClient(action: () => void): void {
-    const { meanDelayMs, minDelayMs, random, scheduler } = this.#world;
-    this.#toClientAt = Math.max(this.#toClientAt, scheduler.now + minDelayMs + random.exponential(meanDelayMs));
-    scheduler.at(this.#toClientAt, () => {
+    this.#toClientAt = Math.max(this.#toClientAt, this.#arrivalMs());
+    this.#world.scheduler.at(this.#toClientAt, () => {
       if (this.#isLost) return;
       this.#process.enter('arrivals', () => {
         if (!this.#isClientClosed) action();

@@ -22,6 +22,8 @@ import { trackSnapshots } from './tracked-snapshots.ts';
 
 const wallBaseMs = 1_700_000_000_000;
 
+const fullSpeed = { diskMs: 0, peersMs: 0, clientsMs: 0, entriesMs: 0 } as const;
+
 type EventKind = 'timers' | 'arrivals';
 
 export interface HostWorld {
@@ -75,6 +77,8 @@ export class MemberHost {
   isLost = false;
   /** The members without a key in the last table that this member logged as saved, or `null` if there is none. */
   #unenrolled: readonly MemberId[] | null = null;
+  /** Added to each write, each frame to or from a peer or a client, and each append from a leader. A crash ends it. */
+  slowness: Record<'diskMs' | 'peersMs' | 'clientsMs' | 'entriesMs', number> = { ...fullSpeed };
   #deferred: Record<EventKind, (() => void)[]> = { timers: [], arrivals: [] };
   #soon: (() => void)[] = [];
   #nextStall: number;
@@ -210,6 +214,7 @@ export class MemberHost {
     this.#pausedUntil = 0;
     this.#deferred = { timers: [], arrivals: [] };
     this.#soon = [];
+    this.slowness = { ...fullSpeed };
     this.#disk.crash({ log: this.#random.integer(0, 2), state: this.#random.integer(0, 2) });
     this.#world.onStartOrCrash(this);
   }
@@ -447,7 +452,9 @@ export class MemberHost {
       this.#stalledUntil = now + this.#random.between(0, maxStallMs);
       this.#nextStall = this.#stalledUntil + this.#random.exponential(meanStallEveryMs);
     }
-    return Math.max(now, this.#stalledUntil) + minWriteMs + this.#random.exponential(meanWriteMs);
+    return (
+      Math.max(now, this.#stalledUntil) + this.slowness.diskMs + minWriteMs + this.#random.exponential(meanWriteMs)
+    );
   }
 }
 

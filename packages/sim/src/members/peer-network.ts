@@ -209,7 +209,9 @@ export class PeerNetwork {
     const { random, scheduler, settings, trace } = this.#world;
     const { connection } = link;
     const { from, to } = side;
-    const delay = settings.distanceMs + settings.minDelayMs + random.exponential(settings.meanDelayMs);
+    const lagMs = channel === 'bulk' && from.isLeader ? to.slowness.entriesMs : 0;
+    const slowMs = from.slowness.peersMs + to.slowness.peersMs + lagMs;
+    const delay = slowMs + settings.distanceMs + settings.minDelayMs + random.exponential(settings.meanDelayMs);
     side.arrivesAt[channel] = Math.max(side.arrivesAt[channel], scheduler.now + delay);
     scheduler.at(side.arrivesAt[channel], () => {
       if (link.connection !== connection) return;

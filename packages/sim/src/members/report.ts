@@ -25,6 +25,7 @@ export interface MemberRunReport {
   readonly rogues: RogueCounts;
   readonly access: Readonly<Record<string, number>>;
   readonly config: Readonly<Record<string, number>>;
+  readonly lasting: Readonly<Record<string, number>>;
   readonly load: CallCounts & Holders['counts'] & LockAdmin['counts'] & Workload['counts'];
   readonly seen: CheckCounts &
     ReaderCounts & {

@@ -1,4 +1,4 @@
-import { type Configuration, configurationOf, emptyConfiguration, type MemberId, membersOf } from '@conclave/core';
+import { type Configuration, configurationOf, emptyConfiguration, type MemberId } from '@conclave/core';
 import type { EnrollmentMethod, MemberAddress } from '@conclave/member';
 import { Random, VirtualProcess, VirtualScheduler } from '@conclave/member/testing';
 import { Clock } from '../clock.ts';
@@ -14,6 +14,7 @@ import type { SocketWorld } from './client-socket.ts';
 import { ConfigSimulation } from './config/simulation.ts';
 import { Holders } from './holders.ts';
 import { MemberHost } from './host.ts';
+import { surviveLastingFaults } from './lasting/phase.ts';
 import { LockAdmin } from './lock-admin.ts';
 import { Microtasks } from './microtasks.ts';
 import type { MemberObserver } from './observer.ts';
@@ -21,15 +22,13 @@ import { type Joiner, MemberOperator } from './operator.ts';
 import { Oracle } from './oracle.ts';
 import { PeerNetwork } from './peer-network.ts';
 import { countReaders, type Reader, startReaders } from './readers.ts';
-import { countDisks, describeHost, type MemberRunReport } from './report.ts';
+import { countDisks, type MemberRunReport } from './report.ts';
 import { RogueClient, type RogueCounts } from './rogue-client.ts';
 import type { MemberRunSettings } from './settings.ts';
+import { runUntilSettled } from './settling.ts';
 import { StaleLeader } from './stale-leader.ts';
 import { Workload } from './workload.ts';
 
-/** Recovery may take this many election timeouts, plus `healingClientsMs` for client timeouts and TTLs. */
-const healingElections = 60;
-const healingClientsMs = 20_000;
 /** Longer than the SDK takes to close. */
 const closingMs = 3_000;
 
@@ -50,6 +49,7 @@ export async function simulateMembers(
         run.runUntil(settings.faultPhaseMs);
         run.stopFaults();
         run.heal();
+        run.surviveLastingFaults(new Random(seed).fork('lasting'));
         run.loseAllPower();
         run.close();
         resolve(run.report());
@@ -93,6 +93,7 @@ class MemberRun {
   readonly #rogueCounts: RogueCounts = { moves: 0, late: 0, unauthenticated: 0, resent: 0, acknowledged: 0 };
   #rogueValues = 0;
   readonly #clientCounts = { connections: 0, sessions: 0, sessionsLost: 0 };
+  #lastingCounts: Record<string, number> = {};
   #failure: unknown = null;
 
   constructor(seed: number, settings: MemberRunSettings, print: ((line: string) => void) | null) {
@@ -255,10 +256,15 @@ class MemberRun {
     return new Clock(this.#scheduler, random.between(1 - drift, 1 + drift), random.between(0, 1e6));
   }
 
-  readonly #createClient = (name: string, random: Random, access: ClientAccess | null): ClientProcess => {
+  readonly #createClient = (
+    name: string,
+    random: Random,
+    access: ClientAccess | null,
+    ttlMs?: number,
+  ): ClientProcess => {
     const { clients, clientBreakEveryMs, faults } = this.#settings;
     const clock = this.#createClock(random, faults.clockDrift);
-    return new ClientProcess(name, random.pick(clients.ttlsMs), clock, random, {
+    return new ClientProcess(name, ttlMs ?? random.pick(clients.ttlsMs), clock, random, {
       scheduler: this.#scheduler,
       microtasks: this.#microtasks,
       sockets: this.#socketWorld(random),
@@ -321,7 +327,7 @@ class MemberRun {
     this.#clientCounts.sessionsLost += counts.sessionsLost;
   }
 
-  runUntil(timeMs: number): void {
+  readonly runUntil = (timeMs: number): void => {
     const microtasks = this.#microtasks;
     microtasks.settle();
     while (this.#scheduler.step(timeMs)) {
@@ -329,7 +335,7 @@ class MemberRun {
       if (this.#failure !== null) throw this.#failure;
       this.#access?.afterEvent();
     }
-  }
+  };
 
   /** Stops the faults and the workload. */
   stopFaults(): void {
@@ -354,11 +360,39 @@ class MemberRun {
         waiting.delete(client);
       });
     }
-    this.#runUntilSettled('liveness', '', () => (this.#access?.tryFinish() ?? true) && waiting.size === 0);
+    this.#runUntilSettled(
+      'liveness',
+      () => [],
+      () => (this.#access?.tryFinish() ?? true) && waiting.size === 0,
+    );
     const config = this.#config;
-    if (config !== undefined) this.#runUntilSettled(config.endingRollouts.name, '', () => config.isSettled);
+    if (config !== undefined)
+      this.#runUntilSettled(
+        config.endingRollouts.name,
+        () => config.endingRollouts.unfinished,
+        () => config.isSettled,
+      );
     config?.stop();
     for (const observer of this.#observers) observer.onEnd?.();
+  }
+
+  surviveLastingFaults(random: Random): void {
+    const { electionMs, lasting } = this.#settings;
+    if (lasting === null) return;
+    this.#lastingCounts = surviveLastingFaults(lasting, random, {
+      scheduler: this.#scheduler,
+      hosts: this.#hosts,
+      network: this.#network,
+      electionMs,
+      addClient: (name, clientRandom, ttlMs) => {
+        const client = this.#createClient(name, clientRandom, null, ttlMs);
+        client.becomeReliable();
+        this.#clients.push(client);
+        return client;
+      },
+      writeAndRead: async (client) => this.#workload.writeAndRead(client),
+      runUntil: this.runUntil,
+    });
   }
 
   /** Checks durability: after all members crash at once, each must recover the whole history. */
@@ -366,30 +400,17 @@ class MemberRun {
     for (const host of this.#hosts) host.crash();
     for (const host of this.#hosts) host.start();
     const committed = this.#oracle.index;
-    this.#runUntilSettled('durability', `recovering ${committed} entries: `, () => this.#oracle.index > committed);
+    this.#runUntilSettled(
+      'durability',
+      () => [`recovering ${committed} entries`],
+      () => this.#oracle.index > committed,
+    );
   }
 
-  /**
-   * Runs until `isDone` holds, the clients are idle, and every member has applied what was committed by then. The
-   * members need not reach the same index: with lease checkpoints, distant followers can always be one entry behind.
-   */
-  #runUntilSettled(invariant: string, messagePrefix: string, isDone: () => boolean): void {
-    const { electionMs } = this.#settings;
-    const deadline = this.#scheduler.now + healingElections * electionMs + healingClientsMs;
-    let idleIndex: number | null = null;
-    for (;;) {
-      idleIndex = isDone() && this.#areClientsIdle() ? (idleIndex ?? this.#oracle.index) : null;
-      if (idleIndex !== null && this.#haveAllApplied(idleIndex)) return;
-      assertInvariant(this.#scheduler.now < deadline, invariant, () => messagePrefix + this.#describeUnsettled());
-      this.runUntil(this.#scheduler.now + electionMs / 2);
-    }
-  }
-
-  /** Returns the cluster's members according to the most advanced host, excluding lost machines. */
-  #presentHosts(): MemberHost[] {
-    const newest = this.#hosts.toSorted((a, b) => (b.member?.applied ?? -1) - (a.member?.applied ?? -1))[0];
-    const members = newest?.member === null ? [] : membersOf(newest?.member.raft.configuration ?? emptyConfiguration);
-    return this.#hosts.filter(({ id, isLost }) => members.includes(id) && !isLost);
+  #runUntilSettled(invariant: string, context: () => readonly string[], isDone: () => boolean): void {
+    const cluster = { hosts: this.#hosts, clients: this.#clients, oracle: this.#oracle, checkers: this.#checkers };
+    const time = { scheduler: this.#scheduler, electionMs: this.#settings.electionMs, runUntil: this.runUntil };
+    runUntilSettled({ ...cluster, ...time }, { invariant, context, isDone });
   }
 
   /** Checks that closed clients leak no timers or connections, and compares the final checkpoints. */
@@ -419,32 +440,6 @@ class MemberRun {
     }
   }
 
-  #areClientsIdle(): boolean {
-    const isWaiting = this.#clients.some(({ pending, intents }) => pending + intents > 0);
-    return !isWaiting && this.#checkers.history.isEmpty && this.#checkers.watches.isComplete;
-  }
-
-  #haveAllApplied(index: number): boolean {
-    return this.#presentHosts().every(
-      ({ member }) => member !== null && member.applied >= index && member.stats.counts.pending === 0,
-    );
-  }
-
-  #describeUnsettled(): string {
-    const clients = this.#clients.map(
-      ({ name, pending, intents }) => `${name} has ${pending} calls, ${intents} intents`,
-    );
-    const { history, watches } = this.#checkers;
-    return [
-      ...(this.#config?.endingRollouts.unfinished ?? []),
-      ...this.#hosts.map(describeHost),
-      `history ends at ${this.#oracle.index}`,
-      ...clients,
-      `watches complete: ${watches.isComplete}`,
-      history.describe(),
-    ].join('; ');
-  }
-
   report(): MemberRunReport {
     return {
       hash: this.#trace.hash,
@@ -459,6 +454,7 @@ class MemberRun {
       rogues: this.#rogueCounts,
       access: this.#access?.counts ?? {},
       config: this.#config?.counts ?? {},
+      lasting: this.#lastingCounts,
       load: { ...this.#calls.counts, ...this.#holders.counts, ...this.#lockAdmin.counts, ...this.#workload.counts },
       seen: {
         ...this.#checkers.counts,

@@ -2,6 +2,7 @@ import { defaultLeaseCheckpointSchedule, type LeaseCheckpointSchedule } from '@c
 import { Random } from '@conclave/member/testing';
 import type { AccessMode } from '@conclave/protocol';
 import { type DiskSettings, type FaultSettings, leaderFaults } from '../swarm.ts';
+import { type LastingSettings, lastingSettings } from './lasting/settings.ts';
 
 /**
  * The parameters of a whole-member run, derived from its seed as in swarm.ts. Each `…EveryMs` field is a mean interval,
@@ -40,6 +41,8 @@ export interface MemberRunSettings {
   readonly access?: AccessSettings;
   /** Absent if the run has no managed configuration. */
   readonly config?: ConfigSettings;
+  /** `null` if the run has no phase with lasting faults. */
+  readonly lasting: LastingSettings | null;
   /** Simulated time during which faults are injected. */
   readonly faultPhaseMs: number;
 }
@@ -220,6 +223,7 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
       killEveryMs: sometimes(0.4, 2_000, 15_000),
     },
     rogues: rogueSettings(random.fork('rogues')),
+    lasting: lastingSettings(random.fork('lasting')),
     faultPhaseMs,
   };
 }
@@ -320,6 +324,7 @@ export function steadySettings(faultPhaseMs: number): MemberRunSettings {
       watchBufferBytes: 1_048_576,
     },
     rogues: { count: 0, ttlMs: 1_000, moveEveryMs: never, sendEveryMs: never, oldShare: 0, locks: 1 },
+    lasting: null,
     faultPhaseMs,
   };
 }

@@ -8,6 +8,7 @@ export function rulesSettingsFor(seed: number, members: number | null, faultPhas
   const exposure = random.pick(['open', 'insecure', 'insecure', 'enforced'] as const);
   return {
     ...settings,
+    lasting: null,
     // A short log makes members skip revocations by installing a snapshot.
     keptLog: { ...settings.keptLog, entries: random.pick([1, 1, 20, 65_536]) },
     access: {

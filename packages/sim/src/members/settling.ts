@@ -1,0 +1,74 @@
+import { emptyConfiguration, membersOf } from '@conclave/core';
+import type { VirtualScheduler } from '@conclave/member/testing';
+import { assertInvariant } from '../violation.ts';
+import type { Checkers } from './checkers.ts';
+import type { ClientProcess } from './client-process.ts';
+import type { MemberHost } from './host.ts';
+import type { Oracle } from './oracle.ts';
+import { describeHost } from './report.ts';
+
+/** Recovery may take this many election timeouts, plus `healingClientsMs` for client timeouts and TTLs. */
+const healingElections = 60;
+const healingClientsMs = 20_000;
+
+interface World {
+  readonly hosts: readonly MemberHost[];
+  readonly clients: readonly ClientProcess[];
+  readonly oracle: Oracle;
+  readonly checkers: Checkers;
+  readonly scheduler: VirtualScheduler;
+  readonly electionMs: number;
+  readonly runUntil: (timeMs: number) => void;
+}
+
+interface Goal {
+  /** The invariant that fails if the cluster does not settle in time. */
+  readonly invariant: string;
+  /** Returns the beginning of the message in that case. */
+  readonly context: () => readonly string[];
+  readonly isDone: () => boolean;
+}
+
+/**
+ * Runs until `isDone` holds, the clients are idle, and every member has applied what was committed by then. The
+ * members need not reach the same index: with lease checkpoints, distant followers can always be one entry behind.
+ */
+export function runUntilSettled(world: World, { context, invariant, isDone }: Goal): void {
+  const { electionMs, hosts, oracle, runUntil, scheduler } = world;
+  const deadline = scheduler.now + healingElections * electionMs + healingClientsMs;
+  let idleIndex: number | null = null;
+  for (;;) {
+    idleIndex = isDone() && areClientsIdle(world) ? (idleIndex ?? oracle.index) : null;
+    if (idleIndex !== null && haveAllApplied(hosts, idleIndex)) return;
+    assertInvariant(scheduler.now < deadline, invariant, () => [...context(), ...describe(world)].join('; '));
+    runUntil(scheduler.now + electionMs / 2);
+  }
+}
+
+function areClientsIdle({ checkers, clients }: World): boolean {
+  const isWaiting = clients.some(({ pending, intents }) => pending + intents > 0);
+  return !isWaiting && checkers.history.isEmpty && checkers.watches.isComplete;
+}
+
+function haveAllApplied(hosts: readonly MemberHost[], index: number): boolean {
+  return presentHosts(hosts).every(
+    ({ member }) => member !== null && member.applied >= index && member.stats.counts.pending === 0,
+  );
+}
+
+/** Returns the cluster's members according to the most advanced host, excluding lost machines. */
+function presentHosts(hosts: readonly MemberHost[]): MemberHost[] {
+  const newest = hosts.toSorted((a, b) => (b.member?.applied ?? -1) - (a.member?.applied ?? -1))[0];
+  const members = membersOf(newest?.member?.raft.configuration ?? emptyConfiguration);
+  return hosts.filter(({ id, isLost }) => members.includes(id) && !isLost);
+}
+
+function describe({ checkers, clients, hosts, oracle }: World): string[] {
+  return [
+    ...hosts.map(describeHost),
+    `history ends at ${oracle.index}`,
+    ...clients.map(({ name, pending, intents }) => `${name} has ${pending} calls, ${intents} intents`),
+    `watches complete: ${checkers.watches.isComplete}`,
+    checkers.history.describe(),
+  ];
+}
