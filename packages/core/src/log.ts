@@ -51,8 +51,8 @@ export class RaftLog {
     );
     let index = this.#windowStart;
     for (const entry of boot.entries) {
-      assert(entry.index === index, `entry ${index} is missing: found ${entry.index}`);
-      assert(entry.term === this.#terms.termAt(index), `the term of entry ${index} disagrees with the term index`);
+      if (entry.index !== index) fail(`entry ${index} is missing: found ${entry.index}`);
+      if (entry.term !== this.#terms.termAt(index)) fail(`the term of entry ${index} disagrees with the term index`);
       this.#windowBytes += sizeOf(entry);
       this.#size.append(index, sizeOf(entry));
       if (index > this.#applied) this.#unappliedBytes += sizeOf(entry);

@@ -1,7 +1,5 @@
 import { assert, fail, RaftAssertionError } from './assertion.ts';
 import { checkpointed, evictEntries } from './compaction.ts';
-import { ConfigurationHistory } from './configuration-history.ts';
-import { Durability } from './durability.ts';
 import {
   campaignNow,
   electionTimeout,
@@ -15,15 +13,13 @@ import {
 import { handleAppend, handleCommitNotice, handleHeartbeat, setWaiters } from './follower.ts';
 import type { Input } from './input.ts';
 import { handleHeartbeatResponse, handleLocalWrite, heartbeatTimeout, propose } from './leader.ts';
-import { LeaderLease } from './lease.ts';
-import { RaftLog } from './log.ts';
 import { changeConfiguration, leaveJoint, retireRemovedMembers } from './membership.ts';
 import type { Message } from './message.ts';
 import { checkOptions, type RaftOptions } from './options.ts';
-import { type Output, OutputBuilder } from './output.ts';
+import type { Output } from './output.ts';
 import type { Prng } from './prng.ts';
 import { tally } from './quorum.ts';
-import { acknowledge, becomeFollower, hardStateOf, type Raft, resetElectionTimer, sendWhenDurable } from './raft.ts';
+import { acknowledge, becomeFollower, hardStateOf, Raft, resetElectionTimer, sendWhenDurable } from './raft.ts';
 import {
   advanceReads,
   confirmRounds,
@@ -32,7 +28,6 @@ import {
   readIndex,
   readTimeout,
 } from './read-index.ts';
-import { Reads } from './reads.ts';
 import { entriesLoaded, handleAppendAccepted, handleAppendRejected, replicate, unreachable } from './replication.ts';
 import { restored, snapshotFailed, snapshotProgress, snapshotReceived, snapshotSent } from './snapshot.ts';
 import { type RaftStatus, statusOf } from './status.ts';
@@ -50,41 +45,7 @@ export class RaftNode {
   constructor(options: RaftOptions, boot: BootState, prng: Prng, now: Millis) {
     checkOptions(options);
     checkBoot(boot);
-    const configurations = new ConfigurationHistory(boot);
-    this.#raft = {
-      options,
-      prng,
-      log: new RaftLog(boot),
-      durability: new Durability(boot.tail),
-      reads: new Reads(prng),
-      outbox: new OutputBuilder(),
-      lease: new LeaderLease(),
-      configurations,
-      get configuration() {
-        return configurations.latest;
-      },
-      now,
-      term: boot.hardState.term,
-      vote: boot.hardState.vote,
-      role: 'follower',
-      leader: null,
-      acknowledged: boot.acknowledged,
-      hasWaiters: true,
-      checkpointed: boot.applied,
-      electionTimeoutMs: 0,
-      electionDeadline: 0,
-      // With lease reads on, assume that this member extended a leader's lease just before it stopped.
-      lastLeaderContact: configurations.latest.leaseReads ? now : Number.NEGATIVE_INFINITY,
-      votes: new Map(),
-      transferIndex: null,
-      restoring: null,
-      progress: new Map(),
-      heartbeatDeadline: Number.POSITIVE_INFINITY,
-      appendDeadline: Number.POSITIVE_INFINITY,
-      nextToken: 1,
-      termStart: 0 as Index,
-      transfer: null,
-    };
+    this.#raft = new Raft(options, boot, prng, now);
     resetElectionTimer(this.#raft);
     if (isSoleVoter(this.#raft)) this.#raft.electionDeadline = now;
   }

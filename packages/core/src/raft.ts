@@ -1,16 +1,17 @@
 import { assert, fail } from './assertion.ts';
-import type { ConfigurationHistory } from './configuration-history.ts';
-import type { Durability } from './durability.ts';
-import type { LeaderLease } from './lease.ts';
-import type { RaftLog } from './log.ts';
+import { ConfigurationHistory } from './configuration-history.ts';
+import { Durability } from './durability.ts';
+import { LeaderLease } from './lease.ts';
+import { RaftLog } from './log.ts';
 import type { DurableMessage, Message } from './message.ts';
 import type { RaftOptions } from './options.ts';
-import type { OutputBuilder } from './output.ts';
+import { OutputBuilder } from './output.ts';
 import { integerBetween, type Prng } from './prng.ts';
 import type { Progress } from './progress.ts';
-import type { Reads } from './reads.ts';
+import { Reads } from './reads.ts';
 import type {
   Acknowledged,
+  BootState,
   Configuration,
   HardState,
   Index,
@@ -31,51 +32,70 @@ export interface Transfer {
 }
 
 /** The complete state of one member. The other files in this package operate on it, one concern per file. */
-export interface Raft {
+export class Raft {
   readonly options: RaftOptions;
   readonly prng: Prng;
   readonly log: RaftLog;
   readonly durability: Durability;
   readonly reads: Reads;
-  readonly outbox: OutputBuilder;
-  readonly lease: LeaderLease;
+  readonly outbox: OutputBuilder = new OutputBuilder();
+  readonly lease: LeaderLease = new LeaderLease();
   readonly configurations: ConfigurationHistory;
-  /** The configuration in effect, which is the latest one in the log. */
-  readonly configuration: Configuration;
   now: Millis;
 
   term: Term;
   vote: MemberId | null;
-  role: Role;
-  leader: MemberId | null;
+  role: Role = 'follower';
+  leader: MemberId | null = null;
   acknowledged: Acknowledged;
   /** Whether clients on this member are waiting for commits. */
-  hasWaiters: boolean;
+  hasWaiters = true;
   /** Index of the state machine's latest durable checkpoint. Never below the log's base. */
   checkpointed: Index;
 
   /** Randomized on every role change to avoid repeated split votes (Raft §5.2). */
-  electionTimeoutMs: Millis;
-  electionDeadline: Millis;
+  electionTimeoutMs: Millis = 0;
+  electionDeadline: Millis = 0;
   /** When a leader's message last arrived. Vote requests are ignored for `electionMs` afterward (thesis §4.2.3). */
   lastLeaderContact: Millis;
   /** Votes or pre-votes received in the current campaign. */
-  votes: Map<MemberId, boolean>;
+  readonly votes: Map<MemberId, boolean> = new Map();
   /** This member's last index when it received a timeoutNow. `null` unless it is running the resulting pre-vote. */
-  transferIndex: Index | null;
+  transferIndex: Index | null = null;
   /** ID of the installed snapshot that the state machine has yet to load. */
-  restoring: string | null;
+  restoring: string | null = null;
 
   /** Leader only: the replication progress of each peer. */
-  progress: Map<MemberId, Progress>;
-  heartbeatDeadline: Millis;
+  readonly progress: Map<MemberId, Progress> = new Map();
+  heartbeatDeadline: Millis = Number.POSITIVE_INFINITY;
   /** Leader only: when entries that are held back for a peer are due. */
-  appendDeadline: Millis;
+  appendDeadline: Millis = Number.POSITIVE_INFINITY;
   /** The next LoadToken or SnapshotToken. */
-  nextToken: number;
+  nextToken = 1;
   /** Leader only: the index of the first entry of its term. */
-  termStart: Index;
-  transfer: Transfer | null;
+  termStart = 0 as Index;
+  transfer: Transfer | null = null;
+
+  constructor(options: RaftOptions, boot: BootState, prng: Prng, now: Millis) {
+    this.options = options;
+    this.prng = prng;
+    this.configurations = new ConfigurationHistory(boot);
+    this.log = new RaftLog(boot);
+    this.durability = new Durability(boot.tail);
+    this.reads = new Reads(prng);
+    this.now = now;
+    this.term = boot.hardState.term;
+    this.vote = boot.hardState.vote;
+    this.acknowledged = boot.acknowledged;
+    this.checkpointed = boot.applied;
+    // With lease reads on, assume that this member extended a leader's lease just before it stopped.
+    this.lastLeaderContact = this.configuration.leaseReads ? now : Number.NEGATIVE_INFINITY;
+  }
+
+  /** The configuration in effect, which is the latest one in the log. */
+  get configuration(): Configuration {
+    return this.configurations.latest;
+  }
 }
 
 export function hardStateOf(raft: Raft): HardState {

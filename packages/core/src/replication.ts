@@ -1,4 +1,4 @@
-import { assert, fail } from './assertion.ts';
+import { fail } from './assertion.ts';
 import { sizeOf } from './log.ts';
 import type { AppendAccepted, AppendRejected } from './message.ts';
 import type { Progress } from './progress.ts';
@@ -62,10 +62,8 @@ function sendAppend(raft: Raft, to: MemberId, progress: Progress, entries: reado
   const prevIndex = (progress.next - 1) as Index;
   const prevTerm = log.termAt(prevIndex);
   const last = entries.at(-1);
-  assert(
-    prevTerm !== null && last !== undefined && entries[0]?.index === progress.next,
-    `append must start at next index ${progress.next}`,
-  );
+  if (prevTerm === null || last === undefined || entries[0]?.index !== progress.next)
+    fail(`append must start at next index ${progress.next}`);
   send(raft, { type: 'append', from: options.id, to, term, prevIndex, prevTerm, commit: log.committed, entries });
   progress.sentCommit = Math.min(log.committed, last.index) as Index;
   const bytes = entries.reduce((sum, entry) => sum + sizeOf(entry), 0);

@@ -13,7 +13,7 @@ import type { Random, VirtualScheduler } from '@conclave/member/testing';
 import { Clock } from './clock.ts';
 import { Host } from './host.ts';
 import { Network } from './network.ts';
-import type { Observer } from './observer.ts';
+import type { Observers } from './observer.ts';
 import { SimSnapshots } from './snapshots.ts';
 import type { Settings } from './swarm.ts';
 import type { Trace } from './trace.ts';
@@ -31,7 +31,7 @@ export function createCluster(
   scheduler: VirtualScheduler,
   random: Random,
   trace: Trace,
-  observers: readonly Observer[],
+  observers: Observers,
 ): Cluster {
   const ids = Array.from({ length: settings.members }, (_, i) => (i + 1) as MemberId);
   const { leaseReads, spares } = settings.membership;

@@ -13,10 +13,10 @@ import type {
 } from '@conclave/core';
 import type { DiskImage } from '@conclave/core/testing/disk-image.ts';
 import { Driver } from '@conclave/core/testing/driver.ts';
-import type { Random, VirtualScheduler } from '@conclave/member/testing';
+import type { Random, ScheduledEvent, VirtualScheduler } from '@conclave/member/testing';
 import type { Clock } from './clock.ts';
 import { DiskScheduler } from './disk.ts';
-import type { Observer } from './observer.ts';
+import type { Observers } from './observer.ts';
 import { PendingRequests, type ReadCallback, type WriteCallback } from './requests.ts';
 import type { Settings } from './swarm.ts';
 
@@ -41,7 +41,7 @@ export interface HostEnvironment {
   readonly random: Random;
   readonly clock: Clock;
   readonly settings: Settings;
-  readonly observers: readonly Observer[];
+  readonly observers: Observers;
   readonly send: (message: Message) => void;
   readonly sendSnapshot: (send: SnapshotSend) => void;
   /** Called after a crash, so that peers can notice their broken connections. */
@@ -60,6 +60,7 @@ export class Host extends Driver {
   #isBatchScheduled = false;
   #pausedUntil = 0;
   #wasPaused = false;
+  #timer: ScheduledEvent | null = null;
   #timerAt: Millis = Number.POSITIVE_INFINITY;
   /** The log's base in the latest persist job. */
   #base = 0;
@@ -90,7 +91,7 @@ export class Host extends Driver {
     const { observers, random } = this.#env;
     const unloadedEntries = random.integer(0, this.disk.checkpoint.position.index - this.disk.base.index + 1);
     this.boot(random.fork('node'), unloadedEntries);
-    for (const observer of observers) observer.onStart?.(this);
+    for (const observer of observers.with.onStart) observer.onStart?.(this);
     this.#scheduleBatch();
     this.#scheduleCheckpoint();
   }
@@ -158,14 +159,14 @@ export class Host extends Driver {
   }
 
   protected override onStep(): void {
-    for (const observer of this.#env.observers) observer.onStep?.(this);
+    for (const observer of this.#env.observers.with.onStep) observer.onStep?.(this);
   }
 
   protected onOutput(output: Output): void {
     const { observers, random, scheduler } = this.#env;
-    for (const observer of observers) observer.onOutput?.(this, output);
+    for (const observer of observers.with.onOutput) observer.onOutput?.(this, output);
     for (const message of output.messages) {
-      for (const observer of observers) observer.onSend?.(this, message);
+      for (const observer of observers.with.onSend) observer.onSend?.(this, message);
       this.#env.send(message);
     }
     if (output.persist !== null) this.#scheduleWrite(output.persist);
@@ -177,13 +178,13 @@ export class Host extends Driver {
   }
 
   protected override onRestore({ position }: SnapshotMeta): void {
-    for (const observer of this.#env.observers) observer.onRestore?.(this, position.index, position.term);
+    for (const observer of this.#env.observers.with.onRestore) observer.onRestore?.(this, position.index, position.term);
     this.counts.restored++;
     this.#requests.onRestore(position.index);
   }
 
   protected override onApply(entry: Entry): void {
-    for (const observer of this.#env.observers) observer.onApply?.(this, entry);
+    for (const observer of this.#env.observers.with.onApply) observer.onApply?.(this, entry);
     this.#requests.onApply(entry);
   }
 
@@ -219,7 +220,7 @@ export class Host extends Driver {
     if (job.snapshot === null && job.base.index > this.#base) this.counts.compacted++;
     this.#base = job.base.index;
     this.diskScheduler.drain((persisted) => {
-      for (const observer of this.#env.observers) observer.onDurable?.(this);
+      for (const observer of this.#env.observers.with.onDurable) observer.onDurable?.(this);
       this.enqueue(persisted);
     });
   }
@@ -246,8 +247,8 @@ export class Host extends Driver {
   #scheduleTick(deadline: Millis): void {
     if (deadline === this.#timerAt || deadline === Number.POSITIVE_INFINITY) return;
     this.#timerAt = deadline;
-    this.#schedule(this.#env.clock.trueTime(deadline), () => {
-      if (this.#timerAt !== deadline) return;
+    if (this.#timer !== null) this.#env.scheduler.cancel(this.#timer);
+    this.#timer = this.#schedule(this.#env.clock.trueTime(deadline), () => {
       this.#timerAt = Number.POSITIVE_INFINITY;
       // After a pause, an overdue timer may run before or after the queued messages, depending on the platform.
       if (this.#isPaused && this.#env.random.chance(0.5)) this.#inbox.unshift({ type: 'tick' });
@@ -257,9 +258,9 @@ export class Host extends Driver {
   }
 
   /** Runs `callback` at the simulated `time`, unless the host crashes first. */
-  #schedule(time: number, callback: () => void): void {
+  #schedule(time: number, callback: () => void): ScheduledEvent {
     const incarnation = this.#incarnation;
-    this.#env.scheduler.at(time, () => {
+    return this.#env.scheduler.at(time, () => {
       if (incarnation === this.#incarnation) callback();
     });
   }

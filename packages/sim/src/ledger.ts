@@ -21,15 +21,15 @@ export class Ledger implements Observer {
   readonly disk: Map<MemberId, number[]> = new Map();
   /** Indexed by log index. Element 0 stands for the empty log. */
   readonly committed: Committed[] = [{ chain: 0, inTerm: 0, term: 0 }];
-  readonly #diskEntries = new Map<MemberId, { readonly base: number; readonly entries: Entry[] }>();
+  /** For each member and index, the entry that was last seen on its disk. */
+  readonly #diskEntries = new Map<MemberId, Entry[]>();
 
   onStart(host: Driver): void {
     const { base, entries } = host.disk;
     const chain = this.#committedChain(base.index);
-    for (const entry of entries) chain.push(extendChain(chain.at(-1) ?? 0, entry));
+    this.#record(host, chain, entries);
     this.memory.set(host.id, [...chain]);
     this.disk.set(host.id, chain);
-    this.#diskEntries.set(host.id, { base: base.index, entries: [...entries] });
   }
 
   onOutput(host: Driver, { persist }: Output): void {
@@ -49,13 +49,13 @@ export class Ledger implements Observer {
 
   onDurable(host: Driver): void {
     let chain = this.diskOf(host.id);
-    const previous = this.#diskEntries.get(host.id) ?? { base: 0, entries: [] };
+    const previous = this.#diskEntries.get(host.id) ?? [];
     const { base, entries } = host.disk;
     // Entries are immutable and shared, so object identity finds the unchanged prefix.
-    let matchIndex = Math.min(previous.base + previous.entries.length, base.index + entries.length);
+    let matchIndex = Math.min(previous.length - 1, base.index + entries.length);
     while (
       matchIndex > base.index &&
-      previous.entries[matchIndex - previous.base - 1] !== entries[matchIndex - base.index - 1]
+      previous[matchIndex] !== entries[matchIndex - base.index - 1]
     )
       matchIndex--;
     // A snapshot has replaced the log.
@@ -65,8 +65,17 @@ export class Ledger implements Observer {
     }
     matchIndex = Math.max(matchIndex, base.index);
     chain.length = matchIndex + 1;
-    for (const entry of entries.slice(matchIndex - base.index)) chain.push(extendChain(chain.at(-1) ?? 0, entry));
-    this.#diskEntries.set(host.id, { base: base.index, entries: [...entries] });
+    this.#record(host, chain, entries.slice(matchIndex - base.index));
+  }
+
+  #record(host: Driver, chain: number[], written: readonly Entry[]): void {
+    const diskEntries = this.#diskEntries.get(host.id) ?? [];
+    diskEntries.length = chain.length;
+    for (const entry of written) {
+      diskEntries.push(entry);
+      chain.push(extendChain(chain.at(-1) ?? 0, entry));
+    }
+    this.#diskEntries.set(host.id, diskEntries);
   }
 
   memoryOf(id: MemberId): number[] {
@@ -79,11 +88,13 @@ export class Ledger implements Observer {
 }
 
 /** Extends the hash chain. The workload's values differ in their first four bytes, so the rest is skipped. */
-function extendChain(previousHash: number, entry: Entry): number {
-  let hash = previousHash ^ 0x9e3779b9;
-  for (const value of [entry.index, entry.term, entry.kind, entry.data.byteLength, ...entry.data.subarray(0, 4)]) {
-    hash = Math.imul(hash ^ value, 0x01000193);
-    hash ^= hash >>> 15;
-  }
+function extendChain(previousHash: number, { data, index, kind, term }: Entry): number {
+  let hash = mix(mix(mix(mix(previousHash ^ 0x9e3779b9, index), term), kind), data.length);
+  for (let i = 0; i < Math.min(data.length, 4); i++) hash = mix(hash, data[i] as number);
   return hash;
+}
+
+function mix(hash: number, value: number): number {
+  const product = Math.imul(hash ^ value, 0x01000193);
+  return product ^ (product >>> 15);
 }

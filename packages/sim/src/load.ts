@@ -1,6 +1,6 @@
 import type { Random, VirtualScheduler } from '@conclave/member/testing';
 import type { Host } from './host.ts';
-import type { Observer } from './observer.ts';
+import type { Observers } from './observer.ts';
 import type { LoadSettings } from './swarm.ts';
 
 export interface LoadCounts {
@@ -21,7 +21,7 @@ export class Load {
   readonly #scheduler: VirtualScheduler;
   readonly #random: Random;
   readonly #settings: LoadSettings;
-  readonly #observers: readonly Observer[];
+  readonly #observers: Observers;
   #nextValue = 1;
   #nextRead = 1;
   #stopped = false;
@@ -31,7 +31,7 @@ export class Load {
     scheduler: VirtualScheduler,
     random: Random,
     settings: LoadSettings,
-    observers: readonly Observer[],
+    observers: Observers,
   ) {
     this.#hosts = hosts;
     this.#scheduler = scheduler;
@@ -75,7 +75,7 @@ export class Load {
       else if (result !== 'rejected') {
         // An acknowledgement must be honored even if the client has timed out.
         this.counts.acknowledged++;
-        for (const observer of this.#observers) observer.onWriteAcknowledged?.(result.index);
+        for (const observer of this.#observers.with.onWriteAcknowledged) observer.onWriteAcknowledged?.(result.index);
       }
       settle();
     });
@@ -84,12 +84,12 @@ export class Load {
   #read(host: Host): void {
     this.counts.reads++;
     const read = this.#nextRead++;
-    for (const observer of this.#observers) observer.onReadStart?.(read);
+    for (const observer of this.#observers.with.onReadStart) observer.onReadStart?.(read);
     const settle = this.#startTimeout(() => {});
     host.read((result) => {
       if (result !== 'rejected') {
         this.counts.served++;
-        for (const observer of this.#observers) observer.onReadServed?.(read, result.index);
+        for (const observer of this.#observers.with.onReadServed) observer.onReadServed?.(read, result.index);
       }
       settle();
     });
@@ -97,23 +97,21 @@ export class Load {
 
   /** Returns a callback that starts the next operation. It runs once, when called or on timeout. */
   #startTimeout(onTimeout: () => void): () => void {
-    let settled = false;
-    const settle = (): void => {
-      if (settled) return;
-      settled = true;
+    const timeout = this.#scheduler.after(timeoutMs, () => {
+      onTimeout();
+      this.#scheduleOperation();
+    });
+    return () => {
+      if (timeout.run === null) return;
+      this.#scheduler.cancel(timeout);
       this.#scheduleOperation();
     };
-    this.#scheduler.after(timeoutMs, () => {
-      if (settled) return;
-      onTimeout();
-      settle();
-    });
-    return settle;
   }
 
   #createValue(): Uint8Array {
     const data = new Uint8Array(this.#random.integer(8, Math.max(9, this.#settings.maxValueBytes)));
-    new DataView(data.buffer).setUint32(0, this.#nextValue++);
+    const value = this.#nextValue++;
+    data.set([value >>> 24, value >>> 16, value >>> 8, value]);
     return data;
   }
 }

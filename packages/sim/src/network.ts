@@ -17,7 +17,7 @@ export class Network {
   readonly #random: Random;
   readonly #deliver: (message: Message) => void;
   readonly #reportUnreachable: (message: Message) => void;
-  readonly #cut = new Set<string>();
+  readonly #cut = new Set<number>();
   #settings: NetworkSettings;
   readonly counts: NetworkCounts = { sent: 0, lost: 0, duplicated: 0, cut: 0, straggled: 0, shortened: 0 };
 
@@ -93,6 +93,6 @@ export class Network {
   }
 }
 
-function link(from: number, to: number): string {
-  return `${from}>${to}`;
+function link(from: number, to: number): number {
+  return (from << 16) | to;
 }

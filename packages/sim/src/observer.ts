@@ -25,3 +25,24 @@ export interface Observer {
   /** The run is over, and the cluster has healed. `members` are the hosts that still belong to it. */
   onEnd?(members: readonly Driver[]): void;
 }
+
+/** A run's observers, listed under each hook that they have. Asking all of them at every event is too slow. */
+export class Observers {
+  readonly with: Readonly<Record<Exclude<keyof Observer, 'name'>, Observer[]>> = {
+    onStart: [],
+    onStep: [],
+    onOutput: [],
+    onSend: [],
+    onDurable: [],
+    onApply: [],
+    onRestore: [],
+    onWriteAcknowledged: [],
+    onReadStart: [],
+    onReadServed: [],
+    onEnd: [],
+  };
+
+  add(...observers: readonly Observer[]): void {
+    for (const [hook, list] of Object.entries(this.with)) list.push(...observers.filter((observer) => hook in observer));
+  }
+}

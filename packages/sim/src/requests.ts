@@ -62,6 +62,7 @@ export class PendingRequests {
   }
 
   serveReads(appliedIndex: Index): void {
+    if (this.#confirmed.length === 0) return;
     const due = this.#confirmed.filter(({ index }) => index <= appliedIndex);
     this.#confirmed = this.#confirmed.filter(({ index }) => index > appliedIndex);
     for (const { done } of due) done({ index: appliedIndex });

@@ -22,7 +22,7 @@ import { Ledger } from './ledger.ts';
 import { Load, type LoadCounts } from './load.ts';
 import { type FaultCounts, Nemesis } from './nemesis.ts';
 import type { NetworkCounts } from './network.ts';
-import type { Observer } from './observer.ts';
+import { type Observer, Observers } from './observer.ts';
 import { Operator, type OperatorCounts } from './operator.ts';
 import type { SnapshotCounts } from './snapshots.ts';
 import type { Settings } from './swarm.ts';
@@ -54,12 +54,13 @@ export function simulate(seed: number, settings: Settings, print: ((line: string
   const random = new Random(seed);
   const scheduler = new VirtualScheduler();
   const trace = new Trace(print);
-  const observers = invariants();
+  const observers = new Observers();
+  observers.add(...invariants());
   const cluster = createCluster(settings, scheduler, random.fork('cluster'), trace, observers);
   for (const host of cluster.hosts) host.start();
   const load = new Load(cluster.hosts, scheduler, random.fork('load'), settings.load, observers);
   const nemesis = new Nemesis(cluster, scheduler, random.fork('nemesis'), settings.faults);
-  observers.push(nemesis);
+  observers.add(nemesis);
   const operator = new Operator(cluster.hosts, scheduler, random.fork('operator'), settings.membership);
 
   scheduler.runUntil(settings.faultPhaseMs);
@@ -68,7 +69,7 @@ export function simulate(seed: number, settings: Settings, print: ((line: string
   nemesis.stop();
   surviveLastingPartition(cluster, scheduler, random.fork('lasting partition'), settings);
   heal(cluster, scheduler, settings);
-  for (const observer of observers) observer.onEnd?.(currentMembers(cluster.hosts));
+  for (const observer of observers.with.onEnd) observer.onEnd?.(currentMembers(cluster.hosts));
   return report(cluster, scheduler, trace, { nemesis, load, operator });
 }
 

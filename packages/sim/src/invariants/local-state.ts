@@ -1,6 +1,6 @@
 import type { Driver } from '@conclave/core/testing/driver.ts';
 import type { Observer } from '../observer.ts';
-import { assertInvariant } from '../violation.ts';
+import { Violation } from '../violation.ts';
 
 /** A member's internal state is consistent after every output. Modeled on LogCabin's invariants. */
 export class LocalState implements Observer {
@@ -16,8 +16,9 @@ export class LocalState implements Observer {
     const last = this.#last.get(host.id);
     if (raft === undefined || last === undefined) return;
     const { durability, log } = raft;
-    const check = (condition: boolean, rule: string): void =>
-      assertInvariant(condition, this.name, () => `member ${host.id} in term ${raft.term} violates: ${rule}`);
+    const check = (condition: boolean, rule: string, about: number = host.id): void => {
+      if (!condition) throw new Violation(this.name, `${host.id} in term ${raft.term} violates for ${about}: ${rule}`);
+    };
 
     check(raft.term >= last.term, 'the term never decreases');
     check(log.committed >= last.committed, 'the commit index never decreases');
@@ -43,18 +44,16 @@ export class LocalState implements Observer {
       check(raft.vote === host.id && raft.leader === host.id, 'a leader voted for itself and follows itself');
       check(log.lastTerm === raft.term, 'a leader opened its term with an entry');
       for (const [peer, progress] of raft.progress) {
-        check(progress.match < progress.next, `match < next of ${peer}`);
-        check(progress.match <= log.lastIndex, `match of ${peer} <= last`);
-        check(
-          (progress.state === 'snapshot') === (progress.snapshot !== null),
-          `snapshot state of ${peer} is consistent`,
-        );
-        check(progress.inFlight <= raft.options.maxInFlightAppends, `in-flight appends to ${peer} <= limit`);
+        check(progress.match < progress.next, 'match < next', peer);
+        check(progress.match <= log.lastIndex, 'match <= last', peer);
+        check((progress.state === 'snapshot') === (progress.snapshot !== null), 'snapshot state is consistent', peer);
+        check(progress.inFlight <= raft.options.maxInFlightAppends, 'in-flight appends <= limit', peer);
       }
     } else {
       check(raft.progress.size === 0, 'only a leader tracks progress');
       check(raft.reads.rounds.length === 0, 'only a leader runs read rounds');
     }
-    this.#last.set(host.id, { term: raft.term, committed: log.committed });
+    last.term = raft.term;
+    last.committed = log.committed;
   }
 }

@@ -25,6 +25,7 @@ export class Configurations implements Observer {
   readonly name = 'configurations';
   readonly #histories = new Map<MemberId, LoggedConfiguration[]>();
   readonly #compared = new Set<string>();
+  readonly #formatted = new Map<Configuration, string>();
 
   onStart(host: Driver): void {
     const { checkpoint, entries } = host.disk;
@@ -75,11 +76,17 @@ export class Configurations implements Observer {
     );
   }
 
+  #format(configuration: Configuration): string {
+    const text = this.#formatted.get(configuration) ?? JSON.stringify(configuration);
+    this.#formatted.set(configuration, text);
+    return text;
+  }
+
   #checkCurrent(host: Driver, history: readonly LoggedConfiguration[]): void {
     const raft = host.node?.state;
     const last = history.at(-1);
     if (raft === undefined || last === undefined) return;
-    const [expected, actual] = [last.configuration, raft.configuration].map((value) => JSON.stringify(value));
+    const [expected, actual] = [this.#format(last.configuration), this.#format(raft.configuration)];
     assertInvariant(expected === actual, this.name, () => `${host.id} uses ${actual}, but its log has ${expected}`);
     if (raft.role !== 'leader') return;
     const uncommitted = history.filter((logged) => logged.index > raft.log.committed).length;

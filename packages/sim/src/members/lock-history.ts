@@ -157,7 +157,7 @@ export class LockHistory {
       if (request !== null && isUpgraded) this.#convert(request, 'exclusive', notification.fence);
       else this.#grant(request, notification.fence);
     }
-    this.#entry = { ...entry, steps: this.#steps, touched: this.#touched };
+    this.#entry = { steps: this.#steps, touched: this.#touched, ...entry };
   }
 
   /** Publishes the entry's lock changes. Call it after all observers have seen the entry itself. */

@@ -124,8 +124,8 @@ export class Oracle {
   }
 }
 
-function decode(command: Command): DecodedCommand {
-  return { ...command, operation: decodeOperation(command.operation), encodedOperation: command.operation };
+function decode({ operation, ...command }: Command): DecodedCommand {
+  return { operation: decodeOperation(operation), encodedOperation: operation, ...command };
 }
 
 function changeOf(event: KeyEvent): Change {

@@ -68,7 +68,7 @@ export const durabilityBugs: readonly Bug[] = [
     what: 'a restarted member ignores its stored vote',
     seenIn: 'Raft §5.1, figure 2',
     onlyWith: 'leader churn',
-    edits: [{ file: 'core/src/node.ts', find: 'vote: boot.hardState.vote,', replace: 'vote: null,' }],
+    edits: [{ file: 'core/src/raft.ts', find: 'this.vote = boot.hardState.vote;', replace: 'this.vote = null;' }],
   },
   {
     name: 'aba-completion',

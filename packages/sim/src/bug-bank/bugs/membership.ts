@@ -93,9 +93,9 @@ export const membershipBugs: readonly Bug[] = [
     seenIn: 'etcd #7280, #11284, #12359',
     edits: [
       {
-        file: 'core/src/node.ts',
-        find: 'return configurations.latest;',
-        replace: 'return configurations.at(this.log.committed);',
+        file: 'core/src/raft.ts',
+        find: 'return this.configurations.latest;',
+        replace: 'return this.configurations.at(this.log.committed);',
       },
     ],
   },
