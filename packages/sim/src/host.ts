@@ -178,7 +178,8 @@ export class Host extends Driver {
   }
 
   protected override onRestore({ position }: SnapshotMeta): void {
-    for (const observer of this.#env.observers.with.onRestore) observer.onRestore?.(this, position.index, position.term);
+    for (const observer of this.#env.observers.with.onRestore)
+      observer.onRestore?.(this, position.index, position.term);
     this.counts.restored++;
     this.#requests.onRestore(position.index);
   }

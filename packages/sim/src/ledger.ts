@@ -53,11 +53,7 @@ export class Ledger implements Observer {
     const { base, entries } = host.disk;
     // Entries are immutable and shared, so object identity finds the unchanged prefix.
     let matchIndex = Math.min(previous.length - 1, base.index + entries.length);
-    while (
-      matchIndex > base.index &&
-      previous[matchIndex] !== entries[matchIndex - base.index - 1]
-    )
-      matchIndex--;
+    while (matchIndex > base.index && previous[matchIndex] !== entries[matchIndex - base.index - 1]) matchIndex--;
     // A snapshot has replaced the log.
     if (matchIndex <= base.index && chain[base.index] !== this.committed[base.index]?.chain) {
       chain = this.#committedChain(base.index);

@@ -27,7 +27,7 @@ const usage = `usage: npm run sim -- [options]
 
   --bug-bank    Plant known bugs and check that the simulator finds them
   --bug NAME    Plant only this bug (repeatable)
-  --starts N    Independent searches per bug (default 20)
+  --starts N    Independent searches per bug (default: until the result is clear, at most 20)
   --json        Print the bug bank's report as JSON`;
 
 const levelNames = { core: 'core alone', whole: 'whole members', rules: 'changing rules', config: 'configuration' };
@@ -52,7 +52,7 @@ async function main(): Promise<void> {
       steady: { type: 'boolean', default: false },
       'bug-bank': { type: 'boolean', default: false },
       bug: { type: 'string', multiple: true, default: [] },
-      starts: { type: 'string', default: '20' },
+      starts: { type: 'string' },
       json: { type: 'boolean', default: false },
     },
   });
@@ -61,7 +61,7 @@ async function main(): Promise<void> {
   const from = values.from === undefined ? null : parseInteger('from', values.from);
   if (values['bug-bank']) {
     const faultPhaseMs = parseInteger('seconds', values.seconds ?? '10') * 1_000;
-    const starts = parseInteger('starts', values.starts);
+    const starts = values.starts === undefined ? null : parseInteger('starts', values.starts);
     process.exitCode = await runBankCommand({ names, seed, from, starts, faultPhaseMs, trace: values.trace, json });
     return;
   }
@@ -115,7 +115,11 @@ async function runAll(first: number, count: number, options: RunOptions): Promis
     Array.from({ length: workers }, async (_, i) => {
       const share: SeedRange = { first: first + i, last: first + count - 1, step: workers, ...options };
       const worker = startWorker(share);
-      worker.on('message', (outcome: Outcome) => outcomes.push(outcome));
+      worker.on('message', (outcome: Outcome) => {
+        outcomes.push(outcome);
+        if ('error' in outcome)
+          console.log(`seed ${outcome.seed}: ${outcome.error}\n    ${commandFor(outcome.seed, options)}`);
+      });
       await new Promise<void>((resolve, reject) => worker.once('exit', () => resolve()).once('error', reject));
     }),
   );
@@ -123,11 +127,7 @@ async function runAll(first: number, count: number, options: RunOptions): Promis
 }
 
 function summarize(outcomes: readonly Outcome[], seeds: number, seconds: number, options: RunOptions): void {
-  const failed = outcomes.filter((outcome) => 'error' in outcome).toSorted((a, b) => a.seed - b.seed);
-  for (const { error, seed } of failed) {
-    console.log(`seed ${seed}: ${error}`);
-    console.log(`    ${commandFor(seed, options)}`);
-  }
+  const failed = outcomes.filter((outcome) => 'error' in outcome);
   for (const [level, name] of Object.entries(levelNames)) {
     const levelOutcomes = outcomes.filter(({ seed }) => levelOf(seed, options.level) === level);
     if (levelOutcomes.length > 0) summarizeLevel(name, levelOutcomes);

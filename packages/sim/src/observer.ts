@@ -43,6 +43,7 @@ export class Observers {
   };
 
   add(...observers: readonly Observer[]): void {
-    for (const [hook, list] of Object.entries(this.with)) list.push(...observers.filter((observer) => hook in observer));
+    for (const [hook, list] of Object.entries(this.with))
+      list.push(...observers.filter((observer) => hook in observer));
   }
 }

@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { runBank, summarizeSearches } from './bank.ts';
 import { applyEdit, PatchDoesNotApply } from './bug.ts';
 import { bugs } from './bugs.ts';
+import { isConclusive } from './evidence.ts';
 import { PlantedCopy, patchedSources, repository } from './planted-copy.ts';
 
 test('every patch applies, at exactly one place, and changes something', () => {
@@ -56,14 +57,14 @@ test('three bugs are caught, broken and harmless patches count as missed, and th
     name: 'harmless',
     edits: [{ file: 'core/src/quorum.ts', find: 'Math.floor(size / 2) + 1', replace: '1 + Math.floor(size / 2)' }],
   };
-  const options = { starts: 3, from: null, maxSeeds: 30, faultPhaseMs: 5_000, budgetMs: 30_000 };
+  const options = { starts: 3, from: null, maxSeeds: 30, faultPhaseMs: 5_000, budgetMs: 30_000, stopsEarly: true };
   const report = await runBank({ ...options, bugs: [...chosen, broken, gone] }, () => {});
   const byName = new Map(report.verdicts.map((verdict) => [verdict.bug, verdict]));
   for (const name of cheap) assert.deepEqual([name, byName.get(name)?.missed], [name, null]);
   assert.match(byName.get('broken')?.missed ?? '', /noSuchName is not defined/);
   assert.match(byName.get('gone')?.missed ?? '', /PatchDoesNotApply/);
   assert.deepEqual(report.control.failures, []);
-  assert.ok(report.control.seeds >= options.starts);
+  assert.ok(report.control.seeds > 0, 'the control ran no seed');
 
   const undetected = await runBank({ ...options, maxSeeds: 2, bugs: [harmless] }, () => {});
   assert.equal(undetected.verdicts[0]?.missed, 'found from 0 of 3 starting seeds');
@@ -78,4 +79,16 @@ test('a starting seed that never finds the bug counts as infinity in the median'
   assert.equal(summarizeSearches(bug, found(5, 1, null)).medianSeeds, 5);
   assert.notEqual(summarizeSearches(bug, found(5, null, null)).missed, null);
   assert.notEqual(summarizeSearches(bug, []).missed, null);
+});
+
+test('failures are conclusive only if they come after few seeds', () => {
+  assert.equal(isConclusive(0, 1, 1_000), false);
+  for (const [failures, seeds] of [
+    [1, 14],
+    [2, 214],
+    [3, 629],
+  ] as const) {
+    assert.equal(isConclusive(failures, seeds, 1_000), true);
+    assert.equal(isConclusive(failures, seeds + 1, 1_000), false);
+  }
 });

@@ -3,15 +3,12 @@ import { availableParallelism } from 'node:os';
 import type { Bug } from './bug.ts';
 import { type SearchPlan, type SearchResult, search } from './search.ts';
 
-export interface BankOptions {
+export interface BankOptions extends Omit<SearchPlan, 'starts' | 'onlyWith' | 'level'> {
   readonly bugs: readonly Bug[];
   /** Number of independent searches per bug, each from its own starting seed. */
   readonly starts: number;
   /** The first starting seed, or null to pick one at random. */
   readonly from: number | null;
-  readonly maxSeeds: number;
-  readonly faultPhaseMs: number;
-  readonly budgetMs: number;
 }
 
 /** The combined result of all searches for one bug. */
@@ -20,7 +17,7 @@ export interface Verdict {
   readonly what: string;
   /** The invariants that caught the bug and their counts, most frequent first. */
   readonly caughtBy: readonly (readonly [string, number])[];
-  /** Number of searches that finished within the budget. */
+  /** Number of searches that finished. */
   readonly tried: number;
   /** Number of searches that found the bug. */
   readonly caught: number;
@@ -46,14 +43,16 @@ const largestStart = 2 ** 40;
 export async function runBank(options: BankOptions, onVerdict: (verdict: Verdict) => void): Promise<BankReport> {
   const startMs = performance.now();
   const from = options.from ?? randomInt(largestStart);
-  const { budgetMs, maxSeeds, faultPhaseMs } = options;
+  const { budgetMs, maxSeeds, faultPhaseMs, stopsEarly } = options;
   // Space the starting seeds so that even the longest searches do not overlap.
   const distance = Math.max(maxSeeds, ...options.bugs.map((bug) => bug.maxSeeds ?? 0));
   const starts = Array.from({ length: options.starts }, (_, i) => from + i * distance);
-  const plan: SearchPlan = { starts, maxSeeds, faultPhaseMs, budgetMs };
+  const plan: SearchPlan = { starts, maxSeeds, faultPhaseMs, budgetMs, stopsEarly };
   const verdicts: Verdict[] = [];
   const failing = new Map<Bug['level'], Set<number>>();
-  await runOnAllCores(options.bugs, async (bug) => {
+  // Start with whole members, so that no core is left alone with a slow bug at the end.
+  const slowFirst = options.bugs.toSorted((a, b) => Number(a.level === undefined) - Number(b.level === undefined));
+  await runOnAllCores(slowFirst, async (bug) => {
     const { results, verdict } = await evaluate(bug, plan);
     const seeds = results.flatMap(({ caught }) => caught?.seed ?? []);
     failing.set(bug.level, new Set([...(failing.get(bug.level) ?? []), ...seeds]));
@@ -83,7 +82,8 @@ async function runControl(
   const failures: string[] = [];
   await runOnAllCores(batches, async ({ level, starts }) => {
     const unpatched = { name: 'control', edits: [], ...(level !== undefined && { level }) };
-    const results = await search(unpatched, { ...plan, starts, maxSeeds: 1, budgetMs: Number.MAX_SAFE_INTEGER });
+    const everySeedOnce = { starts, maxSeeds: 1, budgetMs: Number.MAX_SAFE_INTEGER, stopsEarly: false };
+    const results = await search(unpatched, { ...plan, ...everySeedOnce });
     for (const { caught } of results)
       if (caught !== null) failures.push(`seed ${caught.seed} (${level ?? 'core alone'}): ${caught.message}`);
   });

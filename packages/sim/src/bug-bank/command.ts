@@ -8,7 +8,8 @@ export interface BankCommand {
   /** If set, replays this seed with the named bug planted instead of searching. */
   readonly seed: number | null;
   readonly from: number | null;
-  readonly starts: number;
+  /** Number of searches per bug, or null to search only until the results are conclusive. */
+  readonly starts: number | null;
   readonly faultPhaseMs: number;
   readonly trace: boolean;
   readonly json: boolean;
@@ -16,6 +17,7 @@ export interface BankCommand {
 
 /** A search gives up after this many seeds. */
 const maxSeeds = 1_000;
+const maxStarts = 20;
 /** CPU time per bug. Except for the first, searches that do not finish within it are not counted. */
 const budgetMs = 30_000;
 
@@ -34,8 +36,8 @@ export async function runBankCommand(command: BankCommand): Promise<number> {
   // Exit normally on a signal, so that the exit handlers remove the temporary copies.
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
   if (!json) console.log(formatRow('bug', 'median seeds', 'found from', 'caught by'));
-  const options = { bugs: chosen, starts, from, maxSeeds, faultPhaseMs, budgetMs };
-  const report = await runBank(options, (verdict) => {
+  const options = { bugs: chosen, from, maxSeeds, faultPhaseMs, budgetMs };
+  const report = await runBank({ ...options, starts: starts ?? maxStarts, stopsEarly: starts === null }, (verdict) => {
     if (!json) printRow(verdict, command);
   });
   if (json) console.log(JSON.stringify(report, null, 2));
@@ -45,15 +47,15 @@ export async function runBankCommand(command: BankCommand): Promise<number> {
 }
 
 function printRow(
-  { bug, caught, caughtBy, example, medianSeeds, missed }: Verdict,
-  { faultPhaseMs, starts }: BankCommand,
+  { bug, caught, caughtBy, example, medianSeeds, missed, tried }: Verdict,
+  { faultPhaseMs }: BankCommand,
 ): void {
   if (missed !== null) {
     console.log(`${bug.padEnd(nameWidth)}MISSED: ${missed}`);
     return;
   }
   const by = caughtBy.map(([name, count]) => (caughtBy.length === 1 ? name : `${name} ${count}`)).join(', ');
-  console.log(formatRow(bug, String(medianSeeds), `${caught} of ${starts}`, by));
+  console.log(formatRow(bug, String(medianSeeds), `${caught} of ${tried}`, by));
   console.log(
     `    npm run sim -- --bug-bank --bug ${bug} --seed ${example?.seed} --seconds ${faultPhaseMs / 1_000} --trace`,
   );
@@ -71,7 +73,6 @@ function printSummary({ control, from, seconds, verdicts }: BankReport, { faultP
   for (const failure of failures) console.log(`CONTROL FAILED without a planted bug on ${failure}`);
   const missed = verdicts.filter((verdict) => verdict.missed !== null).length;
   console.log(`${verdicts.length - missed} bugs caught, ${missed} missed, in ${seconds.toFixed(0)} s`);
-  console.log(
-    `to repeat: npm run sim -- --bug-bank --from ${from} --starts ${starts} --seconds ${faultPhaseMs / 1_000}`,
-  );
+  const startsFlag = starts === null ? '' : ` --starts ${starts}`;
+  console.log(`to repeat: npm run sim -- --bug-bank --from ${from}${startsFlag} --seconds ${faultPhaseMs / 1_000}`);
 }

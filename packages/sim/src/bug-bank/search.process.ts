@@ -6,6 +6,7 @@ import { type MemberRunSettings, memberSettingsFor } from '../members/settings.t
 import { simulate } from '../run.ts';
 import { type Settings, settingsFor } from '../swarm.ts';
 import type { Precondition } from './bug.ts';
+import { isConclusive } from './evidence.ts';
 import type { Replay, SearchPlan, SearchResult } from './search.ts';
 
 const corePrecondition = (predicate: (settings: Settings) => boolean) => (seed: number, faultPhaseMs: number) =>
@@ -44,10 +45,14 @@ process.disconnect();
 async function search(plan: SearchPlan): Promise<void> {
   // Runs create many expected errors, and stack traces are expensive. Replay a seed to get them.
   Error.stackTraceLimit = 0;
+  let [failures, seeds] = [0, 0];
   for (const start of plan.starts) {
     const result = await searchFrom(start, plan);
     if (result === null) return;
     process.send?.(result);
+    if (result.caught !== null) failures++;
+    seeds += result.seeds;
+    if (plan.stopsEarly && isConclusive(failures, seeds, plan.maxSeeds)) return;
   }
 }
 

@@ -11,6 +11,8 @@ export interface SearchPlan extends Pick<Bug, 'onlyWith' | 'level'> {
   readonly faultPhaseMs: number;
   /** CPU time after which further searches are cut off. The first always finishes, however slow the machine is. */
   readonly budgetMs: number;
+  /** Whether to skip the remaining searches once the results are conclusive. */
+  readonly stopsEarly: boolean;
 }
 
 export interface Replay extends Pick<Bug, 'level'> {
