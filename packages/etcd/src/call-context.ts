@@ -55,7 +55,7 @@ export class CallContext extends RequestScope {
   protected override timeoutMs(consistency: Consistency): number {
     const timeoutMs = consistency === 'local' ? etcdLimits.listTimeoutMs : etcdLimits.requestTimeoutMs;
     if (this.#isClosing) return timeoutMs;
-    return Math.min(Math.max(0, Math.ceil(this.#owner.deadlineMs - performance.now())), timeoutMs);
+    return Math.min(Math.max(0, Math.ceil(this.#owner.deadlineMs - this.member.clock.nowMs())), timeoutMs);
   }
 
   protected override settled(): void {

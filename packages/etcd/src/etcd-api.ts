@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Logger } from '@conclave/member';
+import type { Cancel, Logger } from '@conclave/member';
 import { EtcdConnection, type Peer } from './connection.ts';
 import { type JsonRequest, serveJson } from './gateway.ts';
 import { GrpcConnection, type GrpcSocket, type Liveness } from './grpc-connection.ts';
@@ -15,7 +15,7 @@ export class EtcdApi {
   readonly #liveness: Liveness;
   readonly #connections = new Set<EtcdConnection>();
   readonly #grpc = new Set<GrpcConnection>();
-  readonly #timer: NodeJS.Timeout;
+  #cancelSweep: Cancel;
   #leaderlessMs = 0;
   #isDraining = false;
 
@@ -24,7 +24,14 @@ export class EtcdApi {
     const hash = createHash('sha256').update(member.service.cluster.clusterId).digest('hex').slice(0, 13);
     this.#host = { member, log, clusterId: Number.parseInt(hash, 16) };
     this.#liveness = liveness;
-    this.#timer = setInterval(() => this.sweep(), etcdLimits.sweepMs).unref();
+    this.#cancelSweep = this.#scheduleSweep();
+  }
+
+  #scheduleSweep(): Cancel {
+    return this.#host.member.timers.after(etcdLimits.sweepMs, () => {
+      this.#cancelSweep = this.#scheduleSweep();
+      this.sweep();
+    });
   }
 
   /** Takes over a connection. */
@@ -53,7 +60,7 @@ export class EtcdApi {
   sweep(): void {
     const hasLeader = this.#host.member.service.cluster.leaderId !== null;
     this.#leaderlessMs = hasLeader ? 0 : this.#leaderlessMs + etcdLimits.sweepMs;
-    const nowMs = performance.now();
+    const nowMs = this.#host.member.clock.nowMs();
     for (const connection of this.#connections) connection.sweep(nowMs, this.#leaderlessMs > etcdLimits.leaderlessMs);
     for (const grpc of this.#grpc) grpc.sweep(this.#liveness);
   }
@@ -71,7 +78,7 @@ export class EtcdApi {
   /** Call this after the member has stopped. Resolves when the clients have had time to read their statuses. */
   async close(): Promise<void> {
     await waitBriefly(() => this.#grpc.size === 0);
-    clearInterval(this.#timer);
+    this.#cancelSweep();
   }
 }
 

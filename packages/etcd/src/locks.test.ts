@@ -48,7 +48,7 @@ test('a canceled waiter deletes its key, and the next one keeps waiting for the 
 test('a waiter leaves the queue at its deadline, and when its connection closes', async (t) => {
   await lock('late');
   const late = await contend((lease) => etcd.start('Lock', [{ name: 'late', lease }], { 'grpc-timeout': '1H' }));
-  const now = t.mock.method(performance, 'now', () => Number.MAX_SAFE_INTEGER);
+  const now = t.mock.method(cluster.member().clock, 'nowMs', () => Number.MAX_SAFE_INTEGER);
   api.sweep();
   now.mock.restore();
   assert.equal(await late.status, '4 context deadline exceeded');

@@ -74,7 +74,7 @@ export class Rpc implements ConnectionCall, CallOwner, Turn {
   #outputWaitMs = 0;
 
   constructor(connection: EtcdConnection, method: Method, metadata: Metadata, wire: Wire) {
-    this.deadlineMs = metadata.timeoutMs === null ? Number.POSITIVE_INFINITY : performance.now() + metadata.timeoutMs;
+    this.deadlineMs = connection.host.member.clock.nowMs() + (metadata.timeoutMs ?? Number.POSITIVE_INFINITY);
     this.#connection = connection;
     this.#method = method;
     this.#metadata = metadata;

@@ -6,7 +6,7 @@ import { type Admission, createAdmission } from './admission/admission.ts';
 import { memoryBudgets } from './admission/limits.ts';
 import { assertLevelSupported } from './command-level.ts';
 import { asError, type Component, type MemberContext, type MemberEvents } from './component.ts';
-import type { Channel, ClientSocket, Environment, PeerConnection, Timers } from './environment.ts';
+import type { Channel, ClientSocket, Clock, Environment, PeerConnection, Timers } from './environment.ts';
 import type { ClientConnection } from './gateway/connection.ts';
 import { Gateway } from './gateway/gateway.ts';
 import { LeaderRole } from './leader/leader.ts';
@@ -47,6 +47,9 @@ export class Member {
   readonly service: RequestService;
   /** The scheduler and the pools. A transport uses them for the work and the memory before a request exists. */
   readonly admission: Admission;
+  /** The time of the environment, for the adapters on top of `service`. */
+  readonly clock: Clock;
+  readonly timers: Timers;
   readonly stats: Stats;
   readonly #context: MemberContext;
   readonly #onFatal: Environment['onFatal'];
@@ -100,6 +103,8 @@ export class Member {
     this.#components = [peers, leaderRole, replication, admission.throttle, service, gateway, watches, this.stats];
     this.service = service;
     this.admission = admission;
+    this.clock = environment.clock;
+    this.timers = timers;
     this.#context = context;
     this.#onFatal = environment.onFatal;
     this.#peers = peers;

@@ -1,19 +1,19 @@
 // The TTLs that the Lease service reports when the cluster is slow. A scripted member takes virtual time to respond.
 import assert from 'node:assert/strict';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import type { Call } from '../call.ts';
 import { leaseGrant, leaseKeepAlive } from './lease.ts';
 
 /** Grants a lease and renews it once. Returns both TTLs. Each request to the member takes the next of `delaysMs`. */
-async function reportedTtls(context: TestContext, TTL: number, delaysMs: number[]): Promise<unknown[]> {
+async function reportedTtls(TTL: number, delaysMs: number[]): Promise<unknown[]> {
   let [nowMs, ttlMs] = [0, 0];
-  context.mock.method(performance, 'now', () => nowMs);
   const respond = (reply: object): object => {
     nowMs += delaysMs.shift() ?? assert.fail('an unexpected request');
     return reply;
   };
   const call = {
     cluster: { clusterId: 'test', incarnation: 1 },
+    member: { clock: { nowMs: () => nowMs } },
     header: () => ({}),
     mutate: async (grant: { ttlMs: number }) => {
       ttlMs = grant.ttlMs;
@@ -30,19 +30,19 @@ async function reportedTtls(context: TestContext, TTL: number, delaysMs: number[
   return [granted.TTL, renewed.TTL];
 }
 
-test('prompt responses report the full TTL', async (context) => {
-  assert.deepEqual(await reportedTtls(context, 3, [500, 500]), [3, 3]);
+test('prompt responses report the full TTL', async () => {
+  assert.deepEqual(await reportedTtls(3, [500, 500]), [3, 3]);
 });
 
-test('a slow keepalive reports only the time that is left', async (context) => {
-  assert.deepEqual(await reportedTtls(context, 3, [1, 700]), [3, 2]);
+test('a slow keepalive reports only the time that is left', async () => {
+  assert.deepEqual(await reportedTtls(3, [1, 700]), [3, 2]);
 });
 
-test('a slow grant renews its lease before it responds', async (context) => {
-  assert.deepEqual(await reportedTtls(context, 3, [4_000, 1, 1]), [3, 3]);
+test('a slow grant renews its lease before it responds', async () => {
+  assert.deepEqual(await reportedTtls(3, [4_000, 1, 1]), [3, 3]);
 });
 
-test('a keepalive that took the whole TTL is repeated, but not forever', async (context) => {
-  assert.deepEqual(await reportedTtls(context, 1, [1, 700, 1]), [1, 1]);
-  assert.deepEqual(await reportedTtls(context, 1, [1, 700, 700, 700]), [1, 0]);
+test('a keepalive that took the whole TTL is repeated, but not forever', async () => {
+  assert.deepEqual(await reportedTtls(1, [1, 700, 1]), [1, 1]);
+  assert.deepEqual(await reportedTtls(1, [1, 700, 700, 700]), [1, 0]);
 });

@@ -2,7 +2,6 @@
 //
 // etcd's TTLs are in seconds, and its Go client counts them from the moment of the response. The cluster restarts a TTL
 // some time before that, so every reported TTL is reduced by the time that its request took.
-import { setTimeout as sleep } from 'node:timers/promises';
 import { isReservedKey, type LeaseId, limits, ProtocolError, wireLimits } from '@conclave/protocol';
 import type { Call, Requests, Responses, StreamHandler, UnaryHandler } from '../call.ts';
 import { etcdLimits } from '../limits.ts';
@@ -35,9 +34,10 @@ export const leaseGrant: UnaryHandler<LeaseRequest & { TTL: number }, object> = 
   if (TTL * 1_000 > limits.maxLeaseTtlMs) throw errors.leaseTtlTooLarge;
   if (ID !== 0) throw chosenId;
   const ttlMs = Math.min(Math.max(TTL * 1_000, limits.minTtlMs) + marginMs, limits.maxLeaseTtlMs);
-  const startedMs = performance.now();
+  const { clock } = call.member;
+  const startedMs = clock.nowMs();
   const { lease } = await call.mutate({ type: 'leaseGrant', ttlMs });
-  const tookMs = performance.now() - startedMs;
+  const tookMs = clock.nowMs() - startedMs;
   const [seconds] = tookMs <= marginMs ? [toSeconds(ttlMs - tookMs)] : await renew(call, [lease]);
   return { header: call.header(), ID: toEtcdLease(call.cluster, lease), TTL: seconds };
 };
@@ -149,15 +149,16 @@ class KeepAliveStream implements Requests<LeaseRequest> {
  * of the attempt that succeeded.
  */
 async function withRetries<T>(call: Call, send: () => Promise<T>): Promise<{ reply: T; tookMs: number }> {
-  const deadlineMs = performance.now() + etcdLimits.requestTimeoutMs;
+  const { clock, timers } = call.member;
+  const deadlineMs = clock.nowMs() + etcdLimits.requestTimeoutMs;
   for (;;) {
-    const startedMs = performance.now();
+    const startedMs = clock.nowMs();
     try {
-      return { reply: await send(), tookMs: performance.now() - startedMs };
+      return { reply: await send(), tookMs: clock.nowMs() - startedMs };
     } catch (error) {
       const isLeaderless = error instanceof ProtocolError && error.code === 'UNAVAILABLE';
-      if (!isLeaderless || call.hasEnded || performance.now() >= deadlineMs) throw error;
-      await sleep(retryIntervalMs, undefined, { ref: false });
+      if (!isLeaderless || call.hasEnded || clock.nowMs() >= deadlineMs) throw error;
+      await new Promise<void>((resolve) => timers.after(retryIntervalMs, resolve));
     }
   }
 }

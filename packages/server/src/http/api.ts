@@ -1,8 +1,7 @@
 // The HTTP API, for programs without the SDK. docs/guides/http.md describes it.
-import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { Member } from '@conclave/member';
 import { ProtocolError } from '@conclave/protocol';
-import { HttpContext, type HttpResponse } from './context.ts';
+import { type ApiHost, HttpContext } from './context.ts';
+import type { HttpExchange, HttpResponse, StreamEnd } from './exchange.ts';
 import { keyRoutes } from './keys.ts';
 import { lockRoutes } from './locks.ts';
 import { describeApi } from './openapi.ts';
@@ -14,14 +13,9 @@ const routes = [...keyRoutes, watchRoute, ...sessionRoutes, ...lockRoutes];
 const documentPath = '/v1/openapi.json';
 let document: Buffer | undefined;
 
-/** Resolves to `null` if the response was streamed. Rejects with `ProtocolError`. */
-export async function serveApi(
-  member: Member,
-  request: IncomingMessage,
-  response: ServerResponse,
-  signal: AbortSignal,
-): Promise<HttpResponse | null> {
-  const { method, url = '' } = request;
+/** Serves one request. Rejects with a `ProtocolError`, which `errorResponse` turns into the response. */
+export async function serveApi(host: ApiHost, exchange: HttpExchange): Promise<HttpResponse | StreamEnd> {
+  const { method, url } = exchange;
   const path = url.replace(/\?.*$/s, '');
   if (path === documentPath && (method === 'GET' || method === 'HEAD')) {
     document ??= Buffer.from(`${JSON.stringify(describeApi(routes), null, 2)}\n`);
@@ -31,13 +25,13 @@ export async function serveApi(
   if (matches.length === 0) {
     throw new ProtocolError('NOT_FOUND', `${documentPath} lists no path ${JSON.stringify(path)}`);
   }
-  const http = new HttpContext(member, request, response, signal);
+  const http = new HttpContext(host, exchange);
   await http.authenticate();
   // A stream would never end without a body to write.
   const route = matches.find((match) => match.method === (method === 'HEAD' && !match.events ? 'GET' : method));
-  if (route !== undefined) return callRoute(route, http, request, matchPath(route, path) ?? '');
+  if (route !== undefined) return callRoute(route, http, matchPath(route, path) ?? '');
   const allowed = matches.map((match) => match.method).join(', ');
-  response.setHeader('allow', allowed);
   const message = `the method for ${matches[0]?.path} must be one of ${allowed}, got ${method}`;
-  return http.json(405, { error: 'INVALID_ARGUMENT', message, outcome: 'not-applied' });
+  const refusal = http.json(405, { error: 'INVALID_ARGUMENT', message, outcome: 'not-applied' });
+  return { ...refusal, headers: { allow: allowed } };
 }

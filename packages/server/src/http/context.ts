@@ -1,21 +1,22 @@
-import type { IncomingMessage, ServerResponse } from 'node:http';
 import {
   AsyncClient,
   admissionLimits,
+  type Cancel,
   clientIdentity,
   type JoinedSession,
   type Member,
   RequestScope,
 } from '@conclave/member';
 import { limits, noConnection, ProtocolError } from '@conclave/protocol';
-import { keepOpen } from '../net/http-stream.ts';
 import { bearerCredentials } from './bearer.ts';
 import { renderChanges } from './changes.ts';
+import type { HttpExchange, HttpResponse } from './exchange.ts';
 
-export interface HttpResponse {
-  readonly status: number;
-  /** Encoded JSON. */
-  readonly body: Buffer;
+/** The member that the API serves. */
+export interface ApiHost {
+  readonly member: Member;
+  /** The source of session secrets. It must be cryptographically secure. */
+  readonly randomBytes: (length: number) => Uint8Array;
 }
 
 /** The largest value in base64, plus the surrounding JSON. */
@@ -26,27 +27,23 @@ const disconnected = new ProtocolError('UNAVAILABLE', 'the client disconnected',
 
 /** The scope of one HTTP request, which is its own client of the request service. */
 export class HttpContext extends RequestScope {
-  readonly response: ServerResponse;
-  readonly #request: IncomingMessage;
-  readonly #signal: AbortSignal;
+  readonly exchange: HttpExchange;
+  readonly randomBytes: ApiHost['randomBytes'];
   #hasResponse = false;
 
-  /** `signal` must abort when the response has been sent or the client has left. */
-  constructor(member: Member, request: IncomingMessage, response: ServerResponse, signal: AbortSignal) {
+  constructor({ member, randomBytes }: ApiHost, exchange: HttpExchange) {
+    const { address, signal } = exchange;
     signal.throwIfAborted();
-    const { socket } = request;
-    const address = socket.remoteAddress;
     const ended = (error: ProtocolError): void => {
       // The output pool has evicted this client. Only closing the connection frees the unsent response.
-      if (this.#hasResponse && error.code === 'OVERLOADED') socket.destroy();
+      if (this.#hasResponse && error.code === 'OVERLOADED') exchange.destroy();
       this.end(error);
     };
     // In the replicated shares, all requests of one HTTP client count as one connection.
     const flow = { client: clientIdentity(address), connection: noConnection };
     super(new AsyncClient(member, { address, flow, transcodeEvents: renderChanges, ended }));
-    this.response = response;
-    this.#request = request;
-    this.#signal = signal;
+    this.exchange = exchange;
+    this.randomBytes = randomBytes;
     signal.addEventListener('abort', () => {
       this.client.close();
       this.end(disconnected);
@@ -54,27 +51,23 @@ export class HttpContext extends RequestScope {
   }
 
   async authenticate(): Promise<void> {
-    const applicant = { credentials: bearerCredentials(this.#request), author: 'http', clusterId: null };
+    const applicant = { credentials: bearerCredentials(this.exchange), author: 'http', clusterId: null };
     return this.unlessEnded((done) => this.member.service.authenticate(this.client, applicant, done));
   }
 
   /** Reads the body once there is room for it, and parses it in the client's turn. */
   async parseBody<T>(parse: (body: Uint8Array) => T): Promise<T> {
-    this.#signal.throwIfAborted();
-    const bytes = Math.min(Number(this.#request.headers['content-length'] ?? maxBodyBytes), maxBodyBytes);
+    const { headersDistinct, signal } = this.exchange;
+    signal.throwIfAborted();
+    const bytes = Math.min(Number(headersDistinct['content-length']?.[0] ?? maxBodyBytes), maxBodyBytes);
     const upload = this.member.admission.pools.uploads.open(this.client.flow);
-    this.#signal.addEventListener('abort', () => upload.close());
+    signal.addEventListener('abort', () => upload.close());
     await this.unlessEnded((resolve) => void upload.acquire(bytes).then(resolve));
-    const body = await readBody(this.#request, bytes);
+    const body = await readBody(this.exchange, bytes);
     const parsed = await this.inTurn(body.length, () => parse(body));
     // A request that waits for a lock must not keep other bodies waiting.
     if (body.length <= admissionLimits.smallBytes) upload.close();
     return parsed;
-  }
-
-  /** Must be called before a request waits or streams. */
-  keepOpen(): void {
-    keepOpen(this.#request);
   }
 
   async joinSession(secret: Uint8Array): Promise<JoinedSession> {
@@ -84,9 +77,9 @@ export class HttpContext extends RequestScope {
 
   /** Waits for `event`, but at most `waitMs`. */
   async waitFor(event: Promise<unknown>, waitMs: number): Promise<void> {
-    let timer: NodeJS.Timeout | undefined;
-    const timeout = this.unlessEnded((resolve) => (timer = setTimeout(resolve, waitMs)));
-    await Promise.race([event, timeout]).finally(() => clearTimeout(timer));
+    let cancel: Cancel | undefined;
+    const timeout = this.unlessEnded<void>((resolve) => (cancel = this.member.timers.after(waitMs, resolve)));
+    await Promise.race([event, timeout]).finally(() => cancel?.());
   }
 
   json(status: number, body: unknown): HttpResponse {
@@ -103,11 +96,10 @@ export class HttpContext extends RequestScope {
 }
 
 /** Copies the chunks, because each takes a hundred bytes even if it holds one. */
-async function readBody(request: IncomingMessage, reservedBytes: number): Promise<Uint8Array> {
+async function readBody(exchange: HttpExchange, reservedBytes: number): Promise<Uint8Array> {
   let body = Buffer.alloc(0);
   let length = 0;
-  // Destroying the request would close the connection before the client has the error.
-  for await (const chunk of request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
+  for await (const chunk of exchange.readBody()) {
     if (length + chunk.length > maxBodyBytes)
       throw new ProtocolError('TOO_LARGE', `the body must have at most ${maxBodyBytes} bytes`);
     if (length + chunk.length > body.length)

@@ -10,7 +10,8 @@ import {
   rangeQuery,
 } from '@conclave/protocol';
 import * as z from 'zod';
-import type { HttpContext, HttpResponse } from './context.ts';
+import type { HttpContext } from './context.ts';
+import type { HttpResponse } from './exchange.ts';
 import {
   Entry,
   encoding,

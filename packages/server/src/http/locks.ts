@@ -45,7 +45,7 @@ const acquire = route({
     const number = body.sequence;
     const session = await join(http, headers);
     const claim = { mode: body.mode, name: toLockName(name) };
-    if (body.waitMs > 0) http.keepOpen();
+    if (body.waitMs > 0) http.exchange.keepOpen();
     if (!(await request(http, session, number, claim, body.waitMs > 0))) {
       return respond(423, { error: 'LOCKED', message: 'the lock is taken: use a new sequence to try again' });
     }

@@ -1,8 +1,8 @@
 // Parses the parts of an API request. Parsing is strict, because a lenient parser could turn a typo into a request for
 // other keys. All functions throw ProtocolError.
-import type { IncomingMessage } from 'node:http';
 import { findRepeatedField, ProtocolError, scanJson } from '@conclave/protocol';
 import type * as z from 'zod';
+import type { HttpExchange } from './exchange.ts';
 
 export function parseQuery<Schema extends z.ZodObject>(schema: Schema, url: string): z.output<Schema> {
   const parameters = new Map<string, string>();
@@ -20,7 +20,7 @@ export function parseQuery<Schema extends z.ZodObject>(schema: Schema, url: stri
 
 export function parseHeaders<Schema extends z.ZodObject>(
   schema: Schema,
-  { headersDistinct }: Pick<IncomingMessage, 'headersDistinct'>,
+  { headersDistinct }: Pick<HttpExchange, 'headersDistinct'>,
 ): z.output<Schema> {
   const headers = new Map<string, string>();
   for (const name of Object.keys(schema.shape)) {

@@ -1,6 +1,6 @@
-import type { IncomingMessage } from 'node:http';
 import * as z from 'zod';
-import type { HttpContext, HttpResponse } from './context.ts';
+import type { HttpContext } from './context.ts';
+import type { HttpExchange, HttpResponse, StreamEnd } from './exchange.ts';
 import { invalid, parseBody, parseHeaders, parseQuery, percentDecode, validate } from './request.ts';
 
 type Responses = Readonly<Record<number, z.ZodType>>;
@@ -27,7 +27,6 @@ export interface Route<
   readonly responses: Statuses;
   /** The schemas of the server-sent events by name, if status 200 is a stream. */
   readonly events?: Readonly<Record<string, z.ZodType>>;
-  /** Resolves to `null` if it has streamed its response. */
   handle(call: {
     readonly http: HttpContext;
     readonly name: string;
@@ -38,7 +37,7 @@ export interface Route<
       status: Status,
       body: z.input<Statuses[Status]>,
     ) => HttpResponse;
-  }): Promise<HttpResponse | null>;
+  }): Promise<HttpResponse | StreamEnd>;
 }
 
 /** Infers the types of the handler's arguments and responses from the schemas. */
@@ -69,36 +68,33 @@ const noFields = z.object({});
 export async function callRoute(
   declaration: Route,
   http: HttpContext,
-  request: IncomingMessage,
   encodedName: string,
-): Promise<HttpResponse | null> {
+): Promise<HttpResponse | StreamEnd> {
+  const { exchange } = http;
   const name = percentDecode('the path', encodedName);
   const problem = declaration.name?.safeParse(name).error?.issues[0];
   if (problem !== undefined) throw invalid(`the name in the path must be ${problem.message}`);
-  const query = parseQuery(declaration.query ?? noFields, request.url ?? '');
-  const headers = parseHeaders(declaration.headers ?? noFields, request);
-  if (declaration.method !== 'GET') rejectConditionHeaders(request);
-  const body = await readBody(declaration, http, request);
+  const query = parseQuery(declaration.query ?? noFields, exchange.url);
+  const headers = parseHeaders(declaration.headers ?? noFields, exchange);
+  if (declaration.method !== 'GET') rejectConditionHeaders(exchange);
+  const body = await readBody(declaration, http);
   return declaration.handle({ http, name, query, headers, body, respond: (status, json) => http.json(status, json) });
 }
 
 /** Ignoring one of these headers would turn a conditional write into an unconditional one. */
-function rejectConditionHeaders({ headers }: IncomingMessage): void {
+function rejectConditionHeaders({ headersDistinct: headers }: HttpExchange): void {
   const name = ['if-match', 'if-none-match', 'if-unmodified-since'].find((header) => header in headers);
   if (name !== undefined) throw invalid(`the ${name} header is not supported: use ifRevision in the body of a PUT`);
 }
 
-async function readBody(
-  { body, method }: Route,
-  http: HttpContext,
-  { headers }: IncomingMessage,
-): Promise<Record<string, unknown>> {
-  const isEmpty = headers['transfer-encoding'] === undefined && Number(headers['content-length'] ?? 0) === 0;
+async function readBody({ body, method }: Route, http: HttpContext): Promise<Record<string, unknown>> {
+  const headers = http.exchange.headersDistinct;
+  const isEmpty = headers['transfer-encoding'] === undefined && Number(headers['content-length']?.[0] ?? 0) === 0;
   if (isEmpty) return validate(body ?? noFields, {});
   // Silently ignoring a body could turn an intended conditional delete into an unconditional one.
   if (body === undefined) throw invalid(`${method} must not have a body`);
   // A page of another origin can send this content type only after a preflight request, which is never allowed.
-  const type = headers['content-type'] ?? '';
+  const type = headers['content-type']?.[0] ?? '';
   if (!/^application\/json\b/i.test(type)) {
     throw invalid(`content-type must be application/json, got ${JSON.stringify(type)}`);
   }

@@ -1,11 +1,15 @@
+import { randomBytes } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Member } from '@conclave/member';
-import { type ClusterStatus, type ErrorCode, ProtocolError } from '@conclave/protocol';
+import { type ClusterStatus, ProtocolError } from '@conclave/protocol';
 import type { Logger } from 'pino';
 import type { OriginPolicy } from '../config/origin-policy.ts';
 import { fenceKeys } from '../fence-signer.ts';
+import { keepOpen } from '../net/http-stream.ts';
 import type { MetricsPage } from '../telemetry/metrics.ts';
 import { bearerCredentials } from './bearer.ts';
+import { errorResponse } from './error-response.ts';
+import type { HttpExchange, HttpResponse } from './exchange.ts';
 import { encodings, type WebFile } from './web-files.ts';
 
 /** Dependencies of the HTTP routes. */
@@ -24,25 +28,13 @@ export const etcdDisabled = 'this Conclave member does not serve the etcd API: s
 
 const jsonType = 'application/json; charset=utf-8';
 
-const statuses: Readonly<Partial<Record<ErrorCode, number>>> = {
-  INVALID_ARGUMENT: 400,
-  UNAUTHENTICATED: 401,
-  PERMISSION_DENIED: 403,
-  TOO_LARGE: 413,
-  POLICY_VIOLATION: 422,
-  NOT_FOUND: 404,
-  COMPACTED: 410,
-  SESSION_EXPIRED: 410,
-  FUTURE_REVISION: 409,
-  FENCED: 409,
-  RESPONSE_FORGOTTEN: 409,
-  LIMIT_EXCEEDED: 409,
-  NOT_LEADER: 503,
-  UNAVAILABLE: 503,
-  OVERLOADED: 503,
-  NO_SPACE: 507,
-  DEADLINE_EXCEEDED: 504,
-  OUTCOME_UNKNOWN: 504,
+/** `no-transform` and `x-accel-buffering` keep proxies from compressing or buffering the stream. */
+const streamHeaders = {
+  'content-type': 'text/event-stream; charset=utf-8',
+  'cache-control': 'no-store, no-transform',
+  'x-accel-buffering': 'no',
+  'x-content-type-options': 'nosniff',
+  connection: 'close',
 };
 
 /** The dashboard fails over to any member. Listing them here would reveal their addresses without credentials. */
@@ -60,13 +52,11 @@ export async function routeRequest(
     await route(routes, request, response, signal);
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
-    const { code, details, message, outcome } = error;
-    if (code === 'UNAUTHENTICATED') response.setHeader('www-authenticate', 'Bearer');
-    const status = statuses[code] ?? 500;
+    const refusal = errorResponse(error);
+    const { status } = refusal;
     // The message of an invalid request or value can quote the body, and values are never logged.
-    logRefusal(routes, request, status, status === 400 || status === 422 ? 'the request is invalid' : message);
-    const body = { error: code, message, outcome, ...(code === 'POLICY_VIOLATION' && { details }) };
-    send(response, status, jsonType, `${JSON.stringify(body)}\n`);
+    logRefusal(routes, request, status, status === 400 || status === 422 ? 'the request is invalid' : error.message);
+    sendJson(response, refusal);
   }
 }
 
@@ -153,8 +143,37 @@ async function sendApiResponse(
 ): Promise<void> {
   // Building the schemas of the API would slow down every start.
   const { serveApi } = await import('./api.ts');
-  const result = await serveApi(member, request, response, signal);
-  if (result !== null) send(response, result.status, jsonType, result.body);
+  const result = await serveApi({ member, randomBytes }, toExchange(request, response, signal));
+  if ('events' in result) response.end(result.events);
+  else sendJson(response, result);
+}
+
+function toExchange(request: IncomingMessage, response: ServerResponse, signal: AbortSignal): HttpExchange {
+  const { headersDistinct, method = '', socket, url = '' } = request;
+  return {
+    method,
+    url,
+    headersDistinct,
+    address: socket.remoteAddress,
+    signal,
+    // Destroying the request would close the connection before the client has the error.
+    readBody: () => request.iterator({ destroyOnReturn: false }),
+    keepOpen: () => keepOpen(request),
+    sendEvents: (events, onWritten) => {
+      if (!response.headersSent) {
+        // Chunked encoding would take four writes per event.
+        response.removeHeader('transfer-encoding');
+        response.writeHead(200, streamHeaders);
+      }
+      response.write(events, onWritten);
+    },
+    destroy: () => socket.destroy(),
+  };
+}
+
+function sendJson(response: ServerResponse, { body, headers = {}, status }: HttpResponse): void {
+  for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
+  send(response, status, jsonType, body);
 }
 
 function sendText(response: ServerResponse, status: number, body: string): void {

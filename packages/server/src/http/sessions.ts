@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import type { JoinedSession } from '@conclave/member';
 import { type LeaseId, limits, type Mutate, ProtocolError, unnumbered, wireLimits } from '@conclave/protocol';
 import * as z from 'zod';
@@ -57,7 +56,7 @@ const open = route({
   }),
   responses: { 200: z.object({ id: integer(1), secret: z.string(), ttlMs }).describe('The session is open.') },
   async handle({ body, http, respond }) {
-    const secret = randomBytes(wireLimits.sessionSecretBytes);
+    const secret = Buffer.from(http.randomBytes(wireLimits.sessionSecretBytes));
     const { result } = await http.control('sessionOpen', { secret, ...body });
     if (result.type !== 'sessionOpen') throw new ProtocolError('INTERNAL', `sessionOpen returned ${result.type}`);
     return respond(200, { id: result.session, secret: secret.toString('hex'), ttlMs: result.ttlMs });

@@ -13,7 +13,8 @@ import {
 import * as z from 'zod';
 import { bounds } from '../bounds.ts';
 import { Change, renderChanges } from './changes.ts';
-import type { HttpContext, HttpResponse } from './context.ts';
+import type { HttpContext } from './context.ts';
+import type { HttpResponse, StreamEnd } from './exchange.ts';
 import { Entry, ErrorResponse, jsonEntry, keyEncoding, revision, text, waitMs } from './fields.ts';
 import { prefixRange } from './prefix-range.ts';
 import { invalid, toBytes } from './request.ts';
@@ -42,7 +43,7 @@ export async function readKey(
   if (timeoutMs !== undefined) {
     const current = await http.query(rangeQuery(range, { keysOnly: true }), { consistency });
     if ((current.entries[0]?.modRevision ?? 0) === seenRevision) {
-      http.keepOpen();
+      http.exchange.keepOpen();
       await http.waitFor(http.nextChange([range], current.revision, { keysOnly: true }), timeoutMs);
     }
   }
@@ -86,14 +87,13 @@ export const watchRoute = route({
   async handle({ headers, http, query }) {
     if (query.snapshot && query.after !== undefined) throw invalid('after and snapshot exclude each other');
     const selectors = [selectorOf(query)];
-    http.keepOpen();
+    http.exchange.keepOpen();
     // Without this, a lagging member would start in the past, and one that is cut off would stay silent.
     const current = await http.revision('linearizable');
     const lastId = headers['Last-Event-ID'];
     const from = startOf(lastId === '' ? query.after : lastId, current, query.snapshot);
     const onCompaction = query.snapshot ? 'resync' : 'error';
-    await new EventStream(http).run({ selectors, from, onCompaction });
-    return null;
+    return new EventStream(http).run({ selectors, from, onCompaction });
   },
 });
 
@@ -133,28 +133,33 @@ class EventStream {
   }
 
   /** Rejects if the watch fails before its first event. An error status stops an `EventSource` from reconnecting. */
-  async run(options: Pick<WatchOptions, 'from' | 'onCompaction' | 'selectors'>): Promise<void> {
+  async run(options: Pick<WatchOptions, 'from' | 'onCompaction' | 'selectors'>): Promise<StreamEnd> {
     const http = this.#http;
     const pace = { creditBytes: bounds.watchCreditBytes, progressMs: bounds.watchHeartbeatMs };
     const watch = http.watch({ ...options, ...pace }, (notice) => this.#receive(notice));
     // The response gives the client an ID to resume from, even if no key ever changes.
     http.requestProgress();
+    let hasResponded = false;
     try {
       while (this.#failure === null) {
         if (this.#notices.length === 0) await http.unlessEnded<void>((resolve) => (this.#wake = resolve));
         const [notices, bytes] = [this.#notices.splice(0), this.#noticeBytes];
         this.#noticeBytes = 0;
         const chunk = await http.inTurn(bytes, () => http.encode(notices.map((each) => this.#render(each)).join('')));
-        if (chunk.length > 0) await http.unlessEnded((done) => http.response.write(chunk, done));
+        if (chunk.length > 0) {
+          await http.unlessEnded<void>((done) => {
+            hasResponded = true;
+            http.exchange.sendEvents(chunk, done);
+          });
+        }
         http.client.output.add(-bytes - chunk.length);
         if (bytes > 0) watch.grant(bytes);
       }
       throw this.#failure;
     } catch (error) {
-      if (!(error instanceof ProtocolError) || !http.response.headersSent) throw error;
-      http.response.end(
-        this.#event('failure', null, { error: error.code, message: error.message, outcome: error.outcome }),
-      );
+      if (!(error instanceof ProtocolError) || !hasResponded) throw error;
+      const { code, message, outcome } = error;
+      return { events: this.#event('failure', null, { error: code, message, outcome }) };
     }
   }
 
@@ -214,22 +219,7 @@ class EventStream {
   }
 
   #frame(name: keyof typeof events, id: number | '' | null, json: string): string {
-    const { response } = this.#http;
-    if (!response.headersSent) {
-      // Chunked encoding would take four writes per event.
-      response.removeHeader('transfer-encoding');
-      response.writeHead(200, streamHeaders);
-    }
     // The ID comes last, for clients that record it without waiting for the end of the event.
     return `event: ${name}\ndata: ${json}\n${id === null ? '' : `id: ${id}\n`}\n`;
   }
 }
-
-/** `no-transform` and `x-accel-buffering` keep proxies from compressing or buffering the stream. */
-const streamHeaders = {
-  'content-type': 'text/event-stream; charset=utf-8',
-  'cache-control': 'no-store, no-transform',
-  'x-accel-buffering': 'no',
-  'x-content-type-options': 'nosniff',
-  connection: 'close',
-};

@@ -1,5 +1,6 @@
 import { ProtocolError, wireLimits } from '@conclave/protocol';
 import type { Admission } from '../../admission/admission.ts';
+import type { Clock, Timers } from '../../environment.ts';
 import type { Call, Notice, Reply } from '../calls.ts';
 import type { RequestService } from '../request-service.ts';
 import type { ClientTransport, ServiceClient } from '../service-client.ts';
@@ -10,6 +11,8 @@ export type WatchNotice = Extract<Notice, { readonly type: `watch${string}` }>;
 export interface ServingMember {
   readonly admission: Admission;
   readonly service: RequestService;
+  readonly clock: Clock;
+  readonly timers: Timers;
 }
 
 const maxId = 0xffff_ffff;

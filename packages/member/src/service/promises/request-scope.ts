@@ -138,7 +138,7 @@ export class RequestScope {
     const bytes = sizeOfResult(result);
     if (bytes > admissionLimits.smallBytes) {
       this.client.output.add(bytes);
-      this.member.service.access.context.timers.soon(() => this.client.output.add(-bytes));
+      this.member.timers.soon(() => this.client.output.add(-bytes));
     }
     return result as T;
   }
