@@ -926,12 +926,18 @@ importers:
       '@conclave/core':
         specifier: workspace:*
         version: link:../core
+      '@conclave/etcd':
+        specifier: workspace:*
+        version: link:../etcd
       '@conclave/member':
         specifier: workspace:*
         version: link:../member
       '@conclave/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@conclave/server':
+        specifier: workspace:*
+        version: link:../server
       '@conclave/state-machine':
         specifier: workspace:*
         version: link:../state-machine
@@ -945,6 +951,9 @@ importers:
       esbuild:
         specifier: 'catalog:'
         version: 0.28.2
+      etcd3:
+        specifier: 'catalog:'
+        version: 1.1.2
       typescript:
         specifier: 'catalog:'
         version: 7.1.2

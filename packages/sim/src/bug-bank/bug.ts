@@ -15,6 +15,8 @@ export type Precondition =
   | 'leader churn'
   | 'busy clients'
   | 'disks that stall for good'
+  /** Whole members only: clients also use the HTTP and etcd APIs. */
+  | 'adapters'
   /** Whole members only: a leader loses its peer links but keeps serving clients for a long election timeout. */
   | 'severed leaders';
 

@@ -1,5 +1,6 @@
 import type { Bug } from './bug.ts';
 import { accessBugs } from './bugs/access.ts';
+import { adapterBugs } from './bugs/adapters.ts';
 import { batchBugs } from './bugs/batches.ts';
 import { configBugs } from './bugs/config.ts';
 import { durabilityBugs } from './bugs/durability.ts';
@@ -23,6 +24,7 @@ export const bugs: readonly Bug[] = [
   ...batchBugs,
   ...lockBugs,
   ...stalledDiskBugs,
+  ...adapterBugs,
   ...accessBugs,
   ...configBugs,
 ];

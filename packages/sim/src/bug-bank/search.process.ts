@@ -25,6 +25,7 @@ const preconditions: Readonly<Record<Precondition, (seed: number, faultPhaseMs: 
   'disks that stall for good': memberPrecondition(
     ({ lasting, members }) => members >= 3 && lasting?.faults.every((fault) => fault === 'stalledDisk') === true,
   ),
+  adapters: memberPrecondition(({ clients }) => clients.adapterShare > 0),
   'severed leaders': memberPrecondition(
     ({ electionMs, members, operator, staleLeaderEveryMs }) =>
       members >= 3 && !operator.leaseReads && electionMs >= 400 && staleLeaderEveryMs < Number.POSITIVE_INFINITY,

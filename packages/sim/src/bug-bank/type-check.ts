@@ -25,6 +25,8 @@ const configuration = {
     types: ['node'],
   },
   include: ['packages/*/src'],
+  // The simulator runs only the server's HTTP API, which is checked because it is imported.
+  exclude: ['packages/server'],
   references: [],
 };
 

@@ -1,6 +1,7 @@
 import type { CallOptions, Client, ConclaveErrorCode } from '@conclave/client';
 import { ConclaveError } from '@conclave/client/internal';
 import type { Random } from '@conclave/member/testing';
+import type { Outcome } from '@conclave/protocol';
 import { Violation } from '../violation.ts';
 import type { ClientProcess } from './client-process.ts';
 import type { Call, CallResult, MemberObserver } from './observer.ts';
@@ -13,7 +14,10 @@ export interface CallCounts {
   rejected: number;
 }
 
-type CallSpec = Pick<Call, 'action' | 'value'> & Partial<Pick<Call, 'consistency'>>;
+export type CallSpec = Pick<Call, 'action' | 'value'> & Partial<Pick<Call, 'consistency'>>;
+
+/** The result of a call, or the outcome of its failure. */
+export type Attempt = CallResult | Outcome;
 
 /** Fraction of calls that get a timeout. */
 const timeoutShare = 0.2;
@@ -48,7 +52,7 @@ export function expectedError(
   );
 }
 
-/** Makes SDK calls on behalf of the workload and reports their outcomes to the invariants. */
+/** Makes calls on behalf of the workload and reports their outcomes to the invariants. */
 export class Calls {
   readonly counts: CallCounts = { calls: 0, succeeded: 0, unknown: 0, rejected: 0 };
   readonly #observers: readonly MemberObserver[];
@@ -70,12 +74,31 @@ export class Calls {
     return `v${this.counts.calls + 1}`;
   }
 
-  /** Runs one call. Returns null if it fails with an expected error. */
+  /** Runs one SDK call. Returns null if it fails with an expected error. */
   async make(
     client: ClientProcess,
-    { action, consistency = 'linearizable', value }: CallSpec,
+    spec: CallSpec,
     invoke: (sdk: Client, options: CallOptions) => Promise<CallResult>,
     options: CallOptions = this.#randomOptions(client),
+  ): Promise<CallResult | null> {
+    return this.record(client, spec, async (call) => {
+      client.pending++;
+      try {
+        return await invoke(await client.client(), options);
+      } catch (error) {
+        if (error instanceof Violation) throw error;
+        return expectedError(client, error, `${describe(call)},`).outcome;
+      } finally {
+        client.pending--;
+      }
+    });
+  }
+
+  /** Runs one call through any API. Returns null if it fails. */
+  async record(
+    client: Pick<ClientProcess, 'name' | 'seenRevision'>,
+    { action, consistency = 'linearizable', value }: CallSpec,
+    perform: (call: Call) => Promise<Attempt>,
   ): Promise<CallResult | null> {
     const id = ++this.counts.calls;
     const index = this.#index();
@@ -89,26 +112,21 @@ export class Calls {
       clusterRevision: this.#clusterRevision,
       clientRevision: client.seenRevision,
     };
-    client.pending++;
-    try {
-      const result = await invoke(await client.client(), options);
-      this.counts.succeeded++;
-      for (const observer of this.#observers) observer.onResult?.(call, result);
-      if (result.revision !== null) {
-        client.seenRevision = Math.max(client.seenRevision, result.revision);
-        if (consistency === 'linearizable') this.#clusterRevision = Math.max(this.#clusterRevision, result.revision);
-      }
-      return result;
-    } catch (error) {
-      if (error instanceof Violation) throw error;
-      this.#recordFailure(call, expectedError(client, error, `${describe(call)},`));
+    const result = await perform(call);
+    if (typeof result === 'string') {
+      this.#recordFailure(call, result);
       return null;
-    } finally {
-      client.pending--;
     }
+    this.counts.succeeded++;
+    for (const observer of this.#observers) observer.onResult?.(call, result);
+    if (result.revision !== null) {
+      client.seenRevision = Math.max(client.seenRevision, result.revision);
+      if (consistency === 'linearizable') this.#clusterRevision = Math.max(this.#clusterRevision, result.revision);
+    }
+    return result;
   }
 
-  #recordFailure(call: Call, { outcome }: ConclaveError): void {
+  #recordFailure(call: Call, outcome: Outcome): void {
     if (outcome === 'unknown') {
       this.counts.unknown++;
       return;

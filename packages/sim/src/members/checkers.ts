@@ -3,6 +3,7 @@ import { Deduplication } from './invariants/deduplication.ts';
 import { Elections } from './invariants/elections.ts';
 import { EndedSessions } from './invariants/ended-sessions.ts';
 import { Epochs } from './invariants/epochs.ts';
+import { EtcdLocks } from './invariants/etcd-locks.ts';
 import { ExactlyOnce } from './invariants/exactly-once.ts';
 import { Exclusion } from './invariants/exclusion.ts';
 import { Fences } from './invariants/fences.ts';
@@ -13,7 +14,7 @@ import { InspectionChecker } from './invariants/inspections.ts';
 import { LinearizableKeys } from './invariants/linearizable-keys.ts';
 import { Releases } from './invariants/releases.ts';
 import { SessionExpiry } from './invariants/session-expiry.ts';
-import { WatchChecker, type Watcher } from './invariants/watches.ts';
+import { WatchChecker } from './invariants/watches.ts';
 import { LockHistory } from './lock-history.ts';
 import type { MemberObserver } from './observer.ts';
 import type { Oracle } from './oracle.ts';
@@ -51,7 +52,6 @@ export class Checkers {
   constructor(
     observers: MemberObserver[],
     clients: readonly ClientProcess[],
-    readers: readonly Watcher[],
     oracle: Pick<Oracle, 'index'>,
     elections: readonly string[],
   ) {
@@ -59,7 +59,7 @@ export class Checkers {
       for (const observer of observers) observer.onLockChange?.(entry);
     });
     this.history = history;
-    this.watches = new WatchChecker(this.keys, readers);
+    this.watches = new WatchChecker(this.keys);
     this.#sessionExpiry = new SessionExpiry(clients);
     this.#elections = new Elections(history, elections);
     this.#epochs = new Epochs(history);
@@ -68,6 +68,7 @@ export class Checkers {
     observers.push(history, this.keys, new ExactlyOnce(), this.#deduplication, this.#sessionExpiry, this.watches);
     observers.push(new Exclusion(), new GrantOrder(), this.#fences, new Holds(clients, history), new Releases(history));
     observers.push(new EndedSessions(history), this.#epochs, this.#guards, this.#elections, this.#inspections);
+    observers.push(new EtcdLocks());
   }
 
   get counts(): CheckCounts {

@@ -1,9 +1,15 @@
 import type { Client, Session } from '@conclave/client';
-import { ConclaveError, createClient, type Environment } from '@conclave/client/internal';
+import {
+  ConclaveError,
+  createClient,
+  type Environment,
+  type Socket,
+  type SocketEvents,
+} from '@conclave/client/internal';
 import { type Random, VirtualProcess, type VirtualScheduler } from '@conclave/member/testing';
 import type { Clock } from '../clock.ts';
 import { Violation } from '../violation.ts';
-import { SimulatedSocket, type SocketWorld } from './client-socket.ts';
+import { type Accept, SimulatedSocket, type SocketWorld } from './client-socket.ts';
 import type { MemberHost } from './host.ts';
 import type { Microtasks } from './microtasks.ts';
 import type { Claim } from './observer.ts';
@@ -61,6 +67,7 @@ export class ClientProcess {
   pending = 0;
   /** Number of lock, semaphore and election intents that are waiting or holding. */
   intents = 0;
+  isClosed = false;
   readonly counts: { connections: number; sessions: number; sessionsLost: number } = {
     connections: 0,
     sessions: 0,
@@ -126,37 +133,37 @@ export class ClientProcess {
         soon: (run) => this.process.soon(run),
       },
       random: this.#random.source(),
-      openSocket: (url, events) => {
-        this.counts.connections++;
-        const host = this.#resolve(url);
-        for (const old of this.#sockets) if (!old.isOpen) this.#sockets.delete(old);
-        if (host?.isUp !== true) {
-          const cancel = this.process.after(refusalDelayMs, () => events.closed('refused'));
-          return { send: () => {}, close: cancel };
-        }
-        let isFirstFrame = true;
-        const socket = new SimulatedSocket(host, this.process, this.#world.sockets, {
-          ...events,
-          received: (frame) => {
-            events.received(frame);
-            if (isFirstFrame) this.#maybePauseAfterWelcome();
-            isFirstFrame = false;
-          },
-        });
-        this.#sockets.add(socket);
-        return {
-          send: (frame) => {
-            socket.send(frame);
-            this.#maybePauseAfterSend();
-          },
-          close: () => socket.close(),
-        };
-      },
+      openSocket: (url, events) => this.openSocket(url, events),
       report: (error, where) => {
         if (error instanceof ApplicationError) return;
         // Long outages are part of the simulation.
         if (!where.startsWith('reconnecting')) this.#fail(`${where}: ${String(error)}`);
       },
+    };
+  }
+
+  openSocket(url: string, events: SocketEvents, accept?: Accept): Socket {
+    this.counts.connections++;
+    const host = this.#resolve(url);
+    for (const old of this.#sockets) if (!old.isOpen) this.#sockets.delete(old);
+    if (host?.isUp !== true) {
+      const cancel = this.process.after(refusalDelayMs, () => events.closed('refused'));
+      return { send: () => {}, close: cancel };
+    }
+    let isWelcome = accept === undefined;
+    const received = (frame: Uint8Array): void => {
+      events.received(frame);
+      if (isWelcome) this.#maybePauseAfterWelcome();
+      isWelcome = false;
+    };
+    const socket = new SimulatedSocket(host, this.process, this.#world.sockets, { ...events, received }, accept);
+    this.#sockets.add(socket);
+    return {
+      send: (frame) => {
+        socket.send(frame);
+        this.#maybePauseAfterSend();
+      },
+      close: () => socket.close(),
     };
   }
 
@@ -226,7 +233,9 @@ export class ClientProcess {
   *claims(): Iterable<Claim> {
     if (!this.process.isAlive) return;
     const nowMs = this.process.clock.now();
-    for (const [claim, untilMs] of this.#claims) if (!this.process.isPaused || nowMs < untilMs) yield claim;
+    for (const [claim, untilMs] of this.#claims) {
+      if (claim.checksClock === true ? claim.remainingMs() > 0 : !this.process.isPaused || nowMs < untilMs) yield claim;
+    }
   }
 
   /** Yields the session of each claim whose signal has not aborted. */
@@ -254,6 +263,7 @@ export class ClientProcess {
   }
 
   async close(): Promise<void> {
+    this.isClosed = true;
     await (await this.#connected).close();
   }
 

@@ -1,5 +1,5 @@
 import type { Socket, SocketEvents } from '@conclave/client/internal';
-import type { ClientConnection, ClientSocket } from '@conclave/member';
+import type { ClientConnection, ClientSocket, Member } from '@conclave/member';
 import type { Random, VirtualProcess, VirtualScheduler } from '@conclave/member/testing';
 import type { Trace } from '../trace.ts';
 import { assertInvariant } from '../violation.ts';
@@ -18,6 +18,9 @@ export interface SocketWorld {
   readonly isHostAdmin?: boolean;
 }
 
+/** Serves a new connection in a member. */
+export type Accept = (member: Member, socket: ClientSocket) => Pick<ClientConnection, 'receive' | 'closed'>;
+
 /** A member notices a lost connection within this time. */
 const maxNoticeMs = 600;
 /** Probability that a client sees a reset. Otherwise it must detect the loss itself. */
@@ -30,7 +33,7 @@ export class SimulatedSocket implements Socket {
   readonly #world: SocketWorld;
   readonly #events: SocketEvents;
   readonly #incarnation: number;
-  #connection: ClientConnection | null = null;
+  #connection: ReturnType<Accept> | null = null;
   #reportFrame: ((frame: Uint8Array) => void) | null = null;
   #isClientClosed = false;
   /** Set once the network drops all traffic on this connection. */
@@ -43,7 +46,8 @@ export class SimulatedSocket implements Socket {
   #unread: (() => void)[] = [];
   #bufferedBytes = 0;
 
-  constructor(host: MemberHost, process: VirtualProcess, world: SocketWorld, events: SocketEvents) {
+  /** Without `accept`, the connection speaks the client protocol. */
+  constructor(host: MemberHost, process: VirtualProcess, world: SocketWorld, events: SocketEvents, accept?: Accept) {
     this.#host = host;
     this.#process = process;
     this.#world = world;
@@ -52,10 +56,15 @@ export class SimulatedSocket implements Socket {
     this.#toMember(() => {
       const { member } = host;
       if (member === null) return this.#scheduleReset();
-      this.#connection = member.connectClient(this.#memberSide());
-      if (world.observers !== undefined) this.#reportFrame = tap(member, this.#connection, world.observers);
+      this.#connection = accept?.(member, this.#memberSide()) ?? this.#connectClient(member);
       this.#toClient(() => this.#events.opened());
     });
+  }
+
+  #connectClient(member: Member): ClientConnection {
+    const connection = member.connectClient(this.#memberSide());
+    if (this.#world.observers !== undefined) this.#reportFrame = tap(member, connection, this.#world.observers);
+    return connection;
   }
 
   get isOpen(): boolean {

@@ -248,8 +248,9 @@ export class MemberHost {
       this.#deferred[kind].push(action);
       return;
     }
-    // Reviews and the controller create promises anywhere in a turn.
-    if (this.#world.settings.config !== undefined) this.#world.microtasks.touch();
+    // Reviews, the controller and the adapters create promises anywhere in a turn.
+    const { clients, config } = this.#world.settings;
+    if (config !== undefined || clients.adapterShare > 0) this.#world.microtasks.touch();
     action();
     this.#reportApplied();
   }

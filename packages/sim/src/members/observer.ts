@@ -64,7 +64,9 @@ export interface MemberObserver {
   onRejected?(call: Call): void;
   /** The SDK returned a hold to the application. */
   onHold?(claim: Claim): void;
-  onWatchEvents?(watch: WatchRecord, revision: number, changes: readonly Change[], author: string | null): void;
+  onEtcdHold?(lock: string, hold: EtcdHold): void;
+  /** The etcd API reports no `author`. */
+  onWatchEvents?(watch: WatchRecord, revision: number, changes: readonly Change[], author?: string | null): void;
   onWatchSnapshot?(watch: WatchRecord, revision: number, items: readonly Item[]): void;
   onWatchProgress?(watch: WatchRecord, revision: number): void;
   /** An election observer saw a leader. `gap` is set if the SDK reported that it may have missed some. */
@@ -79,8 +81,16 @@ export interface Claim {
   /** The acquire's sequence number, or null for a claim on the session itself. */
   readonly sequence: number | null;
   readonly signal: AbortSignal;
+  /** Set if the application asks `remainingMs` before each step, instead of waiting for the signal. */
+  readonly checksClock?: boolean;
   /** Returns the remaining validity on the client's clock. */
   remainingMs(): number;
+}
+
+/** A lock that etcd's Lock service has granted. */
+export interface EtcdHold extends ObservedClient {
+  readonly fence: number;
+  isTrusted(): boolean;
 }
 
 /** The progress of one watcher, across reconnects. */

@@ -23,6 +23,7 @@ export interface MemberRunReport {
   readonly operator: MemberOperator['counts'];
   readonly disk: MemberHost['counts'];
   readonly rogues: RogueCounts;
+  readonly adapters: Readonly<Record<string, number>>;
   readonly access: Readonly<Record<string, number>>;
   readonly config: Readonly<Record<string, number>>;
   readonly lasting: Readonly<Record<string, number>>;

@@ -33,8 +33,8 @@ test('fixed seeds: every invariant holds, the cluster heals, and every kind of f
   const isMissing = (): boolean => never().some((what) => !['crashAfterSend', 'compacted', 'resynced'].includes(what));
   // A source change alters what each seed does, so run extra seeds until every fault has occurred.
   for (let seed = 1; seed <= fewSeeds || (isMissing() && seed <= manySeeds); seed++) {
-    const { disk, faults, load, network, operator, rogues, seen } = await run(seed);
-    for (const part of [disk, faults, load, network, operator, rogues, seen]) {
+    const { adapters, disk, faults, load, network, operator, rogues, seen } = await run(seed);
+    for (const part of [adapters, disk, faults, load, network, operator, rogues, seen]) {
       for (const [what, count] of Object.entries(part)) totals.set(what, (totals.get(what) ?? 0) + count);
     }
   }

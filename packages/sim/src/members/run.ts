@@ -7,6 +7,7 @@ import { Trace } from '../trace.ts';
 import { assertInvariant, Violation } from '../violation.ts';
 import { root } from './access/rules-admin.ts';
 import { AccessSimulation } from './access/simulation.ts';
+import { AdapterSimulation } from './adapters/simulation.ts';
 import { Calls } from './calls.ts';
 import { Checkers } from './checkers.ts';
 import { type ClientAccess, ClientProcess } from './client-process.ts';
@@ -31,6 +32,7 @@ import { Workload } from './workload.ts';
 
 /** Longer than the SDK takes to close. */
 const closingMs = 3_000;
+const clusterId = 'sim';
 
 /** Simulates whole members and SDK clients for one seed. Rejects with a Violation if an invariant fails. */
 export async function simulateMembers(
@@ -80,6 +82,7 @@ class MemberRun {
   readonly #calls: Calls;
   readonly #holders: Holders;
   readonly #lockAdmin: LockAdmin;
+  readonly #adapters: AdapterSimulation;
   readonly #workload: Workload;
   readonly #nemesis: Nemesis;
   readonly #staleLeader: StaleLeader;
@@ -116,14 +119,8 @@ class MemberRun {
     for (const host of this.#hosts) host.start();
     const clients = this.#clients;
     this.#clientRandom = random.fork('clients');
-    this.#checkers = new Checkers(
-      this.#observers,
-      clients,
-      this.#readers,
-      this.#oracle,
-      electionNames(settings.clients.locks),
-    );
-    const { history, keys } = this.#checkers;
+    this.#checkers = new Checkers(this.#observers, clients, this.#oracle, electionNames(settings.clients.locks));
+    const { history, keys, watches } = this.#checkers;
     this.#calls = new Calls(this.#observers, random.fork('calls'), () => this.#oracle.index);
     this.#holders = new Holders({
       settings: settings.clients,
@@ -132,6 +129,16 @@ class MemberRun {
       observers: this.#observers,
     });
     this.#lockAdmin = new LockAdmin({ clients, random: random.fork('admin'), calls: this.#calls, history });
+    this.#adapters = new AdapterSimulation(random.fork('adapters'), {
+      clusterId,
+      settings: settings.clients,
+      hosts: this.#hosts,
+      calls: this.#calls,
+      keys,
+      watches,
+      observers: this.#observers,
+      fail,
+    });
     this.#workload = new Workload({
       clients,
       settings: settings.clients,
@@ -140,6 +147,7 @@ class MemberRun {
       oracle: this.#oracle,
       keys,
       calls: this.#calls,
+      adapters: this.#adapters,
       holders: this.#holders,
       lockAdmin: this.#lockAdmin,
       replace: (client) => this.#replace(client),
@@ -218,7 +226,7 @@ class MemberRun {
     const limits = { electionMs, heartbeatMs, keptLog, leaseCheckpoints };
     const settings = {
       id,
-      clusterId: 'sim',
+      clusterId,
       members,
       key: `key-${id}`,
       enrollment,
@@ -283,8 +291,11 @@ class MemberRun {
     const client = this.#createClient(name, random, this.#access?.nextClient() ?? this.#config?.accessOf(root) ?? null);
     this.#clients.push(client);
     const { revision } = this.#oracle;
-    if (!client.isRestricted)
-      this.#readers.push(...startReaders(client, random, clients.watchBufferBytes, revision, this.#observers));
+    const readers = client.isRestricted
+      ? []
+      : startReaders(client, random, clients.watchBufferBytes, revision, this.#observers);
+    for (const reader of readers) this.#checkers.watches.add(reader.record, reader);
+    this.#readers.push(...readers);
     this.#workload.begin(client);
   }
 
@@ -357,6 +368,7 @@ class MemberRun {
     for (const client of this.#clients) {
       client.process.spawn(async () => {
         await this.#workload.writeAndRead(client);
+        await this.#adapters.writeAndLock(client);
         waiting.delete(client);
       });
     }
@@ -452,6 +464,7 @@ class MemberRun {
       operator: this.#operator.counts,
       disk: countDisks(this.#hosts),
       rogues: this.#rogueCounts,
+      adapters: this.#adapters.counts,
       access: this.#access?.counts ?? {},
       config: this.#config?.counts ?? {},
       lasting: this.#lastingCounts,

@@ -94,6 +94,8 @@ export interface ClientSettings {
   /** Fraction of operations that inspect a lock or revoke a hold or session. */
   readonly adminShare: number;
   readonly watchBufferBytes: number;
+  /** Fraction of key operations that use the HTTP or etcd API. With 0, clients use only the SDK. */
+  readonly adapterShare: number;
 }
 
 /** Settings for pauses at the moments when a client is most likely to overestimate its session's TTL. */
@@ -221,6 +223,7 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
       adminShare: random.fork('breaks').pick([0, 0.02, 0.08]),
       watchBufferBytes: random.pick([4_096, 20_000, 1_048_576]),
       killEveryMs: sometimes(0.4, 2_000, 15_000),
+      adapterShare: new Random(seed).fork('adapters').pick([0, 0, 0, 0.2, 0.7]),
     },
     rogues: rogueSettings(random.fork('rogues')),
     lasting: lastingSettings(random.fork('lasting')),
@@ -322,6 +325,7 @@ export function steadySettings(faultPhaseMs: number): MemberRunSettings {
       compactShare: 0,
       adminShare: 0.01,
       watchBufferBytes: 1_048_576,
+      adapterShare: 0,
     },
     rogues: { count: 0, ttlMs: 1_000, moveEveryMs: never, sendEveryMs: never, oldShare: 0, locks: 1 },
     lasting: null,

@@ -2,7 +2,8 @@ import type { Client, Entry } from '@conclave/client';
 import { perform } from '@conclave/client/internal';
 import { EntryKind } from '@conclave/core';
 import type { Random, VirtualScheduler } from '@conclave/member/testing';
-import { type Calls, expectedError } from './calls.ts';
+import type { AdapterSimulation } from './adapters/simulation.ts';
+import { type CallSpec, type Calls, expectedError } from './calls.ts';
 import type { ClientProcess } from './client-process.ts';
 import type { Holders } from './holders.ts';
 import type { LinearizableKeys } from './invariants/linearizable-keys.ts';
@@ -27,6 +28,7 @@ interface World {
   readonly oracle: Oracle;
   readonly keys: LinearizableKeys;
   readonly calls: Calls;
+  readonly adapters: AdapterSimulation;
   readonly holders: Holders;
   readonly lockAdmin: LockAdmin;
   /** Kills the client and starts a new one. */
@@ -52,6 +54,7 @@ export class Workload implements MemberObserver {
   begin(client: ClientProcess): void {
     const { settings } = this.#world;
     this.#scheduleOperation(client);
+    this.#world.adapters.begin(client, this.#world.oracle.revision);
     this.#every(client, settings.pauseEveryMs, () => {
       this.counts.clientPauses++;
       client.pause(this.#world.random.between(0, settings.maxPauseMs));
@@ -65,6 +68,7 @@ export class Workload implements MemberObserver {
   stop(): void {
     this.#isStopped = true;
     this.#world.holders.stop();
+    this.#world.adapters.stop();
   }
 
   onApply({ entry }: AppliedCommand): void {
@@ -144,6 +148,17 @@ export class Workload implements MemberObserver {
     return `${calls.nextValue}.${'x'.repeat(random.integer(0, settings.maxValueBytes))}`;
   }
 
+  /** Makes a call that all three APIs have. `invoke` is its form in the SDK. */
+  async #callAnyApi(
+    client: ClientProcess,
+    spec: CallSpec,
+    invoke: Parameters<Calls['make']>[2],
+    options?: object,
+  ): Promise<CallResult | null> {
+    const { adapters, calls } = this.#world;
+    return adapters.tryCall(client, spec) ?? calls.make(client, spec, invoke, options);
+  }
+
   async #put(client: ClientProcess, options?: object): Promise<CallResult | null> {
     const key = this.#randomKey();
     const value = this.#uniqueValue();
@@ -151,7 +166,7 @@ export class Workload implements MemberObserver {
       const { revision } = await sdk.put(key, value, callOptions);
       return { revision, wrote: true, items: null };
     };
-    return this.#world.calls.make(client, { action: { type: 'put', key }, value }, invoke, options);
+    return this.#callAnyApi(client, { action: { type: 'put', key }, value }, invoke, options);
   }
 
   /** Each writer puts twice in a row, like the busy clients for which the leader lingers. */
@@ -179,11 +194,11 @@ export class Workload implements MemberObserver {
   }
 
   async #swap(client: ClientProcess): Promise<CallResult | null> {
-    const { calls, keys, random } = this.#world;
+    const { keys, random } = this.#world;
     const key = this.#randomKey();
     const value = this.#uniqueValue();
     const ifRevision = keys.revisionOf(key, random.chance(0.7));
-    return calls.make(client, { action: { type: 'swap', key, ifRevision }, value }, async (sdk, options) => {
+    return this.#callAnyApi(client, { action: { type: 'swap', key, ifRevision }, value }, async (sdk, options) => {
       const result = await sdk.put(key, value, { ...options, ifRevision });
       return { revision: result.revision, wrote: result.ok, items: result.ok ? null : itemsOf([result.current]) };
     });
@@ -191,7 +206,7 @@ export class Workload implements MemberObserver {
 
   async #delete(client: ClientProcess): Promise<CallResult | null> {
     const key = this.#randomKey();
-    return this.#world.calls.make(client, { action: { type: 'delete', key }, value: null }, async (sdk, options) => {
+    return this.#callAnyApi(client, { action: { type: 'delete', key }, value: null }, async (sdk, options) => {
       const { deleted, revision } = await sdk.delete(key, options);
       return { revision, wrote: deleted > 0, items: deleted > 0 ? null : [] };
     });
@@ -208,12 +223,12 @@ export class Workload implements MemberObserver {
       const [entry = null] = entries;
       return { revision, wrote: false, items: itemsOf([entry]) };
     };
-    return this.#world.calls.make(client, { action: { type: 'get', key }, consistency, value: null }, invoke, options);
+    return this.#callAnyApi(client, { action: { type: 'get', key }, consistency, value: null }, invoke, options);
   }
 
   async #list(client: ClientProcess, consistency: 'linearizable' | 'local'): Promise<CallResult | null> {
     const spec = { action: { type: 'list', prefix: 'k' }, consistency, value: null } as const;
-    return this.#world.calls.make(client, spec, async (sdk, options) => {
+    return this.#callAnyApi(client, spec, async (sdk, options) => {
       const { entries, revision } = await sdk.list({ prefix: 'k' }, { ...options, consistency });
       return { revision, wrote: false, items: itemsOf(entries) };
     });

@@ -31,6 +31,7 @@ export function configSettingsFor(seed: number, members: number | null, faultPha
       operationsPerSecond: 3,
       intentShare: 0,
       burstShare: 0,
+      adapterShare: 0,
       compactShare: 3 * clients.compactShare,
       maxValueBytes: 24,
       ttlsMs: [5_000],

@@ -1,3 +1,4 @@
+import { unnumbered } from '@conclave/protocol';
 import type { Response } from '@conclave/state-machine';
 import { assertInvariant } from '../../violation.ts';
 import { principalOf } from '../access/history.ts';
@@ -14,7 +15,7 @@ export class Deduplication implements MemberObserver {
   onApply({ applied: { repeated, response }, command, entry }: AppliedCommand): void {
     if (command === null || response === null || response.type === 'error') return;
     const { identity } = command;
-    if (identity.by === 'none') return;
+    if (identity.by === 'none' || (identity.by === 'session' && identity.sequence === unnumbered)) return;
     const request =
       identity.by === 'session'
         ? `${identity.session}/${identity.sequence}`

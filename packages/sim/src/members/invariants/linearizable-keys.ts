@@ -26,6 +26,17 @@ export class LinearizableKeys implements MemberObserver {
     return last === undefined || last.value === null ? 0 : last.revision;
   }
 
+  /**
+   * Dates a read that reports no revision. Returns the first one from `floor` on at which the key can have had
+   * `modRevision`, which is 0 for a missing key.
+   */
+  firstRevisionWith(key: string, modRevision: number, floor: number): number {
+    if (modRevision > 0 || this.#versionAt(key, floor) === null) return Math.max(floor, modRevision);
+    return (
+      this.#versions.get(key)?.find(({ revision, value }) => revision > floor && value === null)?.revision ?? floor
+    );
+  }
+
   onApply({ applied: { events }, changes }: AppliedCommand): void {
     if (events === null) return;
     const { revision } = events;

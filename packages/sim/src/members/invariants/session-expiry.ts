@@ -3,7 +3,7 @@ import type { ClientProcess } from '../client-process.ts';
 import type { MemberObserver } from '../observer.ts';
 import type { AppliedCommand } from '../oracle.ts';
 
-/** The cluster never expires a session that its client still believes to be alive. */
+/** The cluster never expires a session or lease that its client still believes to be alive. */
 export class SessionExpiry implements MemberObserver {
   readonly name = 'no session expires early';
   readonly #clients: readonly ClientProcess[];
@@ -13,16 +13,16 @@ export class SessionExpiry implements MemberObserver {
     this.#clients = clients;
   }
 
-  onApply({ applied: { notifications } }: AppliedCommand): void {
-    for (const notification of notifications) {
-      if (notification.type !== 'sessionEnded' || notification.cause !== 'expired') continue;
+  onApply({ applied: { deadlines }, command }: AppliedCommand): void {
+    for (const change of deadlines) {
+      if (change.type !== 'leaseEnded' || command?.operation.type !== 'leaseExpire') continue;
       this.expired++;
       for (const client of this.#clients) {
         for (const { sequence, session } of client.claims()) {
           assertInvariant(
-            sequence !== null || session !== notification.session,
+            sequence !== null || session !== change.lease,
             this.name,
-            () => `session ${notification.session} expired while ${client.name} still claims it`,
+            () => `session ${session} expired while ${client.name} still claims it`,
           );
         }
       }

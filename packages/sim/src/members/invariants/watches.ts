@@ -9,12 +9,6 @@ interface HistoryRevision {
   readonly author: string | null;
 }
 
-/** A watch or mirror that must have received every event by the end of the run. */
-export interface Watcher {
-  readonly isAlive: boolean;
-  readonly record: WatchRecord;
-}
-
 /**
  * A watch delivers each revision once, whole and in order, with the right author and previous values. Progress
  * notifications never skip an event, and snapshots match the state at their revision.
@@ -22,7 +16,7 @@ export interface Watcher {
 export class WatchChecker implements MemberObserver {
   readonly name = 'watches miss and repeat nothing';
   readonly #keys: LinearizableKeys;
-  readonly #readers: readonly Watcher[];
+  readonly #watchers = new Map<WatchRecord, { readonly isAlive: boolean }>();
   /** Revisions that changed keys, in order. */
   readonly #history: HistoryRevision[] = [];
   /** The current value of each key. */
@@ -30,9 +24,13 @@ export class WatchChecker implements MemberObserver {
   #compacted = 0;
   delivered = 0;
 
-  constructor(keys: LinearizableKeys, readers: readonly Watcher[]) {
+  constructor(keys: LinearizableKeys) {
     this.#keys = keys;
-    this.#readers = readers;
+  }
+
+  /** Adds a watch or mirror that must have received every event by the end of the run, unless its owner has died. */
+  add(record: WatchRecord, owner: { readonly isAlive: boolean }): void {
+    this.#watchers.set(record, owner);
   }
 
   onApply({ applied: { events, response }, changes, command }: AppliedCommand): void {
@@ -49,7 +47,7 @@ export class WatchChecker implements MemberObserver {
     this.#history.push({ revision: events.revision, changes: reported, author: events.author });
   }
 
-  onWatchEvents(watch: WatchRecord, revision: number, changes: readonly Change[], author: string | null): void {
+  onWatchEvents(watch: WatchRecord, revision: number, changes: readonly Change[], author?: string | null): void {
     this.delivered++;
     assertInvariant(
       revision >= watch.next,
@@ -60,7 +58,7 @@ export class WatchChecker implements MemberObserver {
     const recorded = this.#history[this.#positionOf(revision)];
     const expected = recorded?.revision === revision ? recorded.changes.filter(({ key }) => watch.selects(key)) : [];
     const matches =
-      recorded?.author === author &&
+      (author === undefined || recorded?.author === author) &&
       expected.length === changes.length &&
       expected.every(({ key, previous, value }, i) => {
         const reported = changes[i];
@@ -121,7 +119,7 @@ export class WatchChecker implements MemberObserver {
 
   /** Whether every live watcher has received all of its events. */
   get isComplete(): boolean {
-    return this.#readers.every(({ isAlive, record }) => !isAlive || this.#isUpToDate(record));
+    return [...this.#watchers].every(([record, { isAlive }]) => !isAlive || this.#isUpToDate(record));
   }
 
   #isUpToDate(watch: WatchRecord): boolean {
@@ -136,7 +134,7 @@ export class WatchChecker implements MemberObserver {
       this.isComplete,
       this.name,
       () =>
-        `watchers did not catch up: ${this.#readers.map(({ record }) => `${record.name} at ${record.next}`).join()}`,
+        `watchers did not catch up: ${[...this.#watchers].map(([record]) => `${record.name} at ${record.next}`).join()}`,
     );
   }
 }
