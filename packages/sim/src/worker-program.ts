@@ -8,6 +8,11 @@ const nodeFlags = [
   // Time is spread over thousands of functions, so it pays to skip the interpreter.
   '--always-sparkplug',
   '--no-lazy-feedback-allocation',
+  // Optimizing them all takes a quarter of a short run, and less with less inlining.
+  '--max-inlined-bytecode-size-cumulative=200',
+  // Every core has its own worker, so helper threads only compete with it.
+  '--no-concurrent-recompilation',
+  '--single-threaded-gc',
   '--enable-source-maps',
 ];
 
