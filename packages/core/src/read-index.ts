@@ -3,7 +3,7 @@ import type { ReadIndexRequest, ReadIndexResponse, ReadSequence } from './messag
 import { leadingQuorum, reachedByQuorum } from './quorum.ts';
 import { type Raft, send } from './raft.ts';
 import type { Round } from './reads.ts';
-import type { MemberId, ReadId } from './types.ts';
+import type { MemberId, Millis, ReadId } from './types.ts';
 
 /** Under load, this many rounds of reads per heartbeat interval go to all peers. */
 const broadcastsPerHeartbeat = 10;
@@ -38,7 +38,7 @@ function startRound(raft: Raft): void {
     requests: reads.takeRequests(({ member }) => isMajorityWith(raft, member)),
   });
   if (!reads.hasWaiting) return;
-  if (holdsLease(raft)) {
+  if (holdsLease(raft, raft.now)) {
     releaseReads(raft, { index: log.committed, ...reads.takeWaiting() });
     return;
   }
@@ -58,7 +58,7 @@ function startRound(raft: Raft): void {
  * A voter counts only once it has this term's first entry and the current configuration, so that it knows lease reads
  * are on.
  */
-function holdsLease(raft: Raft): boolean {
+export function holdsLease(raft: Raft, now: Millis): boolean {
   const { configuration, configurations, lease, log, options, progress, reads } = raft;
   if (!configuration.leaseReads || lease.isRevoked || raft.transfer !== null) return false;
   if (configurations.latestIndex > log.committed) return false;
@@ -70,7 +70,7 @@ function holdsLease(raft: Raft): boolean {
   });
   const { electionMs, leaseMarginMs, maxClockDrift } = options;
   const leaseMs = (electionMs * (1 - maxClockDrift)) / (1 + maxClockDrift) - leaseMarginMs;
-  return raft.now < lease.sentAt(confirmed) + leaseMs;
+  return now < lease.sentAt(confirmed) + leaseMs;
 }
 
 /**

@@ -19,6 +19,7 @@ import type { Settings } from './swarm.ts';
 import type { Trace } from './trace.ts';
 
 const snapshotDeadlineMs = 5_000;
+const resetShare = 0.5;
 
 export interface Cluster {
   readonly hosts: readonly Host[];
@@ -50,7 +51,11 @@ export function createCluster(
     hosts[message.from - 1]?.enqueue({ type: 'unreachable', member: message.to });
     disconnect(hosts[message.from - 1], message.to);
   };
-  const network = new Network(scheduler, random.fork('network'), settings.network, deliver, reportUnreachable);
+  // Some cuts reset the connection, and the others are silent.
+  const onCut = (from: number, to: number): void => {
+    if (links.chance(resetShare)) disconnect(hosts[to - 1], from as MemberId);
+  };
+  const network = new Network(scheduler, random.fork('network'), settings.network, deliver, reportUnreachable, onCut);
   const snapshots = new SimSnapshots(scheduler, random.fork('snapshots'), settings.snapshots, (from, to) =>
     network.connects(from, to),
   );
@@ -73,10 +78,11 @@ export function createCluster(
       snapshotDeadlineMs,
       maxClockDrift: Math.max(drift, 1e-6),
     };
+    const rate = hostRandom.pick([1 - drift, 1 + drift, hostRandom.between(1 - drift, 1 + drift)]);
     return new Host(options, createDiskImage(configuration), {
       scheduler,
       random: hostRandom,
-      clock: new Clock(scheduler, hostRandom.between(1 - drift, 1 + drift), hostRandom.between(0, 1e6)),
+      clock: new Clock(scheduler, rate, hostRandom.between(0, 1e6)),
       settings,
       observers,
       send: (message) => network.send(message),

@@ -17,6 +17,7 @@ export class Network {
   readonly #random: Random;
   readonly #deliver: (message: Message) => void;
   readonly #reportUnreachable: (message: Message) => void;
+  readonly #onCut: (from: number, to: number) => void;
   readonly #cut = new Set<number>();
   #settings: NetworkSettings;
   readonly counts: NetworkCounts = { sent: 0, lost: 0, duplicated: 0, cut: 0, straggled: 0, shortened: 0 };
@@ -27,12 +28,14 @@ export class Network {
     settings: NetworkSettings,
     deliver: (message: Message) => void,
     reportUnreachable: (message: Message) => void,
+    onCut: (from: number, to: number) => void,
   ) {
     this.#scheduler = scheduler;
     this.#random = random;
     this.#settings = settings;
     this.#deliver = deliver;
     this.#reportUnreachable = reportUnreachable;
+    this.#onCut = onCut;
   }
 
   send(message: Message): void {
@@ -76,6 +79,7 @@ export class Network {
 
   cut(from: number, to: number): void {
     this.#cut.add(link(from, to));
+    this.#onCut(from, to);
   }
 
   connects(from: number, to: number): boolean {

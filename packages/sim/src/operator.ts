@@ -1,6 +1,8 @@
-import type { Configuration, ConfigurationChange, MemberId } from '@conclave/core';
+import type { Configuration, ConfigurationChange, MemberId, Output } from '@conclave/core';
+import type { Driver } from '@conclave/core/testing/driver.ts';
 import type { Random, VirtualScheduler } from '@conclave/member/testing';
 import type { Host } from './host.ts';
+import type { Observer } from './observer.ts';
 import type { MembershipSettings } from './swarm.ts';
 
 export interface OperatorCounts {
@@ -17,23 +19,32 @@ const maxVoters = 7;
  * Requests random membership changes, some of them invalid, and leadership transfers. A removed member may be added
  * again, with its disk intact.
  */
-export class Operator {
+export class Operator implements Observer {
+  readonly name = 'operator';
   readonly counts: OperatorCounts = { changes: 0, changed: 0, rejected: 0, transfers: 0, transferred: 0 };
   readonly #hosts: readonly Host[];
   readonly #scheduler: VirtualScheduler;
   readonly #random: Random;
+  readonly #settings: MembershipSettings;
   #stopped = false;
 
   constructor(hosts: readonly Host[], scheduler: VirtualScheduler, random: Random, settings: MembershipSettings) {
     this.#hosts = hosts;
     this.#scheduler = scheduler;
     this.#random = random;
+    this.#settings = settings;
     this.#every(settings.changeEveryMs, (leader) => this.#change(leader));
     this.#every(settings.transferEveryMs, (leader) => this.#transfer(leader));
   }
 
   stop(): void {
     this.#stopped = true;
+  }
+
+  onOutput({ id }: Driver, { leadership }: Output): void {
+    if (leadership?.role !== 'leader' || this.#stopped) return;
+    if (!this.#random.chance(this.#settings.changeOnElectionRate)) return;
+    for (const host of this.#hosts) if (host.id === id) this.#change(host);
   }
 
   #every(meanMs: number, action: (leader: Host) => void): void {
@@ -60,6 +71,10 @@ export class Operator {
   #choose(configuration: Configuration): ConfigurationChange {
     const random = this.#random;
     const { learners, voters } = configuration;
+    if (random.chance(this.#settings.singleVoterShare))
+      return random.chance(learners.length / 2)
+        ? { promote: [random.pick(learners)] }
+        : { demote: [random.pick(voters)] };
     const nonMembers = this.#hosts.map(({ id }) => id).filter((id) => !voters.includes(id) && !learners.includes(id));
     const sample = (from: readonly MemberId[], atMost: number): MemberId[] =>
       random.shuffle(from).slice(0, random.integer(0, atMost + 1));

@@ -10,14 +10,17 @@ import {
   isSettled,
 } from './cluster.ts';
 import type { Host, HostCounts } from './host.ts';
+import { CausalResponses } from './invariants/causal-responses.ts';
 import { AppliedInOrder, Commitment, LeaderCompleteness } from './invariants/commitment.ts';
 import { DurableAcknowledgements } from './invariants/durable-acknowledgements.ts';
 import { DurableBeforeSent } from './invariants/durable-before-sent.ts';
 import { ElectionSafety, OneVotePerTerm } from './invariants/election-safety.ts';
+import { ExclusiveLeases } from './invariants/exclusive-leases.ts';
 import { FreshReads } from './invariants/fresh-reads.ts';
 import { LocalState } from './invariants/local-state.ts';
 import { LeaderAppendOnly, LogMatching } from './invariants/log-matching.ts';
 import { Configurations, ElectedByVoters, RestoredSnapshots } from './invariants/membership.ts';
+import { RivalQuorums } from './invariants/rival-quorums.ts';
 import { Ledger } from './ledger.ts';
 import { Load, type LoadCounts } from './load.ts';
 import { type FaultCounts, Nemesis } from './nemesis.ts';
@@ -60,8 +63,8 @@ export function simulate(seed: number, settings: Settings, print: ((line: string
   for (const host of cluster.hosts) host.start();
   const load = new Load(cluster.hosts, scheduler, random.fork('load'), settings.load, observers);
   const nemesis = new Nemesis(cluster, scheduler, random.fork('nemesis'), settings.faults);
-  observers.add(nemesis);
   const operator = new Operator(cluster.hosts, scheduler, random.fork('operator'), settings.membership);
+  observers.add(nemesis, operator);
 
   scheduler.runUntil(settings.faultPhaseMs);
   load.stop();
@@ -86,10 +89,13 @@ function invariants(): Observer[] {
     new AppliedInOrder(ledger),
     new DurableBeforeSent(ledger),
     new FreshReads(),
+    new ExclusiveLeases(),
+    new CausalResponses(),
     new DurableAcknowledgements(ledger),
     new LocalState(),
     new Configurations(),
     new ElectedByVoters(),
+    new RivalQuorums(),
     new RestoredSnapshots((index) => ledger.committed[index]?.term),
   ];
 }

@@ -87,6 +87,10 @@ export interface MembershipSettings {
   readonly spares: number;
   /** Mean time between membership changes, or Infinity for none. */
   readonly changeEveryMs: number;
+  /** Fraction of leaders that are asked for a change as soon as they are elected. */
+  readonly changeOnElectionRate: number;
+  /** Fraction of changes that demote or promote one voter, which keeps the cluster near its initial size. */
+  readonly singleVoterShare: number;
   readonly transferEveryMs: number;
   /** The initial setting. Later changes may toggle it. */
   readonly leaseReads: boolean;
@@ -176,6 +180,8 @@ export function settingsFor(seed: number, members: number | null, faultPhaseMs: 
     membership: {
       spares: isChanging ? random.integer(0, 4) : 0,
       changeEveryMs: isChanging ? random.pick([100, 500, 2_000]) : Number.POSITIVE_INFINITY,
+      changeOnElectionRate: isChanging ? random.pick([0, 1]) : 0,
+      singleVoterShare: random.pick([0, 0.1, 1]),
       transferEveryMs: random.pick([200, 2_000, Number.POSITIVE_INFINITY]),
       leaseReads,
     },
@@ -217,7 +223,7 @@ function withStaleLeaders<Base extends BaseSettings>(settings: Base, random: Ran
       maxPartitionMs: 4 * electionMs,
       maxDownMs: 10,
       maxPauseMs: random.between(1.5, 3) * electionMs,
-      clockDrift: random.pick([0.001, 0.2]),
+      clockDrift: random.pick([0.001, 0.2, 0.35]),
     },
     load: {
       clients: 64,

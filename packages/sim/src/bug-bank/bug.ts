@@ -13,6 +13,7 @@ export interface Edit {
 export type Precondition =
   | 'stale leaders with leases'
   | 'leader churn'
+  | 'changes under leader churn'
   | 'busy clients'
   | 'disks that stall for good'
   /** Whole members only: clients also use the HTTP and etcd APIs. */

@@ -21,6 +21,12 @@ const preconditions: Readonly<Record<Precondition, (seed: number, faultPhaseMs: 
     ({ faults, membership }) => membership.leaseReads && faults.leaderFaults.includes('freeze'),
   ),
   'leader churn': corePrecondition(({ faults }) => faults.leaderEveryMs <= 300),
+  'changes under leader churn': corePrecondition(
+    ({ faults, members, membership }) =>
+      faults.leaderEveryMs <= 300 &&
+      members >= 4 &&
+      membership.changeOnElectionRate * membership.singleVoterShare === 1,
+  ),
   'busy clients': corePrecondition(({ load }) => load.operationsPerSecond >= 400),
   'disks that stall for good': memberPrecondition(
     ({ lasting, members }) => members >= 3 && lasting?.faults.every((fault) => fault === 'stalledDisk') === true,

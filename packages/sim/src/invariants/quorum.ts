@@ -5,16 +5,28 @@ export function isQuorum({ voters, votersOutgoing }: Configuration, members: Rea
   return isMoreThanHalf(voters, members) && (votersOutgoing.length === 0 || isMoreThanHalf(votersOutgoing, members));
 }
 
+function votersOf({ voters, votersOutgoing }: Configuration): MemberId[] {
+  return [...new Set([...voters, ...votersOutgoing])];
+}
+
 function isMoreThanHalf(voters: readonly MemberId[], members: ReadonlySet<MemberId>): boolean {
   return 2 * voters.filter((voter) => members.has(voter)).length > voters.length;
 }
 
-/** Returns a quorum of each configuration such that the two are disjoint, or null if all quorums intersect. */
-export function disjointQuorums(first: Configuration, second: Configuration): [MemberId[], MemberId[]] | null {
-  const voters = [...new Set([...first.voters, ...first.votersOutgoing, ...second.voters, ...second.votersOutgoing])];
+/**
+ * Returns a quorum of each configuration such that the two are disjoint, or null if all quorums intersect. The lists
+ * restrict the members that each quorum may contain.
+ */
+export function disjointQuorums(
+  first: Configuration,
+  second: Configuration,
+  inFirst: readonly MemberId[] = votersOf(first),
+  inSecond: readonly MemberId[] = votersOf(second),
+): [MemberId[], MemberId[]] | null {
+  const voters = votersOf(first).filter((member) => inFirst.includes(member));
   for (let bits = 0; bits < 2 ** voters.length; bits++) {
     const inside = voters.filter((_member, i) => (bits >> i) & 1);
-    const outside = voters.filter((_member, i) => !((bits >> i) & 1));
+    const outside = inSecond.filter((member) => !inside.includes(member));
     if (isQuorum(first, new Set(inside)) && isQuorum(second, new Set(outside))) return [inside, outside];
   }
   return null;

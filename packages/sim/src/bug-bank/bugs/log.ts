@@ -124,4 +124,16 @@ export const logBugs: readonly Bug[] = [
       },
     ],
   },
+  {
+    name: 'acknowledgement-of-an-earlier-term',
+    what: 'a re-elected leader counts a late acknowledgement from its earlier term',
+    seenIn: 'scylla #29264, openraft #1500',
+    edits: [
+      {
+        file: 'core/src/node.ts',
+        find: "message.term < raft.term && message.type !== 'preVoteResponse'",
+        replace: "message.term < raft.term && message.type !== 'preVoteResponse' && message.type !== 'appendAccepted'",
+      },
+    ],
+  },
 ];

@@ -133,4 +133,25 @@ export const membershipBugs: readonly Bug[] = [
       },
     ],
   },
+  {
+    name: 'change-before-first-commit',
+    what: 'a leader adds or removes a voter before it has committed an entry of its term',
+    seenIn: 'Ongaro on raft-dev, 2015',
+    onlyWith: 'changes under leader churn',
+    maxSeeds: 10_000,
+    edits: [
+      {
+        file: 'core/src/membership.ts',
+        find: "  if (log.termAt(log.committed) !== raft.term) return { reason: 'no-commit-in-term', detail: null };\n",
+        replace: '',
+      },
+      // Joint consensus hides this bug. Change single voters in one step, as in thesis §4.1, which alone is safe.
+      {
+        file: 'core/src/configuration-change.ts',
+        find: '  return { voters, votersOutgoing: configuration.voters,',
+        replace:
+          '  const old = configuration.voters;\n  if (2 * new Set([...voters, ...old]).size - voters.length - old.length === 1)\n    return { voters, votersOutgoing: [], learners: sorted([...learners, ...demote]), learnersNext: [], leaseReads };\n  return { voters, votersOutgoing: configuration.voters,',
+      },
+    ],
+  },
 ];

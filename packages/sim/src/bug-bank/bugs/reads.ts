@@ -8,7 +8,11 @@ export const readBugs: readonly Bug[] = [
     seenIn: 'Jepsen on etcd and consul, 2014',
     onlyWith: 'stale leaders with leases',
     edits: [
-      { file: 'core/src/read-index.ts', find: 'if (holdsLease(raft)) {', replace: "if (raft.role === 'leader') {" },
+      {
+        file: 'core/src/read-index.ts',
+        find: 'if (holdsLease(raft, raft.now)) {',
+        replace: "if (raft.role === 'leader') {",
+      },
     ],
   },
   {
@@ -72,10 +76,50 @@ export const readBugs: readonly Bug[] = [
     edits: [
       {
         file: 'core/src/read-index.ts',
-        find: '  return raft.now < lease.sentAt(confirmed) + leaseMs;',
+        find: '  return now < lease.sentAt(confirmed) + leaseMs;',
         replace:
-          '  const contact = reachedByQuorum(configuration, (member) =>\n    member === options.id ? raft.now : (progress.get(member)?.lastContact ?? Number.NEGATIVE_INFINITY),\n  );\n  return confirmed > 0 && raft.now < contact + leaseMs;',
+          '  const contact = reachedByQuorum(configuration, (member) =>\n    member === options.id ? raft.now : (progress.get(member)?.lastContact ?? Number.NEGATIVE_INFINITY),\n  );\n  return confirmed > 0 && now < contact + leaseMs;',
       },
+    ],
+  },
+  {
+    name: 'lease-ignores-drift',
+    what: 'a lease makes no allowance for clocks that run at different rates',
+    seenIn: 'thesis §6.4.1',
+    onlyWith: 'stale leaders with leases',
+    edits: [
+      {
+        file: 'core/src/read-index.ts',
+        find: '(electionMs * (1 - maxClockDrift)) / (1 + maxClockDrift)',
+        replace: 'electionMs + 0 * maxClockDrift',
+      },
+    ],
+  },
+  {
+    name: 'lease-ignores-transfer',
+    what: 'a leader keeps its lease after it has asked another member to take over',
+    seenIn: 'etcd-io/raft #99',
+    edits: [{ file: 'core/src/read-index.ts', find: ' || lease.isRevoked || raft.transfer !== null', replace: '' }],
+  },
+  {
+    name: 'lease-abandoned-on-disconnect',
+    what: 'a voter stops honoring the lease when its connection to the leader closes',
+    seenIn: 'the rule that a lease outlives a connection',
+    onlyWith: 'stale leaders with leases',
+    edits: [
+      {
+        file: 'core/src/election.ts',
+        find: 'raft.leader !== member || raft.configuration.leaseReads',
+        replace: 'raft.leader !== member',
+      },
+    ],
+  },
+  {
+    name: 'read-request-ids-restart',
+    what: 'a restarted follower numbers its read requests from 1 again',
+    seenIn: 'the rule that a response from before a restart confirms no read',
+    edits: [
+      { file: 'core/src/reads.ts', find: 'integerBetween(prng, 1, 2 ** 52)', replace: 'integerBetween(prng, 1, 1)' },
     ],
   },
 ];
