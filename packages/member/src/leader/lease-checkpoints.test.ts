@@ -186,19 +186,19 @@ const fastSchedule = { aboveTtlMs: 1_000, everyMs: 250, quietAfterMs: 20_000 };
 const shortTtlMs = 6_000;
 const maxDelayMs = 2_400;
 
-/** Returns a session whose checkpoint says that one second remains. */
-function sessionWithASecondLeft(): { readonly cluster: LeaseCluster; readonly client: Client } {
+/** Returns a session that has been idle for `idleMs`, and is therefore checkpointed. */
+function idleSession(idleMs: number): { readonly cluster: LeaseCluster; readonly client: Client } {
   const cluster = new LeaseCluster({ heartbeatMs: 50, pace: fastSchedule, delayMs: 1, prng: prngOf(1) });
   cluster.elect();
   cluster.runFor(20);
   cluster.mutate({ type: 'sessionOpen', ttlMs: shortTtlMs, secretHash, metadata: {} }, { by: 'none' }, () => {});
-  cluster.runFor(5_500);
-  assert.equal(cluster.machine.deadlines().leases[0]?.remainingMs, 1_000);
+  cluster.runFor(idleMs);
   return { cluster, client: new Client(cluster, 1, shortTtlMs, 0) };
 }
 
 test('a checkpoint in flight blocks a renewal, even after a write cleared the previous checkpoint', () => {
-  const { client, cluster } = sessionWithASecondLeft();
+  const { client, cluster } = idleSession(5_500);
+  assert.equal(cluster.machine.deadlines().leases[0]?.remainingMs, 1_000);
   client.renew();
   cluster.runFor(20);
   cluster.runFor(2_000);
@@ -218,6 +218,39 @@ test('a checkpoint in flight blocks a renewal, even after a write cleared the pr
   cluster.resumeCommits();
   cluster.runFor(200);
   assert.equal(confirmed, true);
+});
+
+/** Returns a new leader that loaded a checkpoint after it had proposed a write of that session. */
+function leaderWithEarlyWrite(): { readonly cluster: LeaseCluster; readonly client: Client } {
+  const { client, cluster } = idleSession(3_000);
+  cluster.isCommitPaused = true;
+  cluster.elect();
+  client.mutate();
+  cluster.runFor(10);
+  cluster.commitOne();
+  assert.ok(cluster.isLeaderReady, 'only the write is uncommitted');
+  return { cluster, client };
+}
+
+test('a write that a new leader proposes before it loads its leases is included in its checkpoints', () => {
+  const { client, cluster } = leaderWithEarlyWrite();
+  cluster.runFor(500);
+  cluster.resumeCommits();
+  cluster.runFor(20);
+  assert.equal(client.confirmations, 1);
+  cluster.elect();
+  cluster.runFor(client.deadlineMs - cluster.nowMs);
+  assert.deepEqual([...cluster.expired], []);
+});
+
+test('a write that a new leader proposes before it loads its leases is not followed by an early expiry', () => {
+  const { client, cluster } = leaderWithEarlyWrite();
+  cluster.runFor(4_000);
+  cluster.resumeCommits();
+  cluster.runFor(20);
+  // A paused SDK can read this response before its timer fires, and then counts a full TTL from the write.
+  assert.equal(client.confirmations, 1);
+  assert.deepEqual([...cluster.expired], []);
 });
 
 test('no session expires before its client considers it lost, under random renewals and elections', () => {

@@ -45,6 +45,8 @@ export class Lessor {
   readonly #confirming = new Set<LeaseId>();
   /** Leases whose expiry was proposed, with the renewals that wait for the outcome. */
   readonly #expiring = new Map<LeaseId, (() => void)[]>();
+  /** Sessions that had a write proposed before `start`. Their checkpoints are outdated. */
+  readonly #touchedBeforeStart = new Set<LeaseId>();
   /** Running lock delays, by `delayKey`. */
   readonly #delays = new Map<string, LockRequestId>();
   readonly #delayDeadlines = new DeadlineHeap<string>();
@@ -72,8 +74,10 @@ export class Lessor {
     this.#lastTickMs = nowMs;
     const { delays, leases } = this.#context.machine.deadlines();
     for (const { lease, remainingMs, ttlMs } of leases) {
-      this.#track(lease, ttlMs, nowMs + (remainingMs ?? ttlMs));
+      const leftMs = this.#touchedBeforeStart.has(lease) ? ttlMs : (remainingMs ?? ttlMs);
+      this.#track(lease, ttlMs, nowMs + leftMs);
     }
+    this.#touchedBeforeStart.clear();
     this.#checkpoints.start(leases, previousTermMs);
     for (const delay of delays) this.#trackDelay(delay, delay.delayMs, nowMs);
     this.#armTimer();
@@ -104,8 +108,6 @@ export class Lessor {
           break;
         case 'leaseTtlRestored':
           this.#checkpoints.cleared(change.lease);
-          // The command may have been proposed before `start`, when `touch` had no effect yet.
-          this.touch(change.lease);
           break;
         case 'delayStarted':
           this.#trackDelay(change, change.delayMs, nowMs);
@@ -159,7 +161,8 @@ export class Lessor {
    * expiry is already in the log, the write fails. If it is still queued, it is dropped.
    */
   touch(lease: LeaseId): void {
-    this.#renewOne(lease, this.#context.clock.nowMs());
+    if (this.#isRunning) this.#renewOne(lease, this.#context.clock.nowMs());
+    else this.#touchedBeforeStart.add(lease);
   }
 
   #renewOne(lease: LeaseId, arrivedMs: number): number | null {
