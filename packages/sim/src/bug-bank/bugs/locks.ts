@@ -158,8 +158,8 @@ const planted: readonly Bug[] = [
       },
       {
         file: 'member/src/leader/lessor.ts',
-        find: 'nowMs + (remainingMs ?? ttlMs)',
-        replace: 'earlierTerm.get(this.#context)?.deadlineOf(lease) ?? nowMs + (remainingMs ?? ttlMs)',
+        find: 'nowMs + leftMs',
+        replace: 'earlierTerm.get(this.#context)?.deadlineOf(lease) ?? nowMs + leftMs',
       },
     ],
   },

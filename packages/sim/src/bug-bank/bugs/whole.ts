@@ -158,8 +158,8 @@ const planted: readonly Bug[] = [
     edits: [
       {
         file: 'member/src/leader/lessor.ts',
-        find: 'this.#track(lease, ttlMs, nowMs + (remainingMs ?? ttlMs));\n',
-        replace: 'this.#track(lease, ttlMs, nowMs + ttlMs / 2);\n',
+        find: 'this.#track(lease, ttlMs, nowMs + leftMs);\n',
+        replace: 'this.#track(lease, ttlMs, nowMs + leftMs / 2);\n',
       },
     ],
   },
