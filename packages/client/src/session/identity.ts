@@ -151,7 +151,7 @@ export class SessionIdentity implements MutationSession {
     this.#pendingMutations++;
     try {
       const reply = await this.#exchange.mutate(mutation, options, this, slot);
-      // A committed mutation renews the session like a keepalive (docs/decisions/expiry-tolerance.md).
+      // A committed mutation renews the session like a keepalive (docs/internals/lock-safety.md).
       this.liveness.lease.confirm(reply.sentMs);
       return reply;
     } catch (error) {

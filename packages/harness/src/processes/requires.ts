@@ -9,6 +9,7 @@ export type Facility =
   | 'curl'
   | 'etcd'
   | 'etcdctl'
+  | 'gcc'
   | 'git'
   | 'haproxy'
   | 'helm'
@@ -34,6 +35,7 @@ export type Facility =
   | 'ps'
   | 'setfacl'
   | 'setpriv'
+  | 'spin'
   | 'strace'
   | 'systemd'
   | 'traefik';
@@ -44,6 +46,7 @@ const programs: Readonly<Partial<Record<Facility, readonly string[]>>> = {
   curl: ['curl'],
   etcd: ['etcd'],
   etcdctl: ['etcdctl'],
+  gcc: ['gcc'],
   git: ['git'],
   haproxy: ['haproxy'],
   helm: ['helm'],
@@ -64,6 +67,7 @@ const programs: Readonly<Partial<Record<Facility, readonly string[]>>> = {
   ps: ['ps'],
   setfacl: ['setfacl'],
   setpriv: ['setpriv'],
+  spin: ['spin'],
   strace: ['strace'],
   systemd: ['systemd-analyze'],
   traefik: ['traefik'],
