@@ -279,8 +279,8 @@ active proctype Property() {
   // P3: the client has stopped trusting its lock before the rival gets it. `Hold.remainingMs`
   :: d_step { assert(!(trustsLock && rivalHolds)) }
 
-  // The test fails if Spin lists one of these states as unreached.
-#define reach(state) atomic { state -> skip }
+  // The test expects Spin to list only the last of these states as unreached.
+#define reach(state) atomic { state -> c = 0 }
   :: reach(trustsLock && inherited > 0)                     // A hold outlives its leader.
   :: reach(trustsLock && isStarted && request.isAtDeposed)  // Two members believe that they lead.
   :: reach(trustsLock && (lease.inFlight || !CHECKPOINTS))  // A live session is checkpointed.
@@ -288,5 +288,6 @@ active proctype Property() {
   :: reach(trustsLock && session.hasEnded)                  // Only the lock delay protects the holder.
   :: reach(client.lock == HELD && rivalHolds)               // Only its own clock stops a paused holder.
   :: reach(client.lock == WAITING && session.lock == HELD)  // The rival has passed the lock on.
+  :: reach(trustsLock && isFree)                            // Impossible, which shows that the list works.
   od
 }

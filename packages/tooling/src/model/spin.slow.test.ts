@@ -28,7 +28,8 @@ async function verify(flags: string): Promise<string> {
   using directory = temporaryDirectory();
   const options = { cwd: directory.path };
   writeFileSync(join(directory.path, 'lock.pml'), modelText);
-  await run('spin', [...flags.split(' '), '-a', 'lock.pml'], options);
+  // -o3 keeps Spin from merging statements, which would hide the unreached ones.
+  await run('spin', [...flags.split(' '), '-o3', '-a', 'lock.pml'], options);
   const optimization = flags.startsWith(small) ? '-O0' : '-O2';
   await run('gcc', [optimization, '-DSAFETY', '-DNOREDUCE', `-DMEMLIM=${maxMemoryMiB}`, '-opan', 'pan.c'], options);
   return (await run('./pan', [`-m${maxDepth}`, `-w${hashTableBits}`], options)).stdout;
@@ -41,12 +42,10 @@ for (const bounds of [twoClients, anyRival, small]) {
     // Spin also reports no errors after a lossy search, or one that ran out of depth or memory.
     assert.match(report, /^Full statespace search/m);
     assert.doesNotMatch(report, /Search not completed|depth too small|out of memory|MEMLIM/);
-    // The processes never end. Any other unreached statement is a state that the model claims to cover.
-    const unreached = report.match(/lock\.pml:\d+, state \d+, .*/g) ?? [];
-    assert.ok(unreached.length > 0, `Spin did not list the unreached statements:\n${report}`);
+    const unreached = [...report.matchAll(/lock\.pml:(\d+), state \d+, (?!"-end-")/g)];
     assert.deepEqual(
-      unreached.filter((statement) => !statement.endsWith('"-end-"')),
-      [],
+      unreached.map(([, line]) => /reach\(.*\)/.exec(modelText.split('\n')[Number(line) - 1] ?? '')?.[0]),
+      ['reach(trustsLock && isFree)'],
     );
   });
 }
