@@ -7,6 +7,8 @@ import type { LastingFault, LastingSettings } from './settings.ts';
 const foreverMs = 1e8;
 /** Longer than a member waits for a peer. */
 const maxSlownessMs = 8_000;
+/** A leader that is slower than this may cost clients their locks. */
+const maxLeaderSlownessMs = 200;
 
 interface Cluster {
   readonly hosts: readonly MemberHost[];
@@ -44,4 +46,12 @@ export function inject(fault: LastingFault, host: MemberHost, cluster: Cluster, 
   else if (fault === 'paused') host.pause(foreverMs);
   else if (fault === 'slowDisk') slowness.diskMs = slowMs;
   else if (fault === 'stalledDisk') slowness.diskMs = foreverMs;
+}
+
+/** Stops a very slow leader, as an operator would. Raft keeps it as long as it meets the election timeout. */
+export function stopSlowLeader(minority: readonly MemberHost[]): void {
+  for (const host of minority) {
+    const slowMs = host.slowness.peersMs + host.slowness.diskMs;
+    if (host.isLeader && !host.isPaused && slowMs > maxLeaderSlownessMs && slowMs < foreverMs) host.pause(foreverMs);
+  }
 }

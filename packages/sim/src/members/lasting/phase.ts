@@ -5,7 +5,7 @@ import type { MemberHost } from '../host.ts';
 import type { PeerNetwork } from '../peer-network.ts';
 import { describeHost } from '../report.ts';
 import { HealthyClient } from './healthy-client.ts';
-import { inject, pickMinority } from './minority.ts';
+import { inject, pickMinority, stopSlowLeader } from './minority.ts';
 import type { LastingSettings } from './settings.ts';
 
 /** Lets the first clients connect and take their locks before the faults begin. */
@@ -32,9 +32,9 @@ interface World {
  */
 export function surviveLastingFaults(settings: LastingSettings, random: Random, world: World): Record<string, number> {
   const { electionMs, hosts, network, runUntil, scheduler } = world;
-  const minority = pickMinority(hosts, settings, random);
-  if (minority.length === 0) return {};
-  const ttlMs = promisedTtlMs(electionMs, minority.length);
+  const size = pickMinority(hosts, settings, random).length;
+  if (size === 0) return {};
+  const ttlMs = promisedTtlMs(electionMs, size);
   const faultMs = scheduler.now + warmUpMs;
   const timing = { faultMs, endMs: faultMs + arrivalsMs + ttlMs };
   const clients = Array.from({ length: earlyClients + lateClients }, (_, i) => {
@@ -43,6 +43,8 @@ export function surviveLastingFaults(settings: LastingSettings, random: Random, 
   });
   runUntil(faultMs);
 
+  // Pick again, because the operator's last membership change or transfer may have completed only now.
+  const minority = pickMinority(hosts, settings, random).slice(0, size);
   const counts: Record<string, number> = {};
   const faults = minority.map((host) => {
     const fault = random.pick(settings.faults);
@@ -53,6 +55,7 @@ export function surviveLastingFaults(settings: LastingSettings, random: Random, 
   const describe = (): string => [`since ${Math.round(faultMs)} ms`, ...faults, ...hosts.map(describeHost)].join('; ');
   while (!clients.every(({ isDone }) => isDone)) {
     runUntil(scheduler.now + checkEveryMs);
+    if (scheduler.now > faultMs + 2 * electionMs) stopSlowLeader(minority);
     for (const { loss, name, step, waitedMs } of clients) {
       assertInvariant(loss === null, 'healthy clients keep their locks', () => `${name}: ${loss}; ${describe()}`);
       assertInvariant(waitedMs < ttlMs, 'availability', () => `${name} cannot ${step}; ${describe()}`);
