@@ -4,6 +4,7 @@ import type { Applied, StateMachine } from '@conclave/state-machine';
 import type { Channel, Environment } from './environment.ts';
 import type { Meters } from './meters.ts';
 import type { MemberSettings } from './settings.ts';
+import type { Tuning } from './tuning.ts';
 
 /** A major part of a member. `Member` calls each hook on every component that implements it, in a fixed order. */
 export interface Component {
@@ -24,6 +25,7 @@ export interface Component {
 /** The environment and the state that all components share. */
 export interface MemberContext extends Omit<Environment, 'onFatal'> {
   readonly settings: MemberSettings;
+  readonly tuning: Tuning;
   readonly machine: StateMachine;
   /** Read-only view of the Raft node. Only `RaftDriver` steps it. */
   readonly raft: Pick<RaftNode, 'configurationAt' | 'state' | 'status'>;

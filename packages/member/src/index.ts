@@ -62,11 +62,10 @@ export type { ClientTransport, ServiceClient } from './service/service-client.ts
 export type { JoinedSession } from './service/sessions/joined-sessions.ts';
 export {
   bounds as memberBounds,
-  defaultLeaseCheckpointSchedule,
   type EnrollmentMethod,
-  type LeaseCheckpointSchedule,
   type MemberAddress,
   type MemberSettings,
   minNetworkBytesPerSecond,
 } from './settings.ts';
 export type { Stats } from './stats/stats.ts';
+export { defaultTuning, type LeaseCheckpointSchedule, type Tuning } from './tuning.ts';

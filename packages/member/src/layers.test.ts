@@ -8,6 +8,7 @@ const layers = [
   'copy-views.ts',
   'environment.ts',
   'command-level.ts',
+  'tuning.ts',
   'settings.ts',
   'meters.ts',
   'component.ts',

@@ -1,5 +1,5 @@
-import { EntryKind, type Index, type MemberId, RaftNode, type RaftStatus } from '@conclave/core';
-import { type AccessMode, type ClusterStatus, type Permission, ProtocolError } from '@conclave/protocol';
+import { defaultOptions, EntryKind, type Index, type MemberId, RaftNode, type RaftStatus } from '@conclave/core';
+import { type AccessMode, type ClusterStatus, type LeaseId, type Permission, ProtocolError } from '@conclave/protocol';
 import { FailedCommandError } from '@conclave/state-machine';
 import type { Applicant } from './access/access-control.ts';
 import { type Admission, createAdmission } from './admission/admission.ts';
@@ -10,6 +10,7 @@ import type { Channel, ClientSocket, Clock, Environment, PeerConnection, Timers 
 import type { ClientConnection } from './gateway/connection.ts';
 import { Gateway } from './gateway/gateway.ts';
 import { LeaderRole } from './leader/leader.ts';
+import type { LeaseTime } from './leader/lease-checkpoints.ts';
 import { Meters } from './meters.ts';
 import type { PeerHello } from './peers/handshake.ts';
 import { Peers } from './peers/peers.ts';
@@ -18,8 +19,9 @@ import { type Recovered, recover } from './replication/boot.ts';
 import { Replication } from './replication/replication.ts';
 import { installingSnapshot } from './replication/snapshot/installer.ts';
 import { RequestService } from './service/request-service.ts';
-import { type MemberAddress, type MemberSettings, raftOptions } from './settings.ts';
+import type { MemberAddress, MemberSettings } from './settings.ts';
 import { Stats } from './stats/stats.ts';
+import { defaultTuning } from './tuning.ts';
 import { WatchHub } from './watch/watch-hub.ts';
 
 /**
@@ -68,12 +70,16 @@ export class Member {
   private constructor(settings: MemberSettings, environment: Environment, storeUuid: string, recovered: Recovered) {
     const { boot, machine } = recovered;
     assertLevelSupported(machine.level, settings);
-    const raft = new RaftNode(raftOptions(settings), boot, environment.prng, environment.clock.nowMs());
+    const { electionMs, heartbeatMs, id } = settings;
+    const tuning = { ...defaultTuning, ...settings.tuning };
+    const raftOptions = { ...defaultOptions, ...tuning.raft, id, electionMs, heartbeatMs };
+    const raft = new RaftNode(raftOptions, boot, environment.prng, environment.clock.nowMs());
     const timers = guardTimers(environment.timers, (error) => this.#fail(error));
     const context = {
       ...environment,
       timers,
       settings,
+      tuning,
       machine,
       raft,
       meters: new Meters(),
@@ -85,6 +91,7 @@ export class Member {
     const admission = createAdmission(
       { ...context, isEnabled: settings.throttle ?? true, broadcast: (report) => peers.broadcast(report) },
       settings.memoryBudgetBytes ?? memoryBudgets.default,
+      tuning,
     );
     const watches = new WatchHub(context, admission.scheduler);
     const parts = { admission, peers, replication, watches };
@@ -253,6 +260,11 @@ export class Member {
   /** Whether this member leads, and rejects writes that would grow the state. */
   get isOutOfSpace(): boolean {
     return this.#leaderRole.current?.space.isOutOfSpace ?? false;
+  }
+
+  /** Returns when this member would expire a lease, or `undefined` if it is not the leader or has no such lease. */
+  leaseTime(lease: LeaseId): LeaseTime | undefined {
+    return this.#leaderRole.current?.lessor.timeOf(lease);
   }
 
   /** Index of the last applied entry. */

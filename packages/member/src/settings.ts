@@ -1,6 +1,7 @@
-import { defaultOptions, type MemberId, type RaftOptions } from '@conclave/core';
-import { limits, wireLimits } from '@conclave/protocol';
+import type { MemberId } from '@conclave/core';
+import { wireLimits } from '@conclave/protocol';
 import type { Commands } from './command-level.ts';
+import { defaultTuning, type Tuning } from './tuning.ts';
 
 export interface MemberAddress {
   readonly id: MemberId;
@@ -42,75 +43,28 @@ export interface MemberSettings {
   readonly throttle?: boolean;
   /** Memory from which the limits of the pools follow (`admission/limits.ts`). */
   readonly memoryBudgetBytes?: number;
-  /** How much checkpointed log to retain for lagging members. Members that are further behind get a snapshot. */
-  readonly keptLog?: { readonly entries: number; readonly bytes: number };
-  /** For tests. */
-  readonly leaseCheckpoints?: LeaseCheckpointSchedule;
+  /** Overrides `defaultTuning`. No flag sets it. */
+  readonly tuning?: Partial<Tuning>;
   /** For tests. */
   readonly commands?: Commands;
   /** Process ID to show in the status, or `null` if there is none. */
   readonly pid: number | null;
 }
 
-export function raftOptions({ electionMs, heartbeatMs, id, keptLog }: MemberSettings): RaftOptions {
-  const { entries, bytes } = keptLog ?? { entries: defaultOptions.keptLogEntries, bytes: defaultOptions.keptLogBytes };
-  return { ...defaultOptions, id, electionMs, heartbeatMs, keptLogEntries: entries, keptLogBytes: bytes };
-}
-
-/** Controls how often the leader writes remaining TTLs to the log (docs/decisions/lease-checkpoints.md). */
-export interface LeaseCheckpointSchedule {
-  /** Only leases with a longer TTL are checkpointed. */
-  readonly aboveTtlMs: number;
-  /** Interval while leadership is unstable. Otherwise it is half of the TTL or of `quietAfterMs`. */
-  readonly everyMs: number;
-  /** Leadership counts as stable once a term has lasted this long. */
-  readonly quietAfterMs: number;
-}
-
-export const defaultLeaseCheckpointSchedule: LeaseCheckpointSchedule = {
-  aboveTtlMs: 60_000,
-  everyMs: 10_000,
-  quietAfterMs: limits.maxTtlMs,
-};
-
-/** A full batch of writes. It becomes one log entry and travels in one peer frame. */
-const batchBytes = 262_144;
-/** Writes in flight from one follower. The leader can propose all of them in one turn. */
-const forwardWindowBytes = 4_194_304;
-/** Time for a peer to respond to a request. */
-const peerTimeoutMs = 3_000;
-
 /** The slowest supported network. Timeouts grow by the time that data in flight needs at this rate. */
 export const minNetworkBytesPerSecond = 131_072;
 
-const maxProposalsPerTurn = 1_024;
-
-/** All limits of a member. The limits of the wire and of the replicated state are in the protocol package. */
+/** The fixed limits of a member. The others are in tuning.ts, and those of the wire and the state in `protocol`. */
 export const bounds = {
   // Replication
 
-  /** Work per turn of the Raft driver. The last proposal may exceed the byte limit. */
-  maxInputsPerTurn: 4_096,
-  maxProposalsPerTurn,
-  maxProposedBytesPerTurn: forwardWindowBytes,
   /** Size of a log entry that several writes share. */
-  maxSharedEntryBytes: batchBytes,
-  /** Queued writes of this size are proposed at once. Each counts with its fixed overhead. */
-  fullBatchBytes: batchBytes,
-  /** Time for which a batch in flight holds back the next one. On slower networks and disks, batches overlap. */
-  batchHold: { perWriteMs: 0.25, minMs: 5, maxMs: 20 },
-  /** Time for which the leader waits for busy clients to write again, if it expects at least `minLingerWrites`. */
-  batchLinger: { perWriteMs: 0.0625, minMs: 1, maxMs: 4 },
+  maxSharedEntryBytes: defaultTuning.fullBatchBytes,
+  /** The leader lingers only if it expects at least this many writes. */
   minLingerWrites: 2,
-  /** Applying entries yields after this time, and so does sending their results. */
-  maxApplySliceMs: 4,
-  /** A checkpoint starts when this many bytes were applied, or after this interval. */
-  checkpointBytes: 1_048_576,
-  checkpointIntervalMs: 500,
-  /** Versions of compacted history to remove per turn and per checkpoint. */
-  sweptPerTurn: 512,
+  /** Versions of compacted history to remove per checkpoint. */
   sweptPerCheckpoint: 32_768,
-  /** Under heavy writes, both rise to this multiple of the versions written, so that sweeping always catches up. */
+  /** Under heavy writes, the sweeping budgets rise to this multiple of the versions written, to always catch up. */
   sweptPerWritten: 3,
   /** Interval for measuring free disk space, reporting it and the log's progress to peers, and checking retention. */
   housekeepingMs: 1_000,
@@ -127,6 +81,8 @@ export const bounds = {
   maxClientStallMs: 60_000,
   /** Size of a frame to a client, unless it has a single message that is larger. */
   clientFrameBytes: 4_194_304,
+  /** Sending to many clients yields after this time. */
+  maxFlushSliceMs: 4,
   /** Time for which a signed fence is valid. */
   proofLifetimeSeconds: 600,
   /** Slower requests are logged. */
@@ -168,35 +124,19 @@ export const bounds = {
 
   // Requests to peers
 
-  /** Target size of a peer frame. The last message may exceed it. */
-  peerFrameBytes: batchBytes,
-  /** Forwarded writes that the leader has not acknowledged. The last write may exceed the byte limit. */
-  forwardWindowBytes,
-  /** Enough for the leader's next turn, while the responses from its last one are on their way. */
-  forwardWindowRequests: 2 * maxProposalsPerTurn,
-  /** A forwarded write is retried if the leader is silent for this long after it should have arrived. */
-  forwardTimeoutMs: peerTimeoutMs,
   /** The slowest network on which forwarded writes do not time out. */
   minForwardBytesPerSecond: minNetworkBytesPerSecond,
-  /** Time for the leader to confirm a renewal or a session claim. */
-  renewalTimeoutMs: peerTimeoutMs,
   /** Batching delay for the keepalives of plain leases. Sessions use `keepaliveBatchMs`. */
   leaseBatchMs: 25,
-  /** A keepalive batch with this many leases is sent immediately. */
-  fullKeepaliveBatch: 512,
-  /** Time that a renewed keepalive waits for the read barrier that confirms its locks. */
-  holdCheckTimeoutMs: 100,
   /** A member whose read barrier takes longer tells its clients to leave. Must be below `renewalTimeoutMs`. */
   maxBarrierDelayMs: 2_000,
   /** Time for a peer to respond to an inspection. */
-  inspectionTimeoutMs: peerTimeoutMs,
+  inspectionTimeoutMs: 3_000,
   /** Time for which a member caches statistics that are expensive to collect: its clients, and its metrics. */
   statsCacheMs: 250,
 
   // Snapshots and backups
 
-  /** Unacknowledged chunks per receiver. */
-  snapshotWindowChunks: 4,
   /** Limits a transfer to 25 MB/s, which preserves the latency of log writes. */
   snapshotChunkIntervalMs: 10,
   /** Interval for reporting progress to Raft, and for repeating the offer to a silent receiver until the timeout. */
@@ -212,8 +152,6 @@ export const bounds = {
 
   /** Minimum interval between transfer attempts of a leader that is low on disk space. Each attempt pauses writes. */
   lowDiskTransferIntervalMs: 10_000,
-  /** Leases that the leader expires, and leases that it checkpoints. Further ones are delayed, but never dropped. */
-  maxLeasesPerSecond: 1_000,
   /** Maximum number of leases that one tick queues for expiry. Clients cannot create that many in one tick. */
   maxOverdueLeasesPerTick: 10_000,
   /** The mass expiry alarm fires when at least this share and this number of leases expire within the window. */
@@ -229,12 +167,6 @@ export const bounds = {
   maxUnthrottledRevisions: 1_000,
   /** Budget for the live events of one revision. Once a batch of entries has used it, the rest come from history. */
   maxDeliveredBytes: 8_388_608,
-  /** Limit on watches × revisions, for one batch of entries or one page of history. The rest follow later. */
-  maxWatchChecks: 16_384,
   /** Selectors to add to or remove from the index of live watches in one step. A client can have 200,000. */
   indexedSelectorsPerStep: 512,
-  /** Size of one history read, which unsynced watches share. */
-  historyPageBytes: 131_072,
-  /** Keys per message of a watch's initial snapshot. */
-  snapshotPageEntries: 1_000,
 } as const;

@@ -4,7 +4,7 @@ import { StateMachine } from '@conclave/state-machine';
 import { TermDurations } from '../src/leader/cluster-clock.ts';
 import { ExpiryAlarm } from '../src/leader/expiry-alarm.ts';
 import { Lessor } from '../src/leader/lessor.ts';
-import type { LeaseCheckpointSchedule } from '../src/settings.ts';
+import type { LeaseCheckpointSchedule } from '../src/tuning.ts';
 import { stubContext } from './stubs.ts';
 
 interface Timer {
@@ -98,7 +98,8 @@ export class LeaseCluster {
       machine: this.machine,
       clock: { nowMs: () => this.nowMs },
       timers: { after: (delayMs, run) => this.after(delayMs, run), soon: (run) => this.after(0, run) },
-      settings: { heartbeatMs: this.#options.heartbeatMs, leaseCheckpoints: this.#options.pace },
+      settings: { heartbeatMs: this.#options.heartbeatMs },
+      tuning: { leaseCheckpoints: this.#options.pace },
     });
     const proposeInternal = (build: () => Operation | null): void => {
       // The delay models the time in the proposal queue.

@@ -5,6 +5,7 @@ import { Meters } from '../src/meters.ts';
 import type { PeerMessage } from '../src/peers/messages.ts';
 import type { PeerMessenger } from '../src/peers/messenger.ts';
 import type { RaftDriver } from '../src/replication/raft-driver.ts';
+import { defaultTuning } from '../src/tuning.ts';
 
 type DeepPartial<T> = T extends (...args: never[]) => unknown ? T : { [Key in keyof T]?: DeepPartial<T[Key]> };
 
@@ -28,6 +29,7 @@ export function stubContext(overrides: DeepPartial<MemberContext> = {}): MemberC
     meters: new Meters(),
     ...overrides,
     settings: { id: 1, electionMs: 1_000, heartbeatMs: 100, ...overrides.settings },
+    tuning: { ...defaultTuning, ...overrides.tuning },
     events: { failed, ...overrides.events },
   });
 }

@@ -1,4 +1,4 @@
-import { memberBounds } from '@conclave/member';
+import { defaultTuning, memberBounds } from '@conclave/member';
 
 const maxClientConnections = 12_800;
 const clientPingIntervalMs = 10_000;
@@ -16,7 +16,7 @@ export const bounds = {
    * `forwardWindowBytes`, so a member that respects that window never drops a forwarded write. It also caps the data in
    * flight that can extend the silence timeout of any connection.
    */
-  maxPeerBufferedBytes: 4 * memberBounds.forwardWindowBytes,
+  maxPeerBufferedBytes: 4 * defaultTuning.forwardWindowBytes,
   /** Bytes that a peer may send before its handshake is accepted. */
   maxPeerHelloBytes: 8_192,
   /** First delay of the backoff between attempts to connect. It grows up to `peerProbeMs`. */

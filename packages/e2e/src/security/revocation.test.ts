@@ -18,7 +18,7 @@ import { acquire, assertDenied, count, named, read, write } from './access-reque
 const cluster = await SecureMembers.start(3, {
   access: 'open',
   electionMs: 1_000,
-  keptLog: { entries: 4, bytes: 65_536 },
+  tuning: { raft: { keptLogEntries: 4, keptLogBytes: 65_536 } },
 });
 after(async () => cluster.members.stop());
 await cluster.change({ type: 'modeSet', mode: 'enforce' });

@@ -50,7 +50,7 @@ test('etcd #15220: requested progress is sent after the events that it covers', 
 });
 
 test('etcd #15271: installing a snapshot does not move a watch backward', async (context) => {
-  const cluster = await startMembers(3, undefined, { keptLog: { entries: 5, bytes: 1_000 } });
+  const cluster = await startMembers(3, undefined, { tuning: { raft: { keptLogEntries: 5, keptLogBytes: 1_000 } } });
   context.after(() => cluster.stop());
   const turn = async (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
   while (cluster.leader === null) await turn();

@@ -1,3 +1,4 @@
+import { defaultTuning } from '../tuning.ts';
 import { type PoolName, poolLimits } from './limits.ts';
 import { Pool } from './pool.ts';
 import { Scheduler } from './scheduler.ts';
@@ -12,9 +13,12 @@ export interface Admission {
   readonly throttle: Throttle;
 }
 
-export function createAdmission(options: ThrottleOptions, memoryBudgetBytes: number): Admission {
+export function createAdmission(options: ThrottleOptions, budgetBytes: number, tuning = defaultTuning): Admission {
   const { clock, timers } = options;
   const throttle = new Throttle(options);
-  const pools = Object.entries(poolLimits(memoryBudgetBytes)).map(([name, limits]) => [name, new Pool(timers, limits)]);
+  const pools = Object.entries(poolLimits(budgetBytes, tuning)).map(([name, limits]) => [
+    name,
+    new Pool(timers, limits),
+  ]);
   return { scheduler: new Scheduler(clock, timers, throttle), pools: Object.fromEntries(pools), throttle };
 }

@@ -1,5 +1,6 @@
 // The limits of admission control. docs/internals/overload.md explains how they work together.
 import { wireLimits } from '@conclave/protocol';
+import { defaultTuning } from '../tuning.ts';
 import type { PoolLimits } from './pool.ts';
 
 export const admissionLimits = {
@@ -29,8 +30,7 @@ export const admissionLimits = {
   /** A connection is quiet if it has caused less work than this lately. Its small requests are not throttled. */
   quietMs: 1,
 
-  /** The window that the welcome announces. The member enforces only the memory that both take together. */
-  windowRequests: 4_096,
+  /** The welcome announces this window and `windowRequests`. The member enforces only the memory of both together. */
   windowBytes: 8_388_608,
   /** Memory of a pending request, apart from its encoded size. */
   requestOverheadBytes: 1_024,
@@ -59,20 +59,20 @@ export function connectionsWithin(budgetBytes: number): number {
  * `--etcd`. The rest is for Node.js, idle connections, the replicated state and garbage. A flood of every kind at once,
  * on all connections, can exceed it.
  */
-export function poolLimits(budgetBytes: number): Readonly<Record<PoolName, PoolLimits>> {
-  const { requestOverheadBytes, smallBytes, windowBytes, windowRequests } = admissionLimits;
+export function poolLimits(budgetBytes: number, tuning = defaultTuning): Readonly<Record<PoolName, PoolLimits>> {
+  const { requestOverheadBytes, smallBytes, windowBytes } = admissionLimits;
   const memory = (share: number): PoolLimits => ({ total: budgetBytes * share, guaranteed: smallBytes });
   const handshakes = { total: 16 };
   return {
     input: memory(1 / 8),
     uploads: memory(1 / 16),
-    requests: { ...memory(1 / 32), perAccount: windowBytes + windowRequests * requestOverheadBytes },
+    requests: { ...memory(1 / 32), perAccount: windowBytes + tuning.windowRequests * requestOverheadBytes },
     output: { ...memory(1 / 8), perAccount: wireLimits.maxClientFrameBytes },
     // A watch cannot wait for room, so each connection is guaranteed more: about 60 watches with the default budget.
     watches: { ...memory(1 / 8), guaranteed: budgetBytes / 32_768 },
     calls: memory(1 / 8),
     lists: { ...memory(3 / 16), isStrict: true },
-    writes: { total: 120_000 },
+    writes: { total: tuning.writePoolUs },
     reviews: { total: 16_777_216 },
     emergencyReviews: { total: 16_777_216 },
     clientHandshakes: handshakes,
@@ -97,7 +97,7 @@ export type PoolName =
   | 'calls'
   /** Bytes of etcd responses that are collected from pages, until they have been sent. */
   | 'lists'
-  /** Estimated microseconds of work for the writes in flight. One client gets 1,000 puts of 256 bytes, or 3 MB. */
+  /** Estimated microseconds of work for the writes in flight. */
   | 'writes'
   /** Bytes of the configuration changes that are being reviewed, and of the stored values that they depend on. */
   | 'reviews'

@@ -2,10 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { AdmissionWorld } from '../../testing/event-loop.ts';
+import { defaultTuning } from '../tuning.ts';
 import { admissionLimits } from './limits.ts';
 import { type Account, Pool } from './pool.ts';
 
-const { requestOverheadBytes, smallBytes, windowBytes, windowRequests } = admissionLimits;
+const { requestOverheadBytes, smallBytes, windowBytes } = admissionLimits;
+const { windowRequests } = defaultTuning;
 
 /** Takes `amount` until the account has no room. Returns how often it fit. */
 function fill(account: Account, amount: number): number {

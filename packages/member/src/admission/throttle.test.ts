@@ -7,8 +7,8 @@ import type { Timers } from '../environment.ts';
 import { Meters } from '../meters.ts';
 import { decodePeerFrame, encodePeerFrames } from '../peers/codec.ts';
 import type { Packed, PeerMessage } from '../peers/messages.ts';
-import { bounds } from '../settings.ts';
 import { VirtualScheduler } from '../testing/scheduler.ts';
+import { defaultTuning } from '../tuning.ts';
 import { admissionLimits } from './limits.ts';
 import { Throttle } from './throttle.ts';
 
@@ -50,7 +50,7 @@ class Cluster {
   }
 
   #send(from: MemberId, report: PeerMessage): void {
-    const [frame = new Uint8Array()] = encodePeerFrames([report], bounds.peerFrameBytes);
+    const [frame = new Uint8Array()] = encodePeerFrames([report], defaultTuning.peerFrameBytes);
     for (const to of ids.filter((id) => id !== from)) {
       this.#throttles[to - 1]?.receive(from, decodePeerFrame(frame, from, to)[0] as Packed<'usage'>);
     }

@@ -142,7 +142,7 @@ export class ClientConnection {
       leaderId,
       members,
       revision,
-      windowRequests: admissionLimits.windowRequests,
+      windowRequests: context.tuning.windowRequests,
       windowBytes: admissionLimits.windowBytes,
       maxFrameBytes: wireLimits.maxClientFrameBytes,
       sessions,

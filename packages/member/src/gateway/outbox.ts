@@ -128,7 +128,7 @@ export class OutboxFlusher implements Corkable {
     const waiting = this.#waiting;
     if (waiting.length === 0) return;
     this.#waiting = [];
-    const untilMs = waiting.length > flushesPerClockCheck ? this.#clock.nowMs() + bounds.maxApplySliceMs : 0;
+    const untilMs = waiting.length > flushesPerClockCheck ? this.#clock.nowMs() + bounds.maxFlushSliceMs : 0;
     for (const [i, outbox] of waiting.entries()) {
       outbox.flush();
       // Yield when the time slice ends: one event may go to 10,000 connections, at one system call each.

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Prng } from '@conclave/core';
 import type { LeaseId } from '@conclave/protocol';
 import { LeaseCluster } from '../../testing/lease-cluster.ts';
-import { defaultLeaseCheckpointSchedule } from '../settings.ts';
+import { defaultTuning } from '../tuning.ts';
 
 const ttlMs = 300_000;
 const seeds = process.env['CONCLAVE_TEST_SOAK'] ? 200 : 50;
@@ -24,7 +24,7 @@ function prngOf(seed: number): Prng {
 function startCluster(seed = 1): LeaseCluster {
   const cluster = new LeaseCluster({
     heartbeatMs: 1_000,
-    pace: defaultLeaseCheckpointSchedule,
+    pace: defaultTuning.leaseCheckpoints,
     delayMs: 5,
     prng: prngOf(seed),
   });

@@ -2,7 +2,7 @@ import { type LeaseId, type LeaseRemaining, limits, type Operation } from '@conc
 import type { LeaseDeadline } from '@conclave/state-machine';
 import type { MemberContext } from '../component.ts';
 import type { Clock } from '../environment.ts';
-import { bounds, defaultLeaseCheckpointSchedule, type LeaseCheckpointSchedule } from '../settings.ts';
+import type { Tuning } from '../tuning.ts';
 import { DeadlineHeap } from './deadline-heap.ts';
 import type { InternalProposer } from './internal-proposer.ts';
 
@@ -24,7 +24,7 @@ interface LeaseTimeSource {
  * than the client was promised. See docs/decisions/lease-checkpoints.md.
  */
 export class LeaseCheckpoints {
-  readonly #schedule: LeaseCheckpointSchedule;
+  readonly #tuning: Tuning;
   readonly #clock: Clock;
   readonly #term: number;
   readonly #lessor: LeaseTimeSource;
@@ -46,8 +46,8 @@ export class LeaseCheckpoints {
   /** From this time on, leadership counts as stable and checkpoints are less frequent. */
   #stableFromMs = 0;
 
-  constructor({ clock, settings }: MemberContext, term: number, lessor: LeaseTimeSource, proposer: InternalProposer) {
-    this.#schedule = settings.leaseCheckpoints ?? defaultLeaseCheckpointSchedule;
+  constructor({ clock, tuning }: MemberContext, term: number, lessor: LeaseTimeSource, proposer: InternalProposer) {
+    this.#tuning = tuning;
     this.#clock = clock;
     this.#term = term;
     this.#lessor = lessor;
@@ -56,7 +56,7 @@ export class LeaseCheckpoints {
 
   start(leases: readonly LeaseDeadline[], previousTermMs: number): void {
     const nowMs = this.#clock.nowMs();
-    const { quietAfterMs } = this.#schedule;
+    const { quietAfterMs } = this.#tuning.leaseCheckpoints;
     this.#stableFromMs = previousTermMs >= quietAfterMs ? nowMs : nowMs + quietAfterMs;
     for (const { lease, remainingMs, ttlMs } of leases) {
       if (remainingMs !== null) this.#checkpointed.set(lease, remainingMs);
@@ -70,7 +70,8 @@ export class LeaseCheckpoints {
   }
 
   track(lease: LeaseId, ttlMs: number): void {
-    if (ttlMs > this.#schedule.aboveTtlMs) this.#due.set(lease, this.#clock.nowMs() + this.#intervalMs(ttlMs));
+    if (ttlMs > this.#tuning.leaseCheckpoints.aboveTtlMs)
+      this.#due.set(lease, this.#clock.nowMs() + this.#intervalMs(ttlMs));
   }
 
   forget(lease: LeaseId): void {
@@ -110,7 +111,7 @@ export class LeaseCheckpoints {
   /** Checkpoints the leases that are due. Called about once per heartbeat. */
   tick(heartbeatMs: number): void {
     if (this.#clearing !== null) return;
-    const max = Math.max(1, Math.floor((bounds.maxLeasesPerSecond * heartbeatMs) / 1_000));
+    const max = Math.max(1, Math.floor((this.#tuning.maxLeasesPerSecond * heartbeatMs) / 1_000));
     const nowMs = this.#clock.nowMs();
     for (const lease of this.#due.takeDue(nowMs, max)) {
       const time = this.#lessor.timeOf(lease);
@@ -127,7 +128,7 @@ export class LeaseCheckpoints {
 
   /** Every stable term must reach a checkpoint, even for a TTL of days. */
   #intervalMs(ttlMs: number): number {
-    const { everyMs, quietAfterMs } = this.#schedule;
+    const { everyMs, quietAfterMs } = this.#tuning.leaseCheckpoints;
     return Math.min(ttlMs / 2, this.#clock.nowMs() < this.#stableFromMs ? everyMs : quietAfterMs / 2);
   }
 

@@ -231,8 +231,8 @@ export class Lessor {
     const stalledMs = nowMs - this.#lastTickMs - this.#tickMs;
     this.#lastTickMs = nowMs;
     this.#extendAfterOutage('the event loop stalled', stalledMs);
-    for (const key of this.#delayDeadlines.takeDue(nowMs, bounds.maxLeasesPerSecond)) this.#endDelay(key);
-    const perTick = Math.max(1, Math.floor((bounds.maxLeasesPerSecond * this.#tickMs) / 1_000));
+    for (const key of this.#delayDeadlines.takeDue(nowMs, this.#context.tuning.maxLeasesPerSecond)) this.#endDelay(key);
+    const perTick = Math.max(1, Math.floor((this.#context.tuning.maxLeasesPerSecond * this.#tickMs) / 1_000));
     const inFlight = this.#expiring.size + this.#confirming.size;
     for (const lease of this.#deadlines.takeDue(nowMs, bounds.maxOverdueLeasesPerTick)) {
       this.#overdue.add(lease, this.#context.machine.ownerOf(lease) ?? null);

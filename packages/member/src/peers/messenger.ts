@@ -1,7 +1,6 @@
 import type { MemberId, Message } from '@conclave/core';
 import type { MemberContext } from '../component.ts';
 import { type Channel, channels } from '../environment.ts';
-import { bounds } from '../settings.ts';
 import { decodePeerFrame, encodePeerFrames } from './codec.ts';
 import type { PeerMessage, PeerRequestId } from './messages.ts';
 
@@ -101,7 +100,7 @@ export class PeerMessenger {
   }
 
   #transmit(peer: MemberId, channel: Channel, messages: readonly PeerMessage[]): void {
-    const frames = encodePeerFrames(messages, bounds.peerFrameBytes);
+    const frames = encodePeerFrames(messages, this.#context.tuning.peerFrameBytes);
     // Stop at the first dropped frame. Sending later frames would leave a gap in the channel.
     if (!frames.every((frame) => this.#context.transport.send(peer, channel, frame))) this.reportLoss(peer, channel);
   }

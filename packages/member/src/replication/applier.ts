@@ -1,6 +1,5 @@
 import { type Entry, EntryKind, type Index } from '@conclave/core';
 import type { MemberContext } from '../component.ts';
-import { bounds } from '../settings.ts';
 
 /** Applies committed entries to the state machine. It yields every few milliseconds, so heartbeats stay on time. */
 export class Applier {
@@ -43,7 +42,7 @@ export class Applier {
     this.#isScheduled = false;
     if (this.#isSuspended) return;
     const { clock, events, machine, timers } = this.#context;
-    const untilMs = clock.nowMs() + bounds.maxApplySliceMs;
+    const untilMs = clock.nowMs() + this.#context.tuning.maxApplySliceMs;
     try {
       while (this.#next < this.#queue.length && !this.#isStopped) {
         this.#apply(this.#queue[this.#next++] as Entry);

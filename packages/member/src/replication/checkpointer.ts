@@ -3,7 +3,6 @@ import { ProtocolError } from '@conclave/protocol';
 import type { Checkpoint, CheckpointToken, Digest } from '@conclave/state-machine';
 import type { MemberContext } from '../component.ts';
 import type { Cancel } from '../environment.ts';
-import { bounds } from '../settings.ts';
 import type { DiskMonitor } from './disk-monitor.ts';
 import { HistorySweeper } from './history-sweeper.ts';
 import type { RaftInbox } from './raft-driver.ts';
@@ -67,9 +66,9 @@ export class Checkpointer {
   /** Starts a checkpoint if enough has changed, or else sets a timer. Must be called between entries. */
   schedule(): void {
     if (this.#dirtyEntries === 0 || this.#running !== null || this.#isSuspended || this.#isStopped) return;
-    if (this.#dirtyBytes >= bounds.checkpointBytes) this.#begin();
+    if (this.#dirtyBytes >= this.#context.tuning.checkpointBytes) this.#begin();
     else
-      this.#timer ??= this.#context.timers.after(bounds.checkpointIntervalMs, () => {
+      this.#timer ??= this.#context.timers.after(this.#context.tuning.checkpointIntervalMs, () => {
         this.#timer = null;
         const canStart = this.#running === null && !this.#isSuspended && !this.#isStopped;
         if (canStart && this.#dirtyEntries > 0) this.#begin();

@@ -2,11 +2,13 @@ import type { StateMachine } from '@conclave/state-machine';
 import type { MemberContext } from '../component.ts';
 import type { Timers } from '../environment.ts';
 import { bounds } from '../settings.ts';
+import type { Tuning } from '../tuning.ts';
 
 /** Deletes the records of compacted history in small batches. Reads already treat them as deleted. */
 export class HistorySweeper {
   readonly #machine: StateMachine;
   readonly #timers: Timers;
+  readonly #tuning: Tuning;
   readonly #onRemoved: (versions: number) => void;
   #removedSinceCheckpoint = 0;
   #maxPerCheckpoint: number = bounds.sweptPerCheckpoint;
@@ -15,9 +17,10 @@ export class HistorySweeper {
   #isScheduled = false;
   #isStopped = false;
 
-  constructor({ machine, timers }: MemberContext, onRemoved: (versions: number) => void) {
+  constructor({ machine, timers, tuning }: MemberContext, onRemoved: (versions: number) => void) {
     this.#machine = machine;
     this.#timers = timers;
+    this.#tuning = tuning;
     this.#onRemoved = onRemoved;
     this.#writtenAtCheckpoint = machine.versionsWritten;
   }
@@ -46,7 +49,7 @@ export class HistorySweeper {
     const written = this.#machine.versionsWritten;
     this.#timers.soon(() => {
       this.#isScheduled = false;
-      if (!this.#isStopped) this.#sweep(this.#budget(bounds.sweptPerTurn, written));
+      if (!this.#isStopped) this.#sweep(this.#budget(this.#tuning.sweptPerTurn, written));
     });
   }
 

@@ -9,7 +9,6 @@ import {
   transferFailures,
 } from '../peers/messages.ts';
 import type { PeerMessenger } from '../peers/messenger.ts';
-import { bounds } from '../settings.ts';
 import type { RaftDriver } from './raft-driver.ts';
 
 interface Waiter<Value = void> {
@@ -120,7 +119,7 @@ export class LeaderTransfers {
     const cleanups: (() => void)[] = [];
     return new Promise<Value>((resolve, reject) => {
       // Outlast the leader's own timeout, because its error is more precise.
-      const timeoutMs = this.#context.settings.electionMs + bounds.forwardTimeoutMs;
+      const timeoutMs = this.#context.settings.electionMs + this.#context.tuning.forwardTimeoutMs;
       const cancelTimeout = this.#context.timers.after(timeoutMs, () => reject(new TransferError('transfer-timeout')));
       cleanups.push(cancelTimeout, begin({ resolve, reject }));
     }).finally(() => {

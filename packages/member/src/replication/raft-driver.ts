@@ -1,7 +1,6 @@
 import type { Index, Input, Millis, Output, Proposal, RaftNode } from '@conclave/core';
 import type { MemberContext } from '../component.ts';
 import type { Cancel } from '../environment.ts';
-import { bounds } from '../settings.ts';
 
 /** The steps of one turn, in the order in which the driver calls them. */
 export interface TurnHandler {
@@ -79,9 +78,10 @@ export class RaftDriver {
     if (this.#unreportedApplied !== null) this.#node.step({ type: 'applied', index: this.#unreportedApplied }, nowMs);
     this.#unreportedApplied = null;
     const inputs = this.#inputs;
-    this.#inputs = inputs.length > bounds.maxInputsPerTurn ? inputs.splice(bounds.maxInputsPerTurn) : [];
+    this.#inputs =
+      inputs.length > this.#context.tuning.maxInputsPerTurn ? inputs.splice(this.#context.tuning.maxInputsPerTurn) : [];
     for (const input of inputs) this.#node.step(input, nowMs);
-    const proposals = this.#handler.takeProposals(bounds.maxProposalsPerTurn);
+    const proposals = this.#handler.takeProposals(this.#context.tuning.maxProposalsPerTurn);
     if (proposals.length > 0) this.#node.step({ type: 'propose', proposals }, nowMs);
     if (this.#inputs.length > 0) this.wake();
   }

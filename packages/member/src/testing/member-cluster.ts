@@ -42,7 +42,7 @@ type Hooks = Partial<Pick<Environment, 'audit' | 'checkIssuer' | 'hash' | 'revie
 
 /** Settings of all members. */
 export interface MemberClusterOptions
-  extends Pick<MemberSettings, 'electionMs' | 'heartbeatMs' | 'keptLog' | 'access'>,
+  extends Pick<MemberSettings, 'electionMs' | 'heartbeatMs' | 'tuning' | 'access'>,
     Hooks {
   /** One client URL per member. */
   readonly urls: readonly string[];

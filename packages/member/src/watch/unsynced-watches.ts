@@ -142,7 +142,9 @@ export class UnsyncedWatches {
 
   /** Sends a page of history to `first`, and to all ready watches whose next revision is in that page. */
   #readHistory(first: Watch): void {
-    const page = this.#read(first, () => this.#machine.historyInSteps(first.next, bounds.historyPageBytes));
+    const page = this.#read(first, () =>
+      this.#machine.historyInSteps(first.next, this.#context.tuning.historyPageBytes),
+    );
     if (page === null) return;
     const { done, next, revisions } = page;
     if (revisions.length === 0 && !done) return this.#handOver(first.next, next);
@@ -159,7 +161,7 @@ export class UnsyncedWatches {
     let [bytes, workBytes, checks, resumeAt] = [0, 0, 0, next];
     const stalled = new Set<Watch>();
     for (const revision of revisions) {
-      if (checks >= bounds.maxWatchChecks || workBytes >= bounds.maxDeliveredBytes) {
+      if (checks >= this.#context.tuning.maxWatchChecks || workBytes >= bounds.maxDeliveredBytes) {
         resumeAt = revision.revision;
         break;
       }
@@ -227,7 +229,7 @@ export class UnsyncedWatches {
     if (snapshot === null || selector === undefined) return this.#endSnapshot(watch);
     const { after, revision } = snapshot;
     const from = after === null || selector.end === null ? selector.key : keyAfter(after);
-    const page = { revision, limit: bounds.snapshotPageEntries, keysOnly: watch.filter.keysOnly };
+    const page = { revision, limit: this.#context.tuning.snapshotPageEntries, keysOnly: watch.filter.keysOnly };
     const query = rangeQuery({ key: from, end: selector.end }, page);
     const result = this.#read(watch, () => this.#machine.queryInSteps(query));
     if (result === null) return;

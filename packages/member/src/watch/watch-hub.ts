@@ -138,7 +138,7 @@ export class WatchHub implements Component {
     const nowMs = this.#clock.nowMs();
     const isDeferred =
       this.#workBytes >= bounds.maxDeliveredBytes ||
-      (this.#checks >= bounds.maxWatchChecks && filters.size > bounds.maxUnthrottledFanOut);
+      (this.#checks >= this.#context.tuning.maxWatchChecks && filters.size > bounds.maxUnthrottledFanOut);
     this.#checks += filters.size;
     for (const filter of filters) {
       // Watches that exceed this turn's budget read the revision from history later.

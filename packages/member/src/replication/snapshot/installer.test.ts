@@ -9,7 +9,9 @@ import { until } from '../../../testing/until.ts';
 
 /** Starts three members that keep only five entries of their log. */
 async function startCluster(context: TestContext): Promise<MemberCluster> {
-  const cluster = await startMembers(3, undefined, { keptLog: { entries: 5, bytes: 1_000_000 } });
+  const cluster = await startMembers(3, undefined, {
+    tuning: { raft: { keptLogEntries: 5, keptLogBytes: 1_000_000 } },
+  });
   context.after(() => cluster.stop());
   await until(() => cluster.leader !== null);
   return cluster;

@@ -3,7 +3,6 @@ import type { SnapshotStaging } from '@conclave/storage';
 import { asError, type MemberContext } from '../../component.ts';
 import type { Packed } from '../../peers/messages.ts';
 import type { PeerMessenger } from '../../peers/messenger.ts';
-import { bounds } from '../../settings.ts';
 import type { RaftInbox } from '../raft-driver.ts';
 import { installingSnapshot } from './installer.ts';
 
@@ -50,7 +49,7 @@ export class SnapshotReceiver {
   }
 
   receive(from: MemberId, message: SenderMessage): void {
-    if (this.#isStopped || this.#waiting.length > 2 * bounds.snapshotWindowChunks) return;
+    if (this.#isStopped || this.#waiting.length > 2 * this.#context.tuning.snapshotWindowChunks) return;
     this.#waiting.push({ from, message });
     if (!this.#isProcessing) void this.#processQueue();
   }

@@ -6,6 +6,7 @@ import { stubContext, stubMessenger } from '../../../testing/stubs.ts';
 import type { Timers } from '../../environment.ts';
 import type { PeerMessage } from '../../peers/messages.ts';
 import { bounds } from '../../settings.ts';
+import { defaultTuning } from '../../tuning.ts';
 import { SnapshotSender } from './sender.ts';
 
 const member = 2 as MemberId;
@@ -112,9 +113,9 @@ test('chunks are sent one interval apart, and the window limits unacknowledged c
   await fixture.advance(bounds.snapshotChunkIntervalMs);
   assert.deepEqual(fixture.chunks, [0, 1]);
   await fixture.advance(10 * bounds.snapshotChunkIntervalMs);
-  assert.equal(fixture.chunks.length, bounds.snapshotWindowChunks);
+  assert.equal(fixture.chunks.length, defaultTuning.snapshotWindowChunks);
   await fixture.receiveProgress(1);
-  assert.equal(fixture.chunks.length, bounds.snapshotWindowChunks + 1);
+  assert.equal(fixture.chunks.length, defaultTuning.snapshotWindowChunks + 1);
 });
 
 test('after a loss, the stream resumes from the position of the receiver', async () => {

@@ -207,7 +207,7 @@ export class SnapshotSender {
   #advance(stream: Stream): void {
     const { acknowledged, allSent, chunks, isReading, next } = stream;
     if (chunks === null || acknowledged === null || isReading || allSent || stream.pacer !== null) return;
-    if (next - acknowledged >= bounds.snapshotWindowChunks) return;
+    if (next - acknowledged >= this.#context.tuning.snapshotWindowChunks) return;
     const waitMs = stream.nextChunkAtMs - this.#context.clock.nowMs();
     if (waitMs > 0) {
       stream.pacer = this.#context.timers.after(waitMs, () => {

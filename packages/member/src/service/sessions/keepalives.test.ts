@@ -7,7 +7,7 @@ import { bytes, RawClient } from '../../../testing/raw-client.ts';
 import { stubContext } from '../../../testing/stubs.ts';
 import type { TtlCallback } from '../../component.ts';
 import type { Timers } from '../../environment.ts';
-import { bounds } from '../../settings.ts';
+import { defaultTuning } from '../../tuning.ts';
 import { type KeepaliveResult, Keepalives } from './keepalives.ts';
 
 /** TTLs by session. */
@@ -89,7 +89,7 @@ test('the shortest TTL in a batch determines its delay', () => {
   assert.deepEqual(fixture.waits, [250, 15]);
   fixture.fireTimers();
   assert.equal(fixture.renewals.length, 3);
-  const many = Array.from({ length: bounds.fullKeepaliveBatch / 2 }, () => 300);
+  const many = Array.from({ length: defaultTuning.fullKeepaliveBatch / 2 }, () => 300);
   fixture.submit(many.slice(1));
   fixture.submit(many);
   assert.deepEqual(fixture.waits, [250, 15, 250]);

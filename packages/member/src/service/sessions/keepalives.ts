@@ -4,6 +4,7 @@ import type { MemberContext } from '../../component.ts';
 import type { Cancel, Clock, Timers } from '../../environment.ts';
 import type { ReadBarrier } from '../../replication/read-barrier.ts';
 import { bounds } from '../../settings.ts';
+import type { Tuning } from '../../tuning.ts';
 import type { Renewals } from './renewals.ts';
 
 export interface KeepaliveResult {
@@ -32,6 +33,7 @@ export class Keepalives {
   readonly #barrier: Pick<ReadBarrier, 'wait'>;
   readonly #clock: Clock;
   readonly #timers: Timers;
+  readonly #tuning: Tuning;
   #batch: KeepaliveRequest[] = [];
   /** Number of leases in the batch. */
   #leaseCount = 0;
@@ -40,7 +42,7 @@ export class Keepalives {
   #isStopped = false;
 
   constructor(
-    { clock, machine, timers }: MemberContext,
+    { clock, machine, timers, tuning }: MemberContext,
     renewals: Pick<Renewals, 'renew'>,
     barrier: Pick<ReadBarrier, 'wait'>,
   ) {
@@ -49,6 +51,7 @@ export class Keepalives {
     this.#barrier = barrier;
     this.#clock = clock;
     this.#timers = timers;
+    this.#tuning = tuning;
   }
 
   submit(request: KeepaliveRequest): void {
@@ -56,7 +59,7 @@ export class Keepalives {
     this.#batch.push(request);
     const nowMs = this.#clock.nowMs();
     this.#leaseCount += request.leases.length;
-    const waitMs = this.#leaseCount < bounds.fullKeepaliveBatch ? this.#maxDelayMs(request.leases) : 0;
+    const waitMs = this.#leaseCount < this.#tuning.fullKeepaliveBatch ? this.#maxDelayMs(request.leases) : 0;
     if (nowMs + waitMs >= this.#sendAtMs) return;
     this.#sendAtMs = nowMs + waitMs;
     this.#timer?.();
@@ -84,7 +87,7 @@ export class Keepalives {
     this.#timer = null;
     this.#leaseCount = 0;
     const batch = this.#batch.splice(0);
-    const round = new Round(this.#machine, this.#timers);
+    const round = new Round(this.#machine, this.#timers, this.#tuning.holdCheckTimeoutMs);
     for (const request of batch) {
       this.#renewals.renew(request.leases, (ttlsMs) => {
         if (ttlsMs === null) request.done(null);
@@ -101,21 +104,23 @@ export class Keepalives {
 class Round {
   readonly #machine: Pick<StateMachine, 'isHeld'>;
   readonly #timers: Timers;
+  readonly #timeoutMs: number;
   /** Keepalives that are renewed and wait for the barrier. */
   #waiting: { readonly request: KeepaliveRequest; readonly ttlsMs: KeepaliveResult['ttlsMs'] }[] = [];
   #state: 'pending' | 'confirmed' | 'unknown' = 'pending';
   #cancelTimeout: Cancel | null = null;
 
-  constructor(machine: Pick<StateMachine, 'isHeld'>, timers: Timers) {
+  constructor(machine: Pick<StateMachine, 'isHeld'>, timers: Timers, timeoutMs: number) {
     this.#machine = machine;
     this.#timers = timers;
+    this.#timeoutMs = timeoutMs;
   }
 
   renewed(request: KeepaliveRequest, ttlsMs: KeepaliveResult['ttlsMs']): void {
     if (this.#state !== 'pending') return this.#respond(request, ttlsMs);
     this.#waiting.push({ request, ttlsMs });
     // A lagging member must not delay the renewal. After the timeout, the client checks its holds separately.
-    this.#cancelTimeout ??= this.#timers.after(bounds.holdCheckTimeoutMs, () => this.barrierDone(false));
+    this.#cancelTimeout ??= this.#timers.after(this.#timeoutMs, () => this.barrierDone(false));
   }
 
   barrierDone(confirmed: boolean): void {

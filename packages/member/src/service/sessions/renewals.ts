@@ -4,7 +4,7 @@ import type { Leadership, LocalLeader, MemberContext, TtlCallback } from '../../
 import type { Cancel, Channel, Timers } from '../../environment.ts';
 import type { Packed, PeerRequestId } from '../../peers/messages.ts';
 import { channelOf, type PeerMessenger } from '../../peers/messenger.ts';
-import { bounds } from '../../settings.ts';
+import type { Tuning } from '../../tuning.ts';
 
 interface InFlight {
   readonly done: TtlCallback;
@@ -20,14 +20,16 @@ interface InFlight {
 export class Renewals {
   readonly #messenger: PeerMessenger;
   readonly #timers: Timers;
+  readonly #tuning: Tuning;
   readonly #inFlight = new IdMap<InFlight>();
   #leaderId: MemberId | null = null;
   #localLeader: LocalLeader | null = null;
   #isStopped = false;
 
-  constructor({ timers }: MemberContext, messenger: PeerMessenger) {
+  constructor({ timers, tuning }: MemberContext, messenger: PeerMessenger) {
     this.#messenger = messenger;
     this.#timers = timers;
+    this.#tuning = tuning;
     messenger.on('renew', (peer, message) => this.#handleRequest(peer, message));
     messenger.on('renewed', (_, { request, ttlsMs }) => this.#settle(request, ttlsMs));
   }
@@ -45,7 +47,7 @@ export class Renewals {
     if (this.#isStopped || this.#leaderId === null) return done(null);
     if (this.#localLeader !== null) return this.#callLessor(leases, isReadOnly, done);
     const request = this.#messenger.nextRequestId();
-    const cancelTimeout = this.#timers.after(bounds.renewalTimeoutMs, () => this.#settle(request, null));
+    const cancelTimeout = this.#timers.after(this.#tuning.renewalTimeoutMs, () => this.#settle(request, null));
     this.#inFlight.set(request, { done, cancelTimeout });
     this.#messenger.send(this.#leaderId, { type: 'renew', request, isReadOnly, leases });
   }

@@ -13,7 +13,6 @@ import { bookkeepingSteps, costMs } from '../../admission/cost.ts';
 import type { Leadership, MemberContext } from '../../component.ts';
 import type { PeerMessenger } from '../../peers/messenger.ts';
 import type { ReadBarrier } from '../../replication/read-barrier.ts';
-import { bounds } from '../../settings.ts';
 import type { Job } from '../job.ts';
 import type { Request } from '../request.ts';
 import type { MutationResult } from '../writes/mutation.ts';
@@ -78,7 +77,7 @@ export class SessionRequests {
       return { request, execute: () => request.complete({ type: 'sessionsResumed', id, sessions: [] }) };
     // Fail fast, so that the client can try another member before its sessions expire.
     if (!this.#hasLeader) throw unconfirmedError('sessions');
-    request.deadlineMs = request.startedMs + bounds.renewalTimeoutMs;
+    request.deadlineMs = request.startedMs + this.#context.tuning.renewalTimeoutMs;
     const { hash } = this.#context;
     const sessions = claims.map(({ epoch, secret, session }) => ({ session, secretHash: hash(secret), epoch }));
     // A claim is not idempotent, because each epoch can be used once. The client retries with a larger epoch.

@@ -3,12 +3,12 @@ import { test } from 'node:test';
 import type { Index } from '@conclave/core';
 import { stubContext } from '../../../testing/stubs.ts';
 import { virtualTime } from '../../../testing/virtual-time.ts';
-import { bounds } from '../../settings.ts';
 import { VirtualScheduler } from '../../testing/scheduler.ts';
+import { defaultTuning } from '../../tuning.ts';
 import { BatchPacer } from './batch-pacer.ts';
 
 const [first, second] = [1 as Index, 2 as Index];
-const { batchHold: hold, batchLinger: linger } = bounds;
+const { batchHold: hold, batchLinger: linger } = defaultTuning;
 const busy = 16;
 
 /** Returns a pacer that has a batch in flight, and the times at which it wakes the driver. */
@@ -79,10 +79,10 @@ for (const [writes, holdMs, lingerMs] of [
 
 test('a full batch never waits', () => {
   const { pacer } = proposing(busy);
-  assert.equal(pacer.isDue(1, bounds.fullBatchBytes), true);
+  assert.equal(pacer.isDue(1, defaultTuning.fullBatchBytes), true);
   pacer.proposed(second, busy);
   pacer.appliedUpTo(second, 0);
-  assert.equal(pacer.isDue(1, bounds.fullBatchBytes), true);
+  assert.equal(pacer.isDue(1, defaultTuning.fullBatchBytes), true);
 });
 
 test('a reset ends the wait and cancels its timer', () => {

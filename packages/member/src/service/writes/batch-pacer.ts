@@ -29,7 +29,7 @@ interface WaitTime {
  * neither does a sole client that awaits each write.
  */
 export class BatchPacer {
-  readonly #context: Pick<MemberContext, 'clock' | 'meters' | 'timers'>;
+  readonly #context: Pick<MemberContext, 'clock' | 'meters' | 'timers' | 'tuning'>;
   readonly #wake: () => void;
   /** The last entry of the batch in flight, or `null` if there is none. */
   #lastIndex: Index | null = null;
@@ -39,7 +39,7 @@ export class BatchPacer {
   #awaitedWrites = 0;
   #timer: Cancel | null = null;
 
-  constructor(context: Pick<MemberContext, 'clock' | 'meters' | 'timers'>, wake: () => void) {
+  constructor(context: Pick<MemberContext, 'clock' | 'meters' | 'timers' | 'tuning'>, wake: () => void) {
     this.#context = context;
     this.#wake = wake;
   }
@@ -47,7 +47,7 @@ export class BatchPacer {
   /** Returns whether to propose the queued writes now. If not, `wake` is called when the wait times out. */
   isDue(writes: number, bytes: number): boolean {
     const waitMs = this.#untilMs - this.#context.clock.nowMs();
-    if (waitMs <= 0 || writes >= this.#awaitedWrites || bytes >= bounds.fullBatchBytes) {
+    if (waitMs <= 0 || writes >= this.#awaitedWrites || bytes >= this.#context.tuning.fullBatchBytes) {
       this.reset();
       return true;
     }
@@ -63,14 +63,14 @@ export class BatchPacer {
   proposed(index: Index, writes: number): void {
     this.#lastIndex = index;
     this.#inFlightWrites += writes;
-    this.#wait(waitTimeMs(bounds.batchHold, this.#inFlightWrites), Number.POSITIVE_INFINITY);
+    this.#wait(waitTimeMs(this.#context.tuning.batchHold, this.#inFlightWrites), Number.POSITIVE_INFINITY);
   }
 
   /** Starts to linger if `index` completes the batch in flight. */
   appliedUpTo(index: Index, queuedWrites: number): void {
     if (this.#lastIndex === null || index < this.#lastIndex) return;
     const expected = this.#inFlightWrites + queuedWrites;
-    const lingerMs = waitTimeMs(bounds.batchLinger, this.#inFlightWrites);
+    const lingerMs = waitTimeMs(this.#context.tuning.batchLinger, this.#inFlightWrites);
     this.reset();
     if (expected >= bounds.minLingerWrites) this.#wait(lingerMs, awaitedShare * expected);
     if (queuedWrites > 0) this.#wake();

@@ -5,8 +5,8 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { get, put, RawClient } from '../../../testing/raw-client.ts';
 import { virtualTime } from '../../../testing/virtual-time.ts';
 import type { Member } from '../../member.ts';
-import { bounds } from '../../settings.ts';
 import { clientUrls, MemberCluster, Random, VirtualScheduler } from '../../testing/index.ts';
+import { defaultTuning } from '../../tuning.ts';
 
 const syncMs = 1;
 const roundingMs = 1e-6;
@@ -95,7 +95,7 @@ for (const oneWayMs of [1, 10, 50]) {
         await fixture.sleep(commitMs);
         for (let i = 0; i < 5; i++) await fixture.assertWithin(commitMs, write('k', valueBytes));
         // A put can also find the disk busy with the previous batch.
-        const maxMs = commitMs + bounds.batchHold.minMs + bounds.batchLinger.minMs + syncMs;
+        const maxMs = commitMs + defaultTuning.batchHold.minMs + defaultTuning.batchLinger.minMs + syncMs;
         await concurrently(24, async (i) => {
           await fixture.sleep((i * commitMs) / 12);
           await fixture.assertWithin(maxMs, write('k', valueBytes));
@@ -116,7 +116,7 @@ test('busy clients that start at different times end up in one batch', async () 
       await fixture.sleep((3 * i) / writers);
       for (let round = 0; round < rounds; round++) {
         await clients[i]!('k');
-        await fixture.sleep(bounds.batchLinger.minMs / (2 + (i % 2)));
+        await fixture.sleep(defaultTuning.batchLinger.minMs / (2 + (i % 2)));
       }
     });
     assert.ok(batches.count - before <= rounds + 3, `${batches.count - before} batches in ${rounds} rounds`);
@@ -149,7 +149,7 @@ test('an occasional write costs a sequential writer at most one linger', async (
       for (let round = 0; round < rounds; round++) await steady('k');
     };
     await Promise.all([
-      fixture.assertWithin(rounds * commitMs + bounds.batchLinger.minMs, writeAll()),
+      fixture.assertWithin(rounds * commitMs + defaultTuning.batchLinger.minMs, writeAll()),
       fixture.sleep(5).then(async () => occasional('other')),
     ]);
   });

@@ -11,6 +11,7 @@ import { decodePeerFrame } from '../../peers/codec.ts';
 import type { Packed } from '../../peers/messages.ts';
 import { PeerMessenger } from '../../peers/messenger.ts';
 import { bounds } from '../../settings.ts';
+import { defaultTuning } from '../../tuning.ts';
 import type { Request } from '../request.ts';
 import { Mutation, type MutationResult } from './mutation.ts';
 import { WritePipeline } from './write-pipeline.ts';
@@ -158,7 +159,7 @@ class World {
     this.#after(0, () => {
       this.#turnScheduled = false;
       this.#messenger.cork();
-      assert.deepEqual(this.writes.takeProposals(bounds.maxProposalsPerTurn), []);
+      assert.deepEqual(this.writes.takeProposals(defaultTuning.maxProposalsPerTurn), []);
       this.#messenger.uncork();
     });
   }
@@ -223,7 +224,7 @@ test('a backlog of 70 MB is forwarded once, in bounded frames, and a small write
   assert.equal(world.applied, 71);
   assert.ok(world.nowMs < 1_000, `70 MB at 125 MB/s took ${world.nowMs} ms`);
   assert.equal(world.duplicates, 0);
-  assert.ok(Math.max(...world.frameBytes) < bounds.peerFrameBytes + 2 * megabyte);
+  assert.ok(Math.max(...world.frameBytes) < defaultTuning.peerFrameBytes + 2 * megabyte);
   assert.ok(world.responses.findIndex(({ name }) => name === 'small') < 20);
 });
 
@@ -288,7 +289,7 @@ test('a write whose response is lost is retried, whether or not other responses 
     world.losesResponse = isLost;
     world.writes.leadershipChanged(leadership(leader));
     for (const [i, client] of clients(10).entries()) world.write(`${i}`, client, 100);
-    world.run(2 * bounds.forwardTimeoutMs, () => world.applied === 10);
+    world.run(2 * defaultTuning.forwardTimeoutMs, () => world.applied === 10);
     assert.equal(world.applied, 10);
     assert.equal(world.duplicates, isLost(1) ? 10 : 1);
   }
@@ -301,7 +302,7 @@ test('a write whose response is lost is retried, whether or not other responses 
     world.write(`${submitted++}`, client, megabyte, () => keepWriting(client));
   for (const client of clients(10)) keepWriting(client);
   world.run(8_000, () => world.responses.some(({ name }) => name === '2'));
-  assert.ok(world.nowMs < bounds.forwardTimeoutMs + 2_500, `${world.nowMs} ms`);
+  assert.ok(world.nowMs < defaultTuning.forwardTimeoutMs + 2_500, `${world.nowMs} ms`);
   assert.equal(world.duplicates, 1);
 });
 

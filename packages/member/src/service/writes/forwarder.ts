@@ -1,9 +1,11 @@
 import type { MemberId } from '@conclave/core';
 import { encodeCommand, IdMap, limits } from '@conclave/protocol';
+import type { MemberContext } from '../../component.ts';
 import type { Clock } from '../../environment.ts';
 import type { PeerRequestId } from '../../peers/messages.ts';
 import type { PeerMessenger } from '../../peers/messenger.ts';
 import { bounds } from '../../settings.ts';
+import type { Tuning } from '../../tuning.ts';
 import type { Mutation } from './mutation.ts';
 
 interface Forwarded {
@@ -12,9 +14,6 @@ interface Forwarded {
   /** When a sweep first noticed that the leader had acknowledged a later request. */
   overtakenMs: number | null;
 }
-
-/** The leader cannot respond before a whole frame has arrived, so the timeout allows for one frame of this size. */
-const largestFrameBytes = bounds.peerFrameBytes + limits.maxOperationBytes;
 
 /**
  * Sends writes to the leader, and tracks each until the leader reports its log index or declines it.
@@ -25,22 +24,25 @@ const largestFrameBytes = bounds.peerFrameBytes + limits.maxOperationBytes;
 export class Forwarder {
   readonly #messenger: PeerMessenger;
   readonly #clock: Clock;
+  readonly #tuning: Tuning;
   readonly #inFlight = new IdMap<Forwarded>();
   #bytes = 0;
   /** Time of the leader's last response, including responses to abandoned requests. */
   #lastResponseMs = Number.NEGATIVE_INFINITY;
   #newestAcknowledged: PeerRequestId = 0;
 
-  constructor(messenger: PeerMessenger, clock: Clock) {
+  constructor({ clock, tuning }: MemberContext, messenger: PeerMessenger) {
     this.#messenger = messenger;
     this.#clock = clock;
+    this.#tuning = tuning;
   }
 
   /** Returns the free space in the window. It can be negative, because the last write may exceed the window. */
   availableBytes(leader: MemberId): number {
+    const { forwardWindowBytes, forwardWindowRequests } = this.#tuning;
     // Abandoned requests may still fill the socket buffer, and the transport would drop new frames behind them.
-    if (this.#messenger.bulkBacklogBytes(leader) > bounds.forwardWindowBytes) return 0;
-    return this.#inFlight.size >= bounds.forwardWindowRequests ? 0 : bounds.forwardWindowBytes - this.#bytes;
+    if (this.#messenger.bulkBacklogBytes(leader) > forwardWindowBytes) return 0;
+    return this.#inFlight.size >= forwardWindowRequests ? 0 : forwardWindowBytes - this.#bytes;
   }
 
   /** Throws, without any effect, if the write cannot be encoded. */
@@ -78,14 +80,16 @@ export class Forwarder {
    * request for a long time, so the timeout restarts with each response, until a later request overtakes this one.
    */
   takeTimedOut(nowMs: number): Mutation[] {
-    const inFlightBytes = Math.min(this.#bytes, largestFrameBytes);
-    const silenceMs = bounds.forwardTimeoutMs + (inFlightBytes / bounds.minForwardBytesPerSecond) * 1_000;
+    const { forwardTimeoutMs, peerFrameBytes } = this.#tuning;
+    // The leader cannot respond before a whole frame has arrived, so the timeout allows for the largest one.
+    const inFlightBytes = Math.min(this.#bytes, peerFrameBytes + limits.maxOperationBytes);
+    const silenceMs = forwardTimeoutMs + (inFlightBytes / bounds.minForwardBytesPerSecond) * 1_000;
     return this.#removeWhere((forwarded, request) => {
       if (!forwarded.mutation.isRetryable) return false;
       if (request > this.#newestAcknowledged)
         return nowMs - Math.max(forwarded.sentAtMs, this.#lastResponseMs) >= silenceMs;
       forwarded.overtakenMs ??= nowMs;
-      return nowMs - forwarded.overtakenMs >= bounds.forwardTimeoutMs;
+      return nowMs - forwarded.overtakenMs >= forwardTimeoutMs;
     });
   }
 

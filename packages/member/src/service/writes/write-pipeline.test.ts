@@ -7,7 +7,7 @@ import type { Caller } from '../../access/caller.ts';
 import type { Admission } from '../../admission/admission.ts';
 import type { Clock } from '../../environment.ts';
 import type { PeerMessage } from '../../peers/messages.ts';
-import { bounds } from '../../settings.ts';
+import { defaultTuning } from '../../tuning.ts';
 import type { Request } from '../request.ts';
 import { Mutation, type MutationResult } from './mutation.ts';
 import { WritePipeline } from './write-pipeline.ts';
@@ -73,11 +73,11 @@ test('a leader limits the bytes that it proposes per turn, and schedules more tu
   const turns: number[] = [];
   for (let proposed = 0; proposed < count; ) {
     wakes = 0;
-    const taken = writes.takeProposals(bounds.maxProposalsPerTurn);
+    const taken = writes.takeProposals(defaultTuning.maxProposalsPerTurn);
     const bytes = taken.reduce((sum, { data }) => sum + data.length, 0);
     // An entry is a little larger than its operation.
     const overhead = taken.length * 100;
-    assert.ok(bytes <= bounds.maxProposedBytesPerTurn + bytesOfEach + overhead, `${bytes} bytes in one turn`);
+    assert.ok(bytes <= defaultTuning.maxProposedBytesPerTurn + bytesOfEach + overhead, `${bytes} bytes in one turn`);
     proposed += taken.length;
     turns.push(taken.length);
     assert.equal(wakes > 0, proposed < count, 'there is another turn as long as something waits');
@@ -91,7 +91,7 @@ test('an overdue write is not proposed, even before the sweep has run', () => {
   const responses: MutationResult[] = [];
   for (const deadlineMs of [1_000, 3_000]) submit(writes, 100, deadlineMs, (result) => responses.push(result));
   nowMs = 2_000;
-  assert.equal(writes.takeProposals(bounds.maxProposalsPerTurn).length, 1);
+  assert.equal(writes.takeProposals(defaultTuning.maxProposalsPerTurn).length, 1);
   assert.deepEqual(
     responses.map((result) => 'error' in result && [result.error.code, result.error.outcome]),
     [['DEADLINE_EXCEEDED', 'not-applied']],

@@ -94,7 +94,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
     this.#transfers = transfers;
     this.#messenger = messenger;
     this.#pacer = new BatchPacer(context, () => driver.wake());
-    this.#forwarder = new Forwarder(messenger, context.clock);
+    this.#forwarder = new Forwarder(context, messenger);
     this.#reviews = new Reviews(context, admission, (mutation, outcome) => this.#reviewed(mutation, outcome));
     this.#idempotencyDeadline = new IdempotencyDeadline(context.clock);
     messenger.on('forward', (peer, message) => this.handleForward(peer, message));
@@ -170,7 +170,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
 
   #propose(leader: LocalLeader, max: number): Proposal[] {
     if (this.#transfers.isInProgress || !this.#pacer.isDue(this.#queue.length, this.#queue.weight)) return [];
-    const batch = this.#dequeue(max, bounds.maxProposedBytesPerTurn).filter((mutation) => {
+    const batch = this.#dequeue(max, this.#context.tuning.maxProposedBytesPerTurn).filter((mutation) => {
       try {
         return this.#prepare(leader, mutation);
       } catch (error) {
