@@ -50,6 +50,10 @@ export class Pool {
     return this.#used;
   }
 
+  get hasWaiters(): boolean {
+    return this.#waiting.size > 0;
+  }
+
   /**
    * Opens an account for one connection. Pass `evict` if the account takes amounts that cannot wait for room. It is
    * called when the pool is overdrawn and this account is the largest of the client that holds the most.

@@ -18,6 +18,8 @@ export type Precondition =
   | 'disks that stall for good'
   /** Whole members only: clients also use the HTTP and etcd APIs. */
   | 'adapters'
+  | 'writes that race with expiries'
+  | 'lost revocations'
   /** Whole members only: a leader loses its peer links but keeps serving clients for a long election timeout. */
   | 'severed leaders';
 

@@ -32,6 +32,10 @@ const preconditions: Readonly<Record<Precondition, (seed: number, faultPhaseMs: 
     ({ lasting, members }) => members >= 3 && lasting?.faults.every((fault) => fault === 'stalledDisk') === true,
   ),
   adapters: memberPrecondition(({ clients }) => clients.adapterShare > 0),
+  'writes that race with expiries': memberPrecondition(
+    ({ rogues }) => rogues.count > 0 && rogues.awakeMs < Number.POSITIVE_INFINITY,
+  ),
+  'lost revocations': memberPrecondition(({ clients }) => clients.adminShare * clients.lostRevocationShare > 0),
   'severed leaders': memberPrecondition(
     ({ electionMs, members, operator, staleLeaderEveryMs }) =>
       members >= 3 && !operator.leaseReads && electionMs >= 400 && staleLeaderEveryMs < Number.POSITIVE_INFINITY,

@@ -10,9 +10,10 @@ import { type Random, VirtualProcess, type VirtualScheduler } from '@conclave/me
 import type { Clock } from '../clock.ts';
 import { Violation } from '../violation.ts';
 import { type Accept, SimulatedSocket, type SocketWorld } from './client-socket.ts';
+import type { Delays } from './delays.ts';
 import type { MemberHost } from './host.ts';
 import type { Microtasks } from './microtasks.ts';
-import type { Claim } from './observer.ts';
+import type { Claim, MemberObserver } from './observer.ts';
 import type { TargetedPauses } from './settings.ts';
 
 export interface ClientAccess {
@@ -32,6 +33,8 @@ export interface ClientWorld {
   /** Mean time between faults on the client's connection. */
   readonly breakEveryMs: number;
   readonly targetedPauses: TargetedPauses;
+  readonly delays: Delays;
+  readonly observers: readonly MemberObserver[];
   readonly fail: (error: unknown) => void;
 }
 
@@ -39,6 +42,8 @@ export interface ClientWorld {
 export class ApplicationError extends Error {}
 
 const wallBaseMs = 1_700_000_000_000;
+/** Ignores the rounding errors of clocks. */
+const toleranceMs = 0.001;
 const maxStallMs = 4_000;
 /** Mean delay between a trigger and its pause. */
 const meanPauseDelayMs = 2;
@@ -59,7 +64,9 @@ export class ClientProcess {
   readonly #connected: Promise<Client>;
   #session: Promise<Session> | null = null;
   #isReliable = false;
-  /** The sessions and holds this client believes it has. During a pause, each maps to its local expiry time. */
+  /** Local time until which a timer of the SDK is late. */
+  #lateUntilMs = 0;
+  /** The sessions and holds this client believes it has, with their local expiry times. */
   readonly #claims = new Map<Claim, number>();
   /** The highest revision this client has seen. */
   seenRevision = 0;
@@ -126,12 +133,12 @@ export class ClientProcess {
 
   #environment(): Environment {
     const { clock } = this.process;
+    const timers = { after: this.process.after.bind(this.process), soon: this.process.soon.bind(this.process) };
     return {
       clock: { nowMs: () => clock.now(), wallMs: () => wallBaseMs + clock.now() },
-      timers: {
-        after: (delayMs, run) => this.process.after(delayMs, run),
-        soon: (run) => this.process.soon(run),
-      },
+      timers: this.#world.delays.wrap('client', timers, (delayMs) => {
+        this.#lateUntilMs = Math.max(this.#lateUntilMs, clock.now() + delayMs + 1);
+      }),
       random: this.#random.source(),
       openSocket: (url, events) => this.openSocket(url, events),
       report: (error, where) => {
@@ -153,6 +160,9 @@ export class ClientProcess {
     let isWelcome = accept === undefined;
     const received = (frame: Uint8Array): void => {
       events.received(frame);
+      // Only a response can extend a claim.
+      this.#world.microtasks.settle();
+      for (const claim of this.#claims.keys()) this.#review(claim);
       if (isWelcome) this.#maybePauseAfterWelcome();
       isWelcome = false;
     };
@@ -224,17 +234,28 @@ export class ClientProcess {
     if (claim.signal.aborted) return;
     this.#claims.set(claim, 0);
     claim.signal.addEventListener('abort', () => this.#claims.delete(claim));
+    this.#review(claim);
+  }
+
+  #review(claim: Claim): void {
+    // `remainingMs` can itself abort an expired claim.
+    const forMs = claim.remainingMs();
+    const untilMs = this.process.clock.now() + forMs;
+    if (forMs <= 0 || untilMs < this.#claims.get(claim)! + toleranceMs) return;
+    this.#claims.set(claim, untilMs);
+    for (const observer of this.#world.observers) observer.onTrust?.(claim, forMs);
   }
 
   /**
    * Yields the claims that the application would act on now. A running client trusts a claim until its signal aborts.
-   * Signals cannot abort during a pause, so a paused client trusts a claim until its local expiry time.
+   * That cannot happen while the client is paused or a timer is late, so it then trusts the local expiry time.
    */
   *claims(): Iterable<Claim> {
     if (!this.process.isAlive) return;
     const nowMs = this.process.clock.now();
+    const isOnTime = !this.process.isPaused && nowMs > this.#lateUntilMs;
     for (const [claim, untilMs] of this.#claims) {
-      if (claim.checksClock === true ? claim.remainingMs() > 0 : !this.process.isPaused || nowMs < untilMs) yield claim;
+      if (claim.checksClock === true ? claim.remainingMs() > 0 : isOnTime || nowMs < untilMs) yield claim;
     }
   }
 
@@ -248,14 +269,7 @@ export class ClientProcess {
   }
 
   pause(durationMs: number): void {
-    if (!this.isReady) return;
-    const nowMs = this.process.clock.now();
-    // `remainingMs` can itself abort an expired claim.
-    for (const claim of this.#claims.keys()) {
-      const untilMs = nowMs + claim.remainingMs();
-      if (this.#claims.has(claim)) this.#claims.set(claim, untilMs);
-    }
-    this.process.pause(durationMs);
+    if (this.isReady) this.process.pause(durationMs);
   }
 
   get hasConnection(): boolean {

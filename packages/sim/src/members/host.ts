@@ -15,6 +15,7 @@ import type { Clock } from '../clock.ts';
 import type { Trace } from '../trace.ts';
 import { Violation } from '../violation.ts';
 import { configHooks } from './config/member-hooks.ts';
+import type { Delays } from './delays.ts';
 import type { Microtasks } from './microtasks.ts';
 import type { Oracle } from './oracle.ts';
 import type { MemberRunSettings } from './settings.ts';
@@ -32,6 +33,7 @@ export interface HostWorld {
   readonly trace: Trace;
   readonly settings: MemberRunSettings;
   readonly oracle: Oracle;
+  readonly delays: Delays;
   readonly transport: (from: MemberId) => PeerTransport;
   /** Called after a host starts or crashes. */
   readonly onStartOrCrash: (host: MemberHost) => void;
@@ -148,6 +150,12 @@ export class MemberHost {
   /** True for a founder whose own enrollment is not on its disk yet. */
   get isFounding(): boolean {
     return this.isFounder && (this.#unenrolled?.includes(this.id) ?? true);
+  }
+
+  /** Returns the time until this member expires the lease, or `undefined` if it does not lead or know the lease. */
+  leaseLeftMs(lease: number): number | undefined {
+    const deadlineMs = this.#member?.leaseTime(lease)?.deadlineMs;
+    return deadlineMs === undefined ? undefined : Math.max(0, (deadlineMs ?? 0) - this.clock.now());
   }
 
   /** Takes effect at the next start. */
@@ -307,12 +315,12 @@ export class MemberHost {
     return {
       clock: { nowMs: () => this.clock.now(), wallMs: () => wallBaseMs + this.clock.now() },
       // Promises from before a crash keep running, so ignore the timers they set.
-      timers: {
+      timers: this.#world.delays.wrap('member', {
         after: (delayMs, run) => (incarnation === this.#incarnation ? this.#after(delayMs, run) : () => {}),
         soon: (run) => {
           if (incarnation === this.#incarnation) this.#runSoon(run);
         },
-      },
+      }),
       prng: this.#random.fork('member'),
       log: { info: logAt('info'), warn: logAt('warn'), error: logAt('error') },
       transport: transport(this.id),
@@ -339,21 +347,26 @@ export class MemberHost {
     const wrapState = (state: StateStore): StateStore => this.#wrapState(state);
     return {
       log: this.#wrapLog(storage.log),
-      snapshots: trackSnapshots(storage.snapshots, this.#world.microtasks, () => this.counts.exports++),
-      space: async () => {
-        this.#world.microtasks.touch();
-        return storage.space();
-      },
-      restoreReserve: async () => {
-        this.#world.microtasks.touch();
-        return storage.restoreReserve();
-      },
+      snapshots: trackSnapshots(storage.snapshots, this.#read, () => this.counts.exports++),
+      space: async () => this.#read(async () => storage.space()),
+      restoreReserve: async () => this.#read(async () => storage.restoreReserve()),
       get state() {
         if (cached.of !== storage.state) cached = { of: storage.state, state: wrapState(storage.state) };
         return cached.state;
       },
     };
   }
+
+  /** Runs a storage operation whose result can arrive late. Its promise settles before the next simulated event. */
+  readonly #read = async <T>(operation: () => Promise<T>): Promise<T> => {
+    const { delays, microtasks } = this.#world;
+    const incarnation = this.#incarnation;
+    microtasks.touch();
+    const result = await operation();
+    const delayMs = incarnation === this.#incarnation ? delays.drawMs('diskReads') : 0;
+    if (delayMs > 0) await new Promise((resolve) => void this.#after(delayMs, () => resolve(microtasks.touch())));
+    return result;
+  };
 
   #wrapLog(log: LogStore): LogStore {
     const { microtasks } = this.#world;
@@ -379,10 +392,7 @@ export class MemberHost {
         }
         return log.persist(jobs);
       },
-      read: async (from, to, maxBytes) => {
-        microtasks.touch();
-        return log.read(from, to, maxBytes);
-      },
+      read: async (from, to, maxBytes) => this.#read(async () => log.read(from, to, maxBytes)),
       notePeerStore: async (memberId, storeUuid, gone) => {
         microtasks.touch();
         return log.notePeerStore(memberId, storeUuid, gone);
@@ -425,7 +435,8 @@ export class MemberHost {
     const { microtasks, scheduler, trace } = this.#world;
     this.counts.writes++;
     const willFail = !this.#isReliable && scheduler.now >= this.#nextWriteError;
-    const completionMs = this.#completionTime();
+    const completionMs =
+      this.#completionTime() + this.#world.delays.drawMs(write.store === 'log' ? 'logWrites' : 'stateWrites');
     this.#schedule(completionMs, () =>
       this.enter('arrivals', () => {
         microtasks.touch();

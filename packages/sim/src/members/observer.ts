@@ -64,6 +64,8 @@ export interface MemberObserver {
   onRejected?(call: Call): void;
   /** The SDK returned a hold to the application. */
   onHold?(claim: Claim): void;
+  /** A client has made or extended a claim, and would now act on it for `forMs`. */
+  onTrust?(claim: Claim, forMs: number): void;
   onEtcdHold?(lock: string, hold: EtcdHold): void;
   /** The etcd API reports no `author`. */
   onWatchEvents?(watch: WatchRecord, revision: number, changes: readonly Change[], author?: string | null): void;

@@ -25,6 +25,8 @@ export interface AppliedCommand {
   readonly changes: readonly Change[];
   readonly applied: Applied;
   readonly atMs: number;
+  /** When the leader proposed the command, on the clock that leaders pass on through the log. */
+  readonly clusterTimeMs: number;
 }
 
 /** The oracle checkpoints regularly to bound its state machine's pending changes. */
@@ -118,7 +120,8 @@ export class Oracle {
     if (commands.length > 1) this.sharedEntries++;
     this.#machine.apply(entry.index, entry.term, data, (applied, position) => {
       const changes = applied.events?.events.map(changeOf) ?? [];
-      this.#listener({ entry, command: commands[position] ?? null, changes, applied, atMs });
+      const { clusterTimeMs } = this.#machine;
+      this.#listener({ entry, command: commands[position] ?? null, changes, applied, atMs, clusterTimeMs });
     });
     if (this.index % entriesPerCheckpoint === 0) this.#checkpoint();
   }

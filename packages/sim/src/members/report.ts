@@ -22,6 +22,8 @@ export interface MemberRunReport {
   readonly network: PeerNetwork['counts'];
   readonly operator: MemberOperator['counts'];
   readonly disk: MemberHost['counts'];
+  readonly delays: Readonly<Record<string, number>>;
+  readonly rare: Readonly<Record<string, number>>;
   readonly rogues: RogueCounts;
   readonly adapters: Readonly<Record<string, number>>;
   readonly access: Readonly<Record<string, number>>;

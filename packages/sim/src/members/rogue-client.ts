@@ -64,6 +64,9 @@ const maxConnections = 4;
 /** Maximum number of mutations retained for resending. */
 const maxRetained = 24;
 const keys = 3;
+/** Time for the requests before a nap to renew the session. */
+const napSettleMs = 300;
+const napJitterMs = 10;
 /** Fraction of connections that use the session without presenting its secret. */
 const unauthenticatedShare = 0.1;
 
@@ -98,6 +101,7 @@ export class RogueClient {
     const { moveEveryMs, sendEveryMs, ttlMs } = world.settings;
     this.#every(moveEveryMs, () => this.#move());
     this.#every(sendEveryMs, () => this.#sendRandomRequest());
+    if (world.settings.awakeMs < Number.POSITIVE_INFINITY) process.spawn(async () => this.#takeNaps());
     this.#every(ttlMs / 4, () => this.#keepAlive(world.settings.oldShare));
   }
 
@@ -109,6 +113,21 @@ export class RogueClient {
     for (const connection of this.#connections) if (!isSuperseded(connection)) connection.socket.close();
     this.#connections = this.#connections.filter(isSuperseded);
     this.#sendStaleKeepalives();
+  }
+
+  /** Falls silent until about the leader's deadline, so that the next requests race with the expiry of the session. */
+  async #takeNaps(): Promise<void> {
+    const { hosts, random, settings, sockets } = this.#world;
+    for (;;) {
+      await this.#process.sleep(settings.awakeMs);
+      if (this.#isStopped) return;
+      this.#process.pause(napSettleMs);
+      sockets.scheduler.after(napSettleMs - 1, () => {
+        const leftMs = hosts.find(({ isLeader }) => isLeader)?.leaseLeftMs(this.#session ?? 0) ?? 0;
+        this.#process.pause(leftMs + random.between(-napJitterMs, 2 * napJitterMs));
+      });
+      await this.#process.sleep(0);
+    }
   }
 
   #sendStaleKeepalives(): void {

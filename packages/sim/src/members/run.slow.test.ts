@@ -26,15 +26,15 @@ async function run(seed: number, mode: MemberMode = 'whole'): Promise<MemberRunR
   }
 }
 
-test('fixed seeds: every invariant holds, the cluster heals, and every kind of fault occurs', async () => {
+test('fixed seeds: every invariant holds, the cluster heals, and every fault and rare state occurs', async () => {
   const totals = new Map<string, number>();
   const never = (): string[] => [...totals].filter(([, count]) => count === 0).map(([what]) => what);
   // Only the core simulator crashes after a send. Compaction rarely overtakes a watcher here, but SDK tests cover it.
   const isMissing = (): boolean => never().some((what) => !['crashAfterSend', 'compacted', 'resynced'].includes(what));
   // A source change alters what each seed does, so run extra seeds until every fault has occurred.
   for (let seed = 1; seed <= fewSeeds || (isMissing() && seed <= manySeeds); seed++) {
-    const { adapters, disk, faults, load, network, operator, rogues, seen } = await run(seed);
-    for (const part of [adapters, disk, faults, load, network, operator, rogues, seen]) {
+    const { adapters, delays, disk, faults, load, network, operator, rare, rogues, seen } = await run(seed);
+    for (const part of [adapters, delays, disk, faults, load, network, operator, rare, rogues, seen]) {
       for (const [what, count] of Object.entries(part)) totals.set(what, (totals.get(what) ?? 0) + count);
     }
   }

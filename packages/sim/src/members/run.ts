@@ -13,8 +13,10 @@ import { Checkers } from './checkers.ts';
 import { type ClientAccess, ClientProcess } from './client-process.ts';
 import type { SocketWorld } from './client-socket.ts';
 import { ConfigSimulation } from './config/simulation.ts';
+import { Delays } from './delays.ts';
 import { Holders } from './holders.ts';
 import { MemberHost } from './host.ts';
+import { CoveredClaims } from './invariants/covered-claims.ts';
 import { surviveLastingFaults } from './lasting/phase.ts';
 import { LockAdmin } from './lock-admin.ts';
 import { Microtasks } from './microtasks.ts';
@@ -22,10 +24,11 @@ import type { MemberObserver } from './observer.ts';
 import { type Joiner, MemberOperator } from './operator.ts';
 import { Oracle } from './oracle.ts';
 import { PeerNetwork } from './peer-network.ts';
+import { RareStates } from './rare-states.ts';
 import { countReaders, type Reader, startReaders } from './readers.ts';
 import { countDisks, type MemberRunReport } from './report.ts';
 import { RogueClient, type RogueCounts } from './rogue-client.ts';
-import type { MemberRunSettings } from './settings.ts';
+import { type MemberRunSettings, settingsOfEachMember } from './settings.ts';
 import { runUntilSettled } from './settling.ts';
 import { StaleLeader } from './stale-leader.ts';
 import { Workload } from './workload.ts';
@@ -71,6 +74,8 @@ class MemberRun {
   readonly #trace: Trace;
   readonly #oracle: Oracle;
   readonly #network: PeerNetwork;
+  readonly #delays: Delays;
+  readonly #rareStates: RareStates;
   readonly #hosts: MemberHost[] = [];
   readonly #hostRandom: Random;
   readonly #print: ((line: string) => void) | null;
@@ -113,6 +118,7 @@ class MemberRun {
     const fail = (error: unknown): void => this.fail(error);
     this.#print = print;
     this.#network = new PeerNetwork({ scheduler, microtasks, random: random.fork('network'), trace, settings, fail });
+    this.#delays = new Delays(settings.delays, scheduler, random.fork('delays'));
     this.#hostRandom = random.fork('hosts');
     this.#createInitialMembers();
     this.#network.connect(this.#hosts);
@@ -121,6 +127,8 @@ class MemberRun {
     this.#clientRandom = random.fork('clients');
     this.#checkers = new Checkers(this.#observers, clients, this.#oracle, electionNames(settings.clients.locks));
     const { history, keys, watches } = this.#checkers;
+    this.#rareStates = new RareStates(this.#hosts, settings.tuning.maxProposalsPerTurn);
+    this.#observers.push(new CoveredClaims(scheduler, this.#hosts, history), this.#rareStates);
     this.#calls = new Calls(this.#observers, random.fork('calls'), () => this.#oracle.index);
     this.#holders = new Holders({
       settings: settings.clients,
@@ -163,7 +171,13 @@ class MemberRun {
       start: (joiner) => this.#join(joiner),
     });
     this.#observers.push(this.#operator);
-    const cluster = { hosts: this.#hosts, network: this.#network, clients };
+    const cluster = {
+      hosts: this.#hosts,
+      network: this.#network,
+      delays: this.#delays,
+      sessions: history.sessions,
+      clients,
+    };
     if (settings.access !== undefined) {
       const access = random.fork('access');
       const io = { scheduler, process: this.#createProcess(access), sockets: this.#socketWorld(access) };
@@ -221,25 +235,16 @@ class MemberRun {
     configuration: Configuration,
     enrollment: EnrollmentMethod,
   ): MemberHost {
-    const { electionMs, faults, heartbeatMs, keptLog, leaseCheckpoints } = this.#settings;
+    const { faults } = this.#settings;
     const random = this.#hostRandom.fork(`host ${id}`);
-    const limits = { electionMs, heartbeatMs, keptLog, leaseCheckpoints };
-    const settings = {
-      id,
-      clusterId,
-      members,
-      key: `key-${id}`,
-      enrollment,
-      ...limits,
-      pid: null,
-      access: this.#settings.access?.exposure ?? 'open',
-    };
+    const settings = { ...settingsOfEachMember(this.#settings), id, clusterId, members, key: `key-${id}`, enrollment };
     return new MemberHost(settings, configuration, this.#createClock(random, faults.clockDrift), random, {
       scheduler: this.#scheduler,
       microtasks: this.#microtasks,
       trace: this.#trace,
       settings: this.#settings,
       oracle: this.#oracle,
+      delays: this.#delays,
       transport: (from) => this.#network.transport(from),
       onStartOrCrash: (host) => this.#onStartOrCrash(host),
       fail: (error) => this.fail(error),
@@ -279,6 +284,8 @@ class MemberRun {
       hosts: this.#hosts,
       access,
       breakEveryMs: clientBreakEveryMs,
+      delays: this.#delays,
+      observers: this.#observers,
       targetedPauses: clients.targetedPauses,
       fail: (error) => this.fail(error),
     });
@@ -354,6 +361,7 @@ class MemberRun {
     this.#workload.stop();
     this.#operator.stop();
     this.#nemesis.stop();
+    this.#delays.stop();
     this.#staleLeader.stop();
     this.#access?.stopFaults();
     this.#config?.stopFaults();
@@ -463,6 +471,8 @@ class MemberRun {
       network: this.#network.counts,
       operator: this.#operator.counts,
       disk: countDisks(this.#hosts),
+      delays: this.#delays.counts,
+      rare: this.#rareStates.counts,
       rogues: this.#rogueCounts,
       adapters: this.#adapters.counts,
       access: this.#access?.counts ?? {},

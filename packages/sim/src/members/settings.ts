@@ -1,8 +1,16 @@
-import { defaultLeaseCheckpointSchedule, type LeaseCheckpointSchedule } from '@conclave/member';
+import {
+  defaultTuning,
+  type LeaseCheckpointSchedule,
+  type MemberSettings,
+  memoryBudgets,
+  type Tuning,
+} from '@conclave/member';
 import { Random } from '@conclave/member/testing';
 import type { AccessMode } from '@conclave/protocol';
 import { type DiskSettings, type FaultSettings, leaderFaults } from '../swarm.ts';
+import type { DelaySettings } from './delays.ts';
 import { type LastingSettings, lastingSettings } from './lasting/settings.ts';
+import { randomTuning } from './tuning.ts';
 
 /**
  * The parameters of a whole-member run, derived from its seed as in swarm.ts. Each `…EveryMs` field is a mean interval,
@@ -16,6 +24,10 @@ export interface MemberRunSettings {
   readonly keptLog: { readonly entries: number; readonly bytes: number };
   /** Much faster than in production, because simulated sessions and terms are short. */
   readonly leaseCheckpoints: LeaseCheckpointSchedule;
+  /** The other limits of all members. */
+  readonly tuning: Tuning;
+  readonly memoryBudgetBytes: number;
+  readonly delays: DelaySettings;
   /** Maximum delay before a member's next event loop turn. */
   readonly maxTurnMs: number;
   readonly minDelayMs: number;
@@ -87,6 +99,8 @@ export interface ClientSettings {
   /** Fraction of clients that pause after an election, and so keep relying on the old leader's renewals. */
   readonly pauseAfterElectionShare: number;
   readonly targetedPauses: TargetedPauses;
+  /** Fraction of revocations whose notification is lost together with the holder's connection. */
+  readonly lostRevocationShare: number;
   readonly maxValueBytes: number;
   /** Fraction of operations that start many concurrent puts, which the leader batches. */
   readonly burstShare: number;
@@ -111,6 +125,8 @@ export interface RogueSettings {
   readonly ttlMs: number;
   readonly moveEveryMs: number;
   readonly sendEveryMs: number;
+  /** Time between two naps, each of which lasts until the session is about to expire. */
+  readonly awakeMs: number;
   /** Fraction of requests sent on a superseded connection. */
   readonly oldShare: number;
   readonly locks: number;
@@ -160,6 +176,9 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
   const operator = random.fork('operator');
   const founders = members ?? random.pick([1, 2, 3, 3, 3, 3, 3, 5, 5, 7]);
   const electionMs = heartbeatMs * random.pick([4, 8, 10]);
+  const lasting = lastingSettings(random.fork('lasting'));
+  const rare = new Random(seed).fork('rare');
+  const maxValueBytes = random.pick([24, 24, 300, 300, 3_000, 3_000, 3_000, 65_536]);
   return {
     members: founders,
     operator: {
@@ -173,6 +192,15 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
     distanceMs: random.fork('distance').pick([0, 0, 0, 0, 0, 1, 10, electionMs >= 400 ? 50 : 0]),
     keptLog: { entries: random.fork('log').pick([1, 20, 200, 65_536]), bytes: 67_108_864 },
     leaseCheckpoints: checkpointSchedule(random.fork('checkpoints')),
+    // The promises about lasting faults assume the limits of production.
+    tuning: lasting === null ? randomTuning(rare) : defaultTuning,
+    // The pools must still hold a list of all keys.
+    memoryBudgetBytes: lasting === null && rare.chance(0.3) ? 524_288 + 256 * maxValueBytes : memoryBudgets.default,
+    delays: {
+      siteShare: isFaultFree ? 0 : rare.pick([0, 0.25, 0.25, 1]),
+      everyMs: rare.pick([300, 3_000]),
+      maxMs: rare.pick([50, 400, 2_000]),
+    },
     maxTurnMs: random.fork('turns').pick([0.2, 1, 3]),
     minDelayMs: random.between(0.05, 1),
     meanDelayMs: random.pick([0.2, 1, 4]),
@@ -217,7 +245,8 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
       maxPauseMs: random.pick([500, 4_000]),
       pauseAfterElectionShare: isFaultFree ? 0 : random.pick([0, 0.5]),
       targetedPauses: targetedPauseSettings(random.fork('pauses'), isFaultFree),
-      maxValueBytes: random.pick([24, 24, 300, 300, 3_000, 3_000, 3_000, 65_536]),
+      lostRevocationShare: isFaultFree ? 0 : rare.pick([0, 0.8]),
+      maxValueBytes,
       burstShare: random.fork('bursts').pick([0, 0.005, 0.02]),
       compactShare: random.pick([0, 0, 0.01, 0.05]),
       adminShare: random.fork('breaks').pick([0, 0.02, 0.08]),
@@ -226,9 +255,18 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
       adapterShare: new Random(seed).fork('adapters').pick([0, 0, 0, 0.2, 0.7]),
     },
     rogues: rogueSettings(random.fork('rogues')),
-    lasting: lastingSettings(random.fork('lasting')),
+    lasting,
     faultPhaseMs,
   };
+}
+
+export function settingsOfEachMember(
+  settings: MemberRunSettings,
+): Omit<MemberSettings, 'id' | 'clusterId' | 'members' | 'key' | 'enrollment'> {
+  const { access, electionMs, heartbeatMs, keptLog, leaseCheckpoints, memoryBudgetBytes } = settings;
+  const raft = { ...settings.tuning.raft, keptLogEntries: keptLog.entries, keptLogBytes: keptLog.bytes };
+  const tuning = { ...settings.tuning, raft, leaseCheckpoints };
+  return { electionMs, heartbeatMs, memoryBudgetBytes, tuning, pid: null, access: access?.exposure ?? 'open' };
 }
 
 function targetedPauseSettings(random: Random, isFaultFree: boolean): TargetedPauses {
@@ -244,6 +282,7 @@ function rogueSettings(random: Random): RogueSettings {
     sendEveryMs: random.pick([20, 100]),
     oldShare: random.pick([0.1, 0.5]),
     locks: random.pick([1, 2]),
+    awakeMs: random.pick([150, 400, Number.POSITIVE_INFINITY]),
   };
 }
 
@@ -269,7 +308,10 @@ export function steadySettings(faultPhaseMs: number): MemberRunSettings {
     heartbeatMs: 100,
     electionMs: 1_000,
     keptLog: { entries: 65_536, bytes: 67_108_864 },
-    leaseCheckpoints: defaultLeaseCheckpointSchedule,
+    leaseCheckpoints: defaultTuning.leaseCheckpoints,
+    tuning: defaultTuning,
+    memoryBudgetBytes: memoryBudgets.default,
+    delays: { siteShare: 0, everyMs: never, maxMs: 0 },
     maxTurnMs: 1,
     minDelayMs: 0.1,
     meanDelayMs: 0.5,
@@ -320,6 +362,7 @@ export function steadySettings(faultPhaseMs: number): MemberRunSettings {
       killEveryMs: never,
       pauseAfterElectionShare: 0,
       targetedPauses: { afterSendShare: 0, afterWelcomeShare: 0 },
+      lostRevocationShare: 0,
       maxValueBytes: 300,
       burstShare: 0,
       compactShare: 0,
@@ -327,7 +370,15 @@ export function steadySettings(faultPhaseMs: number): MemberRunSettings {
       watchBufferBytes: 1_048_576,
       adapterShare: 0,
     },
-    rogues: { count: 0, ttlMs: 1_000, moveEveryMs: never, sendEveryMs: never, oldShare: 0, locks: 1 },
+    rogues: {
+      count: 0,
+      ttlMs: 1_000,
+      moveEveryMs: never,
+      sendEveryMs: never,
+      awakeMs: never,
+      oldShare: 0,
+      locks: 1,
+    },
     lasting: null,
     faultPhaseMs,
   };

@@ -7,6 +7,7 @@ interface Cluster {
   readonly hosts: readonly MemberHost[];
   readonly network: PeerNetwork;
   readonly clients: readonly ClientProcess[];
+  readonly sessions: ReadonlyMap<number, unknown>;
 }
 
 interface Timing {
@@ -17,6 +18,9 @@ interface Timing {
 /** Maximum time that the leader stays partitioned after its pause. */
 const maxExtraPartitionMs = 300;
 const meanClientDelayMs = 30;
+/** A session with less time left has missed a keepalive. */
+const maxExpiryWaitMs = 600;
+const meanExpiryMs = 8;
 
 /**
  * Injects faults that leave a deposed leader serving clients. Most clients then pause for about one TTL, so that they
@@ -46,10 +50,25 @@ export class StaleLeader {
     this.#scheduler.after(this.#random.exponential(this.#timing.everyMs), () => {
       if (this.#isStopped) return;
       const leader = this.#cluster.hosts.find((host) => host.isLeader && !host.isPaused);
-      if (leader !== undefined && this.#random.chance(0.5)) this.#freeze(leader);
-      else if (leader !== undefined) this.#sever(leader);
+      if (leader !== undefined) this.#scheduler.after(this.#untilExpiryMs(leader), () => this.#depose(leader));
       this.#scheduleFault();
     });
+  }
+
+  /** Returns the time until the leader has an expiry in flight, or 0 if none is due soon. */
+  #untilExpiryMs(leader: MemberHost): number {
+    const leftMs = Array.from(
+      this.#cluster.sessions.keys(),
+      (id) => leader.leaseLeftMs(id) ?? Number.POSITIVE_INFINITY,
+    );
+    const dueMs = Math.min(...leftMs);
+    return dueMs > maxExpiryWaitMs ? 0 : dueMs + this.#random.exponential(meanExpiryMs);
+  }
+
+  #depose(leader: MemberHost): void {
+    if (this.#isStopped || !leader.isLeader) return;
+    if (this.#random.chance(0.5)) this.#freeze(leader);
+    else this.#sever(leader);
   }
 
   /** Pauses the leader until it is replaced, then restores its links slightly later, as in a VM migration. */

@@ -1,14 +1,9 @@
 import type { SnapshotStore } from '@conclave/storage';
-import type { Microtasks } from './microtasks.ts';
 
-/** Wraps a snapshot store so that its promises settle before the next simulated event. */
-export function trackSnapshots(snapshots: SnapshotStore, microtasks: Microtasks, onExport: () => void): SnapshotStore {
-  const track = async <T>(action: () => Promise<T>): Promise<T> => {
-    microtasks.touch();
-    const result = await action();
-    microtasks.touch();
-    return result;
-  };
+type Track = <T>(operation: () => Promise<T>) => Promise<T>;
+
+/** Wraps a snapshot store so that each of its asynchronous operations runs through `track`. */
+export function trackSnapshots(snapshots: SnapshotStore, track: Track, onExport: () => void): SnapshotStore {
   return {
     get exports() {
       return snapshots.exports;

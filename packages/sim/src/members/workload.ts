@@ -8,6 +8,7 @@ import type { ClientProcess } from './client-process.ts';
 import type { Holders } from './holders.ts';
 import type { LinearizableKeys } from './invariants/linearizable-keys.ts';
 import type { LockAdmin } from './lock-admin.ts';
+import type { LockEntry } from './lock-history.ts';
 import type { CallResult, Item, MemberObserver } from './observer.ts';
 import type { AppliedCommand, Oracle } from './oracle.ts';
 import type { ClientSettings } from './settings.ts';
@@ -80,6 +81,14 @@ export class Workload implements MemberObserver {
       scheduler.after(random.exponential(meanElectionPauseDelayMs), () => {
         if (!this.#isStopped) client.pause(pauseMs);
       });
+    }
+  }
+
+  onLockChange({ steps }: LockEntry): void {
+    const { clients, random, settings } = this.#world;
+    for (const { request } of steps) {
+      if (request.state !== 'delayed' || this.#isStopped || !random.chance(settings.lostRevocationShare)) continue;
+      clients.find((client) => [...client.claimedSessions()].includes(request.session))?.loseConnections();
     }
   }
 

@@ -232,6 +232,49 @@ const planted: readonly Bug[] = [
       },
     ],
   },
+  {
+    name: 'write-overtakes-expiry',
+    what: 'an acquire enters the log before the queued expiry of its session, and both take effect',
+    seenIn: 'Conclave, found by review',
+    onlyWith: 'writes that race with expiries',
+    edits: [
+      {
+        file: 'member/src/leader/lessor.ts',
+        find: '  touch(lease: LeaseId): void {\n',
+        replace: '  touch(lease: LeaseId): void {\n    if (this.#expiring.has(lease)) return;\n',
+      },
+      {
+        file: 'member/src/leader/lessor.ts',
+        find: "      if (this.#deadlines.deadlineOf(lease) === undefined) return { type: 'leaseExpire',",
+        replace: "      if (lease > 0) return { type: 'leaseExpire',",
+      },
+    ],
+  },
+  {
+    name: 'revoked-hold-trusted-too-long',
+    what: 'a client trusts an unconfirmed hold for half a TTL longer than a revocation delays the next grant',
+    seenIn: 'Chubby §2.4, the lock delay',
+    onlyWith: 'lost revocations',
+    edits: [
+      {
+        file: 'client/src/session/hold.ts',
+        find: 'new LocalLease(owner.lease.ttlMs)',
+        replace: 'new LocalLease(1.5 * owner.lease.ttlMs)',
+      },
+    ],
+  },
+  {
+    name: 'renewed-before-checkpoint-cleared',
+    what: "a renewal is acknowledged before the entry that clears the lease's checkpoint commits",
+    seenIn: 'etcd #9888, checkpoints of leases',
+    edits: [
+      {
+        file: 'member/src/leader/lessor.ts',
+        find: '      if (checkpointed.length === 0) done(ttlsMs);\n      else this.#checkpoints.clear(checkpointed, settle);\n',
+        replace: '      this.#checkpoints.clear(checkpointed, () => {});\n      done(ttlsMs);\n',
+      },
+    ],
+  },
 ];
 
 export const lockBugs: readonly Bug[] = planted.map((bug) => ({ ...bug, level: 'whole members' }));

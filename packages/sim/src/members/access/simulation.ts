@@ -1,6 +1,7 @@
 import type { Random, VirtualProcess, VirtualScheduler } from '@conclave/member/testing';
 import type { ClientAccess, ClientProcess } from '../client-process.ts';
 import type { SocketWorld } from '../client-socket.ts';
+import type { Delays } from '../delays.ts';
 import type { MemberHost } from '../host.ts';
 import { AuthorizedReads } from '../invariants/authorized-reads.ts';
 import { AuthorizedWrites } from '../invariants/authorized-writes.ts';
@@ -25,6 +26,7 @@ interface World {
   readonly hosts: readonly MemberHost[];
   readonly clients: readonly ClientProcess[];
   readonly network: PeerNetwork;
+  readonly delays: Delays;
   readonly oracle: Oracle;
   readonly locks: LockHistory;
   readonly observers: MemberObserver[];

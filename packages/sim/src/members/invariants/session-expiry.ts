@@ -3,20 +3,36 @@ import type { ClientProcess } from '../client-process.ts';
 import type { MemberObserver } from '../observer.ts';
 import type { AppliedCommand } from '../oracle.ts';
 
-/** The cluster never expires a session or lease that its client still believes to be alive. */
+/** Cluster time is in whole milliseconds. */
+const roundingMs = 1;
+
+/**
+ * The cluster never expires a session or lease that its client still believes to be alive, or within one TTL of a
+ * successful command, which a client may count as a renewal.
+ */
 export class SessionExpiry implements MemberObserver {
   readonly name = 'no session expires early';
   readonly #clients: readonly ClientProcess[];
+  readonly #leases = new Map<number, { readonly ttlMs: number; renewedMs: number }>();
   expired = 0;
 
   constructor(clients: readonly ClientProcess[]) {
     this.#clients = clients;
   }
 
-  onApply({ applied: { deadlines }, command }: AppliedCommand): void {
+  onApply({ applied: { deadlines, response }, clusterTimeMs, command }: AppliedCommand): void {
+    const renewed = command?.identity.by === 'session' ? this.#leases.get(command.identity.session) : undefined;
+    if (renewed !== undefined && response?.type !== 'error') renewed.renewedMs = clusterTimeMs;
     for (const change of deadlines) {
+      if (change.type === 'leaseGranted') this.#leases.set(change.lease, { ...change, renewedMs: clusterTimeMs });
       if (change.type !== 'leaseEnded' || command?.operation.type !== 'leaseExpire') continue;
       this.expired++;
+      const { renewedMs, ttlMs } = this.#leases.get(change.lease)!;
+      assertInvariant(
+        clusterTimeMs - renewedMs >= ttlMs - roundingMs,
+        this.name,
+        () => `lease ${change.lease} expired ${clusterTimeMs - renewedMs} ms after a successful command`,
+      );
       for (const client of this.#clients) {
         for (const { sequence, session } of client.claims()) {
           assertInvariant(

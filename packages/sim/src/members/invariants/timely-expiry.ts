@@ -5,6 +5,7 @@ import { assertInvariant } from '../../violation.ts';
 import { type AccessHistory, sessionsUsedBy } from '../access/history.ts';
 import { toUseLease } from '../access/naive-rules.ts';
 import type { TappedConnection, WireObserver } from '../access/wiretap.ts';
+import type { Delays } from '../delays.ts';
 import type { MemberHost } from '../host.ts';
 import type { AppliedCommand } from '../oracle.ts';
 import type { PeerNetwork } from '../peer-network.ts';
@@ -13,6 +14,7 @@ interface Cluster {
   readonly scheduler: VirtualScheduler;
   readonly hosts: readonly MemberHost[];
   readonly network: Pick<PeerNetwork, 'isPartitioned'>;
+  readonly delays: Pick<Delays, 'isMemberSlow'>;
 }
 
 /** An entry that opened or resumed a session. The client's member renews the session when it applies the entry. */
@@ -30,8 +32,8 @@ const toleranceMs = 1_000;
 
 /**
  * A lease ends one TTL after its last permitted renewal, whatever the rules. In particular, the sessions of a blocked
- * principal end. Elections and outages restart the TTL (docs/decisions/expiry-tolerance.md), and a pause or partition
- * can deliver a renewal late, so the time counts from the last such fault.
+ * principal end. Elections and outages restart the TTL (docs/decisions/expiry-tolerance.md), and a pause, partition
+ * or long delay can deliver a renewal late, so the time counts from the last such fault.
  */
 export class TimelyExpiry implements WireObserver {
   readonly name = 'leases expire on time';
@@ -74,8 +76,9 @@ export class TimelyExpiry implements WireObserver {
   }
 
   afterEvent(): void {
-    const { hosts, network, scheduler } = this.#cluster;
-    if (network.isPartitioned || hosts.some(({ isPaused }) => isPaused)) this.#lastFaultMs = scheduler.now;
+    const { delays, hosts, network, scheduler } = this.#cluster;
+    if (network.isPartitioned || delays.isMemberSlow || hosts.some(({ isPaused }) => isPaused))
+      this.#lastFaultMs = scheduler.now;
     if (this.#claims.length === 0) return;
     this.#claims = this.#claims.filter(({ index, member, host, session }) => {
       if (host.member !== member || !this.#leases.has(session)) return false;
