@@ -182,7 +182,7 @@ export class Holders {
     const holding = { held, options, id };
     const claim: Claim = { client, ...id, signal: held.signal, remainingMs: () => held.remainingMs() };
     client.claim(claim);
-    for (const observer of this.#world.observers) observer.onHold?.(claim);
+    for (const observer of this.#world.observers) observer.onHold?.(claim, held.fence);
     await this.#sleepWhileHolding(client);
     // In another session, the old sequence number could identify a live request.
     if (staleHold !== null && staleHold.id.session === id.session) await this.#releaseStale(client, staleHold, held);

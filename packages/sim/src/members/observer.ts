@@ -62,11 +62,11 @@ export interface MemberObserver {
   onAcknowledged?(clientName: string, value: string): void;
   /** The SDK reported that the call had no effect. */
   onRejected?(call: Call): void;
-  /** The SDK returned a hold to the application. */
-  onHold?(claim: Claim): void;
+  /** The SDK or the HTTP API returned a hold to the application. */
+  onHold?(claim: Claim, fence: number): void;
   /** A client has made or extended a claim, and would now act on it for `forMs`. */
   onTrust?(claim: Claim, forMs: number): void;
-  onEtcdHold?(lock: string, hold: EtcdHold): void;
+  onEtcdHold?(hold: EtcdHold): void;
   /** The etcd API reports no `author`. */
   onWatchEvents?(watch: WatchRecord, revision: number, changes: readonly Change[], author?: string | null): void;
   onWatchSnapshot?(watch: WatchRecord, revision: number, items: readonly Item[]): void;

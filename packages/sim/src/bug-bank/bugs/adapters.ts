@@ -35,7 +35,11 @@ const planted: readonly Bug[] = [
     what: 'a write that may have been applied fails with a status that invites a retry',
     seenIn: 'promise P4',
     edits: [
-      { file: 'etcd/src/status.ts', find: "  if (error.outcome === 'unknown') return errors.timedOut;\n", replace: '' },
+      {
+        file: 'etcd/src/status.ts',
+        find: "'unknown') return errors.timedOut;",
+        replace: "'unknown') return errors.noLeader;",
+      },
     ],
   },
   {

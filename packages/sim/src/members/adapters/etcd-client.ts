@@ -29,7 +29,8 @@ const refusal = /no leader|server stopped|too many requests|(?:key|lease) not fo
 const [compareMod, eventDelete] = [2, 1];
 /** clientv3 sends the keepalives that are due, and reopens a broken stream, at this interval. */
 const keepaliveTickMs = 500;
-const lockNames = ['e', 'e', 'e\0 %'];
+/** All clients take the same lock, so that its queue is long. */
+const lockName = Buffer.from('e\0 %');
 
 /** A client of the etcd API. It counts time like Go's clientv3, and takes each lock with a new lease. */
 export class EtcdClient extends AdapterClient {
@@ -71,14 +72,13 @@ export class EtcdClient extends AdapterClient {
     const claim = new TimedClaim(client, fromEtcdLease({ clusterId: world.clusterId, incarnation: 1 }, ID) ?? 0, null);
     this.#trust(claim, granted);
     client.process.spawn(async () => this.#keepAlive(ID, claim));
-    const name = random.pick(lockNames);
-    const locked = await this.#call('Lock', { name: Buffer.from(name), lease: ID });
+    const locked = await this.#call('Lock', { name: lockName, lease: ID });
     if (typeof locked !== 'string') {
       const read = await this.#call('Range', { key: locked.key });
       const fence = typeof read === 'string' ? undefined : read.kvs[0]?.create_revision;
       const hold = { name: this.name, isTrusted: () => claim.remainingMs() > 0 };
       if (fence !== undefined && hold.isTrusted()) {
-        for (const observer of world.observers) observer.onEtcdHold?.(name, { ...hold, fence });
+        for (const observer of world.observers) observer.onEtcdHold?.({ ...hold, fence });
         await use();
       }
       claim.end();

@@ -97,7 +97,7 @@ export class HttpClient extends AdapterClient {
     } while (claim.remainingMs() === 0 && (granted?.error ?? 'QUEUED') === 'QUEUED' && this.nowMs < deadlineMs);
 
     if (granted !== null && claim.remainingMs() > 0) {
-      for (const observer of world.observers) observer.onHold?.(claim);
+      for (const observer of world.observers) observer.onHold?.(claim, granted.fence);
       client.process.spawn(keepAlive);
       await use();
       // Shared holders can have the same fence, so only an exclusive holder's guard identifies it.

@@ -7,11 +7,11 @@ import type { EtcdHold, MemberObserver } from '../observer.ts';
  */
 export class EtcdLocks implements MemberObserver {
   readonly name = "etcd's locks exclude each other";
-  readonly #latest = new Map<string, EtcdHold>();
+  #latest: EtcdHold | undefined;
 
-  onEtcdHold(lock: string, hold: EtcdHold): void {
-    const previous = this.#latest.get(lock);
-    this.#latest.set(lock, hold);
+  onEtcdHold(hold: EtcdHold): void {
+    const previous = this.#latest;
+    this.#latest = hold;
     if (previous === undefined) return;
     const describe = (problem: string) => (): string =>
       `${hold.name} got fence ${hold.fence}, but ${previous.name} ${problem} fence ${previous.fence}`;
