@@ -1,3 +1,4 @@
+import { bounds } from '@conclave/member/src/settings.ts';
 import type { Random, VirtualScheduler } from '@conclave/member/testing';
 import { assertInvariant } from '../../violation.ts';
 import type { ClientProcess } from '../client-process.ts';
@@ -52,6 +53,10 @@ export function surviveLastingFaults(settings: LastingSettings, random: Random, 
     inject(fault, host, world, random);
     return `${host.id} is ${fault} ${JSON.stringify(host.slowness)}`;
   });
+  if (settings.isCrowded) {
+    const host = random.pick(hosts.filter((other) => other.isUp && other.isPresent && !minority.includes(other)));
+    scheduler.after(random.between(0, arrivalsMs), () => crowd(host));
+  }
   const describe = (): string => [`since ${Math.round(faultMs)} ms`, ...faults, ...hosts.map(describeHost)].join('; ');
   while (!clients.every(({ isDone }) => isDone)) {
     runUntil(scheduler.now + checkEveryMs);
@@ -63,6 +68,15 @@ export function surviveLastingFaults(settings: LastingSettings, random: Random, 
   }
   network.heal();
   return counts;
+}
+
+/** Opens connections that never send a hello. They count until the member closes them, a few seconds later. */
+function crowd(host: MemberHost): void {
+  const ignore = (): void => {};
+  const socket = { bufferedBytes: 0, send: ignore, pause: ignore, resume: ignore, close: ignore };
+  host.enter('arrivals', () => {
+    for (let count = 0; count < bounds.crowdedConnections; count++) host.member?.connectClient(socket);
+  });
 }
 
 /** Returns the shortest TTL for which docs/reference/guarantees.md promises that a client keeps its locks. */

@@ -25,6 +25,8 @@ export interface LastingSettings {
   readonly faults: readonly LastingFault[];
   /** Whether the minority includes the leader. */
   readonly hitsLeader: boolean;
+  /** Whether a healthy member gets so many connections that it sends its quiet clients to other members. */
+  readonly isCrowded: boolean;
 }
 
 /** Returns `null` for three seeds out of four, because the phase lasts longer than the default TTL. */
@@ -33,5 +35,6 @@ export function lastingSettings(random: Random): LastingSettings | null {
   return {
     faults: random.pick([faults, [random.pick(faults)], [random.pick(faults)], ['stalledDisk']]),
     hitsLeader: random.chance(0.5),
+    isCrowded: random.chance(0.3),
   };
 }
