@@ -67,7 +67,11 @@ export class Holds implements MemberObserver {
 
   onHold({ client, sequence, session, signal }: Claim, fence: number): void {
     const request = sequence === null ? null : this.#history.request(session, sequence);
-    assertInvariant(request?.fence === fence, this.name, () => `${client.name} got fence ${fence}, not ${request?.fence}`);
+    assertInvariant(
+      request?.fence === fence,
+      this.name,
+      () => `${client.name} got fence ${fence}, not ${request?.fence}`,
+    );
     if (signal.aborted || request === null || request.unprotected || request.state === 'held') return;
     for (const { lock } of request.claims) {
       for (const holder of lock.holders) {
