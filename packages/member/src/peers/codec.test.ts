@@ -139,6 +139,7 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
     commit: number,
     durable: number,
     pid: number,
+    release: word,
     maxLevel: number,
     diskLow: fc.boolean(),
     connections: number,

@@ -95,6 +95,8 @@ export const packedMessages = {
     durable: integer,
     /** Process ID, or 0 if there is none. */
     pid: integer,
+    /** The sender's Conclave version, such as `1.2.0`. Empty if it has no host process. */
+    release: string,
     /** The highest command level that the sender supports. */
     maxLevel: integer,
     /** Free space is below the low-space watermark. */

@@ -10,7 +10,7 @@ import type { DiskMonitor } from './disk-monitor.ts';
 /** A member counts as unreachable once it has missed this many reports. */
 const maxMissedReports = 3;
 
-/** Exchanges log progress, disk state, load and supported command level with all peers, once a second. */
+/** Exchanges log progress, disk state, load and release with all peers, once a second. */
 export class MemberReports {
   /** This member's client connections. `Placement` keeps it up to date. */
   connections = 0;
@@ -48,7 +48,7 @@ export class MemberReports {
 
   /** This member's own report. */
   get local(): Packed<'report'> {
-    const { machine, raft, settings } = this.#context;
+    const { host, machine, raft, settings } = this.#context;
     const { committed, durable } = raft.status();
     return {
       type: 'report',
@@ -56,6 +56,7 @@ export class MemberReports {
       commit: committed,
       durable,
       pid: settings.pid ?? 0,
+      release: host?.version ?? '',
       maxLevel: commandsOf(settings).known,
       diskLow: this.#disk.isLow,
       connections: this.connections,
