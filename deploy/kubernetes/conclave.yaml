@@ -142,7 +142,7 @@ spec:
         seccompProfile:
           type: RuntimeDefault
       automountServiceAccountToken: false
-      # SIGTERM first waits for a majority without this member, then transfers leadership: 7 seconds at most.
+      # SIGTERM waits for a majority without this member, transfers leadership and drains clients: 7 seconds at most.
       terminationGracePeriodSeconds: 30
       affinity:
         podAntiAffinity:

@@ -52,7 +52,8 @@ export function serveJson(
   if (path === '/version') {
     sendWhole(response, 200, { etcdserver: etcdVersion, etcdcluster: etcdVersion.replace(/\d+$/, '0') });
   } else if (path === '/health') {
-    const isReady = host.member.service.cluster.leaderId !== null && host.member.unready === null;
+    const { member } = host;
+    const isReady = member.service.cluster.leaderId !== null && member.unready === null && !member.isStopping();
     sendWhole(response, isReady ? 200 : 503, { health: `${isReady}` });
   } else if (apiPrefix.test(path)) {
     try {

@@ -19,6 +19,7 @@ import { type Recovered, recover } from './replication/boot.ts';
 import { Replication } from './replication/replication.ts';
 import { installingSnapshot } from './replication/snapshot/installer.ts';
 import { RequestService } from './service/request-service.ts';
+import { memberIsStopping } from './service/service-clients.ts';
 import type { MemberAddress, MemberSettings } from './settings.ts';
 import { Stats } from './stats/stats.ts';
 import { defaultTuning } from './tuning.ts';
@@ -161,9 +162,27 @@ export class Member {
     for (const component of this.#components) component.start?.();
   }
 
+  /** Tells the peers that this member is about to stop, so that they neither count on it nor send it clients. */
+  announceStop(): void {
+    if (!this.#isStopped) this.#replication.reports.announceStop();
+  }
+
+  /** Returns whether a member, by default this one, has announced its stop. */
+  isStopping(member: MemberId = this.#context.settings.id): boolean {
+    return this.#replication.reports.get(member)?.isStopping === true;
+  }
+
+  /**
+   * Refuses new connections of the client protocol, and closes the existing ones gradually. Resolves within `maxMs`,
+   * and at once if there are few or no majority is left to take them. Call it between `announceStop` and `stop`.
+   */
+  async drain(maxMs: number): Promise<void> {
+    if (!this.#isStopped) await this.#gateway.drain(maxMs);
+  }
+
   /** Fails pending requests and disconnects all clients. Resolves when the checkpoint in progress is written. */
   async stop(): Promise<void> {
-    if (!this.#isStopped) this.#halt(new ProtocolError('UNAVAILABLE', 'this member is stopping'));
+    if (!this.#isStopped) this.#halt(new ProtocolError('UNAVAILABLE', memberIsStopping));
     await this.#replication.drain();
   }
 
@@ -287,7 +306,7 @@ export class Member {
 
   /** The reason why this member rejects clients, or `null` if it accepts them. */
   get unready(): string | null {
-    if (this.#isStopped) return 'this member is stopping';
+    if (this.#isStopped) return memberIsStopping;
     return this.#replication.isWaitingForState ? installingSnapshot : this.removed;
   }
 

@@ -110,6 +110,11 @@ export const bounds = {
   /** Initial and maximum delay of the exponential backoff between suggestions to one connection. */
   moveRetryMs: 2_000,
   maxMoveRetryMs: 300_000,
+  /** A stopping member disconnects this many clients at once, because they all reconnect within about a second. */
+  undrainedConnections: 250,
+  /** It disconnects the others at this rate, or faster if its time would run out. */
+  minDrainedPerSecond: 250,
+  drainStepMs: 20,
 
   // Access control
 

@@ -9,6 +9,7 @@ const longMs = 2 ** 30;
 class FakeMember {
   readonly raft: Member['raft'];
   readonly #transfer: () => Promise<void>;
+  readonly stoppingPeers = new Set<MemberId | undefined>();
   transfers = 0;
 
   constructor(
@@ -19,6 +20,14 @@ class FakeMember {
     this.raft = { id: own, role, configuration: { voters } } as unknown as Member['raft'];
     this.#transfer = transfer;
   }
+
+  announceStop(): void {}
+
+  isStopping(peer?: MemberId): boolean {
+    return this.stoppingPeers.has(peer);
+  }
+
+  async drain(): Promise<void> {}
 
   async transferLeadership(): Promise<void> {
     this.transfers++;
@@ -71,6 +80,16 @@ test('a member does not wait if the majority is already lost or can never surviv
   await prepareToStop(new FakeMember('follower'), options({ isConnected }));
   await prepareToStop(new FakeMember('follower', async () => {}, [own, second]), options());
   await prepareToStop(new FakeMember('follower', async () => {}, [own]), options({ isConnected }));
+});
+
+test('a member waits for a peer that is stopping, but not if the whole cluster is', { timeout: 10_000 }, async () => {
+  const member = new FakeMember('follower');
+  const lines: unknown[] = [];
+  member.stoppingPeers.add(second);
+  const stopping = prepareToStop(member, options({ log: { info: (line: unknown) => lines.push(line) } }));
+  assert.equal(lines.length, 1, 'it logs that it waits');
+  member.stoppingPeers.add(third);
+  await stopping;
 });
 
 test('the wait for a majority ends after its time limit', { timeout: 10_000 }, async () => {

@@ -3,7 +3,7 @@ import { type Member, type MemberId, TransferError } from '@conclave/member';
 import type { Logger } from 'pino';
 import { bounds } from './bounds.ts';
 
-type StoppingMember = Pick<Member, 'raft' | 'transferLeadership'>;
+type StoppingMember = Pick<Member, 'announceStop' | 'drain' | 'isStopping' | 'raft' | 'transferLeadership'>;
 
 export interface GracefulStopOptions {
   /** Whether this member is connected to a peer. */
@@ -19,8 +19,10 @@ export interface GracefulStopOptions {
  * 1. If the cluster would lose its majority, waits for another member to come back. In a rolling restart, the previous
  *    member may still be starting.
  * 2. If this member leads, transfers leadership.
+ * 3. If it has many clients, passes them on gradually.
  *
- * Both steps have a timeout, because the other members may never return.
+ * The first two steps have a timeout, because the other members may never return. The last gets the time that they
+ * have left over. The whole stop thus fits into the 10 seconds that Docker allows by default.
  */
 export async function prepareToStop(
   member: StoppingMember,
@@ -31,26 +33,30 @@ export async function prepareToStop(
     majorityWaitMs = bounds.majorityWaitMs,
   }: GracefulStopOptions,
 ): Promise<void> {
-  if (isMajorityLostWithout(member, isConnected)) {
+  const deadlineMs = performance.now() + majorityWaitMs + transferTimeoutMs;
+  const isStaying = (peer: MemberId): boolean => isConnected(peer) && !member.isStopping(peer);
+  member.announceStop();
+  if (isMajorityLostWithout(member, isStaying)) {
     log.info(
       { upToMs: majorityWaitMs },
       'waiting for another member before stopping: without this one the cluster has no majority',
     );
-    await waitUntil(() => !isMajorityLostWithout(member, isConnected), majorityWaitMs);
+    await waitUntil(() => !isMajorityLostWithout(member, isStaying), majorityWaitMs);
   }
   await transferLeadership(member, transferTimeoutMs);
+  await member.drain(deadlineMs - performance.now());
 }
 
 /** Returns whether stopping now would lose a majority that one returning peer could preserve. */
 function isMajorityLostWithout(
   { raft: { configuration, id } }: StoppingMember,
-  isConnected: (peer: MemberId) => boolean,
+  isStaying: (peer: MemberId) => boolean,
 ): boolean {
   const { voters } = configuration;
   if (!voters.includes(id)) return false;
   const majority = Math.floor(voters.length / 2) + 1;
   const others = voters.filter((voter) => voter !== id);
-  return others.length >= majority && others.filter(isConnected).length === majority - 1;
+  return others.length >= majority && others.filter(isStaying).length === majority - 1;
 }
 
 async function transferLeadership(member: StoppingMember, timeoutMs: number): Promise<void> {

@@ -48,8 +48,8 @@ export interface RunningMember extends AsyncDisposable {
   /** Responds to pending requests, waits for in-flight disk writes, and closes everything. Idempotent. */
   stop(): Promise<void>;
   /**
-   * Like `stop`, but first transfers leadership. If stopping would cost the cluster its majority, it also waits briefly
-   * for a restarting peer to return.
+   * Like `stop`, but first transfers leadership and drains the clients. If stopping would cost the cluster its
+   * majority, it also waits briefly for a restarting peer to return.
    */
   retire(): Promise<void>;
   /** Reads the certificate files now instead of within a minute. A problem raises an alarm. Never rejects. */

@@ -27,7 +27,7 @@ spec:
     spec:
       {{- include "conclave.pod" . | nindent 6 }}
       automountServiceAccountToken: {{ .Values.automountServiceAccountToken }}
-      # SIGTERM first waits for a majority without this member, then transfers leadership: 7 seconds at most.
+      # SIGTERM waits for a majority without this member, transfers leadership and drains clients: 7 seconds at most.
       terminationGracePeriodSeconds: 30
       affinity:
         podAntiAffinity:

@@ -48,6 +48,16 @@ test('a crowded member sends no clients to a member that lags', async (context) 
   );
 });
 
+test('a crowded member sends no clients to a member that is stopping', async (context) => {
+  const { fill, follower, harness, join, leader, other } = await start(context);
+  const { network } = await join(follower);
+  await join(leader);
+  harness.cluster.member(other)?.announceStop();
+  await fill(follower, 1_001);
+  await harness.sleep(6_000);
+  assert.equal(network.connections[1]?.memberId, leader);
+});
+
 test('a client keeps its lock if the disk of its new member has only just stalled', async (context) => {
   const { fill, follower, harness, join, leader, other } = await start(context);
   const { client, network } = await join(follower);

@@ -18,7 +18,7 @@ import { toRequestError } from '../request-error.ts';
 import type { Notice, Reply } from '../service/calls.ts';
 import type { RequestService } from '../service/request-service.ts';
 import type { ServiceClient } from '../service/service-client.ts';
-import { leaderlessRetryMs } from '../service/service-clients.ts';
+import { leaderlessRetryMs, memberIsStopping } from '../service/service-clients.ts';
 import { bounds } from '../settings.ts';
 import { Activity } from './activity.ts';
 import { Inbox } from './inbox.ts';
@@ -28,6 +28,7 @@ export interface ConnectionServices extends OutboxServices {
   readonly context: MemberContext;
   readonly service: RequestService;
   readonly scheduler: Scheduler;
+  readonly isDraining: () => boolean;
   readonly onClosed: (connection: ClientConnection) => void;
 }
 
@@ -115,7 +116,9 @@ export class ClientConnection {
   #hello(hello: Hello, bytes: number): void {
     if (this.#state !== 'new') throw new ProtocolError('PROTOCOL', 'hello: received twice');
     const version = negotiateVersion(hello.minVersion, hello.maxVersion);
-    const { service } = this.#services;
+    const { isDraining, service } = this.#services;
+    if (isDraining() && this.#socket.isHostAdmin !== true)
+      return this.client.end(new ProtocolError('UNAVAILABLE', memberIsStopping), null);
     this.#state = 'handshake';
     const respond = (reply: Reply): void => {
       if (reply.type === 'sessionsResumed') this.#welcome(version, reply.sessions);

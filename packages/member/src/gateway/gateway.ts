@@ -1,9 +1,11 @@
 import type { Admission } from '../admission/admission.ts';
 import type { Component, Leadership, MemberContext } from '../component.ts';
 import type { Cancel, ClientSocket } from '../environment.ts';
+import type { MemberReports } from '../replication/member-reports.ts';
 import type { RequestService } from '../service/request-service.ts';
 import { bounds } from '../settings.ts';
 import { ClientConnection, type ConnectionServices } from './connection.ts';
+import { Drain } from './drain.ts';
 import { OutboxFlusher } from './outbox.ts';
 import { Placement, type PlacementSources } from './placement.ts';
 
@@ -13,6 +15,8 @@ export class Gateway implements Component {
   readonly #services: ConnectionServices;
   readonly #connections = new Set<ClientConnection>();
   readonly #placement: Placement;
+  readonly #reports: MemberReports;
+  #drain: Drain | null = null;
   #accepted = 0;
   /** The member list last sent to clients, as JSON. */
   #announcedMembers = '';
@@ -21,7 +25,9 @@ export class Gateway implements Component {
   constructor(context: MemberContext, service: RequestService, admission: Admission, sources: PlacementSources) {
     this.flusher = new OutboxFlusher(context.clock, context.timers);
     const onClosed = (connection: ClientConnection): void => void this.#connections.delete(connection);
-    this.#services = { ...admission, context, service, flusher: this.flusher, onClosed };
+    const isDraining = (): boolean => this.#drain !== null;
+    this.#services = { ...admission, context, service, flusher: this.flusher, isDraining, onClosed };
+    this.#reports = sources.reports;
     this.#placement = new Placement(context, sources, service.quotas, this.#connections);
   }
 
@@ -60,7 +66,14 @@ export class Gateway implements Component {
       if (connection.isOpen) connection.notify({ type: 'membersChanged', leaderId, members });
   }
 
+  async drain(maxMs: number): Promise<void> {
+    const open = [...this.#connections].filter(({ isOpen }) => isOpen);
+    this.#drain ??= new Drain(this.#services.context, this.#reports, open, maxMs);
+    await this.#drain.finished;
+  }
+
   stop(): void {
+    this.#drain?.stop();
     this.#sweepTimer?.();
     this.#placement.stop();
   }

@@ -54,8 +54,11 @@ export class Placement {
 
   /** Ends a period of measurement. */
   sweep(nowMs: number): void {
-    for (const { activity } of this.#connections) activity.endPeriod();
-    this.#reports.connections = this.#connections.size;
+    this.#reports.connections = 0;
+    for (const { activity, isOpen } of this.#connections) {
+      activity.endPeriod();
+      if (isOpen) this.#reports.connections++;
+    }
     const leaderId = this.#leaderId;
     if (leaderId === null) return;
     this.#queue = [...this.#busyToLeader(leaderId, nowMs), ...this.#quietToRelief(nowMs)].toReversed();
@@ -92,8 +95,9 @@ export class Placement {
     const loads = this.#directory.members
       .flatMap(({ id }) => {
         const report = this.#reports.get(id);
-        // A member that lags cannot take over a session.
-        return report !== null && this.#reports.isCaughtUp(report) ? { id, connections: report.connections } : [];
+        // A member that lags cannot take over a session. One that is stopping soon has the fewest connections.
+        const isUsable = report !== null && this.#reports.isCaughtUp(report) && !report.isStopping;
+        return isUsable ? { id, connections: report.connections } : [];
       })
       .toSorted((a, b) => a.connections - b.connections);
     const average = loads.reduce((total, { connections }) => total + connections, 0) / loads.length;

@@ -143,6 +143,7 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
     maxLevel: number,
     diskLow: fc.boolean(),
     connections: number,
+    isStopping: fc.boolean(),
   }),
   fc.record({
     type: fc.constant('usage' as const),

@@ -101,8 +101,10 @@ export const packedMessages = {
     maxLevel: integer,
     /** Free space is below the low-space watermark. */
     diskLow: boolean,
-    /** Connections of the client protocol. */
+    /** Open connections of the client protocol. */
     connections: integer,
+    /** The sender is about to stop. */
+    isStopping: boolean,
   },
 
   /** Requests that the leader record a key whose proof the sender has verified. Repeated until the key is recorded. */

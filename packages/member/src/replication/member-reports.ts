@@ -20,6 +20,7 @@ export class MemberReports {
   readonly #received = new Map<MemberId, { readonly report: Packed<'report'>; readonly atMs: number }>();
   /** This member's commit index at its last two reports, the older one first. */
   #commits: readonly [number, number] = [0, 0];
+  #isStopping = false;
   #timer: Cancel | null = null;
 
   constructor(context: MemberContext, peers: Peers, disk: DiskMonitor) {
@@ -42,6 +43,12 @@ export class MemberReports {
     this.#timer?.();
   }
 
+  /** Tells all peers at once that this member is about to stop. */
+  announceStop(): void {
+    this.#isStopping = true;
+    this.#peers.broadcast(this.local);
+  }
+
   forget(peer: MemberId): void {
     this.#received.delete(peer);
   }
@@ -60,6 +67,7 @@ export class MemberReports {
       maxLevel: commandsOf(settings).known,
       diskLow: this.#disk.isLow,
       connections: this.connections,
+      isStopping: this.#isStopping,
     };
   }
 

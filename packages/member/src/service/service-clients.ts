@@ -21,6 +21,8 @@ export const leaderlessRetryMs = 100;
 /** Retry delay suggested to a client whose principal has too many connections. */
 const overQuotaRetryMs = 1_000;
 
+export const memberIsStopping = 'this member is stopping';
+
 /** Replaces the specific reason, which may name other members, for a client that is not authenticated. */
 const notReady = 'this member is not ready';
 

@@ -107,10 +107,9 @@ async function requireClusterRead(member: Member, request: IncomingMessage, path
 /** Reports one line per check. A member is ready if it knows a leader and can serve from its state. */
 async function sendReadiness(member: Member, request: IncomingMessage, response: ServerResponse): Promise<void> {
   const showsChecks = await maySeeChecks(member, request);
-  const {
-    status: { leader },
-    unready,
-  } = member;
+  const { leader } = member.status;
+  // A stopping member keeps serving HTTP while load balancers take it out of service.
+  const unready = member.isStopping() ? 'this member is stopping' : member.unready;
   const isReady = leader !== null && unready === null;
   const checks = [`leader: ${leader === null ? 'unknown' : `member ${leader}`}`, `state: ${unready ?? 'ok'}`];
   const summary = isReady ? 'ready' : 'not ready';

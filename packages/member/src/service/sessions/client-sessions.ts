@@ -24,6 +24,10 @@ export class ClientSessions implements SessionOwner {
     return this.#attached.size;
   }
 
+  get ids(): readonly LeaseId[] {
+    return [...this.#attached];
+  }
+
   /** Returns false if the client is closed or a newer one owns the session. */
   attach(session: LeaseId, epoch: number): boolean {
     const isAttached = this.#attachments.attach(session, epoch, this);
