@@ -248,7 +248,7 @@ export interface Environment {
   readonly hmac: (secret: Uint8Array, message: Uint8Array) => Uint8Array;
   /**
    * Called after the member has stopped because of an unrecoverable error. The host must end the process. After a
-   * `LostAcknowledgedError` it must first quarantine the data directory, so that no later process votes with it.
+   * `QuarantineError` it must first quarantine the data directory, so that no later process votes with it.
    */
   readonly onFatal: (error: Error) => void;
 }

@@ -39,8 +39,9 @@ export type { Histogram } from './meters.ts';
 export { endorsementMessage } from './peers/endorsements.ts';
 export { decodeHello, encodeHello, type PeerHello } from './peers/handshake.ts';
 export type { TransferFailure } from './peers/messages.ts';
-export { EnrollmentPendingError, LostAcknowledgedError, PeerRefusedError, type Verdict } from './peers/refusal.ts';
+export { EnrollmentPendingError, PeerRefusedError, type Verdict } from './peers/refusal.ts';
 export { PeerProtocolError } from './peers/wire.ts';
+export { QuarantineError } from './quarantine-error.ts';
 export { TransferError } from './replication/leader-transfers.ts';
 export {
   contentsOf,

@@ -69,6 +69,18 @@ export const bounds = {
   /** Interval for measuring free disk space, reporting it and the log's progress to peers, and checking retention. */
   housekeepingMs: 1_000,
 
+  // Divergence
+
+  /** Members take a digest whenever the timestamps in the log enter a new interval. All releases must use the same. */
+  digestIntervalMs: 1_000,
+  /** Digests in one report, and digests that are kept of each member. The latter cover a lag of five minutes. */
+  reportedDigests: 8,
+  retainedDigests: 600,
+  /** Time for a majority to decide between two members that disagree, before they stop serving. */
+  disputeDelayMs: 2_000,
+  /** Time for which a snapshot or backup waits for a digest from another voter. */
+  crossCheckTimeoutMs: 3_000,
+
   // Requests and responses
 
   /** Timeout of a request that does not specify one. */

@@ -44,7 +44,7 @@ test('a fatal error during startup rejects startMember and releases the director
     member.rejectedBy(1 as MemberId, 'lost', { key: given[0].key, binding: new Uint8Array(0) });
     return member;
   });
-  assert.equal(await tryStart(), 'LostAcknowledgedError');
+  assert.equal(await tryStart(), 'lost-acknowledged');
   assert.equal(await tryStart(), 'lost-acknowledged', 'the directory is quarantined and unlocked');
 });
 

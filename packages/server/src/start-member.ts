@@ -1,14 +1,8 @@
 import { createHash, createHmac } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  type EnrollmentMethod,
-  type Environment,
-  LostAcknowledgedError,
-  Member,
-  type MemberAddress,
-} from '@conclave/member';
-import { quarantineDirectory } from '@conclave/storage';
+import { type EnrollmentMethod, type Environment, Member, type MemberAddress, QuarantineError } from '@conclave/member';
+import { quarantineDirectory, StorageError } from '@conclave/storage';
 import type { Logger } from 'pino';
 import { bounds } from './bounds.ts';
 import { clientLiveness } from './clients/client-listener.ts';
@@ -134,8 +128,7 @@ async function run(
   failed.catch(() => {});
   let fatalHandling = null as Promise<void> | null;
   const handleFatal = async (error: Error): Promise<void> => {
-    if (error instanceof LostAcknowledgedError) await quarantine(options.directory, error, log);
-    fail(error);
+    fail(error instanceof QuarantineError ? await quarantine(options.directory, error, log) : error);
   };
   const clock = { nowMs: () => performance.now(), wallMs: () => Date.now() };
   const auditLog = options.auditLog === undefined ? null : await AuditLog.open(options.auditLog, id, clock);
@@ -250,15 +243,16 @@ async function run(
 
 /**
  * Records on disk that this member must not vote again. Otherwise it could restart and vote with peers that are unaware
- * of its data loss.
+ * of its bad data. Returns the error to exit with, which includes advice for the operator.
  */
-async function quarantine(directory: string, { by }: LostAcknowledgedError, log: Logger): Promise<void> {
+async function quarantine(directory: string, { code, message }: QuarantineError, log: Logger): Promise<StorageError> {
   try {
-    await quarantineDirectory(directory, { by, atMs: Date.now() });
+    await quarantineDirectory(directory, { cause: code, finding: message, atMs: Date.now() });
   } catch (error) {
     const fields = { error: error instanceof Error ? error.message : String(error), directory };
     log.error(fields, 'could not quarantine the data directory: do not restart this member, replace it');
   }
+  return new StorageError(code, `Quarantined ${directory}: ${message}`);
 }
 
 function createRunningMember(

@@ -271,5 +271,7 @@ export function commitRevision(state: State, context: ApplyContext): AppliedEven
   counters.revision = context.revision;
   const { changes } = context;
   if (changes.length === 0) return null;
+  for (const { version } of changes)
+    counters.writesChecksum = (counters.writesChecksum + state.keys.checksum(version)) >>> 0;
   return new LazyEvents(state.keys, context, changes);
 }

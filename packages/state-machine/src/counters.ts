@@ -17,6 +17,8 @@ export class Counters implements StoredRecord {
   historyBytes = 0;
   /** Cluster time at which the budget for long deadlock searches is full again. */
   deadlockBudgetFullAtMs = 0;
+  /** Sum of the checksums of all versions ever written. A wrong write stays in the digest after it is overwritten. */
+  writesChecksum = 0;
 }
 
 export const countersTable: Table<{ readonly counters: Counters }> = defineTable({
@@ -30,6 +32,7 @@ export const countersTable: Table<{ readonly counters: Counters }> = defineTable
     incarnation: uint,
     historyBytes: uint,
     deadlockBudgetFullAtMs: uint,
+    writesChecksum: uint,
   }),
   load: ({ counters }, row) => Object.assign(counters, row),
 });

@@ -93,6 +93,7 @@ export class StateMachine {
   #applied: AppliedPosition;
   /** Changes that `digest` has already encoded and that the next checkpoint must include. */
   #encoded: Change[] = [];
+  #stampedAtMs = 0;
   #failed = false;
   /** Some commands of an entry are applied, so the state matches no log index. */
   #isMidEntry = false;
@@ -123,6 +124,11 @@ export class StateMachine {
   /** Cluster time of the last command. A new leader's clock continues from here. */
   get clusterTimeMs(): number {
     return this.#state.counters.clusterTimeMs;
+  }
+
+  /** Cluster time in the last entry with commands that this process applied. It does not depend on the state. */
+  get stampedAtMs(): number {
+    return this.#stampedAtMs;
   }
 
   /** Highest command version that may be proposed. */
@@ -176,7 +182,8 @@ export class StateMachine {
     }
     this.#failed = true;
     const entry = decodeEntry(index, term, data);
-    const { commands } = entry.payload;
+    const { clusterTimeMs, commands } = entry.payload;
+    this.#stampedAtMs = clusterTimeMs;
     for (let position = 0; position < commands.length; position++) {
       this.#failed = true;
       let result: Applied;

@@ -7,7 +7,7 @@ export {
   maxValueBytes,
 } from './bounds.ts';
 export { isStateName } from './directory/layout.ts';
-export { type Quarantine, quarantineDirectory } from './directory/quarantine.ts';
+export { quarantineDirectory } from './directory/quarantine.ts';
 export { createReadOnlyCopy, type ReadOnlyCopy } from './directory/read-only-copy.ts';
 export { type InitOptions, initStorage, type RestoredState } from './init.ts';
 export { discardUnusedStorage, type OpenOptions, openStorage, readIdentity } from './open.ts';
@@ -23,6 +23,8 @@ export {
   type Checkpoint,
   type Identity,
   type LogStore,
+  type Quarantine,
+  type QuarantineCause,
   type RecoveredLog,
   type ScrubOptions,
   type SnapshotExport,

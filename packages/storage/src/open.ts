@@ -46,7 +46,8 @@ const openSlackBytes = 8 * 1024 * 1024;
 
 /**
  * Verifies and opens the data directory of an existing member. Rejects with `not-initialized`, `half-restored`,
- * `wrong-member`, `wrong-owner`, `unknown-format`, `locked`, `corrupt`, `lost-acknowledged` or `no-space`.
+ * `wrong-member`, `wrong-owner`, `unknown-format`, `locked`, `corrupt`, `lost-acknowledged`, `diverged` or
+ * `no-space`.
  */
 export async function openStorage(options: OpenOptions): Promise<Storage> {
   assertIdentity(options);
@@ -57,7 +58,7 @@ export async function openStorage(options: OpenOptions): Promise<Storage> {
   });
   const release = await lockDirectory(layout.directory);
   const opened: { close(): Promise<void> }[] = [];
-  const notes = quarantine === null ? [] : [quarantine];
+  const notes = quarantine === null ? [] : [quarantine.found];
   try {
     return await open(layout, member, options, { opened, notes, release });
   } catch (error) {
@@ -155,7 +156,7 @@ export async function discardUnusedStorage(directory: string): Promise<boolean> 
 async function identify(
   layout: Layout,
   expected: OpenOptions,
-): Promise<{ readonly member: StoreIdentity; readonly quarantine: string | null }> {
+): Promise<{ readonly member: StoreIdentity; readonly quarantine: StorageError | null }> {
   const member = await readMember(layout);
   await assertOwnDirectory(layout.directory);
   if (!sameIdentity(member, expected)) {
@@ -165,8 +166,7 @@ async function identify(
     );
   }
   const quarantine = await readQuarantine(layout);
-  if (quarantine !== null && expected.allowQuarantined !== true)
-    throw new StorageError('lost-acknowledged', `${layout.directory}: ${quarantine}`);
+  if (quarantine !== null && expected.allowQuarantined !== true) throw quarantine;
   return { member, quarantine };
 }
 

@@ -9,6 +9,7 @@ export type StorageErrorCode =
   | 'locked'
   | 'corrupt'
   | 'lost-acknowledged'
+  | 'diverged'
   | 'wrong-peer-store'
   | 'too-many-peers'
   | 'no-space'
@@ -37,6 +38,9 @@ const adviceByCode: Readonly<Record<StorageErrorCode, string>> = {
   'lost-acknowledged':
     'This member must not vote again. Replace it (`conclave member replace`). The usual causes are a directory ' +
     'restored from an old copy and a disk that ignores fdatasync.',
+  diverged:
+    'Keep the directory and report this: the cause is a bug or faulty hardware. Replace this member ' +
+    '(`conclave member replace`).',
   'wrong-peer-store':
     "That peer's disk was wiped or swapped, so it may have lost votes and entries. Replace it " +
     '(`conclave member replace`).',

@@ -171,6 +171,18 @@ export interface SnapshotStore {
   stage(meta: SnapshotMeta): Promise<SnapshotStaging>;
 }
 
+/** The reasons for a quarantine. Each is also the code of the `StorageError` with which opening then fails. */
+export type QuarantineCause = 'diverged' | 'lost-acknowledged' | 'corrupt';
+
+/** A running member's finding that its data must not be used again. */
+export interface Quarantine {
+  readonly cause: QuarantineCause;
+  /** One line for the operator. */
+  readonly finding: string;
+  /** Unix time in milliseconds. */
+  readonly atMs: number;
+}
+
 export interface Space {
   readonly freeBytes: number;
   /** Whether free space is below the low-space watermark. */

@@ -12,6 +12,7 @@ import { withProgress } from '../progress-line.ts';
 const corruptionCodes: ReadonlySet<StorageErrorCode> = new Set<StorageErrorCode>([
   'corrupt',
   'lost-acknowledged',
+  'diverged',
   'wrong-member',
   'half-restored',
 ]);

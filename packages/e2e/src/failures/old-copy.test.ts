@@ -39,7 +39,7 @@ test('a member restored from an old copy of its directory is quarantined, even i
   assert.deepEqual(await started.waitForExit(waitTimeoutMs), { code: 3, signal: null }, started.output());
   assert.match(
     started.output(),
-    /this disk has lost acknowledged entries, according to member \d, so this member must not vote/,
+    /this disk has lost acknowledged entries, according to member \d\. This member must not vote/,
   );
   await cluster.kill(rolledBack);
 
@@ -49,7 +49,7 @@ test('a member restored from an old copy of its directory is quarantined, even i
   const rejections = countRejections();
   const again = cluster.run(rolledBack);
   assert.deepEqual(await again.waitForExit(waitTimeoutMs), { code: 3, signal: null }, again.output());
-  assert.match(again.output(), /has lost acknowledged entries, as member \d reported at \S+, and is quarantined/);
+  assert.match(again.output(), /is quarantined .* has lost acknowledged entries, according to member \d/);
   assert.match(again.output(), /`conclave member replace`/);
   assert.equal(countRejections(), rejections, cluster.output());
   await cluster.kill(rolledBack);
@@ -61,7 +61,7 @@ test('a member restored from an old copy of its directory is quarantined, even i
   assert.equal(exported.code, 0, exported.stderr);
   assert.match(
     exported.stderr,
-    /^conclave data: warning: this disk has lost acknowledged entries, as member \d reported/,
+    /^conclave data: warning: .* is quarantined .* this disk has lost acknowledged entries/,
   );
   assert.equal((await runConclave(['snapshot', 'inspect', `${directory}.snapshot`])).code, 0);
 

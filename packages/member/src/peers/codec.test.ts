@@ -144,6 +144,7 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
     diskLow: fc.boolean(),
     connections: number,
     isStopping: fc.boolean(),
+    digests: fc.array(fc.record({ index: number, digest: fc.stringMatching(/^[0-9a-f]{24}$/) }), { maxLength: 8 }),
   }),
   fc.record({
     type: fc.constant('usage' as const),

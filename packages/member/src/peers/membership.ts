@@ -37,6 +37,11 @@ export class Membership {
     return votersOf(this.#context.raft.status().configuration);
   }
 
+  /** The voters as of the last applied entry. */
+  get committedVoters(): readonly MemberId[] {
+    return votersOf(this.#committed);
+  }
+
   reload(): void {
     this.#table = this.#context.machine.membership();
     this.refresh();

@@ -1,9 +1,11 @@
 import { EntryKind, type Index, type MemberId, type Message as RaftMessage, type Term } from '@conclave/core';
 import { errorCodes, limits, maxEntryCommands } from '@conclave/protocol';
+import { bounds } from '../settings.ts';
 import {
   boolean,
   bytes,
   type Fields,
+  hex,
   integer,
   integerBelow,
   keyOf,
@@ -105,6 +107,8 @@ export const packedMessages = {
     connections: integer,
     /** The sender is about to stop. */
     isStopping: boolean,
+    /** The latest digests of the sender's state, oldest first. */
+    digests: list(object({ index: integer, digest: hex(24) }), bounds.reportedDigests),
   },
 
   /** Requests that the leader record a key whose proof the sender has verified. Repeated until the key is recorded. */

@@ -2,12 +2,13 @@ import { integerBetween, type MemberId, type Message as RaftMessage } from '@con
 import { commandsOf } from '../command-level.ts';
 import type { Component, Leadership, MemberContext } from '../component.ts';
 import type { PeerConnection } from '../environment.ts';
+import { QuarantineError } from '../quarantine-error.ts';
 import { Enrollment } from './enrollment.ts';
 import { encodeHello, PeerHandshake, type PeerHello } from './handshake.ts';
 import { Membership } from './membership.ts';
 import type { PeerMessage } from './messages.ts';
 import { PeerMessenger } from './messenger.ts';
-import { LostAcknowledgedError, PeerRefusedError, type Verdict } from './refusal.ts';
+import { PeerRefusedError, type Verdict } from './refusal.ts';
 import { StartupVoteDelay } from './startup-vote-delay.ts';
 
 /** The other members: who they are, whether they may connect, and the connections to them. */
@@ -105,8 +106,9 @@ export class Peers implements Component {
 
   rejectedBy(peer: MemberId, verdict: Verdict, connection: PeerConnection): void {
     if (!this.enrollment.trustsVerdict(peer, verdict, connection)) return;
-    if (verdict === 'removed') this.membership.removalReportedBy(peer);
-    else this.#context.events.failed(new LostAcknowledgedError(peer));
+    if (verdict === 'removed') return this.membership.removalReportedBy(peer);
+    const finding = `this disk has lost acknowledged entries, according to member ${peer}`;
+    this.#context.events.failed(new QuarantineError('lost-acknowledged', finding));
   }
 
   /** Passes incoming Raft messages to `deliver`, after the checks that protect against lost disk writes. */

@@ -26,18 +26,3 @@ export class EnrollmentPendingError extends PeerRefusedError {
     super(`the key of member ${member} is not recorded yet: it must join while the cluster has a leader`);
   }
 }
-
-/** A peer has proof that this member's disk lost acknowledged entries. */
-export class LostAcknowledgedError extends Error {
-  override readonly name = 'LostAcknowledgedError';
-  readonly by: MemberId;
-
-  constructor(by: MemberId) {
-    super(
-      `this disk has lost acknowledged entries, according to member ${by}, so this member must not vote. ` +
-        'Was an old copy of the directory restored, or does the disk ignore syncs? ' +
-        'Replace the member with `conclave member replace`',
-    );
-    this.by = by;
-  }
-}

@@ -28,6 +28,12 @@ export function integerBelow(limit: number): Shape<number> {
   return matching(`less than ${limit}`, (value) => isInteger(value) && value < limit);
 }
 
+/** A string of exactly this many lowercase hexadecimal digits. */
+export function hex(digits: number): Shape<string> {
+  const pattern = new RegExp(`^[0-9a-f]{${digits}}$`);
+  return matching(`${digits} hexadecimal digits`, (value) => typeof value === 'string' && pattern.test(value));
+}
+
 /** The name of one of the properties of `table`. */
 export function keyOf<Key extends string>(table: Readonly<Record<Key, unknown>>): Shape<Key> {
   const expected = `one of ${Object.keys(table).join(', ')}`;

@@ -1,17 +1,20 @@
 import { type Entry, EntryKind, type Index } from '@conclave/core';
 import type { MemberContext } from '../component.ts';
+import type { DigestSamples } from './divergence/digest-samples.ts';
 
 /** Applies committed entries to the state machine. It yields every few milliseconds, so heartbeats stay on time. */
 export class Applier {
   readonly #context: MemberContext;
+  readonly #digests: DigestSamples;
   #queue: Entry[] = [];
   #next = 0;
   #isScheduled = false;
   #isSuspended = false;
   #isStopped = false;
 
-  constructor(context: MemberContext) {
+  constructor(context: MemberContext, digests: DigestSamples) {
     this.#context = context;
+    this.#digests = digests;
   }
 
   submit(entries: readonly Entry[]): void {
@@ -71,5 +74,6 @@ export class Applier {
     const { events, machine } = this.#context;
     const data = entry.kind === EntryKind.Command ? entry.data : null;
     machine.apply(entry.index, entry.term, data, (result, position) => events.applied(entry, result, position));
+    this.#digests.entryApplied();
   }
 }

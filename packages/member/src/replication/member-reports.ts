@@ -6,33 +6,37 @@ import type { Packed } from '../peers/messages.ts';
 import type { Peers } from '../peers/peers.ts';
 import { bounds } from '../settings.ts';
 import type { DiskMonitor } from './disk-monitor.ts';
+import type { DigestSamples } from './divergence/digest-samples.ts';
 
 /** A member counts as unreachable once it has missed this many reports. */
 const maxMissedReports = 3;
 
-/** Exchanges log progress, disk state, load and release with all peers, once a second. */
+/** Exchanges log progress, disk state, load, release and digests with all peers, once a second. */
 export class MemberReports {
   /** This member's client connections. `Placement` keeps it up to date. */
   connections = 0;
   readonly #context: MemberContext;
   readonly #peers: Peers;
   readonly #disk: DiskMonitor;
+  readonly #digests: DigestSamples;
   readonly #received = new Map<MemberId, { readonly report: Packed<'report'>; readonly atMs: number }>();
   /** This member's commit index at its last two reports, the older one first. */
   #commits: readonly [number, number] = [0, 0];
   #isStopping = false;
   #timer: Cancel | null = null;
 
-  constructor(context: MemberContext, peers: Peers, disk: DiskMonitor) {
+  constructor(context: MemberContext, peers: Peers, disk: DiskMonitor, digests: DigestSamples) {
     this.#context = context;
     this.#peers = peers;
     this.#disk = disk;
+    this.#digests = digests;
     peers.messenger.on('report', (peer, report) => this.#received.set(peer, { report, atMs: context.clock.nowMs() }));
   }
 
   start(): void {
     // An uncommitted configuration changes the set of peers without any entry being applied.
     this.#peers.membership.refresh();
+    this.#digests.take();
     const report = this.local;
     this.#commits = [this.#commits[1], report.commit];
     this.#peers.broadcast(report);
@@ -68,6 +72,7 @@ export class MemberReports {
       diskLow: this.#disk.isLow,
       connections: this.connections,
       isStopping: this.#isStopping,
+      digests: this.#digests.recent,
     };
   }
 

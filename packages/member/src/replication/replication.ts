@@ -19,6 +19,8 @@ import type { Peers } from '../peers/peers.ts';
 import { Applier } from './applier.ts';
 import { Checkpointer } from './checkpointer.ts';
 import { DiskMonitor } from './disk-monitor.ts';
+import { DigestSamples } from './divergence/digest-samples.ts';
+import { DivergenceDetector } from './divergence/divergence-detector.ts';
 import { LeaderTransfers } from './leader-transfers.ts';
 import { MemberReports } from './member-reports.ts';
 import { Persister } from './persister.ts';
@@ -56,6 +58,7 @@ export class Replication implements Component, TurnHandler {
   readonly transfers: LeaderTransfers;
   readonly disk: DiskMonitor;
   readonly reports: MemberReports;
+  readonly divergence: DivergenceDetector;
   readonly snapshotSender: SnapshotSender;
   readonly #context: MemberContext;
   readonly #messenger: PeerMessenger;
@@ -71,15 +74,17 @@ export class Replication implements Component, TurnHandler {
   constructor(context: MemberContext, node: RaftNode, peers: Peers) {
     const { messenger } = peers;
     const driver = new RaftDriver(context, node, this);
+    const digests = new DigestSamples(context.settings.id, context.machine);
     this.#context = context;
     this.#messenger = messenger;
     this.driver = driver;
     this.#persister = new Persister(context, driver);
-    this.#applier = new Applier(context);
+    this.#applier = new Applier(context, digests);
     this.barrier = new ReadBarrier(context, driver);
     this.disk = new DiskMonitor(context);
     this.checkpointer = new Checkpointer(context, driver, this.disk);
-    this.reports = new MemberReports(context, peers, this.disk);
+    this.reports = new MemberReports(context, peers, this.disk, digests);
+    this.divergence = new DivergenceDetector(context, peers, digests, this.reports);
     this.transfers = new LeaderTransfers(context, driver, messenger);
     this.snapshotSender = new SnapshotSender(context, driver, messenger);
     this.#snapshotReceiver = new SnapshotReceiver(context, driver, messenger);
@@ -95,6 +100,7 @@ export class Replication implements Component, TurnHandler {
 
   start(): void {
     this.reports.start();
+    this.divergence.start();
     this.disk.start();
   }
 
@@ -234,6 +240,7 @@ export class Replication implements Component, TurnHandler {
   stop(): void {
     void this.disk.stop();
     this.reports.stop();
+    this.divergence.stop();
     this.driver.stop();
     this.#persister.stop();
     this.#applier.stop();

@@ -7,7 +7,7 @@ import { acquire, election, lock, one, put, remove, session, sessionOpen } from 
 import { bytes, hex } from '../../testing/plain.ts';
 
 const golden: Readonly<Record<string, string>> = {
-  '01': '01970505070201cd0803001c30ec33f64cbcb5',
+  '01': '01980505070201cd080300ce19d1d2abe256f4cabdd6a89d',
   '020000000000000001':
     '019601cd2710c092a831302e302e302e37cd9d78c095c42005050505050505050505050505050505050505050505050505050505050505059192a46e616d65a474657374000191025e2a239b3b35eca5',
   '03': '019302cee9726ab4ce509247176ad132090255e5c3',

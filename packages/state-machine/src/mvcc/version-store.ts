@@ -163,6 +163,11 @@ export class VersionStore {
     return this.#valueBytes.get(version);
   }
 
+  /** Returns the low half of the version's checksum. */
+  checksum(version: Version): number {
+    return this.#checksumLow.get(version);
+  }
+
   /** Returns the value, possibly from disk. Large scans set `bypassCache` to avoid evicting hot values. */
   value(version: Version, bypassCache = false): Uint8Array {
     return this.#cache.get(version, this.valueBytes(version))?.slice() ?? this.#readValue(version, bypassCache);

@@ -3,7 +3,7 @@ import { basename, join } from 'node:path';
 import { logBlockCacheBytes, logWriteBufferBytes, stateBlockCacheBytes, stateWriteBufferBytes } from '../bounds.ts';
 import { isClusterId, isMemberId, isUuid } from '../identity.ts';
 import type { LevelOptions } from '../leveldb/open-level.ts';
-import type { Identity } from '../storage.ts';
+import type { Identity, QuarantineCause } from '../storage.ts';
 import { checkFormat, isErrno, StorageError } from '../storage-error.ts';
 import { fileMode } from './file-system.ts';
 
@@ -15,8 +15,8 @@ export interface Layout {
   readonly initializing: string;
   /** Like `initializing`, for a restore. The distinct name keeps a partial restore from passing as a new member. */
   readonly restoring: string;
-  /** Exists if a peer reported that this disk has lost acknowledged entries. */
-  readonly quarantined: string;
+  /** The marker for each cause of a quarantine. */
+  readonly quarantined: Readonly<Record<QuarantineCause, string>>;
   readonly anchor: string;
   readonly reserve: string;
   readonly log: LevelOptions;
@@ -46,7 +46,11 @@ export function layoutOf(directory: string): Layout {
     memberFile: join(directory, 'member.json'),
     initializing: join(directory, 'member.json.initializing'),
     restoring: join(directory, 'member.json.restoring'),
-    quarantined: join(directory, 'member.json.lost'),
+    quarantined: {
+      diverged: join(directory, 'member.json.diverged'),
+      'lost-acknowledged': join(directory, 'member.json.lost'),
+      corrupt: join(directory, 'member.json.corrupt'),
+    },
     anchor: join(directory, 'anchor'),
     reserve: join(directory, 'reserve'),
     log: {

@@ -2,7 +2,7 @@
 // and injects faults. This folder must not import Node.js modules, even indirectly (portable.test.ts).
 import type { Acknowledged, Configuration, Entry, HardState, Index, LogPosition, MemberId } from '@conclave/core';
 import type { VotingState } from '../log/voting-state.ts';
-import type { Checkpoint, Identity, Space } from '../storage.ts';
+import type { Checkpoint, Identity, Quarantine, Space } from '../storage.ts';
 import { StorageError } from '../storage-error.ts';
 
 /** The target of a write. `staging` is an incoming snapshot, which never survives a crash. */
@@ -65,6 +65,8 @@ interface UnfinishedWrite extends PendingWrite {
 export class MemoryDisk {
   /** The result of `Storage.space()`. */
   space: Space = { freeBytes: Number.MAX_SAFE_INTEGER, low: false, reserveIntact: true };
+  /** Set it to make `openMemoryStorage` reject, like `quarantineDirectory`. */
+  quarantine: Quarantine | null = null;
   readonly #onWrite: ((write: PendingWrite) => void) | null;
   #image: DiskImage | null = null;
   #pending: UnfinishedWrite[] = [];
@@ -96,6 +98,7 @@ export class MemoryDisk {
   clone(options: MemoryDiskOptions = {}): MemoryDisk {
     const copy = new MemoryDisk(options);
     copy.#image = this.#image === null ? null : copyImage(this.#image);
+    copy.quarantine = this.quarantine;
     return copy;
   }
 

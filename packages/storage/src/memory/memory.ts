@@ -52,6 +52,9 @@ export async function openMemoryStorage(disk: MemoryDisk, identity: Identity): P
       `The memory disk belongs to ${describeIdentity(owner)}, not to ${describeIdentity(identity)}`,
     );
   }
+  const { quarantine } = disk;
+  if (quarantine !== null)
+    throw new StorageError(quarantine.cause, `The memory disk is quarantined: ${quarantine.finding}`);
   const hold = disk.hold();
   try {
     checkAgainstAnchor(log, anchor);

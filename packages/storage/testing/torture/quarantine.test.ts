@@ -11,7 +11,11 @@ import { readIdentity } from '../../src/open.ts';
 import { entries, hasCode, index, job, plain } from '../conformance/fixtures.ts';
 import { collectCrashStates, identity, newDirectory, reopen } from './directories.ts';
 
-const report = { by: 2, atMs: Date.UTC(2026, 0, 2, 3, 4, 5) };
+const report = {
+  cause: 'lost-acknowledged',
+  finding: 'member 2 says so',
+  atMs: Date.UTC(2026, 0, 2, 3, 4, 5),
+} as const;
 
 test('a quarantined directory is rejected unchanged, and the error names the reporter and the remedy', async (context) => {
   const directory = await newDirectory(context);
@@ -25,7 +29,10 @@ test('a quarantined directory is rejected unchanged, and the error names the rep
   for (let round = 0; round < 2; round++) {
     await assert.rejects(reopen(directory), (error: Error) => {
       assert.ok(hasCode('lost-acknowledged')(error));
-      assert.match(error.message, /as member 2 reported at 2026-01-02T03:04:05\.000Z, and is quarantined/);
+      assert.match(
+        error.message,
+        /is quarantined \(member\.json\.lost\) since 2026-01-02T03:04:05\.000Z: member 2 says so/,
+      );
       assert.match(error.message, /`conclave member replace`/);
       return true;
     });
@@ -56,10 +63,18 @@ test('a crash during quarantine leaves the directory unchanged or quarantined', 
 });
 
 test('an empty or damaged marker still quarantines the directory', async (context) => {
-  for (const content of ['', '{"by":2,"at"', '\u0000\u0000\u0000']) {
+  for (const content of ['', '2026-01-', '\u0000\u0000\u0000']) {
     const directory = await newDirectory(context);
     await writeFile(join(directory, 'member.json.lost'), content);
     await assert.rejects(reopen(directory), hasCode('lost-acknowledged'), JSON.stringify(content));
+  }
+});
+
+test('opening fails with the cause of the quarantine', async (context) => {
+  for (const cause of ['diverged', 'corrupt'] as const) {
+    const directory = await newDirectory(context);
+    await quarantineDirectory(directory, { ...report, cause });
+    await assert.rejects(reopen(directory), hasCode(cause));
   }
 });
 
@@ -74,7 +89,7 @@ test('offline tools can read a quarantined directory, with a note', async (conte
   await using copy = await createReadOnlyCopy(directory);
   await assert.rejects(reopen(copy.directory), hasCode('lost-acknowledged'));
   const storage = await reopen(copy.directory, { allowQuarantined: true });
-  assert.match(storage.notes.join(), /has lost acknowledged entries, as member 2 reported/);
+  assert.match(storage.notes.join(), /is quarantined .*: member 2 says so/);
   assert.deepEqual(plain(await storage.log.read(index(1), index(5), 1e9)), entries(1, 5, 1));
   await storage.close();
 });
