@@ -5,7 +5,6 @@ import { runBankCommand } from './bug-bank/command.ts';
 import { parseArguments } from './command-line.ts';
 import { modeSettings } from './members/modes.ts';
 import { simulateMembers } from './members/run.ts';
-import { steadySettings } from './members/settings.ts';
 import { simulate } from './run.ts';
 import { settingsFor } from './swarm.ts';
 import { type Level, levelOf, type Outcome, type SeedRange } from './worker.ts';
@@ -23,7 +22,6 @@ const usage = `usage: npm run sim -- [options]
   --whole       Simulate whole members and clients (default: every fifth seed)
   --rules       Like --whole, with access rules that change (default: a quarter of those seeds)
   --config      Like --whole, with configuration releases and instances (default: another quarter)
-  --steady      Measure the simulator's speed with a fixed load and no faults
 
   --bug-bank    Plant known bugs and check that the simulator finds them
   --bug NAME    Plant only this bug (repeatable)
@@ -32,7 +30,7 @@ const usage = `usage: npm run sim -- [options]
 
 const levelNames = { core: 'core alone', whole: 'whole members', rules: 'changing rules', config: 'configuration' };
 
-type RunOptions = Pick<SeedRange, 'members' | 'faultPhaseMs' | 'level' | 'steady'>;
+type RunOptions = Pick<SeedRange, 'members' | 'faultPhaseMs' | 'level'>;
 
 await main();
 
@@ -49,7 +47,6 @@ async function main(): Promise<void> {
       whole: { type: 'boolean', default: false },
       rules: { type: 'boolean', default: false },
       config: { type: 'boolean', default: false },
-      steady: { type: 'boolean', default: false },
       'bug-bank': { type: 'boolean', default: false },
       bug: { type: 'string', multiple: true, default: [] },
       starts: { type: 'string' },
@@ -66,15 +63,10 @@ async function main(): Promise<void> {
     return;
   }
   const members = values.members === undefined ? null : parseInteger('members', values.members);
-  const { steady } = values;
   const plain = values.whole === values.core ? 'mixed' : values.whole ? 'whole' : 'core';
-  const level: Level = steady ? 'whole' : values.rules ? 'rules' : values.config ? 'config' : plain;
-  const options: RunOptions = {
-    members,
-    faultPhaseMs: parseInteger('seconds', values.seconds ?? '60') * 1_000,
-    level,
-    steady,
-  };
+  const level: Level = values.rules ? 'rules' : values.config ? 'config' : plain;
+  const faultPhaseMs = parseInteger('seconds', values.seconds ?? '60') * 1_000;
+  const options: RunOptions = { members, faultPhaseMs, level };
   if (seed === null) await runAll(from ?? 1, parseInteger('seeds', values.seeds), options);
   else await replay(seed, options, values.trace);
 }
@@ -88,15 +80,11 @@ function parseInteger(name: string, text: string): number {
   return value;
 }
 
-async function replay(
-  seed: number,
-  { members, level, faultPhaseMs, steady }: RunOptions,
-  trace: boolean,
-): Promise<void> {
+async function replay(seed: number, { members, level, faultPhaseMs }: RunOptions, trace: boolean): Promise<void> {
   const print = trace ? (line: string): void => console.log(line) : null;
   const mode = levelOf(seed, level);
   if (mode !== 'core') {
-    const settings = steady ? steadySettings(faultPhaseMs) : modeSettings[mode](seed, members, faultPhaseMs);
+    const settings = modeSettings[mode](seed, members, faultPhaseMs);
     console.log(JSON.stringify(settings, null, 2));
     console.log(JSON.stringify(await simulateMembers(seed, settings, print), null, 2));
     return;
@@ -151,8 +139,7 @@ function summarizeLevel(name: string, outcomes: readonly Outcome[]): void {
   console.log(`${name}: ${(simulated / cpuSeconds).toFixed(0)} simulated seconds per CPU second`);
 }
 
-function commandFor(seed: number, { members, level, faultPhaseMs, steady }: RunOptions): string {
+function commandFor(seed: number, { members, level, faultPhaseMs }: RunOptions): string {
   const size = members === null ? '' : ` --members ${members}`;
-  const levelFlag = steady ? '--steady' : `--${levelOf(seed, level)}`;
-  return `npm run sim -- ${levelFlag} --seed ${seed}${size} --seconds ${faultPhaseMs / 1_000} --trace`;
+  return `npm run sim -- --${levelOf(seed, level)} --seed ${seed}${size} --seconds ${faultPhaseMs / 1_000} --trace`;
 }

@@ -2,7 +2,6 @@
 import { type MemberMode, modeSettings } from './members/modes.ts';
 import type { MemberRunReport } from './members/report.ts';
 import { simulateMembers } from './members/run.ts';
-import { steadySettings } from './members/settings.ts';
 import { type RunReport, simulate } from './run.ts';
 import { settingsFor } from './swarm.ts';
 
@@ -16,8 +15,6 @@ export interface SeedRange {
   readonly level: Level;
   readonly members: number | null;
   readonly faultPhaseMs: number;
-  /** Runs whole members with a fixed load and no faults, to measure the simulator's speed. */
-  readonly steady: boolean;
 }
 
 export type Outcome = { readonly seed: number; readonly cpuMs: number } & (
@@ -55,11 +52,7 @@ async function attempt(seed: number, range: SeedRange): Promise<Outcome> {
   return { seed, cpuMs: (user + system) / 1_000, ...result };
 }
 
-async function run(
-  seed: number,
-  { members, level, faultPhaseMs, steady }: SeedRange,
-): Promise<RunReport | MemberRunReport> {
-  if (steady) return simulateMembers(seed, steadySettings(faultPhaseMs));
+async function run(seed: number, { members, level, faultPhaseMs }: SeedRange): Promise<RunReport | MemberRunReport> {
   const mode = levelOf(seed, level);
   if (mode !== 'core') return simulateMembers(seed, modeSettings[mode](seed, members, faultPhaseMs));
   return simulate(seed, settingsFor(seed, members, faultPhaseMs));
