@@ -128,7 +128,7 @@ export const bounds = {
   minForwardBytesPerSecond: minNetworkBytesPerSecond,
   /** Batching delay for the keepalives of plain leases. Sessions use `keepaliveBatchMs`. */
   leaseBatchMs: 25,
-  /** A member whose read barrier takes longer tells its clients to leave. Must be below `renewalTimeoutMs`. */
+  /** A follower whose read barrier takes longer tells its clients to leave. Must be below `renewalTimeoutMs`. */
   maxBarrierDelayMs: 2_000,
   /** Time for a peer to respond to an inspection. */
   inspectionTimeoutMs: 3_000,

@@ -82,3 +82,26 @@ test('a client leaves a follower whose messages are slow to reach the leader, an
   await harness.sleep(30_000);
   lock.assertHeld();
 });
+
+test('a client stays with a slow leader, because every other member would be slower', async (context) => {
+  const harness = await Harness.start(context);
+  const { endpoints, leader, world } = harness.cluster;
+  const { client, network } = await harness.client({ endpoints: [endpoints[(leader ?? 0) - 1] as string] });
+  const lock = await client.lock('held');
+  const { carry } = world;
+  let delayMs = 0;
+  context.mock.method(world, 'carry', (path: string, deliver: () => void, frame: Uint8Array) => {
+    if (new RegExp(`^\\d>${leader}$`).test(path)) world.timers.after(delayMs, deliver);
+    else carry(path, deliver, frame);
+  });
+  const reads: Promise<unknown>[] = [];
+  for (let round = 0; round < 150; round++) {
+    // A sudden delay would cost the leader its quorum.
+    delayMs = Math.min(delayMs + 100, 2_500);
+    reads.push(client.get('k'));
+    await harness.sleep(200);
+  }
+  assert.equal(network.connections.length, 1);
+  lock.assertHeld();
+  await Promise.all(reads);
+});

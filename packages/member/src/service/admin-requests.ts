@@ -64,8 +64,10 @@ export class AdminRequests {
   /** A follower that has a stalled disk or lags far behind cannot confirm locks, so its clients must leave in time. */
   get #isUsable(): boolean {
     const { raft, settings } = this.#context;
-    const isStuck =
-      raft.status().diskBehindMs > settings.electionMs || this.#barrier.delayMs > bounds.maxBarrierDelayMs;
+    const { diskBehindMs, role } = raft.status();
+    // Every other member's barrier waits for the leader's, so leaving a slow leader would only make things worse.
+    const isLagging = role !== 'leader' && this.#barrier.delayMs > bounds.maxBarrierDelayMs;
+    const isStuck = isLagging || diskBehindMs > settings.electionMs;
     return this.#hasLeader && !isStuck;
   }
 
