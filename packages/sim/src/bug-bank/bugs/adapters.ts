@@ -8,7 +8,6 @@ const planted: readonly Bug[] = [
     seenIn: 'Conclave, found in review',
     edits: [
       { file: 'etcd/src/calls/lease.ts', find: 'const marginMs = 500;', replace: 'const marginMs = 0;' },
-      { file: 'etcd/src/calls/lease.ts', find: 'tookMs = clock.nowMs() - startedMs;', replace: 'tookMs = 0;' },
       { file: 'etcd/src/calls/lease.ts', find: 'tookMs: clock.nowMs() - startedMs', replace: 'tookMs: 0' },
     ],
   },
