@@ -41,7 +41,7 @@ export function surviveLastingPartition(
     assertInvariant(
       highestTerm(hosts) === term,
       'stable leadership',
-      () => `${leader.id} led ${term}, now: ${describe(hosts)}`,
+      () => `${leader.id} led ${term}, now: ${describeHosts(hosts)}`,
     );
   }
 
@@ -54,7 +54,7 @@ export function surviveLastingPartition(
     return written;
   };
   while (!tryWrite())
-    assertInvariant(scheduler.now < deadline, 'availability', () => `no write was committed: ${describe(hosts)}`);
+    assertInvariant(scheduler.now < deadline, 'availability', () => `no write was committed: ${describeHosts(hosts)}`);
   for (const host of hosts) if (!host.isUp) host.start();
   network.heal();
 }
@@ -64,7 +64,11 @@ function finishChanges({ hosts }: Cluster, scheduler: VirtualScheduler, settings
   const { disk, electionMs } = settings;
   const deadline = scheduler.now + maxElections * electionMs + disk.maxStallMs + catchUpMs(hosts, settings);
   while (!isSettled(hosts)) {
-    assertInvariant(scheduler.now < deadline, 'liveness', () => `a membership change is stuck: ${describe(hosts)}`);
+    assertInvariant(
+      scheduler.now < deadline,
+      'liveness',
+      () => `a membership change is stuck: ${describeHosts(hosts)}`,
+    );
     scheduler.runUntil(scheduler.now + settings.electionMs / 2);
   }
 }
@@ -107,10 +111,14 @@ function highestTerm(hosts: readonly Host[]): number {
   return Math.max(...hosts.map((host) => host.node?.state.term ?? 0));
 }
 
-function describe(hosts: readonly Host[]): string {
-  return hosts
-    .map(({ id, node }) =>
-      node === null ? `${id} down` : `${id} ${node.state.role} term ${node.state.term} leader ${node.state.leader}`,
-    )
-    .join('; ');
+export function describeHosts(hosts: readonly Host[]): string {
+  return hosts.map(describeHost).join('; ');
+}
+
+function describeHost(host: Host): string {
+  const raft = host.node?.state;
+  if (raft === undefined) return `${host.id} down`;
+  const { log } = raft;
+  const { voters, votersOutgoing } = raft.configuration;
+  return `${host.id} ${raft.role} [${voters.join()}|${votersOutgoing.join()}] term ${raft.term} leader ${raft.leader} log ${log.lastIndex} committed ${log.committed} applied ${log.applied}`;
 }

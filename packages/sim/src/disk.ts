@@ -9,7 +9,7 @@ import type { DiskSettings } from './swarm.ts';
  * queued jobs are merged into the next one.
  */
 export class DiskScheduler {
-  readonly counts: { writes: number; stalls: number; lostWrites: number } = { writes: 0, stalls: 0, lostWrites: 0 };
+  readonly counts = { writes: 0, stalls: 0, lostWrites: 0 };
   readonly #driver: Driver;
   readonly #scheduler: VirtualScheduler;
   readonly #random: Random;

@@ -27,15 +27,6 @@ const maxBatchSize = 32;
 const waitersChangeRate = 0.02;
 const maxLoadMs = 3;
 
-export interface HostCounts {
-  /** Snapshots installed and restored. */
-  restored: number;
-  /** Snapshots received but not installed. */
-  discarded: number;
-  /** Persist jobs that compacted the log. */
-  compacted: number;
-}
-
 export interface HostEnvironment {
   readonly scheduler: VirtualScheduler;
   readonly random: Random;
@@ -50,7 +41,8 @@ export interface HostEnvironment {
 
 /** A simulated process. It runs core's test driver with random delays and batch sizes, and can pause and crash. */
 export class Host extends Driver {
-  readonly counts: HostCounts = { restored: 0, discarded: 0, compacted: 0 };
+  /** Snapshots that were restored, those that were received but not installed, and compactions of the log. */
+  readonly counts = { restored: 0, discarded: 0, compacted: 0 };
   readonly diskScheduler: DiskScheduler;
   readonly #env: HostEnvironment;
   readonly #requests = new PendingRequests();

@@ -3,20 +3,12 @@ import type { Host } from './host.ts';
 import type { Observers } from './observer.ts';
 import type { LoadSettings } from './swarm.ts';
 
-export interface LoadCounts {
-  writes: number;
-  acknowledged: number;
-  unknown: number;
-  reads: number;
-  served: number;
-}
-
 /** After this long a client treats the outcome as unknown and moves on. */
 const timeoutMs = 3_000;
 
 /** Closed-loop clients that read and write unique values at random members. */
 export class Load {
-  readonly counts: LoadCounts = { writes: 0, acknowledged: 0, unknown: 0, reads: 0, served: 0 };
+  readonly counts = { writes: 0, acknowledged: 0, unknown: 0, reads: 0, served: 0 };
   readonly #hosts: readonly Host[];
   readonly #scheduler: VirtualScheduler;
   readonly #random: Random;

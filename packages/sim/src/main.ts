@@ -25,8 +25,7 @@ const usage = `usage: npm run sim -- [options]
 
   --bug-bank    Plant known bugs and check that the simulator finds them
   --bug NAME    Plant only this bug (repeatable)
-  --starts N    Independent searches per bug (default: until the result is clear, at most 20)
-  --json        Print the bug bank's report as JSON`;
+  --starts N    Independent searches per bug (default: until the result is clear, at most 20)`;
 
 const levelNames = { core: 'core alone', whole: 'whole members', rules: 'changing rules', config: 'configuration' };
 
@@ -50,16 +49,21 @@ async function main(): Promise<void> {
       'bug-bank': { type: 'boolean', default: false },
       bug: { type: 'string', multiple: true, default: [] },
       starts: { type: 'string' },
-      json: { type: 'boolean', default: false },
     },
   });
-  const { bug: names, json } = values;
   const seed = values.seed === undefined ? null : parseInteger('seed', values.seed);
   const from = values.from === undefined ? null : parseInteger('from', values.from);
   if (values['bug-bank']) {
     const faultPhaseMs = parseInteger('seconds', values.seconds ?? '10') * 1_000;
     const starts = values.starts === undefined ? null : parseInteger('starts', values.starts);
-    process.exitCode = await runBankCommand({ names, seed, from, starts, faultPhaseMs, trace: values.trace, json });
+    process.exitCode = await runBankCommand({
+      names: values.bug,
+      seed,
+      from,
+      starts,
+      faultPhaseMs,
+      trace: values.trace,
+    });
     return;
   }
   const members = values.members === undefined ? null : parseInteger('members', values.members);

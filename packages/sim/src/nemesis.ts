@@ -1,12 +1,8 @@
 import type { Message } from '@conclave/core';
 import type { Random, VirtualScheduler } from '@conclave/member/testing';
 import type { Observer } from './observer.ts';
+import { repeat } from './repeat.ts';
 import type { FaultSettings } from './swarm.ts';
-
-export type FaultCounts = Record<
-  'crash' | 'crashAll' | 'crashAfterSend' | 'leader' | 'pause' | 'halves' | 'isolate' | 'oneWay' | 'bridge',
-  number
->;
 
 /** A process that faults can be injected into. */
 export interface FaultTarget {
@@ -40,7 +36,7 @@ const isolateAfterMs = 5;
 /** Injects crashes, pauses and partitions, each at its own random intervals. */
 export class Nemesis implements Observer {
   readonly name = 'nemesis';
-  readonly counts: FaultCounts = {
+  readonly counts = {
     crash: 0,
     crashAll: 0,
     crashAfterSend: 0,
@@ -62,11 +58,12 @@ export class Nemesis implements Observer {
     this.#scheduler = scheduler;
     this.#random = random;
     this.#settings = settings;
-    this.#every(settings.crashEveryMs, () => this.#crashOne());
-    this.#every(settings.crashAllEveryMs, () => this.#crashAll());
-    this.#every(settings.leaderEveryMs, () => this.#disruptLeader());
-    this.#every(settings.pauseEveryMs, () => this.#pauseOne());
-    this.#every(settings.partitionEveryMs, () => this.#partition());
+    const timing = { scheduler, random, isOver: () => this.#stopped };
+    repeat(timing, settings.crashEveryMs, () => this.#crashOne());
+    repeat(timing, settings.crashAllEveryMs, () => this.#crashAll());
+    repeat(timing, settings.leaderEveryMs, () => this.#disruptLeader());
+    repeat(timing, settings.pauseEveryMs, () => this.#pauseOne());
+    repeat(timing, settings.partitionEveryMs, () => this.#partition());
   }
 
   /** Stops injecting faults, heals the network, and resumes or restarts every host. */
@@ -87,15 +84,6 @@ export class Nemesis implements Observer {
     this.#scheduler.after(0, () => {
       const host = this.#cluster.hosts.find(({ id }) => id === message.from);
       if (!this.#stopped && host?.isUp) this.#crash(host, maxQuickRestartMs);
-    });
-  }
-
-  #every(meanMs: number, action: () => void): void {
-    if (meanMs === Number.POSITIVE_INFINITY) return;
-    this.#scheduler.after(this.#random.exponential(meanMs), () => {
-      if (this.#stopped) return;
-      action();
-      this.#every(meanMs, action);
     });
   }
 

@@ -2,15 +2,6 @@ import type { Message } from '@conclave/core';
 import type { Random, VirtualScheduler } from '@conclave/member/testing';
 import type { NetworkSettings } from './swarm.ts';
 
-export interface NetworkCounts {
-  sent: number;
-  lost: number;
-  duplicated: number;
-  cut: number;
-  straggled: number;
-  shortened: number;
-}
-
 /** Directed links that delay, reorder, lose and duplicate messages, and shorten appends. */
 export class Network {
   readonly #scheduler: VirtualScheduler;
@@ -20,7 +11,7 @@ export class Network {
   readonly #onCut: (from: number, to: number) => void;
   readonly #cut = new Set<number>();
   #settings: NetworkSettings;
-  readonly counts: NetworkCounts = { sent: 0, lost: 0, duplicated: 0, cut: 0, straggled: 0, shortened: 0 };
+  readonly counts = { sent: 0, lost: 0, duplicated: 0, cut: 0, straggled: 0, shortened: 0 };
 
   constructor(
     scheduler: VirtualScheduler,

@@ -3,15 +3,8 @@ import type { Driver } from '@conclave/core/testing/driver.ts';
 import type { Random, VirtualScheduler } from '@conclave/member/testing';
 import type { Host } from './host.ts';
 import type { Observer } from './observer.ts';
+import { repeat } from './repeat.ts';
 import type { MembershipSettings } from './swarm.ts';
-
-export interface OperatorCounts {
-  changes: number;
-  changed: number;
-  rejected: number;
-  transfers: number;
-  transferred: number;
-}
 
 const maxVoters = 7;
 
@@ -21,20 +14,18 @@ const maxVoters = 7;
  */
 export class Operator implements Observer {
   readonly name = 'operator';
-  readonly counts: OperatorCounts = { changes: 0, changed: 0, rejected: 0, transfers: 0, transferred: 0 };
+  readonly counts = { changes: 0, changed: 0, rejected: 0, transfers: 0, transferred: 0 };
   readonly #hosts: readonly Host[];
-  readonly #scheduler: VirtualScheduler;
   readonly #random: Random;
   readonly #settings: MembershipSettings;
   #stopped = false;
 
   constructor(hosts: readonly Host[], scheduler: VirtualScheduler, random: Random, settings: MembershipSettings) {
     this.#hosts = hosts;
-    this.#scheduler = scheduler;
     this.#random = random;
     this.#settings = settings;
-    this.#every(settings.changeEveryMs, (leader) => this.#change(leader));
-    this.#every(settings.transferEveryMs, (leader) => this.#transfer(leader));
+    this.#every(scheduler, settings.changeEveryMs, (leader) => this.#change(leader));
+    this.#every(scheduler, settings.transferEveryMs, (leader) => this.#transfer(leader));
   }
 
   stop(): void {
@@ -47,13 +38,10 @@ export class Operator implements Observer {
     for (const host of this.#hosts) if (host.id === id) this.#change(host);
   }
 
-  #every(meanMs: number, action: (leader: Host) => void): void {
-    if (meanMs === Number.POSITIVE_INFINITY) return;
-    this.#scheduler.after(this.#random.exponential(meanMs), () => {
-      if (this.#stopped) return;
+  #every(scheduler: VirtualScheduler, meanMs: number, action: (leader: Host) => void): void {
+    repeat({ scheduler, random: this.#random, isOver: () => this.#stopped }, meanMs, () => {
       const leaders = this.#hosts.filter((host) => host.isLeader);
       if (leaders.length > 0) action(this.#random.pick(leaders));
-      this.#every(meanMs, action);
     });
   }
 

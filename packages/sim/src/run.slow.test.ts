@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
+import { seedOfCommit } from './commit-seed.ts';
+import { sumCounts } from './counts.ts';
 import { simulate } from './run.ts';
 import { settingsFor } from './swarm.ts';
 
@@ -9,12 +10,6 @@ const seeds = process.env['CONCLAVE_TEST_SOAK'] ? 80 : 20;
 
 function traceOf(seed: number): string {
   return simulate(seed, settingsFor(seed, null, 5_000)).hash;
-}
-
-/** Derives a seed from the commit hash, so that each commit tests new seeds reproducibly. */
-function seedOfCommit(): number {
-  const commit = execFileSync('git', ['rev-parse', 'HEAD'], { encoding: 'utf8' });
-  return Number.parseInt(commit.slice(0, 7), 16);
 }
 
 for (const [name, first, count] of [
@@ -42,14 +37,9 @@ test('the same seed produces the same trace, and another seed a different one', 
 });
 
 test('every kind of fault occurs within forty seeds', () => {
-  const total = new Map<string, number>();
-  for (let seed = 1; seed <= 40; seed++) {
-    const report = simulate(seed, settingsFor(seed, null, 5_000));
-    const counted = { ...report.faults, ...report.network, ...report.disk, ...report.load };
-    for (const [what, count] of Object.entries(counted)) total.set(what, (total.get(what) ?? 0) + count);
+  const reports = Array.from({ length: 40 }, (_, i) => simulate(i + 1, settingsFor(i + 1, null, 5_000)));
+  for (const part of ['faults', 'network', 'disk', 'load'] as const) {
+    const totals = sumCounts(reports.map((report) => ({ counts: report[part] })));
+    for (const [name, count] of Object.entries(totals)) assert.ok(count > 0, `${part}.${name} never occurred`);
   }
-  assert.deepEqual(
-    [...total].filter(([, count]) => count === 0).map(([what]) => what),
-    [],
-  );
 });

@@ -1,5 +1,5 @@
 import { Random, VirtualScheduler } from '@conclave/member/testing';
-import { surviveLastingPartition } from './availability.ts';
+import { describeHosts, surviveLastingPartition } from './availability.ts';
 import {
   agreedLeader,
   type Cluster,
@@ -9,7 +9,7 @@ import {
   highestApplied,
   isSettled,
 } from './cluster.ts';
-import type { Host, HostCounts } from './host.ts';
+import { type Counts, sumCounts } from './counts.ts';
 import { CausalResponses } from './invariants/causal-responses.ts';
 import { AppliedInOrder, Commitment, LeaderCompleteness } from './invariants/commitment.ts';
 import { DurableAcknowledgements } from './invariants/durable-acknowledgements.ts';
@@ -22,12 +22,10 @@ import { LeaderAppendOnly, LogMatching } from './invariants/log-matching.ts';
 import { Configurations, ElectedByVoters, RestoredSnapshots } from './invariants/membership.ts';
 import { RivalQuorums } from './invariants/rival-quorums.ts';
 import { Ledger } from './ledger.ts';
-import { Load, type LoadCounts } from './load.ts';
-import { type FaultCounts, Nemesis } from './nemesis.ts';
-import type { NetworkCounts } from './network.ts';
+import { Load } from './load.ts';
+import { Nemesis } from './nemesis.ts';
 import { type Observer, Observers } from './observer.ts';
-import { Operator, type OperatorCounts } from './operator.ts';
-import type { SnapshotCounts } from './snapshots.ts';
+import { Operator } from './operator.ts';
 import type { Settings } from './swarm.ts';
 import { Trace } from './trace.ts';
 import { assertInvariant } from './violation.ts';
@@ -38,12 +36,12 @@ export interface RunReport {
   readonly events: number;
   readonly committed: number;
   readonly terms: number;
-  readonly faults: FaultCounts;
-  readonly network: Readonly<NetworkCounts>;
-  readonly disk: { readonly writes: number; readonly stalls: number; readonly lostWrites: number };
-  readonly load: LoadCounts;
-  readonly operator: OperatorCounts;
-  readonly snapshots: SnapshotCounts & HostCounts;
+  readonly faults: Counts;
+  readonly network: Counts;
+  readonly disk: Counts;
+  readonly load: Counts;
+  readonly operator: Counts;
+  readonly snapshots: Counts;
 }
 
 /** A healed cluster must elect a leader and catch up within this many election timeouts. */
@@ -73,7 +71,20 @@ export function simulate(seed: number, settings: Settings, print: ((line: string
   surviveLastingPartition(cluster, scheduler, random.fork('lasting partition'), settings);
   heal(cluster, scheduler, settings);
   for (const observer of observers.with.onEnd) observer.onEnd?.(currentMembers(cluster.hosts));
-  return report(cluster, scheduler, trace, { nemesis, load, operator });
+  const { hosts, network, snapshots } = cluster;
+  return {
+    hash: trace.hash,
+    simulatedMs: scheduler.now,
+    events: scheduler.eventCount,
+    committed: highestApplied(hosts),
+    terms: Math.max(...hosts.map((host) => host.node?.state.term ?? 0)),
+    faults: nemesis.counts,
+    network: network.counts,
+    disk: sumCounts(hosts.map((host) => host.diskScheduler)),
+    load: load.counts,
+    operator: operator.counts,
+    snapshots: sumCounts([snapshots, ...hosts]),
+  };
 }
 
 function invariants(): Observer[] {
@@ -119,7 +130,7 @@ function heal(cluster: Cluster, scheduler: VirtualScheduler, settings: Settings)
     assertInvariant(
       scheduler.now < deadline,
       'liveness',
-      () => `the cluster did not recover: ${cluster.hosts.map(describeHost).join('; ')}`,
+      () => `the cluster did not recover: ${describeHosts(cluster.hosts)}`,
     );
     scheduler.runUntil(scheduler.now + settings.electionMs / 2);
   }
@@ -128,50 +139,4 @@ function heal(cluster: Cluster, scheduler: VirtualScheduler, settings: Settings)
 /** Time allowed for snapshots. A member may need a second one if the log is compacted during the first. */
 function snapshotMs({ snapshots }: Settings): number {
   return 20 * snapshots.meanSendMs;
-}
-
-function describeHost(host: Host): string {
-  const raft = host.node?.state;
-  if (raft === undefined) return `${host.id} down`;
-  const { log } = raft;
-  const { voters, votersOutgoing } = raft.configuration;
-  return `${host.id} ${raft.role} [${voters.join()}|${votersOutgoing.join()}] term ${raft.term} leader ${raft.leader} log ${log.lastIndex} committed ${log.committed} applied ${log.applied}`;
-}
-
-interface Actors {
-  readonly nemesis: Nemesis;
-  readonly load: Load;
-  readonly operator: Operator;
-}
-
-function report(
-  cluster: Cluster,
-  scheduler: VirtualScheduler,
-  trace: Trace,
-  { load, nemesis, operator }: Actors,
-): RunReport {
-  const { hosts, network } = cluster;
-  const sum = (select: (host: Host) => number): number => hosts.reduce((total, host) => total + select(host), 0);
-  return {
-    hash: trace.hash,
-    simulatedMs: scheduler.now,
-    events: scheduler.eventCount,
-    committed: highestApplied(hosts),
-    terms: Math.max(...hosts.map((host) => host.node?.state.term ?? 0)),
-    faults: nemesis.counts,
-    network: network.counts,
-    disk: {
-      writes: sum((host) => host.diskScheduler.counts.writes),
-      stalls: sum((host) => host.diskScheduler.counts.stalls),
-      lostWrites: sum((host) => host.diskScheduler.counts.lostWrites),
-    },
-    load: load.counts,
-    operator: operator.counts,
-    snapshots: {
-      ...cluster.snapshots.counts,
-      restored: sum((host) => host.counts.restored),
-      discarded: sum((host) => host.counts.discarded),
-      compacted: sum((host) => host.counts.compacted),
-    },
-  };
 }

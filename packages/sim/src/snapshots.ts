@@ -4,19 +4,10 @@ import type { Host } from './host.ts';
 import type { SnapshotSettings } from './swarm.ts';
 import { assertInvariant } from './violation.ts';
 
-export interface SnapshotCounts {
-  begun: number;
-  delivered: number;
-  failed: number;
-  /** Transfers whose outcome was never reported to the sender. */
-  unreported: number;
-  /** Snapshots delivered a second time, after a delay. */
-  repeated: number;
-}
-
 /** Simulates snapshot transfers, which can be slow, fail, go unreported or arrive twice. */
 export class SimSnapshots {
-  readonly counts: SnapshotCounts = { begun: 0, delivered: 0, failed: 0, unreported: 0, repeated: 0 };
+  /** The sender never learns the outcome of an `unreported` transfer. A `repeated` one arrives again later. */
+  readonly counts = { begun: 0, delivered: 0, failed: 0, unreported: 0, repeated: 0 };
   readonly #scheduler: VirtualScheduler;
   readonly #random: Random;
   readonly #settings: SnapshotSettings;

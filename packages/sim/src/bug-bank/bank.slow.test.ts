@@ -6,17 +6,12 @@ import { runBank, summarizeSearches } from './bank.ts';
 import { applyEdit, PatchDoesNotApply } from './bug.ts';
 import { bugs } from './bugs.ts';
 import { isConclusive } from './evidence.ts';
-import { PlantedCopy, patchedSources, repository } from './planted-copy.ts';
+import { PlantedCopy, repository } from './planted-copy.ts';
 
-test('every patch applies, at exactly one place, and changes something', () => {
+// type-check.slow.test.ts checks that the patches apply.
+test('every patch changes something', () => {
   for (const { name, edits } of bugs) {
-    for (const [file, text] of patchedSources(name, edits)) {
-      assert.notEqual(
-        text,
-        readFileSync(join(repository, 'packages', file), 'utf8'),
-        `${name} changes nothing in ${file}`,
-      );
-    }
+    for (const { file, find, replace } of edits) assert.notEqual(find, replace, `${name} changes nothing in ${file}`);
   }
 });
 
@@ -74,7 +69,7 @@ test('a starting seed that never finds the bug counts as infinity in the median'
   const caught = { seed: 1, by: 'x', message: '' };
   const found = (...needed: (number | null)[]): Parameters<typeof summarizeSearches>[1] =>
     needed.map((seeds, start) => ({ start, seeds: seeds ?? 9, caught: seeds === null ? null : caught }));
-  const bug = { name: 'b', what: '' };
+  const bug = { name: 'b' };
   assert.equal(summarizeSearches(bug, found(5, 1, 3)).medianSeeds, 3);
   assert.equal(summarizeSearches(bug, found(5, 1, null)).medianSeeds, 5);
   assert.notEqual(summarizeSearches(bug, found(5, null, null)).missed, null);

@@ -14,7 +14,6 @@ export interface BankOptions extends Omit<SearchPlan, 'starts' | 'onlyWith' | 'l
 /** The combined result of all searches for one bug. */
 export interface Verdict {
   readonly bug: string;
-  readonly what: string;
   /** The invariants that caught the bug and their counts, most frequent first. */
   readonly caughtBy: readonly (readonly [string, number])[];
   /** Number of searches that finished. */
@@ -60,8 +59,6 @@ export async function runBank(options: BankOptions, onVerdict: (verdict: Verdict
     onVerdict(verdict);
   });
   const control = await runControl(failing, plan);
-  const rank = new Map(options.bugs.map(({ name }, i) => [name, i]));
-  verdicts.sort((a, b) => (rank.get(a.bug) ?? 0) - (rank.get(b.bug) ?? 0));
   return { from, verdicts, control, seconds: (performance.now() - startMs) / 1_000 };
 }
 
@@ -110,10 +107,7 @@ async function evaluate(bug: Bug, plan: SearchPlan): Promise<{ results: SearchRe
 }
 
 /** Summarizes the finished searches. The bug counts as caught if more than half of them found it. */
-export function summarizeSearches(
-  { name, what }: Pick<Bug, 'name' | 'what'>,
-  results: readonly SearchResult[],
-): Verdict {
+export function summarizeSearches({ name }: Pick<Bug, 'name'>, results: readonly SearchResult[]): Verdict {
   const caught = results.filter((result) => result.caught !== null);
   const counts = new Map<string, number>();
   for (const result of caught) counts.set(result.caught?.by ?? '', (counts.get(result.caught?.by ?? '') ?? 0) + 1);
@@ -122,7 +116,6 @@ export function summarizeSearches(
   );
   return {
     bug: name,
-    what,
     caughtBy: [...counts].toSorted((a, b) => b[1] - a[1]),
     tried: results.length,
     caught: caught.length,

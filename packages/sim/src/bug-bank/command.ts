@@ -12,7 +12,6 @@ export interface BankCommand {
   readonly starts: number | null;
   readonly faultPhaseMs: number;
   readonly trace: boolean;
-  readonly json: boolean;
 }
 
 /** A search gives up after this many seeds. */
@@ -23,7 +22,7 @@ const budgetMs = 30_000;
 
 /** Runs `--bug-bank` and returns the exit code: 1 if a bug was missed, a patch is stale, or the control failed. */
 export async function runBankCommand(command: BankCommand): Promise<number> {
-  const { from, json, names, faultPhaseMs, seed, starts, trace } = command;
+  const { from, names, faultPhaseMs, seed, starts, trace } = command;
   const unknown = names.find((name) => bugs.every((bug) => bug.name !== name));
   if (unknown !== undefined || (seed !== null && names.length === 0)) {
     const problem = unknown === undefined ? '--seed requires --bug NAME' : `unknown bug ${unknown}`;
@@ -35,13 +34,10 @@ export async function runBankCommand(command: BankCommand): Promise<number> {
   if (only !== undefined && seed !== null) return replay(only, { seed, faultPhaseMs, trace });
   // Exit normally on a signal, so that the exit handlers remove the temporary copies.
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
-  if (!json) console.log(formatRow('bug', 'median seeds', 'found from', 'caught by'));
-  const options = { bugs: chosen, from, maxSeeds, faultPhaseMs, budgetMs };
-  const report = await runBank({ ...options, starts: starts ?? maxStarts, stopsEarly: starts === null }, (verdict) => {
-    if (!json) printRow(verdict, command);
-  });
-  if (json) console.log(JSON.stringify(report, null, 2));
-  else printSummary(report, command);
+  console.log(formatRow('bug', 'median seeds', 'found from', 'caught by'));
+  const options = { bugs: chosen, from, maxSeeds, faultPhaseMs, budgetMs, starts: starts ?? maxStarts };
+  const report = await runBank({ ...options, stopsEarly: starts === null }, (verdict) => printRow(verdict, command));
+  printSummary(report, command);
   const isClean = report.control.failures.length === 0;
   return isClean && report.verdicts.every(({ missed }) => missed === null) ? 0 : 1;
 }

@@ -1,18 +1,10 @@
-import type { CallOptions, Client, ConclaveErrorCode } from '@conclave/client';
+import type { CallOptions, Client, ConclaveErrorCode, Entry } from '@conclave/client';
 import { ConclaveError } from '@conclave/client/internal';
 import type { Random } from '@conclave/member/testing';
 import type { Outcome } from '@conclave/protocol';
 import { Violation } from '../violation.ts';
 import type { ClientProcess } from './client-process.ts';
-import type { Call, CallResult, MemberObserver } from './observer.ts';
-
-export interface CallCounts {
-  calls: number;
-  succeeded: number;
-  /** Calls that failed with an unknown outcome. */
-  unknown: number;
-  rejected: number;
-}
+import type { Call, CallResult, Item, MemberObserver } from './observer.ts';
 
 export type CallSpec = Pick<Call, 'action' | 'value'> & Partial<Pick<Call, 'consistency'>>;
 
@@ -54,7 +46,8 @@ export function expectedError(
 
 /** Makes calls on behalf of the workload and reports their outcomes to the invariants. */
 export class Calls {
-  readonly counts: CallCounts = { calls: 0, succeeded: 0, unknown: 0, rejected: 0 };
+  /** `unknown` counts the calls that failed with an unknown outcome. */
+  readonly counts = { calls: 0, succeeded: 0, unknown: 0, rejected: 0 };
   readonly #observers: readonly MemberObserver[];
   readonly #random: Random;
   /** The highest revision that any linearizable call has returned. */
@@ -152,4 +145,9 @@ export function describe({ action, client, consistency, id }: Call): string {
 /** Whether a value in the history was written by a call. */
 export function isCallValue(value: string): boolean {
   return value.startsWith('v');
+}
+
+export function itemsOf(entries: readonly (Entry | null)[]): Item[] {
+  const found = entries.filter((entry) => entry !== null);
+  return found.map((entry) => ({ key: entry.key, revision: entry.modRevision, value: entry.text() }));
 }

@@ -1,3 +1,4 @@
+import { type Counts, sumCounts } from '../counts.ts';
 import type { ClientProcess } from './client-process.ts';
 import { Deduplication } from './invariants/deduplication.ts';
 import { Elections } from './invariants/elections.ts';
@@ -19,34 +20,12 @@ import { LockHistory } from './lock-history.ts';
 import type { MemberObserver } from './observer.ts';
 import type { Oracle } from './oracle.ts';
 
-/** How many events of each kind were checked. A zero means that an invariant was never exercised. */
-export interface CheckCounts {
-  readonly grants: number;
-  readonly expired: number;
-  /** Leader changes delivered to election observers. */
-  readonly observed: number;
-  /** Duplicate requests. */
-  readonly repeated: number;
-  /** Requests with a stale session epoch. */
-  readonly fenced: number;
-  readonly guarded: number;
-  readonly inspected: number;
-  readonly delivered: number;
-  readonly checked: number;
-}
-
 /** The invariants of a whole-member run. */
 export class Checkers {
   readonly keys: LinearizableKeys = new LinearizableKeys();
   readonly history: LockHistory;
   readonly watches: WatchChecker;
-  readonly #fences = new Fences();
-  readonly #sessionExpiry: SessionExpiry;
-  readonly #elections: Elections;
-  readonly #epochs: Epochs;
-  readonly #guards: Guards;
-  readonly #inspections: InspectionChecker;
-  readonly #deduplication = new Deduplication();
+  readonly #invariants: readonly (MemberObserver & { readonly counts?: Counts })[];
 
   /** Adds the invariants to `observers`. The lock history comes first, because others read it. */
   constructor(
@@ -60,28 +39,28 @@ export class Checkers {
     });
     this.history = history;
     this.watches = new WatchChecker(this.keys);
-    this.#sessionExpiry = new SessionExpiry(clients);
-    this.#elections = new Elections(history, elections);
-    this.#epochs = new Epochs(history);
-    this.#guards = new Guards(history);
-    this.#inspections = new InspectionChecker(() => oracle.index);
-    observers.push(history, this.keys, new ExactlyOnce(), this.#deduplication, this.#sessionExpiry, this.watches);
-    observers.push(new Exclusion(), new GrantOrder(), this.#fences, new Holds(clients, history), new Releases(history));
-    observers.push(new EndedSessions(history), this.#epochs, this.#guards, this.#elections, this.#inspections);
-    observers.push(new EtcdLocks());
+    this.#invariants = [
+      this.keys,
+      new ExactlyOnce(),
+      new Deduplication(),
+      new SessionExpiry(clients),
+      this.watches,
+      new Exclusion(),
+      new GrantOrder(),
+      new Fences(),
+      new Holds(clients, history),
+      new Releases(history),
+      new EndedSessions(history),
+      new Epochs(history),
+      new Guards(history),
+      new Elections(history, elections),
+      new InspectionChecker(() => oracle.index),
+      new EtcdLocks(),
+    ];
+    observers.push(history, ...this.#invariants);
   }
 
-  get counts(): CheckCounts {
-    return {
-      grants: this.#fences.grants,
-      expired: this.#sessionExpiry.expired,
-      observed: this.#elections.observed,
-      repeated: this.#deduplication.repeats,
-      fenced: this.#epochs.fenced,
-      guarded: this.#guards.checked,
-      inspected: this.#inspections.checked,
-      delivered: this.watches.delivered,
-      checked: this.keys.checked,
-    };
+  get counts(): Counts {
+    return sumCounts(this.#invariants);
   }
 }

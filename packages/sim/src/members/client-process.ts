@@ -8,6 +8,7 @@ import {
 } from '@conclave/client/internal';
 import { type Random, VirtualProcess, type VirtualScheduler } from '@conclave/member/testing';
 import type { Clock } from '../clock.ts';
+import { repeat } from '../repeat.ts';
 import { Violation } from '../violation.ts';
 import { type Accept, SimulatedSocket, type SocketWorld } from './client-socket.ts';
 import type { Delays } from './delays.ts';
@@ -75,11 +76,7 @@ export class ClientProcess {
   /** Number of lock, semaphore and election intents that are waiting or holding. */
   intents = 0;
   isClosed = false;
-  readonly counts: { connections: number; sessions: number; sessionsLost: number } = {
-    connections: 0,
-    sessions: 0,
-    sessionsLost: 0,
-  };
+  readonly counts = { connections: 0, sessions: 0, sessionsLost: 0 };
 
   constructor(name: string, ttlMs: number, clock: Clock, random: Random, world: ClientWorld) {
     this.name = name;
@@ -92,7 +89,8 @@ export class ClientProcess {
     this.process = new VirtualProcess(world.scheduler, () => world.microtasks.touch(), clock, onError);
     this.identity = random.pick(['session', 'session', 'idempotency-key'] as const);
     this.#connected = this.#connect();
-    if (world.breakEveryMs < Number.POSITIVE_INFINITY) this.#scheduleBreak();
+    const isOver = (): boolean => this.#isReliable || !this.process.isAlive;
+    repeat({ scheduler: world.scheduler, random, isOver }, world.breakEveryMs, () => this.#breakConnections());
   }
 
   async #connect(): Promise<Client> {
@@ -196,6 +194,17 @@ export class ClientProcess {
     return this.#connected;
   }
 
+  /** Runs `task` again and again in this process, until it fails because the client was closed. */
+  loopUntilClosed(task: () => Promise<void>): void {
+    this.process.spawn(async () => {
+      try {
+        for (;;) await task();
+      } catch (error) {
+        if (!ConclaveError.is(error, 'CLIENT_CLOSED')) throw error;
+      }
+    });
+  }
+
   /** Returns the current session, opening a new one if the previous one was lost. */
   async session(): Promise<Session> {
     this.#session ??= this.#openSession();
@@ -287,14 +296,9 @@ export class ClientProcess {
     for (const socket of this.#sockets) socket.close();
   }
 
-  /** Drops all further traffic on the open connections. */
-  loseConnections(): void {
-    for (const socket of this.#sockets) if (socket.isOpen) socket.lose();
-  }
-
-  /** Resets the open connections, which the SDK notices at once. */
-  reconnect(): void {
-    for (const socket of this.#sockets) if (socket.isOpen) socket.lose(true);
+  /** Drops all further traffic on the open connections. With `isReset`, the SDK always notices at once. */
+  loseConnections(isReset?: boolean): void {
+    for (const socket of this.#sockets) if (socket.isOpen) socket.lose(isReset);
   }
 
   onHostCrash(host: MemberHost): void {
@@ -330,16 +334,11 @@ export class ClientProcess {
     return pauseMs;
   }
 
-  #scheduleBreak(): void {
-    const { breakEveryMs, scheduler } = this.#world;
-    scheduler.after(this.#random.exponential(breakEveryMs), () => {
-      if (this.#isReliable || !this.process.isAlive) return;
-      for (const socket of this.#sockets) {
-        if (!socket.isOpen) continue;
-        if (this.#random.chance(0.7)) socket.lose();
-        else socket.stall(this.#random.between(0, maxStallMs));
-      }
-      this.#scheduleBreak();
-    });
+  #breakConnections(): void {
+    for (const socket of this.#sockets) {
+      if (!socket.isOpen) continue;
+      if (this.#random.chance(0.7)) socket.lose();
+      else socket.stall(this.#random.between(0, maxStallMs));
+    }
   }
 }

@@ -9,7 +9,7 @@ export interface DelaySettings {
   readonly maxMs: number;
 }
 
-type Kind = 'memberTimers' | 'memberTurns' | 'clientTimers' | 'clientTurns' | 'logWrites' | 'stateWrites' | 'diskReads';
+type Kind = keyof Delays['counts'];
 
 const minDelayMs = 5;
 const longDelayMs = 100;
@@ -20,7 +20,7 @@ const longDelayMs = 100;
  * per call, so a site that rarely runs is late as often as a busy one.
  */
 export class Delays {
-  readonly counts: Record<Kind, number> = {
+  readonly counts = {
     memberTimers: 0,
     memberTurns: 0,
     clientTimers: 0,

@@ -35,21 +35,7 @@ const priorities = [1, 2, 255];
 
 /** The lock workload: acquires locks, permits and leaderships, uses them for a while, and releases them. */
 export class Holders {
-  readonly counts: Record<
-    | 'intents'
-    | 'holds'
-    | 'denied'
-    | 'cancels'
-    | 'guarded'
-    | 'nested'
-    | 'deadlocks'
-    | 'leadershipTransfers'
-    | 'stale'
-    | 'upgrades'
-    | 'upgraded'
-    | 'downgraded',
-    number
-  > = {
+  readonly counts = {
     intents: 0,
     holds: 0,
     denied: 0,
@@ -212,8 +198,7 @@ export class Holders {
     const { session, ttlMs } = first.options;
     const owner = session === undefined ? { ...(ttlMs !== undefined && { ttlMs }) } : { session };
     const timeout = intent.detectsDeadlock ? {} : { timeoutMs: random.between(0, settings.maxHoldMs) };
-    const heldLocks: Held[] = [];
-    for (const { held } of outerHolds) if (!held.signal.aborted) heldLocks.push(held);
+    const heldLocks = outerHolds.map(({ held }) => held).filter(({ signal }) => !signal.aborted);
     this.counts.nested++;
     await this.#runIntent(client, intent, { ...owner, ...timeout, heldLocks }, outerHolds);
   }
@@ -221,8 +206,7 @@ export class Holders {
   /** Upgrades or downgrades the lock up to three times. After a failure the holder continues in its current mode. */
   async #changeMode(client: ClientProcess, lock: SingleLock, outerHolds: readonly Holding[]): Promise<void> {
     const { random, settings } = this.#world;
-    const heldLocks: Held[] = [];
-    for (const { held } of outerHolds) if (!held.signal.aborted) heldLocks.push(held);
+    const heldLocks = outerHolds.map(({ held }) => held).filter(({ signal }) => !signal.aborted);
     const timeout = random.chance(0.5) ? { timeoutMs: random.between(0, settings.maxHoldMs) } : {};
     try {
       for (let changes = random.integer(1, 4); changes > 0 && !this.#isStopped; changes--) {

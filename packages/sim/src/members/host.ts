@@ -50,21 +50,7 @@ export class MemberHost {
   readonly key: string;
   readonly clientUrl: string;
   readonly peerUrl: string;
-  readonly counts: {
-    writes: number;
-    stalls: number;
-    failed: number;
-    fatal: number;
-    exports: number;
-    installed: number;
-  } = {
-    exports: 0,
-    installed: 0,
-    writes: 0,
-    stalls: 0,
-    failed: 0,
-    fatal: 0,
-  };
+  readonly counts = { exports: 0, installed: 0, writes: 0, stalls: 0, failed: 0, fatal: 0 };
   readonly #world: HostWorld;
   readonly #random: Random;
   readonly #disk: MemoryDisk;

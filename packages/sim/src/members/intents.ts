@@ -1,10 +1,9 @@
 import type { Client, HoldOptions, Leadership, Lock, LockChoice, LockMode, SingleLock } from '@conclave/client';
 import type { Random } from '@conclave/member/testing';
-import type { ClientSettings, IntentKind } from './settings.ts';
+import type { ClientSettings } from './settings.ts';
 
 /** A lock, set of locks, permit or leadership that an application intends to acquire. */
 export interface Intent {
-  readonly kind: IntentKind;
   /** Whether the cluster detects deadlocks that involve this request. If not, a nested request needs a timeout. */
   readonly detectsDeadlock: boolean;
   /** Resolves to null if a non-blocking attempt fails. */
@@ -27,7 +26,6 @@ export function randomIntent(random: Random, { locks, permits, intentKinds }: Cl
       return exclusiveIntent(name, isNonBlocking);
     case 'shared':
       return {
-        kind,
         detectsDeadlock: true,
         acquire: async (sdk, options) =>
           isNonBlocking ? sdk.tryLock(name, { ...options, mode }) : sdk.lock(name, { ...options, mode }),
@@ -41,7 +39,6 @@ export function randomIntent(random: Random, { locks, permits, intentKinds }: Cl
         }),
       );
       return {
-        kind,
         detectsDeadlock: true,
         acquire: async (sdk, options) => sdk.lockAll(random.shuffle(choices), options),
       };
@@ -49,7 +46,6 @@ export function randomIntent(random: Random, { locks, permits, intentKinds }: Cl
     case 'permits': {
       const count = random.integer(1, permits + 1);
       return {
-        kind,
         detectsDeadlock: false,
         acquire: async (sdk, options) => {
           const semaphore = sdk.semaphore(name, { permits });
@@ -59,7 +55,6 @@ export function randomIntent(random: Random, { locks, permits, intentKinds }: Cl
     }
     case 'election':
       return {
-        kind,
         detectsDeadlock: true,
         acquire: async (sdk, options) => sdk.election(name).campaign(`leader ${serial}`, options),
       };
@@ -68,7 +63,6 @@ export function randomIntent(random: Random, { locks, permits, intentKinds }: Cl
 
 export function exclusiveIntent(name: string, isNonBlocking: boolean): Intent {
   return {
-    kind: 'lock',
     detectsDeadlock: true,
     acquire: async (sdk, options) => (isNonBlocking ? sdk.tryLock(name, options) : sdk.lock(name, options)),
   };

@@ -18,11 +18,7 @@ const immediateRevokeShare = 0.3;
 
 /** An administrator who inspects locks and revokes other clients' holds and sessions. */
 export class LockAdmin {
-  readonly counts: Record<'lockRevocations' | 'sessionRevocations' | 'inspections', number> = {
-    lockRevocations: 0,
-    sessionRevocations: 0,
-    inspections: 0,
-  };
+  readonly counts = { lockRevocations: 0, sessionRevocations: 0, inspections: 0 };
   readonly #world: World;
 
   constructor(world: World) {

@@ -171,8 +171,7 @@ export class LockHistory {
   #recordRequest({ applied: { response }, command, entry }: AppliedCommand): void {
     if (response?.type === 'sessionOpen') this.#session(response.session);
     if (command === null || response?.type !== 'lockAcquire') return;
-    const { operation } = command;
-    const { identity } = command;
+    const { identity, operation } = command;
     if (!('claims' in operation) || identity.by !== 'session') return;
     const { sequence, session } = identity;
     const claims = operation.claims.map((claim) => this.#claim(claim));

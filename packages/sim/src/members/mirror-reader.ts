@@ -1,8 +1,9 @@
 import type { Mirror, MirrorChange, Selector } from '@conclave/client';
-import { ConclaveError } from '@conclave/client/internal';
 import type { Random } from '@conclave/member/testing';
+import { itemsOf } from './calls.ts';
 import type { ClientProcess } from './client-process.ts';
-import type { MemberObserver, WatchRecord } from './observer.ts';
+import type { WatchChecker } from './invariants/watches.ts';
+import type { WatchRecord } from './observer.ts';
 
 const meanCheckIntervalMs = 150;
 /** Mean time until a mirror is closed and a new one is opened. */
@@ -15,35 +16,25 @@ const selects = (key: string): boolean => key >= 'k' && key < 'l';
 /** An application that keeps a mirror and checks it after every change and at random times. */
 export class MirrorReader {
   readonly record: WatchRecord;
-  readonly counts: { mirrored: number; resynced: number; awaited: number } = { mirrored: 0, resynced: 0, awaited: 0 };
+  /** States compared with the history, changes that came from a resync, and completed `waitFor` calls. */
+  readonly counts = { mirrored: 0, resynced: 0, awaited: 0 };
   readonly #client: ClientProcess;
   readonly #random: Random;
-  readonly #observers: readonly MemberObserver[];
+  readonly #watches: WatchChecker;
   #isFinishing = false;
 
-  constructor(client: ClientProcess, random: Random, observers: readonly MemberObserver[]) {
+  constructor(client: ClientProcess, random: Random, watches: WatchChecker) {
     this.#client = client;
     this.#random = random;
-    this.#observers = observers;
+    this.#watches = watches;
     this.record = { name: `${client.name}'s mirror`, selects, next: 1, resyncsByDiff: true };
-    client.process.spawn(() => this.#run());
-  }
-
-  get isAlive(): boolean {
-    return this.#client.process.isAlive;
+    watches.add(this.record, client.process);
+    client.loopUntilClosed(() => this.#runMirror());
   }
 
   /** Keeps the current mirror open for the rest of the run. */
   finish(): void {
     this.#isFinishing = true;
-  }
-
-  async #run(): Promise<void> {
-    try {
-      for (;;) await this.#runMirror();
-    } catch (error) {
-      if (!ConclaveError.is(error, 'CLIENT_CLOSED')) throw error;
-    }
   }
 
   async #runMirror(): Promise<void> {
@@ -69,11 +60,9 @@ export class MirrorReader {
 
   /** Checks the mirror's full contents against the history at the mirror's revision. */
   #checkContents(mirror: Mirror): void {
-    const items = mirror.list().map((entry) => ({ key: entry.key, revision: entry.modRevision, value: entry.text() }));
     const { revision } = mirror;
-    for (const observer of this.#observers) observer.onWatchSnapshot?.(this.record, revision, items);
+    this.#watches.onWatchSnapshot(this.record, revision, itemsOf(mirror.list()));
     this.counts.mirrored++;
-    this.record.next = revision + 1;
     this.#client.seenRevision = Math.max(this.#client.seenRevision, revision);
   }
 
@@ -83,8 +72,7 @@ export class MirrorReader {
         key: event.key,
         value: event.type === 'put' ? event.entry.text() : null,
       }));
-      for (const observer of this.#observers) observer.onWatchEvents?.(this.record, revision, changes, author);
-      this.record.next = revision + 1;
+      this.#watches.onWatchEvents(this.record, revision, changes, author);
     } else this.counts.resynced++;
     this.#checkContents(mirror);
   }

@@ -1,5 +1,5 @@
 import type { LockEntry } from './lock-history.ts';
-import type { AppliedCommand, Change } from './oracle.ts';
+import type { AppliedCommand } from './oracle.ts';
 
 /** An SDK operation, with the arguments that the invariants need. */
 export type Action =
@@ -67,10 +67,6 @@ export interface MemberObserver {
   /** A client has made or extended a claim, and would now act on it for `forMs`. */
   onTrust?(claim: Claim, forMs: number): void;
   onEtcdHold?(hold: EtcdHold): void;
-  /** The etcd API reports no `author`. */
-  onWatchEvents?(watch: WatchRecord, revision: number, changes: readonly Change[], author?: string | null): void;
-  onWatchSnapshot?(watch: WatchRecord, revision: number, items: readonly Item[]): void;
-  onWatchProgress?(watch: WatchRecord, revision: number): void;
   /** An election observer saw a leader. `gap` is set if the SDK reported that it may have missed some. */
   onLeaderObserved?(record: LeaderRecord, leader: ObservedLeader | null, gap: boolean): void;
   onEnd?(): void;

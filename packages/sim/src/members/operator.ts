@@ -5,6 +5,7 @@ import { ConclaveError, perform } from '@conclave/client/internal';
 import { type Configuration, isJoint, type MemberId, membersOf } from '@conclave/core';
 import type { Random, VirtualScheduler } from '@conclave/member/testing';
 import type { ClientMutation } from '@conclave/protocol';
+import { repeat } from '../repeat.ts';
 import { Violation } from '../violation.ts';
 import type { ClientProcess } from './client-process.ts';
 import type { MemberHost } from './host.ts';
@@ -46,10 +47,17 @@ const replaceAfterElections = 3;
  */
 export class MemberOperator implements MemberObserver {
   readonly name = 'operator';
-  readonly counts: Record<
-    'added' | 'joined' | 'roles' | 'removed' | 'wiped' | 'leases' | 'transfers' | 'transferred' | 'failed',
-    number
-  > = { added: 0, joined: 0, roles: 0, removed: 0, wiped: 0, leases: 0, transfers: 0, transferred: 0, failed: 0 };
+  readonly counts = {
+    added: 0,
+    joined: 0,
+    roles: 0,
+    removed: 0,
+    wiped: 0,
+    leases: 0,
+    transfers: 0,
+    transferred: 0,
+    failed: 0,
+  };
   readonly #world: World;
   /** Join secrets by peer URL. */
   readonly #secrets = new Map<string, Uint8Array>();
@@ -97,29 +105,21 @@ export class MemberOperator implements MemberObserver {
   }
 
   #every(meanMs: number, action: (sdk: Client) => Promise<unknown>): void {
-    if (meanMs === Number.POSITIVE_INFINITY) return;
-    const { random, scheduler } = this.#world;
-    scheduler.after(random.exponential(meanMs), () => {
-      if (this.#stopped) return;
-      this.#runOnClient(action);
-      this.#every(meanMs, action);
-    });
-  }
-
-  #runOnClient(action: (sdk: Client) => Promise<unknown>): void {
-    const client = this.#world.random.pick(this.#world.clients.filter(({ isRestricted }) => !isRestricted));
-    client.process.spawn(async () => this.#try(async () => action(await client.client())));
+    repeat({ ...this.#world, isOver: () => this.#stopped }, meanMs, () => this.#runOnClient(action));
   }
 
   /** Runs an operation and tolerates its failure. `onApply` tracks what actually took effect. */
-  async #try(action: () => Promise<unknown>): Promise<void> {
-    try {
-      await action();
-    } catch (error) {
-      if (!ConclaveError.is(error) || ConclaveError.is(error, 'PROTOCOL'))
-        throw new Violation('no unexpected errors', `an operator call failed with ${String(error)}`);
-      this.counts.failed++;
-    }
+  #runOnClient(action: (sdk: Client) => Promise<unknown>): void {
+    const client = this.#world.random.pick(this.#world.clients.filter(({ isRestricted }) => !isRestricted));
+    client.process.spawn(async () => {
+      try {
+        await action(await client.client());
+      } catch (error) {
+        if (!ConclaveError.is(error) || ConclaveError.is(error, 'PROTOCOL'))
+          throw new Violation('no unexpected errors', `an operator call failed with ${String(error)}`);
+        this.counts.failed++;
+      }
+    });
   }
 
   async #perform(sdk: Client, operation: ClientMutation): Promise<void> {
@@ -171,7 +171,7 @@ export class MemberOperator implements MemberObserver {
 
   async #add(sdk: Client): Promise<void> {
     const { hosts, random } = this.#world;
-    const machine = this.#world.settings.founders + this.#secrets.size + 1;
+    const machine = hosts.filter(({ isFounder }) => isFounder).length + this.#secrets.size + 1;
     if (machine > maxMachines || hosts.filter(({ isPresent }) => isPresent).length >= maxPresent) return;
     const [clientUrl, peerUrl] = [`wss://m${machine}:1`, `ws://p${machine}:1`];
     const secret = Uint8Array.from({ length: 32 }, () => random.integer(0, 256));

@@ -10,6 +10,7 @@ import {
   type Verdict,
 } from '@conclave/member';
 import type { Random, VirtualScheduler } from '@conclave/member/testing';
+import { repeat } from '../repeat.ts';
 import type { Trace } from '../trace.ts';
 import { Violation } from '../violation.ts';
 import type { MemberHost } from './host.ts';
@@ -58,21 +59,7 @@ export interface PeerWorld {
 
 /** TCP-like connections between members. Each channel is ordered, and a break loses the frames in flight. */
 export class PeerNetwork {
-  readonly counts: {
-    frames: number;
-    broken: number;
-    dropped: number;
-    admitted: number;
-    rejected: number;
-    clogged: number;
-  } = {
-    frames: 0,
-    broken: 0,
-    dropped: 0,
-    admitted: 0,
-    rejected: 0,
-    clogged: 0,
-  };
+  readonly counts = { frames: 0, broken: 0, dropped: 0, admitted: 0, rejected: 0, clogged: 0 };
   readonly #world: PeerWorld;
   readonly #links: NetworkPath[] = [];
   /** Keyed by `from * maxMembers + to`. */
@@ -99,8 +86,7 @@ export class PeerNetwork {
       };
       this.#links.push(link);
       for (const side of link.sides) this.#directions.set(side.from.id * maxMembers + side.to.id, { link, side });
-      this.#scheduleBreak(link);
-      this.#scheduleBulkStall(link);
+      this.#scheduleFaults(link);
     }
   }
 
@@ -125,17 +111,13 @@ export class PeerNetwork {
   sever(from: number, to: number): void {
     this.#cut.add(`${from}>${to}`);
     this.#cut.add(`${to}>${from}`);
-    const link = this.#linkOf(from, to);
+    const link = this.#direction(from, to)?.link;
     if (link !== undefined) this.#break(link, maxResetMs);
-  }
-
-  #linkOf(from: number, to: number): NetworkPath | undefined {
-    return this.#links.find(({ sides }) => sides.some((side) => side.from.id === from && side.to.id === to));
   }
 
   cut(from: number, to: number): void {
     this.#cut.add(`${from}>${to}`);
-    const link = this.#linkOf(from, to);
+    const link = this.#direction(from, to)?.link;
     if (link === undefined) return;
     const { connection } = link;
     this.#world.scheduler.after(this.#world.random.exponential(meanHangMs), () => {
@@ -164,25 +146,14 @@ export class PeerNetwork {
     return this.#cut.size > 0 && this.#cut.has(`${from}>${to}`);
   }
 
-  #scheduleBreak(link: NetworkPath): void {
+  #scheduleFaults(link: NetworkPath): void {
     const { random, scheduler, settings } = this.#world;
-    if (settings.linkBreakEveryMs === Number.POSITIVE_INFINITY) return;
-    scheduler.after(random.exponential(settings.linkBreakEveryMs), () => {
-      if (this.#isReliable || isDead(link)) return;
-      this.#break(link);
-      this.#scheduleBreak(link);
-    });
-  }
-
-  #scheduleBulkStall(link: NetworkPath): void {
-    const { random, scheduler, settings } = this.#world;
-    if (settings.bulkStallEveryMs === Number.POSITIVE_INFINITY) return;
-    scheduler.after(random.exponential(settings.bulkStallEveryMs), () => {
-      if (this.#isReliable || isDead(link)) return;
+    const timing = { scheduler, random, isOver: () => this.#isReliable || isDead(link) };
+    repeat(timing, settings.linkBreakEveryMs, () => this.#break(link));
+    repeat(timing, settings.bulkStallEveryMs, () => {
       this.counts.clogged++;
       const { arrivesAt } = random.pick(link.sides);
       arrivesAt.bulk = Math.max(arrivesAt.bulk, scheduler.now + random.between(0, maxBulkStallMs));
-      this.#scheduleBulkStall(link);
     });
   }
 
@@ -196,13 +167,16 @@ export class PeerNetwork {
     }
     this.counts.frames++;
     const { link, side } = direction;
-    const { connection } = link;
-    if (!this.#isCut(from, to)) this.#transmit(link, side, channel, frame);
-    else
-      side.held.push(() => {
-        if (link.connection === connection) this.#transmit(link, side, channel, frame);
-      });
+    if (this.#isCut(from, to)) this.#hold(link, side, channel, frame);
+    else this.#transmit(link, side, channel, frame);
     return true;
+  }
+
+  #hold(link: NetworkPath, side: Direction, channel: Channel, frame: Uint8Array): void {
+    const { connection } = link;
+    side.held.push(() => {
+      if (link.connection === connection) this.#transmit(link, side, channel, frame);
+    });
   }
 
   #transmit(link: NetworkPath, side: Direction, channel: Channel, frame: Uint8Array): void {
@@ -215,12 +189,7 @@ export class PeerNetwork {
     side.arrivesAt[channel] = Math.max(side.arrivesAt[channel], scheduler.now + delay);
     scheduler.at(side.arrivesAt[channel], () => {
       if (link.connection !== connection) return;
-      if (this.#isCut(from.id, to.id)) {
-        side.held.push(() => {
-          if (link.connection === connection) this.#transmit(link, side, channel, frame);
-        });
-        return;
-      }
+      if (this.#isCut(from.id, to.id)) return this.#hold(link, side, channel, frame);
       to.enter('arrivals', () => {
         if (link.connection !== connection) return;
         trace.record(
@@ -236,7 +205,7 @@ export class PeerNetwork {
     });
   }
 
-  #direction(from: MemberId, to: MemberId): { link: NetworkPath; side: Direction } | null {
+  #direction(from: number, to: number): { link: NetworkPath; side: Direction } | null {
     return this.#directions.get(from * maxMembers + to) ?? null;
   }
 

@@ -8,11 +8,11 @@ import {
   encodeOperation,
   type LockName,
   type MemberMessage,
-  minProtocolVersion,
-  protocolVersion,
   wireLimits,
 } from '@conclave/protocol';
+import { repeat } from '../repeat.ts';
 import { assertInvariant } from '../violation.ts';
+import { hello } from './access/wire-client.ts';
 import { SimulatedSocket, type SocketWorld } from './client-socket.ts';
 import type { MemberHost } from './host.ts';
 import type { MemberObserver } from './observer.ts';
@@ -99,10 +99,11 @@ export class RogueClient {
     this.#world = world;
     this.#resetSession();
     const { moveEveryMs, sendEveryMs, ttlMs } = world.settings;
-    this.#every(moveEveryMs, () => this.#move());
-    this.#every(sendEveryMs, () => this.#sendRandomRequest());
+    const timing = { scheduler: process, random: world.random, isOver: () => this.#isStopped };
+    repeat(timing, moveEveryMs, () => this.#move());
+    repeat(timing, sendEveryMs, () => this.#sendRandomRequest());
     if (world.settings.awakeMs < Number.POSITIVE_INFINITY) process.spawn(async () => this.#takeNaps());
-    this.#every(ttlMs / 4, () => this.#keepAlive(world.settings.oldShare));
+    repeat(timing, ttlMs / 4, () => this.#keepAlive(world.settings.oldShare));
   }
 
   /** Closes the current connection but keeps sending keepalives on superseded ones. The session must still expire. */
@@ -141,14 +142,6 @@ export class RogueClient {
     );
   }
 
-  #every(meanMs: number, action: () => void): void {
-    this.#process.after(this.#world.random.exponential(meanMs), () => {
-      if (this.#isStopped) return;
-      action();
-      this.#every(meanMs, action);
-    });
-  }
-
   /** Abandons the current session and prepares to open a new one. */
   #resetSession(): void {
     const { random } = this.#world;
@@ -164,7 +157,7 @@ export class RogueClient {
   }
 
   #move(): void {
-    const { counts, hosts, random, sockets } = this.#world;
+    const { counts, credentials, hosts, random, sockets } = this.#world;
     const reachable = hosts.filter(({ isPresent, isUp }) => isPresent && isUp);
     if (reachable.length === 0) return;
     const isUnauthenticated = this.#session !== null && random.chance(unauthenticatedShare);
@@ -177,20 +170,7 @@ export class RogueClient {
         ? []
         : [{ session: this.#session, secret: this.#secret, epoch: this.#epoch }];
     const socket: SimulatedSocket = new SimulatedSocket(random.pick(reachable), this.#process, sockets, {
-      opened: () =>
-        socket.send(
-          encodeClientFrame([
-            {
-              type: 'hello',
-              minVersion: minProtocolVersion,
-              maxVersion: protocolVersion,
-              author: this.#name,
-              clusterId: null,
-              credentials: this.#world.credentials,
-              sessions: claims,
-            },
-          ]),
-        ),
+      opened: () => this.#sendMessage(connection, hello({ author: this.#name, credentials }, claims)),
       received: (frame) => {
         for (const message of decodeMemberFrame(frame)) this.#handleMessage(connection, message);
       },

@@ -1,22 +1,19 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
+import { seedOfCommit } from '../commit-seed.ts';
+import type { Counts } from '../counts.ts';
 import { type MemberMode, modeSettings } from './modes.ts';
 import type { MemberRunReport } from './report.ts';
 import { simulateMembers } from './run.ts';
 
 const seconds = 8;
 
-/** Derives a seed from the commit hash, so that each commit tests new seeds reproducibly. */
-function seedOfCommit(): number {
-  const commit = execFileSync('git', ['rev-parse', 'HEAD'], { encoding: 'utf8' });
-  return Number.parseInt(commit.slice(0, 7), 16);
-}
-
 /** The tests with fixed seeds run more of them until every fault has occurred. */
 const fewSeeds = process.env['CONCLAVE_TEST_SOAK'] ? 18 : 6;
 const manySeeds = 60;
 const seedsPerCommit = process.env['CONCLAVE_TEST_SOAK'] ? 10 : 3;
+/** Only the core simulator crashes after a send. Compaction rarely overtakes a watcher here, but SDK tests cover it. */
+const optional = new Set(['faults.crashAfterSend', 'seen.compacted', 'seen.resynced']);
 
 async function run(seed: number, mode: MemberMode = 'whole'): Promise<MemberRunReport> {
   try {
@@ -26,39 +23,35 @@ async function run(seed: number, mode: MemberMode = 'whole'): Promise<MemberRunR
   }
 }
 
-test('fixed seeds: every invariant holds, the cluster heals, and every fault and rare state occurs', async () => {
+/** Returns the counters that stay at zero. A source change alters each seed, so this runs more until none is left. */
+async function unreached(
+  mode: MemberMode,
+  minSeeds: number,
+  parts: readonly (keyof MemberRunReport)[],
+): Promise<string[]> {
   const totals = new Map<string, number>();
-  const never = (): string[] => [...totals].filter(([, count]) => count === 0).map(([what]) => what);
-  // Only the core simulator crashes after a send. Compaction rarely overtakes a watcher here, but SDK tests cover it.
-  const isMissing = (): boolean => never().some((what) => !['crashAfterSend', 'compacted', 'resynced'].includes(what));
-  // A source change alters what each seed does, so run extra seeds until every fault has occurred.
-  for (let seed = 1; seed <= fewSeeds || (isMissing() && seed <= manySeeds); seed++) {
-    const { adapters, delays, disk, faults, load, network, operator, rare, rogues, seen } = await run(seed);
-    for (const part of [adapters, delays, disk, faults, load, network, operator, rare, rogues, seen]) {
-      for (const [what, count] of Object.entries(part)) totals.set(what, (totals.get(what) ?? 0) + count);
+  const zeros = (): string[] => [...totals.keys()].filter((name) => totals.get(name) === 0 && !optional.has(name));
+  for (let seed = 1; seed <= minSeeds || (zeros().length > 0 && seed <= manySeeds); seed++) {
+    const report = await run(seed, mode);
+    for (const part of parts) {
+      for (const [name, count] of Object.entries(report[part] as Counts))
+        totals.set(`${part}.${name}`, (totals.get(`${part}.${name}`) ?? 0) + count);
     }
   }
-  assert.ok(!isMissing(), never().join());
+  return zeros();
+}
+
+test('fixed seeds: every invariant holds, the cluster heals, and every fault and rare state occurs', async () => {
+  const faults = ['delays', 'disk', 'faults', 'network', 'operator', 'rogues'] as const;
+  assert.deepEqual(await unreached('whole', fewSeeds, [...faults, 'adapters', 'load', 'rare', 'seen']), []);
 });
 
 test('changing rules: every invariant holds, and every race with a rule change occurs', async () => {
-  const { access } = await run(1, 'rules');
-  let missing = Object.keys(access).filter((name) => access[name] === 0);
-  for (let seed = 2; seed <= fewSeeds / 3 || (missing.length > 0 && seed <= manySeeds); seed++) {
-    const report = await run(seed, 'rules');
-    missing = missing.filter((name) => report.access[name] === 0);
-  }
-  assert.deepEqual(missing, []);
+  assert.deepEqual(await unreached('rules', fewSeeds / 3, ['access']), []);
 });
 
 test('configuration: every invariant holds, and reviews and releases take every path', async () => {
-  const { config } = await run(1, 'config');
-  let missing = Object.keys(config).filter((name) => config[name] === 0);
-  for (let seed = 2; seed <= fewSeeds / 3 || (missing.length > 0 && seed <= manySeeds); seed++) {
-    const report = await run(seed, 'config');
-    missing = missing.filter((name) => report.config[name] === 0);
-  }
-  assert.deepEqual(missing, []);
+  assert.deepEqual(await unreached('config', fewSeeds / 3, ['config']), []);
 });
 
 test('changing rules and configuration: the same seed produces the same trace and counters', async () => {

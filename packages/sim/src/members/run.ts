@@ -2,6 +2,7 @@ import { type Configuration, configurationOf, emptyConfiguration, type MemberId 
 import type { EnrollmentMethod, MemberAddress } from '@conclave/member';
 import { Random, VirtualProcess, VirtualScheduler } from '@conclave/member/testing';
 import { Clock } from '../clock.ts';
+import { sumCounts } from '../counts.ts';
 import { Nemesis } from '../nemesis.ts';
 import { Trace } from '../trace.ts';
 import { assertInvariant, Violation } from '../violation.ts';
@@ -25,8 +26,8 @@ import { type Joiner, MemberOperator } from './operator.ts';
 import { Oracle } from './oracle.ts';
 import { PeerNetwork } from './peer-network.ts';
 import { RareStates } from './rare-states.ts';
-import { countReaders, type Reader, startReaders } from './readers.ts';
-import { countDisks, type MemberRunReport } from './report.ts';
+import { type Reader, startReaders } from './readers.ts';
+import type { MemberRunReport } from './report.ts';
 import { RogueClient, type RogueCounts } from './rogue-client.ts';
 import { type MemberRunSettings, settingsOfEachMember } from './settings.ts';
 import { runUntilSettled } from './settling.ts';
@@ -100,7 +101,7 @@ class MemberRun {
   readonly #rogues: RogueClient[] = [];
   readonly #rogueCounts: RogueCounts = { moves: 0, late: 0, unauthenticated: 0, resent: 0, acknowledged: 0 };
   #rogueValues = 0;
-  readonly #clientCounts = { connections: 0, sessions: 0, sessionsLost: 0 };
+  readonly #endedClients: ClientProcess[] = [];
   #lastingCounts: Record<string, number> = {};
   #failure: unknown = null;
 
@@ -300,8 +301,7 @@ class MemberRun {
     const { revision } = this.#oracle;
     const readers = client.isRestricted
       ? []
-      : startReaders(client, random, clients.watchBufferBytes, revision, this.#observers);
-    for (const reader of readers) this.#checkers.watches.add(reader.record, reader);
+      : startReaders(client, random, clients.watchBufferBytes, revision, this.#checkers.watches, this.#observers);
     this.#readers.push(...readers);
     this.#workload.begin(client);
   }
@@ -335,14 +335,8 @@ class MemberRun {
   #replace(client: ClientProcess): void {
     client.kill();
     this.#clients.splice(this.#clients.indexOf(client), 1);
-    this.#addClientCounts(client);
+    this.#endedClients.push(client);
     this.#addClient();
-  }
-
-  #addClientCounts({ counts }: ClientProcess): void {
-    this.#clientCounts.connections += counts.connections;
-    this.#clientCounts.sessions += counts.sessions;
-    this.#clientCounts.sessionsLost += counts.sessionsLost;
   }
 
   readonly runUntil = (timeMs: number): void => {
@@ -430,7 +424,7 @@ class MemberRun {
   #runUntilSettled(invariant: string, context: () => readonly string[], isDone: () => boolean): void {
     const cluster = { hosts: this.#hosts, clients: this.#clients, oracle: this.#oracle, checkers: this.#checkers };
     const time = { scheduler: this.#scheduler, electionMs: this.#settings.electionMs, runUntil: this.runUntil };
-    runUntilSettled({ ...cluster, ...time }, { invariant, context, isDone });
+    runUntilSettled({ ...cluster, ...time }, invariant, context, isDone);
   }
 
   /** Checks that closed clients leak no timers or connections, and compares the final checkpoints. */
@@ -452,7 +446,7 @@ class MemberRun {
         () => `${client.name}: closed=${!open.has(client)}, connected=${client.hasConnection}, timers=${timersRunning}`,
       );
     }
-    for (const client of this.#clients.splice(0)) this.#addClientCounts(client);
+    this.#endedClients.push(...this.#clients.splice(0));
     for (const { checkpoint, id } of this.#hosts) {
       const { digest, position } = checkpoint ?? {};
       if (position?.index === this.#oracle.index && digest !== undefined)
@@ -470,10 +464,10 @@ class MemberRun {
       faults: { ...this.#nemesis.counts, ...this.#staleLeader.counts },
       network: this.#network.counts,
       operator: this.#operator.counts,
-      disk: countDisks(this.#hosts),
+      disk: sumCounts(this.#hosts),
       delays: this.#delays.counts,
       rare: this.#rareStates.counts,
-      rogues: this.#rogueCounts,
+      rogues: { ...this.#rogueCounts },
       adapters: this.#adapters.counts,
       access: this.#access?.counts ?? {},
       config: this.#config?.counts ?? {},
@@ -481,8 +475,8 @@ class MemberRun {
       load: { ...this.#calls.counts, ...this.#holders.counts, ...this.#lockAdmin.counts, ...this.#workload.counts },
       seen: {
         ...this.#checkers.counts,
-        ...this.#clientCounts,
-        ...countReaders(this.#readers),
+        ...sumCounts(this.#endedClients),
+        ...sumCounts(this.#readers, { snapshots: 0, compacted: 0, mirrored: 0, resynced: 0, awaited: 0 }),
         compared: this.#oracle.compared,
         sharedEntries: this.#oracle.sharedEntries,
         lingers: this.#hosts.reduce((sum, { lingers }) => sum + lingers, 0),

@@ -60,8 +60,6 @@ export interface MemberRunSettings {
 }
 
 export interface OperatorSettings {
-  /** The initial cluster size. */
-  readonly founders: number;
   readonly changeEveryMs: number;
   readonly transferEveryMs: number;
   /** Whether the operator starts by enabling lease reads. Later changes may toggle them. */
@@ -69,7 +67,7 @@ export interface OperatorSettings {
 }
 
 export const intentKinds = ['lock', 'shared', 'several', 'permits', 'election'] as const;
-export type IntentKind = (typeof intentKinds)[number];
+type IntentKind = (typeof intentKinds)[number];
 
 export interface ClientSettings {
   readonly count: number;
@@ -182,7 +180,6 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
   return {
     members: founders,
     operator: {
-      founders,
       changeEveryMs: operator.pick([300, 1_000, 4_000, never, never]),
       transferEveryMs: operator.pick([500, 3_000, never]),
       leaseReads: operator.chance(0.5),

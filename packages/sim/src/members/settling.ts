@@ -21,19 +21,17 @@ interface World {
   readonly runUntil: (timeMs: number) => void;
 }
 
-interface Goal {
-  /** The invariant that fails if the cluster does not settle in time. */
-  readonly invariant: string;
-  /** Returns the beginning of the message in that case. */
-  readonly context: () => readonly string[];
-  readonly isDone: () => boolean;
-}
-
 /**
  * Runs until `isDone` holds, the clients are idle, and every member has applied what was committed by then. The
  * members need not reach the same index: with lease checkpoints, distant followers can always be one entry behind.
+ * Fails `invariant` if that takes too long, with a message that begins with `context`.
  */
-export function runUntilSettled(world: World, { context, invariant, isDone }: Goal): void {
+export function runUntilSettled(
+  world: World,
+  invariant: string,
+  context: () => readonly string[],
+  isDone: () => boolean,
+): void {
   const { electionMs, hosts, oracle, runUntil, scheduler } = world;
   const deadline = scheduler.now + healingElections * electionMs + healingClientsMs;
   let idleIndex: number | null = null;

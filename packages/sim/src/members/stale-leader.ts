@@ -1,4 +1,5 @@
 import type { Random, VirtualScheduler } from '@conclave/member/testing';
+import { repeat } from '../repeat.ts';
 import type { ClientProcess } from './client-process.ts';
 import type { MemberHost } from './host.ts';
 import type { PeerNetwork } from './peer-network.ts';
@@ -27,7 +28,7 @@ const meanExpiryMs = 8;
  * rely on that leader's last renewal.
  */
 export class StaleLeader {
-  readonly counts: { staleLeaders: number; severedLeaders: number } = { staleLeaders: 0, severedLeaders: 0 };
+  readonly counts = { staleLeaders: 0, severedLeaders: 0 };
   readonly #cluster: Cluster;
   readonly #scheduler: VirtualScheduler;
   readonly #random: Random;
@@ -39,20 +40,14 @@ export class StaleLeader {
     this.#scheduler = scheduler;
     this.#random = random;
     this.#timing = timing;
-    if (timing.everyMs < Number.POSITIVE_INFINITY) this.#scheduleFault();
+    repeat({ scheduler, random, isOver: () => this.#isStopped }, timing.everyMs, () => {
+      const leader = cluster.hosts.find((host) => host.isLeader && !host.isPaused);
+      if (leader !== undefined) scheduler.after(this.#untilExpiryMs(leader), () => this.#depose(leader));
+    });
   }
 
   stop(): void {
     this.#isStopped = true;
-  }
-
-  #scheduleFault(): void {
-    this.#scheduler.after(this.#random.exponential(this.#timing.everyMs), () => {
-      if (this.#isStopped) return;
-      const leader = this.#cluster.hosts.find((host) => host.isLeader && !host.isPaused);
-      if (leader !== undefined) this.#scheduler.after(this.#untilExpiryMs(leader), () => this.#depose(leader));
-      this.#scheduleFault();
-    });
   }
 
   /** Returns the time until the leader has an expiry in flight, or 0 if none is due soon. */

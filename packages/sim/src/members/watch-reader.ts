@@ -2,8 +2,10 @@ import type { Selector, WatchBatch } from '@conclave/client';
 import { ConclaveError } from '@conclave/client/internal';
 import type { Random } from '@conclave/member/testing';
 import { electionKey } from '@conclave/protocol';
+import { itemsOf } from './calls.ts';
 import type { ClientProcess } from './client-process.ts';
-import type { Item, MemberObserver, WatchRecord } from './observer.ts';
+import type { WatchChecker } from './invariants/watches.ts';
+import type { Item, WatchRecord } from './observer.ts';
 import { textOf } from './oracle.ts';
 
 export interface WatchSettings {
@@ -46,40 +48,29 @@ export function watchSettings(random: Random, maxBufferedBytes: number, revision
 /** An application that consumes a watch, possibly slowly, and reports each batch to the invariants. */
 export class WatchReader {
   readonly record: WatchRecord;
-  readonly counts: { snapshots: number; compacted: number } = { snapshots: 0, compacted: 0 };
+  readonly counts = { snapshots: 0, compacted: 0 };
   readonly #client: ClientProcess;
   readonly #settings: WatchSettings;
   readonly #random: Random;
-  readonly #observers: readonly MemberObserver[];
+  readonly #watches: WatchChecker;
   #items: Item[] = [];
   #hasState: boolean;
   #isFinishing = false;
 
-  constructor(client: ClientProcess, settings: WatchSettings, random: Random, observers: readonly MemberObserver[]) {
+  constructor(client: ClientProcess, settings: WatchSettings, random: Random, watches: WatchChecker) {
     this.#client = client;
     this.#settings = settings;
     this.#random = random;
-    this.#observers = observers;
+    this.#watches = watches;
     this.#hasState = settings.from !== null;
     this.record = { name: client.name, selects: settings.selects, next: settings.from ?? 1, resyncsByDiff: false };
-    client.process.spawn(() => this.#run());
-  }
-
-  get isAlive(): boolean {
-    return this.#client.process.isAlive;
+    watches.add(this.record, client.process);
+    client.loopUntilClosed(() => this.#watch());
   }
 
   /** Stops delaying between batches. */
   finish(): void {
     this.#isFinishing = true;
-  }
-
-  async #run(): Promise<void> {
-    try {
-      for (;;) await this.#watch();
-    } catch (error) {
-      if (!ConclaveError.is(error, 'CLIENT_CLOSED')) throw error;
-    }
   }
 
   async #watch(): Promise<void> {
@@ -114,25 +105,20 @@ export class WatchReader {
           value: event.type === 'put' ? event.entry.text() : null,
           previous: event.previous?.text() ?? null,
         }));
-        for (const observer of this.#observers) observer.onWatchEvents?.(record, revision, changes, author);
-        record.next = revision + 1;
+        this.#watches.onWatchEvents(record, revision, changes, author);
         break;
       }
       case 'progress':
-        for (const observer of this.#observers) observer.onWatchProgress?.(record, batch.revision);
-        record.next = Math.max(record.next, batch.revision + 1);
+        this.#watches.onWatchProgress(record, batch.revision);
         break;
       case 'snapshot':
         if (batch.first) this.#items = [];
-        for (const entry of batch.entries) {
-          this.#items.push({ key: entry.key, revision: entry.modRevision, value: entry.text() });
-        }
+        this.#items.push(...itemsOf(batch.entries));
         if (!batch.last) return;
         this.counts.snapshots++;
-        for (const observer of this.#observers) observer.onWatchSnapshot?.(record, batch.revision, this.#items);
+        this.#watches.onWatchSnapshot(record, batch.revision, this.#items);
         this.#items = [];
         this.#hasState = true;
-        record.next = batch.revision + 1;
         break;
     }
     this.#client.seenRevision = Math.max(this.#client.seenRevision, batch.revision);

@@ -1,15 +1,16 @@
-import type { Client, Entry } from '@conclave/client';
+import type { Client } from '@conclave/client';
 import { perform } from '@conclave/client/internal';
 import { EntryKind } from '@conclave/core';
 import type { Random, VirtualScheduler } from '@conclave/member/testing';
+import { repeat } from '../repeat.ts';
 import type { AdapterSimulation } from './adapters/simulation.ts';
-import { type CallSpec, type Calls, expectedError } from './calls.ts';
+import { type CallSpec, type Calls, expectedError, itemsOf } from './calls.ts';
 import type { ClientProcess } from './client-process.ts';
 import type { Holders } from './holders.ts';
 import type { LinearizableKeys } from './invariants/linearizable-keys.ts';
 import type { LockAdmin } from './lock-admin.ts';
 import type { LockEntry } from './lock-history.ts';
-import type { CallResult, Item, MemberObserver } from './observer.ts';
+import type { CallResult, MemberObserver } from './observer.ts';
 import type { AppliedCommand, Oracle } from './oracle.ts';
 import type { ClientSettings } from './settings.ts';
 
@@ -39,11 +40,7 @@ interface World {
 /** Issues random key, lock and admin operations from each client, and pauses and kills clients. */
 export class Workload implements MemberObserver {
   readonly name = 'workload';
-  readonly counts: { clientPauses: number; clientDeaths: number; compactions: number } = {
-    clientPauses: 0,
-    clientDeaths: 0,
-    compactions: 0,
-  };
+  readonly counts = { clientPauses: 0, clientDeaths: 0, compactions: 0 };
   readonly #world: World;
   #isStopped = false;
 
@@ -56,11 +53,12 @@ export class Workload implements MemberObserver {
     const { settings } = this.#world;
     this.#scheduleOperation(client);
     this.#world.adapters.begin(client, this.#world.oracle.revision);
-    this.#every(client, settings.pauseEveryMs, () => {
+    const timing = { ...this.#world, isOver: () => this.#isStopped || !client.process.isAlive };
+    repeat(timing, settings.pauseEveryMs, () => {
       this.counts.clientPauses++;
       client.pause(this.#world.random.between(0, settings.maxPauseMs));
     });
-    this.#every(client, settings.killEveryMs, () => {
+    repeat(timing, settings.killEveryMs, () => {
       this.counts.clientDeaths++;
       this.#world.replace(client);
     });
@@ -99,16 +97,6 @@ export class Workload implements MemberObserver {
     while (written === null) written = await this.#put(client, noTimeout);
     let read: CallResult | null = null;
     while (read === null) read = await this.#get(client, 'linearizable', noTimeout);
-  }
-
-  #every(client: ClientProcess, everyMs: number, action: () => void): void {
-    const { random, scheduler } = this.#world;
-    if (everyMs === Number.POSITIVE_INFINITY) return;
-    scheduler.after(random.exponential(everyMs), () => {
-      if (this.#isStopped || !client.process.isAlive) return;
-      action();
-      this.#every(client, everyMs, action);
-    });
   }
 
   #scheduleOperation(client: ClientProcess): void {
@@ -229,8 +217,7 @@ export class Workload implements MemberObserver {
     const key = this.#randomKey();
     const invoke = async (sdk: Client, callOptions: object): Promise<CallResult> => {
       const { entries, revision } = await sdk.list({ key }, { ...callOptions, consistency });
-      const [entry = null] = entries;
-      return { revision, wrote: false, items: itemsOf([entry]) };
+      return { revision, wrote: false, items: itemsOf(entries) };
     };
     return this.#callAnyApi(client, { action: { type: 'get', key }, consistency, value: null }, invoke, options);
   }
@@ -253,12 +240,4 @@ export class Workload implements MemberObserver {
       return { revision: null, wrote: false, items: null };
     });
   }
-}
-
-function itemsOf(entries: readonly (Entry | null)[]): Item[] {
-  const items: Item[] = [];
-  for (const entry of entries) {
-    if (entry !== null) items.push({ key: entry.key, revision: entry.modRevision, value: entry.text() });
-  }
-  return items;
 }

@@ -52,7 +52,6 @@ const planted: readonly Bug[] = [
     name: 'reused-row-keeps-cached-value',
     what: 'a new key is read with the cached value of a compacted version',
     seenIn: 'the rule that a reused row inherits nothing from its previous version',
-    level: 'whole members',
     edits: [
       { file: 'state-machine/src/mvcc/version-store.ts', find: '    this.#cache.forget(version);\n', replace: '' },
     ],

@@ -27,10 +27,15 @@ export function sessionsUsedBy({ applied: { repeated, response }, command }: App
 /** Reconstructs the access rules and the owners of leases at every log index, for the access invariants. */
 export class AccessHistory implements MemberObserver {
   readonly name = 'access history';
-  readonly counts: Record<
-    'ruleChanges' | 'grantsShrunk' | 'grantsGrown' | 'tokensRevoked' | 'blocks' | 'enforcements' | 'adoptions',
-    number
-  > = { ruleChanges: 0, grantsShrunk: 0, grantsGrown: 0, tokensRevoked: 0, blocks: 0, enforcements: 0, adoptions: 0 };
+  readonly counts = {
+    ruleChanges: 0,
+    grantsShrunk: 0,
+    grantsGrown: 0,
+    tokensRevoked: 0,
+    blocks: 0,
+    enforcements: 0,
+    adoptions: 0,
+  };
   /** Includes those that have ended. */
   readonly leases: Map<number, LoggedLease> = new Map();
   readonly #exposure: AccessSettings['exposure'];

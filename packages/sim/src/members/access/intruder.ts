@@ -9,6 +9,7 @@ import {
   type Range,
   wireLimits,
 } from '@conclave/protocol';
+import { repeat } from '../../repeat.ts';
 import { tokensOf } from './naive-rules.ts';
 import { type ActorWorld, principals, randomRange } from './rules-admin.ts';
 import { WireClient } from './wire-client.ts';
@@ -50,7 +51,8 @@ export class Intruder {
   constructor(world: ActorWorld) {
     this.#world = world;
     this.#session = this.#newSession();
-    this.#scheduleStep();
+    const timing = { scheduler: world.process, random: world.random, isOver: () => this.#isStopped };
+    repeat(timing, world.settings.intrudeEveryMs, () => this.#step());
   }
 
   /** Stops sending. The connections and their watches stay open. */
@@ -58,16 +60,12 @@ export class Intruder {
     this.#isStopped = true;
   }
 
-  #scheduleStep(): void {
-    const { process, random, settings } = this.#world;
-    process.after(random.exponential(settings.intrudeEveryMs), () => {
-      if (this.#isStopped) return;
-      const slot = random.integer(0, maxConnections);
-      const client = this.#clients[slot];
-      if (client?.socket.isOpen !== true || random.chance(reconnectShare)) this.#connect(slot);
-      else if (client.isReady) this.#sendRandomRequest(client);
-      this.#scheduleStep();
-    });
+  #step(): void {
+    const { random } = this.#world;
+    const slot = random.integer(0, maxConnections);
+    const client = this.#clients[slot];
+    if (client?.socket.isOpen !== true || random.chance(reconnectShare)) this.#connect(slot);
+    else if (client.isReady) this.#sendRandomRequest(client);
   }
 
   #connect(slot: number): void {

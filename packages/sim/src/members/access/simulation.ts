@@ -1,4 +1,5 @@
 import type { Random, VirtualProcess, VirtualScheduler } from '@conclave/member/testing';
+import { type Counts, sumCounts } from '../../counts.ts';
 import type { ClientAccess, ClientProcess } from '../client-process.ts';
 import type { SocketWorld } from '../client-socket.ts';
 import type { Delays } from '../delays.ts';
@@ -34,7 +35,7 @@ interface World {
 
 /** Adds changing access rules, an intruder and the access invariants to a whole-member run. */
 export class AccessSimulation {
-  readonly observers: readonly (WireObserver & { readonly counts: Readonly<Record<string, number>> })[];
+  readonly observers: readonly (WireObserver & { readonly counts: Counts })[];
   readonly #clients: readonly ClientProcess[];
   readonly #random: Random;
   readonly #history: AccessHistory;
@@ -65,8 +66,8 @@ export class AccessSimulation {
     this.#intruder = new Intruder({ ...shared, random: random.fork('intruder'), sockets: tapped });
   }
 
-  get counts(): Record<string, number> {
-    return Object.fromEntries(this.observers.flatMap(({ counts }) => Object.entries(counts)));
+  get counts(): Counts {
+    return sumCounts(this.observers);
   }
 
   /** Picks the principal of a new SDK client. At least one client is always unrestricted. */

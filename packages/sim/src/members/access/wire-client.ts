@@ -16,6 +16,11 @@ import { assertInvariant } from '../../violation.ts';
 import { SimulatedSocket, type SocketWorld } from '../client-socket.ts';
 import type { MemberHost } from '../host.ts';
 
+export function hello(sender: Pick<Hello, 'author' | 'credentials'>, sessions: Hello['sessions'] = []): Hello {
+  const versions = { minVersion: minProtocolVersion, maxVersion: protocolVersion };
+  return { type: 'hello', ...versions, ...sender, clusterId: null, sessions };
+}
+
 /** One connection that speaks the wire protocol directly. It never retries, and ignores failed requests. */
 export class WireClient {
   readonly host: MemberHost;
@@ -31,11 +36,10 @@ export class WireClient {
     sockets: SocketWorld,
     sender: Pick<Hello, 'author' | 'credentials'>,
   ) {
-    const versions = { minVersion: minProtocolVersion, maxVersion: protocolVersion };
     this.host = host;
     this.isAnonymous = sender.credentials === null;
     this.socket = new SimulatedSocket(host, process, sockets, {
-      opened: () => this.send(() => ({ type: 'hello', ...versions, ...sender, clusterId: null, sessions: [] })),
+      opened: () => this.send(() => hello(sender)),
       received: (frame) => this.#receive(frame),
       closed: () => {},
     });

@@ -6,8 +6,7 @@ import type { ClientProcess } from '../client-process.ts';
 import type { MemberHost } from '../host.ts';
 import type { LinearizableKeys } from '../invariants/linearizable-keys.ts';
 import type { WatchChecker } from '../invariants/watches.ts';
-import type { Call, Item, MemberObserver, WatchRecord } from '../observer.ts';
-import type { Change } from '../oracle.ts';
+import type { Call, MemberObserver, WatchRecord } from '../observer.ts';
 import type { ClientSettings } from '../settings.ts';
 
 export interface AdapterWorld {
@@ -122,21 +121,5 @@ export abstract class AdapterClient {
 
   protected failUnexpectedly(message: string): void {
     this.world.fail(new Violation('no unexpected errors', `${this.name}: ${message}`));
-  }
-
-  protected reportEvents(record: WatchRecord, revision: number, changes: Change[], author?: string | null): void {
-    this.count('Events');
-    for (const observer of this.world.observers) observer.onWatchEvents?.(record, revision, changes, author);
-    record.next = revision + 1;
-  }
-
-  protected reportProgress(record: WatchRecord, revision: number): void {
-    for (const observer of this.world.observers) observer.onWatchProgress?.(record, revision);
-    record.next = Math.max(record.next, revision + 1);
-  }
-
-  protected reportSnapshot(record: WatchRecord, revision: number, items: readonly Item[]): void {
-    for (const observer of this.world.observers) observer.onWatchSnapshot?.(record, revision, items);
-    record.next = revision + 1;
   }
 }

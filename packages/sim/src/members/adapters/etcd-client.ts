@@ -118,12 +118,13 @@ export class EtcdClient extends AdapterClient {
   }
 
   async watch(record: WatchRecord): Promise<void> {
+    const { watches } = this.world;
     let isCompacted = false;
     const stream = this.#start('Watch', this.random.between(0, maxExchangeMs), (response) => {
       const { canceled, compact_revision, created, events, header } = response;
       isCompacted = compact_revision > 0;
       if (canceled) return stream.close();
-      if (events.length === 0 && !created) this.reportProgress(record, header.revision);
+      if (events.length === 0 && !created) watches.onWatchProgress(record, header.revision);
       for (const revision of new Set(events.map(({ kv }) => kv.mod_revision))) {
         const changes = events
           .filter(({ kv }) => kv.mod_revision === revision)
@@ -132,14 +133,15 @@ export class EtcdClient extends AdapterClient {
             value: type === eventDelete ? null : textOf(kv.value),
             previous: prev_kv?.value === undefined ? null : textOf(prev_kv.value),
           }));
-        this.reportEvents(record, revision, changes);
+        this.count('Events');
+        watches.onWatchEvents(record, revision, changes);
       }
       if (this.random.chance(0.2)) stream.send({ progress_request: {} });
     });
     stream.send({ create_request: { ...allKeys, start_revision: record.next, prev_kv: true } });
     await stream.ended;
     const listed = isCompacted ? await this.#call('Range', allKeys) : 'not-applied';
-    if (typeof listed !== 'string') this.reportSnapshot(record, listed.header.revision, itemsOf(listed));
+    if (typeof listed !== 'string') watches.onWatchSnapshot(record, listed.header.revision, itemsOf(listed));
   }
 
   /** Sends a request once, with a deadline. */

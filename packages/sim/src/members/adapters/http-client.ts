@@ -115,6 +115,7 @@ export class HttpClient extends AdapterClient {
   }
 
   async watch(record: WatchRecord): Promise<void> {
+    const { watches } = this.world;
     const headers = { 'last-event-id': `${record.next - 1}` };
     let items: Item[] = [];
     const request = { method: 'GET', url: `/v1/watch?prefix=${keyPrefix}&snapshot=true`, headers };
@@ -123,15 +124,13 @@ export class HttpClient extends AdapterClient {
         const { author, changes, entries, revision } = JSON.parse(data) as Body;
         if (event === 'reset') items = [];
         else if (event === 'snapshot') items.push(...entries.map(itemOf));
-        else if (event === 'synced') this.reportSnapshot(record, revision, items);
-        else if (event === 'progress') this.reportProgress(record, revision);
-        else if (event === 'change')
-          this.reportEvents(
-            record,
-            revision,
-            changes.map(({ key, value = null }) => ({ key, value })),
-            author,
-          );
+        else if (event === 'synced') watches.onWatchSnapshot(record, revision, items);
+        else if (event === 'progress') watches.onWatchProgress(record, revision);
+        else if (event === 'change') {
+          this.count('Events');
+          const changed = changes.map(({ key, value = null }) => ({ key, value }));
+          watches.onWatchEvents(record, revision, changed, author);
+        }
       }
     });
   }

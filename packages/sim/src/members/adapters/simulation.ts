@@ -16,10 +16,7 @@ const maxRestMs = 400;
 export class AdapterSimulation {
   /** How often each API took each path, such as `etcdRenewals`. */
   readonly counts: Record<string, number> = Object.fromEntries(
-    counters.flatMap((name) => [
-      [`http${name}`, 0],
-      [`etcd${name}`, 0],
-    ]),
+    ['http', 'etcd'].flatMap((api) => counters.map((name) => [api + name, 0])),
   );
   readonly #apis = new Map<ClientProcess, readonly AdapterClient[]>();
   readonly #random: Random;

@@ -1,6 +1,7 @@
 import { ConclaveError, type ConfigCache, type Rollout, type StandardSchema } from '@conclave/client';
 import { instance } from '@conclave/config';
 import type { Random, VirtualScheduler } from '@conclave/member/testing';
+import { repeat } from '../../repeat.ts';
 import { assertInvariant } from '../../violation.ts';
 import { expectedError } from '../calls.ts';
 import { ApplicationError, type ClientProcess } from '../client-process.ts';
@@ -60,7 +61,8 @@ export class Application {
     this.#hasSlowSchema = random.chance(0.4);
     this.#id = `app${index}-${random.integer(0, 1_000)}`;
     this.#run = this.#start();
-    this.#scheduleFault();
+    const timing = { scheduler: world.scheduler, random, isOver: () => this.#phase !== 'faults' };
+    repeat(timing, world.settings.applicationFaultEveryMs, () => this.#fault());
   }
 
   get name(): string {
@@ -170,18 +172,12 @@ export class Application {
     });
   }
 
-  #scheduleFault(): void {
-    const { scheduler, settings } = this.#world;
-    if (settings.applicationFaultEveryMs === Number.POSITIVE_INFINITY) return;
-    scheduler.after(this.#random.exponential(settings.applicationFaultEveryMs), () => {
-      if (this.#phase !== 'faults') return;
-      const run = this.#run;
-      const fault = this.#random.pick(['crash', 'exit', 'pause'] as const);
-      if (fault === 'crash') this.#restart(run);
-      else if (fault === 'pause') this.#pause(run);
-      else if (run.client.isReady) run.client.process.spawn(async () => this.#exit(run));
-      this.#scheduleFault();
-    });
+  #fault(): void {
+    const run = this.#run;
+    const fault = this.#random.pick(['crash', 'exit', 'pause'] as const);
+    if (fault === 'crash') this.#restart(run);
+    else if (fault === 'pause') this.#pause(run);
+    else if (run.client.isReady) run.client.process.spawn(async () => this.#exit(run));
   }
 
   #pause({ client }: Run): void {

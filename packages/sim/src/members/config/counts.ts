@@ -3,40 +3,36 @@ import { type ConfigHistory, isOpen, type LoggedRevision, namesOf, type Texts } 
 import { callPrefix } from './invariants/reviewed-writes.ts';
 import type { ConfigObserver, Witness } from './observer.ts';
 
-const counterNames = [
-  'reviewsPassed',
-  'reviewsRefused',
-  /** Verdicts that were no longer current when their write was applied. */
-  'reviewsOutdated',
-  /** Duplicates of people's writes, which got the original response. */
-  'writesRepeated',
-  'proposals',
-  'approvals',
-  /** Steps after the first. */
-  'steps',
-  'completions',
-  /** Completions of releases with several documents. */
-  'jointCompletions',
-  /** Rollbacks by the controller. */
-  'rollbacks',
-  /** Rollbacks of open releases by people, including those that come with a forced value. */
-  'withdrawals',
-  /** Rollbacks of completed releases. */
-  'undos',
-  /** Values that changed together with a policy that requires releases. */
-  'forced',
-  'candidatesShown',
-  'cacheStarts',
-  'applicationRestarts',
-  'applicationPauses',
-] as const;
-
-type Counter = (typeof counterNames)[number];
-
 /** Counts how often a run reaches each path. A zero means that the invariants were not exercised there. */
 export class ConfigCounts implements ConfigObserver {
   readonly name = 'configuration counts';
-  readonly counts = Object.fromEntries(counterNames.map((name) => [name, 0])) as Record<Counter, number>;
+  readonly counts = {
+    reviewsPassed: 0,
+    reviewsRefused: 0,
+    /** Verdicts that were no longer current when their write was applied. */
+    reviewsOutdated: 0,
+    /** Duplicates of people's writes, which got the original response. */
+    writesRepeated: 0,
+    proposals: 0,
+    approvals: 0,
+    /** Steps after the first. */
+    steps: 0,
+    completions: 0,
+    /** Completions of releases with several documents. */
+    jointCompletions: 0,
+    /** Rollbacks by the controller. */
+    rollbacks: 0,
+    /** Rollbacks of open releases by people, including those that come with a forced value. */
+    withdrawals: 0,
+    /** Rollbacks of completed releases. */
+    undos: 0,
+    /** Values that changed together with a policy that requires releases. */
+    forced: 0,
+    candidatesShown: 0,
+    cacheStarts: 0,
+    applicationRestarts: 0,
+    applicationPauses: 0,
+  };
   readonly #history: ConfigHistory;
 
   constructor(history: ConfigHistory) {

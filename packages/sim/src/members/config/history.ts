@@ -123,10 +123,6 @@ export class ConfigHistory implements MemberObserver {
     return this.#candidates.get(text);
   }
 
-  latestCandidate(name: string): LoggedCandidate | undefined {
-    return this.#latest.get(name);
-  }
-
   /** Whether a document has ever held this value. */
   wasStable(text: string): boolean {
     return this.#stableTexts.has(text);

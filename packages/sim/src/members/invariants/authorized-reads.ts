@@ -21,10 +21,14 @@ interface Sent {
 export class AuthorizedReads implements WireObserver {
   readonly name = 'authorized reads';
   /** The `…Revoked` counters are for requests that were allowed on arrival and refused later. */
-  readonly counts: Record<
-    'responsesChecked' | 'eventsChecked' | 'refusals' | 'readsRevoked' | 'watchesRevoked' | 'grantsAwaited',
-    number
-  > = { responsesChecked: 0, eventsChecked: 0, refusals: 0, readsRevoked: 0, watchesRevoked: 0, grantsAwaited: 0 };
+  readonly counts = {
+    responsesChecked: 0,
+    eventsChecked: 0,
+    refusals: 0,
+    readsRevoked: 0,
+    watchesRevoked: 0,
+    grantsAwaited: 0,
+  };
   readonly #history: AccessHistory;
   /** The requests of each connection by ID. Watch IDs are negated. */
   readonly #requests = new WeakMap<TappedConnection, Map<number, Request>>();

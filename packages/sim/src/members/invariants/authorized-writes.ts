@@ -13,11 +13,7 @@ const fingerprintBytes = 96;
 export class AuthorizedWrites implements WireObserver {
   readonly name = 'authorized writes';
   /** A revocation overtook the outdated writes. The revoked ones are those that it also forbade. */
-  readonly counts: Record<'writesChecked' | 'writesOutdated' | 'writesRevoked', number> = {
-    writesChecked: 0,
-    writesOutdated: 0,
-    writesRevoked: 0,
-  };
+  readonly counts = { writesChecked: 0, writesOutdated: 0, writesRevoked: 0 };
   readonly #history: AccessHistory;
   readonly #locks: LockHistory;
   /** The tokens with which each operation was sent. The log records only the principal. */

@@ -21,7 +21,7 @@ interface MemberRecord {
  */
 export class BlockedPrincipals implements WireObserver {
   readonly name = 'blocked principals';
-  readonly counts: Record<'disconnected' | 'rulesBySnapshot', number> = { disconnected: 0, rulesBySnapshot: 0 };
+  readonly counts = { disconnected: 0, rulesBySnapshot: 0 };
   readonly #history: AccessHistory;
   readonly #hosts: readonly MemberHost[];
   readonly #members = new WeakMap<Member, MemberRecord>();

@@ -10,7 +10,7 @@ export class Deduplication implements MemberObserver {
   readonly name = 'a request takes effect once';
   /** The revision in each request's first response, or null if it had none. */
   readonly #revisions = new Map<string, number | null>();
-  repeats = 0;
+  readonly counts = { repeated: 0 };
 
   onApply({ applied: { repeated, response }, command, entry }: AppliedCommand): void {
     if (command === null || response === null || response.type === 'error') return;
@@ -28,7 +28,7 @@ export class Deduplication implements MemberObserver {
       this.#revisions.set(request, revision);
       return;
     }
-    this.repeats++;
+    this.counts.repeated++;
     assertInvariant(
       first === undefined || first === revision,
       this.name,

@@ -19,7 +19,7 @@ export class Elections implements MemberObserver {
   /** The value each candidate publishes when elected, by session and sequence. */
   readonly #values = new Map<string, string>();
   #isCompacted = false;
-  observed = 0;
+  readonly counts = { observed: 0 };
 
   constructor(history: LockHistory, names: readonly string[]) {
     this.#history = history;
@@ -89,7 +89,7 @@ export class Elections implements MemberObserver {
   }
 
   onLeaderObserved(record: LeaderRecord, leader: ElectionState, gap: boolean): void {
-    this.observed++;
+    this.counts.observed++;
     const states = this.#statesOf(record.lock);
     const matchesAt = (position: number): boolean =>
       position < states.length && isSame(states[position] ?? null, leader);

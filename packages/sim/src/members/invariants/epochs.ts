@@ -8,7 +8,7 @@ export class Epochs implements MemberObserver {
   readonly name = 'stale epochs are fenced';
   readonly #history: LockHistory;
   /** Number of requests seen with a stale epoch. */
-  fenced = 0;
+  readonly counts = { fenced: 0 };
 
   constructor(history: LockHistory) {
     this.#history = history;
@@ -19,7 +19,7 @@ export class Epochs implements MemberObserver {
     if (identity?.by !== 'session' || repeated) return;
     const epoch = this.#history.sessions.get(identity.session)?.epoch ?? 0;
     if (identity.epoch >= epoch) return;
-    this.fenced++;
+    this.counts.fenced++;
     assertInvariant(
       response?.type === 'error',
       this.name,

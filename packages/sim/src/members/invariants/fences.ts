@@ -6,13 +6,13 @@ import type { MemberObserver } from '../observer.ts';
 export class Fences implements MemberObserver {
   readonly name = 'fences increase';
   #last = 0;
-  grants = 0;
+  readonly counts = { grants: 0 };
 
   onLockChange({ applied: { revision }, entry, steps }: LockEntry): void {
     const granted = steps.filter(({ type }) => type === 'granted' || type === 'converted');
     if (granted.length === 0) return;
     for (const { request } of granted) {
-      this.grants++;
+      this.counts.grants++;
       const { fence, sequence, session } = request;
       assertInvariant(
         fence > this.#last && fence === revision,

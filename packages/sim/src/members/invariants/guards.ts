@@ -11,7 +11,7 @@ type Guard = Extract<Compare, { target: 'lock' }>;
 export class Guards implements MemberObserver {
   readonly name = 'guards match holds';
   readonly #history: LockHistory;
-  checked = 0;
+  readonly counts = { guarded: 0 };
 
   constructor(history: LockHistory) {
     this.#history = history;
@@ -22,7 +22,7 @@ export class Guards implements MemberObserver {
     if (repeated || operation?.type !== 'txn' || response?.type !== 'txn') return;
     const guards = operation.compares.filter((compare): compare is Guard => compare.target === 'lock');
     if (guards.length === 0 || guards.length < operation.compares.length) return;
-    this.checked++;
+    this.counts.guarded++;
     const isHeld = guards.every((guard) => this.#isHeld(guard));
     assertInvariant(
       response.succeeded === isHeld,

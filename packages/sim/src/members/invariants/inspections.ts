@@ -17,7 +17,7 @@ export class InspectionChecker implements MemberObserver {
   readonly name = 'inspections are linearizable';
   readonly #versions = new Map<string, Version[]>();
   readonly #index: () => number;
-  checked = 0;
+  readonly counts = { inspected: 0 };
 
   constructor(index: () => number) {
     this.#index = index;
@@ -34,7 +34,7 @@ export class InspectionChecker implements MemberObserver {
 
   onResult(call: Call, { lockState }: CallResult): void {
     if (lockState === undefined || call.action.type !== 'inspect') return;
-    this.checked++;
+    this.counts.inspected++;
     const versions = this.#versions.get(call.action.lock) ?? [];
     const last = versions.findLastIndex(({ index }) => index <= call.index);
     const possible =

@@ -17,7 +17,7 @@ export class LinearizableKeys implements MemberObserver {
   readonly name = 'keys are linearizable';
   readonly #versions = new Map<string, Version[]>();
   readonly #changes = new Map<number, readonly Change[]>();
-  checked = 0;
+  readonly counts = { checked: 0 };
 
   /** Returns a revision to compare against: the key's current one if `isCurrent`, otherwise a likely mismatch. */
   revisionOf(key: string, isCurrent: boolean): number {
@@ -51,7 +51,7 @@ export class LinearizableKeys implements MemberObserver {
   onResult(call: Call, result: CallResult): void {
     const { items, revision, wrote } = result;
     if (revision === null) return;
-    this.checked++;
+    this.counts.checked++;
     const { action } = call;
     if (action.type === 'swap') this.#checkCompare(call, action, revision, wrote);
     if (wrote) this.#checkWrite(call, revision);

@@ -35,8 +35,7 @@ export class Releases implements MemberObserver {
 
   onApply({ applied: { repeated, response }, command, entry }: AppliedCommand): void {
     if (command === null || repeated || response === null) return;
-    const { identity } = command;
-    const { operation } = command;
+    const { identity, operation } = command;
     if (identity.by !== 'session') return;
     const endsRequest =
       (response.type === 'lockRelease' && response.outcome !== 'kept') || response.type === 'lockCancel';

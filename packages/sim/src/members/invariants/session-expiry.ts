@@ -14,7 +14,7 @@ export class SessionExpiry implements MemberObserver {
   readonly name = 'no session expires early';
   readonly #clients: readonly ClientProcess[];
   readonly #leases = new Map<number, { readonly ttlMs: number; renewedMs: number }>();
-  expired = 0;
+  readonly counts = { expired: 0 };
 
   constructor(clients: readonly ClientProcess[]) {
     this.#clients = clients;
@@ -26,7 +26,7 @@ export class SessionExpiry implements MemberObserver {
     for (const change of deadlines) {
       if (change.type === 'leaseGranted') this.#leases.set(change.lease, { ...change, renewedMs: clusterTimeMs });
       if (change.type !== 'leaseEnded' || command?.operation.type !== 'leaseExpire') continue;
-      this.expired++;
+      this.counts.expired++;
       const { renewedMs, ttlMs } = this.#leases.get(change.lease)!;
       assertInvariant(
         clusterTimeMs - renewedMs >= ttlMs - roundingMs,

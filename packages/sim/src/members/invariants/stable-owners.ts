@@ -7,7 +7,7 @@ import { type AppliedCommand, type Oracle, textOf } from '../oracle.ts';
 export class StableOwners implements MemberObserver {
   readonly name = 'stable owners';
   /** Attempts to use another principal's session or idempotency key that reached the log. */
-  readonly counts: Record<'foreignSessions' | 'foreignKeys', number> = { foreignSessions: 0, foreignKeys: 0 };
+  readonly counts = { foreignSessions: 0, foreignKeys: 0 };
   readonly #history: AccessHistory;
   readonly #oracle: Pick<Oracle, 'ownerOf'>;
   /** The principals that have used each idempotency key. */

@@ -38,7 +38,7 @@ const toleranceMs = 1_000;
 export class TimelyExpiry implements WireObserver {
   readonly name = 'leases expire on time';
   /** Expiries under enforcement, and those whose owner was blocked. */
-  readonly counts: Record<'enforcedExpiries' | 'blockedExpiries', number> = { enforcedExpiries: 0, blockedExpiries: 0 };
+  readonly counts = { enforcedExpiries: 0, blockedExpiries: 0 };
   readonly #history: AccessHistory;
   readonly #cluster: Cluster;
   readonly #leases = new Map<number, { readonly ttlMs: number; renewedMs: number }>();

@@ -22,7 +22,7 @@ export class WatchChecker implements MemberObserver {
   /** The current value of each key. */
   readonly #current = new Map<string, string>();
   #compacted = 0;
-  delivered = 0;
+  readonly counts = { delivered: 0 };
 
   constructor(keys: LinearizableKeys) {
     this.#keys = keys;
@@ -47,8 +47,9 @@ export class WatchChecker implements MemberObserver {
     this.#history.push({ revision: events.revision, changes: reported, author: events.author });
   }
 
+  /** Checks the events and advances the watch. The etcd API reports no `author`. */
   onWatchEvents(watch: WatchRecord, revision: number, changes: readonly Change[], author?: string | null): void {
-    this.delivered++;
+    this.counts.delivered++;
     assertInvariant(
       revision >= watch.next,
       this.name,
@@ -71,10 +72,12 @@ export class WatchChecker implements MemberObserver {
       this.name,
       () => `${watch.name} at ${revision}: ${formatChanges(changes)} by ${author}, not ${formatChanges(expected)}`,
     );
+    watch.next = revision + 1;
   }
 
   onWatchProgress(watch: WatchRecord, revision: number): void {
     this.#checkNoGap(watch, revision);
+    watch.next = Math.max(watch.next, revision + 1);
   }
 
   onWatchSnapshot(watch: WatchRecord, revision: number, items: readonly Item[]): void {
@@ -84,6 +87,7 @@ export class WatchChecker implements MemberObserver {
       () => `${watch.name} got a snapshot of revision ${revision} after reaching ${watch.next - 1}`,
     );
     this.#keys.checkState(this.name, `${watch.name}, the state of ${revision}`, revision, watch.selects, items);
+    watch.next = revision + 1;
   }
 
   /** Returns the position in `#history` of the first revision at or after `revision`. */

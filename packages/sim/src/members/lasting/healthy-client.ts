@@ -9,7 +9,7 @@ interface Timing {
   readonly endMs: number;
 }
 
-interface World {
+export interface ClientHooks {
   readonly scheduler: VirtualScheduler;
   readonly addClient: (name: string, random: Random, ttlMs: number) => ClientProcess;
   readonly writeAndRead: (client: ClientProcess) => Promise<void>;
@@ -29,10 +29,10 @@ export class HealthyClient {
   isDone = false;
   readonly #timing: Timing;
   readonly #random: Random;
-  readonly #world: World;
+  readonly #world: ClientHooks;
   #waitingSinceMs: number | null = null;
 
-  constructor(name: string, ttlMs: number, timing: Timing, random: Random, world: World) {
+  constructor(name: string, ttlMs: number, timing: Timing, random: Random, world: ClientHooks) {
     this.name = name;
     this.#timing = timing;
     this.#random = random;
@@ -41,7 +41,7 @@ export class HealthyClient {
       const client = world.addClient(name, random.fork('process'), ttlMs);
       client.process.spawn(async () => this.#run(client));
       if (random.chance(0.3))
-        world.scheduler.at(random.between(timing.startMs, timing.endMs), () => client.reconnect());
+        world.scheduler.at(random.between(timing.startMs, timing.endMs), () => client.loseConnections(true));
     });
   }
 

@@ -10,7 +10,7 @@ const maxSlownessMs = 8_000;
 /** A leader that is slower than this may cost clients their locks. */
 const maxLeaderSlownessMs = 200;
 
-interface Cluster {
+export interface Cluster {
   readonly hosts: readonly MemberHost[];
   readonly network: PeerNetwork;
   readonly electionMs: number;

@@ -1,12 +1,10 @@
 import { bounds } from '@conclave/member/src/settings.ts';
-import type { Random, VirtualScheduler } from '@conclave/member/testing';
+import type { Random } from '@conclave/member/testing';
 import { assertInvariant } from '../../violation.ts';
-import type { ClientProcess } from '../client-process.ts';
 import type { MemberHost } from '../host.ts';
-import type { PeerNetwork } from '../peer-network.ts';
 import { describeHost } from '../report.ts';
-import { HealthyClient } from './healthy-client.ts';
-import { inject, pickMinority, stopSlowLeader } from './minority.ts';
+import { type ClientHooks, HealthyClient } from './healthy-client.ts';
+import { type Cluster, inject, pickMinority, stopSlowLeader } from './minority.ts';
 import type { LastingSettings } from './settings.ts';
 
 /** Lets the first clients connect and take their locks before the faults begin. */
@@ -17,13 +15,7 @@ const earlyClients = 4;
 const lateClients = 2;
 const checkEveryMs = 100;
 
-interface World {
-  readonly scheduler: VirtualScheduler;
-  readonly hosts: readonly MemberHost[];
-  readonly network: PeerNetwork;
-  readonly electionMs: number;
-  readonly addClient: (name: string, random: Random, ttlMs: number) => ClientProcess;
-  readonly writeAndRead: (client: ClientProcess) => Promise<void>;
+interface World extends Cluster, ClientHooks {
   readonly runUntil: (timeMs: number) => void;
 }
 
