@@ -60,8 +60,6 @@ export interface MemberRunSettings {
 }
 
 export interface OperatorSettings {
-  /** The initial cluster size. */
-  readonly founders: number;
   readonly changeEveryMs: number;
   readonly transferEveryMs: number;
   /** Whether the operator starts by enabling lease reads. Later changes may toggle them. */
@@ -69,7 +67,7 @@ export interface OperatorSettings {
 }
 
 export const intentKinds = ['lock', 'shared', 'several', 'permits', 'election'] as const;
-export type IntentKind = (typeof intentKinds)[number];
+type IntentKind = (typeof intentKinds)[number];
 
 export interface ClientSettings {
   readonly count: number;
@@ -182,7 +180,6 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
   return {
     members: founders,
     operator: {
-      founders,
       changeEveryMs: operator.pick([300, 1_000, 4_000, never, never]),
       transferEveryMs: operator.pick([500, 3_000, never]),
       leaseReads: operator.chance(0.5),
@@ -296,91 +293,6 @@ function intentSettings(
     nestedShare: random.pick([0, 0, 0.1, 0.4]),
     convertShare: random.pick([0, 0.3, 0.8]),
     cancelShare: random.pick([0.05, 0.15, 0.6]),
-  };
-}
-
-/** Returns a fixed load without faults, for measuring the simulator's speed. */
-export function steadySettings(faultPhaseMs: number): MemberRunSettings {
-  const never = Number.POSITIVE_INFINITY;
-  return {
-    members: 3,
-    operator: { founders: 3, changeEveryMs: never, transferEveryMs: never, leaseReads: false },
-    heartbeatMs: 100,
-    electionMs: 1_000,
-    keptLog: { entries: 65_536, bytes: 67_108_864 },
-    leaseCheckpoints: defaultTuning.leaseCheckpoints,
-    tuning: defaultTuning,
-    memoryBudgetBytes: memoryBudgets.default,
-    delays: { siteShare: 0, everyMs: never, maxMs: 0 },
-    maxTurnMs: 1,
-    minDelayMs: 0.1,
-    meanDelayMs: 0.5,
-    distanceMs: 0,
-    dropRate: 0,
-    linkBreakEveryMs: never,
-    bulkStallEveryMs: never,
-    clientBreakEveryMs: never,
-    disk: {
-      minWriteMs: 0.3,
-      meanWriteMs: 1,
-      meanStallEveryMs: never,
-      maxMergedJobs: Number.POSITIVE_INFINITY,
-      maxStallMs: 0,
-    },
-    writeErrorEveryMs: never,
-    faults: {
-      leaderFaults,
-      leaderEveryMs: never,
-      crashEveryMs: never,
-      crashAllEveryMs: never,
-      maxDownMs: 0,
-      pauseEveryMs: never,
-      maxPauseMs: 0,
-      partitionEveryMs: never,
-      maxPartitionMs: 0,
-      clockDrift: 0.001,
-      crashAfterSendRate: 0,
-      muteRestartRate: 0,
-    },
-    staleLeaderEveryMs: never,
-    clients: {
-      count: 5,
-      operationsPerSecond: 100,
-      keys: 8,
-      locks: 2,
-      permits: 3,
-      intentShare: 0.13,
-      intentKinds,
-      nestedShare: 0.1,
-      convertShare: 0.3,
-      cancelShare: 0.1,
-      displaceShare: 0,
-      ttlsMs: [5_000],
-      maxHoldMs: 20,
-      pauseEveryMs: never,
-      maxPauseMs: 0,
-      killEveryMs: never,
-      pauseAfterElectionShare: 0,
-      targetedPauses: { afterSendShare: 0, afterWelcomeShare: 0 },
-      lostRevocationShare: 0,
-      maxValueBytes: 300,
-      burstShare: 0,
-      compactShare: 0,
-      adminShare: 0.01,
-      watchBufferBytes: 1_048_576,
-      adapterShare: 0,
-    },
-    rogues: {
-      count: 0,
-      ttlMs: 1_000,
-      moveEveryMs: never,
-      sendEveryMs: never,
-      awakeMs: never,
-      oldShare: 0,
-      locks: 1,
-    },
-    lasting: null,
-    faultPhaseMs,
   };
 }
 
