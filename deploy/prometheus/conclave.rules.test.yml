@@ -116,6 +116,9 @@ tests:
       - { series: 'conclave_alarm{job="conclave",instance="a",kind="diskLow",about="1"}', values: '1x10' }
       - { series: 'conclave_alarm{job="conclave",instance="a",kind="writesRefused",about="1"}', values: '1x10' }
       - { series: 'conclave_alarm{job="conclave",instance="a",kind="dataLost",about="3"}', values: '1x10' }
+      - { series: 'conclave_alarm{job="conclave",instance="a",kind="diskDamaged",about="3"}', values: '1x10' }
+      - { series: 'conclave_alarm{job="conclave",instance="a",kind="diverged",about="3"}', values: '1x10' }
+      - { series: 'conclave_alarm{job="conclave",instance="a",kind="stateDisputed",about="3"}', values: '1x10' }
       - { series: 'conclave_alarm{job="conclave",instance="a",kind="massExpiry",about=""}', values: '1x10' }
       - { series: 'conclave_alarm{job="conclave",instance="a",kind="tokenExpiry"}', values: '1x10' }
       - { series: 'conclave_alarm{job="conclave",instance="a",kind="clockSkew",about="2"}', values: '1x10' }
@@ -140,6 +143,27 @@ tests:
             exp_annotations:
               summary: Member 3 has lost acknowledged data
               runbook: docs/operations/runbooks/data-lost.md
+      - eval_time: 0m
+        alertname: ConclaveDiskDamaged
+        exp_alerts:
+          - exp_labels: { severity: critical, job: conclave, instance: a, kind: diskDamaged, about: '3' }
+            exp_annotations:
+              summary: Member 3 has a damaged file and could not start again
+              runbook: docs/operations/runbooks/data-lost.md
+      - eval_time: 0m
+        alertname: ConclaveDiverged
+        exp_alerts:
+          - exp_labels: { severity: critical, job: conclave, instance: a, kind: diverged, about: '3' }
+            exp_annotations:
+              summary: The state of member 3 differed from that of the majority
+              runbook: docs/operations/runbooks/diverged.md
+      - eval_time: 0m
+        alertname: ConclaveStateDisputed
+        exp_alerts:
+          - exp_labels: { severity: critical, job: conclave, instance: a, kind: stateDisputed, about: '3' }
+            exp_annotations:
+              summary: Member 3 disagrees with another voter and serves only admin requests
+              runbook: docs/operations/runbooks/diverged.md
       - eval_time: 0m
         alertname: ConclaveMassExpiry
         exp_alerts:

@@ -33,6 +33,8 @@ export interface Host {
   readonly sizes: { readonly logBytes: number | null; readonly stateBytes: number | null };
   /** Checks for problems of the process, called once a second. Each returns the alarm's detail, or `null`. */
   readonly alarms?: ReadonlyMap<AlarmKind, () => string | null>;
+  /** Reads the member's key file. Resolves with a description of its damage, or `null`. */
+  checkKeyFile?(): Promise<string | null>;
 }
 
 export interface ProcessUsage {
@@ -208,7 +210,7 @@ export interface ReleaseController {
 }
 
 /** The member's storage. Do not cache `state`: installing a snapshot replaces it. */
-export type Store = Pick<Storage, 'log' | 'state' | 'snapshots' | 'space' | 'restoreReserve'>;
+export type Store = Pick<Storage, 'log' | 'state' | 'snapshots' | 'space' | 'restoreReserve' | 'scrub'>;
 
 export interface Environment {
   readonly clock: Clock;

@@ -13,6 +13,7 @@ const layers = [
   'meters.ts',
   'component.ts',
   'request-error.ts',
+  'quarantine-error.ts',
   'peers',
   'replication',
   'admission',

@@ -96,7 +96,7 @@ export class Member {
     );
     const watches = new WatchHub(context, admission.scheduler);
     const parts = { admission, peers, replication, watches };
-    const service = new RequestService(context, { ...parts, stats: () => this.stats, unready: () => this.unready });
+    const service = new RequestService(context, { ...parts, stats: () => this.stats, unready: () => this.#refusal });
     const gateway = new Gateway(context, service, admission, {
       directory: peers.membership.directory,
       reports: replication.reports,
@@ -304,8 +304,13 @@ export class Member {
     return new Map(this.#peers.membership.directory.keys);
   }
 
-  /** The reason why this member rejects clients, or `null` if it accepts them. */
+  /** The reason why this member does not serve applications, or `null` if it does. */
   get unready(): string | null {
+    return this.#refusal ?? this.#replication.divergence.dispute;
+  }
+
+  /** The reason why this member rejects all clients, including operators, or `null`. */
+  get #refusal(): string | null {
     if (this.#isStopped) return memberIsStopping;
     return this.#replication.isWaitingForState ? installingSnapshot : this.removed;
   }

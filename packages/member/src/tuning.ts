@@ -47,6 +47,9 @@ export const defaultTuning = {
   sweptPerTurn: 512,
   /** Unacknowledged chunks of a snapshot per receiver. */
   snapshotWindowChunks: 4,
+  /** Time between two scrubs of the data directory, and their speed. */
+  scrubIntervalMs: 86_400_000,
+  scrubBytesPerSecond: 4_194_304,
 
   // Clients
 

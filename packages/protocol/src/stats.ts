@@ -106,6 +106,9 @@ export const AlarmKind = choice({
   auditLog: 15,
   leaderChanges: 16,
   clientsRejected: 17,
+  diverged: 20,
+  stateDisputed: 21,
+  diskDamaged: 22,
 });
 
 /** A condition that needs an operator's attention. It clears automatically. */
@@ -295,6 +298,27 @@ export const alarmDescriptions: Readonly<Record<AlarmKind, AlarmDescription>> = 
     title: 'Data lost',
     effect: 'The member lost data that it had acknowledged, so the other members reject it.',
     remedy: 'Do not restart it on this directory. Run conclave member replace.',
+    runbook: 'data-lost',
+  },
+  diverged: {
+    severity: 'critical',
+    title: 'State diverged',
+    effect: 'The member may have given wrong answers. It has stopped, and its directory is quarantined.',
+    remedy: 'Keep its directory and report this. Unless it repairs itself, run conclave member replace.',
+    runbook: 'diverged',
+  },
+  stateDisputed: {
+    severity: 'outage',
+    title: 'Members disagree',
+    effect: 'No majority says which state is right, so the member serves only admin requests.',
+    remedy: 'Start the voters that are down. If that does not help, choose a state and remove the other members.',
+    runbook: 'diverged',
+  },
+  diskDamaged: {
+    severity: 'critical',
+    title: 'Damaged file',
+    effect: 'The member still runs, but it could not start again.',
+    remedy: 'Do not restart it. Run conclave snapshot save, and then conclave member replace.',
     runbook: 'data-lost',
   },
   leaderChanges: {

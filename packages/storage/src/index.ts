@@ -26,7 +26,6 @@ export {
   type Quarantine,
   type QuarantineCause,
   type RecoveredLog,
-  type ScrubOptions,
   type SnapshotExport,
   type SnapshotStaging,
   type SnapshotStore,

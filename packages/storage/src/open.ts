@@ -21,12 +21,13 @@ import { AnchorFile } from './log/anchor.ts';
 import { LevelLog } from './log/level-log.ts';
 import { readMeta, verifyLog } from './log/read.ts';
 import { assertSameOwner, checkAgainstAnchor, reconcile } from './recovery.ts';
+import { scrubDirectory } from './scrub.ts';
 import { levelBackend } from './snapshot/level-snapshots.ts';
 import { Snapshots } from './snapshot/snapshots.ts';
 import { type CheckpointRecord, decodeCheckpoint } from './state/checkpoint-record.ts';
 import { checkpointKey } from './state/keys.ts';
 import { LevelState } from './state/level-state.ts';
-import type { Identity, Space, Storage } from './storage.ts';
+import type { Identity, Pace, Space, Storage } from './storage.ts';
 import { asStorageError, StorageError } from './storage-error.ts';
 
 export interface OpenOptions extends Identity {
@@ -277,6 +278,10 @@ class LevelStorage implements Storage {
     if (free < reserveBytes + lowSpaceBytes) return false;
     this.#reserveIntact = await fillReserve(layout.reserve, reserveBytes);
     return this.#reserveIntact;
+  }
+
+  async scrub(pace: Pace): Promise<string | null> {
+    return scrubDirectory(this.#parts.layout, this.#parts.member, () => this.state, pace);
   }
 
   async close(): Promise<void> {

@@ -81,12 +81,6 @@ export interface StateRecord {
   readonly value: Uint8Array;
 }
 
-export interface ScrubOptions {
-  readonly signal: AbortSignal;
-  /** Throttles the scrub. Awaited every few hundred kilobytes with the number of records verified so far. */
-  readonly pace?: (records: number) => Promise<void>;
-}
-
 /** Ordered binary records. Every read is verified, and a bad checksum fails with `corrupt`. */
 export interface StateStore {
   /** The last durable checkpoint, or `null` before the first. */
@@ -102,9 +96,6 @@ export interface StateStore {
 
   /** Yields bounded batches in key order, from a consistent view taken when the first batch is requested. */
   scan(): AsyncIterable<readonly StateRecord[]>;
-
-  /** Reads and verifies every record. Rejects with the signal's reason when aborted. */
-  scrub(options: ScrubOptions): Promise<{ readonly records: number; readonly bytes: number }>;
 }
 
 /** A consistent view of one checkpoint. Later writes do not affect it. */
@@ -191,6 +182,9 @@ export interface Space {
   readonly reserveIntact: boolean;
 }
 
+/** Throttles a scrub. It is awaited every few hundred kilobytes with the bytes read since the previous call. */
+export type Pace = (bytes: number) => Promise<void>;
+
 /** All durable state of one member. */
 export interface Storage {
   readonly identity: Identity;
@@ -207,6 +201,9 @@ export interface Storage {
 
   /** Recreates a deleted reserve if it fits above the low-space watermark. Returns whether the reserve is intact. */
   restoreReserve(): Promise<boolean>;
+
+  /** Verifies the files while they are in use. Returns a description of the first damage, or `null`. */
+  scrub(pace: Pace): Promise<string | null>;
 
   /** Waits for in-flight writes and closes the storage. Idempotent. */
   close(): Promise<void>;

@@ -143,6 +143,27 @@ groups:
           summary: Member {{ $labels.about }} has lost acknowledged data
           runbook: docs/operations/runbooks/data-lost.md
 
+      - alert: ConclaveDiskDamaged
+        expr: conclave_alarm{kind="diskDamaged"} == 1
+        labels: { severity: critical }
+        annotations:
+          summary: Member {{ $labels.about }} has a damaged file and could not start again
+          runbook: docs/operations/runbooks/data-lost.md
+
+      - alert: ConclaveDiverged
+        expr: conclave_alarm{kind="diverged"} == 1
+        labels: { severity: critical }
+        annotations:
+          summary: The state of member {{ $labels.about }} differed from that of the majority
+          runbook: docs/operations/runbooks/diverged.md
+
+      - alert: ConclaveStateDisputed
+        expr: conclave_alarm{kind="stateDisputed"} == 1
+        labels: { severity: critical }
+        annotations:
+          summary: Member {{ $labels.about }} disagrees with another voter and serves only admin requests
+          runbook: docs/operations/runbooks/diverged.md
+
       - alert: ConclaveQuotaNearLimit
         expr: max without (instance) (conclave_quota_used / conclave_quota_limit) > 0.9
         for: 5m

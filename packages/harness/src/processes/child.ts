@@ -6,6 +6,8 @@ import { familyEnvironment, findProcesses, killFamily, newFamily } from './famil
 import { guard } from './guardian.ts';
 
 export interface ChildOptions {
+  /** The test makes a member's state differ on purpose. Otherwise a report of that counts as a `bug`. */
+  readonly mayDiverge?: boolean;
   /** Overrides for the inherited environment. `undefined` removes a variable. */
   readonly env?: Readonly<Record<string, string | undefined>>;
   readonly cwd?: string;
@@ -33,6 +35,9 @@ const stopSignals: ReadonlySet<NodeJS.Signals> = new Set(['SIGINT', 'SIGKILL', '
 /** A member reports a bug that it has survived, or `conclave dev` reports a member that has crashed. */
 const bugReport = /a request failed because of a bug|^member \d+ exited \((?!SIG(?:INT|KILL|TERM)|exit code 0)/;
 
+/** A member reports that its state, or that of a peer, differs from another member's. */
+const divergenceReport = /state differ(?:s|ed) from that of/;
+
 /** Older lines of output are dropped. */
 const maxKeptLines = 2_000;
 const maxShownLines = 40;
@@ -53,6 +58,7 @@ export class Child implements AsyncDisposable {
   readonly #family = newFamily();
   readonly #lines: ChildLine[] = [];
   readonly #waiters = new Set<Waiter>();
+  readonly #mayDiverge: boolean;
   #end: ExitStatus | undefined;
   #isExitExpected = false;
   #bug: string | null = null;
@@ -61,6 +67,7 @@ export class Child implements AsyncDisposable {
   constructor(args: readonly string[], options: ChildOptions = {}) {
     this.#title = [options.program ?? 'node', ...args].join(' ');
     this.#isDetached = options.detached ?? true;
+    this.#mayDiverge = options.mayDiverge ?? false;
     guard();
     this.#process = spawn(options.program ?? process.execPath, args, {
       detached: this.#isDetached,
@@ -216,7 +223,8 @@ export class Child implements AsyncDisposable {
     createInterface({ input, crlfDelay: Number.POSITIVE_INFINITY }).on('line', (text) => {
       const line = { stream, text };
       this.#lines.push(line);
-      if (this.#bug === null && bugReport.test(text)) reportMemberExit((this.#bug = text));
+      const isBug = bugReport.test(text) || (!this.#mayDiverge && divergenceReport.test(text));
+      if (this.#bug === null && isBug) reportMemberExit((this.#bug = text));
       if (this.#lines.length > maxKeptLines) this.#lines.shift();
       for (const waiter of this.#waiters) if (waiter.check(line)) waiter.settle();
     });

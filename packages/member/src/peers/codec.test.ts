@@ -153,6 +153,7 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
     totalUs: number,
     requesters: fc.array(word),
   }),
+  fc.record({ type: fc.constant('reportRequest' as const) }),
   fc.record({ type: fc.constant('stats' as const), update: bytes }),
   fc.record({ type: fc.constant('inspect' as const), request: number }),
   fc.record({ type: fc.constant('inspectSnapshots' as const), request: number }),

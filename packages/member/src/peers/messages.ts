@@ -110,6 +110,8 @@ export const packedMessages = {
     /** The latest digests of the sender's state, oldest first. */
     digests: list(object({ index: integer, digest: hex(24) }), bounds.reportedDigests),
   },
+  /** Asks for a `report` with a fresh digest, because a snapshot or backup is waiting for it. */
+  reportRequest: {},
 
   /** Requests that the leader record a key whose proof the sender has verified. Repeated until the key is recorded. */
   enroll: {

@@ -26,6 +26,7 @@ import { MemberReports } from './member-reports.ts';
 import { Persister } from './persister.ts';
 import { RaftDriver, type TurnHandler } from './raft-driver.ts';
 import { ReadBarrier } from './read-barrier.ts';
+import { Scrubber } from './scrubber.ts';
 import { SnapshotInstaller } from './snapshot/installer.ts';
 import { SnapshotReceiver } from './snapshot/receiver.ts';
 import { SnapshotSender } from './snapshot/sender.ts';
@@ -59,6 +60,7 @@ export class Replication implements Component, TurnHandler {
   readonly disk: DiskMonitor;
   readonly reports: MemberReports;
   readonly divergence: DivergenceDetector;
+  readonly scrubber: Scrubber;
   readonly snapshotSender: SnapshotSender;
   readonly #context: MemberContext;
   readonly #messenger: PeerMessenger;
@@ -85,8 +87,9 @@ export class Replication implements Component, TurnHandler {
     this.checkpointer = new Checkpointer(context, driver, this.disk);
     this.reports = new MemberReports(context, peers, this.disk, digests);
     this.divergence = new DivergenceDetector(context, peers, digests, this.reports);
+    this.scrubber = new Scrubber(context, peers.membership, this.reports);
     this.transfers = new LeaderTransfers(context, driver, messenger);
-    this.snapshotSender = new SnapshotSender(context, driver, messenger);
+    this.snapshotSender = new SnapshotSender(context, driver, messenger, this.divergence);
     this.#snapshotReceiver = new SnapshotReceiver(context, driver, messenger);
     this.#installer = new SnapshotInstaller(context, driver, this.#applier, this.checkpointer);
     peers.onRaftMessage((message) => driver.push({ type: 'message', message }));
@@ -101,6 +104,7 @@ export class Replication implements Component, TurnHandler {
   start(): void {
     this.reports.start();
     this.divergence.start();
+    this.scrubber.start();
     this.disk.start();
   }
 
@@ -241,6 +245,7 @@ export class Replication implements Component, TurnHandler {
     void this.disk.stop();
     this.reports.stop();
     this.divergence.stop();
+    this.scrubber.stop();
     this.driver.stop();
     this.#persister.stop();
     this.#applier.stop();

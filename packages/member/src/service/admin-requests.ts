@@ -43,6 +43,7 @@ export class AdminRequests {
   readonly #context: MemberContext;
   readonly #transfers: Replication['transfers'];
   readonly #barrier: Replication['barrier'];
+  readonly #divergence: Replication['divergence'];
   readonly #access: AccessControl;
   readonly #stats: () => StatsService;
   readonly #backups: Backups;
@@ -52,9 +53,10 @@ export class AdminRequests {
     this.#context = context;
     this.#transfers = replication.transfers;
     this.#barrier = replication.barrier;
+    this.#divergence = replication.divergence;
     this.#access = access;
     this.#stats = stats;
-    this.#backups = new Backups(context, replication.barrier, replication.checkpointer);
+    this.#backups = new Backups(context, replication.barrier, replication.checkpointer, replication.divergence);
   }
 
   ping(request: Request): Job {
@@ -68,7 +70,7 @@ export class AdminRequests {
     // Every other member's barrier waits for the leader's, so leaving a slow leader would only make things worse.
     const isLagging = role !== 'leader' && this.#barrier.delayMs > bounds.maxBarrierDelayMs;
     const isStuck = isLagging || diskBehindMs > settings.electionMs;
-    return this.#hasLeader && !isStuck;
+    return this.#hasLeader && !isStuck && this.#divergence.dispute === null;
   }
 
   describeAccess(request: Request): Job {

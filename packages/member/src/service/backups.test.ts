@@ -4,7 +4,7 @@ import type { Member } from '@conclave/member';
 import type { MemberCluster } from '@conclave/member/testing';
 import { wireLimits } from '@conclave/protocol';
 import type { StateMachine } from '@conclave/state-machine';
-import type { SnapshotStore } from '@conclave/storage';
+import type { SnapshotExport } from '@conclave/storage';
 import { startMembers } from '../../testing/cluster.ts';
 import { put, RawClient } from '../../testing/raw-client.ts';
 import { stubContext } from '../../testing/stubs.ts';
@@ -94,12 +94,10 @@ test('a very slow backup is preempted by the next one, and a fast one is not', a
       for (;;) yield new Uint8Array(wireLimits.maxBackupChunkBytes);
     },
   };
-  const snapshots = { export: async () => exported } as unknown as SnapshotStore;
+  const exporter = { exportChecked: async () => exported as unknown as SnapshotExport };
   const machine = { applied: { index: 1 } } as StateMachine;
   const barrier = { wait: (done: (confirmed: boolean) => void) => done(true) };
-  const backups = new Backups(stubContext({ clock, machine, store: { snapshots } }), barrier, {
-    flushUpTo: async () => {},
-  });
+  const backups = new Backups(stubContext({ clock, machine }), barrier, { flushUpTo: async () => {} }, exporter);
   const [slow, next, last] = [{}, {}, {}];
   const chunkMs = (1_000 * wireLimits.maxBackupChunkBytes) / bounds.minBackupBytesPerSecond;
   const read = async (reader: object, everyMs: number, chunks: number): Promise<void> => {

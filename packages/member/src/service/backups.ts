@@ -4,6 +4,7 @@ import type { SnapshotExport } from '@conclave/storage';
 import { asError, type MemberContext } from '../component.ts';
 import type { Cancel } from '../environment.ts';
 import type { Checkpointer } from '../replication/checkpointer.ts';
+import type { StateExporter } from '../replication/divergence/divergence-detector.ts';
 import type { ReadBarrier } from '../replication/read-barrier.ts';
 import { bounds } from '../settings.ts';
 
@@ -29,16 +30,19 @@ export class Backups {
   readonly #context: MemberContext;
   readonly #barrier: Pick<ReadBarrier, 'wait'>;
   readonly #checkpointer: Pick<Checkpointer, 'flushUpTo'>;
+  readonly #exporter: StateExporter;
   #backup: Backup | null = null;
 
   constructor(
     context: MemberContext,
     barrier: Pick<ReadBarrier, 'wait'>,
     checkpointer: Pick<Checkpointer, 'flushUpTo'>,
+    exporter: StateExporter,
   ) {
     this.#context = context;
     this.#barrier = barrier;
     this.#checkpointer = checkpointer;
+    this.#exporter = exporter;
   }
 
   /** Returns a chunk, or `null` after the last one. Chunk 0 starts a backup. Rejects with `ProtocolError`. */
@@ -115,7 +119,7 @@ export class Backups {
     if (!isConfirmed) throw new ProtocolError('UNAVAILABLE', 'leadership could not be confirmed');
     await this.#checkpointer.flushUpTo(this.#context.machine.applied.index as Index);
     if (this.#backup !== backup) throw abortedError();
-    const exported = await this.#context.store.snapshots.export();
+    const exported = await this.#exporter.exportChecked();
     if (this.#backup !== backup) {
       await exported.release();
       throw abortedError();

@@ -22,6 +22,7 @@ import { AdminRequests, type StatsService } from './admin-requests.ts';
 import { Authorizer } from './authorizer.ts';
 import type { Call, Envelope, Reply } from './calls.ts';
 import { ClusterView } from './cluster-view.ts';
+import { isServedInDispute } from './disputed-calls.ts';
 import type { Job } from './job.ts';
 import { ProofRequests } from './proof-requests.ts';
 import { ReadJob, type ReadServices } from './reads/read-job.ts';
@@ -73,6 +74,7 @@ export class RequestService implements Component {
   readonly #context: MemberContext;
   readonly #admission: Admission;
   readonly #watches: WatchHub;
+  readonly #divergence: Replication['divergence'];
   readonly #clientServices: ClientServices;
   readonly #clients: ServiceClients;
   readonly #authorizer: Authorizer;
@@ -92,6 +94,7 @@ export class RequestService implements Component {
     this.#context = context;
     this.#admission = admission;
     this.#watches = watches;
+    this.#divergence = replication.divergence;
     this.access = new AccessControl(context, barrier);
     this.cluster = new ClusterView(context, peers.membership, this.access.policy);
     this.quotas = new MemberQuotas(context);
@@ -149,6 +152,8 @@ export class RequestService implements Component {
       checkClientMessage(call);
       const operation = this.#decodeOperation(request, call);
       if (!this.#authorizer.allows(request, call, operation)) return;
+      const { dispute } = this.#divergence;
+      if (dispute !== null && !isServedInDispute(call, operation)) throw new ProtocolError('UNAVAILABLE', dispute);
       const job = this.#validate(request, call, operation as ClientOperation);
       if (job === null) request.complete(null);
       else this.#admit(request, job);

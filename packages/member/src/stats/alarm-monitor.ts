@@ -91,7 +91,7 @@ export class AlarmMonitor {
 
   #checkSelf(peers: readonly MemberId[], nowMs: number): void {
     const { electionMs, id } = this.#context.settings;
-    const { disk } = this.#sources.replication;
+    const { disk, divergence, scrubber } = this.#sources.replication;
     const { current: leader, expiryAlarm } = this.#sources.leaderRole;
     this.#leaderlessSinceMs = this.#context.raft.status().leader === null ? (this.#leaderlessSinceMs ?? nowMs) : null;
     const isLeaderless = nowMs - (this.#leaderlessSinceMs ?? nowMs) >= leaderlessElections * electionMs;
@@ -100,6 +100,8 @@ export class AlarmMonitor {
     const isOutOfSpace = leader?.space.isOutOfSpace ?? false;
     this.#set('writesRefused', id, isOutOfSpace ? 'disks are low: only writes that free space are accepted' : null);
     this.#set('diskSlow', id, this.#slowSyncDetail);
+    this.#set('diskDamaged', id, scrubber.damage);
+    this.#set('stateDisputed', id, divergence.dispute);
     this.#set('leaderChanges', id, leader === null ? null : this.#describeElections());
     const tokens = leader === null ? [] : this.#context.machine.rules.listing.tokens;
     this.#set('tokenExpiry', id, describeExpiringTokens(tokens, this.#context.clock.wallMs()));
@@ -118,6 +120,7 @@ export class AlarmMonitor {
       const isDown = isSettled && replication.reports.get(member) === null;
       this.#set('memberDown', member, isDown ? this.#withDialFailures('the leader cannot reach it', [member]) : null);
       this.#set('dataLost', member, peers.withDataLoss.has(member) ? 'its disk has lost acknowledged entries' : null);
+      this.#set('diverged', member, isLeader ? this.#describeDivergence(member) : null);
       this.#set('clockSkew', member, isLeader ? this.#describeSkew(member) : null);
     }
   }
@@ -151,6 +154,11 @@ export class AlarmMonitor {
     return causes.length < unstableElections
       ? null
       : `${causes.length} leaders lost in 15 minutes: ${causes.join(', ')}`;
+  }
+
+  #describeDivergence(member: MemberId): string | null {
+    const index = this.#sources.replication.divergence.divergedPeers.get(member);
+    return index === undefined ? null : `its state differed from that of a majority at log index ${index}`;
   }
 
   #describeSkew(member: number): string | null {

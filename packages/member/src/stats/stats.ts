@@ -140,6 +140,12 @@ export class Stats implements Component, StatsService {
     return { ...sizes, freeBytes: this.#sources.replication.disk.freeBytes };
   }
 
+  /** How recently this member's state was compared with its peers, and its files were verified. */
+  get checks(): { readonly confirmedIndex: number; readonly scrubbedAtMs: number } {
+    const { divergence, scrubber } = this.#sources.replication;
+    return { confirmedIndex: divergence.confirmedIndex, scrubbedAtMs: scrubber.cleanAtMs };
+  }
+
   get counts(): Counts {
     return this.#sources.service.counts;
   }

@@ -52,9 +52,11 @@ export interface VerifiedData extends Identity {
 export async function verifyData(directory: string, onProgress?: OnProgress): Promise<VerifiedData> {
   return withStorageCopy(directory, { allowQuarantined: false }, onProgress, async (storage) => {
     const { log, state } = storage;
-    const pace = async (done: number): Promise<void> =>
-      onProgress?.({ phase: 'verifying', done, total: null, unit: 'records' });
-    const { records } = await state.scrub({ signal: new AbortController().signal, pace });
+    let records = 0;
+    for await (const batch of state.scan()) {
+      records += batch.length;
+      onProgress?.({ phase: 'verifying', done: records, total: null, unit: 'records' });
+    }
     const { configuration, machine } = await replay(storage, log.tail, replayProgress(onProgress));
     return {
       ...storage.identity,

@@ -32,6 +32,18 @@ export async function openMemberKey(directory: string, storage: Storage): Promis
   return readMemberKey(directory);
 }
 
+/** Returns why the key file of a running member would prevent its next start, or `null`. */
+export async function findKeyDamage(directory: string): Promise<string | null> {
+  if (!existsSync(join(directory, fileName))) return unusableKey('is missing').found;
+  try {
+    await readMemberKey(directory);
+    return null;
+  } catch (error) {
+    if (error instanceof StorageError) return error.found;
+    throw error;
+  }
+}
+
 /** Rejects with StorageError if the file is damaged. */
 async function readMemberKey(directory: string): Promise<MemberKey> {
   const pem = await readFile(join(directory, fileName), 'utf8');

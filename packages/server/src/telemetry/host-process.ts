@@ -6,6 +6,7 @@ import type { Host, ProcessUsage } from '@conclave/member';
 import type { AlarmKind } from '@conclave/protocol';
 import { isStateName } from '@conclave/storage';
 import { bounds } from '../bounds.ts';
+import { findKeyDamage } from '../peers/member-key.ts';
 
 const nanosecondsPerMs = 1e6;
 
@@ -35,6 +36,10 @@ export class HostProcess implements Host {
     this.#delay.reset();
     if (performance.now() - this.#measuredAtMs >= bounds.diskUsageIntervalMs) void this.measureSizes();
     return { loopLagMs: Math.max(0, lateMs), memoryBytes: process.memoryUsage.rss() };
+  }
+
+  async checkKeyFile(): Promise<string | null> {
+    return findKeyDamage(this.#directory);
   }
 
   stop(): void {

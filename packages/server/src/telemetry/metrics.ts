@@ -71,6 +71,11 @@ const metrics: Readonly<Record<string, Definition>> = {
     help: 'Index of the last applied entry.',
     read: ({ raft: { applied } }) => applied,
   },
+  conclave_state_confirmed_index: {
+    type: 'gauge',
+    help: "Latest index at which a majority of the voters had this member's digest.",
+    read: ({ stats }) => stats.checks.confirmedIndex,
+  },
   conclave_raft_disk_behind_seconds: {
     type: 'gauge',
     help: 'Age of the oldest log write that is not synced yet.',
@@ -224,6 +229,11 @@ const metrics: Readonly<Record<string, Definition>> = {
     type: 'gauge',
     help: 'Size of the state on disk.',
     read: ({ stats }) => stats.disk.stateBytes,
+  },
+  conclave_last_scrub_timestamp_seconds: {
+    type: 'gauge',
+    help: 'When the data directory was last found intact, at startup or by the daily scrub.',
+    read: ({ stats }) => stats.checks.scrubbedAtMs / 1_000,
   },
   conclave_dropped_log_lines_total: {
     type: 'counter',

@@ -336,6 +336,7 @@ export class MemberHost {
       snapshots: trackSnapshots(storage.snapshots, this.#read, () => this.counts.exports++),
       space: async () => this.#read(async () => storage.space()),
       restoreReserve: async () => this.#read(async () => storage.restoreReserve()),
+      scrub: async (pace) => this.#read(async () => storage.scrub(pace)),
       get state() {
         if (cached.of !== storage.state) cached = { of: storage.state, state: wrapState(storage.state) };
         return cached.state;
@@ -399,7 +400,6 @@ export class MemberHost {
       },
       get: (key) => state.get(key),
       scan: () => state.scan(),
-      scrub: async (options) => state.scrub(options),
     };
   }
 

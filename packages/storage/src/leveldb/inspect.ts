@@ -3,6 +3,7 @@
 import { type FileHandle, open, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { tableReaders } from '../bounds.ts';
+import type { Pace } from '../storage.ts';
 import { isErrno } from '../storage-error.ts';
 import { type BlockLogEnd, readBlockLog } from './block-log.ts';
 import { findTableDamage } from './table.ts';
@@ -15,6 +16,12 @@ export interface Inspection {
   readonly torn: string | null;
   /** Total size of the write-ahead logs, which LevelDB rewrites as tables when it opens. */
   readonly logBytes: number;
+}
+
+interface Database {
+  readonly directory: string;
+  /** Labels the database in messages. */
+  readonly name: string;
 }
 
 const sequenceBytes = 8;
@@ -34,20 +41,32 @@ export async function inspectLevel(directory: string, name: string, marker: Buff
   return inspectLogs(directory, name, version, marker);
 }
 
-/**
- * Verifies the tables of an open database and returns the first problem, or `null`. A missing table is not a problem
- * here, because a compaction may just have deleted it.
- */
-export async function scrubTables(directory: string, name: string, pause: () => Promise<void>): Promise<string | null> {
+/** Like `inspectLevel`, for a database that is in use. Returns the first damage, or `null`. */
+export async function scrubLevel({ directory, name }: Database, marker: Buffer, pace: Pace): Promise<string | null> {
   const version = await readVersion(directory, name);
-  if ('damage' in version) return version.damage;
-  for (const [number, bytes] of version.tables) {
-    const table = await readOptional(join(directory, fileName(number, 'ldb')));
-    const damage = await checkTable(table, name, number, bytes, pause);
-    if (damage !== null && damage !== missingTable(name, number)) return damage;
-    await pause();
+  for (const [number, bytes] of 'damage' in version ? [] : version.tables) {
+    const damage = await confirm(async () => {
+      const table = await readOptional(join(directory, fileName(number, 'ldb')));
+      if (table !== null) return checkTable(table, name, number, bytes, pace);
+      // A compaction removes a table from the MANIFEST before it deletes the file.
+      const latest = await readVersion(directory, name);
+      return 'damage' in latest || !latest.tables.has(number) ? null : missingTable(name, number);
+    });
+    if (damage !== null) return damage;
   }
-  return null;
+  return confirm(async () => {
+    const latest = await readVersion(directory, name);
+    if ('damage' in latest) return latest.damage;
+    const logs = await inspectLogs(directory, name, latest, marker).catch(nullIfMissing);
+    await pace(logs?.logBytes ?? 0);
+    return logs?.damage ?? null;
+  });
+}
+
+/** Returns the damage that `check` finds twice in a row. LevelDB may replace files while they are read. */
+async function confirm(check: () => Promise<string | null>): Promise<string | null> {
+  const damage = await check();
+  return damage !== null && damage === (await check()) ? damage : null;
 }
 
 /** Reads the database's current set of files from its MANIFEST. */
@@ -158,16 +177,15 @@ async function fill(buffer: Buffer, file: FileHandle): Promise<Buffer> {
 }
 
 async function checkTable(
-  table: Buffer | null,
+  table: Buffer,
   name: string,
   number: number,
   bytes: number,
-  pause?: () => Promise<void>,
+  pace?: Pace,
 ): Promise<string | null> {
   const file = `${name}/${fileName(number, 'ldb')}`;
-  if (table === null) return missingTable(name, number);
   if (table.length !== bytes) return `${file} has ${table.length} bytes, expected ${bytes}`;
-  const damage = await findTableDamage(table, pause);
+  const damage = await findTableDamage(table, pace);
   return damage === null ? null : `${file} is damaged: ${damage}`;
 }
 

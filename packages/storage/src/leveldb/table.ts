@@ -3,6 +3,7 @@
 //
 // classic-level turns LevelDB's own verification off. A flipped bit can then abort the process (dbformat.h,
 // ExtractUserKey), hide keys, or get a fresh checksum in the next compaction.
+import type { Pace } from '../storage.ts';
 import { maskedCrc32c } from './crc32c.ts';
 import { VarintCursor } from './varint.ts';
 
@@ -18,16 +19,17 @@ interface BlockHandle {
   readonly bytes: number;
 }
 
-/** Returns the first problem in a table, or `null`. Awaits `pause` periodically to let the event loop run. */
-export async function findTableDamage(file: Buffer, pause?: () => Promise<void>): Promise<string | null> {
+/** Returns the first problem in a table, or `null`. Awaits `pace` periodically. */
+export async function findTableDamage(file: Buffer, pace?: Pace): Promise<string | null> {
   try {
     let sincePause = 0;
     for (const bytes of verifyTable(file)) {
       sincePause += bytes;
-      if (pause === undefined || sincePause < pauseEveryBytes) continue;
+      if (pace === undefined || sincePause < pauseEveryBytes) continue;
+      await pace(sincePause);
       sincePause = 0;
-      await pause();
     }
+    await pace?.(sincePause);
     return null;
   } catch (error) {
     if (error instanceof RangeError) return error.message;

@@ -65,6 +65,8 @@ interface UnfinishedWrite extends PendingWrite {
 export class MemoryDisk {
   /** The result of `Storage.space()`. */
   space: Space = { freeBytes: Number.MAX_SAFE_INTEGER, low: false, reserveIntact: true };
+  /** The result of `Storage.scrub()`. */
+  latentDamage: string | null = null;
   /** Set it to make `openMemoryStorage` reject, like `quarantineDirectory`. */
   quarantine: Quarantine | null = null;
   readonly #onWrite: ((write: PendingWrite) => void) | null;

@@ -2,7 +2,7 @@ import { scanBatchBytes, scanBatchRecords } from '../bounds.ts';
 import { SerialQueue } from '../serial-queue.ts';
 import type { CheckpointView, StateGeneration } from '../snapshot/snapshots.ts';
 import { assertCheckpoint } from '../state/checkpoint-rules.ts';
-import { type Checkpoint, compareBytes, type ScrubOptions, type StateChange, type StateRecord } from '../storage.ts';
+import { type Checkpoint, compareBytes, type StateChange, type StateRecord } from '../storage.ts';
 import { assertUse, Poison, StorageError } from '../storage-error.ts';
 import { fromBinaryString, type MemoryDisk, type StateImage, toBinaryString } from './memory-disk.ts';
 
@@ -81,20 +81,6 @@ export class MemoryState implements StateGeneration {
       bytes = 0;
     }
     if (batch.length > 0) yield batch;
-  }
-
-  async scrub({ signal, pace }: ScrubOptions): Promise<{ readonly records: number; readonly bytes: number }> {
-    const totals = { records: 0, bytes: 0 };
-    signal.throwIfAborted();
-    for await (const batch of this.scan()) {
-      for (const { key, value } of batch) {
-        totals.records++;
-        totals.bytes += key.length + value.length;
-      }
-      await pace?.(totals.records);
-      signal.throwIfAborted();
-    }
-    return totals;
   }
 
   async view(): Promise<CheckpointView> {

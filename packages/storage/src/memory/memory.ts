@@ -4,7 +4,7 @@ import { runsWith } from '../log/changes.ts';
 import { initialVotingState } from '../log/voting-state.ts';
 import { checkAgainstAnchor, reconcile } from '../recovery.ts';
 import { Snapshots } from '../snapshot/snapshots.ts';
-import type { Identity, Space, Storage } from '../storage.ts';
+import type { Identity, Pace, Space, Storage } from '../storage.ts';
 import { assertUse, StorageError } from '../storage-error.ts';
 import type { MemoryDisk } from './memory-disk.ts';
 import { MemoryLog } from './memory-log.ts';
@@ -102,6 +102,11 @@ class MemoryStorage implements Storage {
 
   async restoreReserve(): Promise<boolean> {
     return this.#disk.space.reserveIntact;
+  }
+
+  async scrub(pace: Pace): Promise<string | null> {
+    await pace(0);
+    return this.#disk.latentDamage;
   }
 
   async close(): Promise<void> {

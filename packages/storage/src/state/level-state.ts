@@ -1,12 +1,10 @@
-import { basename } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { checkpointSliceBytes, checkpointSliceRecords, stateGarbageBytes } from '../bounds.ts';
-import { scrubTables } from '../leveldb/inspect.ts';
 import type { Level } from '../leveldb/open-level.ts';
 import { SpaceReclaimer } from '../leveldb/space-reclaimer.ts';
 import { SerialQueue } from '../serial-queue.ts';
 import type { CheckpointView, StateGeneration } from '../snapshot/snapshots.ts';
-import type { Checkpoint, ScrubOptions, StateChange, StateRecord } from '../storage.ts';
+import type { Checkpoint, StateChange, StateRecord } from '../storage.ts';
 import { assertUse, Poison, StorageError } from '../storage-error.ts';
 import { type CheckpointRecord, encodeCheckpoint } from './checkpoint-record.ts';
 import { assertCheckpoint } from './checkpoint-rules.ts';
@@ -70,28 +68,16 @@ export class LevelState implements StateGeneration {
   }
 
   async *scan(): AsyncGenerator<readonly StateRecord[], void, void> {
-    yield* this.#scan(true);
-  }
-
-  async scrub({ signal, pace }: ScrubOptions): Promise<{ readonly records: number; readonly bytes: number }> {
-    const totals = { records: 0, bytes: 0 };
-    const pause = async (): Promise<void> => {
-      await pace?.(totals.records);
-      signal.throwIfAborted();
-    };
-    signal.throwIfAborted();
-    // Verify the tables before scanning: a corrupt table can hide keys or make LevelDB abort the process.
-    const damage = await scrubTables(this.#level.location, basename(this.#level.location), pause);
-    if (damage !== null) throw new StorageError('corrupt', `The state is damaged: ${damage}`);
-    // Bypass LevelDB's cache, so that the scrub does not evict data in use.
-    for await (const batch of this.#scan(false)) {
-      for (const { key, value } of batch) {
-        totals.records++;
-        totals.bytes += key.length + value.length;
+    this.#assertOpen();
+    const view = this.#openView(true);
+    try {
+      for await (const batch of view.scan()) {
+        yield batch;
+        this.#assertOpen();
       }
-      await pause();
+    } finally {
+      await view.release();
     }
-    return totals;
   }
 
   async view(): Promise<CheckpointView> {
@@ -150,19 +136,6 @@ export class LevelState implements StateGeneration {
 
   #openView(fillCache: boolean): StateView {
     return new StateView(this.#level, { seed: this.#seed, fillCache, reclaimer: this.#reclaimer });
-  }
-
-  async *#scan(fillCache: boolean): AsyncGenerator<readonly StateRecord[], void, void> {
-    this.#assertOpen();
-    const view = this.#openView(fillCache);
-    try {
-      for await (const batch of view.scan()) {
-        yield batch;
-        this.#assertOpen();
-      }
-    } finally {
-      await view.release();
-    }
   }
 
   #assertOpen(): void {

@@ -111,14 +111,6 @@ export function stateTests(implementation: Implementation, harness: () => Storag
     assert.equal((await scan()).length, keys.length / 2);
   });
 
-  test('a scrub counts what it verified and can be aborted', async () => {
-    await checkpoint(0, puts({ a: '12', b: '345' }));
-    const stop = new AbortController();
-    assert.deepEqual(await state().scrub({ signal: stop.signal }), { records: 2, bytes: 7 });
-    const pace = async (): Promise<void> => stop.abort(new Error('enough'));
-    await assert.rejects(state().scrub({ signal: stop.signal, pace }), { message: 'enough' });
-  });
-
   test('an older or concurrent checkpoint is rejected', async () => {
     await checkpoint(5, puts({ a: '1' }));
     await assert.rejects(checkpoint(4, []), hasCode('misuse'));

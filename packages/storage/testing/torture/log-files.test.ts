@@ -263,7 +263,7 @@ test('a value damaged at run time fails with an error that names its key', async
     for await (const _ of storage.state.scan());
   }, namesKey);
   assert.deepEqual(storage.state.get(bytes('a')), changes[0]!.value);
-  await assert.rejects(storage.state.scrub({ signal: new AbortController().signal }), /state\/\d+\.ldb is damaged/);
+  assert.match((await storage.scrub(async () => {})) ?? '', /state\/\d+\.ldb is damaged/);
   await storage.close();
   await assert.rejects(
     reopen(directory),

@@ -1,5 +1,6 @@
 import type { MemberId, Millis } from '@conclave/core';
 import { ProtocolError } from '@conclave/protocol';
+import type { SnapshotExport } from '@conclave/storage';
 import type { MemberContext } from '../../component.ts';
 import type { Cancel } from '../../environment.ts';
 import type { Peers } from '../../peers/peers.ts';
@@ -7,6 +8,9 @@ import { QuarantineError } from '../../quarantine-error.ts';
 import { bounds } from '../../settings.ts';
 import type { MemberReports } from '../member-reports.ts';
 import type { DigestSamples } from './digest-samples.ts';
+
+/** Exports this member's state for a snapshot or a backup. */
+export type StateExporter = Pick<DivergenceDetector, 'exportChecked'>;
 
 /** A snapshot or backup that waits until the state at `index` has been compared. */
 interface Waiter {
@@ -47,13 +51,27 @@ export class DivergenceDetector {
       samples.receive(peer, digests);
       this.#check();
     });
+    peers.messenger.on('reportRequest', (peer) => {
+      samples.take();
+      peers.messenger.send(peer, reports.local);
+    });
   }
 
   start(): void {
-    this.#timer = this.#context.timers.after(bounds.housekeepingMs, () => {
-      this.start();
-      this.#check();
-    });
+    this.#tick();
+  }
+
+  #tick(): void {
+    const { settings, timers } = this.#context;
+    this.#timer?.();
+    this.#check();
+    if (this.#isStopped) return;
+    const isWaiting = this.#waiters.length > 0;
+    if (isWaiting) {
+      this.#samples.take();
+      this.#peers.broadcast({ type: 'reportRequest' });
+    }
+    this.#timer = timers.after(isWaiting ? settings.heartbeatMs : bounds.housekeepingMs, () => this.#tick());
   }
 
   stop(): void {
@@ -82,15 +100,26 @@ export class DivergenceDetector {
   }
 
   /**
-   * Resolves when this member may pass on its state at `index`: another voter has matched it, or none is able to. A
-   * copy of a diverged state could otherwise outvote the intact one. Rejects if the state is disputed or has diverged.
+   * Exports the last checkpoint once another voter has matched it, or none is able to. A copy of a diverged state could
+   * otherwise outvote the intact one. Rejects with `ProtocolError` if the state is disputed or has diverged.
    */
-  async crossCheck(index: number): Promise<void> {
+  async exportChecked(): Promise<SnapshotExport> {
+    const exported = await this.#context.store.snapshots.export();
+    try {
+      await this.#crossCheck(exported.meta.position.index);
+      return exported;
+    } catch (error) {
+      // If this fails, closing the database releases the export.
+      exported.release().catch(() => undefined);
+      throw error;
+    }
+  }
+
+  async #crossCheck(index: number): Promise<void> {
     const deadlineMs = this.#context.clock.nowMs() + bounds.crossCheckTimeoutMs;
-    if (!this.#isStopped) this.#samples.take();
     await new Promise<void>((resolve, reject) => {
       this.#waiters.push({ index, deadlineMs, resolve, reject });
-      this.#check();
+      this.#tick();
     });
   }
 

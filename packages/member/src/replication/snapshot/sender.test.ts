@@ -36,7 +36,6 @@ class Fixture {
     const context = stubContext({
       timers,
       clock: { nowMs: () => this.nowMs },
-      store: { snapshots: { export: async () => this.#export() } },
     });
     const push = (input: Input): void => {
       if (input.type === 'snapshotProgress') this.outcomes.push(`${input.token} progressed`);
@@ -47,6 +46,7 @@ class Fixture {
       context,
       { push },
       stubMessenger((message) => this.sent.push(message)),
+      { exportChecked: async () => this.#export() },
     );
   }
 

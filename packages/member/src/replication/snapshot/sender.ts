@@ -6,6 +6,7 @@ import type { Cancel } from '../../environment.ts';
 import type { Packed } from '../../peers/messages.ts';
 import type { PeerMessenger } from '../../peers/messenger.ts';
 import { bounds } from '../../settings.ts';
+import type { StateExporter } from '../divergence/divergence-detector.ts';
 import type { RaftInbox } from '../raft-driver.ts';
 
 /** An exported snapshot, which several streams can share. */
@@ -47,15 +48,17 @@ export class SnapshotSender {
   readonly #context: MemberContext;
   readonly #driver: RaftInbox;
   readonly #messenger: PeerMessenger;
+  readonly #exporter: StateExporter;
   readonly #streams = new Map<SnapshotToken, Stream>();
   /** Backoff per member. Exports are expensive, so it applies after successful transfers too. */
   readonly #backoffs = new Map<MemberId, { readonly atMs: Millis; readonly delayMs: Millis }>();
   #sources: Source[] = [];
 
-  constructor(context: MemberContext, driver: RaftInbox, messenger: PeerMessenger) {
+  constructor(context: MemberContext, driver: RaftInbox, messenger: PeerMessenger, exporter: StateExporter) {
     this.#context = context;
     this.#driver = driver;
     this.#messenger = messenger;
+    this.#exporter = exporter;
     messenger.on('snapshotProgress', (from, message) => this.handleProgress(from, message));
   }
 
@@ -159,7 +162,7 @@ export class SnapshotSender {
       reusable.references++;
       return reusable;
     }
-    const source = { export: await this.#context.store.snapshots.export(), references: 1 };
+    const source = { export: await this.#exporter.exportChecked(), references: 1 };
     this.#sources.push(source);
     return source;
   }

@@ -20,8 +20,8 @@ const planted: readonly Bug[] = [
     edits: [
       {
         file: 'member/src/service/admin-requests.ts',
-        find: 'return this.#hasLeader && !isStuck;',
-        replace: 'return this.#hasLeader && (isStuck || !isStuck);',
+        find: 'return this.#hasLeader && !isStuck',
+        replace: 'return this.#hasLeader && (isStuck || !isStuck)',
       },
       { file: 'client/src/link/liveness-probe.ts', find: ' || message.lost === null', replace: '' },
     ],

@@ -1,0 +1,41 @@
+import { type Layout, readMemberFile, type StoreIdentity, stateDatabase } from './directory/layout.ts';
+import { uuidBytes } from './encoding.ts';
+import { scrubLevel } from './leveldb/inspect.ts';
+import { AnchorFile } from './log/anchor.ts';
+import { assertSameOwner } from './recovery.ts';
+import type { Pace } from './storage.ts';
+import { isErrno, StorageError } from './storage-error.ts';
+
+/**
+ * Verifies the files of an open directory, and returns the first damage or `null`.
+ *
+ * It reads files instead of records. A scan would hold a LevelDB snapshot for hours, during which no space is freed.
+ */
+export async function scrubDirectory(
+  layout: Layout,
+  member: StoreIdentity,
+  state: () => { readonly generation: number },
+  pace: Pace,
+): Promise<string | null> {
+  const marker = uuidBytes(member.storeUuid);
+  const damage = (await scrubLevel(layout.log, marker, pace)) ?? (await scrubSmallFiles(layout, member));
+  if (damage !== null) return damage;
+  const { generation } = state();
+  const stateDamage = await scrubLevel(stateDatabase(layout, generation), marker, pace);
+  // Installing a snapshot deletes the previous generation.
+  return state().generation === generation ? stateDamage : null;
+}
+
+async function scrubSmallFiles(layout: Layout, member: StoreIdentity): Promise<string | null> {
+  try {
+    assertSameOwner('file member.json', await readMemberFile(layout.memberFile), member);
+    const anchor = await AnchorFile.open(layout.anchor, () => 0);
+    await anchor.close();
+    assertSameOwner('anchor', anchor.newest, member);
+    return null;
+  } catch (error) {
+    if (error instanceof StorageError) return error.found;
+    if (isErrno(error, 'ENOENT')) return 'member.json is missing';
+    throw error;
+  }
+}
