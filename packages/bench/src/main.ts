@@ -78,8 +78,8 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
     const seconds = parseSeconds(values.seconds ?? '10');
     return toOutcome(await measureContention({ directory, progress, seconds, clients }), formatContention);
   },
-  fleet: async ({ clients, directory, 'ttl-ms': ttl = '15000' }) => {
-    const ttlMs = parseInteger('ttl-ms', ttl, 1_000, 300_000);
+  fleet: async ({ clients, directory, 'ttl-ms': ttl }) => {
+    const ttlMs = ttl === undefined ? null : parseInteger('ttl-ms', ttl, 1_000, 300_000);
     const sizes = clients === undefined ? fleetSizes : [parseInteger('clients', clients, 12, 12_000)];
     return toOutcome(await measureFleet({ directory, progress, sizes, ttlMs }), formatFleet);
   },

@@ -3,21 +3,21 @@ import { type Client, ConclaveError, type Held, type LockOptions, type Session }
 import { limits } from '@conclave/client/internal';
 import { formatDuration } from '@conclave/server/units';
 import { base64, type ClientFlags, clientFlags, defaultTimeoutMs, jsonName, withClient } from './client.ts';
-import { duration, type FlagTable, given, toggle, withDefault } from './command-line/flag.ts';
+import { duration, type FlagTable, given, toggle } from './command-line/flag.ts';
 import { exitCode, NegativeResult, UsageError } from './exit.ts';
 import { namespace, namespaceEnvironment } from './namespace.ts';
 import { formatError, printError, printLine } from './output.ts';
 import { commandMetadata } from './session-metadata.ts';
+import { sessionTtl } from './session-ttl.ts';
 import { onTerminationSignal } from './signals.ts';
 import { supervise } from './supervisor.ts';
 
-const defaultTtlMs = 15_000;
 const defaultKillAfterMs = 2_000;
 const waitNoticeMs = 1_000;
 const releaseTimeoutMs = 5_000;
 
 export interface SessionFlags extends ClientFlags {
-  readonly ttlMs: number;
+  readonly ttlMs: number | undefined;
   readonly maxWaitMs: number | undefined;
   readonly killAfterMs: number | undefined;
   readonly foreground: boolean;
@@ -26,7 +26,7 @@ export interface SessionFlags extends ClientFlags {
 
 /** The flags of a command that runs COMMAND in a session. */
 export const sessionFlags: FlagTable<SessionFlags> = {
-  ttlMs: withDefault(duration('session time to live', limits.minTtlMs, limits.maxTtlMs), defaultTtlMs),
+  ttlMs: sessionTtl('session time to live'),
   maxWaitMs: duration('exit with 1 after waiting this long in the queue', 1),
   killAfterMs: {
     ...duration('delay between SIGTERM and SIGKILL, at most half the TTL', 0, limits.maxTtlMs),
@@ -75,7 +75,7 @@ export interface HoldTarget<H extends Held> {
  * that from triggering SIGTERM.
  */
 export function resolveKillAfter(flags: SessionFlags): number {
-  const maxMs = Math.floor(flags.ttlMs / 2);
+  const maxMs = Math.floor((flags.ttlMs ?? limits.defaultTtlMs) / 2);
   const { killAfterMs = Math.min(defaultKillAfterMs, maxMs) } = flags;
   if (killAfterMs <= maxMs) return killAfterMs;
   const limit = `${formatDuration(maxMs)} (half the TTL)`;
@@ -109,7 +109,7 @@ async function hold<H extends Held>(
   const { signal } = interrupted;
   const remainingMs = (): number => Math.max(1, Math.ceil(deadlineMs - performance.now()));
   // Closing the client closes the session with a short timeout, so an unreachable cluster cannot block the exit.
-  const session = await client.session({ ttlMs, metadata, signal, timeoutMs: remainingMs() });
+  const session = await client.session({ ...given({ ttlMs }), metadata, signal, timeoutMs: remainingMs() });
   const isTry = maxWaitMs === 0;
   const timeoutMs = isTry ? remainingMs() : maxWaitMs;
   const options = { session, signal, isTry, ...given({ timeoutMs }) };

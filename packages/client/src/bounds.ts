@@ -55,7 +55,8 @@ export const bounds = {
   blindRenewalMs: 30_000,
   /** How long `close` waits for sessions to close in the cluster. */
   closeTimeoutMs: 2_000,
-  defaultSessionTtlMs: 15_000,
+  /** An idle client in a large fleet waits before it reconnects, for up to this share of the time that it can spare. */
+  reconnectSpareShare: 0.25,
   /** Fixed part of a session's safety margin. Covers clock rounding and one event loop turn. */
   driftConstantMs: 20,
   /** How often the clocks are compared to detect that the machine was suspended. */

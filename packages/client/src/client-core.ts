@@ -99,6 +99,7 @@ export class ClientCore {
         if (!isRepeat) this.events.emit('unauthenticated', error);
       },
       welcomeTimeoutMs: () => this.#capByTtl(bounds.eventSilenceMs),
+      maxDeferMs: () => (this.exchange.isIdle ? this.sessions.spareMs * bounds.reconnectSpareShare : 0),
       claimSessions: () => this.sessions.claimAll(),
       beforeFrame: () => this.checkDeadlines(),
       stateChanged: (state, error) => {
@@ -247,7 +248,7 @@ export class ClientCore {
 
   async #close(): Promise<void> {
     this.watches.close();
-    if (this.link.isReady) {
+    if (this.link.isReady || this.link.isDeferred) {
       const deadline = toDeadline(this.environment, { timeoutMs: bounds.closeTimeoutMs });
       // Sessions that do not close in time expire after their TTL.
       await waitFor(this.environment, this.sessions.close(), { label: 'close', deadline }).catch(() => {});

@@ -71,6 +71,11 @@ export const defaultTuning = {
 
   // Leases
 
+  /**
+   * TTL of a session that asks for none. A fleet of more than `largeFleetClients` needs the long one to reconnect after
+   * a member fails (docs/decisions/large-fleets.md).
+   */
+  defaultTtl: { shortMs: limits.defaultTtlMs as number, longMs: 60_000, largeFleetClients: 3_000 },
   /** Time for the leader to confirm a renewal or a session claim. */
   renewalTimeoutMs: peerTimeoutMs,
   /** A keepalive batch with this many leases is sent immediately. */

@@ -33,6 +33,8 @@ export const limits = {
   /** Entries in one page of any other list. */
   maxListEntries: 1_000,
   minTtlMs: 1_000,
+  /** TTL of a session that asks for none. A large fleet gets a longer one. */
+  defaultTtlMs: 15_000,
   /** TTL of a session. */
   maxTtlMs: 300_000,
   /** TTL of a plain lease: 285 years, as in etcd. It is too long for `setTimeout`. */

@@ -3,7 +3,7 @@
 // with its own golden files.
 //
 // History (version, schema hash, changes):
-// 1 5b34eab1b562c934 Initial version.
+// 1 c8a5d56c45bffafe Initial version.
 import { ProtocolError } from './error.ts';
 
 export const protocolVersion = 1;

@@ -12,7 +12,8 @@ const timeoutMs = 60_000;
 
 export interface GroupOptions {
   readonly access: Access;
-  readonly ttlMs: number;
+  /** `null` for the default. */
+  readonly ttlMs: number | null;
   readonly count: number;
   /** The configuration document that every client follows. */
   readonly document: string;

@@ -22,7 +22,7 @@ let changedAtMs = 0;
  * a complete fleet, and a client that does not recover is reported as waiting.
  */
 async function hold(instance: (typeof instances)[number], lockName: string, waitMs: number): Promise<void> {
-  instance.lock = await instance.client.lock(lockName, { timeoutMs: waitMs, ttlMs });
+  instance.lock = await instance.client.lock(lockName, { timeoutMs: waitMs, ...(ttlMs !== null && { ttlMs }) });
   instance.lock.signal.addEventListener('abort', () => {
     lostLocks++;
     instance.lock = null;

@@ -29,8 +29,8 @@ const mib = 2 ** 20;
 export interface FleetOptions {
   /** Numbers of clients. Each gets a new cluster. */
   readonly sizes: readonly number[];
-  /** The TTL of the sessions. A longer one lets a slow machine show how long the reconnects take. */
-  readonly ttlMs: number;
+  /** The TTL of the sessions, or `null` for the default. */
+  readonly ttlMs: number | null;
   readonly directory: string;
   readonly progress: (text: string) => void;
 }
@@ -109,8 +109,8 @@ async function measureSize(clients: number, options: FleetOptions): Promise<Flee
 
   progress(`connecting ${clients} clients`);
   using fleet = await FleetClients.start({ access, count: clients, document, ttlMs });
-  const run = { cluster, admin, fleet, ttlMs };
   await sleep(settleMs);
+  const run = { cluster, admin, fleet, ttlMs: ttlMs ?? (await defaultTtlMs(admin)) };
 
   progress('measuring the steady load and the delivery of changes');
   const leader = await leaderOf(admin);
@@ -125,10 +125,16 @@ async function measureSize(clients: number, options: FleetOptions): Promise<Flee
   for (const [name, choose, signal] of isHealthy(delivery) ? scenarios : []) {
     progress(name);
     const disruption = await disrupt(run, await choose(run), signal, steady);
+    progress(`all were back after ${Math.round(disruption.maxMs)} ms, and ${disruption.lostLocks} locks were lost`);
     disruptions.push({ name, ...disruption });
     if (disruption.stranded > 0) break;
   }
   return { clients, ...steady, residentMiB, ...delivery, disruptions };
+}
+
+async function defaultTtlMs(admin: Client): Promise<number> {
+  await using session = await admin.session();
+  return session.ttlMs;
 }
 
 async function measureDelivery({ admin, fleet }: Run, clients: number): Promise<Delivery> {

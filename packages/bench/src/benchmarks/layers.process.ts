@@ -134,7 +134,7 @@ function toWrite(client: WebSocket, request: Extract<ClientMessage, { type: 'mut
       ? request
       : {
           identity: { by: 'none' } as const,
-          operation: encodeOperation({ ...request, secretHash: Buffer.alloc(32, request.secret) }),
+          operation: encodeOperation({ ...request, ttlMs: 30_000, secretHash: Buffer.alloc(32, request.secret) }),
         };
   const { type } = request.type === 'mutate' ? decodeClientOperation(operation) : request;
   const command = { identity, operation, author: null, reason: null, flow: null, rulesIndex: null, review: null };

@@ -54,7 +54,7 @@ async function runJob(
     killAfterMs: resolveKillAfter(flags),
   };
   await checkStoredName(flags, { call, client }, name, outcomeKey, flags.json);
-  const session = await client.session({ ttlMs, metadata: commandMetadata('once', child), ...call });
+  const session = await client.session({ ...given({ ttlMs }), metadata: commandMetadata('once', child), ...call });
   const interrupted = new AbortController();
   let running = false;
   let wasSignaled = false;

@@ -233,6 +233,11 @@ export class Exchange implements LinkListener {
     return this.#link.isReady;
   }
 
+  /** Whether no request is pending, other than a keepalive. */
+  get isIdle(): boolean {
+    return this.#unsentCount === 0 && this.isDrained();
+  }
+
   /** Whether any request is waiting to be sent, or has been in flight for at least `thresholdMs`. */
   hasDelayedRequests(thresholdMs: number): boolean {
     if (this.#unsentCount > 0) return true;
@@ -355,6 +360,7 @@ export class Exchange implements LinkListener {
 
   #enqueue(request: OutgoingRequest): void {
     request.spec.queue.add(request);
+    this.#link.hurry();
     this.flush();
   }
 

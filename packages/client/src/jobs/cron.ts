@@ -1,5 +1,4 @@
 import { callback, check, checkOptions, integer, milliseconds, oneOf, type Rules, shortText } from '../argument.ts';
-import { bounds } from '../bounds.ts';
 import { onAbort, sleep } from '../call.ts';
 import type { Client } from '../client.ts';
 import { checkClient, getCore } from '../client-handle.ts';
@@ -46,7 +45,10 @@ export interface CronOptions {
    * 10,000, so that the takeover from a crashed instance skips no firing. Otherwise `Infinity`.
    */
   readonly graceMs?: number;
-  /** Milliseconds until another instance takes over from a crashed one, 1,000 to 300,000. Default: 15,000. */
+  /**
+   * Milliseconds until another instance takes over from a crashed one, 1,000 to 300,000.
+   * Default: 15,000, or 60,000 in a large fleet.
+   */
   readonly ttlMs?: number;
   /** A name to record with each run, up to 1,024 bytes. Default: `HOST PID PROGRAM`, or else `session ID`. */
   readonly by?: string;
@@ -257,7 +259,9 @@ class CronInstance implements CronHandle {
   #findDue(state: CronState, currentTime: Date): { readonly firing: Date; readonly runs: boolean } | null {
     // The instance that started this run lost its lock before it recorded an outcome.
     if (state.running !== null) return { firing: state.running.firing, runs: true };
-    const { catchUp = 'none', ttlMs = bounds.defaultSessionTtlMs } = this.#options;
+    // This is the session that holds the job's lock.
+    const { ttlMs } = getCore(this.#client).sessions.getImplicit(this.#options.ttlMs);
+    const { catchUp = 'none' } = this.#options;
     const { graceMs = catchUp === 'none' ? ttlMs + graceMarginMs : Number.POSITIVE_INFINITY } = this.#options;
     const schedules = [this.#schedule];
     // Until a change of schedule is recorded, only the firings that both schedules name can have been missed.

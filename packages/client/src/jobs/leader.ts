@@ -27,7 +27,10 @@ export interface LeaderOptions extends Pick<HoldOptions, 'lockDelayMs' | 'priori
   readonly signal?: AbortSignal;
   /** The value that observers see while this process leads, such as its address. Default: empty. */
   readonly value?: string | Uint8Array;
-  /** Milliseconds until another process takes over from a crashed leader, 1,000 to 300,000. Default: 15,000. */
+  /**
+   * Milliseconds until another process takes over from a crashed leader, 1,000 to 300,000.
+   * Default: 15,000, or 60,000 in a large fleet.
+   */
   readonly ttlMs?: number;
   /** Receives the function's exceptions, lost leadership and failed campaigns. Default: the client's `onError`. */
   readonly onError?: (error: unknown) => void;

@@ -25,7 +25,10 @@ const reservedBytes = 256;
 
 /** Options for `once`. */
 export interface OnceOptions extends CallOptions {
-  /** Milliseconds until another instance takes over from a crashed one, 1,000 to 300,000. Default: 15,000. */
+  /**
+   * Milliseconds until another instance takes over from a crashed one, 1,000 to 300,000.
+   * Default: 15,000, or 60,000 in a large fleet.
+   */
   readonly ttlMs?: number;
   /** The session that holds the job's lock. Default: a session that the client manages. */
   readonly session?: Session;

@@ -23,7 +23,10 @@ import { KeySpace } from './key-space.ts';
 
 /** Options for `Client.announce`. `signal` and `timeoutMs` apply only to the first write. */
 export interface AnnounceOptions extends CallOptions {
-  /** How long the key outlives a crashed process, in milliseconds, 1,000 to 300,000. Default: 15,000. */
+  /**
+   * How long the key outlives a crashed process, in milliseconds, 1,000 to 300,000.
+   * Default: 15,000, or 60,000 in a large fleet.
+   */
   readonly ttlMs?: number;
 }
 
@@ -61,7 +64,7 @@ export async function announce(
   options: AnnounceOptions,
 ): Promise<Announcement> {
   checkOptions(options, announceRules);
-  const announcement = new AnnouncementHandle(core, key, value, options.ttlMs ?? bounds.defaultSessionTtlMs);
+  const announcement = new AnnouncementHandle(core, key, value, options.ttlMs ?? null);
   try {
     await announcement.start(toDeadline(core.environment, options));
     return announcement;
@@ -80,7 +83,7 @@ export async function announce(
 class AnnouncementHandle implements Announcement {
   readonly #core: ClientCore;
   readonly #key: Uint8Array;
-  readonly #ttlMs: number;
+  readonly #ttlMs: number | null;
   readonly #label: string;
   readonly #closed = new AbortController();
   readonly #changed: Condition;
@@ -95,7 +98,7 @@ class AnnouncementHandle implements Announcement {
   /** The error that was reported for the current run of failures, if any. */
   #failure: ConclaveError | null = null;
 
-  constructor(core: ClientCore, key: Uint8Array, value: Uint8Array, ttlMs: number) {
+  constructor(core: ClientCore, key: Uint8Array, value: Uint8Array, ttlMs: number | null) {
     this.#core = core;
     this.#key = key;
     this.#value = value;

@@ -56,6 +56,7 @@ class Scenario {
       credentials: new CredentialSource(realEnvironment, undefined, () => assert.fail('nothing to renew')),
       unauthenticated: () => {},
       welcomeTimeoutMs: () => 5_000,
+      maxDeferMs: () => 0,
       claimSessions: () => [],
       beforeFrame: () => {},
       stateChanged: () => {},

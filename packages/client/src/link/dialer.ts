@@ -26,6 +26,8 @@ export class Dialer {
   readonly #endpoints: Endpoints;
   readonly #options: DialerOptions;
   #isActive = false;
+  /** Whether the first attempt waits so that other clients can go first. */
+  #isDeferred = false;
   /** Attempts whose connection has not opened yet, the oldest first. At most `maxConnectionAttempts`. */
   #pending: readonly Attempt[] = [];
   /** The connection that is waiting for its welcome. No new attempts start during that time. */
@@ -46,7 +48,8 @@ export class Dialer {
     this.#options = options;
   }
 
-  start(): void {
+  /** Waits for `deferMs` before the first attempt, unless `hurry` is called. */
+  start(deferMs = 0): void {
     // Keep the previous backoff only if connections keep dropping.
     if (!this.#endpoints.isFlapping) {
       this.#attempts = 0;
@@ -54,7 +57,16 @@ export class Dialer {
       this.#lateWelcomes = 0;
     }
     this.#isActive = true;
-    this.#schedule(this.#backoffMs);
+    this.#isDeferred = deferMs > 0;
+    this.#schedule(Math.max(this.#backoffMs, deferMs));
+  }
+
+  get isDeferred(): boolean {
+    return this.#isDeferred && this.#isActive;
+  }
+
+  hurry(): void {
+    if (this.isDeferred) this.#schedule(this.#backoffMs);
   }
 
   stop(): void {
@@ -131,6 +143,7 @@ export class Dialer {
     this.#dueMs = dueMs;
     this.#timer = timers.after(delayMs, () => {
       this.#timer = null;
+      this.#isDeferred = false;
       if (this.#pending.length === 0) this.#tryNext();
       // After a process pause, a socket may already be open. Let its event run first.
       else timers.soon(() => this.#tryNext());

@@ -21,6 +21,7 @@ const linkDefaults = {
   author: null,
   credentials: new CredentialSource(realEnvironment, undefined, () => assert.fail('nothing to renew')),
   unauthenticated: () => {},
+  maxDeferMs: () => 0,
   claimSessions: () => [],
   beforeFrame: () => {},
   stateChanged: () => {},

@@ -40,6 +40,8 @@ export interface LinkOptions {
   /** Called for each refusal of the latest credentials, once every address has been tried. The link keeps trying. */
   readonly unauthenticated: (error: ConclaveError, isRepeat: boolean) => void;
   readonly welcomeTimeoutMs: () => number;
+  /** Returns how long the client can wait before it reconnects, so that more urgent clients go first. */
+  readonly maxDeferMs: () => number;
   readonly claimSessions: () => readonly SessionClaim[];
   readonly beforeFrame: () => void;
   readonly stateChanged: (state: ClientState, error: ConclaveError | null) => void;
@@ -93,6 +95,11 @@ export class Link {
     return this.#move?.isDraining === true;
   }
 
+  /** Whether the client could reconnect, but lets others go first. */
+  get isDeferred(): boolean {
+    return this.#dialer.isDeferred;
+  }
+
   get lastReceivedMs(): number {
     return this.#lastReceivedMs;
   }
@@ -143,6 +150,11 @@ export class Link {
 
   sendEncoded(message: Uint8Array): void {
     if (this.isReady) this.#connection?.send(message);
+  }
+
+  /** Stops deferring a reconnect, because the application is waiting. */
+  hurry(): void {
+    this.#dialer.hurry();
   }
 
   /** Drops the connection and reconnects, preferring another member. */
@@ -337,7 +349,9 @@ export class Link {
     const nowMs = this.#environment.clock.nowMs();
     this.#endpoints.lost(connection.url, nowMs, end, nowMs - this.#welcomedMs);
     this.#state = 'reconnecting';
-    this.#dialer.start();
+    // A member that sends a goodbye paces its clients itself.
+    const maxDeferMs = end.error === null ? this.#options.maxDeferMs() : 0;
+    this.#dialer.start(maxDeferMs > 0 ? maxDeferMs * this.#environment.random.fraction() : 0);
     for (const listener of this.#listeners) listener.disconnected?.();
     this.#options.stateChanged('reconnecting', endError(connection.url, end));
   }

@@ -14,7 +14,6 @@ import {
   type Rule,
   type Rules,
 } from '../argument.ts';
-import { bounds } from '../bounds.ts';
 import { type CallOptions, callRules, toDeadline } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import { ConclaveError } from '../error.ts';
@@ -43,7 +42,7 @@ export interface HoldOptions extends CallOptions {
   readonly session?: Session;
   /**
    * How long the lock outlives a crashed holder, in milliseconds, 1,000 to 300,000. Cannot be combined with `session`.
-   * Default: 15,000.
+   * Default: 15,000, or 60,000 in a large fleet.
    */
   readonly ttlMs?: number;
   /**
@@ -167,7 +166,7 @@ export async function acquireLock(
   options: LockOptions,
 ): Promise<SingleLock | null> {
   checkOptions(options, lockRules);
-  const { mode = 'exclusive', owner, session, ttlMs = bounds.defaultSessionTtlMs } = options;
+  const { mode = 'exclusive', owner, session, ttlMs = 'default' } = options;
   const text = toText(name);
   const label = `lock ${text}`;
   const claims = [{ mode, name: { kind: 'lock', name } }] as const;

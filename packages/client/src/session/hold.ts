@@ -6,6 +6,7 @@ import { ConclaveError } from '../error.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import { toText } from '../text.ts';
 import { expiryAdvice, LocalLease } from './local-lease.ts';
+import type { SessionTtl } from './session-ttl.ts';
 
 /** A transaction condition that is true only while a lock is held under this fence. Create one with `lock.guard()`. */
 export interface Guard {
@@ -37,6 +38,7 @@ export interface LockCall {
 
 /** The part of a session that its holds use. */
 export interface HoldOwner {
+  readonly ttl: SessionTtl;
   readonly lease: LocalLease;
   addHold(hold: Hold): void;
   removeHold(hold: Hold): void;
@@ -71,7 +73,7 @@ export class Hold {
     this.events = new Emitter(report, ['contended']);
     this.name = grant.name;
     this.holder = grant.holder;
-    this.lease = new LocalLease(owner.lease.ttlMs);
+    this.lease = new LocalLease(owner.ttl);
     this.lease.confirm(confirmedMs);
     this.#owner = owner;
     this.#fence = grant.fence;

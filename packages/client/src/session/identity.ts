@@ -15,9 +15,11 @@ import { type MutationSession, type Reply, RequestQueue, type SequenceSlot } fro
 import type { LockPush } from './hold.ts';
 import { SessionLiveness } from './liveness.ts';
 import type { LocalLease } from './local-lease.ts';
+import { SessionTtl } from './session-ttl.ts';
 
 export interface SessionOptions {
-  readonly ttlMs: number;
+  /** `null` lets the cluster choose. */
+  readonly ttlMs: number | null;
   readonly metadata: Readonly<Record<string, string>>;
 }
 
@@ -42,7 +44,7 @@ interface SessionOwner {
  * but the client still resumes the session to learn the outcome of mutations in flight before closing it.
  */
 export class SessionIdentity implements MutationSession {
-  readonly ttlMs: number;
+  readonly ttl: SessionTtl;
   readonly metadata: SessionOptions['metadata'];
   readonly liveness: SessionLiveness;
   readonly queue: RequestQueue;
@@ -69,8 +71,8 @@ export class SessionIdentity implements MutationSession {
     this.#exchange = exchange;
     this.metadata = metadata;
     this.#owner = owner;
-    this.ttlMs = ttlMs;
-    this.liveness = new SessionLiveness(environment, ttlMs, {
+    this.ttl = new SessionTtl(ttlMs);
+    this.liveness = new SessionLiveness(environment, this.ttl, {
       leaseStarted: (lease) => owner.leaseStarted(lease),
       expired: () => this.#handleLocalExpiry(),
     });
@@ -81,6 +83,10 @@ export class SessionIdentity implements MutationSession {
   /** 0 until the session is open. */
   get id(): number {
     return this.#id;
+  }
+
+  get ttlMs(): number {
+    return this.liveness.lease.ttlMs;
   }
 
   /** Whether the current connection may send requests for this session. */
@@ -109,14 +115,14 @@ export class SessionIdentity implements MutationSession {
     const { clock, random } = this.#environment;
     const options = this.#controlOptions({ ...noDeadline, signal: this.#opening.signal });
     this.#secret = random.bytes(wireLimits.sessionSecretBytes);
-    const fields = { ttlMs: this.ttlMs, secret: this.#secret, metadata: this.metadata };
+    const fields = { ttlMs: this.ttl.requestedMs, secret: this.#secret, metadata: this.metadata };
     const opened = await this.#exchange.control('sessionOpen', fields, options);
-    const id = opened.result.session;
+    const { session: id, ttlMs } = opened.result;
     const disconnects = this.#disconnects;
     this.queue.lastError = null;
     // Any attempt may have opened the session, so the TTL counts from the first. If that was long ago, renew it.
     let confirmedMs = opened.firstSentMs;
-    if (clock.nowMs() - confirmedMs >= this.ttlMs / 2) {
+    if (clock.nowMs() - confirmedMs >= ttlMs / 2) {
       const { result, sentMs } = await this.#exchange.control('keepalive', { leases: [id], holds: [] }, options);
       this.queue.lastError = null;
       if ((result.leases[0]?.ttlMs ?? null) === null) return;
@@ -124,6 +130,7 @@ export class SessionIdentity implements MutationSession {
     }
     this.#id = id;
     this.#phase = 'open';
+    this.ttl.opened(ttlMs);
     this.liveness.start(id, confirmedMs);
     // If the client reconnected in the meantime, its hello did not claim this session.
     this.#isAttached = disconnects === this.#disconnects;

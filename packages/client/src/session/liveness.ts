@@ -3,6 +3,7 @@ import type { Clock, Environment } from '../environment.ts';
 import { ConclaveError } from '../error.ts';
 import type { Hold, HoldOwner } from './hold.ts';
 import { expiryAdvice, LocalLease } from './local-lease.ts';
+import type { SessionTtl } from './session-ttl.ts';
 
 /**
  * The state of a session. The last three states are final.
@@ -32,6 +33,7 @@ interface LivenessListener {
  * before the cluster can grant the locks to another client (P3).
  */
 export class SessionLiveness implements HoldOwner {
+  readonly ttl: SessionTtl;
   readonly lease: LocalLease;
   readonly events: Emitter<SessionEvents>;
   /** Names the session in error messages. Includes the ID once the session is open. */
@@ -42,8 +44,9 @@ export class SessionLiveness implements HoldOwner {
   #holds = new Set<Hold>();
   #state: SessionState = 'active';
 
-  constructor({ clock, report }: Environment, ttlMs: number, listener: LivenessListener) {
-    this.lease = new LocalLease(ttlMs);
+  constructor({ clock, report }: Environment, ttl: SessionTtl, listener: LivenessListener) {
+    this.ttl = ttl;
+    this.lease = new LocalLease(ttl);
     this.events = new Emitter(report, ['state']);
     this.#clock = clock;
     this.#listener = listener;

@@ -1,4 +1,5 @@
 import { bounds } from '../bounds.ts';
+import type { SessionTtl } from './session-ttl.ts';
 
 export const expiryAdvice =
   'The event loop was blocked or the cluster was unreachable. If that is expected, use a longer TTL';
@@ -13,17 +14,27 @@ export function driftMarginMs(ttlMs: number): number {
  * and the client from when it was sent. The local deadline therefore comes first, without synchronized clocks.
  */
 export class LocalLease {
-  readonly ttlMs: number;
+  readonly #ttl: SessionTtl;
+  #ttlMs: number;
   #confirmedMs: number | null = null;
   #suspectSinceMs: number | null = null;
 
-  constructor(ttlMs: number) {
-    this.ttlMs = ttlMs;
+  constructor(ttl: SessionTtl) {
+    this.#ttl = ttl;
+    this.#ttlMs = ttl.ms;
+  }
+
+  /** The TTL of the latest confirmation. */
+  get ttlMs(): number {
+    return this.#ttlMs;
   }
 
   /** Records that a request sent at `sentMs` renewed the lease. Responses may arrive out of order. */
   confirm(sentMs: number): void {
-    if (this.#confirmedMs === null || sentMs > this.#confirmedMs) this.#confirmedMs = sentMs;
+    if (this.#confirmedMs === null || sentMs > this.#confirmedMs) {
+      this.#confirmedMs = sentMs;
+      this.#ttlMs = this.#ttl.ms;
+    }
     if (this.#suspectSinceMs !== null && sentMs >= this.#suspectSinceMs) this.#suspectSinceMs = null;
   }
 

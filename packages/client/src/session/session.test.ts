@@ -6,9 +6,10 @@ import { ConclaveError } from '../error.ts';
 import { perform } from '../internal.ts';
 import { SequenceLedger } from './identity.ts';
 import { driftMarginMs, LocalLease } from './local-lease.ts';
+import { SessionTtl } from './session-ttl.ts';
 
 test('the deadline counts from when a confirmed request was sent, less a margin', () => {
-  const lease = new LocalLease(10_000);
+  const lease = new LocalLease(new SessionTtl(10_000));
   assert.equal(lease.isExpired(1e12), false);
   lease.confirm(1_000);
   assert.equal(lease.deadlineMs, 11_000 - driftMarginMs(10_000));

@@ -9,7 +9,10 @@ import type { SessionEvents, SessionState } from './liveness.ts';
 
 /** Options for `Client.session`. */
 export interface SessionOptions extends CallOptions {
-  /** Minimum time in milliseconds that the session survives without a keepalive, 1,000 to 300,000. Default: 15,000. */
+  /**
+   * Minimum time in milliseconds that the session survives without a keepalive, 1,000 to 300,000.
+   * Default: 15,000, or 60,000 in a large fleet.
+   */
   readonly ttlMs?: number;
   /**
    * Labels that operators see, merged over the `metadata` of `connect`. Up to 64 fields and 1,024 bytes in total.

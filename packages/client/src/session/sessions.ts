@@ -1,4 +1,4 @@
-import { type MemberMessage, type SessionClaim, type Welcome, wireLimits } from '@conclave/protocol';
+import { limits, type MemberMessage, type SessionClaim, type Welcome, wireLimits } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
 import type { Environment } from '../environment.ts';
 import { ConclaveError, clientClosedError } from '../error.ts';
@@ -18,8 +18,8 @@ export class Sessions implements LinkListener {
   readonly #onCreated: () => void;
   readonly #keepalives: KeepaliveLoop;
   readonly #sessions = new Set<SessionIdentity>();
-  /** The sessions that the client opened on its own, by TTL. */
-  readonly #implicit = new Map<number, SessionIdentity>();
+  /** The sessions that the client opened on its own, by the TTL that they asked for. */
+  readonly #implicit = new Map<number | null, SessionIdentity>();
   /** The sessions in the last hello. The welcome reports on them in the same order. */
   #claimed: SessionIdentity[] = [];
   #isClosed = false;
@@ -54,8 +54,21 @@ export class Sessions implements LinkListener {
     return this.#keepalives.shortestTtlMs;
   }
 
+  /**
+   * How much longer than usual the sessions and holds can do without a connection. It is positive only with the long
+   * default TTL of a large fleet. It is 0 while a keepalive is failing or a lock request waits for its grant.
+   */
+  get spareMs(): number {
+    const sessions = [...this.#sessions];
+    if (this.needsProbe || sessions.every(({ ttl }) => ttl.requestedMs !== null)) return 0;
+    const nowMs = this.#environment.clock.nowMs();
+    let leftMs = Math.min(...sessions.map(({ liveness, ttlMs }) => Math.min(ttlMs, liveness.remainingMs())));
+    for (const hold of this.holds) leftMs = Math.min(leftMs, hold.remainingMs(nowMs));
+    return Math.max(0, leftMs - limits.defaultTtlMs);
+  }
+
   /** Creates a session. The caller must open it. */
-  create({ metadata, ttlMs = bounds.defaultSessionTtlMs }: Partial<SessionOptions>): SessionIdentity {
+  create({ metadata, ttlMs = null }: Partial<SessionOptions>): SessionIdentity {
     if (this.#isClosed) throw clientClosedError();
     const limit = wireLimits.maxSessionsPerConnection;
     if (this.#sessions.size >= limit) {
@@ -77,7 +90,7 @@ export class Sessions implements LinkListener {
   }
 
   /** Returns the client's own session with this TTL. Opens a new one if there is none or the last one has ended. */
-  getImplicit(ttlMs: number = bounds.defaultSessionTtlMs): SessionIdentity {
+  getImplicit(ttlMs: number | null = null): SessionIdentity {
     const existing = this.#implicit.get(ttlMs);
     if (existing !== undefined && !existing.liveness.hasEnded) return existing;
     const session = this.create({ ttlMs });

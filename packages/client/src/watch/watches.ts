@@ -49,6 +49,7 @@ export class Watches implements LinkListener, StreamWire {
     const stream = new WatchStream(this, options);
     this.#streams.add(stream);
     if (this.#link.isReady) stream.connected({ incarnation: this.#link.incarnation, revision: 0 });
+    else this.#link.hurry();
     this.create(stream);
     return stream;
   }

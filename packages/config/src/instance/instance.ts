@@ -28,7 +28,10 @@ export interface InstanceOptions {
    * listener count.
    */
   readonly health?: () => unknown;
-  /** Milliseconds after which a crash or hang is noticed, 1,000 to 300,000. Default: 15,000. */
+  /**
+   * Milliseconds after which a crash or hang is noticed, 1,000 to 300,000.
+   * Default: 15,000, or 60,000 in a large fleet.
+   */
   readonly ttlMs?: number;
 }
 
@@ -52,7 +55,7 @@ const instanceRules: Rules<InstanceOptions> = { id: idRule, labels: labelsRule, 
 export function instance(options: InstanceOptions): Rollout {
   checkPart('options', options, instanceRules);
   check('id', options.id, idRule);
-  const { health = () => {}, id, labels = {}, ttlMs = 15_000 } = options;
+  const { health = () => {}, id, labels = {}, ttlMs = null } = options;
   const bucket = new DataView(sha256(new TextEncoder().encode(id)).slice().buffer).getUint32(0);
   const identity = { id, bucket, labels: { ...labels }, health, ttlMs };
   const participants = new WeakMap<Environment, Participant>();

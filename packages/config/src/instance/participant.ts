@@ -100,7 +100,8 @@ export class Participant {
   async #participate(stopped: AbortSignal): Promise<never> {
     const { id, ttlMs } = this.#identity;
     const metadata = { purpose: 'rollout', instance: id };
-    const session = await this.#root.session({ ttlMs, metadata, signal: stopped, timeoutMs: Number.POSITIVE_INFINITY });
+    const options = { metadata, signal: stopped, timeoutMs: Number.POSITIVE_INFINITY };
+    const session = await this.#root.session(ttlMs === null ? options : { ...options, ttlMs });
     const term: Term = { session, ended: new AbortController(), claimed: new Set(), trials: new Map() };
     const { ended } = term;
     const stopListening = [stopped, session.signal].map((signal) => onAbort(signal, () => ended.abort(signal.reason)));

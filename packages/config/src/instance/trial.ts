@@ -16,7 +16,8 @@ import type { FollowedConfig } from './followed-config.ts';
 export interface Identity extends Presence {
   readonly id: string;
   readonly health: () => unknown;
-  readonly ttlMs: number;
+  /** `null` lets the cluster choose. */
+  readonly ttlMs: number | null;
 }
 
 /** A release that selects this instance. */

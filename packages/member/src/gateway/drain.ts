@@ -8,7 +8,7 @@ import type { ClientConnection } from './connection.ts';
 
 /**
  * Disconnects the clients of a stopping member a few at a time, so that each finds another member at once instead of
- * waiting behind thousands of TLS handshakes.
+ * waiting behind thousands of TLS handshakes (docs/decisions/large-fleets.md).
  */
 export class Drain {
   /** Resolves when the member should stop. */

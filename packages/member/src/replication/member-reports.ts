@@ -76,6 +76,13 @@ export class MemberReports {
     };
   }
 
+  /** The client connections of all members that this one is connected to, including its own. */
+  get clusterConnections(): number {
+    let total = this.connections;
+    for (const { report } of this.#received.values()) total += report.connections;
+    return total;
+  }
+
   /** Returns whether the report's sender has applied what was committed here one to two seconds ago. */
   isCaughtUp({ applied }: Packed<'report'>): boolean {
     return applied >= this.#commits[0];

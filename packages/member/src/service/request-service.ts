@@ -104,7 +104,7 @@ export class RequestService implements Component {
     this.#readServices = { clock: context.clock, machine: context.machine, quotas: this.quotas, staleness };
     this.#reads = new ReadPipeline(context, barrier);
     this.#writeRequests = new WriteRequests(context, this.writes, this.access.policy);
-    this.#sessions = new SessionRequests(context, this.#writeRequests, peers.messenger, barrier);
+    this.#sessions = new SessionRequests(context, this.#writeRequests, peers.messenger, replication);
     this.#joined = new JoinedSessions(this.access);
     this.#proofs = new ProofRequests(context);
     this.#admin = new AdminRequests(context, replication, this.access, stats);

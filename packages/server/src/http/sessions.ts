@@ -7,7 +7,6 @@ import { route } from './route.ts';
 
 const path = '/v1/session';
 const ttlMs = integer(limits.minTtlMs, limits.maxTtlMs);
-const defaultTtlMs = 15_000;
 const maxHolds = 128;
 
 /** Acquires of one session that can overtake each other. The cluster always has room for this many responses. */
@@ -51,13 +50,13 @@ const open = route({
   path,
   summary: 'Open a session',
   body: z.object({
-    ttlMs: ttlMs.default(defaultTtlMs),
+    ttlMs: ttlMs.optional().describe('Default: 15,000, or 60,000 in a large fleet. The response has the TTL.'),
     metadata: z.record(text, text, 'an object of strings').default({}).describe('Labels that operators see.'),
   }),
   responses: { 200: z.object({ id: integer(1), secret: z.string(), ttlMs }).describe('The session is open.') },
   async handle({ body, http, respond }) {
     const secret = Buffer.from(http.randomBytes(wireLimits.sessionSecretBytes));
-    const { result } = await http.control('sessionOpen', { secret, ...body });
+    const { result } = await http.control('sessionOpen', { secret, ...body, ttlMs: body.ttlMs ?? null });
     if (result.type !== 'sessionOpen') throw new ProtocolError('INTERNAL', `sessionOpen returned ${result.type}`);
     return respond(200, { id: result.session, secret: secret.toString('hex'), ttlMs: result.ttlMs });
   },

@@ -13,6 +13,7 @@ import { Guards } from './invariants/guards.ts';
 import { Holds } from './invariants/holds.ts';
 import { InspectionChecker } from './invariants/inspections.ts';
 import { LinearizableKeys } from './invariants/linearizable-keys.ts';
+import { LoggedTtl } from './invariants/logged-ttl.ts';
 import { Releases } from './invariants/releases.ts';
 import { SessionExpiry } from './invariants/session-expiry.ts';
 import { WatchChecker } from './invariants/watches.ts';
@@ -56,6 +57,7 @@ export class Checkers {
       new Elections(history, elections),
       new InspectionChecker(() => oracle.index),
       new EtcdLocks(),
+      new LoggedTtl(),
     ];
     observers.push(history, ...this.#invariants);
   }

@@ -34,6 +34,7 @@ export interface ClientWorld {
   /** Mean time between faults on the client's connection. */
   readonly breakEveryMs: number;
   readonly targetedPauses: TargetedPauses;
+  readonly usesDefaultTtl: boolean;
   readonly delays: Delays;
   readonly observers: readonly MemberObserver[];
   readonly fail: (error: unknown) => void;
@@ -57,6 +58,8 @@ const tokenRetryMs = 20;
 export class ClientProcess {
   readonly name: string;
   readonly ttlMs: number;
+  /** Empty if the client leaves its TTL to the cluster. */
+  readonly ttlOption: { readonly ttlMs?: number };
   readonly identity: 'session' | 'idempotency-key';
   readonly process: VirtualProcess;
   readonly #world: ClientWorld;
@@ -81,6 +84,7 @@ export class ClientProcess {
   constructor(name: string, ttlMs: number, clock: Clock, random: Random, world: ClientWorld) {
     this.name = name;
     this.ttlMs = ttlMs;
+    this.ttlOption = world.usesDefaultTtl ? {} : { ttlMs };
     this.#random = random;
     this.#world = world;
     // An SDK error that the application did not expect is a violation, not a crash of the simulator.
@@ -215,7 +219,7 @@ export class ClientProcess {
     const client = await this.#connected;
     let session: Session;
     try {
-      session = await client.session({ ttlMs: this.ttlMs, timeoutMs: Number.MAX_SAFE_INTEGER });
+      session = await client.session({ ...this.ttlOption, timeoutMs: Number.MAX_SAFE_INTEGER });
     } catch (error) {
       this.#session = null;
       throw error;

@@ -134,7 +134,7 @@ export class Holders {
   async #randomOptions(client: ClientProcess): Promise<HoldOptions> {
     const { random } = this.#world;
     const options = { lockDelayMs: random.pick(lockDelaysMs), ...this.#randomCancellation(client) };
-    return random.chance(0.5) ? { ...options, session: await client.session() } : { ...options, ttlMs: client.ttlMs };
+    return random.chance(0.5) ? { ...options, session: await client.session() } : { ...options, ...client.ttlOption };
   }
 
   #randomPriority(): number {

@@ -288,6 +288,7 @@ class MemberRun {
       delays: this.#delays,
       observers: this.#observers,
       targetedPauses: clients.targetedPauses,
+      usesDefaultTtl: clients.defaultTtlShare > 0 && random.fork('default TTL').chance(clients.defaultTtlShare),
       fail: (error) => this.fail(error),
     });
   };

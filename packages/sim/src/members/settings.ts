@@ -88,6 +88,8 @@ export interface ClientSettings {
   /** Fraction of acquires that abort the one that has waited longest, which most likely blocks others. */
   readonly displaceShare: number;
   readonly ttlsMs: readonly number[];
+  /** Share of the clients that leave their TTL to the cluster. */
+  readonly defaultTtlShare: number;
   readonly maxHoldMs: number;
   /** Interval between pauses of each client. Some pauses outlast the TTL. */
   readonly pauseEveryMs: number;
@@ -177,6 +179,7 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
   const lasting = lastingSettings(random.fork('lasting'));
   const rare = new Random(seed).fork('rare');
   const maxValueBytes = random.pick([24, 24, 300, 300, 3_000, 3_000, 3_000, 65_536]);
+  const defaultTtl = lasting === null ? defaultTtlSettings(new Random(seed).fork('default TTL')) : null;
   return {
     members: founders,
     operator: {
@@ -190,7 +193,7 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
     keptLog: { entries: random.fork('log').pick([1, 20, 200, 65_536]), bytes: 67_108_864 },
     leaseCheckpoints: checkpointSchedule(random.fork('checkpoints')),
     // The promises about lasting faults assume the limits of production.
-    tuning: lasting === null ? randomTuning(rare) : defaultTuning,
+    tuning: lasting === null ? { ...randomTuning(rare), ...(defaultTtl !== null && { defaultTtl }) } : defaultTuning,
     // The pools must still hold a list of all keys.
     memoryBudgetBytes: lasting === null && rare.chance(0.3) ? 524_288 + 256 * maxValueBytes : memoryBudgets.default,
     delays: {
@@ -237,6 +240,7 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
       ...intentSettings(random.fork('intents')),
       displaceShare: random.fork('displacements').pick([0, 0, 0.2, 0.6]),
       ttlsMs: random.pick([[1_000], [1_000, 2_000], [1_500, 5_000]]),
+      defaultTtlShare: defaultTtl === null ? 0 : 0.7,
       maxHoldMs: random.pick([20, 300, 1_500, 4_000]),
       pauseEveryMs: sometimes(0.6, 1_500, 10_000),
       maxPauseMs: random.pick([500, 4_000]),
@@ -264,6 +268,12 @@ export function settingsOfEachMember(
   const raft = { ...settings.tuning.raft, keptLogEntries: keptLog.entries, keptLogBytes: keptLog.bytes };
   const tuning = { ...settings.tuning, raft, leaseCheckpoints };
   return { electionMs, heartbeatMs, memoryBudgetBytes, tuning, pid: null, access: access?.exposure ?? 'open' };
+}
+
+/** Scales the default TTLs and the size of a large fleet down to a run. Returns `null` for most runs. */
+function defaultTtlSettings(random: Random): Tuning['defaultTtl'] | null {
+  const scaled = { shortMs: 1_000, longMs: random.pick([2_000, 4_000]), largeFleetClients: random.integer(1, 7) };
+  return random.chance(0.3) ? scaled : null;
 }
 
 function targetedPauseSettings(random: Random, isFaultFree: boolean): TargetedPauses {

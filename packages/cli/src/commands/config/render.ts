@@ -3,9 +3,10 @@ import { hostname } from 'node:os';
 import type { StandardSchema } from '@conclave/client';
 import { documentKey } from '@conclave/client/internal';
 import { type Command, command } from '../../command-line/command.ts';
-import { duration, parsed, repeatable, text, toggle, withDefault } from '../../command-line/flag.ts';
+import { given, parsed, repeatable, text, toggle } from '../../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
 import { formatError, printError, printOrSkip } from '../../output.ts';
+import { sessionTtl } from '../../session-ttl.ts';
 import { interruption } from '../../signals.ts';
 import { documentFlags, notFound, withDocument } from './document.ts';
 import { runHook } from './hooks.ts';
@@ -30,7 +31,7 @@ export const render: Command = command({
     health: text('CMD', 'test the program every second while it runs a candidate'),
     instance: { ...text('NAME', 'unique name of this instance'), defaultHelp: 'the host name' },
     label: repeatable(parsed('NAME=VALUE', 'label that a rollout step can select', parseLabel)),
-    ttlMs: withDefault(duration('time after which a crash of this process is noticed', 1_000, 300_000), 15_000),
+    ttlMs: sessionTtl('time after which a crash of this process is noticed'),
     once: { ...toggle('write the stable value and exit'), conflicts: ['health', 'instance', 'label', 'ttlMs'] },
     ...documentFlags,
   },
@@ -44,7 +45,7 @@ export const render: Command = command({
     };
     const { instance: id = hostname(), label, ttlMs } = flags;
     const health = async (): Promise<void> => runHook(flags, 'health', path);
-    const renderer = new Renderer({ id, labels: Object.fromEntries(label), ttlMs, health }, install);
+    const renderer = new Renderer({ id, labels: Object.fromEntries(label), health, ...given({ ttlMs }) }, install);
     // A crash may have left a candidate in the file, and that candidate may be why the cluster is unreachable.
     await file.restore().catch((error: unknown) => {
       if (!(error instanceof NegativeResult)) throw error;

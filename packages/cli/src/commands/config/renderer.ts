@@ -30,7 +30,10 @@ export class Renderer implements Rollout {
   #issues: readonly { readonly message: string }[] | null = null;
   #isStopped = false;
 
-  constructor(options: Required<InstanceOptions>, install: (version: Version) => Promise<void>) {
+  constructor(
+    options: InstanceOptions & Required<Pick<InstanceOptions, 'health'>>,
+    install: (version: Version) => Promise<void>,
+  ) {
     this.#install = install;
     const health = async (): Promise<unknown> => {
       const error = await this.#outcome;

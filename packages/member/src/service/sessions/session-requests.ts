@@ -12,7 +12,8 @@ import {
 import { bookkeepingSteps, costMs } from '../../admission/cost.ts';
 import type { Leadership, MemberContext } from '../../component.ts';
 import type { PeerMessenger } from '../../peers/messenger.ts';
-import type { ReadBarrier } from '../../replication/read-barrier.ts';
+import type { MemberReports } from '../../replication/member-reports.ts';
+import type { Replication } from '../../replication/replication.ts';
 import type { Job } from '../job.ts';
 import type { Request } from '../request.ts';
 import type { MutationResult } from '../writes/mutation.ts';
@@ -31,22 +32,36 @@ export class SessionRequests {
   readonly #context: MemberContext;
   readonly #writes: WriteRequests;
   readonly #keepalives: Keepalives;
+  readonly #reports: MemberReports;
   #hasLeader = false;
 
-  constructor(context: MemberContext, writes: WriteRequests, messenger: PeerMessenger, barrier: ReadBarrier) {
+  constructor(
+    context: MemberContext,
+    writes: WriteRequests,
+    messenger: PeerMessenger,
+    { barrier, reports }: Pick<Replication, 'barrier' | 'reports'>,
+  ) {
     this.#context = context;
     this.#writes = writes;
+    this.#reports = reports;
     this.renewals = new Renewals(context, messenger);
     this.#keepalives = new Keepalives(context, this.renewals, barrier);
   }
 
-  open(request: Request, { metadata, secret, ttlMs }: SessionOpenRequest): Job {
+  /** Counts clients and not sessions, because those without a session compete for the same handshakes. */
+  get #defaultTtlMs(): number {
+    const { largeFleetClients, longMs, shortMs } = this.#context.tuning.defaultTtl;
+    return this.#reports.clusterConnections > largeFleetClients ? longMs : shortMs;
+  }
+
+  open(request: Request, { metadata, secret, ttlMs: requestedMs }: SessionOpenRequest): Job {
     const { flow, sessions } = request.client;
     const limit = wireLimits.maxSessionsPerConnection;
     if (sessions.count >= limit) {
       const message = `this connection has ${sessions.count} sessions, the limit is ${limit}`;
       throw new ProtocolError('LIMIT_EXCEEDED', message, 'not-applied', { limit });
     }
+    const ttlMs = requestedMs ?? this.#defaultTtlMs;
     const operation = encodeOperation({ type: 'sessionOpen', ttlMs, secretHash: this.#context.hash(secret), metadata });
     // Opening twice with one secret yields the same session. No idempotency key is needed, so sessions can still be
     // opened when the idempotency key table is full.

@@ -233,6 +233,18 @@ const planted: readonly Bug[] = [
     ],
   },
   {
+    name: 'default-ttl-assumed',
+    what: 'a client assumes the long default TTL, although it was granted the short one',
+    seenIn: 'opcua #27, a client that ignores the timeout that the server chose',
+    edits: [
+      {
+        file: 'client/src/session/identity.ts',
+        find: 'this.ttl.opened(ttlMs);',
+        replace: 'this.ttl.opened(this.ttl.requestedMs ?? 60_000);',
+      },
+    ],
+  },
+  {
     name: 'write-overtakes-expiry',
     what: 'an acquire enters the log before the queued expiry of its session, and both take effect',
     seenIn: 'Conclave, found by review',
@@ -258,8 +270,13 @@ const planted: readonly Bug[] = [
     edits: [
       {
         file: 'client/src/session/hold.ts',
-        find: 'new LocalLease(owner.lease.ttlMs)',
-        replace: 'new LocalLease(1.5 * owner.lease.ttlMs)',
+        find: 'new LocalLease(owner.ttl)',
+        replace: 'new LocalLease(new SessionTtl(1.5 * owner.lease.ttlMs))',
+      },
+      {
+        file: 'client/src/session/hold.ts',
+        find: 'import type { SessionTtl }',
+        replace: 'import { SessionTtl }',
       },
     ],
   },

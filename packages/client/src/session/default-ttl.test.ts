@@ -1,0 +1,75 @@
+// The TTL that the cluster chooses, and the order in which a large fleet reconnects. Time is virtual.
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { Harness } from '../../testing/harness.ts';
+import { inspectSession } from '../admin.ts';
+
+const defaultTtl = { shortMs: 15_000, longMs: 60_000, largeFleetClients: 2 };
+
+/** Connects one client. `grow` adds clients without sessions until the fleet is large. */
+async function start(context: TestContext) {
+  const harness = await Harness.start(context, 3, undefined, { tuning: { defaultTtl } });
+  const grow = async (): Promise<void> => {
+    for (const endpoint of harness.cluster.endpoints) await harness.client({ endpoints: [endpoint] });
+    await harness.sleep(2_000);
+  };
+  return { harness, grow, ...(await harness.client()) };
+}
+
+test('the default TTL depends on the clients of all members, and an explicit one does not', async (context) => {
+  const { client, grow } = await start(context);
+  assert.equal((await client.session()).ttlMs, 15_000);
+  await grow();
+  const session = await client.session();
+  assert.equal(session.ttlMs, 60_000);
+  assert.equal((await inspectSession(client, session.id))?.ttlMs, 60_000);
+  assert.equal((await client.session({ ttlMs: 15_000 })).ttlMs, 15_000);
+  assert.ok((await client.lock('default')).remainingMs() > 55_000, 'a lock uses the default');
+  assert.ok((await client.lock('explicit', { ttlMs: 15_000 })).remainingMs() < 15_000, 'unless it has a TTL');
+});
+
+test('an open that is retried after the fleet has grown gets the TTL of the first attempt', async (context) => {
+  const { client, grow, network } = await start(context);
+  network.filters = { toClient: () => false };
+  const opening = client.session();
+  await grow();
+  network.filters = {};
+  const session = await opening;
+  assert.equal(session.ttlMs, 15_000);
+  assert.equal((await inspectSession(client, session.id))?.ttlMs, 15_000);
+});
+
+/** Cuts the connection of a lock holder in a large fleet. */
+async function startCut(context: TestContext, options: { readonly ttlMs?: number } = {}) {
+  const world = await start(context);
+  await world.grow();
+  const lock = await world.client.lock('held', options);
+  Object.assign(world.network.environment.random, { fraction: () => 0.99 });
+  world.network.current?.cut();
+  await world.harness.sleep(1_000);
+  return { ...world, lock };
+}
+
+test('an idle client with the long default lets others reconnect first', async (context) => {
+  const { client, harness, lock } = await startCut(context);
+  assert.equal(client.state, 'reconnecting');
+  await harness.sleep(11_000);
+  assert.equal(client.state, 'ready');
+  lock.assertHeld();
+});
+
+test('a client with an explicit TTL reconnects at once', async (context) => {
+  const { client } = await startCut(context, { ttlMs: 60_000 });
+  assert.equal(client.state, 'ready');
+});
+
+test('a call ends the wait for a reconnect', async (context) => {
+  const { client } = await startCut(context);
+  assert.equal(await client.get('k', { timeoutMs: 1_000 }), null);
+});
+
+test('a client that is closed while it waits to reconnect still releases its locks', async (context) => {
+  const { client, harness } = await startCut(context);
+  await client.close();
+  assert.notEqual(await (await harness.client()).client.tryLock('held'), null);
+});
