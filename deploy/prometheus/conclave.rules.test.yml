@@ -121,6 +121,7 @@ tests:
       - { series: 'conclave_alarm{job="conclave",instance="a",kind="stateDisputed",about="3"}', values: '1x10' }
       - { series: 'conclave_alarm{job="conclave",instance="a",kind="massExpiry",about=""}', values: '1x10' }
       - { series: 'conclave_alarm{job="conclave",instance="a",kind="tokenExpiry"}', values: '1x10' }
+      - { series: 'conclave_alarm{job="conclave",instance="a",kind="upgradePending"}', values: '1x10' }
       - { series: 'conclave_alarm{job="conclave",instance="a",kind="clockSkew",about="2"}', values: '1x10' }
     alert_rule_test:
       - { eval_time: 0m, alertname: ConclaveDiskLow, exp_alerts: [] }
@@ -178,6 +179,13 @@ tests:
             exp_annotations:
               summary: An access token expires soon
               runbook: docs/operations/runbooks/token-expiry.md
+      - eval_time: 0m
+        alertname: ConclaveUpgradePending
+        exp_alerts:
+          - exp_labels: { severity: warning, job: conclave, instance: a, kind: upgradePending }
+            exp_annotations:
+              summary: An upgrade has not been finalized for seven days
+              runbook: docs/operations/runbooks/upgrade-pending.md
       - { eval_time: 4m, alertname: ConclaveClockSkew, exp_alerts: [] }
       - eval_time: 6m
         alertname: ConclaveClockSkew

@@ -106,6 +106,13 @@ groups:
           summary: An access token expires soon
           runbook: docs/operations/runbooks/token-expiry.md
 
+      - alert: ConclaveUpgradePending
+        expr: conclave_alarm{kind="upgradePending"} == 1
+        labels: { severity: warning }
+        annotations:
+          summary: An upgrade has not been finalized for seven days
+          runbook: docs/operations/runbooks/upgrade-pending.md
+
       - alert: ConclaveMassExpiry
         expr: conclave_alarm{kind="massExpiry"} == 1
         labels: { severity: warning }

@@ -18,6 +18,7 @@ const loaders: Readonly<Record<string, () => Promise<Command>>> = {
   check: async () => (await import('./commands/check.ts')).check,
   cluster: async () => (await import('./commands/cluster.ts')).cluster,
   leader: async () => (await import('./commands/leader.ts')).leader,
+  upgrade: async () => (await import('./commands/upgrade.ts')).upgrade,
   auth: async () => (await import('./commands/auth.ts')).auth,
   role: async () => (await import('./commands/auth/roles.ts')).role,
   principal: async () => (await import('./commands/auth/principals.ts')).principal,

@@ -1,4 +1,4 @@
-// `@conclave/client/admin`: access rules, quotas, sessions, leases, locks, members, settings and backups.
+// `@conclave/client/admin`: access rules, quotas, sessions, leases, locks, members, settings, upgrades and backups.
 
 export { type AuditEntry, listAuditEntries } from './admin/audit.ts';
 export { type ClusterInfo, compact, inspectCluster, setCluster } from './admin/cluster.ts';
@@ -60,4 +60,5 @@ export {
   unblockPrincipal,
 } from './admin/rules.ts';
 export { saveSnapshot } from './admin/snapshot.ts';
+export { finalizeUpgrade } from './admin/upgrade.ts';
 export { type AccessInfo, whoami } from './admin/whoami.ts';

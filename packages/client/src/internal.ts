@@ -27,6 +27,7 @@ export { perform } from './admin/perform.ts';
 export { findProblems, type Problem } from './admin/problems.ts';
 export { type AccessRules, getAccessRules } from './admin/rules.ts';
 export { clusterHealth, inspectMember, memberStats, snapshotDeliveries, watchStats } from './admin/stats.ts';
+export { assessUpgrade } from './admin/upgrade.ts';
 export { compileGrants } from './admin/whoami.ts';
 export {
   array,

@@ -11,7 +11,7 @@ export interface ClusterStatus {
   readonly hasQuorum: boolean;
   /** Increases with each restore from a backup. */
   readonly incarnation: number;
-  /** The command version in use, which all members support. */
+  /** The cluster level, which rises when an upgrade is finalized. */
   readonly level: number;
   /** Whether the leader serves linearizable reads from a lease. */
   readonly leaseReads: boolean;
@@ -34,4 +34,8 @@ export interface MemberStatus {
   readonly durable: number | null;
   readonly pid: number | null;
   readonly diskLow: boolean | null;
+  /** The Conclave version that it runs. */
+  readonly release: string | null;
+  /** The newest cluster level that its release supports. */
+  readonly maxLevel: number | null;
 }

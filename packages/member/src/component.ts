@@ -1,5 +1,5 @@
 import type { Entry, Index, MemberId, Leadership as RaftLeadership, RaftNode, Term } from '@conclave/core';
-import type { Command, EntryPayload, LeaseId, MemberEnroll, ProtocolError } from '@conclave/protocol';
+import type { Command, EntryPayload, LeaseId, LevelRange, MemberEnroll, ProtocolError } from '@conclave/protocol';
 import type { Applied, StateMachine } from '@conclave/state-machine';
 import type { Channel, Environment } from './environment.ts';
 import type { Meters } from './meters.ts';
@@ -26,6 +26,8 @@ export interface Component {
 export interface MemberContext extends Omit<Environment, 'onFatal'> {
   readonly settings: MemberSettings;
   readonly tuning: Tuning;
+  /** The levels that this release supports. The cluster's own level is `machine.level`. */
+  readonly levels: LevelRange;
   readonly machine: StateMachine;
   /** Read-only view of the Raft node. Only `RaftDriver` steps it. */
   readonly raft: Pick<RaftNode, 'configurationAt' | 'state' | 'status'>;
@@ -65,6 +67,7 @@ export interface LocalLeader {
     touch(lease: LeaseId): void;
   };
   readonly reconciler: { enroll(request: Omit<MemberEnroll, 'type'>): void };
+  readonly levelGuard: { refusal(level: number): string | null };
   readonly space: { admit(command: Command): boolean };
 }
 

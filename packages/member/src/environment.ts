@@ -210,7 +210,10 @@ export interface ReleaseController {
 }
 
 /** The member's storage. Do not cache `state`: installing a snapshot replaces it. */
-export type Store = Pick<Storage, 'log' | 'state' | 'snapshots' | 'space' | 'restoreReserve' | 'scrub'>;
+export type Store = Pick<
+  Storage,
+  'log' | 'state' | 'snapshots' | 'level' | 'raiseLevel' | 'space' | 'restoreReserve' | 'scrub'
+>;
 
 export interface Environment {
   readonly clock: Clock;

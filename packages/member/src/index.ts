@@ -1,5 +1,5 @@
 export type { Configuration, MemberId } from '@conclave/core';
-export { DamagedStateError, FailedCommandError, UnknownCommandError } from '@conclave/state-machine';
+export { DamagedStateError, FailedCommandError, UnsupportedLevelError } from '@conclave/state-machine';
 export type { Applicant } from './access/access-control.ts';
 export { clientIdentity } from './access/client-identity.ts';
 export type { ClientCertificate } from './access/credential.ts';
@@ -10,7 +10,6 @@ export { FairQueue } from './admission/fair-queue.ts';
 export { admissionLimits, connectionsWithin, memoryBudgets } from './admission/limits.ts';
 export type { Account, Pool } from './admission/pool.ts';
 export type { Task, TaskKind } from './admission/scheduler.ts';
-export type { Commands } from './command-level.ts';
 export {
   type AuditEvent,
   type Cancel,

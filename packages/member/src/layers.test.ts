@@ -7,7 +7,6 @@ import { test } from 'node:test';
 const layers = [
   'copy-views.ts',
   'environment.ts',
-  'command-level.ts',
   'tuning.ts',
   'settings.ts',
   'meters.ts',

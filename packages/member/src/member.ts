@@ -1,10 +1,16 @@
 import { defaultOptions, EntryKind, type Index, type MemberId, RaftNode, type RaftStatus } from '@conclave/core';
-import { type AccessMode, type ClusterStatus, type LeaseId, type Permission, ProtocolError } from '@conclave/protocol';
-import { FailedCommandError } from '@conclave/state-machine';
+import {
+  type AccessMode,
+  type ClusterStatus,
+  type LeaseId,
+  type Permission,
+  ProtocolError,
+  supportedLevels,
+} from '@conclave/protocol';
+import { assertLevelSupported, FailedCommandError, UnsupportedLevelError } from '@conclave/state-machine';
 import type { Applicant } from './access/access-control.ts';
 import { type Admission, createAdmission } from './admission/admission.ts';
 import { memoryBudgets } from './admission/limits.ts';
-import { assertLevelSupported } from './command-level.ts';
 import { asError, type Component, type MemberContext, type MemberEvents } from './component.ts';
 import type { Channel, ClientSocket, Clock, Environment, PeerConnection, Timers } from './environment.ts';
 import type { ClientConnection } from './gateway/connection.ts';
@@ -65,12 +71,12 @@ export class Member {
 
   /** Loads the member from disk. Rejects if the log and the state are inconsistent. */
   static async open(settings: MemberSettings, environment: Environment, storeUuid: string): Promise<Member> {
+    assertLevelSupported(environment.store.level, (settings.levels ?? supportedLevels).maxLevel);
     return new Member(settings, environment, storeUuid, await recover(environment.store));
   }
 
   private constructor(settings: MemberSettings, environment: Environment, storeUuid: string, recovered: Recovered) {
     const { boot, machine } = recovered;
-    assertLevelSupported(machine.level, settings);
     const { electionMs, heartbeatMs, id } = settings;
     const tuning = { ...defaultTuning, ...settings.tuning };
     const raftOptions = { ...defaultOptions, ...tuning.raft, id, electionMs, heartbeatMs };
@@ -81,6 +87,7 @@ export class Member {
       timers,
       settings,
       tuning,
+      levels: settings.levels ?? supportedLevels,
       machine,
       raft,
       meters: new Meters(),
@@ -101,7 +108,7 @@ export class Member {
       directory: peers.membership.directory,
       reports: replication.reports,
     });
-    const leaderRole = new LeaderRole(context, replication, service.writes, peers.enrollment);
+    const leaderRole = new LeaderRole(context, replication, service.writes, peers);
     this.stats = new Stats(context, { ...parts, service, leaderRole });
     peers.messenger.on('usage', (peer, report) => admission.throttle.receive(peer, report));
     replication.attach(service.writes, gateway.flusher);
@@ -154,7 +161,7 @@ export class Member {
   }
 
   #membersChanged(): void {
-    assertLevelSupported(this.#context.machine.level, this.#context.settings);
+    assertLevelSupported(this.#context.machine.level, this.#context.levels.maxLevel);
     for (const component of this.#components) component.membersChanged?.();
   }
 
@@ -191,6 +198,7 @@ export class Member {
     const error = asError(thrown);
     const { log } = this.#context;
     log.error({ error: error.message }, 'stopping after a fatal error');
+    if (error instanceof UnsupportedLevelError) log.error({}, 'the upgrade was finalized: run the newer release');
     if (error instanceof FailedCommandError) {
       const advice = 'if a majority stops at this entry, see docs/operations/disaster.md#recover-from-a-bad-entry';
       log.error({ index: error.index, stack: asError(error.cause).stack }, advice);

@@ -1,6 +1,5 @@
 import type { MemberId } from '@conclave/core';
-import { wireLimits } from '@conclave/protocol';
-import type { Commands } from './command-level.ts';
+import { type LevelRange, wireLimits } from '@conclave/protocol';
 import { defaultTuning, type Tuning } from './tuning.ts';
 
 export interface MemberAddress {
@@ -45,8 +44,8 @@ export interface MemberSettings {
   readonly memoryBudgetBytes?: number;
   /** Overrides `defaultTuning`. No flag sets it. */
   readonly tuning?: Partial<Tuning>;
-  /** For tests. */
-  readonly commands?: Commands;
+  /** Overrides `supportedLevels`, so that a simulation can mix releases. No flag sets it. */
+  readonly levels?: LevelRange;
   /** Process ID to show in the status, or `null` if there is none. */
   readonly pid: number | null;
 }

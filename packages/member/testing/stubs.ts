@@ -1,3 +1,4 @@
+import { supportedLevels } from '@conclave/protocol';
 import { type Admission, createAdmission } from '../src/admission/admission.ts';
 import { memoryBudgets } from '../src/admission/limits.ts';
 import type { Leadership, LocalLeader, MemberContext } from '../src/component.ts';
@@ -27,6 +28,7 @@ export function stubContext(overrides: DeepPartial<MemberContext> = {}): MemberC
     log: { info: ignore, warn: ignore, error: ignore },
     prng: { next: Math.random },
     meters: new Meters(),
+    levels: supportedLevels,
     ...overrides,
     settings: { id: 1, electionMs: 1_000, heartbeatMs: 100, ...overrides.settings },
     tuning: { ...defaultTuning, ...overrides.tuning },

@@ -307,7 +307,7 @@ test('__proto__ in metadata does not change the prototype', () => {
 test('a command from a newer version is distinguished from a malformed one', () => {
   const command = encodeEntryPayload(entryOf(put));
   command[1] = 9;
-  assert.throws(() => decodeEntryPayload(command), { code: 'UNSUPPORTED_VERSION', message: /version 9/ });
+  assert.throws(() => decodeEntryPayload(command), { code: 'UNSUPPORTED_VERSION', message: /level 9/ });
   command[0] = 0xc1;
   assert.throws(() => decodeEntryPayload(command), {
     code: 'INTERNAL',

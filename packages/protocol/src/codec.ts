@@ -2,10 +2,12 @@
 //
 // Decoded binary fields are views of the input. Copy a key or value to keep it without retaining the input.
 
-import { Command, commandVersion, EntryPayload } from './command.ts';
+import { Command, EntryPayload } from './command.ts';
 import { type ErrorCode, ProtocolError } from './error.ts';
+import { supportedLevels } from './level.ts';
 import { limits, wireLimits } from './limits.ts';
 import { RevisionEvents } from './messages/watches.ts';
+import { ClusterLevel } from './operations/cluster.ts';
 import { KeyValue, Put } from './operations/keys.ts';
 import { ClientOperation, isClientOperation, Operation, Result } from './operations/operation.ts';
 import { list } from './schema/composites.ts';
@@ -108,6 +110,12 @@ export function canShareEntry({ identity, operation }: Command): boolean {
   return identity.by !== 'key' && operation[1] === Put.shape.tag?.number;
 }
 
+/** Returns the level that an encoded `clusterLevel` asks for, or `null` for any other operation. */
+export function requestedLevel(operation: Uint8Array): number | null {
+  if (decodePrefix(firstInteger, operation) !== ClusterLevel.shape.tag?.number) return null;
+  return (decodeOperation(operation) as ClusterLevel).level;
+}
+
 /** Log entries stay in memory much longer than messages, and must not retain the responses encoded in between. */
 const entrySlabs = /* @__PURE__ */ new SlabAllocator();
 
@@ -116,8 +124,8 @@ export function encodeEntryPayload(payload: EntryPayload): Uint8Array {
   return entrySlabs.copy(encode(EntryPayload, payload, 'INVALID_ARGUMENT', 'entry'));
 }
 
-/** Reads only the first element of a payload, because a newer version may lay out the rest differently. */
-const payloadVersion: Pick<Schema<number>, 'read'> = {
+/** Reads only the first element of an array: the tag of an operation, or the level of an entry. */
+const firstInteger: Pick<Schema<number>, 'read'> = {
   read: (reader) => (reader.array() === 0 ? 0 : reader.integer()),
 };
 
@@ -127,9 +135,9 @@ const payloadVersion: Pick<Schema<number>, 'read'> = {
  */
 export function decodeEntryPayload(input: Uint8Array): EntryPayload {
   try {
-    const version = decodePrefix(payloadVersion, input);
-    if (version > commandVersion) {
-      const message = `command version ${version} is too new: this release supports up to ${commandVersion}`;
+    const level = decodePrefix(firstInteger, input);
+    if (level > supportedLevels.maxLevel) {
+      const message = `it has level ${level}, but this release supports up to level ${supportedLevels.maxLevel}`;
       throw new ProtocolError('UNSUPPORTED_VERSION', message);
     }
     return decodeExact(EntryPayload, input);

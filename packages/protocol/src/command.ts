@@ -1,30 +1,14 @@
 // The payload of a log entry: the leader's timestamps and one or more commands.
 
 import { author, reason, wallTimeMs } from './fields.ts';
+import { supportedLevels } from './level.ts';
 import { limits } from './limits.ts';
 import { Identity } from './messages/requests.ts';
-import type { Mutation } from './operations/operation.ts';
 import { Review } from './review.ts';
 import { list, nullable, struct } from './schema/composites.ts';
 import { bytes, integer, string } from './schema/primitives.ts';
 import type { Infer } from './schema/schema.ts';
 import { SchemaViolation } from './schema/violation.ts';
-
-/**
- * The newest command version that this release can apply. Increment it when a mutation is added or changes meaning.
- *
- * A member stops if it has to apply a newer command. Leaders therefore propose nothing above the cluster level, which
- * rises only when all members support the new version.
- */
-export const commandVersion = 1;
-
-/** The command version that introduced each mutation added after version 1. */
-const introducedIn: Readonly<Partial<Record<Mutation['type'], number>>> = {};
-
-/** Returns the cluster level that a mutation requires. */
-export function levelOf(type: Mutation['type']): number {
-  return introducedIn[type] ?? 1;
-}
 
 /** The `connection` of a flow that lasts for one request only, such as an HTTP request. */
 export const noConnection = 0;
@@ -71,7 +55,8 @@ export const maxEntryCommands = 64;
 /** Internal. The payload of a log entry. Its commands are applied in order, and each succeeds or fails by itself. */
 export interface EntryPayload extends Infer<typeof EntryPayload> {}
 export const EntryPayload = struct({
-  version: integer(1, commandVersion),
+  /** The cluster level that the leader had applied. A member stops at an entry above its `maxLevel`. */
+  version: integer(1, supportedLevels.maxLevel),
   /** The state machine's clock. It never decreases, and advances only while there is a leader. */
   clusterTimeMs: integer(0),
   /** The leader's wall clock. For display only. */

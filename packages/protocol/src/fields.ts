@@ -21,6 +21,7 @@ export type LeaseId = Infer<typeof LeaseId>;
 export const LeaseId = integer(1);
 
 export const memberId = integer(1, 0xffff_ffff);
+export const level = integer(1, 0xffff);
 export const requestId = integer(1, 0xffff_ffff);
 export const sequence = integer(1);
 export const count = integer(0);

@@ -19,9 +19,10 @@ export {
   encodeEvents,
   encodeOperation,
   encodeResult,
+  requestedLevel,
 } from './codec.ts';
 export type * from './command.ts';
-export { commandVersion, levelOf, maxEntryCommands, noConnection } from './command.ts';
+export { maxEntryCommands, noConnection } from './command.ts';
 export { configKeys } from './config-keys.ts';
 export { emergencyOf, emergencyReason, isEmergencyWrite } from './emergency.ts';
 export * from './error.ts';
@@ -31,6 +32,7 @@ export * from './frame.ts';
 export * from './id-map.ts';
 export * from './join-token.ts';
 export { scanJson } from './json-scan.ts';
+export { assertMutationEnabled, type LevelRange, supportedLevels } from './level.ts';
 export * from './limits.ts';
 export * from './member-url.ts';
 export type * from './messages/admin.ts';

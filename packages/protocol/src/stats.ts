@@ -102,6 +102,7 @@ export const AlarmKind = choice({
   diskSlow: 6,
   dataLost: 7,
   certificate: 8,
+  upgradePending: 9,
   tokenExpiry: 12,
   auditLog: 15,
   leaderChanges: 16,
@@ -161,8 +162,6 @@ export const ClientDetails = struct({
 export interface MemberDetails extends Infer<typeof MemberDetails> {}
 export const MemberDetails = struct({
   member: memberId,
-  /** The Conclave release. */
-  version: shortString,
   runtime: shortString,
   startedMs: wallTimeMs,
   connections: count,
@@ -285,6 +284,14 @@ export const alarmDescriptions: Readonly<Record<AlarmKind, AlarmDescription>> = 
     effect: 'Clients cannot connect to a member without a valid certificate.',
     remedy: 'Replace the files named by --tls-cert and --tls-key. The member loads them within a minute.',
     runbook: 'certificate',
+  },
+  upgradePending: {
+    // A problem would fail `conclave check`, on which a rolling upgrade or rollback waits.
+    severity: 'note',
+    title: 'Upgrade not finalized',
+    effect: "The new release's features stay off. You can still roll back.",
+    remedy: 'Run conclave upgrade status, and take the next step that it shows.',
+    runbook: 'upgrade-pending',
   },
   diskSlow: {
     severity: 'warning',

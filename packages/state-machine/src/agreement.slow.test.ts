@@ -302,8 +302,8 @@ function compareLists(member: MachineMember, model: Model): void {
     leaseReads: model.leaseReads,
     members: model.members,
   });
-  const { changedAt, level, nextMember } = machine.membership();
-  assert.deepEqual([changedAt, level, nextMember], [model.membersChangedAt, model.level, model.nextMember]);
+  const { changedAt, nextMember } = machine.membership();
+  assert.deepEqual([changedAt, machine.level, nextMember], [model.membersChangedAt, model.level, model.nextMember]);
   for (const name of names) {
     compareLock(machine.query({ type: 'lock', name }), model, name);
   }

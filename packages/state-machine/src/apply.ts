@@ -16,16 +16,17 @@ import { checkOwner, checkRevocation, principalOf } from './access/checks.ts';
 import { rulesSet } from './access/rules-set.ts';
 import { ApplyContext, type DeadlineChange, type Notification } from './apply-context.ts';
 import { keysCountedPerCommand, maxEvictionsPerEntry, unknownFlow } from './bounds.ts';
-import { DamagedStateError, invariant, type Response, toErrorResponse, UnknownCommandError } from './errors.ts';
+import { DamagedStateError, invariant, type Response, toErrorResponse, UnsupportedLevelError } from './errors.ts';
 import { compact } from './keys/compaction.ts';
 import { type AppliedEvents, LazyEvents } from './keys/events.ts';
 import { deleteKeys, put, txn } from './keys/operations.ts';
 import { retentionApply, retentionSet } from './keys/retention.ts';
 import { checkReview } from './keys/review.ts';
+import { clusterLevel } from './level.ts';
 import { lockAcquire, lockConvert } from './locks/acquire.ts';
 import { proclaim } from './locks/election.ts';
 import { lockCancel, lockDelayEnd, lockRelease, lockRevoke } from './locks/release.ts';
-import { clusterLevel, clusterSet, memberAdd, memberEnroll, memberRole, memberSeed, memberUpdate } from './members.ts';
+import { clusterSet, memberAdd, memberEnroll, memberRole, memberSeed, memberUpdate } from './members.ts';
 import { quotaSet } from './quotas/operations.ts';
 import { cacheResponse, checkEpoch, checkNumbered, findDuplicate, resolveSession } from './sessions/deduplication.ts';
 import { cacheResponseByKey, evictExpired, findDuplicateByKey } from './sessions/idempotency-keys.ts';
@@ -48,7 +49,7 @@ export interface Applied {
   readonly events: AppliedEvents | null;
   readonly notifications: readonly Notification[];
   readonly deadlines: readonly DeadlineChange[];
-  /** Whether the member table or a cluster setting changed. */
+  /** Whether the member table, a cluster setting or the level changed. */
   readonly membersChanged: boolean;
   /** The administrative action that the command performed, or `null`. */
   readonly action: AuditRecord | null;
@@ -123,7 +124,7 @@ export function decodeEntry(index: number, term: number, data: Uint8Array): Comm
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
     const message = `entry ${index}: ${error.message}`;
-    if (error.code === 'UNSUPPORTED_VERSION') throw new UnknownCommandError(message, { cause: error });
+    if (error.code === 'UNSUPPORTED_VERSION') throw new UnsupportedLevelError(message, { cause: error });
     throw new DamagedStateError(message, { cause: error });
   }
 }
@@ -223,6 +224,8 @@ function dispatch(state: State, context: ApplyContext, operation: Operation): Re
       return memberRole(state, context, operation);
     case 'clusterSet':
       return clusterSet(state, context, operation);
+    case 'clusterLevel':
+      return clusterLevel(state, context, operation);
     case 'rulesSet':
       return rulesSet(state, context, operation);
     case 'quotaSet':
@@ -236,9 +239,6 @@ function dispatch(state: State, context: ApplyContext, operation: Operation): Re
       return null;
     case 'memberEnroll':
       memberEnroll(state, context, operation);
-      return null;
-    case 'clusterLevel':
-      clusterLevel(state, context, operation);
       return null;
     case 'leaseExpire':
       leaseExpire(state, context, operation);

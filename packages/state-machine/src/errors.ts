@@ -31,9 +31,9 @@ export function tooLarge(problem: string, limit: number): ProtocolError {
   return new ProtocolError('TOO_LARGE', `the command ${problem}; the limit is ${limit}`, 'not-applied', { limit });
 }
 
-/** The entry was written by a later version of Conclave. The member must stop: skipping it would fork the state. */
-export class UnknownCommandError extends Error {
-  override readonly name = 'UnknownCommandError';
+/** An entry or a state needs a newer release. The member must stop, but nothing is damaged. */
+export class UnsupportedLevelError extends Error {
+  override readonly name = 'UnsupportedLevelError';
 }
 
 /**

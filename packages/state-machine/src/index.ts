@@ -12,13 +12,14 @@ export {
   isDiskFault,
   type Response,
   toProtocolError,
-  UnknownCommandError,
+  UnsupportedLevelError,
 } from './errors.ts';
 export { type AppliedEvents, isRewrite } from './keys/events.ts';
 export type { HistoryPage } from './keys/history.ts';
 export type { FirstByRevision } from './keys/range.ts';
 export type { ReviewSubject } from './keys/review.ts';
 export type { Sweep } from './keys/sweeper.ts';
+export { assertLevelSupported } from './level.ts';
 export type { Membership } from './members.ts';
 export type { CheckpointToken, ValueSource } from './mvcc/block-store.ts';
 export type { QuotaGauge } from './quotas/gauge.ts';

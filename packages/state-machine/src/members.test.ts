@@ -135,7 +135,6 @@ test('a restore clears the member table', () => {
     nextMember: 0,
     changedAt: 0,
     leaseReads: false,
-    level: 1,
     members: [],
   });
 });

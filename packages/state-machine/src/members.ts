@@ -2,7 +2,6 @@
 // Raft configuration to match it.
 
 import {
-  type ClusterLevel,
   type ClusterSet,
   type ClusterSetResult,
   type Endorsement,
@@ -49,8 +48,6 @@ export class ClusterRecord implements StoredRecord {
   /** Next member ID to assign, or 0 until the founding members are recorded. */
   nextMember = 0;
   leaseReads = false;
-  /** Highest command version that may be proposed. */
-  level = 1;
   /** Log index of the last change. Peers compare it to decide which member table is newer. */
   changedAt = 0;
 
@@ -69,7 +66,7 @@ interface MemberState {
 export const clusterTable: Table<MemberState> = defineTable({
   name: 'cluster',
   prefix: 0x08,
-  fields: struct({ nextMember: uint, changedAt: uint, leaseReads: boolean, level: uint }),
+  fields: struct({ nextMember: uint, changedAt: uint, leaseReads: boolean }),
   load: ({ cluster }, row) => Object.assign(cluster, row),
 });
 
@@ -177,13 +174,6 @@ export function clusterSet(state: MemberState, context: ApplyContext, { leaseRea
   return { type: 'clusterSet', changed: true };
 }
 
-/** Raises the cluster's command version. The leader proposes this once all members support it. */
-export function clusterLevel(state: MemberState, context: ApplyContext, { level }: ClusterLevel): void {
-  if (!state.cluster.isSeeded || level <= state.cluster.level) return;
-  state.cluster.level = level;
-  markChanged(state, context);
-}
-
 function addMember(
   state: MemberState,
   { wallTimeMs }: ApplyContext,
@@ -285,8 +275,6 @@ export interface Membership {
   /** Log index of the last change. */
   readonly changedAt: number;
   readonly leaseReads: boolean;
-  /** Highest command version that may be proposed. */
-  readonly level: number;
   /** Sorted by ID. Includes recently removed members. */
   readonly members: readonly MemberRow[];
 }
@@ -301,9 +289,9 @@ export function listMembers(state: MemberState): MemberListResult {
 }
 
 export function describeMembership(state: MemberState): Membership {
-  const { changedAt, leaseReads, level, nextMember } = state.cluster;
+  const { changedAt, leaseReads, nextMember } = state.cluster;
   const members = [...state.members.values()].map(({ checksum: _checksum, table: _table, ...row }) => row);
-  return { nextMember, changedAt, leaseReads, level, members };
+  return { nextMember, changedAt, leaseReads, members };
 }
 
 function describeMember({ clientUrl, key, member, name, peerUrl, role }: MemberRecord): MemberDescription {

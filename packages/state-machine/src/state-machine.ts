@@ -131,9 +131,9 @@ export class StateMachine {
     return this.#stampedAtMs;
   }
 
-  /** Highest command version that may be proposed. */
+  /** The cluster level. Nothing of a higher level may be proposed or stored. */
   get level(): number {
-    return this.#state.cluster.level;
+    return this.#state.level.current;
   }
 
   /** Object counts for metrics. `keys` excludes reserved keys. */

@@ -6,6 +6,7 @@ import { Counters } from './counters.ts';
 import { RunningDigest } from './encoding/digest.ts';
 import { RetentionRecord } from './keys/retention.ts';
 import { Sweeper } from './keys/sweeper.ts';
+import { LevelRecord } from './level.ts';
 import type { Lock, LockRequest } from './locks/lock.ts';
 import { PastLocks } from './locks/past-holds.ts';
 import { ClusterRecord, type MemberRecord } from './members.ts';
@@ -20,6 +21,7 @@ import { type SortedMap, sortedMap } from './sorted-map.ts';
 
 /** The in-memory state that all operations work on. */
 export interface State {
+  readonly level: LevelRecord;
   readonly counters: Counters;
   readonly keys: VersionStore;
   /** The stored form of `keys`. Operations do not use it. */
@@ -55,6 +57,7 @@ export function emptyState(source: ValueSource): State {
   const keys = new VersionStore(blocks, digest);
   const tracker = new ChangeTracker(digest);
   return {
+    level: new LevelRecord(),
     counters: new Counters(),
     keys,
     blocks,

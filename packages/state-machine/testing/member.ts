@@ -1,7 +1,6 @@
 // A minimal member for tests. It feeds entries to a state machine and stores its checkpoints in memory.
 import {
   type Command,
-  commandVersion,
   type EntryPayload,
   encodeEntryPayload,
   encodeOperation,
@@ -80,7 +79,7 @@ export function encodeEntry(
   commands: readonly Command[],
   { clusterTimeMs = 0, wallTimeMs = 0 }: Timestamps = {},
 ): Uint8Array {
-  return encodeEntryPayload({ version: commandVersion, clusterTimeMs, wallTimeMs, commands });
+  return encodeEntryPayload({ version: 1, clusterTimeMs, wallTimeMs, commands });
 }
 
 /** Encodes a log entry with one command. */

@@ -23,10 +23,9 @@ export function runMemberOperation(model: Model, operation: MemberOperation): Re
     return null;
   }
   if (operation.type === 'clusterLevel') {
-    if (model.nextMember === 0 || operation.level <= model.level) return null;
-    model.level = operation.level;
-    setMembers(model, model.members, model.nextMember);
-    return null;
+    const changed = operation.level > model.level;
+    if (changed) model.level = operation.level;
+    return { type: 'clusterLevel', changed };
   }
   if (model.nextMember === 0) throw new ProtocolError('NOT_FOUND', '');
   switch (operation.type) {

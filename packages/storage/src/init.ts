@@ -40,6 +40,8 @@ export interface InitOptions extends Identity {
 export interface RestoredState {
   /** Last entry included in the state. The log starts after it. */
   readonly position: LogPosition;
+  /** The cluster level of the state. */
+  readonly level: number;
   /** Writes the state. Its last checkpoint must be at `position` and carry the initial configuration. */
   readonly writeInto: (state: StateStore) => Promise<void>;
 }
@@ -65,7 +67,7 @@ export async function initStorage(options: InitOptions): Promise<void> {
     await prepareDirectory(layout, restored !== undefined);
     const marker = restored === undefined ? layout.initializing : layout.restoring;
     const member = { clusterId: options.clusterId, memberId: options.memberId, storeUuid: randomUUID() };
-    await writeMemberFile(marker, member);
+    await writeMemberFile(marker, { ...member, level: restored?.level ?? 1 });
     await syncDirectory(layout.directory);
     await syncParents(await realpath(layout.directory), firstCreated);
     await createStores(layout, member, options.configuration, restored);

@@ -7,7 +7,9 @@ import {
   isStateName,
   type Layout,
   layoutOf,
+  type MemberFile,
   readMemberFile,
+  replaceMemberFile,
   type StoreIdentity,
   stateDatabase,
 } from './directory/layout.ts';
@@ -22,6 +24,7 @@ import { LevelLog } from './log/level-log.ts';
 import { readMeta, verifyLog } from './log/read.ts';
 import { assertSameOwner, checkAgainstAnchor, reconcile } from './recovery.ts';
 import { scrubDirectory } from './scrub.ts';
+import { SerialQueue } from './serial-queue.ts';
 import { levelBackend } from './snapshot/level-snapshots.ts';
 import { Snapshots } from './snapshot/snapshots.ts';
 import { type CheckpointRecord, decodeCheckpoint } from './state/checkpoint-record.ts';
@@ -78,7 +81,7 @@ interface Opening {
 
 async function open(
   layout: Layout,
-  member: StoreIdentity,
+  { level, ...member }: MemberFile,
   options: OpenOptions,
   { opened, notes, release }: Opening,
 ): Promise<Storage> {
@@ -117,6 +120,7 @@ async function open(
   const storage = new LevelStorage({
     layout,
     member,
+    level,
     log: new LevelLog({ level: logLevel, anchor, meta, recovered, firstIndexes, stateSwitch: snapshots }),
     snapshots,
     notes,
@@ -157,7 +161,7 @@ export async function discardUnusedStorage(directory: string): Promise<boolean> 
 async function identify(
   layout: Layout,
   expected: OpenOptions,
-): Promise<{ readonly member: StoreIdentity; readonly quarantine: StorageError | null }> {
+): Promise<{ readonly member: MemberFile; readonly quarantine: StorageError | null }> {
   const member = await readMember(layout);
   await assertOwnDirectory(layout.directory);
   if (!sameIdentity(member, expected)) {
@@ -171,7 +175,7 @@ async function identify(
   return { member, quarantine };
 }
 
-async function readMember(layout: Layout): Promise<StoreIdentity> {
+async function readMember(layout: Layout): Promise<MemberFile> {
   const status = await classifyDirectory(layout);
   switch (status.kind) {
     case 'absent':
@@ -231,6 +235,7 @@ async function readCheckpoint(level: Level): Promise<CheckpointRecord> {
 interface LevelStorageParts {
   readonly layout: Layout;
   readonly member: StoreIdentity;
+  readonly level: number;
   readonly log: LevelLog;
   readonly snapshots: Snapshots<LevelState>;
   readonly notes: readonly string[];
@@ -248,6 +253,8 @@ class LevelStorage implements Storage {
   readonly snapshots: Snapshots<LevelState>;
   readonly notes: readonly string[];
   readonly #parts: LevelStorageParts;
+  readonly #levelChanges = new SerialQueue();
+  #level: number;
   #reserveIntact: boolean;
   #closing: Promise<void> | null = null;
 
@@ -259,11 +266,27 @@ class LevelStorage implements Storage {
     this.snapshots = snapshots;
     this.notes = notes;
     this.#parts = parts;
+    this.#level = parts.level;
     this.#reserveIntact = parts.reserveIntact;
   }
 
   get state(): LevelState {
     return this.snapshots.state;
+  }
+
+  get level(): number {
+    return this.#level;
+  }
+
+  async raiseLevel(level: number): Promise<void> {
+    if (this.#closing !== null) throw new StorageError('closed', 'The storage is closed');
+    await this.#levelChanges.run(async () => {
+      if (level <= this.#level) return;
+      await replaceMemberFile(this.#parts.layout, { ...this.#parts.member, level }).catch((error: unknown) => {
+        throw asStorageError(error, 'Writing member.json failed');
+      });
+      this.#level = level;
+    });
   }
 
   async space(): Promise<Space> {
@@ -290,6 +313,7 @@ class LevelStorage implements Storage {
   }
 
   async #close(): Promise<void> {
+    await this.#levelChanges.idle();
     try {
       await this.log.close();
     } finally {

@@ -197,6 +197,12 @@ export interface Storage {
   /** Recoverable problems found at startup, such as a torn batch. The caller should log them. */
   readonly notes: readonly string[];
 
+  /** The highest cluster level whose data the directory may contain. Releases that do not support it refuse to open. */
+  readonly level: number;
+
+  /** Durably raises `level`, or ignores a lower one. Await it before storing a state of that level. */
+  raiseLevel(level: number): Promise<void>;
+
   space(): Promise<Space>;
 
   /** Recreates a deleted reserve if it fits above the low-space watermark. Returns whether the reserve is intact. */

@@ -5,7 +5,6 @@ import { AccessControl } from '@conclave/member/src/access/access-control.ts';
 import { Caller } from '@conclave/member/src/access/caller.ts';
 import type { MemberContext } from '@conclave/member/src/component.ts';
 import {
-  commandVersion,
   encodeEntryPayload,
   encodeOperation,
   type Grant,
@@ -52,7 +51,7 @@ function prepare(grantCount: number): () => void {
   const apply = (encoded: Uint8Array, identity: Identity = { by: 'none' }): void => {
     const { rulesIndex } = caller;
     const commands = [{ identity, author, reason: null, flow: null, rulesIndex, review: null, operation: encoded }];
-    const entry = encodeEntryPayload({ version: commandVersion, clusterTimeMs: 0, wallTimeMs: 0, commands });
+    const entry = encodeEntryPayload({ version: 1, clusterTimeMs: 0, wallTimeMs: 0, commands });
     machine.apply(machine.applied.index + 1, 1, entry, ({ response }) => {
       if (response?.type === 'error') throw new Error(response.message);
     });

@@ -8,7 +8,6 @@ import { connect, createServer } from 'node:tls';
 import {
   ClientFrameReader,
   type ClientMessage,
-  commandVersion,
   decodeClientOperation,
   encodeEntryPayload,
   encodeMemberFrame,
@@ -139,7 +138,7 @@ function toWrite(client: WebSocket, request: Extract<ClientMessage, { type: 'mut
   const { type } = request.type === 'mutate' ? decodeClientOperation(operation) : request;
   const command = { identity, operation, author: null, reason: null, flow: null, rulesIndex: null, review: null };
   return {
-    entry: encodeEntryPayload({ version: commandVersion, clusterTimeMs: 0, wallTimeMs: 0, commands: [command] }),
+    entry: encodeEntryPayload({ version: 1, clusterTimeMs: 0, wallTimeMs: 0, commands: [command] }),
     respond: (applied) => {
       const result = encodeResult(applied ?? (constantResults[type] as Result));
       client.send(encodeMemberFrame([{ type: 'result', id: request.id, stalenessMs: null, result }]));

@@ -34,7 +34,7 @@ const workloads: Readonly<Record<Workload, (tree: string) => Promise<Turn>>> = {
     const apply = (operation: Uint8Array): void => {
       const commands = [{ ...command, operation }];
       const entry = protocol.encodeEntryPayload({
-        version: protocol.commandVersion,
+        version: 1,
         clusterTimeMs: 0,
         wallTimeMs: 0,
         commands,

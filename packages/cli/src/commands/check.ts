@@ -1,6 +1,7 @@
 import { type Client, ConclaveError } from '@conclave/client';
 import {
   alarmDescriptions,
+  assessUpgrade,
   clusterHealth,
   findProblems,
   inspectMember,
@@ -89,7 +90,7 @@ async function examine(survey: Survey, timeoutMs: number, explicitEndpoints: rea
     ...findings,
     ...(await checkProgress(survey, timeoutMs)),
     ...details.flatMap((member) => (member === null ? [] : checkWatchLag(member))),
-    ...checkVersions(details),
+    ...checkReleases(survey),
   ];
 }
 
@@ -167,11 +168,11 @@ function checkWatchLag({ clients, member }: MemberDetails): Finding[] {
     }));
 }
 
-function checkVersions(details: readonly (MemberDetails | null)[]): Finding[] {
-  const versions = new Set(details.flatMap((member) => member?.version ?? []));
-  if (versions.size < 2) return [];
-  const message = `Members run different versions: ${[...versions].toSorted().join(', ')}.`;
+function checkReleases({ status }: Survey): Finding[] {
+  const { nextStep, phase } = assessUpgrade(status);
+  if (phase !== 'mixed') return [];
+  const releases = new Set(status.members.flatMap(({ release }) => release ?? []));
   return [
-    { severity: 'note', message, remedy: 'This is expected during an upgrade. See docs/operations/upgrading.md.' },
+    { severity: 'note', message: `Members run different releases: ${[...releases].join(', ')}.`, remedy: nextStep },
   ];
 }

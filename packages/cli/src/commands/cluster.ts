@@ -10,9 +10,7 @@ import { formatKey, jsonBytes, report } from '../output.ts';
 
 const inspect = command({
   summary: 'Show the cluster ID, incarnation, level, lease reads and history retention.',
-  details: [
-    'The incarnation increases with each restore. The level is the newest command version all members support.',
-  ],
+  details: ['The incarnation increases with each restore. The level rises with `conclave upgrade finalize`.'],
   flags: clientFlags,
   async run(flags) {
     const { timeoutMs = defaultTimeoutMs } = flags;

@@ -103,14 +103,14 @@ function reportContents(flags: OutputFlags, file: string, inspected: InspectedSn
   const { chunks, contents, fileBytes, head, records } = inspected;
   const { clusterId, digest, meta, savedAtMs } = head;
   const { id, position } = meta;
-  const { compacted, holds, incarnation, keys, leases, revision, sessions } = contents;
+  const { compacted, holds, incarnation, keys, leases, level, revision, sessions } = contents;
   const savedAt = new Date(savedAtMs).toISOString();
   const digestHex = Buffer.from(digest).toString('hex');
-  const state = { incarnation, revision, compacted, keys, leases, sessions, holds, records };
+  const state = { incarnation, level, revision, compacted, keys, leases, sessions, holds, records };
   const source = { clusterId, snapshot: id, savedAt, index: position.index, term: position.term };
   report(flags, { file, intact: true, fileBytes, chunks, ...source, digest: digestHex, ...state }, [
     ['file', `${file}: ${fileBytes} bytes, ${chunks} chunks, all verified`],
-    ['cluster', `${clusterId}, incarnation ${incarnation}`],
+    ['cluster', `${clusterId}, incarnation ${incarnation}, level ${level}`],
     ['saved', `${savedAt}, snapshot ${id}`],
     ['log', `up to entry ${position.index} of term ${position.term}`],
     ['revision', `${revision}, history starts at ${compacted}`],

@@ -57,17 +57,18 @@ for (const format of formats) {
   });
 }
 
-test('a directory of a newer format is rejected and left unmodified', async () => {
+test('a directory of a newer level is rejected and left unmodified', async () => {
   using temporary = temporaryDirectory();
   const { files } = readGoldenData(1);
   const directory = join(temporary.path, 'member');
   unpackDirectory(files, directory);
   const path = join(directory, 'member.json');
-  writeFileSync(path, readFileSync(path, 'utf8').replace('"format": 1', '"format": 2'));
+  writeFileSync(path, readFileSync(path, 'utf8').replace('"level": 1', '"level": 99'));
   const before = hashFiles(directory);
   const expectedError = {
     code: 'unknown-format',
-    message: /has format 2, but this release supports format 1\. Run the release that wrote it, or a newer one/,
+    message:
+      /is at level 99, but this release supports up to level \d+\. Run the release that wrote it, or a newer one/,
   };
   await assert.rejects(start(directory), expectedError);
   await assert.rejects(verifyData(directory), expectedError);

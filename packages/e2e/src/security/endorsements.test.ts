@@ -79,6 +79,7 @@ async function introduce({ member, pem }: Identity, endorsements: readonly Endor
     storeUuid: '00000000-0000-4000-8000-000000000000',
     bootId: 1,
     acknowledged: { term: 0, index: 0 } as PeerHello['acknowledged'],
+    minLevel: 1,
     maxLevel: 1,
     peerUrl: 'ws://127.0.0.1:1',
     proof: null,

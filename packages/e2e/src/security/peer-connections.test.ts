@@ -70,6 +70,7 @@ function helloAs(id: number, proof: Uint8Array | null = null): Uint8Array {
     storeUuid: existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as PeerHello).storeUuid : randomUUID(),
     bootId: 1,
     acknowledged: { term: 1_000, index: 1_000 } as PeerHello['acknowledged'],
+    minLevel: 1,
     maxLevel: 1,
     peerUrl: '',
     proof,

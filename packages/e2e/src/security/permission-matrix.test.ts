@@ -179,6 +179,7 @@ const operations: Cases<ClientOperation> = {
   memberUpdate: [[adminOnly, () => ({ member: 9, name: null, clientUrl: null, peerUrl: null })]],
   memberRole: [[adminOnly, () => ({ member: 9, role: 'removed' })]],
   clusterSet: [[adminOnly, () => ({ leaseReads: null })]],
+  clusterLevel: [[adminOnly, () => ({ level: 1 })]],
   quotas: [[monitors, () => ({ principal: null })]],
   quotaSet: [[adminOnly, () => ({ prefixes: [], principals: [], cluster: [] })]],
   rules: [[adminOnly, () => ({})]],

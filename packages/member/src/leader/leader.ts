@@ -2,12 +2,14 @@ import type { Entry, Term } from '@conclave/core';
 import { configKeys } from '@conclave/protocol';
 import type { Applied, StateMachine } from '@conclave/state-machine';
 import type { Component, LocalLeader, MemberContext } from '../component.ts';
+import type { Peers } from '../peers/peers.ts';
 import type { Replication } from '../replication/replication.ts';
 import { ClusterClock, TermDurations } from './cluster-clock.ts';
 import { Compactor } from './compactor.ts';
 import { ExpiryAlarm } from './expiry-alarm.ts';
 import type { InternalProposer } from './internal-proposer.ts';
 import { Lessor } from './lessor.ts';
+import { LevelGuard } from './level-guard.ts';
 import { type KnownKeys, MembershipReconciler } from './membership-reconciler.ts';
 import { SpaceGuard } from './space-guard.ts';
 
@@ -20,10 +22,11 @@ export class LeaderRole implements Component {
   readonly #terms = new TermDurations();
   #current: Leader | null = null;
 
-  constructor(context: MemberContext, replication: Replication, proposer: InternalProposer, keys: KnownKeys) {
+  constructor(context: MemberContext, replication: Replication, proposer: InternalProposer, peers: Peers) {
     this.#context = context;
     this.expiryAlarm = new ExpiryAlarm(context.log);
-    this.#services = { replication, proposer, keys, expiryAlarm: this.expiryAlarm };
+    const levelGuard = new LevelGuard(context, peers.membership.directory, replication.reports);
+    this.#services = { replication, proposer, keys: peers.enrollment, levelGuard, expiryAlarm: this.expiryAlarm };
   }
 
   get current(): Leader | null {
@@ -63,6 +66,7 @@ interface LeaderServices {
   readonly replication: Replication;
   readonly proposer: InternalProposer;
   readonly keys: KnownKeys;
+  readonly levelGuard: LevelGuard;
   readonly expiryAlarm: ExpiryAlarm;
 }
 
@@ -72,16 +76,19 @@ class Leader implements LocalLeader {
   readonly clock: ClusterClock;
   readonly lessor: Lessor;
   readonly space: SpaceGuard;
+  readonly levelGuard: LevelGuard;
   readonly reconciler: MembershipReconciler;
   readonly #compactor: Compactor;
   readonly #machine: StateMachine;
 
-  constructor(context: MemberContext, term: Term, { expiryAlarm, keys, proposer, replication }: LeaderServices) {
+  constructor(context: MemberContext, term: Term, services: LeaderServices) {
+    const { expiryAlarm, keys, levelGuard, proposer, replication } = services;
     this.term = term;
     this.#machine = context.machine;
     this.clock = new ClusterClock(context.clock, context.machine.clusterTimeMs);
     this.lessor = new Lessor(context, term, { barrier: replication.barrier, proposer, expiryAlarm });
     this.space = new SpaceGuard(context, replication);
+    this.levelGuard = levelGuard;
     this.reconciler = new MembershipReconciler(context, replication, proposer, keys);
     this.#compactor = new Compactor(context, this.clock, proposer);
   }
@@ -93,7 +100,7 @@ class Leader implements LocalLeader {
   start(previousTermMs: number): void {
     this.clock.advanceTo(this.#machine.clusterTimeMs);
     this.lessor.start(previousTermMs);
-    this.reconciler.start();
+    this.reconciler.start(this.levelGuard.foundingLevel);
     this.#compactor.start();
   }
 

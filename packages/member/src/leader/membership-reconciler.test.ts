@@ -39,7 +39,7 @@ class Fixture {
       { proposeInternal: () => {} },
       { keyOf: () => null },
     );
-    this.reconciler.start();
+    this.reconciler.start(1);
   }
 
   #raft(): RaftStatus {
@@ -56,7 +56,7 @@ class Fixture {
 
   #table(): Membership {
     const members = Object.entries(this.roles).map(([id, role]) => ({ member: Number(id), role }));
-    return { changedAt: 1, nextMember: 5, leaseReads: false, level: 1, members } as object as Membership;
+    return { changedAt: 1, nextMember: 5, leaseReads: false, members } as object as Membership;
   }
 
   setRoles(roles: Record<number, Role>): void {

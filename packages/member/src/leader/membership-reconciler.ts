@@ -1,6 +1,5 @@
 import { type ConfigurationChange, type Failure, isJoint, type MemberId, membersOf } from '@conclave/core';
 import type { MemberEnroll } from '@conclave/protocol';
-import { commandsOf } from '../command-level.ts';
 import { asError, type MemberContext } from '../component.ts';
 import type { Cancel } from '../environment.ts';
 import type { Enrollment } from '../peers/enrollment.ts';
@@ -12,7 +11,7 @@ import { planChange } from './membership-plan.ts';
 export type KnownKeys = Pick<Enrollment, 'keyOf'>;
 
 /**
- * Moves the Raft configuration toward the replicated member table, one change at a time, and raises the command level.
+ * Moves the Raft configuration toward the replicated member table, one change at a time.
  *
  * The remaining work is always the difference between the two, so a new leader continues where the last one stopped.
  */
@@ -29,7 +28,6 @@ export class MembershipReconciler {
   #hasTransferFailed = false;
   #timer: Cancel | null = null;
   #loggedReason: string | null = null;
-  #proposedLevel = 0;
 
   constructor(context: MemberContext, replication: Replication, proposer: InternalProposer, keys: KnownKeys) {
     this.#context = context;
@@ -38,9 +36,11 @@ export class MembershipReconciler {
     this.#keys = keys;
   }
 
-  start(): void {
+  /** `foundingLevel` is used only if this is a new cluster. */
+  start(foundingLevel: number): void {
     this.#isRunning = true;
     if (this.#context.machine.membership().nextMember === 0) {
+      this.#seedLevel(foundingLevel);
       this.#seedAccessMode();
       this.#seedTable();
     }
@@ -57,13 +57,10 @@ export class MembershipReconciler {
     this.#timer?.();
     this.#timer = null;
     if (!this.#isRunning || this.#isBusy) return;
-    const { log, machine, raft, settings } = this.#context;
-    const { leaseReads, level, members, nextMember } = machine.membership();
+    const { log, machine, raft } = this.#context;
+    const { leaseReads, members, nextMember } = machine.membership();
     const { configuration, id, peers } = raft.status();
     if (nextMember === 0 || isJoint(configuration)) return;
-
-    const supportsHigherLevel = level < commandsOf(settings).known;
-    if (supportsHigherLevel) this.#raiseLevel(level, [id, ...membersOf(configuration)]);
 
     const roles = new Map(
       members.flatMap(({ member, role }) => (role === 'removed' ? [] : [[member as MemberId, role] as const])),
@@ -74,7 +71,14 @@ export class MembershipReconciler {
     if (waitsFor !== null && waitsFor !== this.#loggedReason) log.warn({ waitsFor }, 'a membership change is waiting');
     this.#loggedReason = waitsFor;
     if (change !== null) this.#begin(change);
-    if (change !== null || waitsFor !== null || supportsHigherLevel) this.#scheduleRetry();
+    if (change !== null || waitsFor !== null) this.#scheduleRetry();
+  }
+
+  /** A restored cluster keeps the level of its backup, so that an upgrade that was reversible stays so. */
+  #seedLevel(level: number): void {
+    const { machine } = this.#context;
+    if (machine.incarnation > 1 || level <= machine.level) return;
+    this.#proposer.proposeInternal(() => ({ type: 'clusterLevel', level }));
   }
 
   /** This precedes the member table, so that the next leader repeats it if it is lost. */
@@ -115,15 +119,6 @@ export class MembershipReconciler {
       }));
     if (missing.size === 0) this.#proposer.proposeInternal(() => ({ type: 'memberSeed', members }));
     else log.error({ members: [...missing] }, 'cannot initialize the member table: some addresses are unknown');
-  }
-
-  /** Proposes the highest level that every member supports. Does nothing unless all have reported recently. */
-  #raiseLevel(current: number, members: readonly MemberId[]): void {
-    const level = Math.min(...members.map((id) => this.#replication.reports.get(id)?.maxLevel ?? 0));
-    if (level <= current || level <= this.#proposedLevel) return;
-    this.#proposedLevel = level;
-    this.#context.log.info({ newLevel: level }, 'all members support newer commands: raising the cluster level');
-    this.#proposer.proposeInternal(() => ({ type: 'clusterLevel', level }));
   }
 
   #begin(change: ConfigurationChange): void {

@@ -121,6 +121,7 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
     type: fc.constant('declined' as const),
     request: number,
     code: fc.constantFrom('NOT_LEADER', 'OVERLOADED', 'NO_SPACE', 'DEADLINE_EXCEEDED'),
+    message: word,
   }),
   fc.record({
     type: fc.constant('renew' as const),
@@ -168,6 +169,7 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
   fc.record({
     type: fc.constant('snapshotOffer' as const),
     term,
+    level: number,
     meta: fc.record({ id: word, position: fc.record({ index, term }), configuration }),
   }),
   fc.record({ type: fc.constant('snapshotChunk' as const), id: word, number, bytes }),

@@ -6,9 +6,6 @@ import { type PeerMessage, packedMessages } from './messages.ts';
 import { union } from './shape.ts';
 import { FrameReader, FrameWriter, PeerProtocolError } from './wire.ts';
 
-/** Sent in the hello. Both ends of a connection must have the same version. */
-export const peerProtocolVersion = 1;
-
 /** Plain MessagePack maps. */
 const packr = new Packr({ useRecords: false, structuredClone: false });
 const peerMessage = union(packedMessages);

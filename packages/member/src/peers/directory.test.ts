@@ -18,7 +18,7 @@ test('a recorded or announced URL that cannot be parsed is neither dialed nor ad
   const typo = 'ws://10.0.0.256:1';
   const row = { name: 'm', role: 'voter', key: null, endorsements: [], joinSecretHash: null, enrollByMs: 0 } as const;
   const members = [founder, added].map((member) => ({ ...row, member, clientUrl: typo, peerUrl: typo }));
-  directory.update({ nextMember: 4, changedAt: 1, leaseReads: false, level: 1, members }, []);
+  directory.update({ nextMember: 4, changedAt: 1, leaseReads: false, members }, []);
   directory.announce(added, typo);
   assert.deepEqual(directory.members, [configured, { id: added, name: 'm', clientUrl: '', peerUrl: '' }]);
   assert.deepEqual(

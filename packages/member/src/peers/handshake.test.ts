@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Acknowledged, configurationOf, type Index, type MemberId, type Term } from '@conclave/core';
+import { supportedLevels } from '@conclave/protocol';
 import type { LogStore } from '@conclave/storage';
 import { initMemoryStorage, MemoryDisk, openMemoryStorage } from '@conclave/storage/memory';
 import { stubContext, stubMessenger } from '../../testing/stubs.ts';
@@ -24,6 +25,7 @@ function hello(changes: Partial<PeerHello> = {}): PeerHello {
     storeUuid,
     bootId: 7,
     acknowledged: pair(3, 10),
+    minLevel: 1,
     maxLevel: 1,
     peerUrl: 'ws://p2:1',
     proof: null,
@@ -68,6 +70,16 @@ function handshakeFor(log: LogStore, directory: Directory, level: number): Hands
     admit: async (sent, key = `key-${sent.memberId}`) => handshake.admit(sent, { key, binding: new Uint8Array(0) }),
   };
 }
+
+test('the layout of a hello is frozen, and fields that a later release appends are ignored', () => {
+  const sent = hello({ maxLevel: 2, proof: Uint8Array.of(9) });
+  const frozen =
+    '3ff00000000000004000000000000000000000016340000000000000003ff00000000000000000002430303030303030302d' +
+    '303030302d343030302d383030302d303030303030303030303032401c000000000000400800000000000040240000000000' +
+    '000000000977733a2f2f70323a3101000000010900000000';
+  assert.equal(Buffer.from(encodeHello(sent)).toString('hex'), frozen);
+  assert.deepEqual(decodeHello(Uint8Array.from(Buffer.from(`${frozen}0102`, 'hex'))), sent);
+});
 
 test('a hello round-trips', () => {
   for (const proof of [null, Uint8Array.of(1, 2)]) {
@@ -258,7 +270,17 @@ test('a peer that does not support the cluster level is rejected', async () => {
   const handshake = await createHandshake(undefined, 2);
   await assert.rejects(
     handshake.admit(hello({ maxLevel: 1 })),
-    /supports commands up to level 1, but the cluster is at 2/,
+    /supports up to level 1, but the cluster is at level 2/,
   );
   await handshake.admit(hello({ maxLevel: 2 }));
+});
+
+test('a peer is admitted only if the two releases have a level in common', async () => {
+  const handshake = await createHandshake();
+  const { maxLevel } = supportedLevels;
+  await assert.rejects(
+    handshake.admit(hello({ minLevel: maxLevel + 1, maxLevel: maxLevel + 2 })),
+    /upgrade one release at a time/,
+  );
+  await handshake.admit(hello({ minLevel: maxLevel, maxLevel: maxLevel + 1 }));
 });

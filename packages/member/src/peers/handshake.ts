@@ -1,16 +1,20 @@
 import type { Acknowledged, MemberId } from '@conclave/core';
-import type { Endorsement } from '@conclave/protocol';
+import type { Endorsement, LevelRange } from '@conclave/protocol';
 import type { MemberContext } from '../component.ts';
 import type { PeerConnection } from '../environment.ts';
-import { peerProtocolVersion } from './codec.ts';
 import type { Directory } from './directory.ts';
 import { readEndorsements, writeEndorsements } from './endorsements.ts';
 import type { Enrollment } from './enrollment.ts';
 import { PeerRefusedError } from './refusal.ts';
-import { FrameReader, FrameWriter, PeerProtocolError } from './wire.ts';
+import { FrameReader, FrameWriter } from './wire.ts';
 
-/** The first frame of each connection between members, in both directions. */
-export interface PeerHello {
+/**
+ * The first frame of each connection between members, in both directions.
+ *
+ * Its layout is frozen, because it is read before a level is agreed on. A later release can only append fields, which
+ * older ones ignore.
+ */
+export interface PeerHello extends LevelRange {
   readonly clusterId: string;
   readonly memberId: MemberId;
   /** The intended receiver. It reveals a connection that reached the wrong member. */
@@ -20,8 +24,6 @@ export interface PeerHello {
   readonly bootId: number;
   /** The highest log position that the sender has acknowledged, according to its disk. */
   readonly acknowledged: Acknowledged;
-  /** The highest command level that the sender supports. */
-  readonly maxLevel: number;
   /** The sender's own address. */
   readonly peerUrl: string;
   /** The join secret or the founding proof, for a receiver that does not know the sender's key. */
@@ -32,7 +34,8 @@ export interface PeerHello {
 
 export function encodeHello(hello: PeerHello): Uint8Array {
   const writer = new FrameWriter();
-  writer.number(peerProtocolVersion);
+  writer.number(hello.minLevel);
+  writer.number(hello.maxLevel);
   writer.string(hello.clusterId);
   writer.number(hello.memberId);
   writer.number(hello.to);
@@ -40,7 +43,6 @@ export function encodeHello(hello: PeerHello): Uint8Array {
   writer.number(hello.bootId);
   writer.number(hello.acknowledged.term);
   writer.number(hello.acknowledged.index);
-  writer.number(hello.maxLevel);
   writer.string(hello.peerUrl);
   writer.boolean(hello.proof !== null);
   if (hello.proof !== null) writer.bytes(hello.proof);
@@ -50,20 +52,15 @@ export function encodeHello(hello: PeerHello): Uint8Array {
 
 export function decodeHello(bytes: Uint8Array): PeerHello {
   const reader = new FrameReader(bytes);
-  const version = reader.number();
-  if (version !== peerProtocolVersion) {
-    throw new PeerProtocolError(
-      `the peer speaks version ${version} of the member protocol, this one ${peerProtocolVersion}`,
-    );
-  }
   return {
+    minLevel: reader.number(),
+    maxLevel: reader.number(),
     clusterId: reader.string(),
     memberId: reader.number() as MemberId,
     to: reader.number() as MemberId,
     storeUuid: reader.string(),
     bootId: reader.number(),
     acknowledged: { term: reader.number() as never, index: reader.number() as never },
-    maxLevel: reader.number(),
     peerUrl: reader.string(),
     proof: reader.boolean() ? reader.bytes().slice() : null,
     endorsements: readEndorsements(reader),
@@ -100,7 +97,7 @@ export class PeerHandshake {
   /** Resolves when the peer is verified and its store ID is durable. Rejects with `PeerRefusedError`. */
   async admit(hello: PeerHello, connection: PeerConnection): Promise<void> {
     const { acknowledged, bootId, clusterId, memberId, storeUuid, to } = hello;
-    const { machine, settings, store } = this.#context;
+    const { settings, store } = this.#context;
     if (clusterId !== settings.clusterId) {
       const advice = 'compare --cluster, --member and --founding-secret';
       throw new PeerRefusedError(`member ${memberId} belongs to another cluster: ${advice}`);
@@ -109,11 +106,9 @@ export class PeerHandshake {
       throw new PeerRefusedError(`member ${memberId} dialed member ${to}, but reached member ${settings.id}`);
     }
     this.#checkMembership(memberId);
+    // This precedes the enrollment, so that a release that is too old does not use up its join token.
+    this.#checkLevels(hello);
     this.#enrollment.authenticate(hello, connection);
-    if (hello.maxLevel < machine.level) {
-      const problem = `supports commands up to level ${hello.maxLevel}, but the cluster is at ${machine.level}`;
-      throw new PeerRefusedError(`member ${memberId} ${problem}: run a newer release`);
-    }
     const recorded = store.log.peerStores.get(memberId);
     if (recorded !== undefined && recorded !== storeUuid) {
       const problem = 'has a different store ID than before: was its disk wiped?';
@@ -154,6 +149,18 @@ export class PeerHandshake {
       const isRejection = code === 'wrong-peer-store' || code === 'too-many-peers';
       throw isRejection ? new PeerRefusedError(`member ${memberId}: ${String(message)}`) : error;
     }
+  }
+
+  #checkLevels({ maxLevel, memberId, minLevel }: PeerHello): void {
+    const { levels, machine, settings } = this.#context;
+    if (maxLevel < machine.level) {
+      const problem = `supports up to level ${maxLevel}, but the cluster is at level ${machine.level}`;
+      throw new PeerRefusedError(`member ${memberId} ${problem}: run a newer release`);
+    }
+    if (maxLevel >= levels.minLevel && minLevel <= levels.maxLevel) return;
+    const theirs = `member ${memberId} speaks levels ${minLevel} to ${maxLevel}`;
+    const ours = `member ${settings.id} speaks ${levels.minLevel} to ${levels.maxLevel}`;
+    throw new PeerRefusedError(`${theirs}, and ${ours}: upgrade one release at a time`);
   }
 
   #checkMembership(memberId: MemberId): void {

@@ -83,7 +83,7 @@ export const packedMessages = {
   /** The forwarded write is in the leader's log, at this position of this entry. It may still be overwritten. */
   proposed: { request, index, term, position: integerBelow(maxEntryCommands) },
   /** This attempt of the forwarded write did not reach the log, and never will. */
-  declined: { request, code: keyOf(errorCodes) },
+  declined: { request, code: keyOf(errorCodes), message: string },
 
   /** The lease renewals of one client request. With `isReadOnly`, it only asks for the remaining times. */
   renew: { request, isReadOnly: boolean, leases: list(integer) },
@@ -99,7 +99,7 @@ export const packedMessages = {
     pid: integer,
     /** The sender's Conclave version, such as `1.2.0`. Empty if it has no host process. */
     release: string,
-    /** The highest command level that the sender supports. */
+    /** The newest level that the sender supports. */
     maxLevel: integer,
     /** Free space is below the low-space watermark. */
     diskLow: boolean,
@@ -157,6 +157,8 @@ export const packedMessages = {
   /** Offers a snapshot to a member that needs entries the leader has compacted. Safe to repeat. */
   snapshotOffer: {
     term,
+    /** The cluster level. The snapshot has this level or a lower one. */
+    level: integer,
     meta: object({
       id: string,
       position: object({ index, term }),
@@ -185,6 +187,9 @@ export const packedMessages = {
 };
 
 export type PeerMessage = Variant<typeof packedMessages>;
+
+/** The level that introduced each message added after level 1. */
+export const messageLevels: Readonly<Partial<Record<PeerMessage['type'], number>>> = {};
 
 /** One of `packedMessages`, such as `Packed<'renew'>`. */
 export type Packed<Type extends PeerMessage['type']> = Variant<typeof packedMessages, Type>;

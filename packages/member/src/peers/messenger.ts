@@ -2,7 +2,7 @@ import type { MemberId, Message } from '@conclave/core';
 import type { MemberContext } from '../component.ts';
 import { type Channel, channels } from '../environment.ts';
 import { decodePeerFrame, encodePeerFrames } from './codec.ts';
-import type { PeerMessage, PeerRequestId } from './messages.ts';
+import { messageLevels, type PeerMessage, type PeerRequestId } from './messages.ts';
 
 /** The first request ID is random below this bound, which leaves ample room within the safe integers. */
 const requestIdRange = 2 ** 52;
@@ -16,6 +16,8 @@ export class PeerMessenger {
   readonly #context: MemberContext;
   readonly #handlers = new Map<PeerMessage['type'], Handler[]>();
   readonly #outgoing = new Map<MemberId, Outgoing>();
+  /** The highest level that both ends support, as of each peer's latest hello. */
+  readonly #levels = new Map<MemberId, number>();
   /** A flush is scheduled, or the current turn will end with one. */
   #isFlushPending = false;
   #isEmpty = true;
@@ -50,8 +52,20 @@ export class PeerMessenger {
     this.#queue(message.to, message.type === 'append' ? 'bulk' : 'control', { type: 'raft', message });
   }
 
+  /** Drops the message if it is too new for the peer, which would close the connection. */
   send(to: MemberId, message: PeerMessage): void {
-    this.#queue(to, channelOf(message.type), message);
+    const needed = messageLevels[message.type];
+    if (needed === undefined || needed <= this.#levelOf(to)) this.#queue(to, channelOf(message.type), message);
+  }
+
+  /** Records the newest level that an admitted peer supports. */
+  negotiate(peer: MemberId, maxLevel: number): void {
+    this.#levels.set(peer, Math.min(maxLevel, this.#context.levels.maxLevel));
+  }
+
+  /** The cluster level is a lower bound, because the latest hello can be a late one from the peer's last process. */
+  #levelOf(peer: MemberId): number {
+    return Math.max(this.#levels.get(peer) ?? 0, this.#context.machine.level);
   }
 
   /** Returns a new request ID. IDs start at a random number, so a late response to a previous process matches none. */

@@ -1,5 +1,4 @@
 import { integerBetween, type MemberId, type Message as RaftMessage } from '@conclave/core';
-import { commandsOf } from '../command-level.ts';
 import type { Component, Leadership, MemberContext } from '../component.ts';
 import type { PeerConnection } from '../environment.ts';
 import { QuarantineError } from '../quarantine-error.ts';
@@ -74,16 +73,16 @@ export class Peers implements Component {
   }
 
   hello(to: MemberId, connection: PeerConnection): Uint8Array {
-    const { raft, settings } = this.#context;
+    const { levels, raft, settings } = this.#context;
     const { directory } = this.membership;
     return encodeHello({
+      ...levels,
       clusterId: settings.clusterId,
       memberId: settings.id,
       to,
       storeUuid: this.#storeUuid,
       bootId: this.#bootId,
       acknowledged: raft.state.acknowledged,
-      maxLevel: commandsOf(settings).known,
       peerUrl: settings.members.find(({ id }) => id === settings.id)?.peerUrl ?? '',
       proof: this.enrollment.proofFor(to, connection),
       endorsements: directory.recordOf(settings.id)?.endorsements ?? [],
@@ -100,6 +99,7 @@ export class Peers implements Component {
       else if (error.verdict === 'lost') this.withDataLoss.add(hello.memberId);
       throw error;
     }
+    this.messenger.negotiate(hello.memberId, hello.maxLevel);
     this.withDataLoss.delete(hello.memberId);
     this.membership.announce(hello.memberId, hello.peerUrl);
   }

@@ -3,6 +3,7 @@ import { ProtocolError } from '@conclave/protocol';
 import type { Checkpoint, CheckpointToken, Digest } from '@conclave/state-machine';
 import type { MemberContext } from '../component.ts';
 import type { Cancel } from '../environment.ts';
+import { raiseDirectoryLevel } from './directory-level.ts';
 import type { DiskMonitor } from './disk-monitor.ts';
 import { HistorySweeper } from './history-sweeper.ts';
 import type { RaftInbox } from './raft-driver.ts';
@@ -158,7 +159,9 @@ export class Checkpointer {
   }
 
   async #write({ applied, changes, digest }: Checkpoint, configuration: Configuration): Promise<void> {
-    await this.#context.store.state.checkpoint({
+    const { machine, store } = this.#context;
+    if (machine.level > store.level) await raiseDirectoryLevel(this.#context, machine.level);
+    await store.state.checkpoint({
       position: applied as LogPosition,
       configuration,
       digest: encodeDigest(digest),

@@ -1,5 +1,4 @@
 import type { MemberId } from '@conclave/core';
-import { commandsOf } from '../command-level.ts';
 import type { MemberContext } from '../component.ts';
 import type { Cancel } from '../environment.ts';
 import type { Packed } from '../peers/messages.ts';
@@ -59,7 +58,7 @@ export class MemberReports {
 
   /** This member's own report. */
   get local(): Packed<'report'> {
-    const { host, machine, raft, settings } = this.#context;
+    const { host, levels, machine, raft, settings } = this.#context;
     const { committed, durable } = raft.status();
     return {
       type: 'report',
@@ -68,7 +67,7 @@ export class MemberReports {
       durable,
       pid: settings.pid ?? 0,
       release: host?.version ?? '',
-      maxLevel: commandsOf(settings).known,
+      maxLevel: levels.maxLevel,
       diskLow: this.#disk.isLow,
       connections: this.connections,
       isStopping: this.#isStopping,

@@ -8,18 +8,19 @@ import {
   type Index,
   type LogPosition,
 } from '@conclave/core';
-import { decodeEntryPayload, encodeEntryPayload } from '@conclave/protocol';
-import { type FailedCommandError, StateLoader, type StateMachine } from '@conclave/state-machine';
+import { decodeEntryPayload, encodeEntryPayload, supportedLevels } from '@conclave/protocol';
+import { assertLevelSupported, type FailedCommandError, StateLoader, type StateMachine } from '@conclave/state-machine';
 import type { SnapshotHead, StateChange, StateRecord, StateStore, Storage } from '@conclave/storage';
 import { loadState, logReadBytes } from './boot.ts';
 import { decodeDigest, encodeDigest } from './checkpointer.ts';
 
 type Batches = AsyncIterable<readonly StateRecord[]>;
 
-/** Verifies a snapshot's digest. Values are discarded, so the result can be summarized but not queried. */
+/** Verifies a snapshot's level and digest. Values are discarded, so the result can be summarized but not queried. */
 export async function verifySnapshot({ digest, meta }: SnapshotHead, records: Batches): Promise<StateMachine> {
   const values = { read: () => undefined };
-  const loader = new StateLoader({ values, applied: meta.position, digest: decodeDigest(digest) });
+  const { maxLevel } = supportedLevels;
+  const loader = new StateLoader({ values, applied: meta.position, digest: decodeDigest(digest), maxLevel });
   for await (const batch of records) loader.add(batch);
   return loader.finish();
 }
@@ -86,6 +87,7 @@ export async function replay(
     if (entries.length === 0) throw new Error(`log entry ${next} is missing, expected entries up to ${until}`);
     for (const { data, index, kind, term } of entries) {
       machine.apply(index, term, kind === EntryKind.Command ? data : null);
+      assertLevelSupported(machine.level, supportedLevels.maxLevel);
       if (kind === EntryKind.Configuration) configuration = decodeConfiguration(data).configuration;
     }
     next += entries.length;
@@ -131,6 +133,7 @@ export interface StateContents {
   /** The oldest revision that can be read. */
   readonly compacted: number;
   readonly incarnation: number;
+  readonly level: number;
   readonly keys: number;
   readonly leases: number;
   readonly sessions: number;
@@ -139,6 +142,6 @@ export interface StateContents {
 }
 
 export function contentsOf(machine: StateMachine): StateContents {
-  const { applied, compacted, counts, incarnation, revision } = machine;
-  return { applied: applied.index, revision, compacted, incarnation, ...counts };
+  const { applied, compacted, counts, incarnation, level, revision } = machine;
+  return { applied: applied.index, revision, compacted, incarnation, level, ...counts };
 }

@@ -24,6 +24,7 @@ const electionWindowMs = 900_000;
 /** Rejections that no other alarm explains, and how many of them one sample needs for the alarm. */
 const rejectionCodes: readonly ErrorCode[] = ['UNAUTHENTICATED', 'PERMISSION_DENIED', 'LIMIT_EXCEEDED', 'OVERLOADED'];
 const minRejections = 5;
+const upgradeReminderDays = 7;
 
 interface AlarmSources {
   readonly peers: Peers;
@@ -38,6 +39,7 @@ export class AlarmMonitor {
   readonly #sources: AlarmSources;
   /** Active alarms, by kind and member. */
   readonly #alarms = new Map<string, Alarm>();
+  readonly #startedMs: number;
   #leaderlessSinceMs: number | null = null;
   #leaderSinceMs: number | null = null;
   readonly #skews = new Map<number, { skewMs: number; reports: number }>();
@@ -48,6 +50,7 @@ export class AlarmMonitor {
   constructor(context: MemberContext, sources: AlarmSources) {
     this.#context = context;
     this.#sources = sources;
+    this.#startedMs = context.clock.nowMs();
   }
 
   get alarms(): readonly Alarm[] {
@@ -105,6 +108,7 @@ export class AlarmMonitor {
     this.#set('leaderChanges', id, leader === null ? null : this.#describeElections());
     const tokens = leader === null ? [] : this.#context.machine.rules.listing.tokens;
     this.#set('tokenExpiry', id, describeExpiringTokens(tokens, this.#context.clock.wallMs()));
+    this.#set('upgradePending', id, this.#describePendingUpgrade(nowMs));
     for (const [kind, check] of this.#context.host?.alarms ?? []) this.#set(kind, id, check());
     const expiry = expiryAlarm.last;
     const isRecent = expiry !== null && nowMs - expiry.atMs < expiryAlarmLifeMs;
@@ -159,6 +163,14 @@ export class AlarmMonitor {
   #describeDivergence(member: MemberId): string | null {
     const index = this.#sources.replication.divergence.divergedPeers.get(member);
     return index === undefined ? null : `its state differed from that of a majority at log index ${index}`;
+  }
+
+  /** The time counts from this member's start, because nothing may be stored that the previous release cannot read. */
+  #describePendingUpgrade(nowMs: number): string | null {
+    const { levels, machine } = this.#context;
+    const days = Math.floor((nowMs - this.#startedMs) / 86_400_000);
+    if (days < upgradeReminderDays || machine.level >= levels.maxLevel) return null;
+    return `it has supported level ${levels.maxLevel} for ${days} days, but the cluster is at level ${machine.level}`;
   }
 
   #describeSkew(member: number): string | null {

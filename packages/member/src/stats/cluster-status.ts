@@ -5,6 +5,17 @@ import type { Membership } from '../peers/membership.ts';
 import type { MemberReports } from '../replication/member-reports.ts';
 import type { MemberAddress } from '../settings.ts';
 
+const unreachable = {
+  role: 'unreachable',
+  applied: null,
+  commit: null,
+  durable: null,
+  pid: null,
+  diskLow: null,
+  release: null,
+  maxLevel: null,
+} as const;
+
 /** Describes the cluster from this member's Raft state and the latest report of each member. */
 export function describeCluster(context: MemberContext, membership: Membership, reports: MemberReports): ClusterStatus {
   const { incarnation, level, revision } = context.machine;
@@ -22,12 +33,10 @@ export function describeCluster(context: MemberContext, membership: Membership, 
       const state = membership.stateOf(id);
       const member = { id, name, membership: state, clientUrl, peerUrl };
       const report = reports.get(id);
-      if (report === null) {
-        return { ...member, role: 'unreachable', applied: null, commit: null, durable: null, pid: null, diskLow: null };
-      }
-      const { applied, commit, diskLow, durable, pid } = report;
+      if (report === null) return { ...member, ...unreachable };
+      const { applied, commit, diskLow, durable, maxLevel, pid, release } = report;
       const role = roleOf(id, state, raft);
-      return { ...member, role, applied, commit, durable, pid: pid === 0 ? null : pid, diskLow };
+      return { ...member, role, applied, commit, durable, pid: pid === 0 ? null : pid, diskLow, release, maxLevel };
     }),
   };
 }

@@ -140,7 +140,6 @@ export class Inspections {
     const { clients } = this.#sources.service;
     return {
       member: this.#id,
-      version: this.#context.host?.version ?? '',
       runtime: this.#context.host?.runtime ?? '',
       startedMs: this.#startedMs,
       connections: clients.length,

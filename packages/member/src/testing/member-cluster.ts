@@ -7,9 +7,9 @@ import {
   type MemberId,
   type Prng,
 } from '@conclave/core';
+import type { LevelRange } from '@conclave/protocol';
 import { initMemoryStorage, MemoryDisk, openMemoryStorage, type PendingWrite } from '@conclave/storage/memory';
 import { unpack } from 'msgpackr/unpack';
-import type { Commands } from '../command-level.ts';
 import type { Clock, Environment, PeerRoute, ReleaseController, Timers } from '../environment.ts';
 import { Member } from '../member.ts';
 import { decodeHello } from '../peers/handshake.ts';
@@ -84,8 +84,8 @@ export class MemberCluster {
   readonly #open = new Set<string>();
   readonly #opening = new Set<string>();
   readonly logs: LogRecord[] = [];
-  /** Overrides the commands that a member supports, from its next start on. */
-  readonly commands: Map<number, Commands> = new Map();
+  /** Overrides the levels that a member supports, from its next start on. */
+  readonly levels: Map<number, LevelRange> = new Map();
   /** The held writes of each stalled disk. */
   readonly #stalled = new Map<number, PendingWrite[]>();
   #stores = 0;
@@ -215,7 +215,7 @@ export class MemberCluster {
         throw error;
       },
     };
-    const commands = this.commands.get(id);
+    const levels = this.levels.get(id);
     const settings: MemberSettings = {
       id: memberId,
       clusterId,
@@ -228,7 +228,7 @@ export class MemberCluster {
       key,
       enrollment: this.enrollments.get(id) ?? { by: 'network' },
       pid: null,
-      ...(commands === undefined ? {} : { commands }),
+      ...(levels === undefined ? {} : { levels }),
       ...shared,
     };
     const member: Member = await Member.open(settings, environment, storage.storeUuid);

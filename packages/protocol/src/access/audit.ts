@@ -42,7 +42,7 @@ type Describers = {
   ];
 };
 
-// The details are part of the replicated state, so rewording one requires a new command version.
+// The details are part of the replicated state, so rewording one requires a new level.
 const describers: Describers = {
   rulesSet: ['rules', ({ changes }) => changes.map(describeChange)],
   memberAdd: ['members', ({ clientUrl, peerUrl, role }) => [`add a ${role} at ${clientUrl} and ${peerUrl}`]],
@@ -52,6 +52,7 @@ const describers: Describers = {
   ],
   memberRole: ['members', ({ member, role }) => assignments({ role }, ` of member ${member}`)],
   clusterSet: ['settings', ({ leaseReads }) => assignments({ leaseReads })],
+  clusterLevel: ['settings', ({ level }) => [`finalize the upgrade to level ${level}`]],
   retentionSet: [
     'settings',
     ({ ageMs, bytes, extendedAgeMs, extendedChanges, extendedPrefixes, revisions }) => [

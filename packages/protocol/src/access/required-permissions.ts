@@ -75,6 +75,7 @@ const operations: Table<ClientOperation> = {
   retentionSet: clusterOperate,
   // Lease reads make linearizability depend on clocks, so only admins may turn them on.
   clusterSet: admin,
+  clusterLevel: admin,
   memberAdd: admin,
   memberUpdate: admin,
   memberRole: admin,

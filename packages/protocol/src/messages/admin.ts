@@ -1,6 +1,6 @@
 // Messages for operators: status, leadership transfer, backups and statistics.
 
-import { memberId, Revision, requestId, shortString } from '../fields.ts';
+import { level, memberId, Revision, requestId, shortString } from '../fields.ts';
 import { wireLimits } from '../limits.ts';
 import { list, nullable, struct, variant } from '../schema/composites.ts';
 import { boolean, bytes, choice, integer, string } from '../schema/primitives.ts';
@@ -38,6 +38,10 @@ export const MemberStatus = struct({
   durable: logIndex,
   pid: nullable(integer(1)),
   diskLow: nullable(boolean),
+  /** The Conclave version that it runs. */
+  release: nullable(shortString),
+  /** The newest cluster level that its release supports. */
+  maxLevel: nullable(level),
 });
 
 /** The cluster as one member sees it. */
@@ -52,8 +56,8 @@ export const ClusterStatus = struct({
   hasQuorum: boolean,
   /** Increases with each restore from a backup. */
   incarnation: integer(1),
-  /** The command version in use, which all members support. */
-  level: integer(1, 0xffff),
+  /** The cluster level, which rises when an upgrade is finalized. */
+  level,
   /** Whether the leader serves linearizable reads from a lease. */
   leaseReads: boolean,
   members: list<MemberStatus>(MemberStatus, wireLimits.maxMembers),

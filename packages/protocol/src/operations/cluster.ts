@@ -1,7 +1,7 @@
 // Membership and cluster settings. These operations record the desired state, and the leader then reconciles the Raft
 // configuration with it.
 
-import { memberId } from '../fields.ts';
+import { level, memberId } from '../fields.ts';
 import { limits } from '../limits.ts';
 import { memberUrlProblem } from '../member-url.ts';
 import { list, nullable, refine, struct, variant } from '../schema/composites.ts';
@@ -68,6 +68,16 @@ export const ClusterSet = variant('clusterSet', 16, {
 
 export interface ClusterSetResult extends Infer<typeof ClusterSetResult> {}
 export const ClusterSetResult = variant('clusterSet', 16, { changed: boolean });
+
+/**
+ * Raises the cluster level for good. Fails with `UNSUPPORTED_VERSION` unless the leader has recent reports from all
+ * members, and all support the level. A level that the cluster has already reached changes nothing.
+ */
+export interface ClusterLevel extends Infer<typeof ClusterLevel> {}
+export const ClusterLevel = variant('clusterLevel', 18, { level });
+
+export interface ClusterLevelResult extends Infer<typeof ClusterLevelResult> {}
+export const ClusterLevelResult = variant('clusterLevel', 18, { changed: boolean });
 
 /** Lists the desired membership in ID order, including recently removed members. */
 export interface MemberList extends Infer<typeof MemberList> {}

@@ -81,7 +81,3 @@ export const MemberEnroll = variant('memberEnroll', 60, {
   /** Each endorsement covers the signer of the next one. The last one covers `member` and `key`. */
   endorsements: list(Endorsement, limits.maxEndorsements),
 });
-
-/** Internal. Raises the cluster level once all members support it. A lower level is ignored. */
-export interface ClusterLevel extends Infer<typeof ClusterLevel> {}
-export const ClusterLevel = variant('clusterLevel', 52, { level: integer(1, 0xffff) });

@@ -32,6 +32,7 @@ const clientMutations = [
   cluster.MemberUpdate,
   cluster.MemberRoleChange,
   cluster.ClusterSet,
+  cluster.ClusterLevel,
   rules.RulesSet,
   quotas.QuotaSet,
 ];
@@ -61,7 +62,6 @@ const internalMutations = [
   internal.RetentionApply,
   internal.MemberSeed,
   internal.MemberEnroll,
-  internal.ClusterLevel,
 ];
 
 /** Each result has the tag of its operation. Most operations that the leader proposes on its own have no result. */
@@ -93,6 +93,7 @@ const results = [
   cluster.MemberUpdateResult,
   cluster.MemberRoleResult,
   cluster.ClusterSetResult,
+  cluster.ClusterLevelResult,
   cluster.MemberListResult,
   rules.RulesSetResult,
   rules.RulesResult,

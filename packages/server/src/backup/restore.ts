@@ -8,6 +8,7 @@ import {
   type MemberId,
   restoreState,
   type StateContents,
+  UnsupportedLevelError,
   verifySnapshot,
 } from '@conclave/member';
 import { originalClusterId, restoredClusterId } from '@conclave/protocol';
@@ -87,6 +88,7 @@ export async function restoreMember(options: RestoreOptions): Promise<RestoredMe
     ...(reserveBytes === undefined ? {} : { reserveBytes }),
     restored: {
       position: head.meta.position,
+      level: saved.level,
       writeInto: async (state) => {
         const records = readRecordsWithProgress(source, 'restoring', onProgress, 'creating the new cluster');
         contents = contentsOf(await restoreState(state, { configuration, head, incarnation, records, revokeTokens }));
@@ -117,6 +119,8 @@ export async function inspectSnapshot(file: string, onProgress?: OnProgress): Pr
   await using source = await openSnapshotFile(file);
   const machine = await verifySnapshot(source.head, readRecordsWithProgress(source, 'verifying', onProgress)).catch(
     (error: unknown) => {
+      if (error instanceof UnsupportedLevelError)
+        throw new StorageError('unknown-format', `${file} is too new: ${error.message}`, { cause: error });
       if (!(error instanceof DamagedStateError)) throw error;
       throw new StorageError('bad-snapshot', `The state in ${file} is damaged: ${error.message}`, { cause: error });
     },

@@ -6,7 +6,7 @@ import {
   replay,
   replayBefore,
   type StateContents,
-  UnknownCommandError,
+  UnsupportedLevelError,
   writeState,
 } from '@conclave/member';
 import {
@@ -162,7 +162,7 @@ function asStorageError(error: unknown): unknown {
   if (error instanceof DamagedStateError) {
     return new StorageError('corrupt', `The state is damaged: ${error.message}`, { cause: error });
   }
-  if (!(error instanceof UnknownCommandError)) return error;
+  if (!(error instanceof UnsupportedLevelError)) return error;
   return new StorageError(
     'unknown-format',
     `The log contains an entry that this release cannot apply: ${error.message}`,

@@ -51,6 +51,7 @@ const hello = encodeHello({
   storeUuid: '00000000-0000-4000-8000-000000000002',
   bootId: 1,
   acknowledged: { term: 0, index: 0 } as PeerHello['acknowledged'],
+  minLevel: 1,
   maxLevel: 1,
   peerUrl: '',
   proof: null,

@@ -35,6 +35,11 @@ const metrics: Readonly<Record<string, Definition>> = {
       { labels: { version, member: id, cluster: clusterId }, value: 1 },
     ],
   },
+  conclave_cluster_level: {
+    type: 'gauge',
+    help: 'The cluster level, which rises when an upgrade is finalized.',
+    read: ({ status: { level } }) => level,
+  },
   conclave_has_leader: {
     type: 'gauge',
     help: '1 if this member knows a leader. Without one, it serves only local reads.',

@@ -335,6 +335,10 @@ export class MemberHost {
       log: this.#wrapLog(storage.log),
       snapshots: trackSnapshots(storage.snapshots, this.#read, () => this.counts.exports++),
       space: async () => this.#read(async () => storage.space()),
+      get level() {
+        return storage.level;
+      },
+      raiseLevel: async (level) => this.#read(async () => storage.raiseLevel(level)),
       restoreReserve: async () => this.#read(async () => storage.restoreReserve()),
       scrub: async (pace) => this.#read(async () => storage.scrub(pace)),
       get state() {

@@ -1,5 +1,5 @@
 // Golden bytes of record format 1, covering every table but the rules, which `access/rules.test.ts` has. After a
-// release, any change needs a new format number.
+// release, these bytes must never change (docs/internals/levels.md).
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MachineMember } from '../../testing/member.ts';
@@ -7,6 +7,7 @@ import { acquire, election, lock, one, put, remove, session, sessionOpen } from 
 import { bytes, hex } from '../../testing/plain.ts';
 
 const golden: Readonly<Record<string, string>> = {
+  '00': '019102b09636f94172c1d7',
   '01': '01980505070201cd080300ce19d1d2abe256f4cabdd6a89d',
   '020000000000000001':
     '019601cd2710c092a831302e302e302e37cd9d78c095c42005050505050505050505050505050505050505050505050505050505050505059192a46e616d65a474657374000191025e2a239b3b35eca5',
@@ -23,7 +24,7 @@ const golden: Readonly<Record<string, string>> = {
     '019401040094a56572726f72b0494e56414c49445f415247554d454e54ab6e6f742d6170706c696564c07a6dcb1a18c4b172',
   '072f6f6e6365':
     '0197c4052f6f6e636505ce000927c792d2fa9baaa4ce61c3999392a831302e302e302e37cd9d78c292a56279746573c407940c04c3cd27108470df3b267c21ba',
-  '08': '01940309c201bb19a61e878776ac',
+  '08': '01930309c299c55037b9f11451',
   '090000000000000001':
     '019901a5766f746572a161a877733a2f2f613a31a877733a2f2f613a32a16b90c0cb427a0c976c800000ad2e51cc31ee58bc',
   '090000000000000002':
@@ -96,6 +97,7 @@ function populatedMember(): MachineMember {
     },
     at,
   );
+  member.do({ type: 'clusterLevel', level: 2 }, at);
   member.machine.sweep(100);
   member.checkpoint();
   return member;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { commandVersion } from '@conclave/protocol';
+import { supportedLevels } from '@conclave/protocol';
 import { command, MachineMember } from '../../testing/member.ts';
 import {
   acquire,
@@ -19,7 +19,7 @@ import {
 } from '../../testing/operations.ts';
 import { bytes, hex } from '../../testing/plain.ts';
 import { decodeRecord, encodeRecord, recordKey } from '../encoding/record.ts';
-import { DamagedStateError, UnknownCommandError } from '../errors.ts';
+import { DamagedStateError, UnsupportedLevelError } from '../errors.ts';
 import { leasesTable } from '../sessions/tables.ts';
 import { StateMachine } from '../state-machine.ts';
 import { StateLoader } from './load.ts';
@@ -130,9 +130,9 @@ test('an entry of a later version stops the member', () => {
   const machine = new StateMachine({ values: { read: () => undefined } });
   const known = command(put('a', '1'));
   const later = known.slice();
-  assert.equal(later[1], commandVersion, 'the version is the first field');
-  later[1] = commandVersion + 1;
-  assert.throws(() => machine.apply(1, 1, later), UnknownCommandError);
+  assert.equal(later[1], 1, 'the version is the first field');
+  later[1] = supportedLevels.maxLevel + 1;
+  assert.throws(() => machine.apply(1, 1, later), UnsupportedLevelError);
   assert.throws(() => machine.apply(1, 1, known), /must stop/);
 });
 

@@ -4,6 +4,7 @@ import { compareBytes } from '@conclave/protocol';
 import { type Digest, isSameDigest } from '../encoding/digest.ts';
 import { decodeRecord, readingRecord } from '../encoding/record.ts';
 import { checkIntact, DamagedStateError, damagedRecord } from '../errors.ts';
+import { assertLevelSupported } from '../level.ts';
 import type { ValueSource } from '../mvcc/block-store.ts';
 import { emptyState, type State } from '../state.ts';
 import { type AppliedPosition, StateMachine } from '../state-machine.ts';
@@ -21,6 +22,8 @@ export interface LoadOptions {
   /** The position and digest that were saved with the checkpoint. */
   readonly applied: AppliedPosition;
   readonly digest: Digest;
+  /** Refuses a state of a higher level with `UnsupportedLevelError`, for records that may come from any release. */
+  readonly maxLevel?: number;
 }
 
 /** Throws `DamagedStateError` at the first inconsistency. */
@@ -42,6 +45,7 @@ export class StateLoader {
       checkIntact(compareBytes(key, this.#lastKey) > 0, 'records are not in order');
       this.#lastKey = key;
       this.#addRecord(key, value);
+      assertLevelSupported(this.#state.level.current, this.#options.maxLevel ?? Number.POSITIVE_INFINITY);
     }
   }
 

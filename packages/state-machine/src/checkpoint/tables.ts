@@ -1,6 +1,7 @@
 import { rulesTable } from '../access/rules.ts';
 import { countersTable } from '../counters.ts';
 import { retentionTable } from '../keys/retention.ts';
+import { levelTable } from '../level.ts';
 import { pastHoldsTable } from '../locks/past-holds.ts';
 import { requestsTable } from '../locks/requests-table.ts';
 import { clusterTable, membersTable } from '../members.ts';
@@ -14,6 +15,7 @@ import type { Table } from './table.ts';
 
 /** The tables whose records are part of the digest, by prefix. `mvcc/history-tables.ts` has the others. */
 export const tables: readonly Table<State>[] = [
+  levelTable,
   countersTable,
   leasesTable,
   requestsTable,

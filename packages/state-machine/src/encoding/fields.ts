@@ -67,19 +67,32 @@ export function list<T>(inner: Field<T>): Field<readonly T[]> {
   };
 }
 
-/** Stores the named properties of an object as an array, in the order of `fields`. Other properties are left out. */
-export function struct<T>(fields: { readonly [Name in keyof T]: Field<T[Name]> }): Field<T> {
+/**
+ * Stores the named properties of an object as an array, in the order of `fields`. Other properties are left out.
+ *
+ * `added` names the last fields, if later levels have added them. The array omits those at its end that are `null`.
+ * A record therefore keeps its old bytes until a command sets a new field, whenever a member happens to encode it.
+ */
+export function struct<T>(
+  fields: { readonly [Name in keyof T]: Field<T[Name]> },
+  added: readonly NoInfer<keyof T>[] = [],
+): Field<T> {
   const columns = Object.entries(fields) as [keyof T, Field<T[keyof T]>][];
+  const minLength = columns.length - added.length;
   return {
-    write: (value) => columns.map((column) => column[1].write(value[column[0]])),
+    write: (value) => {
+      const elements = columns.map((column) => column[1].write(value[column[0]]));
+      while (elements.length > minLength && elements.at(-1) === null) elements.pop();
+      return elements;
+    },
     read: (stored) => {
       const elements = array.read(stored);
-      if (elements.length !== columns.length) {
+      if (elements.length < minLength || elements.length > columns.length) {
         throw new TypeError(`expected ${columns.length} fields, got ${elements.length}`);
       }
       const value = {} as T;
       let position = 0;
-      for (const [name, field] of columns) value[name] = field.read(elements[position++]);
+      for (const [name, field] of columns) value[name] = field.read(elements[position++] ?? null);
       return value;
     },
   };

@@ -93,3 +93,12 @@ function withChecksum(content: Uint8Array): Uint8Array {
   writer.begin().u8(recordFormat).raw(content).hashFrom(0, checksum);
   return writer.finish(checksum);
 }
+
+test('a field that a later level added changes only the records in which it is set', () => {
+  const older = struct({ n: uint });
+  const newer = struct({ n: uint, a: nullable(uint), b: nullable(uint) }, ['a', 'b']);
+  const unset = { n: 1, a: null, b: null };
+  assert.deepEqual(encodeRecord(key, newer, unset), encodeRecord(key, older, unset));
+  for (const row of [unset, { ...unset, a: 0 }, { ...unset, b: 3 }])
+    assert.deepEqual(decodeRecord(key, newer, encodeRecord(key, newer, row).value).row, row);
+});

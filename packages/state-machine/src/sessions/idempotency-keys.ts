@@ -80,6 +80,7 @@ const administrative: ReadonlySet<Operation['type']> = new Set<Operation['type']
   'memberUpdate',
   'memberRole',
   'clusterSet',
+  'clusterLevel',
   'retentionSet',
   'rulesSet',
   'quotaSet',

@@ -1,11 +1,11 @@
-import { open, readdir, readFile } from 'node:fs/promises';
+import { open, readdir, readFile, rename } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { logBlockCacheBytes, logWriteBufferBytes, stateBlockCacheBytes, stateWriteBufferBytes } from '../bounds.ts';
 import { isClusterId, isMemberId, isUuid } from '../identity.ts';
 import type { LevelOptions } from '../leveldb/open-level.ts';
 import type { Identity, QuarantineCause } from '../storage.ts';
-import { checkFormat, isErrno, StorageError } from '../storage-error.ts';
-import { fileMode } from './file-system.ts';
+import { assertUse, isErrno, StorageError } from '../storage-error.ts';
+import { fileMode, syncDirectory } from './file-system.ts';
 
 /** Paths in a member's data directory. */
 export interface Layout {
@@ -98,33 +98,55 @@ async function listDirectory(directory: string): Promise<string[] | null> {
   }
 }
 
-/** Format of the directory as a whole. The log, the state and the anchor have their own. */
-const format = 1;
+/** The newest cluster level whose directories this release can open. It equals the protocol's `maxLevel`. */
+const maxLevel = 1;
 
 export interface StoreIdentity extends Identity {
   readonly storeUuid: string;
 }
 
+/** The contents of member.json. */
+export interface MemberFile extends StoreIdentity {
+  /** See `Storage.level`. */
+  readonly level: number;
+}
+
 /** Writes and syncs the file. The caller must sync the directory. */
-export async function writeMemberFile(path: string, { clusterId, memberId, storeUuid }: StoreIdentity): Promise<void> {
+export async function writeMemberFile(path: string, contents: MemberFile): Promise<void> {
+  const { clusterId, level, memberId, storeUuid } = contents;
+  assertUse(level <= maxLevel, `level must be at most ${maxLevel}, got ${level}`);
   const file = await open(path, 'w', fileMode);
   try {
-    await file.writeFile(`${JSON.stringify({ format, clusterId, memberId, storeUuid }, null, 2)}\n`);
+    await file.writeFile(`${JSON.stringify({ level, clusterId, memberId, storeUuid }, null, 2)}\n`);
     await file.sync();
   } finally {
     await file.close();
   }
 }
 
+/** Replaces member.json atomically and durably. */
+export async function replaceMemberFile({ directory, memberFile }: Layout, contents: MemberFile): Promise<void> {
+  const next = `${memberFile}.next`;
+  await writeMemberFile(next, contents);
+  await rename(next, memberFile);
+  await syncDirectory(directory);
+}
+
 /** Rejects with `corrupt` or `unknown-format`. */
-export async function readMemberFile(path: string): Promise<StoreIdentity> {
-  const parsed = parse(await readFile(path, 'utf8'));
-  if (typeof parsed['format'] === 'number') checkFormat('directory', parsed['format'], format);
-  const { clusterId, memberId, storeUuid } = parsed;
-  if (parsed['format'] !== format || !isClusterId(clusterId) || !isMemberId(memberId) || !isUuid(storeUuid)) {
+export async function readMemberFile(path: string): Promise<MemberFile> {
+  const { clusterId, level, memberId, storeUuid } = parse(await readFile(path, 'utf8'));
+  if (isLevel(level) && level > maxLevel) {
+    const problem = `The directory is at level ${level}, but this release supports up to level ${maxLevel}`;
+    throw new StorageError('unknown-format', problem);
+  }
+  if (!isLevel(level) || !isClusterId(clusterId) || !isMemberId(memberId) || !isUuid(storeUuid)) {
     throw new StorageError('corrupt', 'The file member.json is damaged: a field is missing or invalid');
   }
-  return { clusterId, memberId, storeUuid };
+  return { level, clusterId, memberId, storeUuid };
+}
+
+function isLevel(value: unknown): value is number {
+  return Number.isInteger(value) && (value as number) > 0;
 }
 
 function parse(text: string): Readonly<Record<string, unknown>> {

@@ -31,6 +31,7 @@ export interface Cut {
 /** The durable contents of the disk. @internal */
 export interface DiskImage {
   readonly owner: Identity & { readonly storeUuid: string };
+  level: number;
   readonly log: LogImage;
   /** Replaced when the log switches to a snapshot. */
   state: StateImage;
@@ -166,9 +167,10 @@ export class MemoryDisk {
   }
 }
 
-function copyImage({ owner, log, state, anchor }: DiskImage): DiskImage {
+function copyImage({ owner, level, log, state, anchor }: DiskImage): DiskImage {
   return {
     owner,
+    level,
     log: { ...log, entries: [...log.entries], peerStores: new Map(log.peerStores) },
     state: { ...state, records: new Map(state.records) },
     anchor,

@@ -27,6 +27,7 @@ export function initMemoryStorage(disk: MemoryDisk, options: MemoryInitOptions):
   const { clusterId, memberId, storeUuid, configuration } = options;
   disk.initialize({
     owner: { clusterId, memberId, storeUuid },
+    level: 1,
     log: {
       hardState: { term: initialVotingState.term, vote: initialVotingState.vote, commit: 0 as Index },
       acknowledged: initialVotingState.acknowledged,
@@ -94,6 +95,15 @@ class MemoryStorage implements Storage {
 
   get state(): MemoryState {
     return this.snapshots.state;
+  }
+
+  get level(): number {
+    return this.#disk.image.level;
+  }
+
+  async raiseLevel(level: number): Promise<void> {
+    if (this.#closed || !this.#processAlive()) throw new StorageError('closed', 'The storage is closed');
+    this.#disk.image.level = Math.max(this.level, level);
   }
 
   async space(): Promise<Space> {

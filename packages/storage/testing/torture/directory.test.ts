@@ -93,8 +93,8 @@ test('an unknown or damaged member.json is rejected', async (context) => {
   const directory = await newDirectory(context);
   const file = join(directory, 'member.json');
   const good = await readFile(file, 'utf8');
-  await writeFile(file, good.replace('"format": 1', '"format": 2'));
-  await assert.rejects(reopen(directory), /format 2, but this release supports format 1/);
+  await writeFile(file, good.replace('"level": 1', '"level": 99'));
+  await assert.rejects(reopen(directory), /level 99, but this release supports up to level/);
   for (const bad of ['', '[]', 'null', good.slice(0, -5), good.replace('"memberId": 1', '"memberId": 0')]) {
     await writeFile(file, bad);
     await assert.rejects(reopen(directory), hasCode('corrupt'));

@@ -15,6 +15,7 @@ const checkpoint = { position: position(7, 2), configuration: founders, digest: 
 
 const restored: RestoredState = {
   position: checkpoint.position,
+  level: 1,
   writeInto: async (state: StateStore) => {
     for (const name of ['a', 'b', 'c']) {
       // Adds a crash point between two batches.

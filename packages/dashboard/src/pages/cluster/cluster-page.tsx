@@ -1,4 +1,4 @@
-import type { TermCause, TermRecord } from '@conclave/client/internal';
+import { assessUpgrade, type TermCause, type TermRecord } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
@@ -34,6 +34,7 @@ export function ClusterPage(): JSX.Element {
           <Problems cluster={cluster} />
           <div class={`cluster-state ${problems.value === null ? 'stale' : ''}`}>
             <Summary cluster={cluster} />
+            <Upgrade cluster={cluster} />
             <Members cluster={cluster} />
             <Terms />
           </div>
@@ -74,11 +75,25 @@ function Summary({ cluster }: { readonly cluster: ClusterStatus }): JSX.Element 
         <dt>Lease reads</dt>
         <dd>{leaseReads ? 'On' : 'Off'}</dd>
       </div>
-      <div title="The cluster's level: the newest log entry format that all members support. It rises after an upgrade.">
-        <dt>Log format</dt>
-        <dd>Version {level}</dd>
+      <div title="Rises when an upgrade is finalized.">
+        <dt>Level</dt>
+        <dd>{level}</dd>
       </div>
     </dl>
+  );
+}
+
+/** Shows the next step while an upgrade is under way. */
+function Upgrade({ cluster }: { readonly cluster: ClusterStatus }): JSX.Element | null {
+  const { nextStep, phase, targetLevel } = assessUpgrade(cluster);
+  if (phase !== 'mixed' && targetLevel === cluster.level) return null;
+  return (
+    <section class="panel" aria-labelledby="upgrade">
+      <header>
+        <h2 id="upgrade">Upgrade in progress</h2>
+      </header>
+      <p class="body">{nextStep}</p>
+    </section>
   );
 }
 

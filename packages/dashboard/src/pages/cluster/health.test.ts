@@ -16,6 +16,8 @@ const leader: MemberStatus = {
   durable: 5_000,
   pid: 1,
   diskLow: false,
+  release: '1.0.0',
+  maxLevel: 1,
 };
 
 test("a member's health is its most severe condition", () => {

@@ -120,7 +120,7 @@ function MemberRow({ cluster, delivery, member, onAction, desiredRole }: RowProp
         {syncP99Us === null ? '–' : `${formatLatency(syncP99Us)} sync`}
         <small>{freeBytes === null ? '' : `${formatBytes(freeBytes)} free`}</small>
       </td>
-      <td data-name="Process">{isReachable ? <Process id={id} /> : '–'}</td>
+      <td data-name="Process">{isReachable ? <Process {...member} /> : '–'}</td>
       <td class="actions">
         <Actions member={member} desiredRole={desiredRole} onAction={onAction} />
       </td>
@@ -143,13 +143,13 @@ function SnapshotProgress({ bytes, percent }: SnapshotDelivery): JSX.Element {
   );
 }
 
-/** Shows the member's version and uptime. */
-function Process({ id }: { readonly id: number }): JSX.Element {
+/** Shows the member's release and uptime. */
+function Process({ id, release }: MemberStatus): JSX.Element {
   const { value } = useQuery<MemberDetails>(`process ${id}`, (signal) => inspectMember(client, { member: id, signal }));
   if (value === undefined) return <>–</>;
   return (
     <span title={value.runtime}>
-      {value.version}
+      {release}
       <small>
         up <Since timeMs={value.startedMs} />
       </small>

@@ -43,7 +43,7 @@ class Fixture {
     };
     this.receiver = new SnapshotReceiver(
       stubContext({
-        store: { snapshots: store },
+        store: { snapshots: store, level: 1 },
         machine: { applied: this.applied },
         events: { unavailable: () => this.calls.push('fell behind') },
       }),
@@ -53,7 +53,7 @@ class Fixture {
   }
 
   async offer(index: number): Promise<void> {
-    this.receiver.receive(leader, { type: 'snapshotOffer', term, meta: metaAt(index) });
+    this.receiver.receive(leader, { type: 'snapshotOffer', term, level: 1, meta: metaAt(index) });
     await this.settle();
   }
 

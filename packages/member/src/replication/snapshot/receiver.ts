@@ -1,8 +1,10 @@
 import type { MemberId, Term } from '@conclave/core';
+import { UnsupportedLevelError } from '@conclave/state-machine';
 import type { SnapshotStaging } from '@conclave/storage';
 import { asError, type MemberContext } from '../../component.ts';
 import type { Packed } from '../../peers/messages.ts';
 import type { PeerMessenger } from '../../peers/messenger.ts';
+import { raiseDirectoryLevel } from '../directory-level.ts';
 import type { RaftInbox } from '../raft-driver.ts';
 import { installingSnapshot } from './installer.ts';
 
@@ -92,6 +94,7 @@ export class SnapshotReceiver {
       try {
         await this.#handle(from, message);
       } catch (error) {
+        if (error instanceof UnsupportedLevelError) this.#context.events.failed(error);
         if (!this.#isStopped) this.#handleError(from, message, error);
       }
     }
@@ -109,7 +112,8 @@ export class SnapshotReceiver {
     }
   }
 
-  async #handleOffer(from: MemberId, { meta, term }: Packed<'snapshotOffer'>): Promise<void> {
+  async #handleOffer(from: MemberId, { level, meta, term }: Packed<'snapshotOffer'>): Promise<void> {
+    if (level > this.#context.store.level) await raiseDirectoryLevel(this.#context, level);
     if (meta.position.index <= this.#context.machine.applied.index) return this.#skipOffer(from, meta.id);
     // Staging this snapshot would delete the one that the store may be switching to. The sender repeats its offer.
     if (this.#completedId !== null && this.#completedId !== meta.id) return;

@@ -36,6 +36,7 @@ class Fixture {
     const context = stubContext({
       timers,
       clock: { nowMs: () => this.nowMs },
+      machine: { level: 1 },
     });
     const push = (input: Input): void => {
       if (input.type === 'snapshotProgress') this.outcomes.push(`${input.token} progressed`);

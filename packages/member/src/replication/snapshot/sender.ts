@@ -183,7 +183,8 @@ export class SnapshotSender {
   #sendOffer(stream: Stream): void {
     if (stream.source === null) return;
     const { meta } = stream.source.export;
-    this.#messenger.send(stream.member, { type: 'snapshotOffer', term: stream.term, meta });
+    const { level } = this.#context.machine;
+    this.#messenger.send(stream.member, { type: 'snapshotOffer', term: stream.term, level, meta });
   }
 
   /** Repeats the offer while the receiver is silent, which makes it report its position. Gives up at the timeout. */

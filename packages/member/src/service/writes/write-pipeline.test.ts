@@ -28,6 +28,13 @@ function leaderPipeline(clock: Clock, wake: () => void, onSend?: (message: PeerM
   return writes;
 }
 
+/** Returns bytes that begin like a delete. The pipeline reads only the tag. */
+function operationOf(bytes: number): Uint8Array {
+  const operation = new Uint8Array(bytes);
+  operation.set([0x93, 2]);
+  return operation;
+}
+
 /** Submits a write on a new connection. */
 function submit(
   writes: WritePipeline,
@@ -35,7 +42,7 @@ function submit(
   deadlineMs: number,
   respond: (result: MutationResult) => void,
 ): void {
-  const operation = new Uint8Array(bytes);
+  const operation = operationOf(bytes);
   const intent = {
     identity: { by: 'none' },
     author: null,
@@ -57,7 +64,7 @@ function submit(
 test('a leader limits the bytes that it proposes per turn, and schedules more turns for the rest', () => {
   let wakes = 0;
   const writes = leaderPipeline({ nowMs: () => 0, wallMs: () => 0 }, () => wakes++);
-  const operation = new Uint8Array(bytesOfEach);
+  const operation = operationOf(bytesOfEach);
   const intent = {
     identity: { by: 'none' },
     author: null,
@@ -106,6 +113,6 @@ test('a leader declines a forwarded write that it cannot decode', () => {
     (message) => sent.push(message),
   );
   writes.handleForward(2 as MemberId, { type: 'forward', request: 7, command: Uint8Array.of(0xc1) });
-  assert.deepEqual(sent, [{ type: 'declined', request: 7, code: 'INTERNAL' }]);
+  assert.deepEqual(sent, [{ type: 'declined', request: 7, code: 'INTERNAL', message: '' }]);
   assert.equal(writes.pendingCount, 0);
 });

@@ -1,6 +1,6 @@
 import type { Entry, Failure, Index, MemberId, Proposal, ProposalId, Term } from '@conclave/core';
 import {
-  commandVersion,
+  assertMutationEnabled,
   decodeCommand,
   type ErrorCode,
   encodeEntryPayload,
@@ -9,6 +9,8 @@ import {
   type Operation,
   ProtocolError,
   type Review,
+  requestedLevel,
+  supportedLevels,
 } from '@conclave/protocol';
 import type { Admission } from '../../admission/admission.ts';
 import { FairQueue, type Source } from '../../admission/fair-queue.ts';
@@ -133,7 +135,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
       intent = decodeCommand(command);
     } catch (error) {
       reportUnexpected(this.#context, error, 'not-applied');
-      return this.#messenger.send(peer, { type: 'declined', request, code: 'INTERNAL' });
+      return this.#messenger.send(peer, { type: 'declined', request, code: 'INTERNAL', message: '' });
     }
     const deadlineMs = this.#context.clock.nowMs() + bounds.defaultDeadlineMs;
     const mutation = new Mutation(intent, { from: 'peer', peer, request }, deadlineMs);
@@ -187,7 +189,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
 
   /** Returns the proposal for these writes. If it cannot be encoded, each write is tried in an entry of its own. */
   #encode(mutations: readonly Mutation[], { clusterTimeMs, wallTimeMs }: Timestamps): Proposal[] {
-    const version = Math.min(this.#context.machine.level, commandVersion);
+    const version = Math.min(this.#context.machine.level, supportedLevels.maxLevel);
     const commands = mutations.map(({ intent }) => intent);
     try {
       const data = encodeEntryPayload({ version, clusterTimeMs, wallTimeMs, commands });
@@ -212,9 +214,19 @@ export class WritePipeline implements ProposalSource, CommitListener {
     const { intent, origin } = mutation;
     if (origin.from === 'leader') {
       const operation = origin.build();
-      if (operation === null) this.#decline(mutation, 'NOT_LEADER');
-      else mutation.intent = { ...intent, operation: encodeOperation(operation) };
-      return operation !== null;
+      if (operation === null) {
+        this.#decline(mutation, 'NOT_LEADER');
+        return false;
+      }
+      assertMutationEnabled(operation.type, this.#context.machine.level);
+      mutation.intent = { ...intent, operation: encodeOperation(operation) };
+      return true;
+    }
+    const level = requestedLevel(intent.operation);
+    const refusal = level === null ? null : leader.levelGuard.refusal(level);
+    if (refusal !== null) {
+      this.#refuse(mutation, 'UNSUPPORTED_VERSION', refusal);
+      return false;
     }
     if (!leader.space.admit(intent)) {
       this.#reject(mutation, 'NO_SPACE');
@@ -294,11 +306,12 @@ export class WritePipeline implements ProposalSource, CommitListener {
     else this.waiters.add(mutation, index, term, position);
   }
 
-  #handleDeclined(peer: MemberId, { request, code }: Packed<'declined'>): void {
+  #handleDeclined(peer: MemberId, { request, code, message }: Packed<'declined'>): void {
     const mutation = this.#takeForwarded(peer, request);
     if (mutation === null) return;
     mutation.unresolvedAttempts--;
     if (code === 'NOT_LEADER') this.#retry(mutation);
+    else if (code === 'UNSUPPORTED_VERSION') this.#refuse(mutation, code, message);
     else this.#reject(mutation, code === 'NO_SPACE' || code === 'INTERNAL' ? code : 'OVERLOADED');
   }
 
@@ -418,14 +431,20 @@ export class WritePipeline implements ProposalSource, CommitListener {
   }
 
   #reject(mutation: Mutation, code: keyof typeof errorMessages): void {
-    if (mutation.origin.from === 'client') this.complete(mutation, mutation.failure(code, errorMessages[code]));
-    else this.#decline(mutation, code);
+    this.#refuse(mutation, code, errorMessages[code]);
+  }
+
+  /** Like `#reject`, with a message that only the leader can word. */
+  #refuse(mutation: Mutation, code: ErrorCode, message: string): void {
+    if (mutation.origin.from === 'client') this.complete(mutation, mutation.failure(code, message));
+    else this.#decline(mutation, code, message);
   }
 
   /** Drops a forwarded write or an internal command that did not reach the log. */
-  #decline({ origin }: Mutation, code: ErrorCode): void {
+  #decline({ origin }: Mutation, code: ErrorCode, message = ''): void {
     this.#pendingCount--;
-    if (origin.from === 'peer') this.#messenger.send(origin.peer, { type: 'declined', request: origin.request, code });
+    if (origin.from === 'peer')
+      this.#messenger.send(origin.peer, { type: 'declined', request: origin.request, code, message });
   }
 }
 

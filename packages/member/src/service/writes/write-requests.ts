@@ -1,7 +1,12 @@
-import { type ClientOperation, isReadOnly, type Mutate, ProtocolError } from '@conclave/protocol';
+import {
+  assertMutationEnabled,
+  type ClientOperation,
+  isReadOnly,
+  type Mutate,
+  ProtocolError,
+} from '@conclave/protocol';
 import type { Policy } from '../../access/policy.ts';
 import { stepsOf, stepsPerDeletion, writeCostMs } from '../../admission/cost.ts';
-import { assertCommandEnabled, commandsOf } from '../../command-level.ts';
 import type { MemberContext } from '../../component.ts';
 import type { Job } from '../job.ts';
 import type { Request } from '../request.ts';
@@ -24,12 +29,12 @@ export class WriteRequests {
   }
 
   mutate(request: Request, { identity, operation, reason }: Mutate, decoded: ClientOperation): Job {
-    const { machine, settings } = this.#context;
+    const { machine } = this.#context;
     const { client } = request;
     if (isReadOnly(decoded))
       throw new ProtocolError('INVALID_ARGUMENT', `operation: ${decoded.type} only reads, so send it as a query`);
     if (decoded.type === 'rulesSet') this.#policy.assertModeAllowed(decoded);
-    assertCommandEnabled(decoded.type, machine.level, commandsOf(settings));
+    assertMutationEnabled(decoded.type, machine.level);
     if (identity.by === 'session') client.sessions.assertAttached(identity);
     if (!machine.hasRoomForResponse(identity, decoded))
       throw new ProtocolError('OVERLOADED', "the client's sessions have too many unacknowledged responses");

@@ -1,0 +1,28 @@
+// Levels are the version numbers of everything that members share: commands, stored records, peer messages and disk
+// formats. docs/internals/levels.md explains how to add one.
+//
+// History (level, changes):
+// 1 Initial level.
+import { ProtocolError } from './error.ts';
+import type { Operation } from './operations/operation.ts';
+
+export interface LevelRange {
+  /** The oldest level whose peer messages a release speaks. Stored data of all older levels stays readable. */
+  readonly minLevel: number;
+  /** The newest level that a release supports. */
+  readonly maxLevel: number;
+}
+
+export const supportedLevels: LevelRange = { minLevel: 1, maxLevel: 1 };
+
+/** The level that introduced each mutation added after level 1. */
+const mutationLevels: Readonly<Partial<Record<Operation['type'], number>>> = {};
+
+/** Throws `UNSUPPORTED_VERSION` if a cluster at this level must not log the mutation. */
+export function assertMutationEnabled(type: Operation['type'], level: number): void {
+  const needed = mutationLevels[type] ?? 1;
+  if (needed <= level) return;
+  const problem = `${type} needs a cluster at level ${needed}, and this one is at level ${level}`;
+  const message = `${problem}: see \`conclave upgrade status\``;
+  throw new ProtocolError('UNSUPPORTED_VERSION', message, 'not-applied', { level, needed });
+}
