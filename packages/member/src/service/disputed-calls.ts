@@ -17,5 +17,7 @@ const adminRequests: ReadonlySet<Call['type'] | ClientOperation['type']> = new S
 
 /** Returns whether a member whose state is disputed serves the call. An operator needs these to end the dispute. */
 export function isServedInDispute(call: Call, operation: ClientOperation | null): boolean {
+  // Every handshake includes this call.
+  if (call.type === 'sessionResume') return call.sessions.length === 0;
   return adminRequests.has((operation ?? call).type);
 }

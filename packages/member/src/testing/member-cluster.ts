@@ -15,6 +15,7 @@ import { Member } from '../member.ts';
 import { decodeHello } from '../peers/handshake.ts';
 import { EnrollmentPendingError, PeerRefusedError } from '../peers/refusal.ts';
 import { encodeUtf8 } from '../peers/wire.ts';
+import { QuarantineError } from '../quarantine-error.ts';
 import type { EnrollmentMethod, MemberSettings } from '../settings.ts';
 import { fakeSignatures } from './fake-signatures.ts';
 import { fingerprint } from './fingerprint.ts';
@@ -86,6 +87,8 @@ export class MemberCluster {
   readonly logs: LogRecord[] = [];
   /** Overrides the levels that a member supports, from its next start on. */
   readonly levels: Map<number, LevelRange> = new Map();
+  /** Whether a member may quarantine its disk and stop. Otherwise that throws, like any other fatal error. */
+  mayQuarantine = false;
   /** The held writes of each stalled disk. */
   readonly #stalled = new Map<number, PendingWrite[]>();
   #stores = 0;
@@ -139,6 +142,10 @@ export class MemberCluster {
 
   get endpoints(): string[] {
     return Array.from(this.#hosts.values(), ({ url }) => url);
+  }
+
+  disk(id: number): MemoryDisk {
+    return this.#host(id).disk;
   }
 
   setDiskLow(id: number, low: boolean): void {
@@ -212,7 +219,10 @@ export class MemberCluster {
       ...fakeSignatures(key),
       hmac: (secret, message) => fingerprint(Uint8Array.of(...secret, ...message)),
       onFatal: (error) => {
-        throw error;
+        if (!(error instanceof QuarantineError) || !this.mayQuarantine) throw error;
+        disk.quarantine = { cause: error.code, finding: error.message, atMs: this.world.clock.wallMs() };
+        // Frames that the member has sent are still delivered.
+        this.world.timers.after(retryMs, () => void this.kill(id));
       },
     };
     const levels = this.levels.get(id);

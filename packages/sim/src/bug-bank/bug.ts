@@ -20,6 +20,7 @@ export type Precondition =
   | 'adapters'
   | 'writes that race with expiries'
   | 'lost revocations'
+  | 'state mutations'
   /** Whole members only: a leader loses its peer links but keeps serving clients for a long election timeout. */
   | 'severed leaders';
 

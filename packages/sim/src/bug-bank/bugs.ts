@@ -3,6 +3,7 @@ import { accessBugs } from './bugs/access.ts';
 import { adapterBugs } from './bugs/adapters.ts';
 import { batchBugs } from './bugs/batches.ts';
 import { configBugs } from './bugs/config.ts';
+import { divergenceBugs } from './bugs/divergence.ts';
 import { durabilityBugs } from './bugs/durability.ts';
 import { electionBugs } from './bugs/elections.ts';
 import { lockBugs } from './bugs/locks.ts';
@@ -24,6 +25,7 @@ export const bugs: readonly Bug[] = [
   ...batchBugs,
   ...lockBugs,
   ...stalledDiskBugs,
+  ...divergenceBugs,
   ...adapterBugs,
   ...accessBugs,
   ...configBugs,

@@ -36,6 +36,7 @@ const preconditions: Readonly<Record<Precondition, (seed: number, faultPhaseMs: 
     ({ rogues }) => rogues.count > 0 && rogues.awakeMs < Number.POSITIVE_INFINITY,
   ),
   'lost revocations': memberPrecondition(({ clients }) => clients.adminShare * clients.lostRevocationShare > 0),
+  'state mutations': memberPrecondition(({ mutatesState }) => mutatesState),
   'severed leaders': memberPrecondition(
     ({ electionMs, members, operator, staleLeaderEveryMs }) =>
       members >= 3 && !operator.leaseReads && electionMs >= 400 && staleLeaderEveryMs < Number.POSITIVE_INFINITY,

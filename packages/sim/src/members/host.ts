@@ -6,9 +6,11 @@ import {
   Member,
   type MemberSettings,
   type PeerTransport,
+  QuarantineError,
   type Store,
 } from '@conclave/member';
 import { fakeSignatures, type Random, type ScheduledEvent, type VirtualScheduler } from '@conclave/member/testing';
+import { misapplyNextWrite } from '@conclave/member/testing/misapply.ts';
 import type { Checkpoint, LogStore, StateStore, Storage } from '@conclave/storage';
 import { initMemoryStorage, MemoryDisk, openMemoryStorage, type PendingWrite } from '@conclave/storage/memory';
 import type { Clock } from '../clock.ts';
@@ -61,6 +63,8 @@ export class MemberHost {
   /** Incremented by each crash, which cancels the callbacks scheduled before it. */
   #incarnation = 0;
   #pausedUntil = 0;
+  /** The entry that the simulator has made this member apply differently, or `null`. */
+  divergedAt: { readonly index: number; readonly timeMs: number } | null = null;
   /** Set while the machine is lost and cannot restart. */
   isLost = false;
   /** The members without a key in the last table that this member logged as saved, or `null` if there is none. */
@@ -125,6 +129,11 @@ export class MemberHost {
     return !this.isLost && (this.#member?.removed ?? null) === null;
   }
 
+  /** Whether the member serves only admin requests, because it disagrees with a voter. */
+  get isDisputed(): boolean {
+    return this.#member?.unready?.includes('no majority decides') === true;
+  }
+
   get incarnation(): number {
     return this.#incarnation;
   }
@@ -147,6 +156,13 @@ export class MemberHost {
   /** Takes effect at the next start. */
   dropFoundingSecret(): void {
     this.#settings = { ...this.#settings, enrollment: { by: 'none' } };
+  }
+
+  misapplyNextWrite(): void {
+    const { oracle, scheduler } = this.#world;
+    if (this.#member === null) return;
+    oracle.hasMutation = true;
+    misapplyNextWrite(this.#member, (index) => (this.divergedAt = { index, timeMs: scheduler.now }));
   }
 
   lose(): void {
@@ -247,6 +263,8 @@ export class MemberHost {
     if (config !== undefined || clients.adapterShare > 0) this.#world.microtasks.touch();
     action();
     this.#reportApplied();
+    if (!this.#world.oracle.hasMutation && this.isDisputed)
+      throw new Violation('no false divergence', `member ${this.id}: ${this.#member?.unready}`);
   }
 
   #schedule(timeMs: number, action: () => void): ScheduledEvent {
@@ -318,6 +336,10 @@ export class MemberHost {
       onFatal: (error) => {
         // Ignore errors from before a crash. A real process would no longer be running.
         if (incarnation !== this.#incarnation) return;
+        if (error instanceof QuarantineError && error.code === 'diverged') {
+          if (this.divergedAt !== null) return this.lose();
+          return this.#world.fail(new Violation('no false divergence', `member ${this.id}: ${error.message}`));
+        }
         // An injected write failure must stop the process. Any other fatal error is a bug.
         if (!/injected/.test(describeCauses(error)))
           return this.#world.fail(new Violation('no unexpected errors', `member ${this.id}: ${error.stack}`));
@@ -399,7 +421,7 @@ export class MemberHost {
       },
       checkpoint: async (next) => {
         microtasks.touch();
-        oracle.checkpointed(this.id, next.position.index, next.digest);
+        if (this.divergedAt === null) oracle.checkpointed(this.id, next.position.index, next.digest);
         return state.checkpoint(next);
       },
       get: (key) => state.get(key),

@@ -46,6 +46,8 @@ export class Oracle {
   readonly #listener: (applied: AppliedCommand) => void;
   /** Number of member checkpoints compared. */
   compared = 0;
+  /** Whether the simulator has made a member apply an entry differently. */
+  hasMutation = false;
   /** Number of entries with several commands. */
   sharedEntries = 0;
 

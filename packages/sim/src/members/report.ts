@@ -19,6 +19,7 @@ export interface MemberRunReport {
   readonly access: Counts;
   readonly config: Counts;
   readonly lasting: Counts;
+  readonly divergence: Counts;
   readonly load: Counts;
   /** What the invariants have checked. A zero means that one was never exercised. */
   readonly seen: Counts;

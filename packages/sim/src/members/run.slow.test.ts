@@ -42,7 +42,7 @@ async function unreached(
 }
 
 test('fixed seeds: every invariant holds, the cluster heals, and every fault and rare state occurs', async () => {
-  const faults = ['delays', 'disk', 'faults', 'network', 'operator', 'rogues'] as const;
+  const faults = ['delays', 'disk', 'faults', 'network', 'operator', 'rogues', 'divergence'] as const;
   assert.deepEqual(await unreached('whole', fewSeeds, [...faults, 'adapters', 'load', 'rare', 'seen']), []);
 });
 

@@ -15,6 +15,7 @@ import { type ClientAccess, ClientProcess } from './client-process.ts';
 import type { SocketWorld } from './client-socket.ts';
 import { ConfigSimulation } from './config/simulation.ts';
 import { Delays } from './delays.ts';
+import { DivergencePhase } from './divergence.ts';
 import { Holders } from './holders.ts';
 import { MemberHost } from './host.ts';
 import { CoveredClaims } from './invariants/covered-claims.ts';
@@ -57,6 +58,7 @@ export async function simulateMembers(
         run.heal();
         run.surviveLastingFaults(new Random(seed).fork('lasting'));
         run.loseAllPower();
+        run.mutateState();
         run.close();
         resolve(run.report());
       } catch (error) {
@@ -93,6 +95,7 @@ class MemberRun {
   readonly #nemesis: Nemesis;
   readonly #staleLeader: StaleLeader;
   readonly #operator: MemberOperator;
+  readonly #divergence: DivergencePhase;
   readonly #clientRandom: Random;
   readonly #access: AccessSimulation | undefined;
   readonly #config: ConfigSimulation | undefined;
@@ -120,6 +123,7 @@ class MemberRun {
     this.#print = print;
     this.#network = new PeerNetwork({ scheduler, microtasks, random: random.fork('network'), trace, settings, fail });
     this.#delays = new Delays(settings.delays, scheduler, random.fork('delays'));
+    this.#divergence = new DivergencePhase(random.fork('divergence'));
     this.#hostRandom = random.fork('hosts');
     this.#createInitialMembers();
     this.#network.connect(this.#hosts);
@@ -422,6 +426,17 @@ class MemberRun {
     );
   }
 
+  /** This phase comes last, because it can leave the cluster waiting for an operator. */
+  mutateState(): void {
+    const { electionMs, mutatesState } = this.#settings;
+    if (!mutatesState) return;
+    const client = this.#createClient('writer', this.#clientRandom.fork('writer'), null);
+    client.becomeReliable();
+    this.#clients.push(client);
+    const time = { scheduler: this.#scheduler, electionMs, runUntil: this.runUntil };
+    this.#divergence.run({ ...time, hosts: this.#hosts, client });
+  }
+
   #runUntilSettled(invariant: string, context: () => readonly string[], isDone: () => boolean): void {
     const cluster = { hosts: this.#hosts, clients: this.#clients, oracle: this.#oracle, checkers: this.#checkers };
     const time = { scheduler: this.#scheduler, electionMs: this.#settings.electionMs, runUntil: this.runUntil };
@@ -448,9 +463,9 @@ class MemberRun {
       );
     }
     this.#endedClients.push(...this.#clients.splice(0));
-    for (const { checkpoint, id } of this.#hosts) {
+    for (const { checkpoint, divergedAt, id } of this.#hosts) {
       const { digest, position } = checkpoint ?? {};
-      if (position?.index === this.#oracle.index && digest !== undefined)
+      if (position?.index === this.#oracle.index && digest !== undefined && divergedAt === null)
         this.#oracle.checkpointed(id, position.index, digest);
     }
   }
@@ -473,6 +488,7 @@ class MemberRun {
       access: this.#access?.counts ?? {},
       config: this.#config?.counts ?? {},
       lasting: this.#lastingCounts,
+      divergence: this.#divergence.counts,
       load: { ...this.#calls.counts, ...this.#holders.counts, ...this.#lockAdmin.counts, ...this.#workload.counts },
       seen: {
         ...this.#checkers.counts,

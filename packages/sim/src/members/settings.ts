@@ -55,6 +55,8 @@ export interface MemberRunSettings {
   readonly config?: ConfigSettings;
   /** `null` if the run has no phase with lasting faults. */
   readonly lasting: LastingSettings | null;
+  /** Whether the run ends with a phase in which one member applies a write differently. */
+  readonly mutatesState: boolean;
   /** Simulated time during which faults are injected. */
   readonly faultPhaseMs: number;
 }
@@ -257,6 +259,7 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
     },
     rogues: rogueSettings(random.fork('rogues')),
     lasting,
+    mutatesState: new Random(seed).fork('mutations').chance(0.3),
     faultPhaseMs,
   };
 }

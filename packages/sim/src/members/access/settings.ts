@@ -11,6 +11,7 @@ export function rulesSettingsFor(seed: number, members: number | null, faultPhas
   return {
     ...settings,
     lasting: null,
+    mutatesState: false,
     clients: { ...settings.clients, adapterShare: 0 },
     // A short log makes members skip revocations by installing a snapshot.
     keptLog: { ...settings.keptLog, entries: random.pick([1, 1, 20, 65_536]) },

@@ -9,6 +9,7 @@ export function configSettingsFor(seed: number, members: number | null, faultPha
   return {
     ...settings,
     lasting: null,
+    mutatesState: false,
     // Heartbeats and lease checkpoints would otherwise be most of a run's events.
     heartbeatMs: 100,
     electionMs: 400,
