@@ -1,3 +1,4 @@
+import { demoteMember } from '@conclave/client/admin';
 import { ConclaveError } from '@conclave/client/internal';
 import { membersOf } from '@conclave/core';
 import type { Random, VirtualScheduler } from '@conclave/member/testing';
@@ -43,6 +44,7 @@ export class DivergencePhase {
   run(world: World): void {
     const random = this.#random;
     const { runUntil, scheduler } = world;
+    if (random.chance(0.3)) this.#demote(random.pick(world.hosts), world);
     // All members have just started together. Their reports must not stay in step.
     for (const host of world.hosts) host.pause(random.between(1_000, 2_000));
     runUntil(scheduler.now + 2_000 + 3 * world.electionMs);
@@ -74,6 +76,11 @@ export class DivergencePhase {
     const isSettled = informed.length < majority || (!victim.isUp && !informed.some(({ isDisputed }) => isDisputed));
     assertInvariant(isSettled, 'a majority decides', () => describe(victim, world));
     this.counts[victim.isUp ? 'disputed' : 'quarantined']++;
+  }
+
+  #demote({ id }: MemberHost, { client, runUntil, scheduler }: World): void {
+    client.process.spawn(async () => demoteMember(await client.client(), id).catch(ignoreRefusal));
+    runUntil(scheduler.now + 2_000);
   }
 
   #begin(trouble: (typeof troubles)[number], bystander: MemberHost, world: World): void {
@@ -114,9 +121,7 @@ export class DivergencePhase {
     client.process.spawn(async () => {
       const sdk = await client.client();
       for (let written = 0; written < count && !client.isClosed; written++) {
-        await sdk.put('divergence', `${++this.#writes}`).catch((error: unknown) => {
-          if (!ConclaveError.is(error)) throw error;
-        });
+        await sdk.put('divergence', `${++this.#writes}`).catch(ignoreRefusal);
         if (!client.isClosed) await client.process.sleep(pauseMs);
       }
     });
@@ -134,6 +139,10 @@ export class DivergencePhase {
       );
     }
   }
+}
+
+function ignoreRefusal(error: unknown): void {
+  if (!ConclaveError.is(error)) throw error;
 }
 
 function describe({ divergedAt, id }: MemberHost, { hosts }: World): string {

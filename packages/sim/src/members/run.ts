@@ -5,7 +5,7 @@ import { Clock } from '../clock.ts';
 import { sumCounts } from '../counts.ts';
 import { Nemesis } from '../nemesis.ts';
 import { Trace } from '../trace.ts';
-import { assertInvariant, Violation } from '../violation.ts';
+import { Violation } from '../violation.ts';
 import { root } from './access/rules-admin.ts';
 import { AccessSimulation } from './access/simulation.ts';
 import { AdapterSimulation } from './adapters/simulation.ts';
@@ -31,12 +31,10 @@ import { type Reader, startReaders } from './readers.ts';
 import type { MemberRunReport } from './report.ts';
 import { RogueClient, type RogueCounts } from './rogue-client.ts';
 import { type MemberRunSettings, settingsOfEachMember } from './settings.ts';
-import { runUntilSettled } from './settling.ts';
+import { closeClients, runUntilSettled } from './settling.ts';
 import { StaleLeader } from './stale-leader.ts';
 import { Workload } from './workload.ts';
 
-/** Longer than the SDK takes to close. */
-const closingMs = 3_000;
 const clusterId = 'sim';
 
 /** Simulates whole members and SDK clients for one seed. Rejects with a Violation if an invariant fails. */
@@ -311,6 +309,13 @@ class MemberRun {
     this.#workload.begin(client);
   }
 
+  readonly #addReliableClient = (name: string, random: Random, ttlMs?: number): ClientProcess => {
+    const client = this.#createClient(name, random, null, ttlMs);
+    client.becomeReliable();
+    this.#clients.push(client);
+    return client;
+  };
+
   #socketWorld(random: Random): SocketWorld {
     const { meanDelayMs, minDelayMs } = this.#settings;
     const shared = { scheduler: this.#scheduler, trace: this.#trace, observers: this.#access?.observers };
@@ -403,12 +408,7 @@ class MemberRun {
       hosts: this.#hosts,
       network: this.#network,
       electionMs,
-      addClient: (name, clientRandom, ttlMs) => {
-        const client = this.#createClient(name, clientRandom, null, ttlMs);
-        client.becomeReliable();
-        this.#clients.push(client);
-        return client;
-      },
+      addClient: this.#addReliableClient,
       writeAndRead: async (client) => this.#workload.writeAndRead(client),
       runUntil: this.runUntil,
     });
@@ -430,9 +430,7 @@ class MemberRun {
   mutateState(): void {
     const { electionMs, mutatesState } = this.#settings;
     if (!mutatesState) return;
-    const client = this.#createClient('writer', this.#clientRandom.fork('writer'), null);
-    client.becomeReliable();
-    this.#clients.push(client);
+    const client = this.#addReliableClient('writer', this.#clientRandom.fork('writer'));
     const time = { scheduler: this.#scheduler, electionMs, runUntil: this.runUntil };
     this.#divergence.run({ ...time, hosts: this.#hosts, client });
   }
@@ -443,25 +441,9 @@ class MemberRun {
     runUntilSettled({ ...cluster, ...time }, invariant, context, isDone);
   }
 
-  /** Checks that closed clients leak no timers or connections, and compares the final checkpoints. */
+  /** Closes the clients and compares the final checkpoints. */
   close(): void {
-    const open = new Set(this.#clients);
-    for (const client of this.#clients) {
-      client.process.spawn(async () => {
-        await client.close();
-        open.delete(client);
-      });
-    }
-    this.runUntil(this.#scheduler.now + closingMs);
-    for (const client of this.#clients) {
-      const { timersRunning } = client.process;
-      const isClean = !open.has(client) && timersRunning === 0 && !client.hasConnection;
-      assertInvariant(
-        isClean,
-        'clients close',
-        () => `${client.name}: closed=${!open.has(client)}, connected=${client.hasConnection}, timers=${timersRunning}`,
-      );
-    }
+    closeClients(this.#clients, this.#scheduler, this.runUntil);
     this.#endedClients.push(...this.#clients.splice(0));
     for (const { checkpoint, divergedAt, id } of this.#hosts) {
       const { digest, position } = checkpoint ?? {};

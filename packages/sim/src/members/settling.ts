@@ -10,6 +10,8 @@ import { describeHost } from './report.ts';
 /** Recovery may take this many election timeouts, plus `healingClientsMs` for client timeouts and TTLs. */
 const healingElections = 60;
 const healingClientsMs = 20_000;
+/** Longer than the SDK takes to close. */
+const closingMs = 3_000;
 
 interface World {
   readonly hosts: readonly MemberHost[];
@@ -40,6 +42,31 @@ export function runUntilSettled(
     if (idleIndex !== null && haveAllApplied(hosts, idleIndex)) return;
     assertInvariant(scheduler.now < deadline, invariant, () => [...context(), ...describe(world)].join('; '));
     runUntil(scheduler.now + electionMs / 2);
+  }
+}
+
+/** Closes the clients, and checks that they leak no timers or connections. */
+export function closeClients(
+  clients: World['clients'],
+  scheduler: VirtualScheduler,
+  runUntil: World['runUntil'],
+): void {
+  const open = new Set(clients);
+  for (const client of clients) {
+    client.process.spawn(async () => {
+      await client.close();
+      open.delete(client);
+    });
+  }
+  runUntil(scheduler.now + closingMs);
+  for (const client of clients) {
+    const { timersRunning } = client.process;
+    const isClean = !open.has(client) && timersRunning === 0 && !client.hasConnection;
+    assertInvariant(
+      isClean,
+      'clients close',
+      () => `${client.name}: closed=${!open.has(client)}, connected=${client.hasConnection}, timers=${timersRunning}`,
+    );
   }
 }
 
