@@ -26,6 +26,7 @@ jobs:
           - { mode: whole, seeds: 2000 }
           - { mode: rules, seeds: 1000 }
           - { mode: config, seeds: 1000 }
+          - { mode: repair, seeds: 1000 }
     steps:
       - uses: actions/checkout@v5
         with:
@@ -48,3 +49,20 @@ jobs:
             grep -E '^seed |^ +npm run sim' "$RUNNER_TEMP/output"
             echo '```'
           } >>"$GITHUB_STEP_SUMMARY"
+
+  repair:
+    name: Every kind of damage
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version-file: .nvmrc
+          package-manager-cache: false
+      - run: npm run build
+      - run: npm run test:only -- e2e/src/repair
+        env:
+          CONCLAVE_TEST_DAMAGE: all

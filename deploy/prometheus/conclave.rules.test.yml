@@ -116,6 +116,7 @@ tests:
       - { series: 'conclave_alarm{job="conclave",instance="a",kind="diskLow",about="1"}', values: '1x10' }
       - { series: 'conclave_alarm{job="conclave",instance="a",kind="writesRefused",about="1"}', values: '1x10' }
       - { series: 'conclave_alarm{job="conclave",instance="a",kind="dataLost",about="3"}', values: '1x10' }
+      - { series: 'conclave_alarm{job="conclave",instance="a",kind="memberRepaired",about="4"}', values: '1x10' }
       - { series: 'conclave_alarm{job="conclave",instance="a",kind="diskDamaged",about="3"}', values: '1x10' }
       - { series: 'conclave_alarm{job="conclave",instance="a",kind="diverged",about="3"}', values: '1x10' }
       - { series: 'conclave_alarm{job="conclave",instance="a",kind="stateDisputed",about="3"}', values: '1x10' }
@@ -142,7 +143,14 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: conclave, instance: a, kind: dataLost, about: '3' }
             exp_annotations:
-              summary: Member 3 has lost acknowledged data
+              summary: Member 3 has damaged or lost data
+              runbook: docs/operations/runbooks/data-lost.md
+      - eval_time: 0m
+        alertname: ConclaveMemberRepaired
+        exp_alerts:
+          - exp_labels: { severity: warning, job: conclave, instance: a, kind: memberRepaired, about: '4' }
+            exp_annotations:
+              summary: Member 4 has replaced a damaged member
               runbook: docs/operations/runbooks/data-lost.md
       - eval_time: 0m
         alertname: ConclaveDiskDamaged

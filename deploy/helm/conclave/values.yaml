@@ -17,6 +17,7 @@ tls:
 etcd:
   enabled: false
   clientCaSecret: ''
+rejoinSecret: ''
 clusterDomain: cluster.local
 extraHosts: []
 extraEnv: []

@@ -3,7 +3,7 @@
 import type { MemberId, Prng } from '@conclave/core';
 import type { AlarmKind, ErrorCode, Issuer, Permissions, ProtocolError } from '@conclave/protocol';
 import type { ReviewSubject } from '@conclave/state-machine';
-import type { Storage } from '@conclave/storage';
+import type { Roster, Storage } from '@conclave/storage';
 
 export interface Clock {
   /** Monotonic time in milliseconds, used for all timeouts. Its rate must be within 1% of other hosts' clocks. */
@@ -241,6 +241,8 @@ export interface Environment {
   readonly releases?: ReleaseController;
   /** Receives every audit event, without a rate limit. Must not throw. */
   readonly audit?: (event: AuditEvent) => void;
+  /** Receives the member table at the start, and whenever a change to it is durable. A repair needs it. */
+  readonly saveRoster?: (roster: Roster) => void;
   /** SHA-256. */
   readonly hash: (bytes: Uint8Array) => Uint8Array;
   /** Returns a JWT that is signed with the member's key. */

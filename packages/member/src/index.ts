@@ -41,6 +41,7 @@ export type { TransferFailure } from './peers/messages.ts';
 export { EnrollmentPendingError, PeerRefusedError, type Verdict } from './peers/refusal.ts';
 export { PeerProtocolError } from './peers/wire.ts';
 export { QuarantineError } from './quarantine-error.ts';
+export { DamagedMember, type DamagedMemberSettings } from './repair/damaged-member.ts';
 export { TransferError } from './replication/leader-transfers.ts';
 export {
   contentsOf,

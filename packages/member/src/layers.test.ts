@@ -21,6 +21,7 @@ const layers = [
   'service',
   'gateway',
   'leader',
+  'repair',
   'stats',
   'member.ts',
   'index.ts',

@@ -20,7 +20,8 @@ import type { LeaseTime } from './leader/lease-checkpoints.ts';
 import { Meters } from './meters.ts';
 import type { PeerHello } from './peers/handshake.ts';
 import { Peers } from './peers/peers.ts';
-import type { Verdict } from './peers/refusal.ts';
+import { PeerRefusedError, type Verdict } from './peers/refusal.ts';
+import { type RepairCall, Repairs } from './repair/repairs.ts';
 import { type Recovered, recover } from './replication/boot.ts';
 import { Replication } from './replication/replication.ts';
 import { installingSnapshot } from './replication/snapshot/installer.ts';
@@ -66,6 +67,7 @@ export class Member {
   readonly #replication: Replication;
   readonly #gateway: Gateway;
   readonly #leaderRole: LeaderRole;
+  readonly #repairs: Repairs;
   readonly #components: Component[];
   #isStopped = false;
 
@@ -109,13 +111,24 @@ export class Member {
       reports: replication.reports,
     });
     const leaderRole = new LeaderRole(context, replication, service.writes, peers);
-    this.stats = new Stats(context, { ...parts, service, leaderRole });
+    const repairs = new Repairs(context, peers, replication, service.writes);
+    this.stats = new Stats(context, { ...parts, service, leaderRole, repairs });
     peers.messenger.on('usage', (peer, report) => admission.throttle.receive(peer, report));
     replication.attach(service.writes, gateway.flusher);
 
     // The leader precedes the service, so a lease has its deadline before the client learns that it was granted.
     // The service precedes the watches, so a watch that an entry forbids does not receive that entry's events.
-    this.#components = [peers, leaderRole, replication, admission.throttle, service, gateway, watches, this.stats];
+    this.#components = [
+      peers,
+      leaderRole,
+      replication,
+      admission.throttle,
+      service,
+      gateway,
+      watches,
+      repairs,
+      this.stats,
+    ];
     this.service = service;
     this.admission = admission;
     this.clock = environment.clock;
@@ -126,6 +139,7 @@ export class Member {
     this.#replication = replication;
     this.#gateway = gateway;
     this.#leaderRole = leaderRole;
+    this.#repairs = repairs;
     context.log.info({ applied: boot.applied, tail: boot.tail, revision: machine.revision }, 'member is ready');
   }
 
@@ -241,6 +255,12 @@ export class Member {
     await this.#peers.admit(hello, connection);
     this.#replication.snapshotSender.peerConnected(hello.memberId);
     this.stats.terms.connected(hello.memberId);
+  }
+
+  /** Answers a damaged member that was found at a peer's address. Throws `PeerRefusedError` or `PeerProtocolError`. */
+  answerRepair(request: Uint8Array, call: RepairCall): Uint8Array {
+    if (this.#isStopped) throw new PeerRefusedError('this member is stopping');
+    return this.#repairs.answer(request, call);
   }
 
   /** Reports that `peer` accepted this member's hello. */

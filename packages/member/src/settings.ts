@@ -28,6 +28,10 @@ export interface MemberSettings {
   /** This member's public key. */
   readonly key: string;
   readonly enrollment: EnrollmentMethod;
+  /** Set to false to grant no repairs as the leader. */
+  readonly repair?: boolean;
+  /** Lets a member that has lost its key ask for a repair. */
+  readonly rejoinSecret?: Uint8Array | undefined;
   readonly electionMs: number;
   readonly heartbeatMs: number;
   /**
@@ -174,6 +178,13 @@ export const bounds = {
   expiryAlarmShare: 0.2,
   minExpiriesForAlarm: 20,
   expiryAlarmWindowMs: 10_000,
+
+  // Repairs
+
+  /** A member counts as silent no sooner than this, however short the election timeout is. It reports once a second. */
+  minRepairSilenceMs: 3_000,
+  /** A request for a repair raises an alarm for this long. It is repeated about once a second. */
+  repairRequestLifeMs: 5_000,
 
   // Watches
 

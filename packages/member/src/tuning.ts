@@ -86,6 +86,14 @@ export const defaultTuning = {
   maxLeasesPerSecond: 1_000,
   leaseCheckpoints: { aboveTtlMs: 60_000, everyMs: 10_000, quietAfterMs: limits.maxTtlMs } as LeaseCheckpointSchedule,
 
+  // Repairs
+
+  /** Election timeouts for which a damaged member must have been silent, with its key and without it. */
+  repairSilenceElections: 10,
+  rejoinSilenceElections: 300,
+  /** Time between the starts of two repairs in one cluster. */
+  repairIntervalMs: 600_000,
+
   // Watches
 
   /** Limit on watches × revisions, for one batch of entries or one page of history. The rest follow later. */

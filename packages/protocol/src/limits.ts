@@ -71,6 +71,7 @@ export const limits = {
   maxMemberNameBytes: 128,
   maxMemberUrlBytes: 512,
   joinSecretHashBytes: 32,
+  maxRepairProblemBytes: 200,
   maxMemberKeyBytes: 44,
   maxSignatureBytes: 64,
   /** Length of the chain that proves a member's key. A longer chain loses its oldest endorsements. */

@@ -110,6 +110,7 @@ export const AlarmKind = choice({
   diverged: 20,
   stateDisputed: 21,
   diskDamaged: 22,
+  memberRepaired: 24,
 });
 
 /** A condition that needs an operator's attention. It clears automatically. */
@@ -247,7 +248,7 @@ export const alarmDescriptions: Readonly<Record<AlarmKind, AlarmDescription>> = 
     severity: 'critical',
     title: 'Member unreachable',
     effect: 'The cluster has less redundancy. It stops if a majority of its voters is down.',
-    remedy: 'Restart it with the same command. If its machine is lost, run conclave member replace.',
+    remedy: 'Read the end of its log, and restart it. If its machine or disk is lost, run conclave member replace.',
     runbook: 'member-down',
   },
   massExpiry: {
@@ -302,16 +303,23 @@ export const alarmDescriptions: Readonly<Record<AlarmKind, AlarmDescription>> = 
   },
   dataLost: {
     severity: 'critical',
-    title: 'Data lost',
-    effect: 'The member lost data that it had acknowledged, so the other members reject it.',
-    remedy: 'Do not restart it on this directory. Run conclave member replace.',
+    title: 'Data damaged or lost',
+    effect: 'The member neither votes nor serves until it has been repaired.',
+    remedy: 'Keep its process running, so that it can repair itself. If it cannot, run conclave member replace.',
+    runbook: 'data-lost',
+  },
+  memberRepaired: {
+    severity: 'note',
+    title: 'Member repaired',
+    effect: 'It has a new ID, and gets its data from the other members.',
+    remedy: 'Check its disk. Its old files are in the folder damaged of its data directory.',
     runbook: 'data-lost',
   },
   diverged: {
     severity: 'critical',
     title: 'State diverged',
     effect: 'The member may have given wrong answers. It has stopped, and its directory is quarantined.',
-    remedy: 'Keep its directory and report this. Unless it repairs itself, run conclave member replace.',
+    remedy: 'Let its supervisor restart it, so that it repairs itself. Keep its old files and report this.',
     runbook: 'diverged',
   },
   stateDisputed: {

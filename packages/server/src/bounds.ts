@@ -24,6 +24,11 @@ export const bounds = {
   /** A peer that cannot be reached is logged after `peerSilenceMs`, and again at this interval. */
   dialFailureReminderMs: 60_000,
 
+  /** The answer to a request for a repair, which lists all members. */
+  maxRepairAnswerBytes: 65_536,
+  /** A server with an empty disk and a rejoin secret waits this long for a peer to recognize its address. */
+  rejoinCheckMs: 5_000,
+
   // Detecting dead connections (net/liveness.ts)
 
   /** Interval for probing a peer: with a ping if its connection is up, and with a new connection if it is down. */

@@ -15,12 +15,13 @@ export interface DataDirectory {
 
 /** Opens a member's directory, creating it on first start. Rejects with OptionError or StorageError. */
 export async function openDataDirectory(directory: string, identity: MemberIdentity): Promise<DataDirectory> {
-  const { clusterId, id: memberId, members, origin } = identity;
+  const { clusterId, id: memberId, members, origin, roster } = identity;
   const isFounder = origin instanceof Founding;
-  if (!existsSync(join(directory, 'member.json'))) {
+  const hasJoined = roster?.joinSecret === null;
+  if (!hasJoined && !existsSync(join(directory, 'member.json'))) {
     const configuration = initialConfiguration(isFounder ? members : []);
     if (isFounder) origin.assertPossible(clusterId, configuration.voters);
-    await initStorage({ directory, clusterId, memberId, configuration });
+    await initStorage({ directory, clusterId, memberId, configuration, allowOtherFiles: roster !== undefined });
   }
   const storage = await openStorage({ directory, clusterId, memberId });
   try {

@@ -1,30 +1,33 @@
-import { createHash, createHmac } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type EnrollmentMethod, type Environment, Member, type MemberAddress, QuarantineError } from '@conclave/member';
+import { type EnrollmentMethod, type Environment, Member, QuarantineError } from '@conclave/member';
 import { quarantineDirectory, StorageError } from '@conclave/storage';
 import type { Logger } from 'pino';
 import { bounds } from './bounds.ts';
 import { clientLiveness } from './clients/client-listener.ts';
 import { ClientPorts } from './clients/client-ports.ts';
 import { certificateOptions, checkScheme, isExposed, requiredAccess } from './config/exposure.ts';
-import { type MemberIdentity, resolveIdentity } from './config/identity.ts';
+import { type MemberIdentity, ownAddress, resolveIdentity } from './config/identity.ts';
 import { memoryBudget } from './config/memory-budget.ts';
-import { type Endpoint, type MemberOptions, OptionError, parseEndpoint, parseListen } from './config/options.ts';
+import { listenAddresses, type MemberOptions } from './config/options.ts';
 import { parseAllowed } from './config/origin-policy.ts';
+import { readRejoinSecret } from './config/secret-file.ts';
 import { type DataDirectory, openDataDirectory } from './data-directory.ts';
 import { createFenceSigner } from './fence-signer.ts';
 import { prepareToStop } from './graceful-stop.ts';
+import { hash, hmac } from './hashes.ts';
 import { readWebFiles, type WebFile } from './http/web-files.ts';
 import { fetchKeySet } from './jwt/fetch-key-set.ts';
 import { JwtVerifier } from './jwt/jwt-verifier.ts';
 import { ManagedConfig } from './managed-config.ts';
 import { type ConnectionLimits, connectionLimits, descriptorLimit } from './net/connection-limits.ts';
-import { eventLoop } from './net/event-loop.ts';
 import { signAsMember, verifyMemberSignature } from './peers/member-key.ts';
 import { PeerDialer } from './peers/peer-dialer.ts';
 import { PeerListener } from './peers/peer-listener.ts';
 import { dialerOptions } from './peers/peer-tls.ts';
+import { RosterWriter } from './repair/roster-writer.ts';
+import { startOrRepair } from './repair/start-or-repair.ts';
+import { clock, timers } from './system-time.ts';
 import { AuditLog } from './telemetry/audit-log.ts';
 import { HostProcess } from './telemetry/host-process.ts';
 import { createLogger } from './telemetry/logger.ts';
@@ -52,13 +55,18 @@ export interface RunningMember extends AsyncDisposable {
 
 /**
  * Starts a member, creating its data directory on first use. Rejects with OptionError, StorageError, a system error
- * such as EADDRINUSE, or a fatal error of the member during startup.
+ * such as EADDRINUSE, or a fatal error of the member during startup. If the directory is damaged, it first waits for a
+ * repair, which can take as long as the other members need to become healthy.
  */
 export async function startMember(options: MemberOptions): Promise<RunningMember> {
+  return startOrRepair(options, async () => start(options));
+}
+
+async function start(options: MemberOptions): Promise<RunningMember> {
   const identity = await resolveIdentity(options);
   // Invalid options are rejected before the directory is created.
   parseAllowed(options);
-  await checkClientPort(options, ownAddress(identity).clientUrl);
+  await checkClientPort(options, identity);
   listenAddresses(options, ownAddress(identity));
   const descriptors = descriptorLimit();
   const memoryBudgetBytes = memoryBudget(options);
@@ -83,9 +91,10 @@ export async function startMember(options: MemberOptions): Promise<RunningMember
 }
 
 /** Only the first start checks the URL and the certificate. Later, the cluster may need this member's vote. */
-async function checkClientPort(options: MemberOptions, clientUrl: string): Promise<void> {
+async function checkClientPort(options: MemberOptions, identity: MemberIdentity): Promise<void> {
+  const { clientUrl } = ownAddress(identity);
   requiredAccess(options, clientUrl);
-  if (existsSync(join(options.directory, 'member.json'))) return;
+  if (identity.roster !== undefined || existsSync(join(options.directory, 'member.json'))) return;
   checkScheme(options, clientUrl);
   const files = certificateOptions(options);
   if (files !== null) await checkCertificateFiles(files, clientUrl);
@@ -130,19 +139,12 @@ async function run(
   const handleFatal = async (error: Error): Promise<void> => {
     fail(error instanceof QuarantineError ? await quarantine(options.directory, error, log) : error);
   };
-  const clock = { nowMs: () => performance.now(), wallMs: () => Date.now() };
   const auditLog = options.auditLog === undefined ? null : await AuditLog.open(options.auditLog, id, clock);
   const jwts = new JwtVerifier({ clock, fetchKeySet, log }, () => member.admission.pools);
   const host = new HostProcess(options.directory);
   await host.measureSizes();
   host.alarms.set('auditLog', () => auditLog?.problem ?? null);
-  const timers: Environment['timers'] = {
-    after: (delayMs, action) => {
-      const timer = setTimeout(action, delayMs);
-      return () => clearTimeout(timer);
-    },
-    soon: (action) => eventLoop.soon(action),
-  };
+  const rosterWriter = new RosterWriter(options.directory, identity.roster, log);
   const managedConfig = new ManagedConfig({ clock, timers, log, member: () => member });
   const environment: Environment = {
     clock,
@@ -161,15 +163,16 @@ async function run(
     store: storage,
     host,
     traced: createSpanRecorder(id, log),
-    hash: (bytes) => createHash('sha256').update(bytes).digest(),
+    hash,
     signFence: createFenceSigner(key),
     sign: (message) => signAsMember(key, message),
     verify: verifyMemberSignature,
-    hmac: (secret, message) => createHmac('sha256', secret).update(message).digest(),
+    hmac,
     verifyJwt: async (jwt, issuers, client) => jwts.verify(jwt, issuers, client),
     checkIssuer: async (issuer, stored) => jwts.checkIssuer(issuer, stored),
     review: async (request) => managedConfig.review(request),
     releases: managedConfig,
+    saveRoster: (roster) => rosterWriter.save(roster),
     audit: (event) => auditLog?.record(event),
     onFatal: (error) => {
       fatalHandling = handleFatal(error);
@@ -181,6 +184,8 @@ async function run(
     members: identity.members,
     key: key.publicKey,
     enrollment,
+    repair: options.repair ?? true,
+    rejoinSecret: readRejoinSecret(options),
     electionMs: options.electionMs ?? 1_000,
     heartbeatMs: options.heartbeatMs ?? 100,
     memoryBudgetBytes,
@@ -208,6 +213,7 @@ async function run(
     await member.stop();
     await managedConfig.close();
     await fatalHandling;
+    await rosterWriter.flush();
     await etcd?.close();
     await clients.close();
     dialer.close();
@@ -278,21 +284,4 @@ function createRunningMember(
     await stop();
   };
   return { ...parts, stopped, stop, retire: retireAndStop, [Symbol.asyncDispose]: stop };
-}
-
-function ownAddress({ id, members }: MemberIdentity): MemberAddress {
-  const own = members.find((member) => member.id === id);
-  if (own === undefined) throw new OptionError(`member ${id} is not among the configured members`);
-  return own;
-}
-
-/** Ignores the member table. A member that failed to listen on a wrong address would never receive the correction. */
-function listenAddresses(
-  { listen, listenPeer }: MemberOptions,
-  own: MemberAddress,
-): { readonly clients: Endpoint; readonly peers: Endpoint } {
-  return {
-    clients: listen === undefined ? parseEndpoint(own.clientUrl) : parseListen(listen),
-    peers: listenPeer === undefined ? parseEndpoint(own.peerUrl) : parseListen(listenPeer),
-  };
 }

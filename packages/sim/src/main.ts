@@ -22,12 +22,19 @@ const usage = `usage: npm run sim -- [options]
   --whole       Simulate whole members and clients (default: every fifth seed)
   --rules       Like --whole, with access rules that change (default: a quarter of those seeds)
   --config      Like --whole, with configuration releases and instances (default: another quarter)
+  --repair      Like --whole, with disks that are damaged, wiped and copied (default: another quarter)
 
   --bug-bank    Plant known bugs and check that the simulator finds them
   --bug NAME    Plant only this bug (repeatable)
   --starts N    Independent searches per bug (default: until the result is clear, at most 20)`;
 
-const levelNames = { core: 'core alone', whole: 'whole members', rules: 'changing rules', config: 'configuration' };
+const levelNames = {
+  core: 'core alone',
+  whole: 'whole members',
+  rules: 'changing rules',
+  config: 'configuration',
+  repair: 'repairs',
+};
 
 type RunOptions = Pick<SeedRange, 'members' | 'faultPhaseMs' | 'level'>;
 
@@ -46,6 +53,7 @@ async function main(): Promise<void> {
       whole: { type: 'boolean', default: false },
       rules: { type: 'boolean', default: false },
       config: { type: 'boolean', default: false },
+      repair: { type: 'boolean', default: false },
       'bug-bank': { type: 'boolean', default: false },
       bug: { type: 'string', multiple: true, default: [] },
       starts: { type: 'string' },
@@ -68,7 +76,7 @@ async function main(): Promise<void> {
   }
   const members = values.members === undefined ? null : parseInteger('members', values.members);
   const plain = values.whole === values.core ? 'mixed' : values.whole ? 'whole' : 'core';
-  const level: Level = values.rules ? 'rules' : values.config ? 'config' : plain;
+  const level: Level = (['rules', 'config', 'repair'] as const).find((mode) => values[mode]) ?? plain;
   const faultPhaseMs = parseInteger('seconds', values.seconds ?? '60') * 1_000;
   const options: RunOptions = { members, faultPhaseMs, level };
   if (seed === null) await runAll(from ?? 1, parseInteger('seeds', values.seeds), options);

@@ -24,13 +24,14 @@ export type Outcome = { readonly seed: number; readonly cpuMs: number } & (
 
 /** Every fifth seed runs whole members, which gives both levels about the same CPU time. */
 const wholeEvery = 5;
-/** A quarter of those change the access rules, and another quarter have managed configuration. */
+/** A quarter of those change the access rules, a quarter have managed configuration, and a quarter damage disks. */
 const modeEvery = 20;
 
 export function levelOf(seed: number, level: Level): Exclude<Level, 'mixed'> {
   if (level !== 'mixed') return level;
   if (seed % modeEvery === 0) return 'rules';
   if (seed % modeEvery === modeEvery / 2) return 'config';
+  if (seed % modeEvery === modeEvery - wholeEvery) return 'repair';
   return seed % wholeEvery === 0 ? 'whole' : 'core';
 }
 

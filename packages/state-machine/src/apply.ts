@@ -28,6 +28,7 @@ import { proclaim } from './locks/election.ts';
 import { lockCancel, lockDelayEnd, lockRelease, lockRevoke } from './locks/release.ts';
 import { clusterSet, memberAdd, memberEnroll, memberRole, memberSeed, memberUpdate } from './members.ts';
 import { quotaSet } from './quotas/operations.ts';
+import { memberRepair, memberRepairClose } from './repair.ts';
 import { cacheResponse, checkEpoch, checkNumbered, findDuplicate, resolveSession } from './sessions/deduplication.ts';
 import { cacheResponseByKey, evictExpired, findDuplicateByKey } from './sessions/idempotency-keys.ts';
 import type { SessionLease } from './sessions/lease.ts';
@@ -172,7 +173,7 @@ export function execute(
     if (context.review === 'needed') return null;
     const action = auditedAction(state, context, operation);
     const result = dispatch(state, context, operation);
-    if (action !== null && result !== null) recordAction(state, context, action, result);
+    if (action !== null) recordAction(state, context, action, result);
     return result;
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
@@ -239,6 +240,12 @@ function dispatch(state: State, context: ApplyContext, operation: Operation): Re
       return null;
     case 'memberEnroll':
       memberEnroll(state, context, operation);
+      return null;
+    case 'memberRepair':
+      memberRepair(state, context, operation);
+      return null;
+    case 'memberRepairClose':
+      memberRepairClose(state, operation);
       return null;
     case 'leaseExpire':
       leaseExpire(state, context, operation);

@@ -24,6 +24,7 @@ export type { Membership } from './members.ts';
 export type { CheckpointToken, ValueSource } from './mvcc/block-store.ts';
 export type { QuotaGauge } from './quotas/gauge.ts';
 export { PrincipalCounter } from './quotas/principal-quotas.ts';
+export type { Repair } from './repair.ts';
 export {
   type AppliedPosition,
   type Checkpoint,

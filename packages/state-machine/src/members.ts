@@ -57,7 +57,7 @@ export class ClusterRecord implements StoredRecord {
 }
 
 /** The parts of the state that membership commands use. */
-interface MemberState {
+export interface MemberState {
   readonly cluster: ClusterRecord;
   readonly members: Map<number, MemberRecord>;
   readonly tracker: ChangeTracker;
@@ -130,6 +130,25 @@ export function memberEnroll(
   if (record === undefined || record.key !== null) return;
   const copies = endorsements.map((link) => ({ ...link, signature: Uint8Array.from(link.signature) }));
   changeMember(state, context, record, { key, endorsements: copies, joinSecretHash: null });
+}
+
+/** Removes a member, and gives its addresses and its role to the next ID. Returns false if that is not possible. */
+export function replaceMember(
+  state: MemberState,
+  context: ApplyContext,
+  member: number,
+  joinSecretHash: Uint8Array,
+): boolean {
+  const record = state.members.get(member);
+  if (record === undefined || record.role === 'removed') return false;
+  if (record.role === 'voter' && !hasSuccessor(state, record)) return false;
+  const { clientUrl, peerUrl, role } = record;
+  const id = state.cluster.nextMember++;
+  const name = record.name === `member-${member}` ? `member-${id}` : record.name;
+  addMember(state, context, { member: id, role, name, clientUrl, peerUrl, key: null, joinSecretHash });
+  changeMember(state, context, record, { role: 'removed' });
+  evictRemovedMembers(state);
+  return true;
 }
 
 export function memberUpdate(state: MemberState, context: ApplyContext, operation: MemberUpdate): MemberUpdateResult {
@@ -234,10 +253,14 @@ function checkSeeded(state: MemberState): void {
 }
 
 /** A voter that has not enrolled may never start. If only such voters were left, no new member could join. */
-function checkSuccessor(state: MemberState, leaving: MemberRecord): void {
+function hasSuccessor(state: MemberState, leaving: MemberRecord): boolean {
   const others = [...state.members.values()].filter((record) => record !== leaving && record.role === 'voter');
-  if (others.some(({ key }) => key !== null || leaving.key === null)) return;
-  const which = others.length === 0 ? 'the last voter' : 'the last voter that has joined';
+  return others.some(({ key }) => key !== null || leaving.key === null);
+}
+
+function checkSuccessor(state: MemberState, leaving: MemberRecord): void {
+  if (hasSuccessor(state, leaving)) return;
+  const which = countRole(state, 'voter') === 1 ? 'the last voter' : 'the last voter that has joined';
   throw new ProtocolError('INVALID_ARGUMENT', `member ${leaving.member} is ${which} and cannot be removed or demoted`);
 }
 

@@ -6,6 +6,7 @@ import { invariant } from './errors.ts';
 import { RetentionRecord } from './keys/retention.ts';
 import { cancelWaiting, endDelay, grantWaiting, locksOf } from './locks/grant.ts';
 import { ClusterRecord } from './members.ts';
+import { RepairRecord } from './repair.ts';
 import { evictExpired } from './sessions/idempotency-keys.ts';
 import { endLease } from './sessions/session-expiry.ts';
 import type { State } from './state.ts';
@@ -50,11 +51,13 @@ export function reincarnate(state: State, wallTimeMs: number, incarnation: numbe
 }
 
 /** The new cluster's first leader records its own founding members. */
-function clearMembers({ cluster, tracker, members }: State): void {
+function clearMembers({ cluster, members, repair, tracker }: State): void {
   for (const record of members.values()) tracker.markDeleted(record);
   members.clear();
   tracker.markDeleted(cluster);
   Object.assign(cluster, new ClusterRecord());
+  tracker.markDeleted(repair);
+  Object.assign(repair, new RepairRecord());
 }
 
 function createContext(state: State, wallTimeMs: number): ApplyContext {

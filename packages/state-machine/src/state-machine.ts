@@ -32,6 +32,7 @@ import type { CheckpointToken, ValueSource } from './mvcc/block-store.ts';
 import { createCompactionCheck, oldestRead, runQuery, runQueryInSteps } from './query.ts';
 import type { QuotaGauge } from './quotas/gauge.ts';
 import type { PrincipalQuotas } from './quotas/principal-quotas.ts';
+import { describeRepair, type Repair } from './repair.ts';
 import { estimateDeletions, estimateResponseBytes } from './response-size.ts';
 import { reincarnate } from './restore.ts';
 import { hasRoomForResponse } from './sessions/deduplication.ts';
@@ -374,6 +375,11 @@ export class StateMachine {
 
   membership(): Membership {
     return describeMembership(this.#state);
+  }
+
+  /** The latest repair, or `null` if there has been none. */
+  get lastRepair(): Repair | null {
+    return describeRepair(this.#state);
   }
 
   /**

@@ -15,6 +15,7 @@ import { VersionStore } from './mvcc/version-store.ts';
 import { ClusterQuotas } from './quotas/cluster-quotas.ts';
 import { PrefixQuotas } from './quotas/prefix-quotas.ts';
 import { PrincipalCounter, PrincipalQuotas } from './quotas/principal-quotas.ts';
+import { RepairRecord } from './repair.ts';
 import { IdempotencyKeys } from './sessions/idempotency-keys.ts';
 import type { Lease, SessionLease } from './sessions/lease.ts';
 import { type SortedMap, sortedMap } from './sorted-map.ts';
@@ -41,6 +42,7 @@ export interface State {
   readonly rules: RulesRecord;
   /** In ID order. */
   readonly members: Map<number, MemberRecord>;
+  readonly repair: RepairRecord;
   /** Per-client usage of the shared tables. */
   readonly shares: Shares;
   readonly prefixQuotas: PrefixQuotas;
@@ -72,6 +74,7 @@ export function emptyState(source: ValueSource): State {
     cluster: new ClusterRecord(),
     rules: new RulesRecord(),
     members: new Map(),
+    repair: new RepairRecord(),
     shares: new Shares(),
     prefixQuotas: new PrefixQuotas(keys, tracker),
     principalQuotas: new PrincipalQuotas(),

@@ -100,7 +100,9 @@ export function runInModel(model: Model, operation: Operation): Result | null {
     case 'rules':
     case 'quotaSet':
     case 'quotas':
-      throw new Error(`${operation.type} is not modeled; see retention.test.ts`);
+    case 'memberRepair':
+    case 'memberRepairClose':
+      throw new Error(`${operation.type} is not modeled, and has its own tests`);
     case 'history':
     case 'members':
     case 'range':

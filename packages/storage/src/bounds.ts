@@ -86,5 +86,8 @@ export const defaultReserveBytes: number = 96 * mib;
 /** The low-space watermark. It is high enough for the cluster to react long before a write fails. */
 export const defaultLowSpaceBytes: number = 256 * mib;
 
+/** A repair does not delete the files that the last one kept before they have this age: one day. */
+export const minKeptCopyAgeMs = 86_400_000;
+
 /** Tables that are read concurrently while they are verified at startup. */
 export const tableReaders = 4;

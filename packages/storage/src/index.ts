@@ -6,9 +6,10 @@ export {
   maxSnapshotExports,
   maxValueBytes,
 } from './bounds.ts';
-export { isStateName } from './directory/layout.ts';
+export { isStateName, keyFileName } from './directory/layout.ts';
 export { quarantineDirectory } from './directory/quarantine.ts';
 export { createReadOnlyCopy, type ReadOnlyCopy } from './directory/read-only-copy.ts';
+export { RepairFiles } from './directory/repair.ts';
 export { type InitOptions, initStorage, type RestoredState } from './init.ts';
 export { discardUnusedStorage, type OpenOptions, openStorage, readIdentity } from './open.ts';
 export type { SnapshotHead } from './snapshot/chunk.ts';
@@ -21,11 +22,16 @@ export {
 } from './snapshot/snapshot-file.ts';
 export {
   type Checkpoint,
+  type Damage,
   type Identity,
   type LogStore,
   type Quarantine,
   type QuarantineCause,
   type RecoveredLog,
+  type RepairMarker,
+  type RepairStore,
+  type Roster,
+  type RosterEntry,
   type SnapshotExport,
   type SnapshotStaging,
   type SnapshotStore,

@@ -33,6 +33,8 @@ export interface InitOptions extends Identity {
   readonly configuration: Configuration;
   /** See {@link OpenOptions}. */
   readonly reserveBytes?: number;
+  /** Tolerates files that are not member data, such as those that a repair leaves behind. */
+  readonly allowOtherFiles?: boolean;
   /** Initial state, when restoring a backup. */
   readonly restored?: RestoredState;
 }
@@ -64,7 +66,7 @@ export async function initStorage(options: InitOptions): Promise<void> {
     await assertOwnDirectory(layout.directory);
     release = await lockDirectory(layout.directory);
     const { restored } = options;
-    await prepareDirectory(layout, restored !== undefined);
+    await prepareDirectory(layout, options);
     const marker = restored === undefined ? layout.initializing : layout.restoring;
     const member = { clusterId: options.clusterId, memberId: options.memberId, storeUuid: randomUUID() };
     await writeMemberFile(marker, { ...member, level: restored?.level ?? 1 });
@@ -86,7 +88,7 @@ export async function initStorage(options: InitOptions): Promise<void> {
 }
 
 /** Clears the leftovers of an interrupted attempt. Rejects if the directory contains anything else. */
-async function prepareDirectory(layout: Layout, isRestore: boolean): Promise<void> {
+async function prepareDirectory(layout: Layout, { allowOtherFiles, restored }: InitOptions): Promise<void> {
   const status = await classifyDirectory(layout);
   switch (status.kind) {
     case 'initialized':
@@ -94,12 +96,14 @@ async function prepareDirectory(layout: Layout, isRestore: boolean): Promise<voi
     case 'no-member-file':
       throw new StorageError('corrupt', `${layout.directory} holds ${status.found.join(', ')} but no member.json`);
     case 'foreign':
+      if (allowOtherFiles === true) break;
       throw new StorageError(
         'foreign-directory',
         `${layout.directory} contains unrelated files: ${summarizeNames(status.found)}`,
       );
     case 'half-restored':
-      if (!isRestore) throw new StorageError('half-restored', `The restore of ${layout.directory} was interrupted`);
+      if (restored === undefined)
+        throw new StorageError('half-restored', `The restore of ${layout.directory} was interrupted`);
       await discard(layout);
       break;
     case 'interrupted':

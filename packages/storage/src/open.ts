@@ -151,8 +151,10 @@ export async function discardUnusedStorage(directory: string): Promise<boolean> 
   try {
     const { peerStores, recovered } = storage.log;
     const isUnused = peerStores.size === 0 && recovered.hardState.term === 0;
-    if (isUnused) await rename(layout.memberFile, layout.initializing);
-    return isUnused;
+    if (!isUnused) return false;
+    await rm(layout.roster, { force: true });
+    await rename(layout.memberFile, layout.initializing);
+    return true;
   } finally {
     await storage.close();
   }

@@ -33,14 +33,14 @@ const adviceByCode: Readonly<Record<StorageErrorCode, string>> = {
   'unknown-format': 'Run the release that wrote it, or a newer one.',
   locked: 'Stop the process that has it open. Never remove the LOCK file.',
   corrupt:
-    'Do not delete or repair files. Keep a copy for analysis and replace this member (`conclave member replace`). ' +
-    'The new member gets its data from its peers.',
-  'lost-acknowledged':
-    'This member must not vote again. Replace it (`conclave member replace`). The usual causes are a directory ' +
-    'restored from an old copy and a disk that ignores fdatasync.',
-  diverged:
-    'Keep the directory and report this: the cause is a bug or faulty hardware. Replace this member ' +
+    'Do not delete or edit files. If this member cannot repair itself (docs/operations/repair.md), replace it ' +
     '(`conclave member replace`).',
+  'lost-acknowledged':
+    'This member must not vote again. If it cannot repair itself, replace it (`conclave member replace`). The usual ' +
+    'causes are a directory restored from an old copy and a disk that ignores fdatasync.',
+  diverged:
+    'Keep the directory and report this: the cause is a bug or faulty hardware. If this member cannot repair ' +
+    'itself, replace it (`conclave member replace`).',
   'wrong-peer-store':
     "That peer's disk was wiped or swapped, so it may have lost votes and entries. Replace it " +
     '(`conclave member replace`).',

@@ -174,6 +174,50 @@ export interface Quarantine {
   readonly atMs: number;
 }
 
+export interface RosterEntry {
+  readonly id: MemberId;
+  readonly clientUrl: string;
+  readonly peerUrl: string;
+  /** `null` for a member that has not enrolled. */
+  readonly key: string | null;
+}
+
+/** A copy of the member table outside the databases. With it, a damaged member still recognizes its cluster. */
+export interface Roster {
+  readonly clusterId: string;
+  /** The member that owns the directory. */
+  readonly member: MemberId;
+  /** Includes that member. */
+  readonly members: readonly RosterEntry[];
+  /** The secret with which a repaired member joins. `null` once it has. */
+  readonly joinSecret: Uint8Array | null;
+}
+
+/** The reason why a member cannot use its data. */
+export interface Damage {
+  /** One line for the operator. */
+  readonly problem: string;
+  readonly isDiverged: boolean;
+}
+
+/** Records that a member has asked for a new ID. It must not start under the old one, which may be removed by now. */
+export interface RepairMarker extends Damage {
+  readonly joinSecret: Uint8Array;
+  /** Unix time in milliseconds. */
+  readonly atMs: number;
+}
+
+/** The steps of a repair on disk. Each is durable when it resolves, and can be repeated after a crash. */
+export interface RepairStore {
+  /** Resolves to the reason why there is no place to keep the damaged files, or to `null`. */
+  findObstacle(): Promise<string | null>;
+  saveMarker(marker: RepairMarker): Promise<void>;
+  saveRoster(roster: Roster): Promise<void>;
+  /** Moves the member's key and data aside, in place of the files from its last repair. */
+  keepDamagedFiles(marker: RepairMarker): Promise<void>;
+  removeMarker(): Promise<void>;
+}
+
 export interface Space {
   readonly freeBytes: number;
   /** Whether free space is below the low-space watermark. */

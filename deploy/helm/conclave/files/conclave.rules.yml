@@ -147,7 +147,14 @@ groups:
         expr: conclave_alarm{kind="dataLost"} == 1
         labels: { severity: critical }
         annotations:
-          summary: Member {{ $labels.about }} has lost acknowledged data
+          summary: Member {{ $labels.about }} has damaged or lost data
+          runbook: docs/operations/runbooks/data-lost.md
+
+      - alert: ConclaveMemberRepaired
+        expr: conclave_alarm{kind="memberRepaired"} == 1
+        labels: { severity: warning }
+        annotations:
+          summary: Member {{ $labels.about }} has replaced a damaged member
           runbook: docs/operations/runbooks/data-lost.md
 
       - alert: ConclaveDiskDamaged

@@ -99,6 +99,9 @@ spec:
             - { name: CONCLAVE_FOUNDING_SECRET, value: /secrets/founding/secret }
             - { name: CONCLAVE_TLS_CERT, value: /secrets/tls/tls.crt }
             - { name: CONCLAVE_TLS_KEY, value: /secrets/tls/tls.key }
+            {{- if .Values.rejoinSecret }}
+            - { name: CONCLAVE_REJOIN_SECRET, value: /secrets/rejoin/secret }
+            {{- end }}
             {{- if .Values.etcd.enabled }}
             - { name: CONCLAVE_ETCD, value: 'true' }
             {{- end }}
@@ -117,6 +120,9 @@ spec:
             # No subPath: such a mount does not receive a renewed certificate.
             - { name: tls, mountPath: /secrets/tls, readOnly: true }
             - { name: founding, mountPath: /secrets/founding, readOnly: true }
+            {{- if .Values.rejoinSecret }}
+            - { name: rejoin, mountPath: /secrets/rejoin, readOnly: true }
+            {{- end }}
             {{- if .Values.etcd.clientCaSecret }}
             - { name: etcd-client-ca, mountPath: /secrets/etcd-client-ca, readOnly: true }
             {{- end }}
@@ -127,6 +133,10 @@ spec:
         # The operator creates and deletes this Secret. If it stayed, pods with empty volumes could found a new cluster.
         - name: founding
           secret: { secretName: {{ $name }}-founding, defaultMode: 288, optional: true }
+        {{- with .Values.rejoinSecret }}
+        - name: rejoin
+          secret: { secretName: {{ quote . }}, defaultMode: 288 }
+        {{- end }}
         {{- with .Values.etcd.clientCaSecret }}
         # The Secret may also hold the CA's private key, which must stay out of the pod.
         - name: etcd-client-ca

@@ -49,6 +49,7 @@ test('flags override the environment, which overrides the file and the defaults'
     logLevel: 'warn',
     logFormat: 'json',
     etcd: false,
+    repair: true,
     throttle: true,
     plaintext: false,
     enforceAccess: false,

@@ -47,7 +47,10 @@ async function serve(configuration: MemberConfiguration): Promise<never> {
   // A reload during startup takes effect afterward, because the certificate may have been read already.
   const started = starting.catch(() => null);
   onReloadSignal(() => void started.then(async (member) => member?.reloadCertificate()));
-  const running = await starting;
+  // A start that waits for a repair must not outlive `conclave dev`.
+  const onOrphaned = (): void => void exitPromptly(exitCode.ok);
+  process.once('disconnect', onOrphaned);
+  const running = await starting.finally(() => process.off('disconnect', onOrphaned));
   installShutdownHandlers(running);
   notifyParent(running);
   try {

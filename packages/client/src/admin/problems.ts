@@ -21,8 +21,9 @@ export function findProblems({ leader, members }: ClusterStatus, alarms: readonl
   const problems: Problem[] = [...alarms];
   if (leader === null && !alarms.some(({ kind }) => kind === 'noLeader'))
     problems.push({ kind: 'noLeader', member: null, sinceMs: null, detail: 'no leader is known' });
+  const explained = alarms.filter(({ kind }) => kind === 'memberDown' || kind === 'dataLost');
   for (const { id, peerUrl, role } of members) {
-    if (role === 'unreachable' && !alarms.some(({ kind, member }) => kind === 'memberDown' && member === id))
+    if (role === 'unreachable' && !explained.some(({ member }) => member === id))
       problems.push({ kind: 'memberDown', member: id, sinceMs: null, detail: `no reports arrive from ${peerUrl}` });
   }
   const rank = ({ kind }: Problem): number => severities.indexOf(alarmDescriptions[kind].severity);

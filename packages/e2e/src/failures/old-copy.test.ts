@@ -1,9 +1,10 @@
 // An old copy of a data directory is internally consistent, so only the member's peers can detect the rollback.
 import assert from 'node:assert/strict';
-import { cpSync, renameSync } from 'node:fs';
+import { cpSync, existsSync, renameSync } from 'node:fs';
 import { test } from 'node:test';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 
 const timeout = 120_000;
 
@@ -14,9 +15,13 @@ test('a member restored from an old copy of its directory is quarantined, even i
   await using client = await cluster.connect();
   await client.put('old', '1');
   const [rolledBack = 0, other = 0] = await cluster.followers();
-  await cluster.ready(rolledBack);
-  await cluster.kill(rolledBack);
   const directory = cluster.directoryOf(rolledBack);
+  await waitFor(
+    () => existsSync(`${directory}/roster.json`),
+    waitTimeoutMs,
+    () => cluster.output(),
+  );
+  await cluster.kill(rolledBack);
   cpSync(directory, `${directory}-copy`, { recursive: true, filter: (path) => !path.endsWith('.sock') });
   cluster.run(rolledBack);
   await cluster.ready(rolledBack);
@@ -31,26 +36,23 @@ test('a member restored from an old copy of its directory is quarantined, even i
   // The copy passes verification.
   assert.equal((await runConclave(['data', 'verify', directory])).code, 0);
 
-  // The leader detects the rollback. The member must exit, or it could vote for a peer that lacks the writes.
+  // The leader detects the rollback. The member must stop, or it could vote for a peer that lacks the writes.
   const started = cluster.run(rolledBack);
+  started.expectExit();
   await cluster
     .member(leader)
     .line(/has lost acknowledged entries: its disk has \d+ in term \d+, expected \d+/, waitTimeoutMs);
-  assert.deepEqual(await started.waitForExit(waitTimeoutMs), { code: 3, signal: null }, started.output());
-  assert.match(
-    started.output(),
-    /this disk has lost acknowledged entries, according to member \d\. This member must not vote/,
-  );
+  await started.line(/Quarantined /, waitTimeoutMs);
+  assert.match(started.output(), /this disk has lost acknowledged entries, according to member \d/);
   await cluster.kill(rolledBack);
 
-  // The quarantine is persistent: after a restart, the member exits before it contacts any peer.
+  // The quarantine is persistent: after a restart, the member only asks for a repair, which needs the third one.
   const countRejections = (): number =>
     cluster.member(leader).output().split('has lost acknowledged entries: its disk').length;
   const rejections = countRejections();
   const again = cluster.run(rolledBack);
-  assert.deepEqual(await again.waitForExit(waitTimeoutMs), { code: 3, signal: null }, again.output());
+  await again.line(/this member needs a repair/, waitTimeoutMs);
   assert.match(again.output(), /is quarantined .* has lost acknowledged entries, according to member \d/);
-  assert.match(again.output(), /`conclave member replace`/);
   assert.equal(countRejections(), rejections, cluster.output());
   await cluster.kill(rolledBack);
   const verified = await runConclave(['data', 'verify', directory]);

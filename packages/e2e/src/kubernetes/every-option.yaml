@@ -5,6 +5,7 @@ imagePullSecrets: [{ name: registry }]
 tls:
   issuerRef: { kind: ClusterIssuer, name: internal-ca }
 etcd: { enabled: true, clientCaSecret: etcd-ca }
+rejoinSecret: conclave-rejoin
 clusterDomain: k8s.example
 extraHosts: [locks.example]
 extraEnv: [{ name: CONCLAVE_ELECTION_TIMEOUT, value: '2s' }]

@@ -19,6 +19,7 @@ export interface KeyClientOptions {
 
 interface SdkOptions {
   readonly endpoints: readonly string[];
+  readonly ca?: string | undefined;
   readonly identity: 'session' | 'idempotency-key';
   readonly preferLeader?: boolean;
 }
@@ -39,8 +40,8 @@ export class KeyClient {
 
   /** Returns a client that uses the SDK. */
   static async connect(recorder: HistoryRecorder, options: KeyClientOptions & SdkOptions): Promise<KeyClient> {
-    const { endpoints, identity, preferLeader } = options;
-    const client = await connect({ endpoints, identity, preferLeader, timeoutMs: 10_000 });
+    const { ca, endpoints, identity, preferLeader } = options;
+    const client = await connect({ endpoints, ca, identity, preferLeader, timeoutMs: 10_000 });
     return new KeyClient(sdkStore(client), recorder, options);
   }
 

@@ -8,6 +8,7 @@ const usesPerGrant = 3;
 
 export interface ContenderOptions {
   readonly endpoints: readonly string[];
+  readonly ca?: string | undefined;
   readonly name: string;
   /** Lock name. Defaults to `lock`. */
   readonly lock?: string;
@@ -62,7 +63,8 @@ export class LockContender {
   }
 
   static async connect(recorder: HistoryRecorder, options: ContenderOptions): Promise<LockContender> {
-    return new LockContender(await connect({ endpoints: options.endpoints, timeoutMs: 10_000 }), recorder, options);
+    const { ca, endpoints } = options;
+    return new LockContender(await connect({ endpoints, ca, timeoutMs: 10_000 }), recorder, options);
   }
 
   /** Number of times that the contender has acquired the lock. */

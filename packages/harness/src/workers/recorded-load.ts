@@ -125,7 +125,14 @@ export class RecordedLoad implements AsyncDisposable {
     const revision = (await first?.put(`${keyPrefix}end`, longTimeoutMs)) ?? 0;
     for (const watch of this.#watches.splice(0)) await watch.end(revision);
     for (const id of members) {
-      await recordFinalHistory(this.recorder, `member ${id}`, this.#cluster.endpoint(id), keyPrefix, revision);
+      await recordFinalHistory(
+        this.recorder,
+        `member ${id}`,
+        this.#cluster.endpoint(id),
+        keyPrefix,
+        revision,
+        this.#cluster.ca,
+      );
     }
     this.recorder.close();
     assertHistory(this.recorder.records);
@@ -151,15 +158,15 @@ export class RecordedLoad implements AsyncDisposable {
   }
 
   async #connect(): Promise<void> {
-    const { ids, endpoints } = this.#cluster;
+    const { ca, ids, endpoints } = this.#cluster;
     for (const id of ids) {
       this.#proxies.set(id, await Proxy.start({ targetPort: Number(new URL(this.#cluster.endpoint(id)).port) }));
       this.#keyClients.push(await this.#connectKeyClient(id, `c${id}-session`, 'session', shortTimeoutMs));
       this.#keyClients.push(await this.#connectKeyClient(id, `c${id}-key`, 'idempotency-key', longTimeoutMs));
-      this.#watches.push(await RecordedWatch.start(this.recorder, `w${id}`, keyPrefix, [this.#endpoint(id)]));
+      this.#watches.push(await RecordedWatch.start(this.recorder, `w${id}`, keyPrefix, [this.#endpoint(id)], ca));
     }
     for (const name of ['l1', 'l2'])
-      this.#contenders.push(await LockContender.connect(this.recorder, { name, endpoints }));
+      this.#contenders.push(await LockContender.connect(this.recorder, { name, endpoints, ca }));
   }
 
   async #connectKeyClient(
@@ -168,7 +175,8 @@ export class RecordedLoad implements AsyncDisposable {
     identity: (typeof identities)[number],
     timeoutMs: number,
   ): Promise<KeyClient> {
-    return KeyClient.connect(this.recorder, { endpoints: [this.#endpoint(id)], name, identity, timeoutMs });
+    const { ca } = this.#cluster;
+    return KeyClient.connect(this.recorder, { endpoints: [this.#endpoint(id)], ca, name, identity, timeoutMs });
   }
 
   #proxy(id: number): Proxy {
@@ -178,6 +186,6 @@ export class RecordedLoad implements AsyncDisposable {
   }
 
   #endpoint(id: number): string {
-    return `ws://127.0.0.1:${this.#proxy(id).port}`;
+    return this.#cluster.endpoint(id).replace(/\d+$/, `${this.#proxy(id).port}`);
   }
 }

@@ -39,8 +39,9 @@ export class RecordedWatch {
     name: string,
     prefix: string,
     endpoints: readonly string[],
+    ca?: string,
   ): Promise<RecordedWatch> {
-    return new RecordedWatch(recorder, name, await connect({ endpoints, timeoutMs: 10_000 }), prefix);
+    return new RecordedWatch(recorder, name, await connect({ endpoints, ca, timeoutMs: 10_000 }), prefix);
   }
 
   /** Revision up to which all events have been delivered. */
@@ -88,8 +89,9 @@ export async function recordFinalHistory(
   endpoint: string,
   prefix: string,
   revision: number,
+  ca?: string,
 ): Promise<void> {
-  await using client = await connect({ endpoints: [endpoint], preferLeader: false, timeoutMs: waitTimeoutMs });
+  await using client = await connect({ endpoints: [endpoint], ca, preferLeader: false, timeoutMs: waitTimeoutMs });
   // After a failover, the events would come from a different member.
   let hasFailedOver = false;
   client.on('state', (state) => {

@@ -27,7 +27,9 @@ export class LevelGuard {
 
   /** Returns why the cluster must not rise to `level` now, or `null` if it may. */
   refusal(level: number): string | null {
-    if (level <= this.#context.machine.level) return null;
+    const { lastRepair, level: current } = this.#context.machine;
+    if (level <= current) return null;
+    if (lastRepair?.isOpen === true) return `the repair of member ${lastRepair.successor} is open: wait, or remove it`;
     for (const id of this.#members) {
       const report = this.#reports.get(id);
       if (report === null) return `member ${id} is unreachable and may not support level ${level}: start or remove it`;

@@ -140,6 +140,8 @@ const grows: Readonly<Record<Exclude<Operation['type'], 'txn'>, boolean>> = {
   lockDelayEnd: false,
   memberSeed: false,
   memberEnroll: false,
+  memberRepair: false,
+  memberRepairClose: false,
   clusterLevel: false,
   range: false,
   history: false,

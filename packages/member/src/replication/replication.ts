@@ -12,10 +12,11 @@ import type {
   RaftNode,
   Term,
 } from '@conclave/core';
-import type { Applied } from '@conclave/state-machine';
+import type { Applied, Membership } from '@conclave/state-machine';
 import type { Component, Leadership, MemberContext } from '../component.ts';
 import type { PeerMessenger } from '../peers/messenger.ts';
 import type { Peers } from '../peers/peers.ts';
+import { rosterOf } from '../peers/roster.ts';
 import { Applier } from './applier.ts';
 import { Checkpointer } from './checkpointer.ts';
 import { DiskMonitor } from './disk-monitor.ts';
@@ -106,6 +107,7 @@ export class Replication implements Component, TurnHandler {
     this.divergence.start();
     this.scrubber.start();
     this.disk.start();
+    this.#saveRoster(this.#context.machine.membership());
   }
 
   beginTurn(): void {
@@ -224,16 +226,25 @@ export class Replication implements Component, TurnHandler {
   #saveMembers(index: Index): void {
     this.#haveMembersChanged = false;
     const { log, machine } = this.#context;
-    const { members } = machine.membership();
+    const table = machine.membership();
+    const { members } = table;
     if (members.length === 0) return;
     const unenrolled = members
       .filter(({ key, role }) => key === null && role !== 'removed')
       .map(({ member }) => member);
     this.checkpointer.flushUpTo(index).then(
-      () => log.info({ index, unenrolled }, 'saved the member table'),
+      () => {
+        log.info({ index, unenrolled }, 'saved the member table');
+        this.#saveRoster(table);
+      },
       // The member is stopping, or a snapshot brings a newer table.
       () => {},
     );
+  }
+
+  #saveRoster(table: Membership): void {
+    const roster = rosterOf(this.#context.settings, table);
+    if (roster !== null) this.#context.saveRoster?.(roster);
   }
 
   peerDisconnected(peer: MemberId): void {

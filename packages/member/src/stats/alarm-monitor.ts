@@ -4,6 +4,7 @@ import { describeExpiringTokens } from '../access/token-expiry.ts';
 import type { MemberContext } from '../component.ts';
 import type { LeaderRole } from '../leader/leader.ts';
 import type { Peers } from '../peers/peers.ts';
+import type { Repairs } from '../repair/repairs.ts';
 import type { Replication } from '../replication/replication.ts';
 import type { TermHistory } from './term-history.ts';
 
@@ -16,6 +17,7 @@ const maxSkewMs = 1_000;
 /** Consecutive skewed reports needed for the alarm, because a single delayed report looks like a slow clock. */
 const skewedReports = 5;
 const expiryAlarmLifeMs = 300_000;
+const repairAlarmLifeMs = 86_400_000;
 /** Grace period before a new leader reports other members as down. */
 const settlingMs = 5_000;
 /** Leadership counts as unstable after this many failures of a leader within the window. Transfers do not count. */
@@ -30,6 +32,7 @@ interface AlarmSources {
   readonly peers: Peers;
   readonly replication: Replication;
   readonly leaderRole: LeaderRole;
+  readonly repairs: Repairs;
   readonly terms: TermHistory;
 }
 
@@ -87,6 +90,7 @@ export class AlarmMonitor {
     const peers = members.filter((member) => member !== settings.id);
     this.#checkSelf(peers, clock.nowMs());
     this.#checkPeers(peers, clock.nowMs());
+    for (const member of members) this.#set('memberRepaired', member, this.#describeRepair(member));
     for (const { kind, member } of this.#alarms.values()) {
       if (member !== settings.id && !members.includes(member as MemberId)) this.#set(kind, member, null);
     }
@@ -116,15 +120,16 @@ export class AlarmMonitor {
   }
 
   #checkPeers(members: readonly MemberId[], nowMs: number): void {
-    const { leaderRole, peers, replication } = this.#sources;
+    const { leaderRole, replication } = this.#sources;
     const isLeader = leaderRole.current !== null;
     this.#leaderSinceMs = isLeader ? (this.#leaderSinceMs ?? nowMs) : null;
     const isSettled = this.#leaderSinceMs !== null && nowMs - this.#leaderSinceMs >= settlingMs;
     for (const member of members) {
-      const isDown = isSettled && replication.reports.get(member) === null;
+      const damage = this.#describeDamage(member);
+      const isDown = isSettled && damage === null && replication.reports.get(member) === null;
       this.#set('memberDown', member, isDown ? this.#withDialFailures('the leader cannot reach it', [member]) : null);
-      this.#set('dataLost', member, peers.withDataLoss.has(member) ? 'its disk has lost acknowledged entries' : null);
       this.#set('diverged', member, isLeader ? this.#describeDivergence(member) : null);
+      this.#set('dataLost', member, damage);
       this.#set('clockSkew', member, isLeader ? this.#describeSkew(member) : null);
     }
   }
@@ -148,6 +153,23 @@ export class AlarmMonitor {
       return reason === null ? [] : [`connection to member ${peer}: ${reason}`];
     });
     return [problem, ...failures].join('; ');
+  }
+
+  #describeDamage(member: MemberId): string | null {
+    const { peers, repairs, replication } = this.#sources;
+    const { raft, settings } = this.#context;
+    const request = replication.reports.get(member) === null ? repairs.describeRequest(member) : null;
+    if (request !== null) return (raft.status().leader ?? settings.id) === settings.id ? request : null;
+    return peers.withDataLoss.has(member) ? 'its disk has lost acknowledged entries' : null;
+  }
+
+  #describeRepair(member: MemberId): string | null {
+    const { clock, machine } = this.#context;
+    const repair = this.#sources.leaderRole.current === null ? null : machine.lastRepair;
+    if (repair?.successor !== member) return null;
+    if (repair.isOpen) return `it is replacing member ${repair.member}. ${repair.problem}`;
+    const isRecent = clock.wallMs() - repair.startedAtMs < repairAlarmLifeMs;
+    return isRecent ? `it has replaced member ${repair.member}. ${repair.problem}` : null;
   }
 
   #describeElections(): string | null {

@@ -22,6 +22,7 @@ import type { Cancel, Host } from '../environment.ts';
 import type { LeaderRole } from '../leader/leader.ts';
 import type { Meters } from '../meters.ts';
 import type { Peers } from '../peers/peers.ts';
+import type { Repairs } from '../repair/repairs.ts';
 import type { Replication } from '../replication/replication.ts';
 import { contentsOf, type StateContents } from '../replication/restore.ts';
 import type { StatsService } from '../service/admin-requests.ts';
@@ -40,6 +41,7 @@ interface StatsSources {
   readonly admission: Admission;
   readonly service: RequestService;
   readonly leaderRole: LeaderRole;
+  readonly repairs: Repairs;
 }
 
 export type Counts = Pick<Gauges, 'connections' | 'sessions' | 'watches' | 'pending'>;

@@ -1,5 +1,6 @@
 // In-process clusters with memory disks and virtual time, for the simulator, the playground and `@conclave/testing`.
 export { decodePeerFrame } from '../peers/codec.ts';
+export { decodeRepairAnswer } from '../repair/messages.ts';
 export { fakeSignatures } from './fake-signatures.ts';
 export {
   clientUrlOf,

@@ -51,6 +51,10 @@ const describers: Describers = {
     ({ clientUrl, member, name, peerUrl }) => assignments({ name, clientUrl, peerUrl }, ` of member ${member}`),
   ],
   memberRole: ['members', ({ member, role }) => assignments({ role }, ` of member ${member}`)],
+  memberRepair: [
+    'members',
+    ({ member, problem, successor }) => [`replace the damaged member ${member} with member ${successor}: ${problem}`],
+  ],
   clusterSet: ['settings', ({ leaseReads }) => assignments({ leaseReads })],
   clusterLevel: ['settings', ({ level }) => [`finalize the upgrade to level ${level}`]],
   retentionSet: [

@@ -3,7 +3,7 @@
 import { LeaseId, memberId, metadata, sequence, term, ttlMs } from '../fields.ts';
 import { limits } from '../limits.ts';
 import { list, nullable, struct, variant } from '../schema/composites.ts';
-import { bytes, integer } from '../schema/primitives.ts';
+import { bytes, integer, string } from '../schema/primitives.ts';
 import type { Infer } from '../schema/schema.ts';
 import { DesiredRole, MemberUrl, memberKey, memberName } from './cluster.ts';
 import { LeaseRemaining } from './leases.ts';
@@ -81,3 +81,22 @@ export const MemberEnroll = variant('memberEnroll', 60, {
   /** Each endorsement covers the signer of the next one. The last one covers `member` and `key`. */
   endorsements: list(Endorsement, limits.maxEndorsements),
 });
+
+/**
+ * Internal. Opens a repair: removes a damaged member, and adds its successor with the same addresses and role. Ignored
+ * while the repair of another member is open.
+ */
+export interface MemberRepair extends Infer<typeof MemberRepair> {}
+export const MemberRepair = variant('memberRepair', 61, {
+  member: memberId,
+  /** The command is ignored unless this is the next member ID. */
+  successor: memberId,
+  /** SHA-256 of the secret with which the successor joins. */
+  joinSecretHash: bytes(limits.joinSecretHashBytes, limits.joinSecretHashBytes),
+  /** The damage, in the member's words. */
+  problem: string(limits.maxRepairProblemBytes),
+});
+
+/** Internal. Closes the repair once its successor has caught up. */
+export interface MemberRepairClose extends Infer<typeof MemberRepairClose> {}
+export const MemberRepairClose = variant('memberRepairClose', 62, { successor: memberId });

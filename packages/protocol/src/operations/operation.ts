@@ -62,6 +62,8 @@ const internalMutations = [
   internal.RetentionApply,
   internal.MemberSeed,
   internal.MemberEnroll,
+  internal.MemberRepair,
+  internal.MemberRepairClose,
 ];
 
 /** Each result has the tag of its operation. Most operations that the leader proposes on its own have no result. */

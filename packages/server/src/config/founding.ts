@@ -1,12 +1,17 @@
 // Decides which cluster a founder belongs to, and how it recognizes the other founders.
 import { randomBytes } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import type { EnrollmentMethod } from '@conclave/member';
 import { deriveClusterId, isRestored } from './cluster-id.ts';
-import { type FoundingOptions, isLoopback, OptionError, parseEndpoint, parseListen } from './options.ts';
-
-const minSecretBytes = 32;
-const howToCreate = 'create one with `openssl rand -hex 32`';
+import {
+  CannotJoinError,
+  type FoundingOptions,
+  isLoopback,
+  OptionError,
+  parseEndpoint,
+  parseListen,
+} from './options.ts';
+import { howToCreate, minSecretBytes, readSecret } from './secret-file.ts';
 
 export class Founding {
   readonly #options: FoundingOptions;
@@ -16,7 +21,7 @@ export class Founding {
   constructor(options: FoundingOptions) {
     const path = options.foundingSecret;
     this.#options = options;
-    this.#secret = path !== undefined && existsSync(path) ? readSecret(path) : null;
+    this.#secret = path !== undefined && existsSync(path) ? readSecret('founding', path) : null;
   }
 
   /** Returns the ID for a new data directory. A sole founder needs no shared secret to pick a unique one. */
@@ -40,7 +45,7 @@ export class Founding {
       const remedy = isRestored(clusterId)
         ? `All restored members need the same new file: ${howToCreate}`
         : 'If this member lost its disk, replace it or restore a backup (see docs/operations/disaster.md)';
-      throw new OptionError(
+      throw new CannotJoinError(
         `cannot found a cluster in ${directory}: --founding-secret is not the path of a readable file. ${remedy}`,
       );
     }
@@ -80,21 +85,4 @@ export class Founding {
     if (listenPeer !== undefined) endpoints.push(parseListen(listenPeer));
     return insecure === true || endpoints.every(({ host }) => isLoopback(host));
   }
-}
-
-function readSecret(path: string): Uint8Array {
-  let content: string;
-  try {
-    content = readFileSync(path, 'latin1');
-  } catch (error) {
-    // The value is left out, because it may be the secret itself.
-    const { code } = error as NodeJS.ErrnoException;
-    throw new OptionError(`--founding-secret must be the path of a readable file, got ${code}`);
-  }
-  // Copies of a text file often differ in their final line break. Raw bytes are used as they are.
-  const secret = Buffer.from(/^[\s!-~]*$/.test(content) ? content.trim() : content, 'latin1');
-  if (secret.length >= minSecretBytes) return secret;
-  throw new OptionError(
-    `the founding secret in ${path} must have at least ${minSecretBytes} bytes, got ${secret.length}: ${howToCreate}`,
-  );
 }

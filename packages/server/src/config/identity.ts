@@ -2,22 +2,26 @@
 //
 // A server keeps its configuration when its member is replaced, and all pods of a StatefulSet share one. So `id` only
 // selects a place in `members`. The data directory records who holds that place, and a join token hands it to a new
-// member. A server that was added later has no place in `members`, and is known by the URLs that it advertises.
+// member, as does a repair. A server that was added later has no place in `members`, and is known by the URLs that it
+// advertises.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Configuration, EnrollmentMethod, MemberAddress, MemberId } from '@conclave/member';
 import { decodeJoinToken, type JoinToken, limits, ProtocolError } from '@conclave/protocol';
-import { discardUnusedStorage, type Identity, readIdentity } from '@conclave/storage';
+import { discardUnusedStorage, type Identity, RepairFiles, type Roster, readIdentity } from '@conclave/storage';
+import { findMemberKey } from '../peers/member-key.ts';
 import { clusterName, deriveClusterId, isRestored } from './cluster-id.ts';
 import { Founding } from './founding.ts';
 import {
   type AddedOptions,
+  CannotJoinError,
   type FoundingOptions,
   type JoiningOptions,
   type MemberOptions,
   type MemberUrls,
   OptionError,
   parseEndpoint,
+  type ServerUrls,
 } from './options.ts';
 
 const maxClusterNameBytes = 40;
@@ -31,6 +35,8 @@ export interface MemberIdentity {
   readonly members: readonly MemberAddress[];
   /** How the member first meets its peers. `none` for a member that joined and whose token is gone. */
   readonly origin: Founding | Extract<EnrollmentMethod, { by: 'token' | 'none' }>;
+  /** Set if the directory has this member's roster. */
+  readonly roster?: Roster;
 }
 
 /**
@@ -39,7 +45,45 @@ export interface MemberIdentity {
  */
 export async function resolveIdentity(options: MemberOptions): Promise<MemberIdentity> {
   const { directory } = options;
-  const stored = existsSync(join(directory, 'member.json')) ? await readIdentity(directory) : null;
+  const roster = await readOwnRoster(directory);
+  if (roster === null) {
+    return selectIdentity(options, existsSync(join(directory, 'member.json')) ? await readIdentity(directory) : null);
+  }
+  // The roster takes precedence, because member.json may be the damaged file. Storage checks that the two agree.
+  const identity = await selectIdentity(options, { clusterId: roster.clusterId, memberId: roster.member });
+  const isOwner = identity.clusterId === roster.clusterId && identity.id === roster.member;
+  if (!isOwner) return identity;
+  if (roster.joinSecret === null) return { ...identity, roster };
+  const unknown = roster.members.filter(({ id }) => !identity.members.some((member) => member.id === id));
+  const members = [...identity.members, ...parseAddresses(unknown)];
+  return { ...identity, members, origin: tokenOrigin(roster.joinSecret, roster.members), roster };
+}
+
+/** Resolves to the directory's roster if it goes with the directory's key, or if that key is yet to be recorded. */
+export async function readOwnRoster(directory: string): Promise<Roster | null> {
+  const roster = await new RepairFiles(directory).readRoster();
+  if (roster === null || roster.joinSecret !== null) return roster;
+  const key = await findMemberKey(directory);
+  return roster.members.some((member) => member.id === roster.member && member.key === key?.publicKey) ? roster : null;
+}
+
+/** Returns the cluster and the addresses that the options give this server, whichever member it runs. */
+export function configuredPlace(options: MemberOptions): ServerUrls & { readonly cluster: string } {
+  if ('advertise' in options) return { ...options.advertise, cluster: options.cluster };
+  const founder = options.members?.find(({ id }) => id === options.id);
+  if (founder !== undefined && options.cluster !== undefined) return { ...founder, cluster: options.cluster };
+  const identity = 'join' in options ? joiningIdentity(options, parseToken(options.join)) : foundingIdentity(options);
+  return { ...ownAddress(identity), cluster: clusterName(identity.clusterId) };
+}
+
+export function ownAddress({ id, members }: Pick<MemberIdentity, 'id' | 'members'>): MemberAddress {
+  const own = members.find((member) => member.id === id);
+  if (own === undefined) throw new OptionError(`member ${id} is not among the configured members`);
+  return own;
+}
+
+async function selectIdentity(options: MemberOptions, stored: Identity | null): Promise<MemberIdentity> {
+  const { directory } = options;
   if ('advertise' in options) return addedIdentity(options, stored);
   if (!('join' in options)) return configuredIdentity(options, stored);
   const token = parseToken(options.join);
@@ -49,7 +93,9 @@ export async function resolveIdentity(options: MemberOptions): Promise<MemberIde
   if (stored !== null && isFounding(options) && (mismatch !== null || isSuperseded(token, stored))) {
     return configuredIdentity(options, stored);
   }
-  if (mismatch !== null) throw new OptionError(mismatch);
+  if (mismatch !== null) throw new CannotJoinError(mismatch);
+  if (stored?.clusterId === token.clusterId && stored.memberId > token.member)
+    return repairedIdentity(options, token, stored);
   // A supervisor restarts a member that lost its disk, which then creates an empty directory under its old ID.
   if (stored !== null && !(await discardUnusedStorage(directory))) {
     throw new OptionError(
@@ -66,10 +112,10 @@ async function addedIdentity(options: AddedOptions, stored: Identity | null): Pr
   if (text !== undefined) {
     const token = parseToken(text);
     const isCurrent = token.peerUrl === advertise.peerUrl && (stored === null || !isSuperseded(token, stored));
-    if (isCurrent) return resolveIdentity({ cluster, directory, join: text, members });
+    if (isCurrent) return selectIdentity({ cluster, directory, join: text, members }, stored);
   }
   if (stored === null) {
-    throw new OptionError(
+    throw new CannotJoinError(
       `${advertise.peerUrl} is not a founding member, so it needs a join token for that address: ` +
         'get one from `conclave member add`, or from `conclave member replace` if the disk was lost',
     );
@@ -143,13 +189,24 @@ function joiningIdentity(options: JoiningOptions, token: JoinToken): MemberIdent
   const { clientUrl, clusterId, member, members: others, peerUrl, secret } = token;
   const overrides = renumber(options.members ?? [], options.id, member);
   const urlsById = new Map([...others, { id: member, clientUrl, peerUrl }, ...overrides].map((one) => [one.id, one]));
-  const keys = new Map(others.flatMap(({ id, key }) => (key === null ? [] : [[id as MemberId, key] as const])));
   return {
     clusterId,
     id: member as MemberId,
     members: parseAddresses([...urlsById.values()]),
-    origin: { by: 'token', secret, keys },
+    origin: tokenOrigin(secret, others),
   };
+}
+
+function tokenOrigin(secret: Uint8Array, members: JoinToken['members']): MemberIdentity['origin'] {
+  const keys = new Map(members.flatMap(({ id, key }) => (key === null ? [] : [[id as MemberId, key] as const])));
+  return { by: 'token', secret, keys };
+}
+
+/** Returns the member that a repair has put in the place of the token's member. */
+function repairedIdentity(options: JoiningOptions, token: JoinToken, { memberId: id }: Identity): MemberIdentity {
+  const { clusterId, members } = joiningIdentity(options, token);
+  const others = members.filter((member) => member.id !== id);
+  return { clusterId, id, members: parseAddresses(renumber(others, token.member, id)), origin: { by: 'none' } };
 }
 
 function renumber(members: readonly MemberUrls[], from: number | undefined, to: number): MemberUrls[] {

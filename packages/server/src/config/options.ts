@@ -6,6 +6,9 @@ export class OptionError extends Error {
   override readonly name = 'OptionError';
 }
 
+/** The data directory is empty, and the options allow the server neither to found a cluster nor to join one. */
+export class CannotJoinError extends OptionError {}
+
 export interface MemberUrls {
   readonly id: number;
   readonly clientUrl: string;
@@ -90,6 +93,17 @@ export function parseListen(text: string): Endpoint {
   if (host === undefined || port > 65_535)
     throw new OptionError(`listen address must be host:port, such as 127.0.0.1:7401, got ${JSON.stringify(text)}`);
   return { host, port };
+}
+
+/** Ignores the member table. A member that failed to listen on a wrong address would never receive the correction. */
+export function listenAddresses(
+  { listen, listenPeer }: MemberOptions,
+  own: ServerUrls,
+): { readonly clients: Endpoint; readonly peers: Endpoint } {
+  return {
+    clients: listen === undefined ? parseEndpoint(own.clientUrl) : parseListen(listen),
+    peers: listenPeer === undefined ? parseEndpoint(own.peerUrl) : parseListen(listenPeer),
+  };
 }
 
 export function isLoopback(host: string): boolean {

@@ -72,6 +72,8 @@ export const settingsSchema = z.strictObject({
   ),
   foundingSecret: path('FILE', 'secret that all founding members share, required beyond loopback'),
   join: setting(z.string().optional(), 'TOKEN', 'join an existing cluster with a token from `conclave member add`'),
+  repair: toggle('let a damaged member rejoin under a new ID', true),
+  rejoinSecret: path('FILE', 'secret that all members share, with which one that lost its disk rejoins'),
   listen: setting(z.string().optional(), 'HOST:PORT', 'address for clients', { defaultHelp: 'from the client URL' }),
   listenPeer: setting(z.string().optional(), 'HOST:PORT', 'address for peers', { defaultHelp: 'from the peer URL' }),
   tlsCert: path('FILE', 'TLS certificate chain for the client port, in PEM format'),

@@ -11,6 +11,7 @@ export interface DialFailure {
 const messages = {
   unreachable: 'cannot reach a peer',
   enrolling: 'a connection is waiting for an enrollment',
+  damaged: 'a peer is waiting for its repair',
   refusedHere: 'refused a peer',
   refusedByPeer: 'the peer refused the connection',
 } as const;

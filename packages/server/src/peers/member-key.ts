@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { open, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { PeerCertificate } from 'node:tls';
-import { type Storage, StorageError } from '@conclave/storage';
+import { keyFileName, type Storage, StorageError } from '@conclave/storage';
 import { createSelfSigned, type KeyedCertificate } from '../tls/certificates.ts';
 
 export interface MemberKey {
@@ -14,7 +14,6 @@ export interface MemberKey {
   readonly certificate: KeyedCertificate;
 }
 
-const fileName = 'identity.key';
 const curve = 'prime256v1';
 const dsaEncoding = 'ieee-p1363';
 
@@ -25,7 +24,7 @@ export function hasParticipated({ log }: Storage): boolean {
 
 /** Reads the key in an open data directory, creating it on first start. Rejects with StorageError if it is lost. */
 export async function openMemberKey(directory: string, storage: Storage): Promise<MemberKey> {
-  if (!existsSync(join(directory, fileName))) {
+  if (!existsSync(join(directory, keyFileName))) {
     if (hasParticipated(storage)) throw unusableKey('is missing');
     await createKeyFile(directory);
   }
@@ -34,7 +33,7 @@ export async function openMemberKey(directory: string, storage: Storage): Promis
 
 /** Returns why the key file of a running member would prevent its next start, or `null`. */
 export async function findKeyDamage(directory: string): Promise<string | null> {
-  if (!existsSync(join(directory, fileName))) return unusableKey('is missing').found;
+  if (!existsSync(join(directory, keyFileName))) return unusableKey('is missing').found;
   try {
     await readMemberKey(directory);
     return null;
@@ -44,9 +43,14 @@ export async function findKeyDamage(directory: string): Promise<string | null> {
   }
 }
 
+/** Resolves to `null` if the file is missing or damaged. */
+export async function findMemberKey(directory: string): Promise<MemberKey | null> {
+  return readMemberKey(directory).catch(() => null);
+}
+
 /** Rejects with StorageError if the file is damaged. */
 async function readMemberKey(directory: string): Promise<MemberKey> {
-  const pem = await readFile(join(directory, fileName), 'utf8');
+  const pem = await readFile(join(directory, keyFileName), 'utf8');
   try {
     const certificate = new X509Certificate(pem);
     const privateKey = createPrivateKey(pem);
@@ -61,7 +65,7 @@ async function readMemberKey(directory: string): Promise<MemberKey> {
 function unusableKey(problem: string, options?: ErrorOptions): StorageError {
   return new StorageError(
     'corrupt',
-    `The file ${fileName} ${problem}, and the cluster accepts no other key for this member`,
+    `The file ${keyFileName} ${problem}, and the cluster accepts no other key for this member`,
     options,
   );
 }
@@ -69,9 +73,9 @@ function unusableKey(problem: string, options?: ErrorOptions): StorageError {
 /** The key must be durable before any peer sees it, because a recorded key cannot be changed. */
 async function createKeyFile(directory: string): Promise<void> {
   const { cert, key } = await createSelfSigned('conclave member');
-  const temporary = join(directory, `${fileName}.new`);
+  const temporary = join(directory, `${keyFileName}.new`);
   await writeFile(temporary, key + cert, { mode: 0o600, flush: true });
-  await rename(temporary, join(directory, fileName));
+  await rename(temporary, join(directory, keyFileName));
   await using handle = await open(directory, 'r');
   await handle.sync();
 }

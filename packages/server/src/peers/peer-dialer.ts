@@ -15,10 +15,19 @@ import { WebSocket } from 'ws';
 import { bounds } from '../bounds.ts';
 import { LivenessMonitor } from '../net/liveness.ts';
 import { describeNetworkError } from '../net/network-error.ts';
-import { failWebSocket, sendFrame } from '../net/web-socket.ts';
+import { closeWebSocket, failWebSocket, policyViolation, sendFrame } from '../net/web-socket.ts';
 import { type DialFailure, DialFailures } from './dial-failures.ts';
-import { enrollingCode, leftClusterCode, peerLiveness, peerSubprotocol, verdictCodes } from './peer-listener.ts';
+import {
+  enrollingCode,
+  leftClusterCode,
+  peerLiveness,
+  peerSubprotocol,
+  repairSubprotocol,
+  verdictCodes,
+} from './peer-listener.ts';
 import { type DialerOptions, describeConnection } from './peer-tls.ts';
+
+const subprotocols = [peerSubprotocol, repairSubprotocol];
 
 /** State that the connections to one peer share. */
 interface ConnectionContext {
@@ -171,11 +180,11 @@ export class OutboundConnection {
     const url = this.#urls[this.#attempts % Math.max(1, this.#urls.length)];
     if (this.#isClosed || url === undefined) return;
     // Connections use TLS whatever the scheme of the peer URL.
-    const socket = new WebSocket(new URL(`/${this.#channel}`, url.replace(/^ws:/i, 'wss:')).href, peerSubprotocol, {
+    const socket = new WebSocket(new URL(`/${this.#channel}`, url.replace(/^ws:/i, 'wss:')).href, subprotocols, {
       ...this.#tls,
       perMessageDeflate: false,
       handshakeTimeout: bounds.peerSilenceMs,
-      // The peer sends only its hello on this connection.
+      // The peer sends only its hello or its request for a repair on this connection.
       maxPayload: bounds.maxPeerHelloBytes,
       // Masking only protects proxies from browsers. A zero mask saves a copy of every frame.
       generateMask: (mask) => mask.fill(0),
@@ -189,7 +198,9 @@ export class OutboundConnection {
       this.#transport = transport.on('error', onError);
       this.#liveness.watch(socket, transport);
     });
-    socket.on('open', () => this.#sendHello(socket));
+    socket.on('open', () =>
+      socket.protocol === repairSubprotocol ? this.#answerRepair(socket, url) : this.#sendHello(socket),
+    );
     socket.on('error', onError);
     socket.on('close', (code, reason) => {
       for (const verdict of ['removed', 'lost'] as const) {
@@ -205,17 +216,27 @@ export class OutboundConnection {
       const connection = describeConnection(this.#transport as TLSSocket);
       socket.send(this.#member().hello(this.#peer, connection));
       this.#connection = connection;
-      // A stranger at this address must not keep the connection from trying the peer's other addresses.
-      const timeoutMs = bounds.peerSilenceMs;
-      const timer = setTimeout(() => failWebSocket(socket, `no hello within ${timeoutMs} ms`), timeoutMs);
-      socket.once('close', () => clearTimeout(timer));
-      socket.once('message', (data: Buffer) => {
-        clearTimeout(timer);
+      onFirstMessage(socket, 'hello', (data) => {
         this.#onHello(socket, connection, data).catch((error: unknown) => this.#refuse(socket, error));
       });
     } catch (error) {
       this.#refuse(socket, error);
     }
+  }
+
+  /** Answers one request and closes the connection. The next attempt to connect brings the next request. */
+  #answerRepair(socket: WebSocket, url: string): void {
+    onFirstMessage(socket, 'repair request', (request) => {
+      try {
+        const connection = describeConnection(this.#transport as TLSSocket);
+        socket.send(this.#member().answerRepair(request, { ...connection, peer: this.#peer, url }));
+        this.#failure = { kind: 'damaged', reason: 'it has asked for a repair' };
+        socket.close();
+      } catch (error) {
+        this.#failure = { kind: 'refusedHere', reason: describeNetworkError(error) };
+        closeWebSocket(socket, policyViolation, this.#failure.reason);
+      }
+    });
   }
 
   #refuse(socket: WebSocket, error: unknown): void {
@@ -283,6 +304,17 @@ export class OutboundConnection {
     const ceiling = Math.min(bounds.peerProbeMs, bounds.minReconnectMs * 2 ** this.#attempts++);
     this.#dialAfter(ceiling * (0.5 + Math.random() / 2));
   }
+}
+
+/** A stranger at an address must not keep the connection from trying the peer's other addresses. */
+function onFirstMessage(socket: WebSocket, name: string, handle: (data: Buffer) => void): void {
+  const timeoutMs = bounds.peerSilenceMs;
+  const timer = setTimeout(() => failWebSocket(socket, `no ${name} within ${timeoutMs} ms`), timeoutMs);
+  socket.once('close', () => clearTimeout(timer));
+  socket.once('message', (data: Buffer) => {
+    clearTimeout(timer);
+    handle(data);
+  });
 }
 
 function describeClose(code: number, reason: string): DialFailure {

@@ -23,6 +23,8 @@ import { TlsAcceptor } from '../tls/tls-acceptor.ts';
 import { describeConnection, listenerOptions } from './peer-tls.ts';
 
 export const peerSubprotocol = 'conclave-peer.v1';
+/** Every dialer offers this one too. A damaged member selects it, and asks for its repair. */
+export const repairSubprotocol = 'conclave-repair.v1';
 
 /** WebSocket close codes that reject a member permanently. */
 export const verdictCodes: Readonly<Record<Verdict, number>> = { removed: 4001, lost: 4002 };

@@ -37,7 +37,7 @@ export interface Bug {
   /** Replaces the bank's limit for each search, if `onlyWith` skips most seeds. */
   readonly maxSeeds?: number;
   /** The simulation level. Defaults to core alone. */
-  readonly level?: 'whole members' | 'changing rules' | 'configuration';
+  readonly level?: 'whole members' | 'changing rules' | 'configuration' | 'repairs';
 }
 
 /** The patched source has changed, and the patch must be updated. */

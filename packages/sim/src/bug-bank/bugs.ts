@@ -10,6 +10,7 @@ import { lockBugs } from './bugs/locks.ts';
 import { logBugs } from './bugs/log.ts';
 import { membershipBugs } from './bugs/membership.ts';
 import { readBugs } from './bugs/reads.ts';
+import { repairBugs } from './bugs/repair.ts';
 import { snapshotBugs } from './bugs/snapshots.ts';
 import { stalledDiskBugs } from './bugs/stalled-disks.ts';
 import { wholeBugs } from './bugs/whole.ts';
@@ -29,4 +30,5 @@ export const bugs: readonly Bug[] = [
   ...adapterBugs,
   ...accessBugs,
   ...configBugs,
+  ...repairBugs,
 ];

@@ -43,7 +43,12 @@ const preconditions: Readonly<Record<Precondition, (seed: number, faultPhaseMs: 
   ),
 };
 
-const modes = { 'whole members': 'whole', 'changing rules': 'rules', configuration: 'config' } as const;
+const modes = {
+  'whole members': 'whole',
+  'changing rules': 'rules',
+  configuration: 'config',
+  repairs: 'repair',
+} as const;
 
 const task = JSON.parse(process.argv[2] ?? '') as SearchPlan | Replay;
 // Exit if the parent process dies.

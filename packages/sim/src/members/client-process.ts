@@ -128,8 +128,8 @@ export class ClientProcess {
   /** Once the first member is gone, its address leads to any other, so that clients always know a valid endpoint. */
   #resolve(url: string): MemberHost | undefined {
     const { hosts, sockets } = this.#world;
-    const host = hosts.find(({ clientUrl }) => clientUrl === url);
-    if (host !== hosts[0] || host?.isPresent === true) return host;
+    const host = hosts.findLast(({ clientUrl }) => clientUrl === url);
+    if (url !== hosts[0]?.clientUrl || host?.isPresent === true) return host;
     return sockets.random.pick(hosts.filter(({ isPresent }) => isPresent));
   }
 

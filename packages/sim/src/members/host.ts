@@ -11,13 +11,14 @@ import {
 } from '@conclave/member';
 import { fakeSignatures, type Random, type ScheduledEvent, type VirtualScheduler } from '@conclave/member/testing';
 import { misapplyNextWrite } from '@conclave/member/testing/misapply.ts';
-import type { Checkpoint, LogStore, StateStore, Storage } from '@conclave/storage';
+import type { Checkpoint, LogStore, Roster, StateStore, Storage } from '@conclave/storage';
 import { initMemoryStorage, MemoryDisk, openMemoryStorage, type PendingWrite } from '@conclave/storage/memory';
 import type { Clock } from '../clock.ts';
 import type { Trace } from '../trace.ts';
 import { Violation } from '../violation.ts';
 import { configHooks } from './config/member-hooks.ts';
 import type { Delays } from './delays.ts';
+import { describeCauses, toViolation } from './host-errors.ts';
 import type { Microtasks } from './microtasks.ts';
 import type { Oracle } from './oracle.ts';
 import type { MemberRunSettings } from './settings.ts';
@@ -67,6 +68,8 @@ export class MemberHost {
   divergedAt: { readonly index: number; readonly timeMs: number } | null = null;
   /** Set while the machine is lost and cannot restart. */
   isLost = false;
+  /** The last roster that the member has saved. */
+  roster: Roster | null = null;
   /** The members without a key in the last table that this member logged as saved, or `null` if there is none. */
   #unenrolled: readonly MemberId[] | null = null;
   /** Added to each write, each frame to or from a peer or a client, and each append from a leader. A crash ends it. */
@@ -330,6 +333,9 @@ export class MemberHost {
       transport: transport(this.id),
       store,
       hash: (bytes) => createHash('sha256').update(bytes).digest(),
+      saveRoster: (roster) => {
+        if (incarnation === this.#incarnation) this.roster = roster;
+      },
       signFence: async (claims) => JSON.stringify(claims),
       ...fakeSignatures(this.key),
       hmac: (secret, message) => createHmac('sha256', secret).update(message).digest(),
@@ -480,17 +486,4 @@ export class MemberHost {
       Math.max(now, this.#stalledUntil) + this.slowness.diskMs + minWriteMs + this.#random.exponential(meanWriteMs)
     );
   }
-}
-
-/** Matched by name, because importing the error classes would load the real storage engine. */
-const corruptionErrors: ReadonlySet<string> = new Set(['DamagedStateError', 'StorageError']);
-
-/** Turns a corruption error into a Violation, since simulated disks never lose synced data. */
-function toViolation(error: unknown, member: MemberId): unknown {
-  const isCorruption = error instanceof Error && corruptionErrors.has(error.name);
-  return isCorruption ? new Violation('members start from their disks', `member ${member}: ${error.message}`) : error;
-}
-
-function describeCauses(error: unknown): string {
-  return error instanceof Error ? `${error.message} ${describeCauses(error.cause)}` : '';
 }

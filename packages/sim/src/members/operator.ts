@@ -9,17 +9,10 @@ import { repeat } from '../repeat.ts';
 import { Violation } from '../violation.ts';
 import type { ClientProcess } from './client-process.ts';
 import type { MemberHost } from './host.ts';
+import type { Joiner } from './joiner.ts';
 import type { MemberObserver } from './observer.ts';
 import type { AppliedCommand } from './oracle.ts';
 import type { OperatorSettings } from './settings.ts';
-
-/** A new member that has been added but not yet started. */
-export interface Joiner {
-  readonly id: MemberId;
-  readonly clientUrl: string;
-  readonly peerUrl: string;
-  readonly joinSecret: Uint8Array;
-}
 
 interface World {
   readonly settings: OperatorSettings;

@@ -6,6 +6,7 @@ import {
   type Member,
   type PeerConnection,
   PeerRefusedError,
+  type PeerRoute,
   type PeerTransport,
   type Verdict,
 } from '@conclave/member';
@@ -65,6 +66,7 @@ export class PeerNetwork {
   /** Keyed by `from * maxMembers + to`. */
   readonly #directions = new Map<number, { readonly link: NetworkPath; readonly side: Direction }>();
   readonly #cut = new Set<string>();
+  readonly #routes = new Map<MemberId, readonly PeerRoute[]>();
   #isReliable = false;
 
   constructor(world: PeerWorld) {
@@ -91,12 +93,20 @@ export class PeerNetwork {
   }
 
   transport(from: MemberId): PeerTransport {
-    // All hosts are linked and only the handshake excludes one, so `setPeers` has nothing to do.
+    // All hosts are linked and only the handshake excludes one, so only damaged servers depend on the routes.
     return {
       send: (to, channel, frame) => this.#send(from, to, channel, frame),
       bufferedBytes: () => 0,
-      setPeers: () => {},
+      setPeers: (routes) => this.#routes.set(from, routes),
     };
+  }
+
+  routesOf(member: MemberId): readonly PeerRoute[] {
+    return this.#routes.get(member) ?? [];
+  }
+
+  canReach(a: MemberId, b: MemberId): boolean {
+    return !this.#isCut(a, b) && !this.#isCut(b, a);
   }
 
   onStartOrCrash(host: MemberHost): void {
@@ -248,8 +258,7 @@ export class PeerNetwork {
       link.isConnecting = false;
       const [a, b] = link.sides;
       if (a.from.member === null || b.from.member === null || (a.open && b.open)) return;
-      const isReachable = !this.#isCut(a.from.id, b.from.id) && !this.#isCut(b.from.id, a.from.id);
-      if (a.open || b.open || !isReachable) return this.#reconnectSoon(link);
+      if (a.open || b.open || !this.canReach(a.from.id, b.from.id)) return this.#reconnectSoon(link);
       link.isConnecting = true;
       this.#handshake(link);
     });

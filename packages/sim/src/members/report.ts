@@ -18,6 +18,7 @@ export interface MemberRunReport {
   readonly adapters: Counts;
   readonly access: Counts;
   readonly config: Counts;
+  readonly repair: Counts;
   readonly lasting: Counts;
   readonly divergence: Counts;
   readonly load: Counts;

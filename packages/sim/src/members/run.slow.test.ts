@@ -54,8 +54,12 @@ test('configuration: every invariant holds, and reviews and releases take every 
   assert.deepEqual(await unreached('config', fewSeeds / 3, ['config']), []);
 });
 
-test('changing rules and configuration: the same seed produces the same trace and counters', async () => {
-  for (const mode of ['rules', 'config'] as const) assert.deepEqual(await run(7, mode), await run(7, mode));
+test('repairs: every invariant holds, and each kind of damage and each crash occurs', async () => {
+  assert.deepEqual(await unreached('repair', fewSeeds / 3, ['repair']), []);
+});
+
+test('changing rules, configuration and repairs: the same seed produces the same trace and counters', async () => {
+  for (const mode of ['rules', 'config', 'repair'] as const) assert.deepEqual(await run(7, mode), await run(7, mode));
 });
 
 test('seeds of this commit: every invariant holds, and the cluster heals', async () => {

@@ -19,15 +19,17 @@ import { DivergencePhase } from './divergence.ts';
 import { Holders } from './holders.ts';
 import { MemberHost } from './host.ts';
 import { CoveredClaims } from './invariants/covered-claims.ts';
+import { type Joiner, joinSettings } from './joiner.ts';
 import { surviveLastingFaults } from './lasting/phase.ts';
 import { LockAdmin } from './lock-admin.ts';
 import { Microtasks } from './microtasks.ts';
 import type { MemberObserver } from './observer.ts';
-import { type Joiner, MemberOperator } from './operator.ts';
+import { MemberOperator } from './operator.ts';
 import { Oracle } from './oracle.ts';
 import { PeerNetwork } from './peer-network.ts';
 import { RareStates } from './rare-states.ts';
 import { type Reader, startReaders } from './readers.ts';
+import { RepairSimulation } from './repair/simulation.ts';
 import type { MemberRunReport } from './report.ts';
 import { RogueClient, type RogueCounts } from './rogue-client.ts';
 import { type MemberRunSettings, settingsOfEachMember } from './settings.ts';
@@ -97,6 +99,7 @@ class MemberRun {
   readonly #clientRandom: Random;
   readonly #access: AccessSimulation | undefined;
   readonly #config: ConfigSimulation | undefined;
+  readonly #repair: RepairSimulation | undefined;
   #clientCount = 0;
   #areFaultsStopped = false;
   readonly #rogues: RogueClient[] = [];
@@ -193,6 +196,11 @@ class MemberRun {
       const world = { ...io, hosts: this.#hosts, observers: this.#observers, createClient: this.#createClient };
       this.#config = new ConfigSimulation(settings.config, config, world);
     }
+    if (settings.repair !== undefined) {
+      const io = { scheduler, microtasks, fail, print, join: (joiner: Joiner) => this.#join(joiner) };
+      const world = { ...cluster, ...io, oracle: this.#oracle, observers: this.#observers };
+      this.#repair = new RepairSimulation(settings.repair, random.fork('repair'), world);
+    }
     for (let count = 0; count < settings.clients.count; count++) this.#addClient();
     for (let id = 1; id <= settings.rogues.count; id++) this.#addRogue(id, random.fork(`rogue ${id}`));
     this.#nemesis = new Nemesis(cluster, scheduler, random.fork('nemesis'), settings.faults);
@@ -213,18 +221,9 @@ class MemberRun {
   }
 
   /** Starts a new member, which knows its peers' addresses but has no configuration. */
-  #join({ clientUrl, id, joinSecret, peerUrl }: Joiner): void {
-    const others = this.#hosts.map((host) => ({
-      id: host.id,
-      name: `m${host.id}`,
-      clientUrl: host.clientUrl,
-      peerUrl: host.peerUrl,
-    }));
-    const address = { id, name: `member-${id}`, clientUrl, peerUrl };
-    const keys = new Map<MemberId, string>();
-    for (const { key, member } of this.#oracle.members) if (key !== null) keys.set(member as MemberId, key);
-    const enrollment = { by: 'token', secret: joinSecret, keys } as const;
-    const host = this.#createHost(id, [...others, address], emptyConfiguration, enrollment);
+  #join(joiner: Joiner): void {
+    const { enrollment, members } = joinSettings(joiner, this.#hosts, this.#oracle);
+    const host = this.#createHost(joiner.id, members, emptyConfiguration, enrollment);
     this.#network.join(host, this.#hosts);
     this.#hosts.push(host);
     // A member added during the fault phase may start after it.
@@ -369,6 +368,7 @@ class MemberRun {
     this.#staleLeader.stop();
     this.#access?.stopFaults();
     this.#config?.stopFaults();
+    this.#repair?.stopFaults();
     for (const client of this.#clients) client.becomeReliable();
     for (const reader of this.#readers) reader.finish();
     for (const rogue of this.#rogues) rogue.stop();
@@ -376,6 +376,11 @@ class MemberRun {
 
   /** Checks liveness: every client can write and read, all locks drain, and all watchers and members catch up. */
   heal(): void {
+    const repair = this.#repair;
+    if (repair !== undefined) {
+      const unfinished = (): string[] => repair.unfinished;
+      this.#runUntilSettled('damaged members return', unfinished, () => unfinished().length === 0);
+    }
     const waiting = new Set(this.#clients);
     for (const client of this.#clients) {
       client.process.spawn(async () => {
@@ -469,6 +474,7 @@ class MemberRun {
       adapters: this.#adapters.counts,
       access: this.#access?.counts ?? {},
       config: this.#config?.counts ?? {},
+      repair: this.#repair?.counts ?? {},
       lasting: this.#lastingCounts,
       divergence: this.#divergence.counts,
       load: { ...this.#calls.counts, ...this.#holders.counts, ...this.#lockAdmin.counts, ...this.#workload.counts },

@@ -53,6 +53,8 @@ export interface MemberRunSettings {
   readonly access?: AccessSettings;
   /** Absent if the run has no managed configuration. */
   readonly config?: ConfigSettings;
+  /** Absent if the run damages no disk. */
+  readonly repair?: RepairSettings;
   /** `null` if the run has no phase with lasting faults. */
   readonly lasting: LastingSettings | null;
   /** Whether the run ends with a phase in which one member applies a write differently. */
@@ -165,6 +167,16 @@ export interface ConfigSettings {
   readonly applicationFaultEveryMs: number;
 }
 
+export interface RepairSettings {
+  readonly damageEveryMs: number;
+  /** Fraction of a repair's steps at which the damaged server or the leader is killed. */
+  readonly crashShare: number;
+  /** Fraction of damaged members whose address is also used by a server with a wrong key or secret. */
+  readonly impostorShare: number;
+}
+
+export const rejoinSecret: Uint8Array = new Uint8Array(32).fill(2);
+
 /** Keeps any two clocks within the SDK's safety margin of 1% of the TTL. */
 const maxClockDrift = 0.004;
 
@@ -270,7 +282,15 @@ export function settingsOfEachMember(
   const { access, electionMs, heartbeatMs, keptLog, leaseCheckpoints, memoryBudgetBytes } = settings;
   const raft = { ...settings.tuning.raft, keptLogEntries: keptLog.entries, keptLogBytes: keptLog.bytes };
   const tuning = { ...settings.tuning, raft, leaseCheckpoints };
-  return { electionMs, heartbeatMs, memoryBudgetBytes, tuning, pid: null, access: access?.exposure ?? 'open' };
+  return {
+    electionMs,
+    heartbeatMs,
+    memoryBudgetBytes,
+    tuning,
+    rejoinSecret,
+    pid: null,
+    access: access?.exposure ?? 'open',
+  };
 }
 
 /** Scales the default TTLs and the size of a large fleet down to a run. Returns `null` for most runs. */

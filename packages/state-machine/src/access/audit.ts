@@ -29,8 +29,9 @@ export function auditedAction(state: State, { principal }: ApplyContext, operati
 }
 
 /** Writes the audit record, unless the result shows that the operation changed nothing. */
-export function recordAction(state: State, context: ApplyContext, action: AuditedAction, result: Result): void {
-  if (!hadEffect(result)) return;
+export function recordAction(state: State, context: ApplyContext, action: AuditedAction, result: Result | null): void {
+  // The leader's own commands have no result.
+  if (!(result === null ? context.membersChanged : hadEffect(result))) return;
   const { principal, reason, wallTimeMs } = context;
   context.action = { ...action, principal, reason, wallTimeMs };
   const details = action.details.map((line) => line.slice(0, maxDetailCharacters / action.details.length));

@@ -8,6 +8,7 @@ import { clusterTable, membersTable } from '../members.ts';
 import { clusterQuotasTable } from '../quotas/cluster-quotas.ts';
 import { prefixQuotasTable } from '../quotas/prefix-quotas.ts';
 import { principalQuotasTable } from '../quotas/principal-quotas.ts';
+import { repairTable } from '../repair.ts';
 import { idempotencyTable } from '../sessions/idempotency-keys.ts';
 import { leasesTable, responsesTable } from '../sessions/tables.ts';
 import type { State } from '../state.ts';
@@ -29,4 +30,5 @@ export const tables: readonly Table<State>[] = [
   prefixQuotasTable,
   principalQuotasTable,
   clusterQuotasTable,
+  repairTable,
 ];

@@ -17,10 +17,18 @@ export interface Layout {
   readonly restoring: string;
   /** The marker for each cause of a quarantine. */
   readonly quarantined: Readonly<Record<QuarantineCause, string>>;
+  /** Exists while a repair gives up this member's ID. */
+  readonly repairing: string;
+  /** The folder in which a repair keeps the old files. */
+  readonly damaged: string;
+  readonly roster: string;
+  readonly key: string;
   readonly anchor: string;
   readonly reserve: string;
   readonly log: LevelOptions;
 }
+
+export const keyFileName = 'identity.key';
 
 const stateName = /^state(-[1-9]\d*)?$/;
 
@@ -51,6 +59,10 @@ export function layoutOf(directory: string): Layout {
       'lost-acknowledged': join(directory, 'member.json.lost'),
       corrupt: join(directory, 'member.json.corrupt'),
     },
+    repairing: join(directory, 'member.json.repairing'),
+    damaged: join(directory, 'damaged'),
+    roster: join(directory, 'roster.json'),
+    key: join(directory, keyFileName),
     anchor: join(directory, 'anchor'),
     reserve: join(directory, 'reserve'),
     log: {
@@ -75,8 +87,8 @@ export type DirectoryStatus =
   | { readonly kind: 'no-member-file'; readonly found: readonly string[] }
   | { readonly kind: 'foreign'; readonly found: readonly string[] };
 
-/** Created by mkfs. Present when the data directory is a mount point. */
-const ignoredNames = new Set(['lost+found']);
+/** The first is created by mkfs, and present in a mount point. The second is left by a crash as a repair begins. */
+const ignoredNames = new Set(['lost+found', 'member.json.repairing.new']);
 
 export async function classifyDirectory(layout: Layout): Promise<DirectoryStatus> {
   const found = await listDirectory(layout.directory);

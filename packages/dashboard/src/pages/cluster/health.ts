@@ -50,7 +50,8 @@ export function assessHealth(
   const { id, role, membership } = member;
   const joining = isJoining(member, desiredRole);
   if (joining && role === 'unreachable') return { tone: 'accent', text: 'Waiting to start' };
-  if (role === 'unreachable') return { tone: 'bad', text: 'Unreachable' };
+  const isDamaged = problems.some((problem) => problem.kind === 'dataLost' && problem.member === id);
+  if (role === 'unreachable') return { tone: 'bad', text: isDamaged ? 'Waiting for repair' : 'Unreachable' };
   const worst = problems.find((problem) => (problem.member ?? id) === id);
   if (worst !== undefined) return { tone: toneOf(worst), text: alarmDescriptions[worst.kind].title };
   if (joining) return { tone: 'accent', text: 'Catching up' };

@@ -1,0 +1,129 @@
+import type { Damage, RepairMarker, RepairStore, Roster } from '@conclave/storage';
+import type { Environment, PeerConnection } from '../environment.ts';
+import { PeerRefusedError } from '../peers/refusal.ts';
+import { decodeRepairAnswer, encodeRepairRequest, isSameHash, type RepairAnswer, rejoinProof } from './messages.ts';
+
+export interface DamagedMemberSettings {
+  readonly damage: Damage;
+  /** The marker of a repair that an earlier process began, or `null`. */
+  readonly marker: RepairMarker | null;
+  /** The member and its cluster recognize each other by the keys in the roster, or else by the rejoin secret. */
+  readonly credentials: { readonly roster: Roster } | { readonly rejoinSecret: Uint8Array };
+  /** Two clusters may share a rejoin secret. */
+  readonly isOwnCluster: (clusterId: string) => boolean;
+  readonly peerUrl: string;
+  readonly release: string;
+  /** If false, the member only tells its peers about the damage. */
+  readonly isEnabled: boolean;
+}
+
+export interface DamagedMemberEnvironment extends Pick<Environment, 'clock' | 'hash' | 'hmac' | 'log'> {
+  readonly store: RepairStore;
+  readonly createJoinSecret: () => Uint8Array;
+}
+
+/**
+ * Takes the place of a member that cannot use its data, and asks for that member's replacement
+ * (docs/decisions/repair.md). It does not vote, acknowledge or serve.
+ */
+export class DamagedMember {
+  readonly #settings: DamagedMemberSettings;
+  readonly #environment: DamagedMemberEnvironment;
+  /** The keys in the latest answer. The leader may be newer than the roster. */
+  #learnedKeys: readonly (string | null)[] = [];
+  #marker: RepairMarker | null;
+  #obstacle: string | null = 'it is checking its disk';
+  #loggedObstacle: string | null = null;
+  #isRecognized = false;
+  #onAnswer: (answer: RepairAnswer) => void = () => {};
+
+  constructor(settings: DamagedMemberSettings, environment: DamagedMemberEnvironment) {
+    this.#settings = settings;
+    this.#environment = environment;
+    this.#marker = settings.marker;
+  }
+
+  /** Whether a peer has confirmed that this address belongs to a member. */
+  get isRecognized(): boolean {
+    return this.#isRecognized;
+  }
+
+  /**
+   * Resolves when the directory holds the roster of a new member, which can then start and join. After a crash at any
+   * point, the next process continues under the same new ID. Rejects if the disk fails.
+   */
+  async repair(): Promise<void> {
+    const { log, store } = this.#environment;
+    const marker = this.#marker ?? (await this.#giveUpId());
+    if (!this.#isGranted(marker)) {
+      const { clusterId, member, members } = await this.#waitFor('granted');
+      await store.saveRoster({ clusterId, member, members, joinSecret: marker.joinSecret });
+      log.warn({ successor: member }, 'the repair was granted: rejoining under a new ID');
+    }
+    await store.keepDamagedFiles(marker);
+    await store.removeMarker();
+  }
+
+  /** Nothing is written before the offer, so a repair that never starts leaves the directory as it was. */
+  async #giveUpId(): Promise<RepairMarker> {
+    const { clock, createJoinSecret, store } = this.#environment;
+    await this.#waitFor('offered');
+    const marker = { ...this.#settings.damage, joinSecret: createJoinSecret(), atMs: clock.wallMs() };
+    await store.saveMarker(marker);
+    this.#marker = marker;
+    return marker;
+  }
+
+  #isGranted({ joinSecret }: RepairMarker): boolean {
+    const { credentials } = this.#settings;
+    return 'roster' in credentials && isSameHash(credentials.roster.joinSecret, joinSecret);
+  }
+
+  async #waitFor(outcome: RepairAnswer['outcome']): Promise<RepairAnswer> {
+    for (;;) {
+      this.#obstacle = this.#settings.isEnabled
+        ? await this.#environment.store.findObstacle()
+        : 'it runs with --no-repair: replace it, or restart it without that flag';
+      const answer = await new Promise<RepairAnswer>((resolve) => (this.#onAnswer = resolve));
+      if (answer.outcome === outcome) return answer;
+      if (answer.obstacle === null || answer.obstacle === this.#loggedObstacle) continue;
+      this.#loggedObstacle = answer.obstacle;
+      this.#environment.log.warn({ reason: answer.obstacle }, 'the repair is waiting');
+    }
+  }
+
+  /** Returns the frame to send to a peer that has connected. Throws `PeerRefusedError` if it has an unknown key. */
+  request(connection: PeerConnection): Uint8Array {
+    const { credentials, damage, peerUrl, release } = this.#settings;
+    const { hash, hmac } = this.#environment;
+    if ('roster' in credentials) this.#checkKey(credentials.roster, connection);
+    return encodeRepairRequest({
+      ...damage,
+      release,
+      peerUrl,
+      obstacle: this.#obstacle,
+      joinSecretHash: this.#marker === null ? null : hash(this.#marker.joinSecret),
+      proof: 'roster' in credentials ? null : rejoinProof(hmac, credentials.rejoinSecret, 'request', connection),
+    });
+  }
+
+  /** Handles the answer to `request`. Throws `PeerRefusedError` or `PeerProtocolError`. */
+  receive(frame: Uint8Array, connection: PeerConnection): void {
+    const { credentials, isOwnCluster } = this.#settings;
+    const answer = decodeRepairAnswer(frame);
+    if ('roster' in credentials) this.#checkKey(credentials.roster, connection);
+    else if (
+      !isSameHash(answer.proof, rejoinProof(this.#environment.hmac, credentials.rejoinSecret, 'answer', connection))
+    )
+      throw new PeerRefusedError('the peer has a missing or wrong rejoin secret');
+    if (!isOwnCluster(answer.clusterId)) throw new PeerRefusedError('the peer belongs to another cluster');
+    this.#isRecognized = true;
+    this.#learnedKeys = answer.members.map(({ key }) => key);
+    this.#onAnswer(answer);
+  }
+
+  #checkKey({ members }: Roster, { key }: PeerConnection): void {
+    if (members.some((member) => member.key === key) || this.#learnedKeys.includes(key)) return;
+    throw new PeerRefusedError('the damaged member does not know the key of this peer. See `conclave member replace`');
+  }
+}

@@ -1,0 +1,55 @@
+import type { Configuration, MemberId } from '@conclave/core';
+import type { Repair } from '@conclave/state-machine';
+import type { RepairRequest } from './messages.ts';
+
+/** A damaged member, as the leader sees it. */
+export interface Requester extends Pick<RepairRequest, 'isDiverged' | 'release'> {
+  readonly id: MemberId;
+  /** Time since its last report. */
+  readonly silentMs: number;
+  readonly minSilentMs: number;
+  /** All other voters are leaving, or have not joined yet. */
+  readonly isLastVoter: boolean;
+}
+
+/** The rest of the cluster, as the leader sees it. */
+export interface RepairConditions {
+  readonly configuration: Configuration;
+  /** The voters whose recent digests match the leader's, including the leader. */
+  readonly healthy: readonly MemberId[];
+  /** Returns `null` if the member has not reported recently. */
+  readonly releaseOf: (member: MemberId) => string | null;
+  readonly lastRepair: Repair | null;
+  readonly repairIntervalMs: number;
+  readonly wallMs: number;
+}
+
+/** Returns why the leader must not grant the repair now, and what the operator can do. Returns `null` if it may. */
+export function findObstacle(requester: Requester, conditions: RepairConditions): string | null {
+  const { configuration, healthy, lastRepair, releaseOf, repairIntervalMs, wallMs } = conditions;
+  const { voters, votersOutgoing } = configuration;
+  if (lastRepair?.isOpen === true && lastRepair.successor !== requester.id) {
+    return `the repair of member ${lastRepair.successor} is still open: wait for it, or remove that member`;
+  }
+  // Damage that spreads needs a person. The absolute value keeps a clock that was set back from blocking all repairs.
+  if (lastRepair !== null && Math.abs(wallMs - lastRepair.startedAtMs) < repairIntervalMs) {
+    return `repairs are ${repairIntervalMs / 60_000} minutes apart, and member ${lastRepair.member} just had one: wait`;
+  }
+  if (requester.isLastVoter) return 'it is the last voter that is meant to stay: promote another member';
+  const witnesses = healthy.filter((id) => id !== requester.id);
+  if (!isQuorum(witnesses, voters) || (votersOutgoing.length > 0 && !isQuorum(witnesses, votersOutgoing))) {
+    return 'the other voters that are up and have equal states are no majority: start the rest';
+  }
+  // The majority may be the side that is wrong, if its release has a bug.
+  if (requester.isDiverged && voters.some((id) => id !== requester.id && releaseOf(id) !== requester.release)) {
+    return 'not all voters are known to run the same release: start them, and finish or roll back the upgrade';
+  }
+  if (requester.silentMs < requester.minSilentMs) {
+    return `the member must be silent for ${requester.minSilentMs / 1_000} s: wait, and check that it runs only once`;
+  }
+  return null;
+}
+
+function isQuorum(members: readonly MemberId[], voters: readonly MemberId[]): boolean {
+  return 2 * voters.filter((voter) => members.includes(voter)).length > voters.length;
+}

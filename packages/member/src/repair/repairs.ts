@@ -1,0 +1,186 @@
+import { type MemberId, votersOf } from '@conclave/core';
+import type { Membership } from '@conclave/state-machine';
+import type { Component, Leadership, MemberContext } from '../component.ts';
+import type { PeerConnection } from '../environment.ts';
+import type { InternalProposer } from '../leader/internal-proposer.ts';
+import type { Peers } from '../peers/peers.ts';
+import { PeerRefusedError } from '../peers/refusal.ts';
+import { rosterEntries } from '../peers/roster.ts';
+import type { Replication } from '../replication/replication.ts';
+import { bounds } from '../settings.ts';
+import {
+  decodeRepairRequest,
+  encodeRepairAnswer,
+  isSameHash,
+  type RepairAnswer,
+  type RepairRequest,
+  rejoinProof,
+} from './messages.ts';
+import { findObstacle } from './repair-rules.ts';
+
+/** A connection that this member opened, and on which a damaged member has responded. */
+export interface RepairCall extends PeerConnection {
+  /** The member that was dialed, and the address. */
+  readonly peer: MemberId;
+  readonly url: string;
+}
+
+type Decision = Pick<RepairAnswer, 'outcome' | 'obstacle'>;
+
+/**
+ * Answers the requests of damaged members (docs/decisions/repair.md). The leader decides, but every member answers, so
+ * that the operator also learns of the damage when there is no leader.
+ */
+export class Repairs implements Component {
+  readonly #context: MemberContext;
+  readonly #peers: Peers;
+  readonly #replication: Replication;
+  readonly #proposer: InternalProposer;
+  readonly #startedAtMs: number;
+  /** The time of each peer's last report. Followers track it too, so that an election does not restart the wait. */
+  readonly #heardAtMs = new Map<MemberId, number>();
+  readonly #requests = new Map<MemberId, { readonly description: string; readonly atMs: number }>();
+  #leadership: Pick<Leadership, 'leaderId' | 'local'> = { leaderId: null, local: null };
+
+  constructor(context: MemberContext, peers: Peers, replication: Replication, proposer: InternalProposer) {
+    this.#context = context;
+    this.#peers = peers;
+    this.#replication = replication;
+    this.#proposer = proposer;
+    this.#startedAtMs = context.clock.nowMs();
+    peers.messenger.on('report', (peer) => {
+      this.#heardAtMs.set(peer, context.clock.nowMs());
+      this.#closeIfCaughtUp();
+    });
+  }
+
+  leadershipChanged(leadership: Leadership): void {
+    this.#leadership = leadership;
+  }
+
+  membersChanged(): void {
+    for (const table of [this.#heardAtMs, this.#requests]) {
+      for (const id of table.keys()) if (this.#peers.membership.directory.statusOf(id) !== 'member') table.delete(id);
+    }
+  }
+
+  /** Describes a member's damage and why its repair waits. Returns `null` if it has not asked for one recently. */
+  describeRequest(member: MemberId): string | null {
+    const request = this.#requests.get(member);
+    const isRecent = request !== undefined && this.#context.clock.nowMs() - request.atMs < bounds.repairRequestLifeMs;
+    return isRecent ? request.description : null;
+  }
+
+  /** Returns the answer to a request. Throws `PeerRefusedError` or `PeerProtocolError`. */
+  answer(frame: Uint8Array, call: RepairCall): Uint8Array {
+    const request = decodeRepairRequest(frame);
+    const proof = request.proof === null ? null : this.#exchangeProofs(request.proof, call);
+    const table = this.#context.machine.membership();
+    const common = { clusterId: this.#context.settings.clusterId, members: rosterEntries(table), proof };
+    // The old key was removed by the grant, so the secret's hash identifies the repair. Its answer is no secret.
+    const successor = table.members.find(
+      ({ joinSecretHash, role }) => role !== 'removed' && isSameHash(joinSecretHash, request.joinSecretHash),
+    );
+    if (successor !== undefined) {
+      return encodeRepairAnswer({
+        ...common,
+        outcome: 'granted',
+        obstacle: null,
+        member: successor.member as MemberId,
+      });
+    }
+    this.#authenticate(request, call, table);
+    const decision = this.#decide(call.peer, request, table);
+    this.#remember(call.peer, request, decision);
+    return encodeRepairAnswer({ ...common, ...decision, member: call.peer });
+  }
+
+  /** Checks the request's proof of the rejoin secret, and returns the one for the answer. */
+  #exchangeProofs(proof: Uint8Array, call: RepairCall): Uint8Array {
+    const { hmac, settings } = this.#context;
+    const { id, rejoinSecret: secret } = settings;
+    if (secret === undefined) throw new PeerRefusedError(`it wants to rejoin, but member ${id} has no --rejoin-secret`);
+    if (isSameHash(proof, rejoinProof(hmac, secret, 'request', call))) return rejoinProof(hmac, secret, 'answer', call);
+    throw new PeerRefusedError(`it wants to rejoin, but its --rejoin-secret differs from that of member ${id}`);
+  }
+
+  /** Throws unless the request comes from the recorded address of a member, with its key or the rejoin secret. */
+  #authenticate({ peerUrl, proof }: RepairRequest, { key, peer, url }: RepairCall, { members }: Membership): void {
+    const record = members.find(({ member }) => member === peer);
+    const { lastRepair } = this.#context.machine;
+    if (record === undefined || record.role === 'removed') {
+      throw new PeerRefusedError(`member ${peer} is not in the member table, so it cannot be repaired`);
+    }
+    if (url !== record.peerUrl || peerUrl !== record.peerUrl) {
+      throw new PeerRefusedError(
+        `a repair needs the recorded address of member ${peer}. See \`conclave member update\``,
+      );
+    }
+    if (record.key === null && lastRepair?.successor !== peer) {
+      throw new PeerRefusedError(`member ${peer} has not joined yet, so it cannot be repaired`);
+    }
+    if (proof === null && key !== record.key) {
+      throw new PeerRefusedError(`the damaged directory does not have the key of member ${peer}: was it copied?`);
+    }
+  }
+
+  #decide(member: MemberId, request: RepairRequest, table: Membership): Decision {
+    if (this.#leadership.local === null) {
+      const obstacle = 'there is no leader: start the other members, or restore a backup if half are damaged';
+      return { outcome: 'waiting', obstacle: this.#leadership.leaderId === null ? obstacle : null };
+    }
+    const obstacle = request.obstacle ?? this.#findObstacle(member, request, table);
+    if (obstacle !== null) return { outcome: 'waiting', obstacle };
+    const { joinSecretHash, problem } = request;
+    // Each request repeats the proposal. They all name the same successor, so only the first one takes effect.
+    if (joinSecretHash !== null) {
+      const operation = { type: 'memberRepair', member, successor: table.nextMember, joinSecretHash, problem } as const;
+      this.#context.log.warn({ peer: member, reason: problem }, 'granting the repair of a member');
+      this.#proposer.proposeInternal(() => operation);
+    }
+    return { outcome: 'offered', obstacle: null };
+  }
+
+  #findObstacle(id: MemberId, { isDiverged, proof, release }: RepairRequest, { members }: Membership): string | null {
+    const { clock, machine, raft, settings, tuning } = this.#context;
+    if (settings.repair === false) return 'the leader runs with --no-repair: replace the member';
+    const silentMs = clock.nowMs() - (this.#heardAtMs.get(id) ?? this.#startedAtMs);
+    const elections = proof === null ? tuning.repairSilenceElections : tuning.rejoinSilenceElections;
+    const minSilentMs = Math.max(bounds.minRepairSilenceMs, elections * settings.electionMs);
+    const { configuration } = raft.status();
+    const joined = members.filter(({ key, role }) => key !== null && role === 'voter');
+    return findObstacle(
+      { id, isDiverged, release, silentMs, minSilentMs, isLastVoter: joined.every(({ member }) => member === id) },
+      {
+        configuration,
+        healthy: votersOf(configuration).filter((voter) => this.#hasSameState(voter)),
+        releaseOf: (member) => this.#replication.reports.get(member)?.release ?? null,
+        lastRepair: machine.lastRepair,
+        repairIntervalMs: tuning.repairIntervalMs,
+        wallMs: clock.wallMs(),
+      },
+    );
+  }
+
+  #hasSameState(member: MemberId): boolean {
+    return this.#replication.divergence.matchedIndex(member) !== null;
+  }
+
+  #remember(member: MemberId, { problem }: RepairRequest, { obstacle }: Decision): void {
+    const progress = obstacle === null ? 'it has asked for a repair' : `its repair waits, because ${obstacle}`;
+    this.#requests.set(member, { description: `${progress}. ${problem}`, atMs: this.#context.clock.nowMs() });
+  }
+
+  /** Closes the open repair once the successor has its role, and the same state as this leader. */
+  #closeIfCaughtUp(): void {
+    const { lastRepair } = this.#context.machine;
+    if (this.#leadership.local === null || lastRepair?.isOpen !== true) return;
+    const successor = lastRepair.successor as MemberId;
+    const { membership } = this.#peers;
+    const { reports } = this.#replication;
+    const report = reports.get(successor);
+    const hasRole = membership.stateOf(successor) === membership.directory.recordOf(successor)?.role;
+    if (!hasRole || report === null || !reports.isCaughtUp(report) || !this.#hasSameState(successor)) return;
+    this.#proposer.proposeInternal(() => ({ type: 'memberRepairClose', successor }));
+  }
+}

@@ -1,0 +1,115 @@
+// Decides whether a server needs a repair before its member can start (docs/decisions/repair.md).
+import { randomBytes } from 'node:crypto';
+import { resolve } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { DamagedMember, type DamagedMemberSettings, DamagedStateError, type MemberId } from '@conclave/member';
+import { joinSecretBytes } from '@conclave/protocol';
+import { type Damage, RepairFiles, StorageError, type StorageErrorCode } from '@conclave/storage';
+import { bounds } from '../bounds.ts';
+import { clusterName } from '../config/cluster-id.ts';
+import { configuredPlace, readOwnRoster, resolveIdentity } from '../config/identity.ts';
+import { CannotJoinError, type MemberOptions } from '../config/options.ts';
+import { readRejoinSecret } from '../config/secret-file.ts';
+import { hash, hmac } from '../hashes.ts';
+import { findMemberKey } from '../peers/member-key.ts';
+import { clock } from '../system-time.ts';
+import { version } from '../telemetry/host-process.ts';
+import { createLogger } from '../telemetry/logger.ts';
+import { createSelfSigned } from '../tls/certificates.ts';
+import { RepairPorts } from './repair-ports.ts';
+
+type Credentials = DamagedMemberSettings['credentials'];
+
+const damageCodes: readonly StorageErrorCode[] = ['corrupt', 'lost-acknowledged', 'diverged'];
+/** These mean damage only if the key and the roster show that the directory is this member's. */
+const mismatchCodes: readonly StorageErrorCode[] = ['wrong-member', 'not-initialized'];
+
+const emptyDisk: Damage = { problem: 'The data directory is empty', isDiverged: false };
+
+/** Calls `start`, and repairs the directory if that finds it damaged. Rejects like `start` if no repair can help. */
+export async function startOrRepair<Started>(options: MemberOptions, start: () => Promise<Started>): Promise<Started> {
+  const files = new RepairFiles(options.directory);
+  const marker = await files.readMarker();
+  if (marker !== null) {
+    const credentials = await findCredentials(options);
+    if (credentials === null) throw new StorageError('corrupt', 'A repair has begun, but its key or roster is gone');
+    await repair(options, marker, credentials);
+  }
+  const rejoinSecret = readRejoinSecret(options);
+  // Each round either completes a repair or listens for `rejoinCheckMs`.
+  for (;;) {
+    // Only its peers can tell a server whether it is new, or has lost its disk.
+    const mayRejoin = rejoinSecret !== undefined && (await files.isEmpty());
+    if (mayRejoin) await repair(options, emptyDisk, { rejoinSecret }, bounds.rejoinCheckMs);
+    try {
+      return await start();
+    } catch (error) {
+      if (!mayRejoin || !(error instanceof CannotJoinError)) await repairAfter(error, options);
+      else loggerOf(options).warn({ reason: error.message }, 'no member has recognized this address yet');
+    }
+  }
+}
+
+/** Rethrows the error unless a repair can help. */
+async function repairAfter(error: unknown, options: MemberOptions): Promise<void> {
+  if (!(error instanceof StorageError || error instanceof DamagedStateError)) throw error;
+  const { code, found } = error instanceof StorageError ? error : { code: 'corrupt' as const, found: error.message };
+  const credentials = await findCredentials(options);
+  if (credentials === null) throw error;
+  const isRepairable =
+    'roster' in credentials
+      ? [...damageCodes, ...mismatchCodes].includes(code) &&
+        credentials.roster.members.length > 1 &&
+        (await resolveIdentity(options)).roster !== undefined
+      : damageCodes.includes(code);
+  if (!isRepairable) throw error;
+  const problem = found.replace(resolve(options.directory), 'The data directory');
+  await repair(options, { problem, isDiverged: code === 'diverged' }, credentials);
+}
+
+/** Returns how the server can prove its place in the cluster, or `null` if it cannot. */
+async function findCredentials(options: MemberOptions): Promise<Credentials | null> {
+  const roster = await readOwnRoster(options.directory);
+  if (roster !== null) return { roster };
+  const rejoinSecret = readRejoinSecret(options);
+  return rejoinSecret === undefined ? null : { rejoinSecret };
+}
+
+/** Resolves when the directory is ready for a new member, or if no peer has recognized this one after `patienceMs`. */
+async function repair(
+  options: MemberOptions,
+  { isDiverged, problem }: Damage,
+  credentials: Credentials,
+  patienceMs?: number,
+): Promise<void> {
+  const store = new RepairFiles(options.directory);
+  const roster = 'roster' in credentials ? credentials.roster : null;
+  const place = configuredPlace(options);
+  const log = loggerOf(options, roster?.member);
+  const member = new DamagedMember(
+    {
+      damage: { isDiverged, problem },
+      marker: await store.readMarker(),
+      credentials,
+      isOwnCluster: (id) => (roster === null ? clusterName(id) === place.cluster : id === roster.clusterId),
+      peerUrl: (roster?.members.find(({ id }) => id === roster.member) ?? place).peerUrl,
+      release: version,
+      isEnabled: options.repair ?? true,
+    },
+    { clock, hash, hmac, log, store, createJoinSecret: () => randomBytes(joinSecretBytes) },
+  );
+  const key = (await findMemberKey(options.directory))?.certificate ?? (await createSelfSigned('conclave member'));
+  await using ports = new RepairPorts(member, key, place, options, log);
+  await ports.listen();
+  const repaired = member.repair();
+  if (patienceMs !== undefined) {
+    await Promise.race([repaired, delay(patienceMs, null, { ref: false })]);
+    if (!member.isRecognized) return;
+  }
+  log.error({ reason: problem }, 'this member needs a repair, and waits for the leader: see `conclave check`');
+  await repaired;
+}
+
+function loggerOf(options: MemberOptions, id?: MemberId): ReturnType<typeof createLogger> {
+  return createLogger(options, id ?? (('id' in options ? (options.id ?? 0) : 0) as MemberId));
+}

@@ -1,0 +1,12 @@
+import type { Clock, Timers } from '@conclave/member';
+import { eventLoop } from './net/event-loop.ts';
+
+export const clock: Clock = { nowMs: () => performance.now(), wallMs: () => Date.now() };
+
+export const timers: Timers = {
+  after: (delayMs, action) => {
+    const timer = setTimeout(action, delayMs);
+    return () => clearTimeout(timer);
+  },
+  soon: (action) => eventLoop.soon(action),
+};
