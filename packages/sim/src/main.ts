@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { runBankCommand } from './bug-bank/command.ts';
 import { parseArguments } from './command-line.ts';
 import { modeSettings } from './members/modes.ts';
-import { simulateMembers } from './members/run.ts';
+import { simulateMembers } from './members/simulate.ts';
 import { simulate } from './run.ts';
 import { settingsFor } from './swarm.ts';
 import { type Level, levelOf, type Outcome, type SeedRange } from './worker.ts';

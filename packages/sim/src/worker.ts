@@ -1,7 +1,7 @@
 // A worker process that runs its share of the seeds for main.ts.
 import { type MemberMode, modeSettings } from './members/modes.ts';
 import type { MemberRunReport } from './members/report.ts';
-import { simulateMembers } from './members/run.ts';
+import { simulateMembers } from './members/simulate.ts';
 import { type RunReport, simulate } from './run.ts';
 import { settingsFor } from './swarm.ts';
 

@@ -52,10 +52,9 @@ export class PeerMessenger {
     this.#queue(message.to, message.type === 'append' ? 'bulk' : 'control', { type: 'raft', message });
   }
 
-  /** Drops the message if it is too new for the peer, which would close the connection. */
+  /** A message that is too new for the peer is dropped, because the peer would close the connection. */
   send(to: MemberId, message: PeerMessage): void {
-    const needed = messageLevels[message.type];
-    if (needed === undefined || needed <= this.#levelOf(to)) this.#queue(to, channelOf(message.type), message);
+    this.#queue(to, channelOf(message.type), message);
   }
 
   /** Records the newest level that an admitted peer supports. */
@@ -114,7 +113,9 @@ export class PeerMessenger {
   }
 
   #transmit(peer: MemberId, channel: Channel, messages: readonly PeerMessage[]): void {
-    const frames = encodePeerFrames(messages, this.#context.tuning.peerFrameBytes);
+    const level = this.#levelOf(peer);
+    const known = messages.filter(({ type }) => (messageLevels[type] ?? 1) <= level);
+    const frames = encodePeerFrames(known, this.#context.tuning.peerFrameBytes);
     // Stop at the first dropped frame. Sending later frames would leave a gap in the channel.
     if (!frames.every((frame) => this.#context.transport.send(peer, channel, frame))) this.reportLoss(peer, channel);
   }

@@ -13,6 +13,7 @@ import { readBugs } from './bugs/reads.ts';
 import { repairBugs } from './bugs/repair.ts';
 import { snapshotBugs } from './bugs/snapshots.ts';
 import { stalledDiskBugs } from './bugs/stalled-disks.ts';
+import { upgradeBugs } from './bugs/upgrades.ts';
 import { wholeBugs } from './bugs/whole.ts';
 
 export const bugs: readonly Bug[] = [
@@ -27,6 +28,7 @@ export const bugs: readonly Bug[] = [
   ...lockBugs,
   ...stalledDiskBugs,
   ...divergenceBugs,
+  ...upgradeBugs,
   ...adapterBugs,
   ...accessBugs,
   ...configBugs,

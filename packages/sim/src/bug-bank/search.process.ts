@@ -1,8 +1,8 @@
 // The worker process that runs inside a patched copy of the sources and searches for failing seeds.
 import { setImmediate as turn } from 'node:timers/promises';
 import { modeSettings } from '../members/modes.ts';
-import { simulateMembers } from '../members/run.ts';
 import { type MemberRunSettings, memberSettingsFor } from '../members/settings.ts';
+import { simulateMembers } from '../members/simulate.ts';
 import { simulate } from '../run.ts';
 import { type Settings, settingsFor } from '../swarm.ts';
 import type { Precondition } from './bug.ts';
@@ -37,6 +37,7 @@ const preconditions: Readonly<Record<Precondition, (seed: number, faultPhaseMs: 
   ),
   'lost revocations': memberPrecondition(({ clients }) => clients.adminShare * clients.lostRevocationShare > 0),
   'state mutations': memberPrecondition(({ mutatesState }) => mutatesState),
+  upgrades: memberPrecondition(({ upgradeEveryMs }) => upgradeEveryMs < Number.POSITIVE_INFINITY),
   'severed leaders': memberPrecondition(
     ({ electionMs, members, operator, staleLeaderEveryMs }) =>
       members >= 3 && !operator.leaseReads && electionMs >= 400 && staleLeaderEveryMs < Number.POSITIVE_INFINITY,

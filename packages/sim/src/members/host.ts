@@ -1,5 +1,5 @@
 import { createHash, createHmac } from 'node:crypto';
-import type { Configuration, Entry, Index, MemberId } from '@conclave/core';
+import type { Configuration, MemberId } from '@conclave/core';
 import {
   type Cancel,
   type Environment,
@@ -7,11 +7,12 @@ import {
   type MemberSettings,
   type PeerTransport,
   QuarantineError,
-  type Store,
+  UnsupportedLevelError,
 } from '@conclave/member';
 import { fakeSignatures, type Random, type ScheduledEvent, type VirtualScheduler } from '@conclave/member/testing';
 import { misapplyNextWrite } from '@conclave/member/testing/misapply.ts';
-import type { Checkpoint, LogStore, Roster, StateStore, Storage } from '@conclave/storage';
+import { type LevelRange, supportedLevels } from '@conclave/protocol';
+import type { Checkpoint, Roster } from '@conclave/storage';
 import { initMemoryStorage, MemoryDisk, openMemoryStorage, type PendingWrite } from '@conclave/storage/memory';
 import type { Clock } from '../clock.ts';
 import type { Trace } from '../trace.ts';
@@ -19,10 +20,11 @@ import { Violation } from '../violation.ts';
 import { configHooks } from './config/member-hooks.ts';
 import type { Delays } from './delays.ts';
 import { describeCauses, toViolation } from './host-errors.ts';
+import type { ReversibleUpgrades } from './invariants/reversible-upgrades.ts';
 import type { Microtasks } from './microtasks.ts';
 import type { Oracle } from './oracle.ts';
 import type { MemberRunSettings } from './settings.ts';
-import { trackSnapshots } from './tracked-snapshots.ts';
+import { type StoreHooks, TrackedStore } from './tracked-store.ts';
 
 const wallBaseMs = 1_700_000_000_000;
 
@@ -37,9 +39,12 @@ export interface HostWorld {
   readonly settings: MemberRunSettings;
   readonly oracle: Oracle;
   readonly delays: Delays;
+  readonly reversibility: ReversibleUpgrades;
   readonly transport: (from: MemberId) => PeerTransport;
   /** Called after a host starts or crashes. */
   readonly onStartOrCrash: (host: MemberHost) => void;
+  /** Called when a member cannot run because its release is too old. */
+  readonly onTooOld: (host: MemberHost) => void;
   /** Fails the run from asynchronous code, where a thrown error would not propagate. */
   readonly fail: (error: unknown) => void;
   readonly print: ((line: string) => void) | null;
@@ -59,7 +64,7 @@ export class MemberHost {
   readonly #disk: MemoryDisk;
   #settings: MemberSettings;
   #member: Member | null = null;
-  #storage: Storage | null = null;
+  #store: TrackedStore | null = null;
   #isStarted = false;
   /** Incremented by each crash, which cancels the callbacks scheduled before it. */
   #incarnation = 0;
@@ -80,10 +85,6 @@ export class MemberHost {
   #stalledUntil = 0;
   #nextWriteError: number;
   #isReliable = false;
-  /** A copy of the entries passed to storage, from which applied entries are reported to the oracle. */
-  #entries: Entry[] = [];
-  /** The index just before `#entries`. */
-  #base = 0;
   #reportedIndex = 0;
   #lingersBeforeCrash = 0;
 
@@ -111,7 +112,7 @@ export class MemberHost {
 
   /** The latest durable checkpoint. */
   get checkpoint(): Checkpoint | null {
-    return this.#storage?.state.checkpointed ?? null;
+    return this.#store?.state.checkpointed ?? null;
   }
 
   /** How often a batch waited for busy clients, in all incarnations. */
@@ -168,6 +169,17 @@ export class MemberHost {
     misapplyNextWrite(this.#member, (index) => (this.divergedAt = { index, timeMs: scheduler.now }));
   }
 
+  /** The levels that the installed release supports. */
+  get levels(): LevelRange {
+    return this.#settings.levels ?? supportedLevels;
+  }
+
+  /** Kills the process, and replaces its release. */
+  install(levels: LevelRange): void {
+    this.crash();
+    this.#settings = { ...this.#settings, levels };
+  }
+
   lose(): void {
     this.isLost = true;
     this.crash();
@@ -191,24 +203,38 @@ export class MemberHost {
     try {
       const member = await this.#open();
       if (incarnation !== this.#incarnation) return;
+      this.#world.reversibility.onStarted(this.id, this.levels.maxLevel);
       this.#member = member;
       member.start();
       this.#world.onStartOrCrash(this);
     } catch (error) {
-      if (incarnation === this.#incarnation) this.#world.fail(toViolation(error, this.id));
+      if (incarnation !== this.#incarnation) return;
+      if (error instanceof UnsupportedLevelError) this.#exitAsTooOld();
+      else this.#world.fail(toViolation(error, this.id));
+    }
+  }
+
+  #exitAsTooOld(): void {
+    this.#checkLevel(() => this.#world.reversibility.onTooOld(this.id, this.levels.maxLevel));
+    this.#world.onTooOld(this);
+  }
+
+  /** Runs a check in the middle of a turn, in which this member may be the first to have applied a new level. */
+  #checkLevel(check: () => void): void {
+    try {
+      this.#reportApplied();
+      check();
+    } catch (error) {
+      this.#world.fail(error);
     }
   }
 
   async #open(): Promise<Member> {
     const { clusterId, id } = this.#settings;
     const storage = await openMemoryStorage(this.#disk, { clusterId, memberId: id });
-    this.#storage = storage;
-    const { recovered, tail } = storage.log;
-    this.#base = recovered.base.index;
-    const first = (this.#base + 1) as Index;
-    this.#entries = tail < first ? [] : [...(await storage.log.read(first, tail, Number.POSITIVE_INFINITY))];
+    const store = await TrackedStore.open(storage, this.#storeHooks());
+    this.#store = store;
     this.#reportedIndex = storage.state.checkpointed?.position.index ?? 0;
-    const store = this.#wrapStorage(storage);
     const environment = this.#environment(store);
     const { config } = this.#world.settings;
     const { clock, log, timers } = environment;
@@ -346,6 +372,8 @@ export class MemberHost {
           if (this.divergedAt !== null) return this.lose();
           return this.#world.fail(new Violation('no false divergence', `member ${this.id}: ${error.message}`));
         }
+        if (error instanceof UnsupportedLevelError) return this.#exitAsTooOld();
+        if (error instanceof Violation) return this.#world.fail(error);
         // An injected write failure must stop the process. Any other fatal error is a bug.
         if (!/injected/.test(describeCauses(error)))
           return this.#world.fail(new Violation('no unexpected errors', `member ${this.id}: ${error.stack}`));
@@ -356,23 +384,22 @@ export class MemberHost {
     };
   }
 
-  #wrapStorage(storage: Storage): Store {
-    let cached = { of: storage.state, state: this.#wrapState(storage.state) };
-    const wrapState = (state: StateStore): StateStore => this.#wrapState(state);
+  #storeHooks(): StoreHooks {
+    const { microtasks, oracle, reversibility } = this.#world;
+    const onStored = (index: number): void => reversibility.onStateStored(this.id, index, this.#store!.level);
     return {
-      log: this.#wrapLog(storage.log),
-      snapshots: trackSnapshots(storage.snapshots, this.#read, () => this.counts.exports++),
-      space: async () => this.#read(async () => storage.space()),
-      get level() {
-        return storage.level;
+      microtasks,
+      delayed: this.#read,
+      onCheckpoint: ({ digest, position }) => {
+        if (this.divergedAt === null) oracle.checkpointed(this.id, position.index, digest);
+        onStored(position.index);
       },
-      raiseLevel: async (level) => this.#read(async () => storage.raiseLevel(level)),
-      restoreReserve: async () => this.#read(async () => storage.restoreReserve()),
-      scrub: async (pace) => this.#read(async () => storage.scrub(pace)),
-      get state() {
-        if (cached.of !== storage.state) cached = { of: storage.state, state: wrapState(storage.state) };
-        return cached.state;
+      onExport: () => this.counts.exports++,
+      onInstall: (index) => {
+        this.counts.installed++;
+        onStored(index);
       },
+      onRaise: (level) => this.#checkLevel(() => reversibility.onDirectoryRaised(this.id, level)),
     };
   }
 
@@ -387,62 +414,15 @@ export class MemberHost {
     return result;
   };
 
-  #wrapLog(log: LogStore): LogStore {
-    const { microtasks } = this.#world;
-    return {
-      recovered: log.recovered,
-      get peerStores() {
-        return log.peerStores;
-      },
-      get tail() {
-        return log.tail;
-      },
-      persist: async (jobs) => {
-        microtasks.touch();
-        for (const { entries, snapshot } of jobs) {
-          if (snapshot !== null) {
-            this.counts.installed++;
-            this.#base = snapshot.position.index;
-            this.#entries = [];
-          }
-          const first = entries[0];
-          if (first !== undefined) this.#entries.length = first.index - 1 - this.#base;
-          this.#entries.push(...entries);
-        }
-        return log.persist(jobs);
-      },
-      read: async (from, to, maxBytes) => this.#read(async () => log.read(from, to, maxBytes)),
-      notePeerStore: async (memberId, storeUuid, gone) => {
-        microtasks.touch();
-        return log.notePeerStore(memberId, storeUuid, gone);
-      },
-    };
-  }
-
-  #wrapState(state: StateStore): StateStore {
-    const { microtasks, oracle } = this.#world;
-    return {
-      get checkpointed() {
-        return state.checkpointed;
-      },
-      checkpoint: async (next) => {
-        microtasks.touch();
-        if (this.divergedAt === null) oracle.checkpointed(this.id, next.position.index, next.digest);
-        return state.checkpoint(next);
-      },
-      get: (key) => state.get(key),
-      scan: () => state.scan(),
-    };
-  }
-
   /** Reports newly applied entries to the oracle. */
   #reportApplied(): void {
-    if (this.#member === null) return;
+    if (this.#member === null || this.#store === null) return;
     const { applied } = this.#member;
+    const { base } = this.#store;
     // Entries covered by a snapshot were already reported by another member.
-    if (applied >= this.#base) this.#reportedIndex = Math.max(this.#reportedIndex, this.#base);
+    if (applied >= base) this.#reportedIndex = Math.max(this.#reportedIndex, base);
     while (this.#reportedIndex < applied) {
-      const entry = this.#entries[this.#reportedIndex - this.#base];
+      const entry = this.#store.entryAt(this.#reportedIndex + 1);
       if (entry === undefined) throw new Violation('members agree', `${this.id} applied ${applied} without writing it`);
       this.#world.oracle.recordApplied(this.id, entry, this.#world.scheduler.now);
       this.#reportedIndex++;

@@ -71,6 +71,10 @@ export class MemberOperator implements MemberObserver {
     this.#stopped = true;
   }
 
+  finalizeUpgrade(level: number): void {
+    this.#runOnClient(async (sdk) => this.#perform(sdk, { type: 'clusterLevel', level }));
+  }
+
   onApply({ applied: { repeated, response }, command }: AppliedCommand): void {
     if (command === null || repeated) return;
     const { operation } = command;

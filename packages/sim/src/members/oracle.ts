@@ -64,6 +64,10 @@ export class Oracle {
     return this.#machine.revision;
   }
 
+  get level(): number {
+    return this.#machine.level;
+  }
+
   get members(): Membership['members'] {
     return this.#machine.membership().members;
   }

@@ -312,9 +312,10 @@ export class PeerNetwork {
       this.counts.rejected++;
       const { scheduler, trace } = this.#world;
       trace.record(scheduler.now, 20, from.id, 0, 0, () => `${from.id} is rejected: ${error.message}`);
-      // Simulated disks never lose synced data, so removal is the only valid reason to reject a proven member.
+      // Simulated disks never lose synced data, so a proven member is rejected only if it is removed or too old.
       const { verdict } = error;
-      if (verdict === 'lost' || (verdict === null && mustAdmit))
+      const isTooOld = decodeHello(hello).maxLevel < member.status.level;
+      if (verdict === 'lost' || (verdict === null && mustAdmit && !isTooOld))
         this.#world.fail(new Violation('members are admitted', error.message));
       if (verdict !== null) this.#sendRejection(from, to, connection, verdict);
       return false;

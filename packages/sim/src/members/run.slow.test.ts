@@ -4,7 +4,7 @@ import { seedOfCommit } from '../commit-seed.ts';
 import type { Counts } from '../counts.ts';
 import { type MemberMode, modeSettings } from './modes.ts';
 import type { MemberRunReport } from './report.ts';
-import { simulateMembers } from './run.ts';
+import { simulateMembers } from './simulate.ts';
 
 const seconds = 8;
 

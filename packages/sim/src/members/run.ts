@@ -5,7 +5,6 @@ import { Clock } from '../clock.ts';
 import { sumCounts } from '../counts.ts';
 import { Nemesis } from '../nemesis.ts';
 import { Trace } from '../trace.ts';
-import { Violation } from '../violation.ts';
 import { root } from './access/rules-admin.ts';
 import { AccessSimulation } from './access/simulation.ts';
 import { AdapterSimulation } from './adapters/simulation.ts';
@@ -19,6 +18,7 @@ import { DivergencePhase } from './divergence.ts';
 import { Holders } from './holders.ts';
 import { MemberHost } from './host.ts';
 import { CoveredClaims } from './invariants/covered-claims.ts';
+import { ReversibleUpgrades } from './invariants/reversible-upgrades.ts';
 import { type Joiner, joinSettings } from './joiner.ts';
 import { surviveLastingFaults } from './lasting/phase.ts';
 import { LockAdmin } from './lock-admin.ts';
@@ -35,42 +35,13 @@ import { RogueClient, type RogueCounts } from './rogue-client.ts';
 import { type MemberRunSettings, settingsOfEachMember } from './settings.ts';
 import { closeClients, runUntilSettled } from './settling.ts';
 import { StaleLeader } from './stale-leader.ts';
+import { Upgrades } from './upgrades.ts';
 import { Workload } from './workload.ts';
 
 const clusterId = 'sim';
 
-/** Simulates whole members and SDK clients for one seed. Rejects with a Violation if an invariant fails. */
-export async function simulateMembers(
-  seed: number,
-  settings: MemberRunSettings,
-  print: ((line: string) => void) | null = null,
-): Promise<MemberRunReport> {
-  return new Promise((resolve, reject) => {
-    // Run in a macrotask, because microtasks cannot be drained from inside a microtask.
-    setImmediate(() => {
-      const run = new MemberRun(seed, settings, print);
-      const onUnhandledRejection = (error: unknown): void =>
-        run.fail(new Violation('no unexpected errors', `unhandled: ${String(error)}`));
-      process.on('unhandledRejection', onUnhandledRejection);
-      try {
-        run.runUntil(settings.faultPhaseMs);
-        run.stopFaults();
-        run.heal();
-        run.surviveLastingFaults(new Random(seed).fork('lasting'));
-        run.loseAllPower();
-        run.mutateState();
-        run.close();
-        resolve(run.report());
-      } catch (error) {
-        reject(error);
-      } finally {
-        process.off('unhandledRejection', onUnhandledRejection);
-      }
-    });
-  });
-}
-
-class MemberRun {
+/** The members, clients, faults and invariants of one seed. `simulateMembers` takes it through its phases. */
+export class MemberRun {
   readonly #settings: MemberRunSettings;
   readonly #scheduler = new VirtualScheduler();
   readonly #microtasks = new Microtasks();
@@ -96,6 +67,8 @@ class MemberRun {
   readonly #staleLeader: StaleLeader;
   readonly #operator: MemberOperator;
   readonly #divergence: DivergencePhase;
+  readonly #upgrades: Upgrades;
+  readonly #reversibility: ReversibleUpgrades;
   readonly #clientRandom: Random;
   readonly #access: AccessSimulation | undefined;
   readonly #config: ConfigSimulation | undefined;
@@ -126,6 +99,7 @@ class MemberRun {
     this.#delays = new Delays(settings.delays, scheduler, random.fork('delays'));
     this.#divergence = new DivergencePhase(random.fork('divergence'));
     this.#hostRandom = random.fork('hosts');
+    this.#reversibility = new ReversibleUpgrades(this.#oracle, settings.members);
     this.#createInitialMembers();
     this.#network.connect(this.#hosts);
     for (const host of this.#hosts) host.start();
@@ -176,7 +150,14 @@ class MemberRun {
       clients,
       start: (joiner) => this.#join(joiner),
     });
-    this.#observers.push(this.#operator);
+    this.#upgrades = new Upgrades({
+      everyMs: settings.upgradeEveryMs,
+      scheduler,
+      random: random.fork('upgrade steps'),
+      hosts: this.#hosts,
+      finalize: (level) => this.#operator.finalizeUpgrade(level),
+    });
+    this.#observers.push(this.#operator, this.#upgrades, this.#reversibility);
     const cluster = {
       hosts: this.#hosts,
       network: this.#network,
@@ -228,6 +209,7 @@ class MemberRun {
     this.#hosts.push(host);
     // A member added during the fault phase may start after it.
     if (this.#areFaultsStopped) host.becomeReliable();
+    this.#upgrades.prepare(host);
     host.start();
   }
 
@@ -247,6 +229,8 @@ class MemberRun {
       settings: this.#settings,
       oracle: this.#oracle,
       delays: this.#delays,
+      reversibility: this.#reversibility,
+      onTooOld: (host) => this.#upgrades.onTooOld(host),
       transport: (from) => this.#network.transport(from),
       onStartOrCrash: (host) => this.#onStartOrCrash(host),
       fail: (error) => this.fail(error),
@@ -363,6 +347,7 @@ class MemberRun {
     this.#areFaultsStopped = true;
     this.#workload.stop();
     this.#operator.stop();
+    this.#upgrades.stop();
     this.#nemesis.stop();
     this.#delays.stop();
     this.#staleLeader.stop();
@@ -466,7 +451,7 @@ class MemberRun {
       terms: Math.max(...this.#hosts.map(({ member }) => member?.raft.term ?? 0)),
       faults: { ...this.#nemesis.counts, ...this.#staleLeader.counts },
       network: this.#network.counts,
-      operator: this.#operator.counts,
+      operator: { ...this.#operator.counts, ...this.#upgrades.counts },
       disk: sumCounts(this.#hosts),
       delays: this.#delays.counts,
       rare: this.#rareStates.counts,

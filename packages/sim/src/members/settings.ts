@@ -46,6 +46,8 @@ export interface MemberRunSettings {
   readonly writeErrorEveryMs: number;
   readonly faults: FaultSettings;
   readonly staleLeaderEveryMs: number;
+  /** Interval between the steps of an upgrade. */
+  readonly upgradeEveryMs: number;
   readonly operator: OperatorSettings;
   readonly clients: ClientSettings;
   readonly rogues: RogueSettings;
@@ -246,6 +248,7 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
       muteRestartRate: 0,
     },
     staleLeaderEveryMs: sometimes(0.4, 500, 2_500),
+    upgradeEveryMs: isFaultFree ? never : new Random(seed).fork('upgrades').pick([150, 500, ...Array(6).fill(never)]),
     clients: {
       count: random.integer(2, 6),
       operationsPerSecond: random.pick([20, 60, 150]),

@@ -37,7 +37,7 @@ export async function bundleCode(published, dir) {
 }
 
 /** Returns the paths of the modules and other files that the output contains. */
-async function bundle({ folder, isCommand, isExternal }, entries, options) {
+async function bundle({ folder, isCommand, isExternal, patched }, entries, options) {
   const inlined = [];
   const { output } = await build({
     cwd: folder,
@@ -48,7 +48,11 @@ async function bundle({ folder, isCommand, isExternal }, entries, options) {
       ? { conditionNames: ['conclave-source', 'node'], mainFields: ['main'] }
       : { conditionNames: ['conclave-source', 'browser', 'module'], mainFields: ['browser', 'main'] },
     transform: { target: 'es2022' },
-    plugins: [inlineLibraryFiles(inlined), copyAddon(options.output?.dir)],
+    plugins: [
+      ...(patched === undefined ? [] : [{ name: 'patch', load: (path) => patched.get(path) }]),
+      inlineLibraryFiles(inlined),
+      copyAddon(options.output?.dir),
+    ],
     onLog: (level, { code, id, message }) => {
       // Rolldown warns about every directive such as 'use client', although it keeps those of an entry point.
       if (code === 'MODULE_LEVEL_DIRECTIVE' && entries.includes(id)) return;

@@ -10,6 +10,7 @@ import { basename, join } from 'node:path';
  * @property {string[]} variants The source files in `imports`, of which each runtime selects one.
  * @property {string | null} main The source file of the SDK's main entry point. `null` for other packages.
  * @property {(specifier: string) => boolean} isExternal Whether an import stays in the bundle as it is.
+ * @property {ReadonlyMap<string, string>} [patched] Text that replaces source files, by absolute path.
  */
 
 /** The command line starts these files as programs. */

@@ -1,0 +1,105 @@
+// A future release, as a patch to the current sources. It adds a level with a command, a record field and a peer
+// message, by the rules of docs/internals/levels.md, and a version of the client protocol.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { protocolVersion, supportedLevels } from '@conclave/protocol';
+import { bundleCommand } from '@conclave/tooling/bundled-command';
+import { root } from '@conclave/tooling/workspace';
+
+export const nextLevel: number = supportedLevels.maxLevel + 1;
+export const nextVersion = '99.0.0';
+
+/** A file below `packages/`, a pattern that it contains, and the replacement. `$&` stands for the match. */
+type Edit = readonly [file: string, find: string | RegExp, replacement: string];
+
+const versions: readonly Edit[] = [
+  ['protocol/src/level.ts', /maxLevel: \d+/, `maxLevel: ${nextLevel}`],
+  ['storage/src/directory/layout.ts', /const maxLevel = \d+/, `const maxLevel = ${nextLevel}`],
+  ['protocol/src/protocol-version.ts', /const protocolVersion = \d+/, `const protocolVersion = ${protocolVersion + 1}`],
+];
+
+/** Leases have a label. From the new level on, it starts as `new`. */
+const recordField: readonly Edit[] = [
+  ['state-machine/src/sessions/lease.ts', '  owner: string | null;', '$& label: string | null;'],
+  ['state-machine/src/sessions/lease.ts', 'this.id = lease.id;', '$& this.label = lease.label;'],
+  ['state-machine/src/sessions/tables.ts', /(nullable\(session\),)\s+}\)/, "$1 label: nullable(text) }, ['label'])"],
+  [
+    'state-machine/src/sessions/operations.ts',
+    'new Lease({',
+    `$& label: state.level.current >= ${nextLevel} ? 'new' : null,`,
+  ],
+];
+
+/** `conclave label LEASE TEXT` changes a label, and prints the previous one. */
+const command: readonly Edit[] = [
+  ['protocol/src/level.ts', /mutationLevels: .* = {/, `$& leaseLabel: ${nextLevel},`],
+  [
+    'protocol/src/operations/leases.ts',
+    /$/,
+    `import { shortString as label } from '../fields.ts';
+    export const LeaseLabel = variant('leaseLabel', 31, { lease: LeaseId, label });
+    export const LeaseLabelResult = variant('leaseLabel', 31, { previous: nullable(label) });`,
+  ],
+  ['protocol/src/operations/operation.ts', 'const clientMutations = [', '$& leases.LeaseLabel,'],
+  ['protocol/src/operations/operation.ts', 'const results = [', '$& leases.LeaseLabelResult,'],
+  ['protocol/src/access/required-permissions.ts', 'clusterLevel: admin,', '$& leaseLabel: admin,'],
+  [
+    'state-machine/src/apply.ts',
+    "case 'leaseGrant':",
+    `case 'leaseLabel': {
+      const lease = state.leases.get(operation.lease);
+      if (lease === undefined) throw new ProtocolError('NOT_FOUND', 'there is no such lease');
+      const previous = lease.label;
+      lease.label = operation.label;
+      state.tracker.markDirty(lease);
+      return { type: 'leaseLabel', previous };
+    }
+    $&`,
+  ],
+  ['cli/src/commands.ts', '  upgrade: ', "label: async () => (await import('./commands/upgrade.ts')).label, $&"],
+  [
+    'cli/src/commands/upgrade.ts',
+    /$/,
+    `import { perform } from '@conclave/client/internal';
+    export const label = command({
+      summary: 'Change the label of a lease.',
+      arguments: ['LEASE', 'TEXT'],
+      flags: clientFlags,
+      run: async (flags, lease, label) =>
+        withClient(flags, async ({ client }) => {
+          const { previous } = await perform(client, { type: 'leaseLabel', lease: Number(lease), label });
+          console.log(previous ?? 'none');
+        }),
+    });`,
+  ],
+];
+
+/** Each report is followed by a greeting, which the receiver logs. */
+const peerMessage: readonly Edit[] = [
+  ['member/src/peers/messages.ts', 'export const packedMessages = {', '$& greeting: {},'],
+  ['member/src/peers/messages.ts', /messageLevels: .* = {/, `$& greeting: ${nextLevel},`],
+  [
+    'member/src/replication/member-reports.ts',
+    'this.#peers = peers;',
+    "$& peers.messenger.on('greeting', (peer) => context.log.info({ peer }, 'received a greeting'));",
+  ],
+  [
+    'member/src/replication/member-reports.ts',
+    'this.#peers.broadcast(report);',
+    "$& this.#peers.broadcast({ type: 'greeting' });",
+  ],
+];
+
+/** Bundles the future release like a real one, and returns the path of its `conclave` command. */
+export async function buildNextRelease(): Promise<string> {
+  const sources = new Map<string, string>();
+  for (const [file, find, replacement] of [...versions, ...recordField, ...command, ...peerMessage]) {
+    const path = join(root, 'packages', file);
+    const source = sources.get(path) ?? readFileSync(path, 'utf8');
+    const patched = source.replace(find, replacement);
+    assert.ok(patched !== source, `${file} no longer contains ${find}: update the patch`);
+    sources.set(path, patched);
+  }
+  return bundleCommand(root, { version: nextVersion, sources });
+}
