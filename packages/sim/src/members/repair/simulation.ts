@@ -214,21 +214,16 @@ export class RepairSimulation {
   #isRepairable({ directory: { credentials, damage }, host }: DamagedServer): boolean {
     const { hosts, oracle } = this.#world;
     const present = hosts.filter(({ isPresent }) => isPresent);
-    const ids = present.map(({ id }) => id);
+    const ids: number[] = present.map(({ id }) => id);
     const others = oracle.members.filter(({ member, role }) => member !== host.id && role === 'voter');
-    const knowsPeer =
-      !('roster' in credentials) ||
-      credentials.roster.members.some(
-        ({ id, key }) => key !== null && others.some(({ member }) => member === id) && ids.includes(id),
-      );
-    return (
-      knowsPeer &&
-      others.some(({ key }) => key !== null) &&
-      (!damage.isDiverged || others.every(({ member }) => ids.includes(member as MemberId))) &&
-      present.every(
-        ({ member }) =>
-          member === null || member.raft.configuration.voters.length === 0 || hasQuorum(member.raft.configuration, ids),
-      )
-    );
+    const witnesses = others.filter(({ key, member }) => key !== null && ids.includes(member));
+    const known = 'roster' in credentials ? credentials.roster.members : null;
+    const isKnown = (member: number): boolean => known?.some(({ id, key }) => id === member && key !== null) ?? true;
+    if (!witnesses.some(({ member }) => isKnown(member))) return false;
+    if (damage.isDiverged && others.some(({ member }) => !ids.includes(member))) return false;
+    const configurations = present.flatMap(({ member }) => member?.raft.configuration ?? []);
+    // A member that has just joined has no configuration yet.
+    const actual = configurations.filter(({ voters }) => voters.length > 0);
+    return actual.length > 0 && actual.every((configuration) => hasQuorum(configuration, ids));
   }
 }
