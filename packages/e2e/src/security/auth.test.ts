@@ -109,15 +109,12 @@ test('a restore with --revoke-tokens keeps the roles, and does not mix with a re
 });
 
 test('--data makes an admin of every administrative command', async () => {
-  const commands = [
-    'status',
-    'check',
-    'cluster inspect',
-    'member list',
-    'member update 1 --name one',
-    'snapshot save local',
-  ];
-  for (const command of commands) await run(`${command} --data ${cluster.optionsOf(1).directory}`, 0, 'invalid');
+  const { directory } = cluster.optionsOf(1);
+  const commands = ['status', 'cluster inspect', 'member list', 'member update 1 --name one', 'snapshot save local'];
+  for (const command of commands) await run(`${command} --data ${directory}`, 0, 'invalid');
+  // The exit code of `check` depends on the machine, because a slow disk raises an alarm.
+  const { stdout } = await runConclave(['check', '--data', directory], { env: { ...env, CONCLAVE_TOKEN: 'invalid' } });
+  assert.match(stdout, /The cluster has 1 voter/);
   assert.match(await run(`status --data ${cwd} --endpoints ws://h:1`, 2), /--data cannot be combined with --endpoints/);
 });
 
