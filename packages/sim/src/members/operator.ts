@@ -163,9 +163,9 @@ export class MemberOperator implements MemberObserver {
   #pickTarget(): MemberHost | null {
     const { hosts } = this.#world;
     const present = hosts.filter(({ isPresent }) => isPresent);
-    // Only a founder can check a founding proof, so one stays until all have enrolled. That includes lost founders,
-    // because they can come back.
-    const targets = hosts.some(({ isFounding }) => isFounding) ? present.slice(1) : present;
+    // Only another founder can check a founding proof, so two stay until all have enrolled. That includes lost
+    // founders, because they can come back.
+    const targets = hosts.some(({ isFounding }) => isFounding) ? present.slice(2) : present;
     return targets.length === 0 ? null : this.#world.random.pick(targets);
   }
 
