@@ -544,6 +544,9 @@ importers:
       '@conclave/config':
         specifier: workspace:*
         version: link:../config
+      '@conclave/etcd':
+        specifier: workspace:*
+        version: link:../etcd
       '@conclave/harness':
         specifier: workspace:*
         version: link:../harness

@@ -11,6 +11,7 @@ import { after, afterEach, before, mock, test } from 'node:test';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { EtcdApi } from '@conclave/etcd';
 import {
   callFrames,
   deepTransaction,
@@ -38,16 +39,20 @@ const key = protobuf({ 1: 'key' });
 const tooManyRequests = '8 etcdserver: too many requests';
 const tooLarge = '3 etcdserver: request is too large';
 
+// The member's timer no longer sweeps, so that only `pass` advances the timeouts.
+const sweep = Reflect.get(EtcdApi.prototype, 'sweep');
+const skippedSweeps = mock.method(EtcdApi.prototype, 'sweep', () => {}).mock;
+
 let cluster: SecureCluster;
 let pools: Member['admission']['pools'];
 let token: string;
 
 before(async () => {
-  mock.timers.enable({ apis: ['setInterval'] });
   cluster = await SecureCluster.start({ member: { etcd: true, memoryBudgetMib: 1_024, throttle: false } });
   pools = cluster.member(1).member.admission.pools;
   token = await cluster.tokenFor('hostile', 'keys read,write *');
   for (let i = 0; i < 12; i++) await cluster.admin.put(`large/${i}`, 'x'.repeat(mebibyte));
+  await until(() => skippedSweeps.callCount() > 0);
 });
 after(async () => cluster[Symbol.asyncDispose]());
 
@@ -80,7 +85,7 @@ async function post(path: string, body: object): Promise<IncomingMessage> {
 /** Advances the timeouts of the etcd API, while `client` shows that it is alive. */
 async function pass(seconds: number, client?: GrpcClient): Promise<void> {
   for (let second = 0; second < seconds; second++) {
-    for (let ms = 0; ms < 1_000; ms += memberBounds.sweepMs) mock.timers.tick(memberBounds.sweepMs);
+    for (let ms = 0; ms < 1_000; ms += memberBounds.sweepMs) sweep.call(skippedSweeps.calls[0]!.this);
     await client?.ping();
   }
 }
