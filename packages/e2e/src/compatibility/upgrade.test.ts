@@ -39,7 +39,10 @@ class Deployment implements AsyncDisposable {
   static async start(release: Release, members = 3): Promise<Deployment> {
     const next = { release };
     const launch = (args: readonly string[]): Child => new Child([...next.release, ...args]);
-    return new Deployment(await ProcessCluster.start({ members, proxied: 'peers', logLevel: 'info', launch }), next);
+    const cluster = await ProcessCluster.start({ members, proxied: 'peers', logLevel: 'info', launch });
+    // Until then the cluster is not founded, and an upgrade would found it at the new level.
+    await cluster.member(1).line(/saved the member table/, waitTimeoutMs);
+    return new Deployment(cluster, next);
   }
 
   /** Chooses the release of the members that start from now on. */
