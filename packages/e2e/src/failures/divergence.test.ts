@@ -1,13 +1,15 @@
 import assert from 'node:assert/strict';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { conclave, runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
+import { superviseUntilHealthy } from '../repair/supervisor.ts';
 
 const timeout = 120_000;
-const env = { NODE_OPTIONS: `--import ${pathToFileURL(join(import.meta.dirname, 'wrong-write.mjs')).href}` };
+const withBug = { NODE_OPTIONS: `--import ${pathToFileURL(join(import.meta.dirname, 'wrong-write.mjs')).href}` };
 
 const cases = [
   { name: 'a follower of a quiet cluster', writers: 0, hitsLeader: false },
@@ -15,9 +17,10 @@ const cases = [
 ];
 
 for (const { hitsLeader, name, writers } of cases) {
-  test(`${name} applies a write differently, and stops although the key is overwritten`, {
+  test(`${name} applies a write differently, stops although the key is overwritten, and is repaired`, {
     timeout,
   }, async (context) => {
+    let env: Record<string, string> = withBug;
     await using cluster = await ProcessCluster.start({ launch: (args) => conclave(args, { env, mayDiverge: true }) });
     const wrong = hitsLeader ? await cluster.leader() : ((await cluster.followers())[0] as number);
     await using client = await cluster.connect();
@@ -45,5 +48,11 @@ for (const { hitsLeader, name, writers } of cases) {
       waitTimeoutMs,
       () => cluster.output(),
     );
+
+    env = {};
+    const { members } = await superviseUntilHealthy(cluster, wrong);
+    assert.equal(members.at(-1)?.id, 4);
+    const kept = readdirSync(join(cluster.directoryOf(wrong), 'damaged'), { recursive: true, encoding: 'utf8' });
+    assert.match(kept.join(), /member\.json\.diverged/);
   });
 }

@@ -10,7 +10,7 @@ import { applyDamage, copyDirectory, type Damage, describeDamage, documentedDama
 import { superviseUntilHealthy } from './supervisor.ts';
 
 const selection = process.env['CONCLAVE_TEST_DAMAGE'];
-const sample = ['state/N.ldb from another member', 'member.json from another member', 'log/N.log from an older copy'];
+const sample = ['state/N.ldb from another member', 'member.json from another member'];
 const timing = selection === undefined ? {} : { electionMs: 1_000, heartbeatMs: 100 };
 const writes = 50;
 
