@@ -146,7 +146,7 @@ tests:
               summary: Member 3 has damaged or lost data
               runbook: docs/operations/runbooks/data-lost.md
       - eval_time: 0m
-        alertname: ConclaveMemberRepaired
+        alertname: ConclaveRepaired
         exp_alerts:
           - exp_labels: { severity: warning, job: conclave, instance: a, kind: memberRepaired, about: '4' }
             exp_annotations:

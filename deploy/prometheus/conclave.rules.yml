@@ -150,7 +150,7 @@ groups:
           summary: Member {{ $labels.about }} has damaged or lost data
           runbook: docs/operations/runbooks/data-lost.md
 
-      - alert: ConclaveMemberRepaired
+      - alert: ConclaveRepaired
         expr: conclave_alarm{kind="memberRepaired"} == 1
         labels: { severity: warning }
         annotations:
