@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { connect as connectTls } from 'node:tls';
 import { Member, type MemberId } from '@conclave/member';
 import { pino } from 'pino';
@@ -156,4 +157,29 @@ test('a connection that is being upgraded when a port closes is closed with it',
   await port.close();
   await between.closed();
   assert.deepEqual(port.connections.sockets, []);
+});
+
+test('the scrub of a sole member reports a damaged key file, and the member keeps running', {
+  timeout: 60_000,
+}, async (context) => {
+  const directory = await mkdtemp(join(tmpdir(), 'conclave-scrub-'));
+  context.after(async () => rm(directory, { recursive: true, force: true }));
+  const open = Member.open.bind(Member);
+  context.mock.method(Member, 'open', async (...[settings, ...rest]: Parameters<typeof open>) =>
+    open({ ...settings, tuning: { scrubIntervalMs: 100 } }, ...rest),
+  );
+  await using running = await startMember({
+    directory,
+    id: 1,
+    cluster: 'scrub',
+    members: [{ id: 1, clientUrl: 'ws://127.0.0.1:7401', peerUrl: 'ws://127.0.0.1:7501' }],
+    listen: '127.0.0.1:0',
+    listenPeer: '127.0.0.1:0',
+    logLevel: 'silent',
+  });
+  await writeFile(join(directory, 'identity.key'), 'garbage');
+  const alarm = () => running.member.stats.alarms.find(({ kind }) => kind === 'diskDamaged');
+  while (alarm() === undefined) await sleep(50);
+  assert.match(alarm()?.detail ?? '', /^The file identity\.key is damaged/);
+  assert.equal(running.member.unready, null);
 });
