@@ -80,7 +80,7 @@ test('the guides lead from empty servers through a replacement, an upgrade and t
     await loseDisks('$S3');
     assert.match(await run(...shellBlocks('upgrading.md', 'Replacing a member')), /^member 4 has replaced member 3$/m);
     await run(...shellBlocks('upgrading.md', 'Rolling upgrade'));
-    assert.match(await run(...shellBlocks('upgrading.md', 'Finalize the upgrade')), /already at level/);
+    assert.match(await run(loadSession, ...shellBlocks('upgrading.md', 'Finalize the upgrade')), /already at level/);
     await setLimit(2);
     await waitForApplication(2, 0);
   });
