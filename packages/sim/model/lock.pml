@@ -5,7 +5,8 @@
 // clock. Set the bounds with -D:
 //
 //   CLIENTS       1 or 2. With 1, the rival is any other client: it takes the free lock and frees it at any time.
-//   TTL           The TTL of a session, in ticks.
+//   TTL           The TTL with which a session opens, in ticks.
+//   EXTENSION     The ticks that a session can add to its TTL, once. Default: 0.
 //   LOG           The number of uncommitted entries.
 //   CHECKPOINTS   Whether the TTL is long enough for lease checkpoints.
 //   WITHOUT       A rule to remove. Spin must then find a counterexample.
@@ -15,10 +16,13 @@ mtype:Rule = {
   HoldCheckBarrier, RenewalBarrier, RenewalAwaitsExpiry, WriteRenews, WriteRenewsBeforeStart, DropOvertakenExpiry,
   ExpiryTerm, StartAfterEarlierTerms, RestartTtl, LockDelay, SessionLockDelay, RestartLockDelay,
   RenewalClearsCheckpoint, WriteClearsCheckpoint, LoadCheckpoints, CheckpointWhenProposed, OneCheckpointInFlight,
-  KeepCheckpointInFlight
+  KeepCheckpointInFlight, LoggedTtl, TtlAtSend
 };
 #ifndef WITHOUT
 #define WITHOUT NONE
+#endif
+#ifndef EXTENSION
+#define EXTENSION 0
 #endif
 #define rule(name) (WITHOUT != name)
 
@@ -49,8 +53,10 @@ typedef Lease {          // What the current leader keeps in memory.
 };
 typedef Session {        // The state machine, after all committed entries.
   bool hasEnded;
+  bool isExtended;
   byte checkpoint;
   mtype lock;
+  byte delay;            // The length of the lock delay.
   bool wasGranted
 };
 
@@ -77,6 +83,7 @@ byte queuedCheckpoint;                      // Only without CheckpointWhenPropos
 #define countDown(timer) timer = max(timer, 1) - 1
 #define hasRoom (len(log) < LOG)
 #define isNext(kind) ((isStarted || inherited > 0) && log ? [kind, eval(c), _])
+#define ttl (session.isExtended -> TTL + EXTENSION : TTL)
 #define isTracked (isStarted && !session.hasEnded)
 #define occupies(i) (sessions[i].lock == HELD || sessions[i].lock == DELAYED)
 #define isFree (!occupies(0) && !occupies(CLIENTS - 1) && !isHeldByOther)
@@ -88,7 +95,8 @@ byte queuedCheckpoint;                      // Only without CheckpointWhenPropos
 // give up earlier, which it may do anyway.
 #define DRIFT 1
 #define MARGIN (rule(DriftMargin) -> DRIFT : 0)  // `driftMarginMs`
-#define TRUST (isChecked -> TTL - MARGIN + DRIFT : 0)
+// The client may not know of an extension yet, which would also only make it give up earlier (`SessionTtl.at`).
+#define TRUST (isChecked -> (rule(LoggedTtl) -> ttl : TTL + EXTENSION) - MARGIN + DRIFT : 0)
 
 inline send(what) { request.kind = what; request.stage = SENT; request.trustLeft = TRUST }
 inline answer() { request.stage = ANSWERED; request.renewalLeft = 0; request.isAtDeposed = false }
@@ -96,7 +104,7 @@ inline forget() { answer(); request.kind = NONE; request.stage = NONE; request.l
 inline commit(value) { log ? _, _, value; countDown(inherited) }
 inline dropLease() { lease.left = 0; lease.expiry = NONE; lease.checkpoint = NONE; lease.isTouched = false }
 inline grant(i) { when(sessions[i].lock == WAITING && isFree, sessions[i].lock = HELD; sessions[i].wasGranted = true) }
-inline beginDelay() { session.lock = DELAYED; delayLeft = (isStarted -> TTL : 0) }
+inline beginDelay() { session.lock = DELAYED; session.delay = ttl; delayLeft = (isStarted -> ttl : 0) }
 inline endLease() {
   session.hasEnded = true; session.checkpoint = NONE; dropLease();
   when(session.lock != DELAYED, session.lock = ENDED);
@@ -138,7 +146,7 @@ active [CLIENTS] proctype Leader() {
        when(client.lock == HELD && (session.lock == HELD || !rule(HoldCheckBarrier)), request.lock = HELD);
        if
        :: request.kind == QUERY -> answer()
-       :: else -> request.stage = ARRIVED; request.renewalLeft = TTL
+       :: else -> request.stage = ARRIVED; request.renewalLeft = ttl
        fi }
   // The member sent the keepalive to a leader that does not know that it was deposed. `Renewals.renew`
   :: d_step { request.stage == ARRIVED -> request.isAtDeposed = true; request.renewalLeft = 0 }
@@ -154,11 +162,11 @@ active [CLIENTS] proctype Leader() {
   :: d_step { request.stage == CONFIRMED && request.isAtDeposed -> answer() }
   // A write renews its session when it enters the log. `WritePipeline.#prepare`, `Lessor.touch`
   :: d_step { request.stage == SENT && request.kind == WRITE && !session.hasEnded && hasRoom ->
-       when(isStarted && rule(WriteRenews), lease.left = TTL);
+       when(isStarted && rule(WriteRenews), lease.left = ttl);
        when(!isStarted && rule(WriteRenewsBeforeStart), lease.isTouched = true);
        log ! WRITE, c, 0; request.stage = LOGGED }
   // The leader was paused or had no quorum. `Lessor.#extendAfterOutage`
-  :: d_step { isTracked && !lease.expiry -> lease.left = TTL }
+  :: d_step { isTracked && !lease.expiry -> lease.left = ttl }
   // The deadline has passed. `Lessor.#tick`, `Lessor.#expire`
   :: d_step { isTracked && !lease.expiry && lease.left == 0 -> lease.expiry = QUEUED }
   // The expiry leaves the queue, and is dropped if a write has overtaken it. `Lessor.#proposeExpiry`
@@ -172,7 +180,7 @@ active [CLIENTS] proctype Leader() {
   :: d_step { !rule(CheckpointWhenProposed) && isTracked -> queuedCheckpoint = max(lease.left, 1) }
   // The checkpoint enters the log. `LeaseCheckpoints.#buildEntry`
   :: d_step { CHECKPOINTS && isTracked && hasRoom && (!lease.inFlight || !rule(OneCheckpointInFlight)) &&
-              remaining < (lease.checkpoint -> lease.checkpoint : TTL) ->
+              remaining < (lease.checkpoint -> lease.checkpoint : ttl) ->
        lease.checkpoint = remaining; lease.inFlight = CHECKPOINT; log ! CHECKPOINT, c, lease.checkpoint }
   // A renewal has asked for the checkpoint to be cleared. `LeaseCheckpoints.clear`
   :: d_step { lease.checkpoint && !lease.inFlight && hasRoom -> lease.inFlight = CLEAR; log ! CHECKPOINT, c, NONE }
@@ -214,12 +222,18 @@ active [CLIENTS] proctype StateMachine() {
   :: d_step { !rule(ExpiryTerm) && hasStaleExpiry -> endLease() }
   // The client releases the lock and leaves. `releaseLock`, `lockRelease`, `sessionClose`
   :: d_step { !session.hasEnded && (client.lock == ENDED || !rule(AbortBeforeRelease)) -> endLease() }
+  // The TTL grows. The real command also renews the session, but P3 does not depend on that. `sessionExtend`
+  :: d_step { EXTENSION > 0 && !session.hasEnded && !session.isExtended ->
+       session.isExtended = true;
+       when(!rule(TtlAtSend) && client.sessionLeft > 0, client.sessionLeft = client.sessionLeft + EXTENSION);
+       when(!rule(TtlAtSend) && client.holdLeft > 0, client.holdLeft = client.holdLeft + EXTENSION) }
   // An operator revokes the lock. The holder may never be told. `lockRevoke`
   :: d_step { session.lock == HELD -> beginDelay(); when(!rule(LockDelay), delayLeft = 0) }
   // An operator revokes the session. `leaseRevoke`, `chooseLockDelayMs`
   :: d_step { !session.hasEnded -> when(session.lock == HELD && rule(SessionLockDelay), beginDelay()); endLease() }
   // `Lessor.#endDelay`, `lockDelayEnd`
-  :: d_step { session.lock == DELAYED && isStarted && delayLeft == 0 -> session.lock = ENDED; grant(CLIENTS - 1 - c) }
+  :: d_step { session.lock == DELAYED && isStarted && delayLeft == 0 ->
+       session.lock = ENDED; session.delay = 0; grant(CLIENTS - 1 - c) }
   // The rival of a single client takes the lock, or its hold ends in any way. `grant`, `endHold`
   :: d_step { CLIENTS == 1 && (isFree || isHeldByOther) -> isHeldByOther = !isHeldByOther; grant(c) }
   od
@@ -258,10 +272,10 @@ active proctype Cluster() {
   // The leader applies its first entry, and loads leases and lock delays. `LeaderRole.applied`, `Lessor.start`
   :: d_step { !isStarted && (inherited == 0 || !rule(StartAfterEarlierTerms)) ->
        for (c : 0 .. CLIENTS - 1) {
-         when(!session.hasEnded, lease.left = (rule(RestartTtl) -> TTL : TTL - 1));
+         when(!session.hasEnded, lease.left = (rule(RestartTtl) -> ttl : ttl - 1));
          when(session.checkpoint && !lease.isTouched, lease.left = session.checkpoint);
          when(rule(LoadCheckpoints), lease.checkpoint = session.checkpoint);
-         when(session.lock == DELAYED, delayLeft = (rule(RestartLockDelay) -> TTL : TTL - 1));
+         when(session.lock == DELAYED, delayLeft = (rule(RestartLockDelay) -> session.delay : session.delay - 1));
          lease.isTouched = false
        };
        isStarted = true; c = 0 }
@@ -281,13 +295,14 @@ active proctype Property() {
 
   // The test expects Spin to list only the last of these states as unreached.
 #define reach(state) atomic { state -> c = 0 }
-  :: reach(trustsLock && inherited > 0)                     // A hold outlives its leader.
-  :: reach(trustsLock && isStarted && request.isAtDeposed)  // Two members believe that they lead.
-  :: reach(trustsLock && (lease.inFlight || !CHECKPOINTS))  // A live session is checkpointed.
-  :: reach(trustsLock && lease.expiry == QUEUED)            // A write has overtaken the expiry.
-  :: reach(trustsLock && session.hasEnded)                  // Only the lock delay protects the holder.
-  :: reach(client.lock == HELD && rivalHolds)               // Only its own clock stops a paused holder.
-  :: reach(client.lock == WAITING && session.lock == HELD)  // The rival has passed the lock on.
-  :: reach(trustsLock && isFree)                            // Impossible, which shows that the list works.
+  :: reach(trustsLock && inherited > 0)                       // A hold outlives its leader.
+  :: reach(trustsLock && isStarted && request.isAtDeposed)    // Two members believe that they lead.
+  :: reach(trustsLock && (lease.inFlight || !CHECKPOINTS))    // A live session is checkpointed.
+  :: reach(trustsLock && (session.isExtended || !EXTENSION))  // A holder's TTL has grown.
+  :: reach(trustsLock && lease.expiry == QUEUED)              // A write has overtaken the expiry.
+  :: reach(trustsLock && session.hasEnded)                    // Only the lock delay protects the holder.
+  :: reach(client.lock == HELD && rivalHolds)                 // Only its own clock stops a paused holder.
+  :: reach(client.lock == WAITING && session.lock == HELD)    // The rival has passed the lock on.
+  :: reach(trustsLock && isFree)                              // Impossible, which shows that the list works.
   od
 }

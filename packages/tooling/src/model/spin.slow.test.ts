@@ -16,8 +16,13 @@ const twoClients = '-DCLIENTS=2 -DTTL=2 -DLOG=2 -DCHECKPOINTS=false';
 const anyRival = '-DCLIENTS=1 -DTTL=3 -DLOG=3 -DCHECKPOINTS=true';
 /** Has room for most counterexamples, and is searched much faster. */
 const small = '-DCLIENTS=1 -DTTL=2 -DLOG=2 -DCHECKPOINTS=true';
-/** The counterexample of this rule needs two different checkpoints, and thus a TTL of three ticks. */
-const ruleBeyondSmall = 'KeepCheckpointInFlight';
+const extended = `${small} -DEXTENSION=1`;
+/** The rules whose counterexamples need two different checkpoints, and thus a TTL of three ticks, or an extension. */
+const boundsByRule: Readonly<Record<string, string>> = {
+  KeepCheckpointInFlight: anyRival,
+  LoggedTtl: extended,
+  TtlAtSend: extended,
+};
 
 const maxDepth = 1_000_000;
 const maxMemoryMiB = 1_500;
@@ -35,7 +40,7 @@ async function verify(flags: string): Promise<string> {
   return (await run('./pan', [`-m${maxDepth}`, `-w${hashTableBits}`], options)).stdout;
 }
 
-for (const bounds of [twoClients, anyRival, small]) {
+for (const bounds of [twoClients, anyRival, extended, small]) {
   test(`P3 holds in every state of the model with ${bounds}`, { skip }, async () => {
     const report = await verify(bounds);
     assert.match(report, /errors: 0$/m, `Spin found a counterexample:\n${report}`);
@@ -52,7 +57,7 @@ for (const bounds of [twoClients, anyRival, small]) {
 
 for (const rule of rules) {
   test(`without the rule ${rule}, the model violates P3`, { skip }, async () => {
-    const report = await verify(`${rule === ruleBeyondSmall ? anyRival : small} -DWITHOUT=${rule}`);
+    const report = await verify(`${boundsByRule[rule] ?? small} -DWITHOUT=${rule}`);
     assert.match(report, /^pan:1: assertion violated/m);
   });
 }
