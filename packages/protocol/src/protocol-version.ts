@@ -3,7 +3,7 @@
 // with its own golden files.
 //
 // History (version, schema hash, changes):
-// 1 682a31bd06805b43 Initial version.
+// 1 8fa150da39e1ebed Initial version.
 import { ProtocolError } from './error.ts';
 
 export const protocolVersion = 1;

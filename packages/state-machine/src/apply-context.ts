@@ -45,6 +45,8 @@ export type SessionEnd = Exclude<SessionEndCause, 'fenced'>;
 /** A change to the timers that the leader runs for leases and lock delays. */
 export type DeadlineChange =
   | { readonly type: 'leaseGranted'; readonly lease: LeaseId; readonly ttlMs: number }
+  /** A session has got a longer TTL. */
+  | { readonly type: 'leaseExtended'; readonly lease: LeaseId; readonly ttlMs: number }
   | { readonly type: 'leaseEnded'; readonly lease: LeaseId }
   /** A lease checkpoint from the current term was applied. */
   | { readonly type: 'leasesCheckpointed' }

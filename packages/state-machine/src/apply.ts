@@ -32,7 +32,14 @@ import { memberRepair, memberRepairClose } from './repair.ts';
 import { cacheResponse, checkEpoch, checkNumbered, findDuplicate, resolveSession } from './sessions/deduplication.ts';
 import { cacheResponseByKey, evictExpired, findDuplicateByKey } from './sessions/idempotency-keys.ts';
 import type { SessionLease } from './sessions/lease.ts';
-import { leaseCheckpoint, leaseGrant, restoreFullTtl, sessionAttach, sessionOpen } from './sessions/operations.ts';
+import {
+  leaseCheckpoint,
+  leaseGrant,
+  restoreFullTtl,
+  sessionAttach,
+  sessionExtend,
+  sessionOpen,
+} from './sessions/operations.ts';
 import { leaseExpire, leaseRevoke, sessionClose } from './sessions/session-expiry.ts';
 import type { State } from './state.ts';
 
@@ -201,6 +208,8 @@ function dispatch(state: State, context: ApplyContext, operation: Operation): Re
       return sessionOpen(state, context, operation);
     case 'sessionAttach':
       return sessionAttach(state, context, operation);
+    case 'sessionExtend':
+      return sessionExtend(state, context, operation);
     case 'sessionClose':
       return sessionClose(state, context, operation);
     case 'lockAcquire':

@@ -116,7 +116,7 @@ export function currentSession(model: Model): number | null {
   return identity.by === 'session' ? identity.session : null;
 }
 
-function requireSession(model: Model): number {
+export function requireSession(model: Model): number {
   const session = currentSession(model);
   if (session === null) throw new ProtocolError('INVALID_ARGUMENT', '');
   return session;

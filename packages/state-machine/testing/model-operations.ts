@@ -1,7 +1,7 @@
 // Dispatches operations in the reference model, and implements the key and lease operations.
 import { type Compare, type Operation, ProtocolError, type Result, type Txn } from '@conclave/protocol';
 import type { Model } from './model.ts';
-import { currentSession, endRequests, findHolds, runLockOperation } from './model-locks.ts';
+import { currentSession, endRequests, findHolds, requireSession, runLockOperation } from './model-locks.ts';
 import { runMemberOperation } from './model-members.ts';
 import { compareKey, find, inRange, readModel } from './model-store.ts';
 import { hex } from './plain.ts';
@@ -54,6 +54,13 @@ export function runInModel(model: Model, operation: Operation): Result | null {
       const existed = model.leases.some(({ id }) => id === operation.lease);
       if (existed) endLease(model, operation.lease, 'revoked');
       return { type: 'leaseRevoke', revision: model.currentRevision, existed };
+    }
+    case 'sessionExtend': {
+      const { ttlMs } = operation;
+      const id = requireSession(model);
+      const changed = model.leases.some((lease) => lease.id === id && lease.ttlMs < ttlMs);
+      if (changed) model.leases = model.leases.map((lease) => (lease.id === id ? { ...lease, ttlMs } : lease));
+      return { type: 'sessionExtend', changed };
     }
     case 'sessionClose': {
       const existed = model.session(operation.session) !== null;

@@ -173,6 +173,10 @@ const operation: fc.Arbitrary<Resolve<Operation | Uint8Array>> = fc.oneof(
   },
   { weight: 1, arbitrary: fc.constant((): Operation => ({ type: 'leaseGrant', ttlMs: 5_000 })) },
   {
+    weight: 1,
+    arbitrary: fc.constantFrom(8_000, 20_000).map((ttlMs) => (): Operation => ({ type: 'sessionExtend', ttlMs })),
+  },
+  {
     weight: 2,
     // A small pool of secrets produces duplicate opens.
     arbitrary: fc.tuple(fc.nat({ max: 9 }), fc.constantFrom(7_000, 8_000)).map(

@@ -125,7 +125,8 @@ export async function requestLock(
     const { mode, name } = operation.claims[0] as LockClaim;
     const guard: Guard = { target: 'lock', name, fence: status.fence, holder };
     // After a long wait, too little of the TTL would be left without a new confirmation.
-    const isStale = status.wasPushed && environment.clock.nowMs() - status.sentMs >= session.ttlMs * freshTtlFraction;
+    const freshMs = session.ttl.at(status.sentMs) * freshTtlFraction;
+    const isStale = status.wasPushed && environment.clock.nowMs() - status.sentMs >= freshMs;
     const confirmedMs = isStale ? await confirmGrant(requester, session, guard, options.deadline) : status.sentMs;
     if (confirmedMs === null) return 'retry';
 

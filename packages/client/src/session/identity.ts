@@ -63,6 +63,7 @@ export class SessionIdentity implements MutationSession {
   #epoch = 0;
   #isAttached = false;
   #isResuming = false;
+  #isExtending = false;
   #disconnects = 0;
   #pendingMutations = 0;
 
@@ -198,6 +199,23 @@ export class SessionIdentity implements MutationSession {
     this.#closeIfDrained();
     this.#exchange.flush();
     for (const waiter of this.grantWaiters.values()) waiter.reattached();
+  }
+
+  /** Handles the response to a keepalive. If the session has the default TTL and that has grown, asks for the new one. */
+  renewed(ttlMs: number, defaultTtlMs: number, sentMs: number): void {
+    this.liveness.confirm(sentMs);
+    this.ttl.reported(ttlMs, this.#environment.clock.nowMs());
+    if (this.ttl.requestedMs === null && ttlMs < defaultTtlMs && !this.#isExtending) void this.#extend(defaultTtlMs);
+  }
+
+  async #extend(ttlMs: number): Promise<void> {
+    this.#isExtending = true;
+    try {
+      await this.mutate(encode({ type: 'sessionExtend', ttlMs }), { label: 'session.extend', deadline: noDeadline });
+    } catch {
+      // The next keepalive tries again.
+    }
+    this.#isExtending = false;
   }
 
   disconnected(): void {

@@ -128,6 +128,8 @@ export class KeepaliveLoop {
     this.#lastSentMs = nowMs;
     const deadline = { atMs: nowMs + this.shortestTtlMs };
     const holds = sessions.flatMap(({ liveness }) => [...liveness.holds]);
+    // A hold keeps the session's earlier, shorter TTL until a keepalive has confirmed it.
+    for (const { lease } of holds) this.#dueMs = Math.min(this.#dueMs, nowMs + lease.ttlMs / keepalivesPerTtl);
     const overflow = holds.splice(wireLimits.maxHoldsPerKeepalive);
     this.#confirmByQuery(overflow, deadline);
     try {
@@ -143,7 +145,7 @@ export class KeepaliveLoop {
       for (const { lease, ttlMs } of result.leases) {
         const session = sessions.find(({ id }) => id === lease);
         if (ttlMs === null) session?.ended('expired');
-        else session?.liveness.confirm(sentMs);
+        else session?.renewed(ttlMs, result.defaultTtlMs, sentMs);
       }
       // `lost` is null if the member lags too far behind to know.
       if (result.lost === null) return this.#confirmByQuery(holds, deadline);

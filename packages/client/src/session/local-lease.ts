@@ -21,7 +21,7 @@ export class LocalLease {
 
   constructor(ttl: SessionTtl) {
     this.#ttl = ttl;
-    this.#ttlMs = ttl.ms;
+    this.#ttlMs = ttl.at(Number.NEGATIVE_INFINITY);
   }
 
   /** The TTL of the latest confirmation. */
@@ -33,7 +33,7 @@ export class LocalLease {
   confirm(sentMs: number): void {
     if (this.#confirmedMs === null || sentMs > this.#confirmedMs) {
       this.#confirmedMs = sentMs;
-      this.#ttlMs = this.#ttl.ms;
+      this.#ttlMs = this.#ttl.at(sentMs);
     }
     if (this.#suspectSinceMs !== null && sentMs >= this.#suspectSinceMs) this.#suspectSinceMs = null;
   }

@@ -28,6 +28,7 @@ export interface SessionOptions extends CallOptions {
 export interface Session extends AsyncDisposable {
   /** The session's ID, which is also its lease ID. */
   readonly id: number;
+  /** The TTL in milliseconds. If you have not set one, it grows when the fleet becomes large. */
   readonly ttlMs: number;
   readonly state: SessionState;
   /**

@@ -136,6 +136,7 @@ const operations: Cases<ClientOperation> = {
     [adminOnly, () => acquire('lock', inside, outside)],
   ],
   lockRelease: [[everyone, () => ({ sequence: 1, fence: 1, successor: null })]],
+  sessionExtend: [[everyone, () => ({ ttlMs: 1_000 })]],
   lockCancel: [[everyone, () => ({ sequence: 1 })]],
   // An upgrade needs a hold, so revocation.test.ts covers it.
   lockConvert: [[everyone, () => ({ sequence: 1, mode: 'shared', wait: false, heldLocks: [] })]],

@@ -38,6 +38,7 @@ const progress = (revision: number): MemberMessage => ({ type: 'watchProgress', 
 const keepalive = (id: number): MemberMessage => ({
   type: 'keepaliveResponse',
   lost: [],
+  defaultTtlMs: 15_000,
   id,
   leases: Array.from({ length: wireLimits.maxLeasesPerKeepalive }, (_, i) => ({
     lease: 2 ** 40 + i,

@@ -97,6 +97,7 @@ export class Lessor {
     for (const change of changes) {
       switch (change.type) {
         case 'leaseGranted':
+        case 'leaseExtended':
           this.#track(change.lease, change.ttlMs, nowMs + change.ttlMs);
           this.#checkpoints.track(change.lease, change.ttlMs);
           break;

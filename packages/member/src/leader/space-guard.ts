@@ -119,6 +119,7 @@ const grows: Readonly<Record<Exclude<Operation['type'], 'txn'>, boolean>> = {
   delete: false,
   leaseRevoke: false,
   sessionClose: false,
+  sessionExtend: false,
   sessionAttach: false,
   lockRelease: false,
   lockRevoke: false,

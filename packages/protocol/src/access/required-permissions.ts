@@ -65,6 +65,7 @@ const operations: Table<ClientOperation> = {
   // A session can always give up its own locks, even after it has lost the permission to hold them.
   lockRelease: nothing,
   lockCancel: nothing,
+  sessionExtend: nothing,
   lockRevoke: (sender, { name }) => onLock(sender, 'revoke', name),
   lock: (sender, { name }) => onLock(sender, 'read', name),
   locks: (sender, { kind }) => all(sender, lockPermissions[kind].read),

@@ -88,6 +88,8 @@ export const KeepaliveResponse = variant('keepaliveResponse', 68, {
    * or a later one. `null` if the member lags too far to know.
    */
   lost: nullable(list(integer(0, wireLimits.maxHoldsPerKeepalive - 1), wireLimits.maxHoldsPerKeepalive)),
+  /** The TTL that a session would get now if it asked for none. An older one can catch up with `sessionExtend`. */
+  defaultTtlMs: ttlMs,
 });
 
 const batchesPerTtl = 40;

@@ -32,6 +32,16 @@ export const SessionClose = variant('sessionClose', 6, { session: LeaseId });
 export interface LeaseRevokeResult extends Infer<typeof LeaseRevokeResult> {}
 export const LeaseRevokeResult = variant('leaseRevoke', 5, { revision: Revision, existed: boolean });
 
+/**
+ * Raises the TTL of the sender's session, and never lowers it. The client may count on the new TTL for requests that it
+ * sends after a `keepaliveResponse` has reported it.
+ */
+export interface SessionExtend extends Infer<typeof SessionExtend> {}
+export const SessionExtend = variant('sessionExtend', 20, { ttlMs });
+
+export interface SessionExtendResult extends Infer<typeof SessionExtendResult> {}
+export const SessionExtendResult = variant('sessionExtend', 20, { changed: boolean });
+
 // Queries
 
 export interface LeaseDescription extends Infer<typeof LeaseDescription> {}

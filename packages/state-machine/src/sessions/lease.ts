@@ -10,7 +10,8 @@ export class Lease implements StoredRecord {
   readonly table = 'leases';
   checksum: Hash64 | null = null;
   readonly id: LeaseId;
-  readonly ttlMs: number;
+  /** Only `sessionExtend` changes it, and it never shrinks. */
+  ttlMs: number;
   /**
    * Checkpointed time left, from which a new leader starts its timer. `null` means the full TTL. The leader resets it
    * to `null` before confirming a renewal (docs/decisions/lease-checkpoints.md).

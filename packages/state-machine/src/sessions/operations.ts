@@ -14,13 +14,15 @@ import {
   maxMetadataFields,
   type SessionAttach,
   type SessionAttachResult,
+  type SessionExtend,
+  type SessionExtendResult,
   type SessionOpen,
   type SessionOpenResult,
   type SessionProof,
   type SessionTtl,
 } from '@conclave/protocol';
 import { checkOwner, isForeign } from '../access/checks.ts';
-import type { ApplyContext } from '../apply-context.ts';
+import { type ApplyContext, requireSession } from '../apply-context.ts';
 import { checkShare, overheadBytes } from '../bounds.ts';
 import { fromLatin1, toLatin1 } from '../encoding/key-bytes.ts';
 import { tooLarge } from '../errors.ts';
@@ -56,6 +58,15 @@ function createSession(state: State, context: ApplyContext, operation: SessionOp
   if (fields > maxMetadataFields) throw tooLarge(`has ${fields} fields of metadata`, maxMetadataFields);
   const session = new Session(operation.secretHash.slice(), operation.metadata, firstSequence, firstEpoch);
   return createLease(state, context, operation.ttlMs, session);
+}
+
+export function sessionExtend(state: State, context: ApplyContext, { ttlMs }: SessionExtend): SessionExtendResult {
+  const lease = requireSession(context, 'sessionExtend');
+  if (ttlMs <= lease.ttlMs) return { type: 'sessionExtend', changed: false };
+  lease.ttlMs = ttlMs;
+  state.tracker.markDirty(lease);
+  context.changeDeadline({ type: 'leaseExtended', lease: lease.id, ttlMs });
+  return { type: 'sessionExtend', changed: true };
 }
 
 /** Resumes sessions on a new connection. Each session is accepted or rejected independently. */

@@ -134,7 +134,13 @@ export class SessionRequests {
     const done = (result: KeepaliveResult | null): void => {
       if (result === null) return request.fail(unconfirmedError('keepalive'));
       const ttls = renewable.map((lease, i) => ({ lease, ttlMs: result.ttlsMs[i] ?? null }));
-      request.complete({ type: 'keepaliveResponse', id, leases: ttls, lost: result.lost });
+      request.complete({
+        type: 'keepaliveResponse',
+        id,
+        leases: ttls,
+        lost: result.lost,
+        defaultTtlMs: this.#defaultTtlMs,
+      });
     };
     return { request, execute: () => this.#keepalives.submit({ leases: renewable, holds, done }) };
   }

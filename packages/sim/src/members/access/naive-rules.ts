@@ -130,6 +130,7 @@ const needs: { readonly [Type in Operation['type']]?: (operation: Extract<Operat
   leaseGrant: () => [],
   sessionOpen: () => [],
   sessionAttach: () => [],
+  sessionExtend: () => [],
   leaseRevoke: ({ lease }) => [toUseLease('revoke', lease)],
   sessionClose: ({ session }) => [toUseLease('revoke', session)],
   lease: ({ lease }) => [toUseLease('read', lease)],

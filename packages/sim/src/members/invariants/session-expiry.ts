@@ -24,7 +24,7 @@ export class SessionExpiry implements MemberObserver {
     const renewed = command?.identity.by === 'session' ? this.#leases.get(command.identity.session) : undefined;
     if (renewed !== undefined && response?.type !== 'error') renewed.renewedMs = clusterTimeMs;
     for (const change of deadlines) {
-      if (change.type === 'leaseGranted') this.#leases.set(change.lease, { ...change, renewedMs: clusterTimeMs });
+      if ('ttlMs' in change) this.#leases.set(change.lease, { ...change, renewedMs: clusterTimeMs });
       if (change.type !== 'leaseEnded' || command?.operation.type !== 'leaseExpire') continue;
       this.counts.expired++;
       const { renewedMs, ttlMs } = this.#leases.get(change.lease)!;

@@ -90,7 +90,7 @@ export class TimelyExpiry implements WireObserver {
   onApply(logged: AppliedCommand): void {
     const { applied, atMs, command } = logged;
     for (const change of applied.deadlines) {
-      if (change.type === 'leaseGranted') this.#leases.set(change.lease, { ttlMs: change.ttlMs, renewedMs: atMs });
+      if ('ttlMs' in change) this.#leases.set(change.lease, { ttlMs: change.ttlMs, renewedMs: atMs });
       if (change.type !== 'leaseEnded') continue;
       this.#leases.delete(change.lease);
       if (command?.operation.type !== 'leaseExpire') continue;
