@@ -201,7 +201,7 @@ export class SessionIdentity implements MutationSession {
     for (const waiter of this.grantWaiters.values()) waiter.reattached();
   }
 
-  /** Handles the response to a keepalive. If the session has the default TTL and that has grown, asks for the new one. */
+  /** Handles the response to a keepalive. Asks for a longer TTL if the session has the default and that has grown. */
   renewed(ttlMs: number, defaultTtlMs: number, sentMs: number): void {
     this.liveness.confirm(sentMs);
     this.ttl.reported(ttlMs, this.#environment.clock.nowMs());

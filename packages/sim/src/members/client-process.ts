@@ -256,7 +256,12 @@ export class ClientProcess {
     const untilMs = this.process.clock.now() + forMs;
     if (forMs <= 0 || untilMs < this.#claims.get(claim)! + toleranceMs) return;
     this.#claims.set(claim, untilMs);
-    for (const observer of this.#world.observers) observer.onTrust?.(claim, forMs);
+    try {
+      for (const observer of this.#world.observers) observer.onTrust?.(claim, forMs);
+    } catch (error) {
+      // The application would mistake a violation for an error of the SDK.
+      this.#world.fail(error);
+    }
   }
 
   /**

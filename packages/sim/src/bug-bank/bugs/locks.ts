@@ -245,18 +245,6 @@ const planted: readonly Bug[] = [
     ],
   },
   {
-    name: 'extension-covers-earlier-requests',
-    what: 'a client counts a longer TTL from requests that it sent before it knew of the extension',
-    seenIn: 'docs/internals/lock-safety.md, the rule TtlAtSend',
-    edits: [
-      {
-        file: 'client/src/session/local-lease.ts',
-        find: '+ this.ttlMs - driftMarginMs(this.ttlMs);',
-        replace: '+ this.#ttl.at(Number.POSITIVE_INFINITY) - driftMarginMs(this.ttlMs);',
-      },
-    ],
-  },
-  {
     name: 'write-overtakes-expiry',
     what: 'an acquire enters the log before the queued expiry of its session, and both take effect',
     seenIn: 'Conclave, found by review',

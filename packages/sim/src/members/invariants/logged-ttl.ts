@@ -5,10 +5,14 @@ import type { AppliedCommand } from '../oracle.ts';
 /** A client never counts on a session or hold for longer than the session's TTL in the log. */
 export class LoggedTtl implements MemberObserver {
   readonly name = 'clients keep to the logged TTL';
+  readonly counts = { extended: 0 };
   readonly #ttlsMs = new Map<number, number>();
 
   onApply({ applied }: AppliedCommand): void {
-    for (const change of applied.deadlines) if ('ttlMs' in change) this.#ttlsMs.set(change.lease, change.ttlMs);
+    for (const change of applied.deadlines) {
+      if ('ttlMs' in change) this.#ttlsMs.set(change.lease, change.ttlMs);
+      if (change.type === 'leaseExtended') this.counts.extended++;
+    }
   }
 
   onTrust({ client, session }: Claim, forMs: number): void {
