@@ -276,7 +276,8 @@ export class ClientCore {
     if (this.exchange.hasDelayedRequests(responseMs * probeAfterFraction)) return responseMs;
     if (this.sessions.needsProbe) return this.#capByTtl(bounds.eventSilenceMs);
     // Sessions need no shorter limit here, because their next keepalive is a request.
-    return this.watches.count > 0 || this.statsSubscribers > 0 ? bounds.eventSilenceMs : null;
+    if (this.watches.count === 0 && this.statsSubscribers === 0) return null;
+    return this.sessions.isInLargeFleet ? bounds.largeFleetSilenceMs : bounds.eventSilenceMs;
   }
 
   /** Shortens a time limit so that the client can still reach another member before a session expires. */

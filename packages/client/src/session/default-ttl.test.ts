@@ -82,6 +82,19 @@ test('an open that is retried after the fleet has grown gets the TTL of the firs
   assert.equal((await inspectSession(client, session.id))?.ttlMs, 15_000);
 });
 
+test('a watcher in a large fleet probes less, and still keeps its lock if its member goes silent', async (context) => {
+  const { client, grow, harness, network } = await start(context);
+  await grow();
+  const lock = await client.lock('held');
+  await client.mirror('limits');
+  await harness.sleep(60_000);
+  const pings = network.framesSent.flat().filter(({ type }) => type === 'ping').length;
+  assert.ok(pings <= 12, `${pings} pings in a minute`);
+  network.current?.silence();
+  await harness.sleep(60_000);
+  lock.assertHeld();
+});
+
 /** Cuts the connection of a lock holder in a large fleet. */
 async function startCut(context: TestContext, options: { readonly ttlMs?: number } = {}) {
   const world = await start(context);

@@ -54,13 +54,20 @@ export class Sessions implements LinkListener {
     return this.#keepalives.shortestTtlMs;
   }
 
+  /** Whether the cluster has given a session the long default TTL. */
+  get isInLargeFleet(): boolean {
+    for (const { ttl, ttlMs } of this.#sessions)
+      if (ttl.requestedMs === null && ttlMs > limits.defaultTtlMs) return true;
+    return false;
+  }
+
   /**
-   * How much longer than usual the sessions and holds can do without a connection. It is positive only with the long
-   * default TTL of a large fleet. It is 0 while a keepalive is failing or a lock request waits for its grant.
+   * How much longer than usual the sessions and holds can do without a connection. It is 0 outside a large fleet, and
+   * while a keepalive is failing or a lock request waits for its grant.
    */
   get spareMs(): number {
+    if (!this.isInLargeFleet || this.needsProbe) return 0;
     const sessions = [...this.#sessions];
-    if (this.needsProbe || sessions.every(({ ttl }) => ttl.requestedMs !== null)) return 0;
     const nowMs = this.#environment.clock.nowMs();
     let leftMs = Math.min(...sessions.map(({ liveness, ttlMs }) => Math.min(ttlMs, liveness.remainingMs())));
     for (const hold of this.holds) leftMs = Math.min(leftMs, hold.remainingMs(nowMs));
