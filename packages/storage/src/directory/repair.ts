@@ -23,7 +23,9 @@ export class RepairFiles implements RepairStore {
   /** Resolves to true if the directory holds neither a member's data nor anything else. */
   async isEmpty(): Promise<boolean> {
     const { kind } = await classifyDirectory(this.#layout);
-    return kind === 'absent' || kind === 'empty' || kind === 'interrupted';
+    // With a roster, the initialization is that of a repaired member, which already has its new ID.
+    if (kind === 'interrupted') return !(await exists(this.#layout.roster));
+    return kind === 'absent' || kind === 'empty';
   }
 
   /** Resolves to `null` if the file is missing or damaged. A member that can start writes it again. */
@@ -36,9 +38,10 @@ export class RepairFiles implements RepairStore {
     await writeRecord(this.#layout.roster, roster);
   }
 
-  /** Resolves to `null` if no repair has begun. Rejects with `corrupt`. */
+  /** Resolves to `null` if no repair has begun. Rejects with `corrupt` or `wrong-owner`. */
   async readMarker(): Promise<RepairMarker | null> {
     const marker = await readRecord<RepairMarker>(this.#layout.repairing);
+    if (marker !== null) await assertOwnDirectory(this.#layout.directory);
     if (marker !== 'damaged') return marker;
     throw new StorageError('corrupt', `The file ${basename(this.#layout.repairing)} is damaged`);
   }

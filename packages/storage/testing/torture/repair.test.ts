@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, statfs, truncate, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, rename, statfs, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { quarantineDirectory } from '../../src/directory/quarantine.ts';
@@ -69,4 +69,21 @@ test('a damaged roster counts as missing, but a damaged marker is an error', asy
   assert.equal(await files.readRoster(), null);
   await assert.rejects(files.readMarker(), hasCode('corrupt'));
   assert.ok(existsSync(join(directory, 'log')), 'the log is gone');
+});
+
+test('an interrupted initialization counts as an empty disk, unless a repair has assigned its ID', async (context) => {
+  const directory = await newDirectory(context);
+  const files = new RepairFiles(directory);
+  await rename(join(directory, 'member.json'), join(directory, 'member.json.initializing'));
+  assert.equal(await files.isEmpty(), true);
+  await files.saveRoster({ clusterId: 'torture', member: member(4), members: [], joinSecret });
+  assert.equal(await files.isEmpty(), false);
+});
+
+test("no repair continues in another user's directory", async (context) => {
+  const directory = await newDirectory(context);
+  const files = new RepairFiles(directory);
+  await files.saveMarker(markerAt(1));
+  context.mock.method(process as { geteuid(): number }, 'geteuid', () => 54_321);
+  await assert.rejects(files.readMarker(), hasCode('wrong-owner'));
 });
