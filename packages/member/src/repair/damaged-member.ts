@@ -85,7 +85,8 @@ export class DamagedMember {
         ? await this.#environment.store.findObstacle()
         : 'it runs with --no-repair: replace it, or restart it without that flag';
       const answer = await new Promise<RepairAnswer>((resolve) => (this.#onAnswer = resolve));
-      if (answer.outcome === outcome) return answer;
+      // A grant is already committed, but an offer must not override this member's own reason to wait.
+      if (answer.outcome === outcome && (outcome === 'granted' || this.#obstacle === null)) return answer;
       if (answer.obstacle === null || answer.obstacle === this.#loggedObstacle) continue;
       this.#loggedObstacle = answer.obstacle;
       this.#environment.log.warn({ reason: answer.obstacle }, 'the repair is waiting');

@@ -12,7 +12,7 @@ export interface RepairRequest {
   readonly problem: string;
   readonly isDiverged: boolean;
   readonly release: string;
-  /** The sender's own address. */
+  /** The address in the sender's options. */
   readonly peerUrl: string;
   /** The reason why the sender cannot repair itself now, or `null`. */
   readonly obstacle: string | null;

@@ -111,7 +111,8 @@ export class Repairs implements Component {
     if (record === undefined || record.role === 'removed') {
       throw new PeerRefusedError(`member ${peer} is not in the member table, so it cannot be repaired`);
     }
-    if (url !== record.peerUrl || peerUrl !== record.peerUrl) {
+    // The rejoin secret names no member, so its holder must also be configured for this address.
+    if (url !== record.peerUrl || (proof !== null && peerUrl !== record.peerUrl)) {
       throw new PeerRefusedError(
         `a repair needs the recorded address of member ${peer}. See \`conclave member update\``,
       );

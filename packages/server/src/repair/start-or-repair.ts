@@ -92,7 +92,7 @@ async function repair(
       marker: await store.readMarker(),
       credentials,
       isOwnCluster: (id) => (roster === null ? clusterName(id) === place.cluster : id === roster.clusterId),
-      peerUrl: (roster?.members.find(({ id }) => id === roster.member) ?? place).peerUrl,
+      peerUrl: place.peerUrl,
       release: version,
       isEnabled: options.repair ?? true,
     },
