@@ -43,18 +43,18 @@ const record = (size: number, fill: number): Buffer => Buffer.concat([marker, Bu
 
 const mixed = [100, 40_000, 1, 32_700, 0, 100_000, 700, 700].map((size, i) => record(size, i + 0x41));
 
-test('records round-trip across blocks and block trailers', () => {
+test('records round-trip across blocks and block trailers', async () => {
   for (const records of [[], mixed, Array.from({ length: 3000 }, (_, i) => record(i % 37, i))]) {
-    const { records: found, end } = readBlockLog(blockLog(records), marker);
+    const { records: found, end } = await readBlockLog(blockLog(records), marker);
     assert.deepEqual(end, { kind: 'clean' });
     assert.deepEqual(found, records);
   }
 });
 
-test('a file truncated anywhere is torn and keeps all earlier records', () => {
+test('a file truncated anywhere is torn and keeps all earlier records', async () => {
   const file = blockLog(mixed);
   for (let length = 0; length < file.length; length += 97) {
-    const { records, end } = readBlockLog(file.subarray(0, length), marker);
+    const { records, end } = await readBlockLog(file.subarray(0, length), marker);
     assert.notEqual(end.kind, 'damaged', `${length}`);
     assert.deepEqual(records, mixed.slice(0, records.length));
     const whole = blockLog(mixed.slice(0, records.length)).length;
@@ -63,7 +63,7 @@ test('a file truncated anywhere is torn and keeps all earlier records', () => {
   }
 });
 
-test('a flipped byte before the last record is damage', () => {
+test('a flipped byte before the last record is damage', async () => {
   const file = blockLog(mixed);
   const last = header + marker.length + 700;
   for (let at = 0; at < file.length - last; at += 53) {
@@ -71,22 +71,22 @@ test('a flipped byte before the last record is damage', () => {
     if (file.subarray(at, at + 1)[0] === 0 && block - (at % block) < header) continue;
     const damaged = Buffer.from(file);
     damaged[at]! ^= 0x10;
-    assert.equal(readBlockLog(damaged, marker).end.kind, 'damaged', `byte ${at}`);
+    assert.equal((await readBlockLog(damaged, marker)).end.kind, 'damaged', `byte ${at}`);
   }
 });
 
-test('each flipped byte in the last record is a torn end', () => {
+test('each flipped byte in the last record is a torn end', async () => {
   const file = blockLog(mixed);
   const last = header + marker.length + 700;
   for (let at = file.length - last; at < file.length; at += 1) {
     const damaged = Buffer.from(file);
     damaged[at]! ^= 0x10;
-    const { records, end } = readBlockLog(damaged, marker);
+    const { records, end } = await readBlockLog(damaged, marker);
     assert.deepEqual([end.kind, records.length], ['torn', mixed.length - 1], `byte ${at}`);
   }
 });
 
-test('a last batch with any subset of its pages missing is a torn end', () => {
+test('a last batch with any subset of its pages missing is a torn end', async () => {
   const before = [record(500, 1), record(20_000, 2)];
   const begin = blockLog(before).length;
   const file = blockLog([...before, record(150_000, 3)]);
@@ -100,32 +100,32 @@ test('a last batch with any subset of its pages missing is a torn end', () => {
       if ((mask * 2_654_435_761) & (1 << (i % 31)))
         damaged.fill(0, (firstPage + i) * page, Math.min(file.length, (firstPage + i + 1) * page));
     }
-    const { records, end } = readBlockLog(damaged, marker);
+    const { records, end } = await readBlockLog(damaged, marker);
     assert.notEqual(end.kind, 'damaged', `mask ${mask}`);
     assert.deepEqual(records.slice(0, 2), before);
   }
 });
 
-test('zeros after the last record are a torn end', () => {
+test('zeros after the last record are a torn end', async () => {
   const file = blockLog(mixed);
   for (const zeros of [1, 6, 7, 8, 5000, block, 3 * block]) {
-    const { records, end } = readBlockLog(Buffer.concat([file, Buffer.alloc(zeros)]), marker);
+    const { records, end } = await readBlockLog(Buffer.concat([file, Buffer.alloc(zeros)]), marker);
     assert.equal(records.length, mixed.length);
     assert.notEqual(end.kind, 'damaged');
   }
 });
 
-test('a value that looks like a record does not keep a member from starting after its batch was torn', () => {
+test('a value that looks like a record does not keep a member from starting after its batch was torn', async () => {
   const fake = physical(1, Buffer.alloc(20, 0x77));
   const hostile = Buffer.concat([marker, ...Array.from({ length: 400 }, () => fake)]);
   const whole = blockLog([record(100, 1), hostile]);
   const first = blockLog([record(100, 1)]).length;
   for (let length = first + 1; length < whole.length; length += 7) {
-    assert.equal(readBlockLog(whole.subarray(0, length), marker).end.kind, 'torn', `${length}`);
+    assert.equal((await readBlockLog(whole.subarray(0, length), marker)).end.kind, 'torn', `${length}`);
   }
 });
 
-test('an out-of-order fragment is damage only if another record follows', () => {
+test('an out-of-order fragment is damage only if another record follows', async () => {
   const full = physical(1, record(10, 1));
   for (const wrong of [
     physical(3, record(10, 2)),
@@ -133,7 +133,7 @@ test('an out-of-order fragment is damage only if another record follows', () => 
     physical(2, record(10, 2)),
     physical(9, marker),
   ]) {
-    assert.equal(readBlockLog(Buffer.concat([full, wrong, full]), marker).end.kind, 'damaged');
-    assert.equal(readBlockLog(Buffer.concat([full, wrong]), marker).end.kind, 'torn');
+    assert.equal((await readBlockLog(Buffer.concat([full, wrong, full]), marker)).end.kind, 'damaged');
+    assert.equal((await readBlockLog(Buffer.concat([full, wrong]), marker)).end.kind, 'torn');
   }
 });

@@ -8,7 +8,9 @@
 // Only one batch is in flight and each is synced, so only the last logical record can be torn. Its own fragments may
 // follow the tear, because pages reach the disk in any order. If the start of another record follows, the bad record
 // had been synced, so this is corruption.
+import type { Pace } from '../storage.ts';
 import { maskedCrc32c } from './crc32c.ts';
+import { runPaced, type Steps } from './paced.ts';
 
 const blockBytes = 32 * 1024;
 const headerBytes = 7;
@@ -39,7 +41,11 @@ type PhysicalRecord =
  * corrupt block requires it. Otherwise a value crafted to look like a record could make a torn write look corrupt
  * and keep the member from starting.
  */
-export function readBlockLog(file: Buffer, marker: Buffer | null): BlockLog {
+export async function readBlockLog(file: Buffer, marker: Buffer | null, pace?: Pace): Promise<BlockLog> {
+  return runPaced(readRecords(file, marker), pace);
+}
+
+function* readRecords(file: Buffer, marker: Buffer | null): Steps<BlockLog> {
   const records: Buffer[] = [];
   let fragments: Buffer[] = [];
   let recordStart = 0;
@@ -68,6 +74,7 @@ export function readBlockLog(file: Buffer, marker: Buffer | null): BlockLog {
       records.push(fragments.length === 1 ? fragments[0]! : Buffer.concat(fragments));
       fragments = [];
     }
+    yield physical.next - position;
     position = physical.next;
   }
 }

@@ -43,22 +43,25 @@ export async function inspectLevel(directory: string, name: string, marker: Buff
 
 /** Like `inspectLevel`, for a database that is in use. Returns the first damage, or `null`. */
 export async function scrubLevel({ directory, name }: Database, marker: Buffer, pace: Pace): Promise<string | null> {
-  const version = await readVersion(directory, name);
+  const version = await readVersion(directory, name, pace);
+  const deleted: number[] = [];
   for (const [number, bytes] of 'damage' in version ? [] : version.tables) {
     const damage = await confirm(async () => {
       const table = await readOptional(join(directory, fileName(number, 'ldb')));
       if (table !== null) return checkTable(table, name, number, bytes, pace);
-      // A compaction removes a table from the MANIFEST before it deletes the file.
-      const latest = await readVersion(directory, name);
-      return 'damage' in latest || !latest.tables.has(number) ? null : missingTable(name, number);
+      deleted.push(number);
+      return null;
     });
     if (damage !== null) return damage;
   }
   return confirm(async () => {
-    const latest = await readVersion(directory, name);
+    const latest = await readVersion(directory, name, pace);
     if ('damage' in latest) return latest.damage;
-    const logs = await inspectLogs(directory, name, latest, marker).catch(nullIfMissing);
-    await pace(logs?.logBytes ?? 0);
+    // A compaction removes a table from the MANIFEST before it deletes the file.
+    for (const number of deleted.filter((table) => latest.tables.has(table))) {
+      if ((await readOptional(join(directory, fileName(number, 'ldb')))) === null) return missingTable(name, number);
+    }
+    const logs = await inspectLogs(directory, name, latest, marker, pace).catch(nullIfMissing);
     return logs?.damage ?? null;
   });
 }
@@ -69,8 +72,12 @@ async function confirm(check: () => Promise<string | null>): Promise<string | nu
   return damage !== null && damage === (await check()) ? damage : null;
 }
 
-/** Reads the database's current set of files from its MANIFEST. */
-async function readVersion(directory: string, name: string): Promise<Version | { readonly damage: string }> {
+/** Reads the database's current set of files from its MANIFEST, which grows for as long as the database is open. */
+async function readVersion(
+  directory: string,
+  name: string,
+  pace?: Pace,
+): Promise<Version | { readonly damage: string }> {
   const current = await readOptional(join(directory, 'CURRENT'));
   if (current === null) return { damage: `${name}/CURRENT is missing` };
   const manifestName = /^(MANIFEST-\d+)\n$/.exec(current.toString('latin1'))?.[1];
@@ -79,14 +86,15 @@ async function readVersion(directory: string, name: string): Promise<Version | {
   if (manifest === null) return { damage: `${name}/${manifestName} is missing` };
 
   // A torn tail is an edit that was never synced. If a synced edit was lost, that shows up as a missing file.
-  const { records, end } = readBlockLog(manifest, null);
+  const { records, end } = await readBlockLog(manifest, null, pace);
   if (end.kind === 'damaged') {
     return { damage: `${name}/${manifestName} is damaged at byte ${end.offset}: ${end.reason}` };
   }
   try {
-    return replayVersionEdits(records);
+    return await replayVersionEdits(records, pace);
   } catch (error) {
-    return { damage: `${name}/${manifestName} is damaged: ${(error as Error).message}` };
+    if (!(error instanceof RangeError)) throw error;
+    return { damage: `${name}/${manifestName} is damaged: ${error.message}` };
   }
 }
 
@@ -95,7 +103,13 @@ function damaged(damage: string): Inspection {
 }
 
 /** Verifies the write-ahead logs that LevelDB will replay. Like LevelDB, it finds them by listing the directory. */
-async function inspectLogs(directory: string, name: string, version: Version, marker: Buffer): Promise<Inspection> {
+async function inspectLogs(
+  directory: string,
+  name: string,
+  version: Version,
+  marker: Buffer,
+  pace?: Pace,
+): Promise<Inspection> {
   const numbers = (await readdir(directory))
     .map((file) => /^(\d+)\.log$/.exec(file)?.[1])
     .filter((digits) => digits !== undefined)
@@ -122,7 +136,7 @@ async function inspectLogs(directory: string, name: string, version: Version, ma
     if (emptyFile !== null) return damaged(`${emptyFile} is empty, but ${file} follows it`);
     // A log is complete before the next one starts. Only an empty log, from an interrupted open, may follow a torn one.
     if (torn !== null) return damaged(`${torn.text}, but ${file} follows it`);
-    const log = readBlockLog(bytes, marker);
+    const log = await readBlockLog(bytes, marker, pace);
     if (log.end.kind === 'damaged') return damaged(`${file} is damaged at byte ${log.end.offset}: ${log.end.reason}`);
     for (const record of log.records) {
       if (record.length < batchHeaderBytes) return damaged(`${file} holds a batch of ${record.length} bytes`);

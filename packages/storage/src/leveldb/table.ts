@@ -5,13 +5,12 @@
 // ExtractUserKey), hide keys, or get a fresh checksum in the next compaction.
 import type { Pace } from '../storage.ts';
 import { maskedCrc32c } from './crc32c.ts';
+import { runPaced, type Steps } from './paced.ts';
 import { VarintCursor } from './varint.ts';
 
 const footerBytes = 48;
 const trailerBytes = 5;
 const notCompressed = 0;
-/** Well under a millisecond of checksumming. */
-const pauseEveryBytes = 256 * 1024;
 const magic = 0xdb4775248b80fb57n;
 
 interface BlockHandle {
@@ -22,14 +21,7 @@ interface BlockHandle {
 /** Returns the first problem in a table, or `null`. Awaits `pace` periodically. */
 export async function findTableDamage(file: Buffer, pace?: Pace): Promise<string | null> {
   try {
-    let sincePause = 0;
-    for (const bytes of verifyTable(file)) {
-      sincePause += bytes;
-      if (pace === undefined || sincePause < pauseEveryBytes) continue;
-      await pace(sincePause);
-      sincePause = 0;
-    }
-    await pace?.(sincePause);
+    await runPaced(verifyTable(file), pace);
     return null;
   } catch (error) {
     if (error instanceof RangeError) return error.message;
@@ -38,7 +30,7 @@ export async function findTableDamage(file: Buffer, pace?: Pace): Promise<string
 }
 
 /** Yields the size of each valid block. Throws a RangeError at the first invalid one. */
-function* verifyTable(file: Buffer): Generator<number, void, void> {
+function* verifyTable(file: Buffer): Steps<void> {
   const footer = file.subarray(Math.max(0, file.length - footerBytes));
   if (footer.length < footerBytes || footer.readBigUInt64LE(footerBytes - 8) !== magic)
     throw new RangeError('no footer');

@@ -1,4 +1,6 @@
 // Decodes MANIFEST records (db/version_edit.cc) to find the live tables and the oldest write-ahead log still needed.
+import type { Pace } from '../storage.ts';
+import { runPaced, type Steps } from './paced.ts';
 import { VarintCursor } from './varint.ts';
 
 const Tag = {
@@ -21,8 +23,12 @@ export interface Version {
   readonly lastSequence: number;
 }
 
-/** Applies the edits in order. Throws a RangeError on a malformed edit. */
-export function replayVersionEdits(records: readonly Buffer[]): Version {
+/** Applies the edits in order. Rejects with a RangeError on a malformed edit. */
+export async function replayVersionEdits(records: readonly Buffer[], pace?: Pace): Promise<Version> {
+  return runPaced(applyEdits(records), pace);
+}
+
+function* applyEdits(records: readonly Buffer[]): Steps<Version> {
   const tables = new Map<number, number>();
   let logNumber = 0;
   let lastSequence = 0;
@@ -67,6 +73,7 @@ export function replayVersionEdits(records: readonly Buffer[]): Version {
       }
     }
     for (const [number, bytes] of added) tables.set(number, bytes);
+    yield record.length;
   }
   return { tables, logNumber, lastSequence };
 }

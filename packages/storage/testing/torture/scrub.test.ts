@@ -65,3 +65,12 @@ test('a scrub finds nothing while LevelDB replaces the files', async (context) =
   await Promise.all([write(), scrub(unpaced), scrub(async () => new Promise((resolve) => setTimeout(resolve, 20)))]);
   await storage.close();
 });
+
+test('a scrub pauses within a long write-ahead log', async (context) => {
+  const { storage } = await openFilled(context);
+  for (let round = 0; round < 2; round++) await checkpoint(storage, 65_536);
+  let longestBytes = 0;
+  assert.equal(await storage.scrub(async (read) => void (longestBytes = Math.max(longestBytes, read))), null);
+  assert.ok(longestBytes < 500_000, `read ${longestBytes} bytes without a pause`);
+  await storage.close();
+});
