@@ -57,8 +57,11 @@ export class Scrubber {
       this.cleanAtMs = clock.wallMs();
       log.info({}, 'scrubbed the data directory');
     } catch (error) {
-      // An error such as too many open files says nothing about the data.
-      if (!this.#isStopped) log.warn({ error: asError(error).message }, 'could not scrub the data directory');
+      const { code, message } = asError(error) as Error & { readonly code?: unknown };
+      // A bad sector shows as EIO, and so does any damage on ZFS or Btrfs. It may also pass, so a person must decide.
+      // Other errors, such as too many open files, say nothing about the data.
+      if (code === 'EIO') this.damage = `a file could not be read: ${message}`;
+      if (!this.#isStopped) log.warn({ error: message }, 'could not scrub the data directory');
     }
   }
 
