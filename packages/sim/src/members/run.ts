@@ -366,19 +366,9 @@ class MemberRun {
 
   /** Checks liveness: every client can write and read, all locks drain, and all watchers and members catch up. */
   heal(): void {
-    const waiting = new Set(this.#clients);
-    for (const client of this.#clients) {
-      client.process.spawn(async () => {
-        await this.#workload.writeAndRead(client);
-        await this.#adapters.writeAndLock(client);
-        waiting.delete(client);
-      });
-    }
-    this.#runUntilSettled(
-      'liveness',
-      () => [],
-      () => (this.#access?.tryFinish() ?? true) && waiting.size === 0,
-    );
+    this.#runOnAllClients(async (client) => this.#workload.writeAndRead(client));
+    // The sessions of dead clients can block the locks until now, so this step gets its own time limit.
+    this.#runOnAllClients(async (client) => this.#adapters.writeAndLock(client));
     const config = this.#config;
     if (config !== undefined)
       this.#runUntilSettled(
@@ -388,6 +378,14 @@ class MemberRun {
       );
     config?.stop();
     for (const observer of this.#observers) observer.onEnd?.();
+  }
+
+  #runOnAllClients(work: (client: ClientProcess) => Promise<void>): void {
+    const waiting = new Set(this.#clients);
+    for (const client of waiting)
+      client.process.spawn(async () => work(client).then(() => void waiting.delete(client)));
+    const isDone = (): boolean => (this.#access?.tryFinish() ?? true) && waiting.size === 0;
+    this.#runUntilSettled('liveness', () => [], isDone);
   }
 
   surviveLastingFaults(random: Random): void {

@@ -34,7 +34,8 @@ export function randomTuning(random: Random): Tuning {
     peerFrameBytes: [1],
     forwardWindowBytes: [1_000, 100_000],
     forwardWindowRequests: [1, 3],
-    forwardTimeoutMs: [1, 300],
+    // Clients resend after each timeout. With a tiny timeout, that alone can fill a tiny replication window for good.
+    forwardTimeoutMs: (raft.maxAppendBytes ?? raft.maxLogWindowBytes) === undefined ? [1, 300] : [300],
     renewalTimeoutMs: [500],
     fullKeepaliveBatch: [1, 2],
     holdCheckTimeoutMs: [0, 2],
