@@ -177,6 +177,9 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
   const lasting = lastingSettings(random.fork('lasting'));
   const rare = new Random(seed).fork('rare');
   const maxValueBytes = random.pick([24, 24, 300, 300, 3_000, 3_000, 3_000, 65_536]);
+  const adapterShare = new Random(seed).fork('adapters').pick([0, 0, 0, 0.2, 0.7]);
+  // The pools must still hold a list of all keys, and a few etcd calls of each client.
+  const tinyBudgetBytes = (adapterShare === 0 ? 524_288 : 3_145_728) + 256 * maxValueBytes;
   return {
     members: founders,
     operator: {
@@ -191,8 +194,7 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
     leaseCheckpoints: checkpointSchedule(random.fork('checkpoints')),
     // The promises about lasting faults assume the limits of production.
     tuning: lasting === null ? randomTuning(rare) : defaultTuning,
-    // The pools must still hold a list of all keys.
-    memoryBudgetBytes: lasting === null && rare.chance(0.3) ? 524_288 + 256 * maxValueBytes : memoryBudgets.default,
+    memoryBudgetBytes: lasting === null && rare.chance(0.3) ? tinyBudgetBytes : memoryBudgets.default,
     delays: {
       siteShare: isFaultFree ? 0 : rare.pick([0, 0.25, 0.25, 1]),
       everyMs: rare.pick([300, 3_000]),
@@ -249,7 +251,7 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
       adminShare: random.fork('breaks').pick([0, 0.02, 0.08]),
       watchBufferBytes: random.pick([4_096, 20_000, 1_048_576]),
       killEveryMs: sometimes(0.4, 2_000, 15_000),
-      adapterShare: new Random(seed).fork('adapters').pick([0, 0, 0, 0.2, 0.7]),
+      adapterShare,
     },
     rogues: rogueSettings(random.fork('rogues')),
     lasting,
