@@ -10,7 +10,7 @@ const seconds = 8;
 
 /** The tests with fixed seeds run more of them until every fault has occurred. */
 const fewSeeds = process.env['CONCLAVE_TEST_SOAK'] ? 18 : 6;
-const manySeeds = 60;
+const manySeeds = 200;
 const seedsPerCommit = process.env['CONCLAVE_TEST_SOAK'] ? 10 : 3;
 /** Only the core simulator crashes after a send. Compaction rarely overtakes a watcher here, but SDK tests cover it. */
 const optional = new Set(['faults.crashAfterSend', 'seen.compacted', 'seen.resynced']);
