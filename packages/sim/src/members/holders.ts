@@ -266,7 +266,7 @@ export class Holders {
         releases || current.signal.aborted
           ? ({ type: 'lockRelease', sequence, fence: held.fence, successor: null } as const)
           : ({ type: 'lockCancel', sequence } as const);
-      await perform(sdk, operation, options);
+      await perform(sdk, operation, operation.type === 'lockCancel' ? { ...options, signal: current.signal } : options);
       return { revision: null, wrote: false, items: null };
     });
   }
