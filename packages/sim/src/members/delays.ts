@@ -43,7 +43,7 @@ export class Delays {
     this.#random = random;
   }
 
-  /** Whether a member is in a long delay. Liveness invariants must tolerate the short ones. */
+  /** True while a long delay holds up any member. Short delays do not excuse a liveness violation. */
   get isMemberSlow(): boolean {
     return this.#scheduler.now <= this.#slowUntilMs;
   }

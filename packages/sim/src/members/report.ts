@@ -20,7 +20,7 @@ export interface MemberRunReport {
   readonly config: Counts;
   readonly lasting: Counts;
   readonly load: Counts;
-  /** What the invariants have checked. A zero means that one was never exercised. */
+  /** Counts of the events that the invariants checked. A zero means that a check never ran. */
   readonly seen: Counts;
 }
 
