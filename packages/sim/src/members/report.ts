@@ -22,7 +22,7 @@ export interface MemberRunReport {
   readonly lasting: Counts;
   readonly divergence: Counts;
   readonly load: Counts;
-  /** What the invariants have checked. A zero means that one was never exercised. */
+  /** Counts of the events that the invariants checked. A zero means that a check never ran. */
   readonly seen: Counts;
 }
 
