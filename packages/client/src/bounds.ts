@@ -26,7 +26,7 @@ export const bounds = {
   responseSilenceMs: 2_000,
   /** How long a member may be silent while the client only waits for events. For a grant, a short TTL shortens it. */
   eventSilenceMs: 5_000,
-  /** Replaces that in a large fleet, where probes would be most of a member's load. */
+  /** Replaces that in a large fleet. Half of it exceeds `mirrorProgressMs`, so a mirror needs no probes there. */
   largeFleetSilenceMs: 10_000,
   minSilenceMs: 250,
   /** Allowance for timers, which may fire a fraction of a millisecond early. */

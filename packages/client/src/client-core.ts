@@ -118,10 +118,11 @@ export class ClientCore {
       },
     });
     this.livenessProbe = new LivenessProbe(environment, this.link, {
+      isWaiting: () => this.exchange.hasDelayedRequests(0) || this.sessions.needsProbe,
       checkEveryMs: () => this.#capByTtl(bounds.responseSilenceMs) / checksPerSilenceLimit,
       silenceMs: () => this.#silenceLimitMs(),
     });
-    this.exchange = new Exchange(environment, this.link);
+    this.exchange = new Exchange(environment, this.link, () => this.livenessProbe.wake());
     this.sessions = new Sessions(environment, this.link, this.exchange, SleepDetector.of(base), metadata, () =>
       this.livenessProbe.reschedule(),
     );

@@ -103,7 +103,7 @@ export class Member {
       settings.memoryBudgetBytes ?? memoryBudgets.default,
       tuning,
     );
-    const watches = new WatchHub(context, admission.scheduler);
+    const watches = new WatchHub(context, admission.scheduler, (): boolean => service.hasQuorum);
     const parts = { admission, peers, replication, watches };
     const service = new RequestService(context, { ...parts, stats: () => this.stats, unready: () => this.#refusal });
     const gateway = new Gateway(context, service, admission, {

@@ -46,7 +46,7 @@ export class WatchWorld extends ManualEventLoop {
     const context = stubContext({ machine: this.state.machine, clock, timers });
     this.admission = stubAdmission(context);
     this.flusher = new OutboxFlusher(clock, timers);
-    this.hub = new WatchHub(context, this.admission.scheduler);
+    this.hub = new WatchHub(context, this.admission.scheduler, () => true);
   }
 
   /** Applies and publishes an operation, and returns the revision. Clients receive the events in the next turn. */

@@ -19,7 +19,11 @@ function createExchange(environment = realEnvironment): {
 } {
   const sent: ClientMessage[] = [];
   const sendEncoded = (message: Uint8Array): void => void sent.push(...decodeClientFrame(joinFrame([message])));
-  const exchange = new Exchange(environment, { isReady: true, hurry: () => {}, sendEncoded } as unknown as Link);
+  const exchange = new Exchange(
+    environment,
+    { isReady: true, hurry: () => {}, sendEncoded } as unknown as Link,
+    () => {},
+  );
   exchange.connected(welcome);
   const request = async (to: number): Promise<number> => {
     const { result } = await exchange.control('transferLeadership', { to }, { label: `${to}`, deadline: noDeadline });

@@ -123,6 +123,7 @@ const idempotencyKeyBytes = 16;
 export class Exchange implements LinkListener {
   readonly #environment: Environment;
   readonly #link: Link;
+  readonly #onRequest: () => void;
   readonly #timer: DeadlineTimer;
   /**
    * Requests that keep sessions and holds alive. They go first, are not traced, and are exempt from the queue limit.
@@ -141,9 +142,11 @@ export class Exchange implements LinkListener {
   #isFlushScheduled = false;
   #isClosed = false;
 
-  constructor(environment: Environment, link: Link) {
+  /** Calls `onRequest` whenever a request has begun to wait for a connection or a response. */
+  constructor(environment: Environment, link: Link, onRequest: () => void) {
     this.#environment = environment;
     this.#link = link;
+    this.#onRequest = onRequest;
     this.#timer = new DeadlineTimer(environment, () => link.lastError);
   }
 
@@ -343,8 +346,10 @@ export class Exchange implements LinkListener {
     const { report, tracer } = this.#environment;
     const trace = tracer === undefined || isUrgent ? null : new RequestSpan(tracer, label, report);
     const request = new OutgoingRequest(spec, deadline, this.#timer, trace);
-    if (this.#hasRoom(request) && queue.canBypass(request)) this.#send(request);
-    else this.#enqueue(request);
+    if (this.#hasRoom(request) && queue.canBypass(request)) {
+      this.#send(request);
+      this.#onRequest();
+    } else this.#enqueue(request);
     // #handleResult checks the type of the result.
     return request.promise as Promise<Reply<R>>;
   }
@@ -361,6 +366,7 @@ export class Exchange implements LinkListener {
   #enqueue(request: OutgoingRequest): void {
     request.spec.queue.add(request);
     this.#link.hurry();
+    this.#onRequest();
     this.flush();
   }
 

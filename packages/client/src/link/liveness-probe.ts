@@ -9,7 +9,9 @@ const probeId = 0xffff_ffff;
 const noQuorum = 'the member has no quorum';
 
 export interface ProbeTiming {
-  /** Returns the time until the next check. */
+  /** Returns whether the client waits for a response or a grant, and not only for events. */
+  readonly isWaiting: () => boolean;
+  /** Returns the time between checks while it does. */
   readonly checkEveryMs: () => number;
   /** Returns how long the member may stay silent, or `null` if the client is not waiting for anything. */
   readonly silenceMs: () => number | null;
@@ -19,15 +21,18 @@ export interface ProbeTiming {
  * Disconnects from a member that has stopped responding, or that has no quorum while another member might.
  *
  * The probe is a `ping` message. It is sent only while the application waits for a response or for events, so idle
- * clients cause no traffic.
+ * clients cause no traffic. For a client that only waits for events, a watch's progress is as good as a `pong`.
  */
 export class LivenessProbe implements LinkListener {
   readonly #environment: Pick<Environment, 'clock' | 'report' | 'timers'>;
   readonly #link: Pick<Link, 'hasAlternatives' | 'isReady' | 'lastReceivedMs' | 'leave' | 'send'>;
   readonly #timing: ProbeTiming;
   #timer: Cancel | null = null;
+  /** Whether the timer is set for the next probe, because nothing can go wrong before it. */
+  #isResting = false;
   #probedMs: number | null = null;
   #respondedMs = 0;
+  #progressMs = 0;
   #withoutQuorumSinceMs: number | null = null;
   /** When to report the loss of the quorum, or `null` if there is none. It outlasts connections. */
   #reportAtMs: number | null = null;
@@ -72,16 +77,35 @@ export class LivenessProbe implements LinkListener {
     if (this.#timer !== null) this.#schedule();
   }
 
+  /** Resumes the frequent checks, because the client has begun to wait. */
+  wake(): void {
+    if (this.#isResting) this.reschedule();
+  }
+
   handleMessage(message: MemberMessage): boolean {
+    if (message.type === 'watchProgress') {
+      this.#progressMs = this.#environment.clock.nowMs();
+      this.#noteQuorum(message.hasQuorum, this.#progressMs);
+      return false;
+    }
     const isPong = message.type === 'pong' && message.id === probeId;
     // A renewal that has checked the holds proves as much as a pong with a quorum.
     if (!isPong && (message.type !== 'keepaliveResponse' || message.lost === null)) return false;
     this.#probedMs = null;
     this.#respondedMs = this.#environment.clock.nowMs();
-    this.#setQuorum(!isPong || message.hasQuorum);
-    if (this.#hasQuorum) this.#withoutQuorumSinceMs = this.#reportAtMs = null;
-    else this.#noteNoQuorum(this.#respondedMs);
+    this.#noteQuorum(!isPong || message.hasQuorum, this.#respondedMs);
     return isPong;
+  }
+
+  /** When the member last showed that it can give the client what it waits for. */
+  get #heardMs(): number {
+    return this.#timing.isWaiting() ? this.#respondedMs : Math.max(this.#respondedMs, this.#progressMs);
+  }
+
+  #noteQuorum(hasQuorum: boolean, nowMs: number): void {
+    this.#setQuorum(hasQuorum);
+    if (hasQuorum) this.#withoutQuorumSinceMs = this.#reportAtMs = null;
+    else this.#noteNoQuorum(nowMs);
   }
 
   #setQuorum(hasQuorum: boolean): void {
@@ -91,6 +115,7 @@ export class LivenessProbe implements LinkListener {
 
   /** Members without a quorum still accept connections and watches, so nothing else would explain the silence. */
   #noteNoQuorum(nowMs: number): void {
+    this.wake();
     this.#withoutQuorumSinceMs ??= nowMs;
     this.#reportAtMs ??= nowMs + bounds.outageReportMs;
     if (nowMs < this.#reportAtMs) return;
@@ -99,12 +124,23 @@ export class LivenessProbe implements LinkListener {
   }
 
   #schedule(): void {
+    const { timers } = this.#environment;
     this.#timer?.();
-    this.#timer = this.#environment.timers.after(this.#timing.checkEveryMs(), () => {
-      this.#schedule();
+    this.#isResting = this.#hasQuorum && this.#probedMs === null && !this.#timing.isWaiting();
+    this.#timer = timers.after(this.#isResting ? this.#restMs : this.#timing.checkEveryMs(), () => {
       // After a process pause, responses may be waiting in the socket. Let them be read first.
-      this.#environment.timers.soon(() => this.#check());
+      timers.soon(() => {
+        this.#check();
+        this.reschedule();
+      });
     });
+  }
+
+  get #restMs(): number {
+    const limitMs = this.#timing.silenceMs();
+    // The application may start a watch meanwhile.
+    if (limitMs === null) return bounds.eventSilenceMs / 2;
+    return Math.max(1, this.#heardMs + limitMs / 2 - this.#environment.clock.nowMs());
   }
 
   #check(): void {
@@ -132,7 +168,7 @@ export class LivenessProbe implements LinkListener {
       return noQuorum;
     // Frequent probes notice the end of an ordinary election before a mirror counts as stale.
     const isElecting = !this.#hasQuorum && this.#reportAtMs !== Number.POSITIVE_INFINITY;
-    if (probedMs === null && (isElecting || nowMs - this.#respondedMs >= halfLimitMs)) {
+    if (probedMs === null && (isElecting || nowMs - this.#heardMs >= halfLimitMs)) {
       this.#probedMs = nowMs;
       this.#link.send({ type: 'ping', id: probeId });
     }

@@ -34,7 +34,12 @@ function setUp(): Fixture {
   return { outbox, output, socket, frames: socket.frames, turn: () => world.turn() };
 }
 
-const progress = (revision: number): MemberMessage => ({ type: 'watchProgress', watches: [1], revision });
+const progress = (revision: number): MemberMessage => ({
+  type: 'watchProgress',
+  watches: [1],
+  revision,
+  hasQuorum: true,
+});
 const keepalive = (id: number): MemberMessage => ({
   type: 'keepaliveResponse',
   lost: [],

@@ -60,11 +60,11 @@ export class AdminRequests {
   }
 
   ping(request: Request): Job {
-    return this.#job(request, shortReplyBytes, () => ({ type: 'pong', id: request.id, hasQuorum: this.#isUsable }));
+    return this.#job(request, shortReplyBytes, () => ({ type: 'pong', id: request.id, hasQuorum: this.hasQuorum }));
   }
 
   /** A follower that has a stalled disk or lags far behind cannot confirm locks, so its clients must leave in time. */
-  get #isUsable(): boolean {
+  get hasQuorum(): boolean {
     const { raft, settings } = this.#context;
     const { diskBehindMs, role } = raft.status();
     // Every other member's barrier waits for the leader's, so leaving a slow leader would only make things worse.

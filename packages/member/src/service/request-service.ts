@@ -121,6 +121,11 @@ export class RequestService implements Component {
     this.#clientServices = { access: this.access, admission, attachments, quotas: this.quotas, watches, onClosed };
   }
 
+  /** Whether this member has a leader and keeps up with it. */
+  get hasQuorum(): boolean {
+    return this.#admin.hasQuorum;
+  }
+
   /** Registers a new client. It accepts calls once `authenticate` has succeeded. */
   open(transport: ClientTransport): ServiceClient {
     return this.#clients.add(new ServiceClient(this.#clientServices, transport, this.#nextClient++));

@@ -28,6 +28,7 @@ const maxSharedNameLength = 16_383;
  */
 export class WatchHub implements Component {
   readonly #context: MemberContext;
+  readonly #hasQuorum: () => boolean;
   readonly #machine: StateMachine;
   readonly #meters: Pick<Meters, 'events'>;
   readonly #clock: Clock;
@@ -50,8 +51,9 @@ export class WatchHub implements Component {
   /** Work done for the current batch of entries, in bytes. The applier cannot yield within an entry. */
   #workBytes = 0;
 
-  constructor(context: MemberContext, scheduler: Scheduler) {
+  constructor(context: MemberContext, scheduler: Scheduler, hasQuorum: () => boolean) {
     this.#context = context;
+    this.#hasQuorum = hasQuorum;
     this.#meters = context.meters;
     this.#machine = context.machine;
     this.#clock = context.clock;
@@ -290,7 +292,8 @@ export class WatchHub implements Component {
       if (group === undefined) due.set(watch.client, [watch.id]);
       else group.push(watch.id);
     }
-    for (const [client, ids] of due) client.send({ type: 'watchProgress', watches: ids, revision });
+    for (const [client, ids] of due)
+      client.send({ type: 'watchProgress', watches: ids, revision, hasQuorum: this.#hasQuorum() });
   }
 
   #completeProgressRequest(watch: Watch, revision: Revision): void {

@@ -110,7 +110,12 @@ export const ProgressRequest = variant('progressRequest', 17, {
 
 /** Reports that all events up to `revision` have been sent. */
 export interface WatchProgress extends Infer<typeof WatchProgress> {}
-export const WatchProgress = variant('watchProgress', 75, { watches: watchIds, revision: Revision });
+export const WatchProgress = variant('watchProgress', 75, {
+  watches: watchIds,
+  revision: Revision,
+  /** The same as in `pong`. */
+  hasQuorum: boolean,
+});
 
 /** Adds flow-control credit. */
 export interface WatchCredit extends Infer<typeof WatchCredit> {}

@@ -39,9 +39,9 @@ const planted: readonly Bug[] = [
       // Probes learned to reveal a stalled disk only later. Undo that for moves alone, or staying would fail first.
       {
         file: 'client/src/link/liveness-probe.ts',
-        find: '    this.#setQuorum(!isPong || message.hasQuorum);\n',
+        find: '    this.#noteQuorum(!isPong || message.hasQuorum,',
         replace:
-          '    this.#isResuming &&= isPong;\n    this.#setQuorum(!isPong || message.hasQuorum || this.#isResuming);\n',
+          '    this.#isResuming &&= isPong;\n    this.#noteQuorum(!isPong || message.hasQuorum || this.#isResuming,',
       },
       {
         file: 'client/src/link/liveness-probe.ts',
