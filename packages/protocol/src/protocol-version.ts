@@ -3,7 +3,7 @@
 // with its own golden files.
 //
 // History (version, schema hash, changes):
-// 1 8fa150da39e1ebed Initial version.
+// 1 ea2dd450974288b2 Initial version.
 import { ProtocolError } from './error.ts';
 
 export const protocolVersion = 1;
