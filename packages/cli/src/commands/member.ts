@@ -147,9 +147,14 @@ const replace = command({
       const newId = await register(flags, connection, urls, role);
       const advice = ` Once member ${newId} has caught up, finish with \`conclave member remove ${oldId}\`.`;
       await waitForRole(flags, connection, newId, role, isInPlace ? '' : advice);
-      await removeMember(client, oldId, call);
-      await waitForRole(flags, connection, oldId, 'removed');
-      report(flags, { id: newId, replaced: oldId }, `member ${newId} has replaced member ${oldId}`);
+      // The old server may have repaired itself meanwhile, and then has another ID.
+      const { id: replaced } =
+        (await listMembers(client, call)).find(
+          (record) => record.peerUrl === oldRecord.peerUrl && record.role !== 'removed' && record.id !== newId,
+        ) ?? oldRecord;
+      await removeMember(client, replaced, call);
+      await waitForRole(flags, connection, replaced, 'removed');
+      report(flags, { id: newId, replaced }, `member ${newId} has replaced member ${replaced}`);
     });
   },
 });

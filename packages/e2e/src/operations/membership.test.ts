@@ -147,6 +147,9 @@ test('clients see no error while a cluster grows from one to five, replaces a me
   await using replacing = conclave(['member', 'replace', '2', address.urls, '--json'], { env: cluster.environment });
   const { id, token } = JSON.parse(await replacing.line(/token/, waitTimeoutMs)) as { id: number; token: string };
   assert.equal(id, 6);
+  // A repair changes the member table like this. The old server must still leave, although it has another ID now.
+  await member(cluster, 'remove', '2', '--wait');
+  await member(cluster, 'add', cluster.urlsOf(2).join(','));
   cluster.join(id, token, address);
   assert.deepEqual(await replacing.waitForExit(waitTimeoutMs), { code: 0, signal: null }, replacing.output());
   await cluster.discard(2);
