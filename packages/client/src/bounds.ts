@@ -71,8 +71,8 @@ export const bounds = {
   mirrorBytes: 67_108_864,
   /** Heap overhead per mirrored entry. Measured at 520 to 540 bytes for values of up to 1,000 bytes. */
   mirrorEntryBytes: 530,
-  /** Progress interval of a mirror's watch. A shorter one would be most of the traffic of a large fleet. */
-  mirrorProgressMs: 3_000,
+  /** Progress interval of a mirror's watch, and most of an idle fleet's traffic. React calls five seconds stale. */
+  mirrorProgressMs: 4_000,
   /** How long `config` waits for the cluster before it falls back to its cache or default. */
   cacheAfterMs: 1_000,
   /** Maximum number of handles per owner of a reentrant lock. */

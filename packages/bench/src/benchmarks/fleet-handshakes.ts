@@ -3,6 +3,7 @@ import type { OpenSocket, Socket, SocketEvents } from '@conclave/client/internal
 const maxHandshakesPerUrl = 16;
 /** A client whose handshake has run for this long may be dialing a frozen member, so it gets another one. */
 const silentMs = 1_000;
+const refusalMs = 1_000;
 
 interface Handshake {
   /** The SDK passes the same `trust` with all attempts of one client. */
@@ -66,5 +67,27 @@ export function limitHandshakes(open: OpenSocket): OpenSocket {
         socket?.close();
       },
     };
+  };
+}
+
+/**
+ * Shares a refused connection with the attempts at that URL that follow within `refusalMs`.
+ *
+ * Each waiting client keeps trying the member that is down. That costs no member anything, but thousands of real
+ * attempts take a third of the CPU time that this machine has for reconnects.
+ */
+export function shareRefusals(open: OpenSocket): OpenSocket {
+  const refusals = new Map<string, { readonly reason: string; readonly untilMs: number }>();
+  return (url, events, trust) => {
+    const refusal = refusals.get(url);
+    if (refusal !== undefined && performance.now() < refusal.untilMs) {
+      const pending = setImmediate(() => events.closed(refusal.reason));
+      return { send: () => {}, close: () => clearImmediate(pending) };
+    }
+    const closed: SocketEvents['closed'] = (reason, isPermanent) => {
+      if (reason.includes('ECONNREFUSED')) refusals.set(url, { reason, untilMs: performance.now() + refusalMs });
+      events.closed(reason, isPermanent);
+    };
+    return open(url, { ...events, closed }, trust);
   };
 }

@@ -3,12 +3,12 @@ import type { Client, Lock, StandardSchema } from '@conclave/client';
 import { createClient, realEnvironment } from '@conclave/client/internal';
 import { monotonicMs } from '../harness/monotonic-clock.ts';
 import type { GroupOptions, GroupState } from './fleet-clients.ts';
-import { limitHandshakes } from './fleet-handshakes.ts';
+import { limitHandshakes, shareRefusals } from './fleet-handshakes.ts';
 
 const concurrency = 16;
 const timeoutMs = 120_000;
 const anything: StandardSchema = { '~standard': { version: 1, vendor: 'bench', validate: (value) => ({ value }) } };
-const environment = { ...realEnvironment, openSocket: limitHandshakes(realEnvironment.openSocket) };
+const environment = { ...realEnvironment, openSocket: shareRefusals(limitHandshakes(realEnvironment.openSocket)) };
 
 const { access, count, document, ttlMs } = JSON.parse(process.argv[2] ?? '') as GroupOptions;
 const instances: { readonly client: Client; lock: Lock | null }[] = [];
