@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -28,6 +29,13 @@ const steps = [
   /recording the key of a member/,
   /stopped after saving roster\.json/,
 ];
+
+/** The process prints its step before it stops, and would miss a signal in between. */
+async function resume(member: ReturnType<ProcessCluster['member']>): Promise<void> {
+  const state = (): string => execFileSync('ps', ['-o', 'stat=', '-p', `${member.pid}`], { encoding: 'utf8' }).trim();
+  await waitFor(() => state().startsWith('T'), waitTimeoutMs, state, 5);
+  member.resume();
+}
 
 for (const target of ['member', 'leader'] as const) {
   test(`a repair survives the death of the ${target} at each step`, { timeout: 300_000 }, async () => {
@@ -75,7 +83,7 @@ for (const target of ['member', 'leader'] as const) {
         await cluster.kill(victim);
         cluster.run(victim);
       }
-      if (isStopped) cluster.member(victim).resume();
+      if (isStopped && target === 'leader') await resume(cluster.member(victim));
     }
     function hasStopped(next: RegExp | undefined): boolean {
       return next !== undefined && countLines(next) > (earlier.get(next.source) ?? 0);

@@ -55,8 +55,9 @@ test('a write, a watch and a connection over a quota are logged with the reason'
   await assert.rejects(client.call(put('a', '')), /LIMIT_EXCEEDED/);
   await outcomeOf(client, watch(scope('a')));
   await cluster.connect({ credentials: token }).wait('goodbye');
+  // A busy machine adds other warnings, such as for a slow request.
   assert.deepEqual(
-    cluster.members.logs.map(({ fields }) => fields['reason']),
+    cluster.members.logs.flatMap(({ fields }) => (fields['code'] === 'LIMIT_EXCEEDED' ? fields['reason'] : [])),
     [
       'the prefix "a" would exceed its quota of 0 keys',
       'user-1 would have 1 watches on this member; the quota is 0',

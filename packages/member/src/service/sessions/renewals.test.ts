@@ -29,7 +29,7 @@ function startFollower(): Follower {
     bufferedBytes: () => 0,
     setPeers: () => {},
   };
-  const context = stubContext({ timers, transport, settings: { id: member } });
+  const context = stubContext({ timers, transport, settings: { id: member }, machine: { level: 1 } });
   const messenger = new PeerMessenger(context);
   const renewals = new Renewals(context, messenger);
   const receive = (message: PeerMessage): void => {

@@ -60,7 +60,7 @@ class World {
       transport,
       clock: { nowMs: () => this.nowMs },
       settings: { id: follower, heartbeatMs },
-      machine: { applied: { index: 0 } },
+      machine: { applied: { index: 0 }, level: 1 },
       events: { messagesLost: (_, channel) => this.lose(channel) },
     });
     this.#messenger = new PeerMessenger(context);
