@@ -9,6 +9,7 @@ import {
   type ControlOptions,
   type ControlResult,
   type ControlType,
+  type Encoder,
   Exchange,
   encode,
   type ResultOf,
@@ -209,9 +210,10 @@ export class ClientCore {
     operation: M,
     options: WriteOptions,
     session?: SessionIdentity,
+    encoder?: Encoder,
   ): Promise<ResultOf<M['type']>> {
     // Encode first, because the operation may borrow a buffer and the check may run the application's listeners.
-    const mutation = encode(operation);
+    const mutation = encode(operation, encoder);
     this.checkDeadlines();
     if (this.isClosed) throw clientClosedError();
     const request = { label, deadline: toDeadline(this.environment, options), reason: options.reason };

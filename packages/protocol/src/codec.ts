@@ -9,7 +9,13 @@ import { limits, wireLimits } from './limits.ts';
 import { RevisionEvents } from './messages/watches.ts';
 import { ClusterLevel } from './operations/cluster.ts';
 import { KeyValue, Put } from './operations/keys.ts';
-import { ClientOperation, isClientOperation, Operation, Result } from './operations/operation.ts';
+import {
+  ApplicationOperation,
+  type ClientOperation,
+  isClientOperation,
+  Operation,
+  Result,
+} from './operations/operation.ts';
 import { list } from './schema/composites.ts';
 import { decodeExact, decodePrefix, encodeToView, type Schema } from './schema/schema.ts';
 import { messageSlabs, SlabAllocator } from './schema/slab.ts';
@@ -22,9 +28,9 @@ export function encodeOperation(operation: Operation, maxBytes: number = limits.
   return encodeWithin(Operation, operation, maxBytes);
 }
 
-/** Like `encodeOperation`, but keeps the internal operations out of a bundle. */
-export function encodeClientOperation(operation: ClientOperation): Uint8Array {
-  return encodeWithin(ClientOperation, operation, limits.maxOperationBytes);
+/** Like `encodeOperation`, but refuses administrative and internal operations, to keep them out of a bundle. */
+export function encodeApplicationOperation(operation: ClientOperation): Uint8Array {
+  return encodeWithin(ApplicationOperation, operation, limits.maxOperationBytes);
 }
 
 function encodeWithin<T>(schema: Schema<T>, operation: T, maxBytes: number): Uint8Array {

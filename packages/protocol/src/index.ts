@@ -12,7 +12,7 @@ export {
   decodeEvents,
   decodeOperation,
   decodeResult,
-  encodeClientOperation,
+  encodeApplicationOperation,
   encodeCommand,
   encodeEntries,
   encodeEntryPayload,
@@ -46,6 +46,7 @@ export { fromErrorBody, toErrorBody, unnumbered } from './messages/requests.ts';
 export type * from './messages/sessions.ts';
 export { keepaliveBatchMs } from './messages/sessions.ts';
 export type * from './messages/watches.ts';
+export type * from './operations/addresses.ts';
 export type * from './operations/cluster.ts';
 export type * from './operations/history.ts';
 export type * from './operations/internal.ts';

@@ -4,7 +4,7 @@ import * as fc from 'fast-check';
 import { EntryPayload } from '../src/command.ts';
 import { ClientMessage, MemberMessage } from '../src/messages/message.ts';
 import { RevisionEvents } from '../src/messages/watches.ts';
-import { MemberUrl } from '../src/operations/cluster.ts';
+import { MemberUrl } from '../src/operations/addresses.ts';
 import { Delete, Key, KeyRange, Put } from '../src/operations/keys.ts';
 import { LockAcquire, LockAcquireResult, type LockClaim, LockConvert, Proclaim } from '../src/operations/locks.ts';
 import { Operation, Result } from '../src/operations/operation.ts';

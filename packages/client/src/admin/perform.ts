@@ -1,7 +1,8 @@
-import { type ClientMutation, isQuery, type Query, type Result } from '@conclave/protocol';
+import { type ClientMutation, encodeOperation, isQuery, type Query, type Result } from '@conclave/protocol';
 import { check, checkOptions, object, type Rules } from '../argument.ts';
 import { type WriteOptions, writeRules } from '../call.ts';
 import type { Client } from '../client.ts';
+import type { ClientCore } from '../client-core.ts';
 import { getCore } from '../client-handle.ts';
 import type { ResultOf } from '../exchange/exchange.ts';
 import { type ReadOptions, readRules } from '../keys/read.ts';
@@ -19,6 +20,16 @@ export async function perform<O extends ClientMutation | Query>(
   checkOptions(options, performRules);
   const result: Result = isQuery(operation)
     ? (await core.query<Query>(operation.type, operation, options)).result
-    : await core.mutate<ClientMutation>(operation.type, operation, options);
+    : await mutate<ClientMutation>(core, operation.type, operation, options);
   return result as ResultOf<O['type']>;
+}
+
+/** Like `core.mutate`, but also knows the administrative mutations. */
+export async function mutate<M extends ClientMutation>(
+  core: ClientCore,
+  label: string,
+  operation: M,
+  options: WriteOptions,
+): Promise<ResultOf<M['type']>> {
+  return core.mutate(label, operation, options, undefined, encodeOperation);
 }

@@ -18,6 +18,7 @@ import { type CallOptions, callRules, type WriteOptions, writeRules } from '../c
 import type { Client } from '../client.ts';
 import { getCore } from '../client-handle.ts';
 import { toBytes } from '../text.ts';
+import { mutate } from './perform.ts';
 
 /** Limits on the keys under a prefix. `null` removes a limit. */
 export interface PrefixQuota {
@@ -139,16 +140,16 @@ async function change(
     const prefix = toBytes(name, 'quota.prefix');
     checkSize('quota.prefix', prefix, 0, limits.maxQuotaPrefixBytes);
     const prefixes = changesOf(given, prefixRules).map((limit) => ({ prefix, ...limit }));
-    let { counting } = await core.mutate(label, { ...noChanges, prefixes }, options);
-    while (counting) ({ counting } = await core.mutate(label, noChanges, options));
+    let { counting } = await mutate(core, label, { ...noChanges, prefixes }, options);
+    while (counting) ({ counting } = await mutate(core, label, noChanges, options));
   } else if ('principal' in quota) {
     const { principal, ...given } = quota;
     check('quota.principal', principal, nameRule);
     const principals = changesOf(given, principalRules).map((limit) => ({ principal, ...limit }));
-    await core.mutate(label, { ...noChanges, principals }, options);
+    await mutate(core, label, { ...noChanges, principals }, options);
   } else {
     const { cluster, ...given } = quota;
     if (!cluster) throw invalidArgument('quota', 'an object with prefix, principal or cluster: true', quota);
-    await core.mutate(label, { ...noChanges, cluster: changesOf(given, clusterRules) }, options);
+    await mutate(core, label, { ...noChanges, cluster: changesOf(given, clusterRules) }, options);
   }
 }

@@ -30,6 +30,7 @@ import { ConclaveError } from '../error.ts';
 import { toBytes } from '../text.ts';
 import { toExpiry } from './expiry.ts';
 import { formatGrants, parseGrant } from './grants.ts';
+import { mutate } from './perform.ts';
 
 /** A named list of grants. */
 export interface RoleInfo {
@@ -338,5 +339,5 @@ async function change(
   options: WriteOptions,
 ): Promise<void> {
   checkOptions(options, writeRules);
-  await getCore(client).mutate(label, { type: 'rulesSet', changes, ifIndex: null }, options);
+  await mutate(getCore(client), label, { type: 'rulesSet', changes, ifIndex: null }, options);
 }

@@ -4,8 +4,8 @@ import {
   type Consistency,
   decodeResult,
   type ErrorBody,
+  encodeApplicationOperation,
   encodeClientMessage,
-  encodeClientOperation,
   limits,
   type MemberMessage,
   ProtocolError,
@@ -101,9 +101,14 @@ export interface Encoded<T extends string> {
   readonly bytes: Uint8Array;
 }
 
-export function encode<O extends ClientMutation | Query>(operation: O): Encoded<O['type']> {
+export type Encoder = (operation: ClientMutation | Query) => Uint8Array;
+
+export function encode<O extends ClientMutation | Query>(
+  operation: O,
+  encoder: Encoder = encodeApplicationOperation,
+): Encoded<O['type']> {
   try {
-    return { type: operation.type, bytes: encodeClientOperation(operation) };
+    return { type: operation.type, bytes: encoder(operation) };
   } catch (cause) {
     if (cause instanceof ProtocolError) throw asConclaveError(cause);
     // The codec reads some properties before it validates them.

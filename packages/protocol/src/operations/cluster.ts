@@ -3,11 +3,9 @@
 
 import { level, memberId } from '../fields.ts';
 import { limits } from '../limits.ts';
-import { memberUrlProblem } from '../member-url.ts';
-import { list, nullable, refine, struct, variant } from '../schema/composites.ts';
-import { boolean, bytes, choice, string } from '../schema/primitives.ts';
+import { list, nullable, struct, variant } from '../schema/composites.ts';
+import { boolean, choice, string } from '../schema/primitives.ts';
 import type { Infer } from '../schema/schema.ts';
-import { SchemaViolation } from '../schema/violation.ts';
 
 export const memberName = string(limits.maxMemberNameBytes);
 export const memberKey = string(limits.maxMemberKeyBytes);
@@ -15,39 +13,12 @@ export const memberKey = string(limits.maxMemberKeyBytes);
 const recordedUrl = string(limits.maxMemberUrlBytes);
 const recordedRole = choice({ learner: 0, voter: 1, removed: 2 });
 
-export type MemberUrl = Infer<typeof MemberUrl>;
-export const MemberUrl = refine(string(limits.maxMemberUrlBytes), '`ws://HOST:PORT` or `wss://HOST:PORT`', (url) => {
-  const problem = memberUrlProblem(url);
-  if (problem !== null) throw new SchemaViolation(problem);
-});
-
 /** The role that a member should have. A new voter starts as a learner and is promoted once it has caught up. */
 export type DesiredRole = Infer<typeof DesiredRole>;
 export const DesiredRole = choice({ learner: 0, voter: 1 });
 
-/** Registers a member under a new ID. Its URLs must be unique in the cluster. */
-export interface MemberAdd extends Infer<typeof MemberAdd> {}
-export const MemberAdd = variant('memberAdd', 13, {
-  /** Display name. Defaults to `member-ID`. */
-  name: nullable(memberName),
-  clientUrl: MemberUrl,
-  peerUrl: MemberUrl,
-  /** SHA-256 of the secret in the join token. */
-  joinSecretHash: bytes(limits.joinSecretHashBytes, limits.joinSecretHashBytes),
-  role: DesiredRole,
-});
-
 export interface MemberAddResult extends Infer<typeof MemberAddResult> {}
 export const MemberAddResult = variant('memberAdd', 13, { member: memberId });
-
-/** Changes a member's name or URLs. `null` leaves a field unchanged. */
-export interface MemberUpdate extends Infer<typeof MemberUpdate> {}
-export const MemberUpdate = variant('memberUpdate', 14, {
-  member: memberId,
-  name: nullable(memberName),
-  clientUrl: nullable(MemberUrl),
-  peerUrl: nullable(MemberUrl),
-});
 
 export interface MemberUpdateResult extends Infer<typeof MemberUpdateResult> {}
 export const MemberUpdateResult = variant('memberUpdate', 14, { changed: boolean });

@@ -5,7 +5,8 @@ import { limits } from '../limits.ts';
 import { list, nullable, struct, variant } from '../schema/composites.ts';
 import { bytes, integer, string } from '../schema/primitives.ts';
 import type { Infer } from '../schema/schema.ts';
-import { DesiredRole, MemberUrl, memberKey, memberName } from './cluster.ts';
+import { MemberUrl } from './addresses.ts';
+import { DesiredRole, memberKey, memberName } from './cluster.ts';
 import { LeaseRemaining } from './leases.ts';
 
 const secretHash = bytes(limits.sessionSecretHashBytes, limits.sessionSecretHashBytes);

@@ -2,6 +2,7 @@
 
 import { union } from '../schema/composites.ts';
 import type { Infer, Schema } from '../schema/schema.ts';
+import * as addresses from './addresses.ts';
 import * as cluster from './cluster.ts';
 import * as history from './history.ts';
 import * as internal from './internal.ts';
@@ -12,8 +13,8 @@ import * as quotas from './quotas.ts';
 import * as rules from './rules.ts';
 import { Txn, TxnResult } from './txn.ts';
 
-/** Tags 1 to 31. */
-const clientMutations = [
+/** Tags 1 to 31, together with `adminMutations`. */
+const applicationMutations = [
   keys.Put,
   keys.Delete,
   Txn,
@@ -27,10 +28,14 @@ const clientMutations = [
   locks.LockConvert,
   locks.LockRevoke,
   locks.Proclaim,
+];
+
+/** Only `@conclave/client/admin` sends these. */
+const adminMutations = [
   history.Compact,
   history.RetentionSet,
-  cluster.MemberAdd,
-  cluster.MemberUpdate,
+  addresses.MemberAdd,
+  addresses.MemberUpdate,
   cluster.MemberRoleChange,
   cluster.ClusterSet,
   cluster.ClusterLevel,
@@ -106,7 +111,7 @@ const results = [
 ];
 
 /** A mutation that a client may send. */
-export type ClientMutation = Infer<(typeof clientMutations)[number]>;
+export type ClientMutation = Infer<(typeof applicationMutations)[number] | (typeof adminMutations)[number]>;
 
 /** An operation that goes through the log. */
 export type Mutation = ClientMutation | Infer<(typeof internalMutations)[number]>;
@@ -116,12 +121,17 @@ export type Query = Infer<(typeof queries)[number]>;
 
 /** An operation that a client may send. */
 export type ClientOperation = ClientMutation | Query;
-export const ClientOperation: Schema<ClientOperation> = union('operation', [...clientMutations, ...queries]);
+
+/** A client's operations without the administrative ones, whose schemas an application's bundle does not need. */
+export const ApplicationOperation = union('operation', [
+  ...applicationMutations,
+  ...queries,
+]) as Schema<ClientOperation>;
 
 export type Operation = Mutation | Query;
-// Only members use this, so bundlers may drop it.
+// Applications do not use this, so bundlers may drop it.
 export const Operation: Schema<Operation> = /* @__PURE__ */ (() =>
-  union('operation', [...clientMutations, ...queries, ...internalMutations]))();
+  union('operation', [...applicationMutations, ...adminMutations, ...queries, ...internalMutations]))();
 
 const wireResult = union('result', [...results, locks.LockAcquireResult]);
 
