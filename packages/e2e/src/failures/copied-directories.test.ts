@@ -52,6 +52,8 @@ test('a member detects that its directory was replaced by an old copy', async ()
   await cluster.kill(member);
   rmSync(directory, { recursive: true });
   renameSync(copy, directory);
-  await cluster.run(member).line(/this disk has lost acknowledged entries/, waitTimeoutMs);
+  const restarted = cluster.run(member);
+  await restarted.waitForExit(waitTimeoutMs);
+  assert.match(restarted.output(), /this disk has lost acknowledged entries/);
   assert.equal((await client.get('k'))?.text(), '9');
 });
