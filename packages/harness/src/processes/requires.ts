@@ -5,6 +5,7 @@ import { delimiter, join } from 'node:path';
 
 export type Facility =
   | 'actionlint'
+  | 'age'
   | 'chromium'
   | 'curl'
   | 'etcd'
@@ -42,6 +43,7 @@ export type Facility =
 
 const programs: Readonly<Partial<Record<Facility, readonly string[]>>> = {
   actionlint: ['actionlint'],
+  age: ['age'],
   chromium: ['chromium', 'chromium-browser', 'google-chrome'],
   curl: ['curl'],
   etcd: ['etcd'],
