@@ -32,8 +32,10 @@ export default defineConfig({
   build: {
     target: 'es2022',
     cssTarget: ['chrome123', 'firefox120', 'safari17.5'],
-    // Only the editor is a lazy chunk. Such a chunk fails to load once the member that served the page is down.
-    modulePreload: false,
+    // Without the links, a page would find the chunks that it shares with others one round trip later.
+    modulePreload: { polyfill: false },
+    // The first load would otherwise be cut into a dozen files, one for each set of pages that shares some of it.
+    rolldownOptions: { output: { codeSplitting: { groups: [{ name: 'first-load', tags: ['$initial'] }] } } },
     assetsInlineLimit: 0,
     license: { fileName: 'third-party-licenses.txt' },
   },

@@ -10,32 +10,24 @@ import { Callout, Empty, Notices } from './design/feedback.tsx';
 import { formatError } from './design/format.ts';
 import { Icon } from './design/icon.tsx';
 import { switchTheme, theme } from './design/theme.ts';
+import { lazyPage, preloadPages } from './lazy-pages.tsx';
 import { offeredPages, pagePermissions } from './page-permissions.ts';
-import { AccessPage } from './pages/access/access-page.tsx';
-import { ClientsPage } from './pages/clients/clients-page.tsx';
 import { ClusterPage } from './pages/cluster/cluster-page.tsx';
 import { toneOf } from './pages/cluster/health.ts';
-import { ConfigPage } from './pages/config/config-page.tsx';
-import { EventsPage } from './pages/events/events-page.tsx';
-import { JobsPage } from './pages/jobs/jobs-page.tsx';
-import { KeysPage } from './pages/keys/keys-page.tsx';
-import { LoadPage } from './pages/load/load-page.tsx';
-import { LocksPage } from './pages/locks/locks-page.tsx';
-import { ServicesPage } from './pages/services/services-page.tsx';
 import { type PageName, pages, route } from './router.ts';
 import { Shortcuts } from './shortcuts.tsx';
 
 const views: Readonly<Record<PageName, () => JSX.Element>> = {
   cluster: ClusterPage,
-  load: LoadPage,
-  keys: KeysPage,
-  config: ConfigPage,
-  locks: LocksPage,
-  jobs: JobsPage,
-  services: ServicesPage,
-  clients: ClientsPage,
-  events: EventsPage,
-  access: AccessPage,
+  load: lazyPage(async () => (await import('./pages/load/load-page.tsx')).LoadPage),
+  keys: lazyPage(async () => (await import('./pages/keys/keys-page.tsx')).KeysPage),
+  config: lazyPage(async () => (await import('./pages/config/config-page.tsx')).ConfigPage),
+  locks: lazyPage(async () => (await import('./pages/locks/locks-page.tsx')).LocksPage),
+  jobs: lazyPage(async () => (await import('./pages/jobs/jobs-page.tsx')).JobsPage),
+  services: lazyPage(async () => (await import('./pages/services/services-page.tsx')).ServicesPage),
+  clients: lazyPage(async () => (await import('./pages/clients/clients-page.tsx')).ClientsPage),
+  events: lazyPage(async () => (await import('./pages/events/events-page.tsx')).EventsPage),
+  access: lazyPage(async () => (await import('./pages/access/access-page.tsx')).AccessPage),
 };
 
 export function App(): JSX.Element {
@@ -53,6 +45,10 @@ function Dashboard(): JSX.Element {
     scrollTo(0, 0);
     isFirst.current = false;
   }, [page]);
+  const isLive = user.value !== null;
+  useEffect(() => {
+    if (isLive) preloadPages();
+  }, [isLive]);
   return (
     <div class="app">
       <Sidebar current={page} />

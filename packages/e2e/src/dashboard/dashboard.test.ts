@@ -1,5 +1,6 @@
 // End-to-end tests in Chromium. They share one cluster and one page, and depend on running in order.
 import assert from 'node:assert/strict';
+import { once as nextEvent } from 'node:events';
 import { after, before, test } from 'node:test';
 import { type Client, connect } from '@conclave/client';
 import { grantLease, inspectLock, revokeLease, transferLeadership } from '@conclave/client/admin';
@@ -90,15 +91,34 @@ async function confirm(reason: string, action: string): Promise<void> {
   await dialog.waitFor({ state: 'detached' });
 }
 
-test('the dashboard loads in under 150 KB and connects', options, async (context) => {
+test('the first page loads in under 150 KB and connects', options, async (context) => {
+  // The other pages load in the background. Holding them back shows that the first one does not need them.
+  const measured = new AbortController();
+  const isReleased = nextEvent(measured.signal, 'abort');
+  const html = await (await fetch(dashboardUrl(server))).text();
+  const isLater = ({ pathname }: URL): boolean => pathname.startsWith('/assets/') && !html.includes(pathname);
+  await page.route(isLater, async (route) => isReleased.then(async () => route.continue()));
   const startedMs = performance.now();
-  await page.goto(dashboardUrl(server));
+  await page.goto(dashboardUrl(server), { waitUntil: 'commit' });
   await expectText(page, `Connected to member ${server}`);
+  await page.getByRole('heading', { level: 1 }).waitFor();
   context.diagnostic(`live after ${Math.round(performance.now() - startedMs)} ms`);
   const sum = 'performance.getEntries().reduce((bytes, { transferSize = 0 }) => bytes + transferSize, 0)';
   const bytes = Number(await page.evaluate(sum));
   context.diagnostic(`${bytes} bytes on the wire`);
   assert.equal(bytes > 10_000 && bytes < 150_000, true, `${bytes} bytes`);
+  measured.abort();
+  await page.unrouteAll({ behavior: 'wait' });
+});
+
+test('a page whose code fails to load says so, and the others work', options, async () => {
+  const tab = await browser.newPage();
+  await tab.route(/load-page/, async (route) => route.abort());
+  await tab.goto(`${dashboardUrl(server)}#/load`);
+  await expectText(tab.getByRole('alert'), 'This page could not be loaded');
+  await tab.getByRole('link', { name: 'Events' }).click();
+  await tab.getByLabel('Key prefix').waitFor();
+  await tab.close();
 });
 
 test('Cluster: transfers leadership, adds a member and removes it', options, async () => {
@@ -429,8 +449,12 @@ test('the page fails over when its member is killed, and the chart shows a gap',
   );
   // Leadership can move on a busy machine, and the assertions below need the killed member to be the leader.
   if ((await cluster.leader()) !== leader) await transferLeadership(writer, leader);
+  await page.waitForLoadState('networkidle');
   await cluster.kill(leader);
   await expectText(page, new RegExp(`Connected to member [^${leader}]`));
+  // This tab has not shown the page before, and the member that served its code is gone.
+  await open('#/clients');
+  await page.getByLabel('Search clients').waitFor();
   await open('#/cluster');
   await expectText(page.locator(`[data-member="${leader}"]`), 'Unreachable');
   await expectText(page, 'The previous leader disconnected.');
