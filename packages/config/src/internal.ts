@@ -22,4 +22,4 @@ export {
 } from './records.ts';
 export { type ReleasedDocument, undoRelease } from './releases.ts';
 export { isAt, keyOf, readReleased, readStored, recordsUnchanged } from './stored-document.ts';
-export { type ReleaseChange, rolledBack, toReason, transition } from './transition.ts';
+export { endingOf, type ReleaseChange, rolledBack, toReason, transition } from './transition.ts';

@@ -6,7 +6,7 @@ import { untilCommitted } from './conflicts.ts';
 import { type Fleet, lacksLabel, type Progress, progressOf, readFleet } from './fleet.ts';
 import { isOpen, type Policy, type Release, type ReleaseRecord, type ReleaseState } from './records.ts';
 import { keyOf, readReleased, readStored, type StoredDocument } from './stored-document.ts';
-import { type ReleaseChange, rolledBack, transition } from './transition.ts';
+import { endedBy, type ReleaseChange, transition } from './transition.ts';
 
 /** Options for `approveRelease`. */
 export interface ApproveOptions extends WriteOptions {
@@ -51,7 +51,6 @@ export async function undoRelease(
 ): Promise<ReleaseResult> {
   return changeRelease(client, name, ifRevision, options, (documents, principal) => {
     const author = principal ?? unwrap(client).author;
-    const outcome = `rolled back${author === null ? '' : ` by ${author}`}${options.reason ? `: ${options.reason}` : ''}`;
     const [{ key, release, revisions }] = documents;
     if (release === null || release.state === 'rolled-back')
       throw new ConclaveError('NOT_FOUND', `${key} has no release to roll back`);
@@ -60,7 +59,7 @@ export async function undoRelease(
     const isIntact = (other: StoredDocument): boolean =>
       other.revisions.text === revisions.release && other.revisions.release === revisions.release;
     const changed = isOpen(release) ? undefined : documents.find((other) => !isIntact(other));
-    if (changed === undefined) return rolledBack(outcome);
+    if (changed === undefined) return endedBy(author, release, options.reason);
     throw new ConclaveError('NOT_FOUND', `the release cannot be undone, because ${changed.key} has changed since`);
   });
 }

@@ -36,6 +36,23 @@ export function rolledBack(outcome: string): ReleaseChange {
   return { state: 'rolled-back', outcome: toReason(outcome) };
 }
 
+/** Returns the change with which a person rolls a release back. `endingOf` reads the start of its outcome. */
+export function endedBy(person: string | null, { author, state }: Release, reason?: string): ReleaseChange {
+  const ending: Ending = state !== 'proposed' ? 'rolled back' : person === author ? 'withdrawn' : 'rejected';
+  return rolledBack(`${ending}${person === null ? '' : ` by ${person}`}${reason ? `: ${reason}` : ''}`);
+}
+
+/** Why a release was rolled back. The leader ends one that has `failed`, and a forced change leaves it `replaced`. */
+export type Ending = 'failed' | 'rejected' | 'withdrawn' | 'rolled back' | 'replaced';
+
+/** Returns `null` unless the release was rolled back. */
+export function endingOf({ outcome }: Pick<Release, 'outcome'>): Ending | null {
+  if (outcome === undefined) return null;
+  return (
+    (['rejected', 'withdrawn', 'rolled back', 'replaced'] as const).find((word) => outcome.startsWith(word)) ?? 'failed'
+  );
+}
+
 /** Shortens a text to the size of a write's `reason`. */
 export function toReason(text: string): string {
   return truncateUtf8(text, limits.maxReasonBytes);

@@ -24,6 +24,17 @@ test('a prefix is narrowed to the ranges that the user may read', () => {
   assert.deepEqual(may.jobNamespaces, ['shop/', 'team/']);
 });
 
+test('documents can be created where a grant covers more than one name', () => {
+  const namespacesFor = (...ranges: KeyRange[]): readonly string[] =>
+    granting({ 'keys write': ranges }).documentNamespaces;
+  assert.deepEqual(namespacesFor(range('')), ['']);
+  assert.deepEqual(namespacesFor(range('conclave/policy/shop/', 'conclave/policy/shop0'), range('shop/', 'shop0')), [
+    'shop/',
+  ]);
+  assert.deepEqual(namespacesFor(range('shop/config/eu/', 'shop/config/eu0')), ['shop/']);
+  assert.deepEqual(namespacesFor(range('shop/config/limits', 'shop/config/limits\0'), range('a', 'a\0')), []);
+});
+
 test('a grant for all keys covers binary prefixes but not reserved keys', () => {
   const may = granting({ 'keys read': [range('')], 'keys write': [range('')] });
   assert.deepEqual(may.readableRanges('0x61ff'), [range('0x61ff', 'b')]);

@@ -26,6 +26,8 @@ export interface Abilities {
   readonly unlistedLockKinds: readonly LockKind[];
   /** The outermost namespaces whose job records the user may read. */
   readonly jobNamespaces: readonly string[];
+  /** The outermost namespaces in which the user may create documents. */
+  readonly documentNamespaces: readonly string[];
   readLock(kind: LockKind, name: string): boolean;
   revokeLock(kind: LockKind, name: string): boolean;
   readKey(key: string): boolean;
@@ -49,6 +51,9 @@ export function toAbilities(identity: Pick<AccessInfo, 'ranges'>): Abilities {
   const isAdmin = covers('admin');
   const readPrefix = (prefix: string): boolean => covers('keys read', prefixRange(prefix));
   const namespaces = identity.ranges('keys read').map(({ from }) => formatKey(from).replace(/jobs\/?$/, ''));
+  const writable = identity.ranges('keys write').map(({ from }) => formatKey(from).replace(/config\/.*/s, ''));
+  const writesSeveral = (prefix: string): boolean =>
+    within('keys write', prefixRange(prefix)).some((range) => !contains(exactRange(formatKey(range.from)), range));
   const readableKinds = lockKinds.filter((kind) => identity.ranges(`${kind}s read`).length > 0);
   return {
     isAdmin,
@@ -59,6 +64,9 @@ export function toAbilities(identity: Pick<AccessInfo, 'ranges'>): Abilities {
     listedLockKinds: readableKinds.filter((kind) => covers(`${kind}s read`)),
     unlistedLockKinds: readableKinds.filter((kind) => !covers(`${kind}s read`)),
     jobNamespaces: [...new Set(['', ...namespaces])].filter((namespace) => readPrefix(`${namespace}jobs/`)),
+    documentNamespaces: [...new Set(['', ...writable])].filter(
+      (namespace) => !namespace.startsWith('conclave/') && writesSeveral(`${namespace}config/`),
+    ),
     readLock: (kind, name) => covers(`${kind}s read`, exactRange(name)),
     revokeLock: (kind, name) => covers(`${kind}s revoke`, exactRange(name)),
     readKey: (key) => (isReserved(key) ? isAdmin : covers('keys read', exactRange(key))),

@@ -160,7 +160,7 @@ test('a role with a prefix sees and edits only its own keys, and the page follow
   assert.equal(await button(page, /^(Edit|Delete|New key)$/).count(), 0);
   await visit(page, 'keys?key=config/secret', noAccess);
   await checkAppearance(page, 'no-access');
-  await visit(page, 'config?key=config/shop', 'Modified at');
+  await visit(page, 'config?key=config/shop', /in revision \d+ by root/);
   await expectText(page.getByRole('region', { name: 'Documents' }), 'config/shop');
   await visit(page, 'config?key=config/shop&show=release', 'keys read conclave/policy/config/shop');
   await visit(page, 'jobs?show=once', 'Succeeded');

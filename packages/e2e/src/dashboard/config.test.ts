@@ -139,8 +139,7 @@ test('an edit survives a syntax error, a refusal, another page and a concurrent 
   for (const _ of '"many"') await editor.press('Backspace');
   await editor.pressSequentially('12');
   await editor.press('Tab');
-  assert.equal(await alice.locator('button:focus').innerText(), 'Text');
-  await alice.getByLabel('Reason').fill('a little more');
+  await alice.keyboard.type('a little more');
   await alice.keyboard.press('Enter');
   await expectText(rows(alice), 'alice: a little more');
   assert.equal(await textOf('limits'), stored(12));
@@ -161,7 +160,7 @@ test('an owner edits the policy, and sees where it is wrong', options, async () 
   await checkAppearance(alice, 'config-policy');
 });
 
-test('an approval or a rollback applies only to the release that was shown', options, async () => {
+test('an approval or a rejection applies only to the release that was shown', options, async () => {
   await button(alice, 'Value').click();
   await button(alice, 'Edit').click();
   await propose(50, 'a first try');
@@ -177,18 +176,28 @@ test('an approval or a rollback applies only to the release that was shown', opt
   await button(dialog, 'Approve').click();
   await expectText(dialog, 'nothing was approved');
   await confirm(reviewer, 'Cancel');
-  await button(reviewer, 'Roll back').click();
+  await button(reviewer, 'Reject').click();
   await rollbackConfig(shop, 'limits');
   // The padding makes the value too large for a line diff.
   await setConfigs(shop, [{ name: 'limits', text: stored(777) + ' '.repeat(300_000) }]);
   await expectText(reviewer, '/perSecond: 777');
   await expectText(dialog, '"perSecond": 666');
-  await button(dialog, 'Roll back').click();
-  await expectText(dialog, 'nothing was rolled back');
+  await button(dialog, 'Reject').click();
+  await expectText(dialog, 'nothing was done');
   await confirm(reviewer, 'Cancel');
-  await button(reviewer, 'Roll back').click();
-  await confirm(reviewer, 'Roll back');
-  await expectText(alice, 'rolled back by reviewer');
+  await button(reviewer, 'Reject').click();
+  await dialog.getByLabel('Reason').fill('the database cannot take it');
+  await checkAppearance(reviewer, 'config-reject');
+  await reviewer.setViewportSize(phone);
+  await confirm(reviewer, 'Reject');
+  await expectState(alice, 'Rejected');
+  await expectText(alice, 'rejected by reviewer: the database cannot take it');
+
+  await button(alice, 'Edit').click();
+  await propose(60, 'a typo');
+  await button(alice, 'Withdraw').click();
+  await confirm(alice, 'Withdraw');
+  await expectState(reviewer, 'Withdrawn');
 });
 
 test('a phone approves a rollout, follows it until it fails or completes, and undoes it', options, async () => {
@@ -267,6 +276,47 @@ test('a restore proposes a release, which then tops the list of all namespaces',
   await button(admin, 'Save').click();
   await expectText(admin, 'Saved config/logging');
   await admin.close();
+});
+
+test('a new document replaces no other, and JSON on one line is edited indented', options, async () => {
+  assert.equal(await button(reviewer, 'New document').count(), 0);
+  await button(alice, 'New document').click();
+  const dialog = alice.getByRole('dialog');
+  const refusals = [
+    ['shop/', 'limits', 'shop/config/limits already exists'],
+    ['search', 'ranking', 'do not allow you to create search/config/ranking'],
+    ['shop/', 'lim\u200bits', 'invisible'],
+    ['shop/', 'a@b', 'must not contain @'],
+  ] as const;
+  assert.equal(await dialog.getByLabel('Namespace').inputValue(), 'shop/');
+  for (const [namespace, name, refusal] of refusals) {
+    await dialog.getByLabel('Namespace').fill(namespace);
+    await dialog.getByPlaceholder('limits').fill(name);
+    await button(dialog, 'Continue').click();
+    await expectText(dialog.getByRole('alert'), refusal);
+  }
+  await dialog.getByPlaceholder('limits').fill('shipping');
+  await checkAppearance(alice, 'config-new');
+  await confirm(alice, 'Continue');
+  const editor = alice.getByRole('textbox', { name: /value$/i });
+  await replaceText(editor, 'free');
+  await expectText(alice, 'This is not valid JSON');
+  await replaceText(editor, '{"freeFrom":50}');
+  await shop.put('config/shipping', '{"freeFrom":40}');
+  await expectText(alice, 'The key was changed while you were editing.');
+  await button(alice, 'Overwrite with my value').click();
+  await button(alice, 'Save').click();
+  await expectText(alice, /in revision \d+ by alice/);
+  assert.doesNotMatch(await alice.getByRole('main').innerText(), /Hex|Lease/);
+  await checkAppearance(alice, 'config-value');
+
+  await button(alice, 'Edit').click();
+  assert.equal(await editorText(editor), '{\n  "freeFrom": 50\n}');
+  assert.equal(await button(alice, 'Hex').count(), 0);
+  await replaceText(editor, '{\n  "freeFrom": 60\n}');
+  await button(alice, 'Save').click();
+  await expectText(alice.getByLabel('Value', { exact: true }), '"freeFrom": 60');
+  assert.equal(await textOf('shipping'), '{"freeFrom":60}');
 });
 
 test('an instance that rejects the stable value is shown with its reason', options, async () => {

@@ -1,3 +1,4 @@
+import { isOpen } from '@conclave/config/internal';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { NoPermission } from '../../auth/no-permission.tsx';
@@ -11,7 +12,8 @@ import { hrefTo, route } from '../../router.ts';
 import { documentAt } from './document.ts';
 import { DocumentDetail } from './document-detail.tsx';
 import { documentLister, type LatestChange } from './listing.ts';
-import { StateBadge } from './release.tsx';
+import { NewDocument } from './new-document.tsx';
+import { StateBadge } from './state-badge.tsx';
 
 export function ConfigPage(): JSX.Element {
   const document = documentAt(route.value.query['key'] ?? '');
@@ -19,6 +21,7 @@ export function ConfigPage(): JSX.Element {
     <>
       <div class="page-head">
         <h1>Configuration</h1>
+        <NewDocument />
       </div>
       <div class={document === null ? 'stack' : 'split has-selection'}>
         <DocumentList selected={document?.key ?? null} />
@@ -32,15 +35,13 @@ export function ConfigPage(): JSX.Element {
   );
 }
 
-const isOpen = ({ state }: LatestChange): boolean => state === 'proposed' || state === 'rolling';
-
 function DocumentList({ selected }: { readonly selected: string | null }): JSX.Element {
   const [listDocuments] = useState(documentLister);
   const [searchText, setSearchText] = useState('');
   const { error, found, isDone } = useScan('documents', listDocuments, () => true);
   const shown = found
     .filter(({ document }) => document.key.toLowerCase().includes(searchText.toLowerCase()))
-    .toSorted((a, b) => Number(isOpen(b)) - Number(isOpen(a)));
+    .toSorted((a, b) => Number(isOpen(b.release)) - Number(isOpen(a.release)));
   return (
     <section class="panel choices" aria-label="Documents">
       <header>
@@ -55,7 +56,7 @@ function DocumentList({ selected }: { readonly selected: string | null }): JSX.E
         </ul>
       ) : isDone ? (
         <Empty title="No documents found">
-          Create one with <code>conclave config set</code>, or as <code>config/NAME</code> on the Keys page.
+          Create one with “New document” or <code>conclave config set</code>.
         </Empty>
       ) : (
         <Empty title="Loading…" />
@@ -75,13 +76,13 @@ function DocumentRow({
   readonly change: LatestChange;
   readonly isSelected: boolean;
 }): JSX.Element {
-  const { author, document, reason, state, time } = change;
-  const show = state === null || state === 'completed' ? null : 'release';
+  const { author, document, reason, release, time } = change;
+  const show = release === null || release.state === 'completed' ? null : 'release';
   return (
     <li>
       <a href={hrefTo('config', { key: document.key, show })} aria-current={isSelected ? 'true' : undefined}>
         <strong class="mono">{document.key}</strong>
-        <span>{state === null ? null : <StateBadge state={state} />}</span>
+        <span>{release === null ? null : <StateBadge release={release} />}</span>
         <span class="truncate">
           {author ?? 'unknown'}
           <span class="muted">{reason === null ? null : `: ${reason}`}</span>

@@ -8,11 +8,11 @@ import { Callout, Empty } from '../../design/feedback.tsx';
 import { formatDuration } from '../../design/format.ts';
 import { hrefTo, navigate, route } from '../../router.ts';
 import { drafts, startDraft } from '../keys/drafts.ts';
-import { Value } from '../keys/key-detail.tsx';
 import { KeyEditor } from '../keys/key-editor.tsx';
 import { KeyHistory } from '../keys/key-history.tsx';
 import { type LiveEntry, useEntry } from '../keys/queries.ts';
 import type { Document } from './document.ts';
+import { DocumentValue } from './document-value.tsx';
 import { FlagTable } from './flag-table.tsx';
 import { RejectingInstances } from './instances.tsx';
 import { LatestRelease } from './release.tsx';
@@ -35,11 +35,11 @@ export function DocumentDetail({ document }: { readonly document: Document }): J
     if (section === 'history') return <KeyHistory name={key} entry={entry} />;
     if (section === 'policy') return <PolicyView name={document.policy} live={policyRecord} />;
     if (section === 'release') return <LatestRelease document={document} entry={entry} record={releaseRecord} />;
-    if (drafts.value.has(key)) return <KeyEditor name={key} entry={entry} />;
+    if (drafts.value.has(key)) return <KeyEditor name={key} entry={entry} isJsonOnly />;
     return policy?.schema === 'flagd' && entry !== null ? (
       <FlagTable name={key} entry={entry} />
     ) : (
-      <Value live={value} />
+      <DocumentValue live={value} />
     );
   };
   const edited = section === 'policy' ? { name: document.policy, live: policyRecord } : { name: key, live: value };
@@ -112,7 +112,7 @@ function PolicyView({ live, name }: { readonly name: string; readonly live: Live
           Each of these three fields is optional. For feature flags, the schema is <code>"flagd"</code>.
         </p>
         <pre class="muted">{examplePolicy}</pre>
-        <KeyEditor name={name} entry={entry} />
+        <KeyEditor name={name} entry={entry} isJsonOnly />
       </>
     );
   }
@@ -136,7 +136,7 @@ function PolicyView({ live, name }: { readonly name: string; readonly live: Live
           )}
         </dd>
       </dl>
-      <Value live={live} />
+      <DocumentValue live={live} />
     </>
   );
 }

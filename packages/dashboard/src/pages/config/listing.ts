@@ -1,7 +1,7 @@
 import type { KeyEntry } from '@conclave/client';
 import { type KeyRevision, listKeyHistory } from '@conclave/client/history';
 import type { Release } from '@conclave/config';
-import { configKeys, type ReleaseState } from '@conclave/config/internal';
+import { configKeys, type ReleaseRecord } from '@conclave/config/internal';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import { formatKey, parseKey } from '../keys/key-name.ts';
@@ -11,8 +11,8 @@ import { type Document, documentAt } from './document.ts';
 /** The latest change to a document or its release. */
 export interface LatestChange extends Omit<KeyRevision, 'entry'> {
   readonly document: Document;
-  /** The state of the release, or `null` if the change was not part of one. */
-  readonly state: ReleaseState | null;
+  /** `null` if the change was not part of a release. */
+  readonly release: Release | null;
 }
 
 const maxKeysPerRange = 10_000;
@@ -77,11 +77,12 @@ async function readLatestChange(key: string, signal: AbortSignal): Promise<Lates
   if (value === undefined) return null;
   const { entry: _, ...written } = value;
   if (record === undefined || record.entry === null || record.revision < value.revision)
-    return { ...written, document, state: null };
-  const { author, outcome, reason, state } = record.entry.json() as Release;
+    return { ...written, document, release: null };
+  const { text: _candidate, ...release } = record.entry.json() as ReleaseRecord;
+  const { author, outcome, reason, state } = release;
   // After an undo or a forced value, the author of the change is the principal who made it.
-  if (state === 'rolled-back' && record.revision === value.revision) return { ...written, document, state };
+  if (state === 'rolled-back' && record.revision === value.revision) return { ...written, document, release };
   // The leader writes most records, so the history would name it instead of the person.
   const { revision, time } = record;
-  return { document, state, revision, time, author, reason: outcome ?? reason };
+  return { document, release, revision, time, author, reason: outcome ?? reason };
 }

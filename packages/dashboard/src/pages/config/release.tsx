@@ -1,12 +1,12 @@
 import type { Entry, WriteOptions } from '@conclave/client';
 import { emergencyOf } from '@conclave/client/internal';
-import { approveRelease, inspectRelease, type ReleaseStatus, rollbackConfig } from '@conclave/config';
-import { isOpen, type ReleasedDocument, type ReleaseState } from '@conclave/config/internal';
+import { approveRelease, inspectRelease, type Release, type ReleaseStatus, rollbackConfig } from '@conclave/config';
+import { isOpen, type ReleasedDocument } from '@conclave/config/internal';
 import type { JSX } from 'preact';
 import { useMemo, useRef, useState } from 'preact/hooks';
 import { may, user } from '../../auth/user.ts';
 import { ChangeDialog } from '../../change-dialog.tsx';
-import { client, clientIn } from '../../cluster/connection.ts';
+import { author, client, clientIn } from '../../cluster/connection.ts';
 import { type QueryResult, useQuery } from '../../cluster/polling.ts';
 import { Callout, Empty, Failure, notify } from '../../design/feedback.tsx';
 import { Icon } from '../../design/icon.tsx';
@@ -18,20 +18,9 @@ import { parseKey } from '../keys/key-name.ts';
 import type { LiveEntry } from '../keys/queries.ts';
 import type { Document } from './document.ts';
 import { InstanceProgress } from './instances.tsx';
-
-const badges: Readonly<Record<ReleaseState, readonly [tone: string, label: string]>> = {
-  proposed: ['warn', 'Proposed'],
-  rolling: ['accent', 'Rolling out'],
-  completed: ['good', 'Completed'],
-  'rolled-back': ['bad', 'Rolled back'],
-};
+import { StateBadge, stateBadges } from './state-badge.tsx';
 
 const encoder = new TextEncoder();
-
-export function StateBadge({ state }: { readonly state: ReleaseState }): JSX.Element {
-  const [tone, label] = badges[state];
-  return <span class={`badge ${tone}`}>{label}</span>;
-}
 
 /** A release that has ended is read only once, because its reports can take megabytes. */
 function useReleaseStatus({ key, name, namespace, release }: Document): QueryResult<ReleaseStatus | null> {
@@ -65,7 +54,7 @@ export function LatestRelease({ document, entry, record }: LatestReleaseProps): 
       <Failure error={error} />
       <div class="toolbar">
         <output>
-          <StateBadge state={release.state} />
+          <StateBadge release={release} />
         </output>
         <span class="muted release-time">{changedMs === null ? null : <Ago timeMs={changedMs} />}</span>
         {may.value.writeKey(document.key) && may.value.writeKey(document.release) ? (
@@ -105,7 +94,7 @@ function Steps({ status: { policy, release } }: { readonly status: ReleaseStatus
   return (
     <ol class="toolbar" aria-label="Steps">
       {policy.rollout.steps.map((step, index) => {
-        const tone = index < reached ? 'good' : index === reached ? badges[release.state][0] : '';
+        const tone = index < reached ? 'good' : index === reached ? stateBadges[release.state][0] : '';
         return (
           <li key={index} class={`badge ${tone}`} aria-current={index === reached ? 'step' : undefined}>
             {index > reached ? null : <Icon name={index < reached ? 'done' : isOpen(release) ? 'play' : 'close'} />}
@@ -134,15 +123,16 @@ interface ActionsProps extends Omit<LatestReleaseProps, 'record'> {
 }
 
 function Actions({ document: { key, name, namespace }, entry, status }: ActionsProps): JSX.Element {
-  /** The release as it was when the user chose to approve it. A newer proposal must not take its place unnoticed. */
+  /** The release as it was when the user chose to approve or reject it. A newer one must not take its place. */
   const [approving, setApproving] = useState<ReleaseStatus | null>(null);
+  const [rejecting, setRejecting] = useState<ReleaseStatus | null>(null);
   /** The same for a rollback, which compares the values, because each step changes the release's revision. */
   const [undoing, setUndoing] = useState<readonly ReleasedDocument[] | null>(null);
   const { documents, policy, release, revision } = status;
   const { principal = null, roles = [] } = user.value ?? {};
   const isApprover = principal !== null && principal !== release.author && roles.includes(policy?.approval ?? '');
   const canUndo = entry?.modRevision === revision && emergencyOf(release.reason) !== 'rollback';
-  const canRollBack = isOpen(release) || (release.state === 'completed' && canUndo);
+  const canRollBack = release.state === 'rolling' || (release.state === 'completed' && canUndo);
   const candidate = documents.find((item) => item.key === key)?.candidate;
   // Starting from the candidate would silently undo a later change to the document.
   const canRevise = release.state === 'rolled-back' && candidate !== undefined && (entry?.modRevision ?? 0) < revision;
@@ -154,6 +144,16 @@ function Actions({ document: { key, name, namespace }, entry, status }: ActionsP
     if (!ok) throw new Error('The release has changed, so nothing was approved. Cancel, and review it again.');
     notify(`Approved the release of ${key}.`);
   };
+  const reject = async (options: WriteOptions): Promise<void> => {
+    const { ok } = await rollbackConfig(clientIn(namespace), name, {
+      ...options,
+      ifRevision: rejecting?.revision ?? 0,
+    });
+    if (!ok) throw new Error('The release has changed, so nothing was done. Cancel, and review it again.');
+    notify(`Closed the proposal for ${key}.`);
+  };
+  const rejectLabel = (proposal: Release): string =>
+    proposal.author === (principal ?? author) ? 'Withdraw' : 'Reject';
   const undo = async (options: WriteOptions): Promise<void> => {
     if (valuesOf(undoing ?? []) !== valuesOf(documents))
       throw new Error('Another release has replaced this one, so nothing was rolled back. Cancel, and review it.');
@@ -170,6 +170,11 @@ function Actions({ document: { key, name, namespace }, entry, status }: ActionsP
       {isApprover && release.state === 'proposed' && release.approver === undefined ? (
         <button type="button" class="button primary" onClick={() => setApproving(status)}>
           Approve
+        </button>
+      ) : null}
+      {release.state === 'proposed' ? (
+        <button type="button" class="button" onClick={() => setRejecting(status)}>
+          {rejectLabel(release)}
         </button>
       ) : null}
       {canRollBack ? (
@@ -190,6 +195,20 @@ function Actions({ document: { key, name, namespace }, entry, status }: ActionsP
           change={approve}
         >
           {approving.documents.map((item) => (
+            <Change key={item.key} item={item} />
+          ))}
+        </ChangeDialog>
+      )}
+      {rejecting === null ? null : (
+        <ChangeDialog
+          title={`${rejectLabel(rejecting.release)} this proposal?`}
+          action={rejectLabel(rejecting.release)}
+          danger
+          onClose={() => setRejecting(null)}
+          change={reject}
+        >
+          <p>No application gets these values. The history keeps the proposal with your reason.</p>
+          {rejecting.documents.map((item) => (
             <Change key={item.key} item={item} />
           ))}
         </ChangeDialog>

@@ -1,13 +1,16 @@
 // Unsaved edits live outside the editor, so they survive a visit to another key or page. They are never stored in the
 // browser, because a value can be a secret.
 import type { Entry } from '@conclave/client';
+import { configKeys } from '@conclave/config/internal';
 import { type ReadonlySignal, signal } from '@preact/signals';
-import { type Editable, toEditable } from './editable.ts';
+import { type Editable, toEditable, toIndented } from './editable.ts';
 
 export interface Draft {
   /** The entry that the user has seen and means to replace. */
   readonly base: Entry | null;
   readonly editable: Editable;
+  /** The text that the editor started with. */
+  readonly initialText: string;
   readonly reason: string;
 }
 
@@ -21,7 +24,9 @@ export function startDraft(
   base: Entry | null,
   value: Uint8Array = base?.value ?? new Uint8Array(0),
 ): void {
-  setDraft(name, { base, editable: toEditable(value), reason: '' });
+  // The key of a policy contains the key of its document.
+  const editable = name.includes(configKeys.document) ? toIndented(value) : toEditable(value);
+  setDraft(name, { base, editable, initialText: editable.text, reason: '' });
 }
 
 /** `null` discards the draft. */
@@ -33,6 +38,6 @@ export function setDraft(name: string, draft: Draft | null): void {
 }
 
 addEventListener('beforeunload', (event) => {
-  const isChanged = ({ editable }: Draft): boolean => editable.text !== toEditable(editable.original).text;
+  const isChanged = ({ editable, initialText }: Draft): boolean => editable.text !== initialText;
   if ([...current.value.values()].some(isChanged)) event.preventDefault();
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Editable, toBytes, toEditable, toEditableAs } from './editable.ts';
+import { type Editable, toBytes, toEditable, toEditableAs, toIndented } from './editable.ts';
 
 const encode = (text: string): Uint8Array => new TextEncoder().encode(text);
 const decode = (bytes: Uint8Array): string => new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes);
@@ -22,6 +22,17 @@ test('an edit preserves the byte order mark, line endings and trailing newline',
   assert.equal(applyEdit('a\rb\n\nc\r\nd\n', 'b', 'x\ny'), 'a\rx\ry\r\nc\r\nd\n');
   assert.equal(applyEdit('a\n\r\nb', 'b', 'c\n'), 'a\n\r\nc\n');
   assert.equal(applyEdit('', '', 'x\n'), 'x\n');
+});
+
+test('JSON on one line is edited indented, and stored on one line with its exact numbers and strings', () => {
+  const editable = toIndented(encode('\ufeff{"id":9007199254740993,"note":"a  $& b","max":1.50}\r\n'));
+  assert.equal(editable.text, '{\n  "id": 9007199254740993,\n  "note": "a  $& b",\n  "max": 1.50\n}');
+  const save = (from: string, to: string): string =>
+    decode(toBytes({ ...editable, text: editable.text.replace(from, to) }));
+  assert.equal(save('1.50', '[2, 3]'), '\ufeff{"id":9007199254740993,"note":"a  $& b","max":[2,3]}\r\n');
+  assert.match(save('1.50', 'oops'), /\n {2}"max": oops\n/);
+  for (const kept of ['{\n\t"a": [1, 2]\n}\n', '12', '{}', '{"a":', ''])
+    assert.deepEqual(toIndented(encode(kept)), toEditable(encode(kept)));
 });
 
 test('a binary value round-trips through the hex editor', () => {

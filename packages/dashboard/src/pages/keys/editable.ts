@@ -1,5 +1,6 @@
+import { compactText, locateJson } from '@conclave/config/internal';
 import { diffArrays } from 'diff';
-import { decodeText, toHex } from './value.ts';
+import { decodeText, prettyJson, toHex, validateJson } from './value.ts';
 
 export type Notation = 'text' | 'hex';
 
@@ -9,6 +10,8 @@ export interface Editable {
   readonly text: string;
   /** The bytes that `text` was decoded from. */
   readonly original: Uint8Array;
+  /** Set if `original` is JSON on one line, and `text` is indented only for the editor. */
+  readonly isIndented?: boolean;
 }
 
 const encoder = new TextEncoder();
@@ -20,6 +23,16 @@ const maxChangedLines = 2_000;
 /** Uses text notation if possible, and hexadecimal otherwise. */
 export function toEditable(original: Uint8Array): Editable {
   return toEditableAs(original, 'text') ?? { notation: 'hex', original, text: hexLines(original) };
+}
+
+/**
+ * Like `toEditable`, but indents JSON that is on one line. `toBytes` puts it on one line again, because indentation can
+ * multiply its size. JSON with several lines keeps the layout that its author chose.
+ */
+export function toIndented(original: Uint8Array): Editable {
+  const editable = toEditable(original);
+  const pretty = editable.text.trim().includes('\n') ? null : prettyJson(original);
+  return pretty?.includes('\n') === true ? { notation: 'text', original, text: pretty, isIndented: true } : editable;
 }
 
 /** Returns null if the value cannot be edited in this notation. */
@@ -41,9 +54,9 @@ function hexLines(value: Uint8Array): string {
  * Returns the bytes to store, restoring the original byte order mark and line endings that the editor drops.
  * @throws A user-facing error for invalid hexadecimal input.
  */
-export function toBytes({ notation, original, text }: Editable): Uint8Array<ArrayBuffer> {
+export function toBytes({ isIndented = false, notation, original, text }: Editable): Uint8Array<ArrayBuffer> {
   if (notation === 'hex') return fromHex(text);
-  const body = encoder.encode(withEndings(text, decodeText(original) ?? ''));
+  const body = encoder.encode((isIndented ? onOneLine : withEndings)(text, decodeText(original) ?? ''));
   if (!byteOrderMark.every((byte, i) => original[i] === byte)) return body;
   return Uint8Array.from([...byteOrderMark, ...body]);
 }
@@ -54,6 +67,12 @@ function fromHex(text: string): Uint8Array<ArrayBuffer> {
   if (invalid !== null) throw new Error(`"${invalid[0]}" is not a hexadecimal digit.`);
   if (digits.length % 2 !== 0) throw new Error('Enter an even number of hexadecimal digits.');
   return Uint8Array.from(digits.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
+}
+
+/** Leaves invalid JSON as it is, so that an error names the line that the user sees. */
+function onOneLine(text: string, original: string): string {
+  if (validateJson(encoder.encode(text)) !== null) return text;
+  return original.replace(original.trim(), () => compactText(locateJson(text.trim())));
 }
 
 /** Unchanged lines keep their original endings. Other lines get the ending of the original's first line. */

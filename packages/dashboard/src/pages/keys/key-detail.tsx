@@ -67,9 +67,25 @@ export function KeyDetail({ back, name }: { readonly name: string; readonly back
 /** Longer values are truncated until the user expands them, because rendering a megabyte is slow. */
 const previewLength = 65_536;
 
-export function Value({ live }: { readonly live: LiveEntry | undefined }): JSX.Element {
-  const [selected, setSelected] = useState<View | null>(null);
+/** Shows the text of a value, and highlights it briefly when `revision` changes. */
+export function ValueText({ revision, text }: { readonly revision: number; readonly text: string }): JSX.Element {
   const [isExpanded, setExpanded] = useState(false);
+  return (
+    <div class="value fresh" key={revision}>
+      <pre tabIndex={0} aria-label="Value">
+        {isExpanded ? text : text.slice(0, previewLength)}
+      </pre>
+      {text.length > previewLength && !isExpanded ? (
+        <button type="button" class="button" onClick={() => setExpanded(true)}>
+          Show all {formatBytes(text.length)}
+        </button>
+      ) : null}
+    </div>
+  );
+}
+
+function Value({ live }: { readonly live: LiveEntry | undefined }): JSX.Element {
+  const [selected, setSelected] = useState<View | null>(null);
   if (live === undefined) return <p class="muted">Loading…</p>;
   const { author, entry, reason, time } = live;
   if (entry === null) {
@@ -77,19 +93,9 @@ export function Value({ live }: { readonly live: LiveEntry | undefined }): JSX.E
   }
   const { createRevision, lease, modRevision, value, version } = entry;
   const view = selected ?? detectView(value);
-  const text = formatValue(value, view);
   return (
     <>
-      <div class="value fresh" key={modRevision}>
-        <pre tabIndex={0} aria-label="Value">
-          {isExpanded ? text : text.slice(0, previewLength)}
-        </pre>
-        {text.length > previewLength && !isExpanded ? (
-          <button type="button" class="button" onClick={() => setExpanded(true)}>
-            Show all {formatBytes(text.length)}
-          </button>
-        ) : null}
-      </div>
+      <ValueText revision={modRevision} text={formatValue(value, view)} />
       <div class="toolbar">
         <Segments
           label="View"

@@ -18,15 +18,22 @@ export interface KeyEditorProps {
   readonly name: string;
   /** The live entry, which can change while the user types. `null` if the key does not exist. */
   readonly entry: Entry | null;
+  /** Accepts only JSON, and offers no hexadecimal notation. */
+  readonly isJsonOnly?: boolean;
 }
 
 /** Edits the key's draft, and saves it with compare-and-swap against the revision the user has seen. */
-export function KeyEditor({ entry, name }: KeyEditorProps): JSX.Element | null {
-  const draft = drafts.value.get(name);
-  return draft === undefined ? null : <DraftForm name={name} entry={entry} draft={draft} />;
+export function KeyEditor(props: KeyEditorProps): JSX.Element | null {
+  const draft = drafts.value.get(props.name);
+  return draft === undefined ? null : <DraftForm {...props} draft={draft} />;
 }
 
-function DraftForm({ draft, entry, name }: KeyEditorProps & { readonly draft: Draft }): JSX.Element {
+function DraftForm({
+  draft,
+  entry,
+  isJsonOnly = false,
+  name,
+}: KeyEditorProps & { readonly draft: Draft }): JSX.Element {
   const { base, editable, reason } = draft;
   const update = (change: Partial<Draft>): void => setDraft(name, { ...draft, ...change });
   const setEditable = (next: Editable): void => update({ editable: next });
@@ -37,10 +44,11 @@ function DraftForm({ draft, entry, name }: KeyEditorProps & { readonly draft: Dr
   const { hexError, value } = tryEncode(editable);
   const isPolicy = name.startsWith(configKeys.policy);
   const wasJson = base !== null && detectView(base.value) === 'json';
-  const mustBeJson = isPolicy || isManaged || wasJson || name.startsWith(configKeys.document);
+  const mustBeJson = isJsonOnly || isPolicy || isManaged || wasJson || name.startsWith(configKeys.document);
   const jsonError = mustBeJson && value !== null ? validateJson(value) : null;
   const pretty = mustBeJson && notation === 'text' && value !== null ? prettyJson(value) : null;
   const indented = pretty === null ? text : `${pretty}${text.endsWith('\n') ? '\n' : ''}`;
+  const hasNotations = !isJsonOnly || notation === 'hex';
   const isOutdated = (entry?.modRevision ?? 0) !== (base?.modRevision ?? 0);
   const editAs = (next: Notation): void => {
     const changed = value === null ? null : toEditableAs(value, next);
@@ -75,14 +83,18 @@ function DraftForm({ draft, entry, name }: KeyEditorProps & { readonly draft: Dr
         />
       </Field>
       <Failure error={refusedNotation === null ? error : `This value cannot be edited as ${refusedNotation}.`} />
-      <div class="toolbar">
-        <Segments label="Edit as" options={{ text: 'Text', hex: 'Hex' }} value={notation} onChange={editAs} />
-        {indented === text ? null : (
-          <button type="button" class="button" onClick={() => setEditable({ ...editable, text: indented })}>
-            Format
-          </button>
-        )}
-      </div>
+      {hasNotations || indented !== text ? (
+        <div class="toolbar">
+          {hasNotations ? (
+            <Segments label="Edit as" options={{ text: 'Text', hex: 'Hex' }} value={notation} onChange={editAs} />
+          ) : null}
+          {indented === text ? null : (
+            <button type="button" class="button" onClick={() => setEditable({ ...editable, text: indented })}>
+              Format
+            </button>
+          )}
+        </div>
+      ) : null}
       {hexError === null ? null : <Callout tone="warn">{hexError}</Callout>}
       {jsonError === null ? null : <Callout tone="warn">This is not valid JSON: {jsonError}</Callout>}
       {isOutdated ? (

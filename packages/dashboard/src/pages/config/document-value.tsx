@@ -1,0 +1,23 @@
+import type { JSX } from 'preact';
+import { Empty } from '../../design/feedback.tsx';
+import { formatCount } from '../../design/format.ts';
+import { Ago } from '../../design/time.tsx';
+import { ValueText } from '../keys/key-detail.tsx';
+import type { LiveEntry } from '../keys/queries.ts';
+import { detectView, formatValue } from '../keys/value.ts';
+
+/** Shows a document or a policy with its latest change. The Keys page has its bytes and its lease. */
+export function DocumentValue({ live: { author, entry, reason, time } }: { readonly live: LiveEntry }): JSX.Element {
+  if (entry === null)
+    return <Empty title="Document not found">{author === null ? undefined : `Deleted by ${author}.`}</Empty>;
+  return (
+    <>
+      <ValueText revision={entry.modRevision} text={formatValue(entry.value, detectView(entry.value))} />
+      <p class="muted byline">
+        Changed {time === null ? null : <Ago timeMs={time.getTime()} />} in revision {formatCount(entry.modRevision)}
+        {author === null ? null : ` by ${author}`}
+        {reason === null ? null : `: ${reason}`}
+      </p>
+    </>
+  );
+}

@@ -1,0 +1,73 @@
+import { configKeys } from '@conclave/config/internal';
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { may } from '../../auth/user.ts';
+import { client } from '../../cluster/connection.ts';
+import { TextField } from '../../design/controls.tsx';
+import { Dialog } from '../../design/dialog.tsx';
+import { Icon } from '../../design/icon.tsx';
+import { navigate } from '../../router.ts';
+import { drafts, startDraft } from '../keys/drafts.ts';
+import { formatKey } from '../keys/key-name.ts';
+import { documentAt } from './document.ts';
+
+const encoder = new TextEncoder();
+
+/** Offers to create a document if the user may do so in any namespace. */
+export function NewDocument(): JSX.Element | null {
+  const [isOpen, setOpen] = useState(false);
+  const [namespace] = may.value.documentNamespaces;
+  if (namespace === undefined) return null;
+  return (
+    <>
+      <button type="button" class="button side" onClick={() => setOpen(true)}>
+        <Icon name="add" />
+        New document
+      </button>
+      {isOpen ? <NameDialog suggested={namespace} onClose={() => setOpen(false)} /> : null}
+    </>
+  );
+}
+
+function NameDialog({ onClose, suggested }: { readonly suggested: string; readonly onClose: () => void }): JSX.Element {
+  const [name, setName] = useState('');
+  const [namespace, setNamespace] = useState(suggested);
+  const text = namespace.trim().replace(/[^/]$/, '$&/') + configKeys.document + name.trim();
+  const openEditor = async (): Promise<void> => {
+    const key = formatKey(encoder.encode(text));
+    if (key !== text) throw new Error('The name has invisible or ambiguous characters. Type it instead of pasting it.');
+    if (key.includes('@')) throw new Error('The name must not contain @, or the document could never have a policy.');
+    if (documentAt(key) === null) throw new Error('The namespace conclave/ is reserved.');
+    if (!may.value.writeKey(key) || !may.value.readKey(key))
+      throw new Error(`Your roles do not allow you to create ${key}.`);
+    if ((await client.get(key)) !== null) throw new Error(`${key} already exists.`);
+    if (!drafts.value.has(key)) startDraft(key, null, encoder.encode('{\n  \n}\n'));
+    navigate('config', { key });
+  };
+  return (
+    <Dialog
+      title="New document"
+      action="Continue"
+      disabled={name.trim() === ''}
+      onClose={onClose}
+      onSubmit={openEditor}
+    >
+      <TextField
+        label="Name"
+        hint="What your application passes to client.config()."
+        placeholder="limits"
+        value={name}
+        onInput={setName}
+      />
+      <TextField
+        label="Namespace"
+        hint="Leave it empty unless your application connects with one."
+        value={namespace}
+        onInput={setNamespace}
+      />
+      <p class="muted">
+        The document will be stored at <code>{text}</code>
+      </p>
+    </Dialog>
+  );
+}
