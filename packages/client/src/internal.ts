@@ -21,6 +21,7 @@ export {
   type TermRecord,
   type Timings,
 } from '@conclave/protocol';
+export { escapeScope } from './admin/grants.ts';
 export { describeLease, leaseTimesLeft } from './admin/leases.ts';
 export { connectedMember } from './admin/members.ts';
 export { perform } from './admin/perform.ts';

@@ -45,6 +45,14 @@ const reason = text(limits.maxReasonBytes);
 const policyShape = z.strictObject({
   schema: z.custom(isSchema, 'must be a JSON Schema or "flagd"').optional(),
   approval: text(limits.maxRuleTextBytes, 1).optional(),
+  people: text(limits.maxAuthorBytes, 1)
+    .regex(/^[\w.@:+-]*$/, 'must be the name of an issuer')
+    .optional(),
+  allowedAuthors: z
+    .array(z.unknown())
+    .max(configLimits.maxAllowedAuthors, `must have at most ${configLimits.maxAllowedAuthors} principals`)
+    .pipe(z.array(principal))
+    .optional(),
   rollout: z
     .strictObject({
       // The length comes first, because Zod reports every bad item.
@@ -60,11 +68,18 @@ const policyShape = z.strictObject({
     .optional(),
 });
 
+/** The first field of each pair would silently have no effect without the second. */
+const dependentFields = [
+  ['people', 'approval'],
+  ['allowedAuthors', 'people'],
+] as const;
+
 const releaseShape = z.strictObject({
   state: z.enum(['proposed', 'rolling', 'completed', 'rolled-back']),
   documents: z.array(text(limits.maxKeyBytes, 1)).min(1).max(limits.maxManagedDocuments),
   text: text(limits.maxValueBytes),
   author: principal.nullable(),
+  authorSub: principal.optional(),
   reason: reason.nullable(),
   approver: principal.optional(),
   id: integer(1).optional(),
@@ -85,7 +100,12 @@ export function parsePolicy(key: string, bytes: Uint8Array): Policy {
   const { maxPolicyBytes } = configLimits;
   if (bytes.length > maxPolicyBytes)
     throw violation('record', key, `the policy of ${key} has ${bytes.length} bytes, the limit is ${maxPolicyBytes}`);
-  return parseRecord('policy', key, policyShape, () => parseStrictJson(bytes, maxPolicyItems)) as Policy;
+  const policy = parseRecord('policy', key, policyShape, () => parseStrictJson(bytes, maxPolicyItems)) as Policy;
+  for (const [field, needed] of dependentFields) {
+    if (policy[field] !== undefined && policy[needed] === undefined)
+      throw violation('record', key, `the policy of ${key} has ${field}, so it needs ${needed} too`, `/${field}`);
+  }
+  return policy;
 }
 
 /** Throws POLICY_VIOLATION unless `bytes` is a release record. */

@@ -188,7 +188,7 @@ test('a review parses the records of each document in a turn of its own', async 
     return { type: 'put', key, value: encode('{}'), lease: null, returnPrevious: false } as const;
   });
   const permissions = new Permissions([{ permission: 'admin', range: null }]);
-  const sender = { author: null, principal: null, roles: [], permissions };
+  const sender = { author: null, principal: null, sub: null, roles: [], permissions };
   let turns = 0;
   const inTurn = async <Result>(work: () => Result): Promise<Result> => {
     turns++;

@@ -1,6 +1,13 @@
 // R6: how a release may change, and who may change it.
 import type { Policy } from '@conclave/config';
-import { isOpen, type ReleaseRecord, releaseSettings } from '@conclave/config/internal';
+import {
+  isOpen,
+  personOf,
+  type ReleaseRecord,
+  releaseSettings,
+  whyNotApprover,
+  whyNotAuthor,
+} from '@conclave/config/internal';
 import type { ReviewRequest } from '@conclave/member';
 import { limits, type ProtocolError, utf8Length } from '@conclave/protocol';
 import { type DocumentChanges, documentText } from './changes.ts';
@@ -16,6 +23,7 @@ const fields: readonly Field[] = [
   'documents',
   'text',
   'author',
+  'authorSub',
   'reason',
   'approver',
   'id',
@@ -25,7 +33,7 @@ const fields: readonly Field[] = [
 
 /** The fields that each transition may change. A proposal starts from an empty record. */
 const changeable: Readonly<Record<Transition, readonly Field[]>> = {
-  propose: ['state', 'documents', 'text', 'author', 'reason'],
+  propose: ['state', 'documents', 'text', 'author', 'authorSub', 'reason'],
   approve: ['approver'],
   advance: ['state', 'id', 'step'],
   complete: ['state', 'id', 'text'],
@@ -112,8 +120,11 @@ function checkProposal(
     throw refusal(key, 'needs a document that exists and has a policy');
   if (after.author !== sender.author)
     throw refusal(key, `must have the author ${JSON.stringify(sender.author)}`, '/author');
-  if (policy.after.approval !== undefined && sender.principal === null)
-    throw violation('approval', key, `${key} requires approval, so its author must have credentials`);
+  const problem = whyNotAuthor(policy.after, sender);
+  if (problem !== null) throw violation('approval', key, `${key} requires approval, so ${problem}`);
+  const person = personOf(policy.after, sender);
+  if (after.authorSub !== person)
+    throw refusal(key, `must have ${person === undefined ? 'no authorSub' : `the authorSub ${person}`}`, '/authorSub');
   const settings = releaseSettings(policy.after);
   const odd = siblings.find((sibling) => releaseSettings(sibling.policy.after ?? {}) !== settings);
   if (odd !== undefined)
@@ -132,14 +143,12 @@ function checkSize(key: string, siblings: readonly DocumentChanges[]): void {
   throw refusal(key, `needs ${total} bytes for its old and new values, the limit is ${limits.maxValueBytes}`, '/text');
 }
 
-function checkApproval(key: string, after: ReleaseRecord, policy: Policy | null, { principal, roles }: Sender): void {
+function checkApproval(key: string, after: ReleaseRecord, policy: Policy | null, sender: Sender): void {
   const refuse = (problem: string): ProtocolError =>
     violation('approval', key, `cannot approve the release of ${key}: ${problem}`);
-  if (policy?.approval === undefined) throw refuse('its policy requires no approval');
-  if (principal === null) throw refuse('an approver must have credentials');
-  if (principal === after.author) throw refuse(`${principal} is its author, and a second principal must approve it`);
-  if (!roles.includes(policy.approval)) throw refuse(`${principal} lacks the role ${policy.approval}`);
-  if (after.approver !== principal) throw refuse(`the approver must be the caller, ${principal}`);
+  const problem = whyNotApprover(policy, after, sender);
+  if (problem !== null) throw refuse(problem);
+  if (after.approver !== sender.principal) throw refuse(`the approver must be the caller, ${sender.principal}`);
 }
 
 function checkAdvance(key: string, after: ReleaseRecord, policy: Policy | null, { principal }: Sender): void {

@@ -8,7 +8,7 @@ import {
   type TxnStep,
   type WriteOptions,
 } from '@conclave/client';
-import { whoami } from '@conclave/client/admin';
+import { type AccessInfo, whoami } from '@conclave/client/admin';
 import {
   array,
   boolean,
@@ -23,6 +23,7 @@ import {
   toExactText,
   unwrap,
 } from '@conclave/client/internal';
+import { personOf } from './approval.ts';
 import { untilCommitted } from './conflicts.ts';
 import { deleteReports } from './fleet.ts';
 import {
@@ -109,7 +110,8 @@ export async function setConfigs(
     const { rule = 'release-required' } = error.details;
     if (rule !== 'release-required' && !(force && rule === 'open-release')) throw error;
   }
-  const proposer = { author: (await whoami(root, write)).principal ?? author, reason: write.reason ?? null };
+  const user = await whoami(root, write);
+  const proposer = { author: user.principal ?? author, reason: write.reason ?? null };
   return untilCommitted(client, write, async (options): Promise<SetResult | null> => {
     const planned = await Promise.all(
       changes.map(async (change) => ({
@@ -121,7 +123,7 @@ export async function setConfigs(
       return { ok: false };
     const { proposed, then, ...plan } = force
       ? await planForced(root, planned, options)
-      : planReleases(planned, proposer);
+      : planReleases(planned, proposer, user);
     const unchanged = planned.flatMap(({ stored }) => recordsUnchanged(stored));
     const { ok, revision } = await root.txn({ if: [...conditions, ...unchanged, ...plan.if], then }, options);
     return ok ? { ok, revision, proposed } : null;
@@ -147,7 +149,11 @@ export async function replaceDocument(
   return result.ok ? { ok: true, revision: result.revision, proposed: [] } : { ok: false };
 }
 
-function planReleases(planned: readonly Planned[], proposer: Pick<ReleaseRecord, 'author' | 'reason'>): Plan {
+function planReleases(
+  planned: readonly Planned[],
+  proposer: Pick<ReleaseRecord, 'author' | 'reason'>,
+  user: AccessInfo,
+): Plan {
   const released = planned.filter(({ stored }) => requiresRelease(stored.policy));
   const settingsOf = ({ stored }: Planned): string => releaseSettings(stored.policy ?? {});
   const then = planned.map((change) => {
@@ -157,7 +163,10 @@ function planReleases(planned: readonly Planned[], proposer: Pick<ReleaseRecord,
       .filter((other) => settingsOf(other) === settingsOf(change))
       .map((item) => item.stored.key);
     const record: ReleaseRecord = { state: 'proposed', documents, text, ...proposer };
-    return { put: releaseKey(stored.key), value: JSON.stringify(record) };
+    return {
+      put: releaseKey(stored.key),
+      value: JSON.stringify({ ...record, authorSub: personOf(stored.policy, user) }),
+    };
   });
   return { if: [], then, proposed: released.map(({ name }) => name) };
 }

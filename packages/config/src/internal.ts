@@ -1,6 +1,7 @@
 // The parts that this project's other packages need. Not a stable API.
 
 export { configKeys } from '@conclave/protocol';
+export { describeApprover, personOf, whyNotApprover, whyNotAuthor } from './approval.ts';
 export { differences } from './difference.ts';
 export { type PolicyResult, replaceDocument } from './documents.ts';
 export { deleteReports, type Fleet, lacksLabel, type Progress, progressOf, readFleet } from './fleet.ts';

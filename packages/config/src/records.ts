@@ -10,6 +10,13 @@ export interface Policy {
   readonly schema?: Schema;
   /** The role that a second principal needs to approve a release. */
   readonly approval?: string;
+  /**
+   * The name of an issuer. The author and the approver of a release must then be two of its users, so that one person
+   * cannot act as both with two credentials. Requires `approval`.
+   */
+  readonly people?: string;
+  /** Up to 16 principals that may propose although they are not `people`, such as a CI job. They cannot approve. */
+  readonly allowedAuthors?: readonly string[];
   /** Without it, a release completes as soon as it has any approval that it needs. */
   readonly rollout?: RolloutPolicy;
 }
@@ -36,6 +43,8 @@ export interface Release {
   /** The whole keys of its documents. */
   readonly documents: readonly string[];
   readonly author: string | null;
+  /** The `sub` claim of an author who is one of the policy's `people`. */
+  readonly authorSub?: string;
   readonly reason: string | null;
   /** The principal that approved it. */
   readonly approver?: string;
@@ -84,6 +93,7 @@ export interface Report {
 export const configLimits = {
   maxPolicyBytes: 65_536,
   maxJsonDepth: 100,
+  maxAllowedAuthors: 16,
   maxSteps: 10,
   maxStepBytes: 128,
   maxBakeMs: 604_800_000,
@@ -113,8 +123,8 @@ export function requiresRelease(policy: Policy | null): boolean {
 }
 
 /** Returns a string that is equal for the policies whose documents can share a release. */
-export function releaseSettings({ approval, rollout }: Policy): string {
-  return JSON.stringify([approval, rollout?.steps, rollout?.bakeMs, rollout?.maxFailedPercent]);
+export function releaseSettings({ allowedAuthors, approval, people, rollout }: Policy): string {
+  return JSON.stringify([approval, people, allowedAuthors, rollout?.steps, rollout?.bakeMs, rollout?.maxFailedPercent]);
 }
 
 /** Returns the share that a step such as `5%` names, or `null` for a label. */

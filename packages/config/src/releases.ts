@@ -2,6 +2,7 @@
 import { type CallOptions, type Client, ConclaveError, type Revision, type WriteOptions } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
 import { check, emergencyOf, emergencyReason, revisionNumber, unwrap } from '@conclave/client/internal';
+import { describeApprover } from './approval.ts';
 import { untilCommitted } from './conflicts.ts';
 import { type Fleet, lacksLabel, type Progress, progressOf, readFleet } from './fleet.ts';
 import { isOpen, type Policy, type Release, type ReleaseRecord, type ReleaseState } from './records.ts';
@@ -29,7 +30,7 @@ export type ReleaseResult =
 /**
  * Approves the proposed release of a document, which includes all its other documents.
  * @throws `NOT_FOUND` if no release waits for approval.
- * @throws `POLICY_VIOLATION` if the caller is the author, has no credentials or lacks the policy's role.
+ * @throws `POLICY_VIOLATION` if the caller is the author, lacks the policy's role or is not one of its `people`.
  */
 export async function approveRelease(client: Client, name: string, options: ApproveOptions): Promise<ReleaseResult> {
   check('ifRevision', options?.ifRevision, revisionNumber);
@@ -161,7 +162,7 @@ async function describeDocument(root: Client, stored: StoredDocument, options: C
 function waitingFor(release: Release, policy: Policy | null, documents: readonly Described[]): string | null {
   if (!isOpen(release)) return null;
   if (policy?.approval !== undefined && release.approver === undefined)
-    return `approval by a second principal with the role ${policy.approval}`;
+    return `approval by ${describeApprover(policy)}`;
   const step = policy?.rollout?.steps[release.step?.index ?? 0] ?? '';
   for (const { document, fleet } of documents) {
     const { key, progress } = document;

@@ -188,6 +188,8 @@ export interface ReviewRequest extends Omit<ReviewSubject, 'basis'> {
     /** The principal, or without credentials the name that the client gave. */
     readonly author: string | null;
     readonly principal: string | null;
+    /** The `sub` claim of a JWT, or `null`. */
+    readonly sub: string | null;
     readonly roles: readonly string[];
     readonly permissions: Permissions;
   };

@@ -2,6 +2,7 @@ import { defaultOptions, EntryKind, type Index, type MemberId, RaftNode, type Ra
 import {
   type AccessMode,
   type ClusterStatus,
+  type Issuer,
   type LeaseId,
   type Permission,
   ProtocolError,
@@ -234,6 +235,11 @@ export class Member {
   /** How this member applies the access rules at present. */
   get accessMode(): AccessMode {
     return this.service.access.policy.mode;
+  }
+
+  /** The issuers of JWTs in this member's state, which may be behind the leader's. */
+  get issuers(): readonly Issuer[] {
+    return this.#context.machine.rules.listing.issuers;
   }
 
   /**

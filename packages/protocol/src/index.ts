@@ -57,6 +57,7 @@ export type * from './operations/locks.ts';
 export type * from './operations/operation.ts';
 export { isClientOperation, isLeaderOperation, isQuery, isReadOnly } from './operations/operation.ts';
 export type * from './operations/quotas.ts';
+export type * from './operations/rule-changes.ts';
 export type * from './operations/rules.ts';
 export type * from './operations/txn.ts';
 export * from './protocol-version.ts';

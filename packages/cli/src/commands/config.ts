@@ -6,6 +6,7 @@ import { exportDocuments, list } from './config/listing.ts';
 import { policy, schema } from './config/policies.ts';
 import { approve, status } from './config/releases.ts';
 import { render } from './config/render.ts';
+import { roles } from './config/roles.ts';
 import { rollback } from './config/rollback.ts';
 import { get, remove, set } from './config/values.ts';
 
@@ -26,6 +27,7 @@ export const config: Command = {
     rollback,
     schema,
     policy,
+    roles,
     status,
     approve,
     export: exportDocuments,

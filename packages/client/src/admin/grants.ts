@@ -75,15 +75,15 @@ export function formatGrants(grants: readonly Grant[]): string[] {
 
 function formatScope(range: KeyRange | null): string {
   if (range === null) return '*';
-  const start = encode(range.key);
+  const start = escapeScope(range.key);
   if (range.end === null) return start.replace(/\/$/, '\\x2f');
   const prefixEnd = new KeySpace().range({ prefix: range.key }).end as Uint8Array;
-  if (compareBytes(range.end, prefixEnd) !== 0) return `${start || '*'} .. ${encode(range.end) || '*'}`;
+  if (compareBytes(range.end, prefixEnd) !== 0) return `${start || '*'} .. ${escapeScope(range.end) || '*'}`;
   return start.endsWith('/') ? start : `${start}*`;
 }
 
 /** Escapes everything but visible ASCII, so that different scopes never look the same. */
-function encode(bytes: Uint8Array): string {
+export function escapeScope(bytes: Uint8Array): string {
   return toLatin1(bytes).replace(
     /[^!-~]|[*\\,'"]|\.(?=\.)/g,
     (byte) => `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`,

@@ -116,6 +116,13 @@ export interface IssuerDefinition {
   readonly ca?: string | null;
   /** The path, on each member, of a file with a JWT to present to `keysUrl`. */
   readonly bearerFile?: string | null;
+  /** The claim that is the `SUBJECT` of a principal, such as `email`. Users must not control it. Default: `sub`. */
+  readonly subjectClaim?: string | null;
+  /**
+   * Lets people sign in with OpenID Connect, on the dashboard and with `conclave login`. They request these scopes,
+   * such as `openid email groups`, for the public client whose ID is `audience`. Default: no sign-in.
+   */
+  readonly signInScope?: string | null;
   /** A JWT gets the roles of every rule that it matches. It is refused if it matches none. */
   readonly rules: readonly ClaimRule[];
 }
@@ -141,6 +148,8 @@ const issuerRules: Rules<IssuerDefinition> = {
   keysUrl: orNull(textRule),
   ca: orNull(shortText(limits.maxIssuerDocumentBytes)),
   bearerFile: orNull(textRule),
+  subjectClaim: orNull(textRule),
+  signInScope: orNull(textRule),
   rules: array,
 };
 
@@ -297,7 +306,7 @@ export async function revokeToken(client: Client, id: string, options: WriteOpti
 export async function setIssuer(client: Client, issuer: IssuerDefinition, options: WriteOptions = {}): Promise<void> {
   checkPart('issuer', issuer, issuerRules);
   checkOptions(options, writeRules);
-  const { bearerFile = null, ca = null, keys = null } = issuer;
+  const { bearerFile = null, ca = null, keys = null, signInScope = null, subjectClaim = null } = issuer;
   const discoveryUrl = `${issuer.issuer.replace(/\/$/, '')}/.well-known/openid-configuration`;
   const keysUrl = issuer.keysUrl ?? (keys === null ? discoveryUrl : null);
   if (keysUrl?.startsWith('https://') === false) throw invalidArgument('issuer.keysUrl', 'an https:// URL', keysUrl);
@@ -309,7 +318,7 @@ export async function setIssuer(client: Client, issuer: IssuerDefinition, option
   }
   if (ca?.includes('PRIVATE KEY') === true)
     throw new ConclaveError('INVALID_ARGUMENT', 'issuer.ca must not contain a private key');
-  const record = { ...issuer, bearerFile, ca, keys, keysUrl };
+  const record = { ...issuer, bearerFile, ca, keys, keysUrl, signInScope, subjectClaim };
   await getCore(client).control('setIssuer', 'issuerCheck', { issuer: record }, options);
   await change(client, 'setIssuer', [{ type: 'issuerSet', issuer: record }], options);
 }

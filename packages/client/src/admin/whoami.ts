@@ -13,6 +13,8 @@ export interface AccessInfo {
   readonly principal: string | null;
   /** `null` unless the credentials are an access token. */
   readonly tokenId: string | null;
+  /** The `sub` claim if the credentials are a JWT that has one, and otherwise `null`. */
+  readonly sub: string | null;
   /** `null` if the credentials never expire. */
   readonly expiresAt: Date | null;
   readonly roles: readonly string[];
@@ -35,11 +37,12 @@ export async function whoami(client: Client, options: CallOptions = {}): Promise
   const { core, space } = getInternals(client);
   checkOptions(options, callRules);
   const { access } = await core.control('whoami', 'accessRequest', {}, options);
-  const { expiresAtMs, grants, mode, principal, roles, rulesIndex, tokenId } = access;
+  const { expiresAtMs, grants, mode, principal, roles, rulesIndex, sub, tokenId } = access;
   const permissions = new Permissions(grants);
   return {
     principal,
     tokenId,
+    sub,
     expiresAt: toExpiry(expiresAtMs),
     roles,
     grants: formatGrants(grants),

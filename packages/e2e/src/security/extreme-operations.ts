@@ -112,6 +112,8 @@ function examples(serial: number): Readonly<Record<string, ClientMutation>> {
         keysUrl: 'https://127.0.0.1:1/keys',
         ca: null,
         bearerFile: '/token',
+        subjectClaim: 'email',
+        signInScope: null,
         rules: [{ claims: { sub: name }, roles: ['admin'] }],
       },
     }),

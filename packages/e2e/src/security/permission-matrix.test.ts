@@ -206,6 +206,8 @@ const issuer = {
   keysUrl: null,
   ca: null,
   bearerFile: null,
+  subjectClaim: null,
+  signInScope: null,
   rules: [],
 };
 

@@ -38,7 +38,17 @@ test('recover yields a working token although every table is full and no connect
     const hash = Buffer.from(`${i}`.padEnd(limits.tokenHashBytes));
     return { type: 'tokenAdd', id: `t${i}`, principal: 'p0', hash, note: 'x'.repeat(200), expiresAtMs: null };
   });
-  const issuer = { name: 'i', issuer: 'i', audience: 'a', keys: null, ca: null, bearerFile: null, rules: [] };
+  const issuer = {
+    name: 'i',
+    issuer: 'i',
+    audience: 'a',
+    keys: null,
+    ca: null,
+    bearerFile: null,
+    subjectClaim: null,
+    signInScope: null,
+    rules: [],
+  };
   await store(1, () => ({ type: 'issuerSet', issuer: { ...issuer, keysUrl: 'https://127.0.0.1:1' } }));
   await store(limits.maxBlockedPrincipals, (i) => ({
     type: 'blockSet',

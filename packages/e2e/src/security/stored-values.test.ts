@@ -75,7 +75,14 @@ test('the cluster accepts or refuses each extreme value', async (context) => {
   context.diagnostic(`seed ${seed}`);
   await storeApplicationData();
   await setPrincipal(admin, 'app', []);
-  const keySource = { keys: null, keysUrl: 'https://127.0.0.1:1', ca: null, bearerFile: null };
+  const keySource = {
+    keys: null,
+    keysUrl: 'https://127.0.0.1:1',
+    ca: null,
+    bearerFile: null,
+    subjectClaim: null,
+    signInScope: null,
+  };
   const issuer = { name: 'idp', issuer: 'idp', audience: 'a', ...keySource, rules: [] };
   await perform(admin, { type: 'rulesSet', changes: [{ type: 'issuerSet', issuer }], ifIndex: null });
   for (const [kind, arbitrary] of extremeOperations()) {

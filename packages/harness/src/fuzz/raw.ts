@@ -18,6 +18,7 @@ const otherPaths = [
   '/health',
   '/version',
   '/v1/fence-keys',
+  '/v1/sign-in',
   'http://a/',
 ];
 const otherHeaders = Object.entries({

@@ -16,6 +16,8 @@ const issuer: Issuer = {
   keysUrl: null,
   ca: null,
   bearerFile: null,
+  subjectClaim: null,
+  signInScope: null,
   rules: [
     { claims: { team: 'core' }, roles: ['admin'] },
     { claims: { team: 'guest' }, roles: [] },
@@ -241,4 +243,34 @@ test('a numeric claim that JSON rounds does not match the rule for a neighboring
   const rules = [{ claims: { id: '9007199254740992' }, roles: ['admin'] }];
   assert.equal(rolesForClaims({ rules }, JSON.parse('{"id":9007199254740993}')), null);
   assert.deepEqual(rolesForClaims({ rules }, { id: '9007199254740992' }), ['admin']);
+});
+
+test('a subject claim names the principal, unless it is missing or an unverified address', async (t) => {
+  const cluster = await start(t);
+  await cluster.change({ type: 'issuerSet', issuer: { ...issuer, subjectClaim: 'email' } });
+  const email = 'ann@acme.example';
+  for (const [claims, sub] of [
+    [{ email, email_verified: true }, 'job'],
+    [{ email }, 'job'],
+    [{ email, sub: 'x'.repeat(385) }, null],
+    [{ email, sub: undefined, client_id: 'robot' }, null],
+  ] as const) {
+    const { access } = await cluster.connect({ credentials: jwt(claims) }).wait('welcome');
+    assert.deepEqual([access.principal, access.sub], [`ci/${email}`, sub]);
+  }
+  for (const claims of [{}, { email: [email] }, { email, email_verified: false }, { email, email_verified: 'false' }])
+    assert.equal(
+      await handshakeOf(cluster.connect({ credentials: jwt(claims) })),
+      'UNAUTHENTICATED',
+      JSON.stringify(claims),
+    );
+});
+
+test('a new subject claim makes clients reconnect under their new name', async (t) => {
+  const cluster = await start(t);
+  await cluster.change({ type: 'issuerSet', issuer });
+  const client = cluster.connect({ credentials: jwt({ login: 'ann', email_verified: false }) });
+  await client.wait('welcome');
+  await cluster.change({ type: 'issuerSet', issuer: { ...issuer, subjectClaim: 'login' } });
+  assert.equal((await client.wait('goodbye')).error.code, 'UNAVAILABLE');
 });

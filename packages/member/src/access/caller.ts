@@ -62,6 +62,11 @@ export class Caller {
     return this.#subject.principal;
   }
 
+  /** The `sub` claim of a JWT, or `null`. */
+  get sub(): string | null {
+    return this.#subject.sub;
+  }
+
   get roles(): readonly string[] {
     return this.#subject.roles;
   }

@@ -35,7 +35,7 @@ function toList(name: string, claim: unknown): readonly unknown[] {
 }
 
 /** A name that starts with a slash is a JSON Pointer (RFC 6901). */
-function readClaim(claims: Claims, name: string): unknown {
+export function readClaim(claims: Claims, name: string): unknown {
   const path = name.startsWith('/') ? name.slice(1).split('/').map(unescapeSegment) : [name];
   let value: unknown = claims;
   for (const segment of path) {

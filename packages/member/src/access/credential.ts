@@ -1,7 +1,7 @@
 import { type Access, type Issuer, limits, ProtocolError, utf8Length } from '@conclave/protocol';
 import type { AccessRules } from '@conclave/state-machine';
 import type { VerifiedJwt } from '../environment.ts';
-import { describeMismatches, rolesForClaims } from './claims.ts';
+import { describeMismatches, readClaim, rolesForClaims } from './claims.ts';
 import { CredentialsError, quote } from './credentials-error.ts';
 
 /** A TLS client certificate that a trusted CA has signed. */
@@ -20,9 +20,9 @@ export type Credential =
   | { readonly kind: 'jwt'; readonly issuer: Issuer; readonly claims: VerifiedJwt['claims'] };
 
 /** The holder of a credential. */
-export type Subject = Pick<Access, 'expiresAtMs' | 'principal' | 'roles' | 'tokenId'>;
+export type Subject = Pick<Access, 'expiresAtMs' | 'principal' | 'roles' | 'sub' | 'tokenId'>;
 
-export const anonymous: Subject = { principal: null, tokenId: null, expiresAtMs: null, roles: [] };
+export const anonymous: Subject = { principal: null, tokenId: null, sub: null, expiresAtMs: null, roles: [] };
 
 export function unauthenticated(message: string): ProtocolError {
   return new ProtocolError('UNAUTHENTICATED', message);
@@ -39,7 +39,7 @@ export function identify(credential: Credential, rules: AccessRules): Subject | 
       const token = rules.findToken(credential.hash);
       if (token === undefined) return unauthenticated('the access token is unknown or has been revoked');
       const { expiresAtMs, id, principal } = token;
-      return { principal, tokenId: id, expiresAtMs, roles: rules.principals.get(principal)?.roles ?? [] };
+      return { principal, tokenId: id, sub: null, expiresAtMs, roles: rules.principals.get(principal)?.roles ?? [] };
     }
     case 'certificate': {
       // The prefix keeps a CA from impersonating other principals.
@@ -47,14 +47,14 @@ export function identify(credential: Credential, rules: AccessRules): Subject | 
       const roles = rules.principals.get(principal)?.roles;
       if (roles === undefined)
         return unauthenticated(`the certificate names the unknown principal ${quote(principal)}`);
-      return { principal, tokenId: null, expiresAtMs: credential.expiresAtMs, roles };
+      return { ...anonymous, principal, expiresAtMs: credential.expiresAtMs, roles };
     }
     case 'jwt':
       return identifyWorkload(credential.issuer, credential.claims, rules);
   }
 }
 
-const verifiedFields = ['issuer', 'audience', 'keys', 'keysUrl', 'ca'] as const;
+const verifiedFields = ['issuer', 'audience', 'keys', 'keysUrl', 'ca', 'subjectClaim'] as const;
 
 function identifyWorkload(
   verifier: Issuer,
@@ -67,20 +67,41 @@ function identifyWorkload(
     // The JWT may still be valid, so this error lets the client reconnect with it.
     return new ProtocolError('UNAVAILABLE', 'the issuer has changed, so the JWT must be verified again');
   }
-  // Some providers, such as Duende IdentityServer, give a `sub` only to people. RFC 9068 §2.2 uses the client's ID.
-  const { client_id: clientId, exp, sub = clientId } = claims;
+  const { exp, sub } = claims;
   const expiresAtMs = typeof exp === 'number' ? Math.floor(exp * 1_000) : Number.NaN;
   if (!Number.isSafeInteger(expiresAtMs) || expiresAtMs < 0) return unauthenticated('the JWT has no valid exp claim');
-  if (typeof sub !== 'string' || !/^[^\p{Cc}\p{Cs}]+$/u.test(sub)) {
-    return unauthenticated('the JWT needs a sub or client_id claim that is a string without control characters');
-  }
-  const principal = `${issuer.name}/${sub}`;
+  const subject = readSubject(issuer, claims);
+  if (subject instanceof ProtocolError) return subject;
+  const principal = `${issuer.name}/${subject}`;
   const bytes = utf8Length(principal);
   if (bytes > limits.maxPrincipalBytes) {
     return unauthenticated(`the principal of the JWT has ${bytes} bytes; the limit is ${limits.maxPrincipalBytes}`);
   }
   const roles = rolesForClaims(issuer, claims);
-  if (roles !== null) return { principal, tokenId: null, expiresAtMs, roles };
-  const reason = `issuer ${issuer.name}: ${describeMismatches(issuer, claims)}`;
-  return new CredentialsError('UNAUTHENTICATED', `no rule matches the JWT with the subject ${sub}`, reason);
+  if (roles === null) {
+    const reason = `issuer ${issuer.name}: ${describeMismatches(issuer, claims)}`;
+    return new CredentialsError('UNAUTHENTICATED', `no rule matches the JWT with the subject ${subject}`, reason);
+  }
+  const hasSub = isName(sub) && utf8Length(sub) <= limits.maxPrincipalBytes;
+  return { principal, tokenId: null, sub: hasSub ? sub : null, expiresAtMs, roles };
+}
+
+/** Returns the part of a JWT's principal that follows the issuer's name. */
+function readSubject({ subjectClaim }: Issuer, claims: VerifiedJwt['claims']): string | ProtocolError {
+  // Some providers, such as Duende IdentityServer, give a `sub` only to people. RFC 9068 §2.2 uses the client's ID.
+  const { client_id: clientId, email_verified: isVerified, sub = clientId } = claims;
+  const subject = subjectClaim === null ? sub : readClaim(claims, subjectClaim);
+  if (!isName(subject)) {
+    const claim = subjectClaim === null ? 'a sub or client_id claim that is' : `the claim ${subjectClaim} as`;
+    return unauthenticated(`the JWT needs ${claim} a string without control characters`);
+  }
+  // Anyone can enter another person's address. Amazon Cognito sends this flag as a string, and Entra ID omits it.
+  if (/^\/?email$/.test(subjectClaim ?? '') && (isVerified === false || isVerified === 'false')) {
+    return unauthenticated(`the identity provider has not verified the email address ${quote(subject)}`);
+  }
+  return subject;
+}
+
+function isName(claim: unknown): claim is string {
+  return typeof claim === 'string' && /^[^\p{Cc}\p{Cs}]+$/u.test(claim);
 }

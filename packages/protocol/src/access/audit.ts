@@ -3,7 +3,8 @@
 import type { Key } from '../operations/keys.ts';
 import type { Operation } from '../operations/operation.ts';
 import type { ClusterLimit, PrefixLimit, PrincipalLimit } from '../operations/quotas.ts';
-import type { Issuer, RuleChange } from '../operations/rules.ts';
+import type { RuleChange } from '../operations/rule-changes.ts';
+import type { Issuer } from '../operations/rules.ts';
 import { describeGrant, printable } from './permissions.ts';
 
 /** The subjects of audit records. Each has one key, so the records take no space once they are compacted. */
@@ -123,6 +124,6 @@ function describeLimit(name: string, { limit, resource }: PrefixLimit | Principa
   return limit === null ? `reset the ${resource} quota of ${name}` : `set the ${resource} quota of ${name} to ${limit}`;
 }
 
-function describeIssuer({ audience, issuer, keysUrl, name, rules }: Issuer): string {
-  return `set issuer ${name} to ${JSON.stringify({ issuer, audience, keysUrl, rules })}`;
+function describeIssuer({ audience, issuer, keysUrl, name, rules, signInScope, subjectClaim }: Issuer): string {
+  return `set issuer ${name} to ${JSON.stringify({ issuer, audience, keysUrl, subjectClaim, signInScope, rules })}`;
 }

@@ -18,6 +18,8 @@ export const Access = struct({
   principal: author,
   /** `null` unless the credentials are an access token. */
   tokenId: nullable(shortString),
+  /** The `sub` claim of a JWT, or `null`. It stays the same when a person gets another name. */
+  sub: author,
   /** Unix time in milliseconds at which the member closes the connection, or `null` for never. */
   expiresAtMs: nullable(wallTimeMs),
   roles: list(shortString, 2 * limits.maxRoles),

@@ -10,6 +10,7 @@ import * as keys from './keys.ts';
 import * as leases from './leases.ts';
 import * as locks from './locks.ts';
 import * as quotas from './quotas.ts';
+import { RulesSet } from './rule-changes.ts';
 import * as rules from './rules.ts';
 import { Txn, TxnResult } from './txn.ts';
 
@@ -39,7 +40,7 @@ const adminMutations = [
   cluster.MemberRoleChange,
   cluster.ClusterSet,
   cluster.ClusterLevel,
-  rules.RulesSet,
+  RulesSet,
   quotas.QuotaSet,
 ];
 

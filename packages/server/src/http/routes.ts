@@ -37,9 +37,15 @@ const streamHeaders = {
   connection: 'close',
 };
 
-/** The dashboard fails over to any member. Listing them here would reveal their addresses without credentials. */
+/**
+ * The dashboard fails over to any member. Listing them here would reveal their addresses without credentials. Sign-in
+ * needs `https:` for the endpoints that a provider's discovery document names, and `wss:` already reaches every host.
+ */
 const dashboardPolicy =
-  "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self' ws: wss:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+  "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self' https: ws: wss:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+/** The paths under `/v1/` that need no credentials and are not part of the HTTP API. */
+const publicPaths: readonly string[] = ['/v1/fence-keys', '/v1/sign-in'];
 
 /** Routes an HTTP request to the health checks, the API, the dashboard or the metrics. */
 export async function routeRequest(
@@ -86,13 +92,14 @@ async function route(
   if (/^\/(?:v3(?:alpha|beta)?\/|version$)/.test(path)) return refuse(404, etcdDisabled);
   if (path === '/livez') return sendText(response, 200, 'event loop: ok');
   if (path === '/readyz') return sendReadiness(member, request, response);
-  if (path.startsWith('/v1/') && path !== '/v1/fence-keys') return sendApiResponse(member, request, response, signal);
+  if (path.startsWith('/v1/') && !publicPaths.includes(path)) return sendApiResponse(member, request, response, signal);
   const file = dashboard?.get(path);
-  if (file === undefined && !['/', '/metrics', '/v1/fence-keys'].includes(path)) {
+  if (file === undefined && !['/', '/metrics', ...publicPaths].includes(path)) {
     return refuse(404, `not found: ${JSON.stringify(path)}. /v1/openapi.json lists the paths of the HTTP API`);
   }
   if (request.method !== 'GET' && request.method !== 'HEAD') return refuse(405, 'only GET and HEAD are allowed');
   if (path === '/v1/fence-keys') return sendFenceKeys(member, response);
+  if (path === '/v1/sign-in') return sendSignIn(member, response);
   if (file !== undefined) return sendFile(request, response, file);
   await requireClusterRead(member, request, path);
   if (path === '/metrics') return send(response, 200, metrics.contentType, await metrics.render());
@@ -132,6 +139,14 @@ function sendFenceKeys(member: Member, response: ServerResponse): void {
   const keys = fenceKeys(member);
   if (keys === null) sendText(response, 503, 'not ready');
   else send(response, 200, 'application/jwk-set+json', `${JSON.stringify(keys)}\n`);
+}
+
+/** Lists the identity providers with which people can sign in. A browser shows all of this in its address bar. */
+function sendSignIn({ issuers }: Member, response: ServerResponse): void {
+  const providers = issuers.flatMap(({ audience: clientId, issuer, name, signInScope: scope }) =>
+    scope === null ? [] : { name, issuer, clientId, scope },
+  );
+  send(response, 200, jsonType, `${JSON.stringify({ providers })}\n`);
 }
 
 async function sendApiResponse(

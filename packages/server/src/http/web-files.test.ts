@@ -34,7 +34,7 @@ test('the dashboard is served from memory, with a CSP that allows only its own f
     assert.equal(page.headers.get('content-encoding'), 'gzip');
     assert.equal(
       page.headers.get('content-security-policy'),
-      `default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self' ws: wss:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'`,
+      `default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self' https: ws: wss:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'`,
     );
     const again = await fetch(url, { headers: { 'if-none-match': page.headers.get('etag') ?? '' } });
     assert.equal(again.status, 304);

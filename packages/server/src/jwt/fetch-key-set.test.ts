@@ -72,7 +72,16 @@ function discoveryUrl(issuer: string, keysUrl: string): string {
 }
 
 async function fetchFrom(keysUrl: string, changes: Partial<Issuer> = {}, timeoutMs?: number): Promise<unknown> {
-  const issuer = { name: 'idp', issuer: 'https://idp/', audience: 'conclave', keys: null, bearerFile: null, rules: [] };
+  const issuer = {
+    name: 'idp',
+    issuer: 'https://idp/',
+    audience: 'conclave',
+    keys: null,
+    bearerFile: null,
+    subjectClaim: null,
+    signInScope: null,
+    rules: [],
+  };
   return fetchKeySet({ ...issuer, keysUrl, ca: authority.cert, ...changes }, timeoutMs);
 }
 

@@ -18,6 +18,8 @@ const issuer: Issuer = {
   keysUrl: 'https://idp/keys',
   ca: null,
   bearerFile: null,
+  subjectClaim: null,
+  signInScope: null,
   rules: [],
 };
 const untrusted = { code: 'UNAUTHENTICATED', message: /not signed by a trusted issuer/ };

@@ -17,6 +17,8 @@ const issuer = {
   keysUrl: null,
   ca: null,
   bearerFile: null,
+  subjectClaim: null,
+  signInScope: null,
   rules: [],
 };
 
@@ -79,6 +81,10 @@ test('an invalid change rejects the whole command', () => {
     [{ type: 'issuerSet', issuer: { ...issuer, bearerFile: '/token' } }, /neither a CA nor a bearer file/],
     [{ type: 'issuerSet', issuer: { ...issuer, keys: null, keysUrl: 'https://a:b@idp/' } }, /password/],
     [{ type: 'issuerSet', issuer: { ...issuer, keys: null, keysUrl: 'https://idp', ca: '' } }, /PEM certificates/],
+    [{ type: 'issuerSet', issuer: { ...issuer, subjectClaim: '' } }, /subject claim .* must not be empty/],
+    [{ type: 'issuerSet', issuer: { ...issuer, signInScope: 'openid,email' } }, /must include openid/],
+    [{ type: 'issuerSet', issuer: { ...issuer, signInScope: 'openid email\n' } }, /single spaces/],
+    [{ type: 'issuerSet', issuer: { ...issuer, signInScope: 'openid', issuer: 'http://idp' } }, /an https:/],
   ];
   for (const [invalid, error] of cases) assert.match(change(member, role('first'), invalid), error);
   member.do({ type: 'rulesSet', changes: [role('first')], ifIndex: 0 });

@@ -63,7 +63,8 @@ function checkGrant(grant: Grant): void {
 }
 
 /** Throws INVALID_ARGUMENT. Whether the keys work depends on the member, so `issuerCheck` tests that beforehand. */
-export function validateIssuer({ audience, bearerFile, ca, issuer, keys, keysUrl, name, rules }: Issuer): void {
+export function validateIssuer(definition: Issuer): void {
+  const { audience, bearerFile, ca, issuer, keys, keysUrl, name, rules, subjectClaim } = definition;
   checkName('an issuer name', name);
   if (name === 'host') throw invalid('the issuer name host is reserved for host administrators');
   if (issuer === '' || audience === '') throw invalid(`issuer ${name} needs the expected iss and aud claims`);
@@ -76,7 +77,22 @@ export function validateIssuer({ audience, bearerFile, ca, issuer, keys, keysUrl
     throw invalid(`the key URL of issuer ${name} must be https://HOST/PATH, without spaces or a password`);
   }
   if (ca?.includes('CERTIFICATE-----') === false) throw invalid(`the CA of issuer ${name} must be PEM certificates`);
+  if (subjectClaim === '') throw invalid(`the subject claim of issuer ${name} must not be empty`);
+  checkSignIn(definition);
   for (const rule of rules) checkClaimRule(name, rule);
+}
+
+function checkSignIn({ issuer, name, signInScope }: Issuer): void {
+  if (signInScope === null) return;
+  // RFC 6749 §3.3. Without `openid`, the provider returns no ID token.
+  const scopes = signInScope.split(' ');
+  if (!scopes.includes('openid') || !scopes.every((scope) => /^[!#-[\]-~]+$/.test(scope))) {
+    const expected = 'must include openid and be separated by single spaces';
+    throw invalid(`the sign-in scopes of issuer ${name} ${expected}, got ${JSON.stringify(signInScope)}`);
+  }
+  if (!/^https:\/\/[^\s/?#@]+(?:\/[^\s?#]*)?$/.test(issuer)) {
+    throw invalid(`to offer sign-in, the iss of issuer ${name} must be an https:// URL, got ${JSON.stringify(issuer)}`);
+  }
 }
 
 function checkClaimRule(issuer: string, { claims }: ClaimRule): void {

@@ -4,7 +4,7 @@ import { deleteIssuer, setIssuer } from '@conclave/client/admin';
 import { getAccessRules, limits } from '@conclave/client/internal';
 import { clientFlags, parseCaFile, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
-import { parsed, repeatable, required, text } from '../../command-line/flag.ts';
+import { given, parsed, repeatable, required, text } from '../../command-line/flag.ts';
 import { UsageError } from '../../exit.ts';
 import { formatError, report } from '../../output.ts';
 import { formatRule, parseRule } from './claim-rules.ts';
@@ -16,11 +16,13 @@ const list = command({
   flags: clientFlags,
   async run(flags) {
     const { issuers } = await withClient(flags, async ({ call, client }) => getAccessRules(client, call));
-    const rows = issuers.flatMap(({ audience, issuer: iss, keysUrl, name, rules }) =>
+    const rows = issuers.flatMap(({ audience, issuer: iss, keysUrl, name, rules, signInScope, subjectClaim }) =>
       labeledRows(name, [
         `issuer ${iss}`,
         `audience ${audience}`,
         `keys ${keysUrl ?? 'stored in the cluster'}`,
+        ...(subjectClaim === null ? [] : [`subject claim ${subjectClaim}`]),
+        ...(signInScope === null ? [] : [`sign-in ${signInScope}`]),
         ...rules.map((rule) => `rule ${formatRule(rule)}`),
       ]),
     );
@@ -30,11 +32,14 @@ const list = command({
 
 const set = command({
   summary: 'Create or replace an issuer, with all of its rules.',
+  details: ['With --sign-in, AUD is the ID of a public client at the provider. See docs/operations/sign-in.md.'],
   arguments: ['NAME'],
   flags: {
     rule: required(repeatable(parsed('RULE', "'ROLE,… CLAIM=VALUE …'", (_label, rule) => parseRule(rule)))),
     issuer: required(text('ISS', 'expected iss claim')),
     audience: required(text('AUD', 'expected aud claim')),
+    subjectClaim: { ...text('CLAIM', 'claim that names the principal, such as email'), defaultHelp: 'sub' },
+    signIn: text('SCOPES', "let people sign in with these scopes, such as 'openid email groups'"),
     keysFile: {
       ...parsed('FILE', 'a JSON Web Key Set or PEM public keys', readKeySet),
       conflicts: ['keysUrl', 'keysCa', 'bearerFile'],
@@ -48,16 +53,10 @@ const set = command({
     ...revocationFlags,
   },
   async run(flags, name) {
-    const {
-      audience,
-      bearerFile = null,
-      keysCa: ca = null,
-      keysFile: keys = null,
-      keysUrl = null,
-      rule: rules,
-    } = flags;
+    const { audience, bearerFile, keysCa: ca, keysFile: keys, keysUrl, signIn: signInScope, subjectClaim } = flags;
+    const optional = given({ keys, keysUrl, ca, bearerFile, subjectClaim, signInScope });
     await revokeAccess(flags, async ({ call, client }) => {
-      await setIssuer(client, { name, issuer: flags.issuer, audience, keys, keysUrl, ca, bearerFile, rules }, call);
+      await setIssuer(client, { name, issuer: flags.issuer, audience, rules: flags.rule, ...optional }, call);
       return { data: { issuer: name }, line: `issuer ${name} set`, lost: 'permissions', concerns: isOf(name) };
     });
   },

@@ -1,11 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 import { inspectConfig, type Policy, type Schema, updatePolicy } from '@conclave/config';
-import { configLimits, type PolicyResult, rolloutDefaults } from '@conclave/config/internal';
+import { configLimits, describeApprover, type PolicyResult, rolloutDefaults } from '@conclave/config/internal';
 import { formatDuration } from '@conclave/server/units';
 import { reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
-import { duration, given, integer, parsed, text, toggle } from '../../command-line/flag.ts';
+import { duration, given, integer, parsed, repeatable, text, toggle } from '../../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
 import { type Cell, formatError, printJson, printLine, report } from '../../output.ts';
 import { type DocumentFlags, documentFlags, parseJson, withDocument } from './document.ts';
@@ -36,12 +36,14 @@ export const policy: Command = command({
   summary: 'Print or change how the document is approved and rolled out.',
   details: [
     'A step is a label such as tier=canary, or a share of the instances such as 5%. The last step is 100%.',
-    'Settings that you leave out stay as they are, unless you pass --clear.',
+    'Settings that you leave out stay as they are, unless you pass --clear. --allow-author replaces the whole list.',
   ],
-  json: '{name,policy:{schema?,approval?,rollout?:{steps,bakeMs,maxFailedPercent}},revision?}',
+  json: '{name,policy:{schema?,approval?,people?,allowedAuthors?,rollout?:{steps,bakeMs,maxFailedPercent}},revision?}',
   arguments: ['NAME'],
   flags: {
     approval: text('ROLE', 'require approval by a second principal with this role'),
+    people: text('ISSUER', 'require the author and the approver to be two people who sign in with this issuer'),
+    allowAuthor: repeatable(text('PRINCIPAL', 'with --people, also let this principal propose, such as a CI job')),
     steps: parsed('A,B', 'roll out in these steps', (_label, steps) => steps.split(',').map((step) => step.trim())),
     bakeMs: {
       ...duration('how long an instance must stay healthy to pass', 0, configLimits.maxBakeMs),
@@ -56,16 +58,17 @@ export const policy: Command = command({
     ...documentFlags,
   },
   async run(flags, name) {
-    const { approval, bakeMs, clear, maxFailedPercent, steps } = flags;
+    const { allowAuthor, approval, bakeMs, clear, maxFailedPercent, people, steps } = flags;
+    const review = given({ approval, people, allowedAuthors: allowAuthor.length === 0 ? undefined : allowAuthor });
     const settings = given({ steps, bakeMs, maxFailedPercent });
     const changesRollout = Object.keys(settings).length > 0;
-    if (!changesRollout && approval === undefined && !clear) {
+    if (!changesRollout && Object.keys(review).length === 0 && !clear) {
       const stored = await readPolicy(flags, name);
       if (stored === null) throw new NegativeResult(`${name} has no policy`);
       return report(flags, { name, policy: stored }, policyRows(stored));
     }
     const result = await changePolicy(flags, name, (stored) => {
-      const kept: Policy = { ...(clear ? given({ schema: stored.schema }) : stored), ...given({ approval }) };
+      const kept: Policy = { ...(clear ? given({ schema: stored.schema }) : stored), ...review };
       if (!changesRollout) return kept;
       const rollout = { steps: [], ...rolloutDefaults, ...kept.rollout, ...settings };
       if (rollout.steps.length === 0) throw new UsageError(`${name} has no rollout yet, so --steps is required`);
@@ -107,10 +110,12 @@ async function changePolicy(
   return withDocument(flags, name, async ({ call, client }) => updatePolicy(client, name, changeOrRemove, call));
 }
 
-function policyRows({ approval, rollout, schema: stored }: Policy): Cell[][] {
+function policyRows(shown: Policy): Cell[][] {
+  const { allowedAuthors = [], approval, rollout, schema: stored } = shown;
   return [
     ['schema', stored === undefined ? 'none' : stored === 'flagd' ? stored : 'JSON Schema'],
-    ['approval', approval === undefined ? 'none' : `a second principal with the role ${approval}`],
+    ['approval', approval === undefined ? 'none' : describeApprover(shown)],
+    ...allowedAuthors.map((author) => ['allowed author', author]),
     ['steps', rollout?.steps.join(',') ?? 'none'],
     ...(rollout === undefined ? [] : [['bake time', `${rollout.bakeMs} ms`]]),
     ...(rollout === undefined ? [] : [['max failed', `${rollout.maxFailedPercent}%`]]),

@@ -1,7 +1,7 @@
 // Showing and following a release. Instances choose their IDs and reasons, so all text goes through `output.ts`.
 import { unwrap } from '@conclave/client/internal';
 import { inspectRelease, type ReleaseStatus } from '@conclave/config';
-import { differences, isOpen, keyOf, releaseKey } from '@conclave/config/internal';
+import { describeApprover, differences, isOpen, keyOf, releaseKey } from '@conclave/config/internal';
 import type { Connection } from '../../client.ts';
 import { NegativeResult } from '../../exit.ts';
 import type { NamespaceFlags } from '../../namespace.ts';
@@ -53,7 +53,7 @@ export function printNextSteps(flags: NamespaceFlags, name: string, status: Rele
   const { policy, revision } = status;
   if (awaitsApproval(status)) {
     const approve = formatCommand(flags, 'approve', name, '--if-revision', revision);
-    printLine(`to approve, as a second principal with the role ${policy?.approval}: ${approve}`);
+    printLine(`to approve, as ${describeApprover(policy ?? {})}: ${approve}`);
   }
   printLine(`to follow: ${formatCommand(flags, 'status', name, '--wait', '--revision', revision)}`);
 }

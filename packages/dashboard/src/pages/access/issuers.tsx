@@ -9,11 +9,11 @@ export function Issuers({ rules: { issuers } }: { readonly rules: AccessRules })
     <section class="panel" aria-label="JWT issuers">
       {issuers.length === 0 ? (
         <Empty title="No JWT issuers">
-          Workloads can authenticate with JWTs from Kubernetes, GitHub Actions or your own backend.
+          People can sign in with your identity provider, and workloads with JWTs from Kubernetes or GitHub Actions.
         </Empty>
       ) : (
         <ul class="rules">
-          {issuers.map(({ audience, issuer, keysUrl, name, rules }) => (
+          {issuers.map(({ audience, issuer, keysUrl, name, rules, signInScope, subjectClaim }) => (
             <li key={name}>
               <strong class="toolbar">{name}</strong>
               <dl class="facts">
@@ -21,6 +21,20 @@ export function Issuers({ rules: { issuers } }: { readonly rules: AccessRules })
                 <dd>{issuer}</dd>
                 <dt>Audience</dt>
                 <dd>{audience}</dd>
+                <dt>Principals</dt>
+                <dd>
+                  named after the claim <code class="grant">{subjectClaim ?? 'sub'}</code>
+                </dd>
+                <dt>Sign-in</dt>
+                <dd>
+                  {signInScope === null ? (
+                    'not offered'
+                  ) : (
+                    <>
+                      with the scopes <GrantList grants={signInScope.split(' ')} />
+                    </>
+                  )}
+                </dd>
                 <dt>Public keys</dt>
                 <dd>{keysUrl ?? 'stored in the cluster'}</dd>
                 <dt>Rules</dt>

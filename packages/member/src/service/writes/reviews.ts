@@ -66,8 +66,8 @@ export class Reviews {
     if (!account.take(Math.max(admissionLimits.minReviewBytes, heldBytes)))
       throw new ProtocolError('OVERLOADED', 'too many configuration changes wait for their review');
     try {
-      const { permissions, principal, roles } = caller;
-      const sender = { author: intent.author, principal, roles, permissions };
+      const { permissions, principal, roles, sub } = caller;
+      const sender = { author: intent.author, principal, sub, roles, permissions };
       const inTurn = async <Result>(work: () => Result): Promise<Result> => scheduler.inTurn(flow, heldBytes, work);
       const { basis, ...changes } = subject;
       const refusal = await review({ ...changes, sender, client, isEmergency, isWanted, inTurn });

@@ -43,9 +43,9 @@ const planted: readonly Bug[] = [
     seenIn: 'review rule R6',
     edits: [
       {
-        file: 'config-server/src/transitions.ts',
-        find: 'if (principal === after.author)',
-        replace: 'if (after.author === null)',
+        file: 'config/src/approval.ts',
+        find: 'if (principal === release.author)',
+        replace: 'if (release.author === null)',
       },
     ],
   },

@@ -1,0 +1,41 @@
+// Who may propose and approve a release. Members enforce these rules, and tools use them to explain a refusal early.
+import type { AccessInfo } from '@conclave/client/admin';
+import type { Policy, Release } from './records.ts';
+
+type User = Pick<AccessInfo, 'principal' | 'roles' | 'sub'>;
+
+/** Returns the `sub` claim of a user who is one of the policy's `people`, and otherwise `undefined`. */
+export function personOf(policy: Policy | null, { principal, sub }: User): string | undefined {
+  const isPerson = policy?.people !== undefined && principal?.startsWith(`${policy.people}/`) === true;
+  return isPerson ? (sub ?? undefined) : undefined;
+}
+
+/** Returns why the user may not propose a release, or `null` if the policy allows it. */
+export function whyNotAuthor(policy: Policy, user: User): string | null {
+  const { principal } = user;
+  if (policy.approval === undefined) return null;
+  if (principal === null) return 'its author must have credentials';
+  if (policy.people === undefined || personOf(policy, user) !== undefined) return null;
+  if (policy.allowedAuthors?.includes(principal) === true) return null;
+  return `its author must sign in with ${policy.people}, which ${principal} has not done`;
+}
+
+/** Returns why the user may not approve a proposed release, or `null` if the policy allows it. */
+export function whyNotApprover(policy: Policy | null, release: Release, user: User): string | null {
+  const { principal, roles } = user;
+  if (policy?.approval === undefined) return 'its policy requires no approval';
+  if (principal === null) return 'an approver must have credentials';
+  if (principal === release.author)
+    return `${principal} is its author, and ${describeApprover(policy)} must approve it`;
+  if (policy.people !== undefined) {
+    const person = personOf(policy, user);
+    if (person === undefined) return `an approver must sign in with ${policy.people}, which ${principal} has not done`;
+    if (person === release.authorSub) return `${principal} is the same person as its author, ${release.author}`;
+  }
+  return roles.includes(policy.approval) ? null : `${principal} lacks the role ${policy.approval}`;
+}
+
+/** Returns a phrase such as "a second principal with the role reviewer", for a policy that requires approval. */
+export function describeApprover({ approval, people }: Policy): string {
+  return `a second ${people === undefined ? 'principal' : `person from ${people}`} with the role ${approval}`;
+}
