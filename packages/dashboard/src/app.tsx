@@ -1,23 +1,22 @@
 import type { JSX } from 'preact';
 import { useEffect, useErrorBoundary, useRef } from 'preact/hooks';
-import { AccountButton, ExpiryBanner } from './auth/account.tsx';
+import { ExpiryBanner } from './auth/account.tsx';
 import { NoPermission } from './auth/no-permission.tsx';
 import { SignInPage } from './auth/sign-in.tsx';
 import { isRefused, user } from './auth/user.ts';
-import { problems, status } from './cluster/status.ts';
-import { ConnectionStatus, OutageBanner } from './connection-status.tsx';
+import { OutageBanner } from './connection-status.tsx';
 import { Callout, Empty, Notices } from './design/feedback.tsx';
 import { formatError } from './design/format.ts';
-import { Icon } from './design/icon.tsx';
-import { switchTheme, theme } from './design/theme.ts';
 import { lazyPage, preloadPages } from './lazy-pages.tsx';
-import { offeredPages, pagePermissions } from './page-permissions.ts';
+import { offeredPages, pagePermissions, startPage } from './page-permissions.ts';
 import { ClusterPage } from './pages/cluster/cluster-page.tsx';
-import { toneOf } from './pages/cluster/health.ts';
+import { InboxPage } from './pages/inbox/inbox-page.tsx';
 import { type PageName, pages, route } from './router.ts';
 import { Shortcuts } from './shortcuts.tsx';
+import { Sidebar } from './sidebar.tsx';
 
 const views: Readonly<Record<PageName, () => JSX.Element>> = {
+  inbox: InboxPage,
   cluster: ClusterPage,
   load: lazyPage(async () => (await import('./pages/load/load-page.tsx')).LoadPage),
   keys: lazyPage(async () => (await import('./pages/keys/keys-page.tsx')).KeysPage),
@@ -35,7 +34,7 @@ export function App(): JSX.Element {
 }
 
 function Dashboard(): JSX.Element {
-  const page = route.value.page ?? offeredPages.value[0] ?? 'cluster';
+  const page = route.value.page ?? startPage.value;
   const main = useRef<HTMLElement>(null);
   const isFirst = useRef(true);
   useEffect(() => {
@@ -79,40 +78,5 @@ function Page({ page }: { readonly page: PageName }): JSX.Element {
       </div>
       <NoPermission needs={pagePermissions[page].needs} />
     </>
-  );
-}
-
-function Sidebar({ current }: { readonly current: PageName }): JSX.Element {
-  const offered = offeredPages.value;
-  const found = problems.value ?? [];
-  return (
-    <header class="sidebar">
-      <div class="brand">
-        <img src="./icon.svg" alt="" />
-        <div>
-          <strong>Conclave</strong>
-          <div class="muted truncate">{status.value?.clusterId ?? location.host}</div>
-        </div>
-      </div>
-      <nav class="nav" aria-label="Pages">
-        {offered.map((page) => (
-          <a key={page} href={`#/${page}`} aria-current={page === current ? 'page' : undefined}>
-            <Icon name={page} />
-            {pages[page][0]}
-            {page === 'cluster' && found[0] !== undefined ? (
-              <span class={`badge ${toneOf(found[0])}`}>{found.length}</span>
-            ) : null}
-          </a>
-        ))}
-      </nav>
-      <div class="sidebar-footer">
-        <ConnectionStatus />
-        <AccountButton />
-        <button type="button" class="button quiet theme" onClick={switchTheme}>
-          <Icon name="theme" />
-          <span>Theme: {theme.value}</span>
-        </button>
-      </div>
-    </header>
   );
 }

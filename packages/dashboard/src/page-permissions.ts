@@ -1,3 +1,4 @@
+import { configKeys } from '@conclave/config/internal';
 import { computed, type ReadonlySignal } from '@preact/signals';
 import type { Abilities } from './auth/abilities.ts';
 import { may } from './auth/user.ts';
@@ -13,6 +14,10 @@ const cluster: PagePermission = { needs: 'cluster read', isMet: ({ readCluster }
 const keys: PagePermission = { needs: 'keys read', isMet: (abilities) => abilities.readableRanges('').length > 0 };
 
 export const pagePermissions: Readonly<Record<PageName, PagePermission>> = {
+  inbox: {
+    needs: `keys read,write ${configKeys.release}`,
+    isMet: (abilities) => abilities.writeUnder(configKeys.release) || abilities.jobNamespaces.length > 0,
+  },
   cluster,
   load: cluster,
   keys,
@@ -33,3 +38,9 @@ export const pagePermissions: Readonly<Record<PageName, PagePermission>> = {
 export const offeredPages: ReadonlySignal<readonly PageName[]> = computed(() =>
   (Object.keys(pages) as PageName[]).filter((page) => pagePermissions[page].isMet(may.value)),
 );
+
+/** The page to show if the URL names none. */
+export const startPage: ReadonlySignal<PageName> = computed(() => {
+  const offered = offeredPages.value;
+  return offered.find((page) => page === 'inbox' || page === 'cluster') ?? offered[0] ?? 'inbox';
+});

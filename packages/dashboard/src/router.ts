@@ -1,24 +1,25 @@
 import { type ReadonlySignal, signal } from '@preact/signals';
 
-/** The navigation label and title of each page. The order also determines the keyboard shortcuts. */
+/** The navigation label, title and group of each page. The order also determines the keyboard shortcuts. */
 export const pages = {
-  cluster: ['Cluster', 'Cluster'],
-  load: ['Load', 'Load'],
-  keys: ['Keys', 'Keys'],
-  config: ['Config', 'Configuration'],
-  locks: ['Locks', 'Locks, elections & sessions'],
-  jobs: ['Jobs', 'Jobs'],
-  services: ['Services', 'Services'],
-  clients: ['Clients', 'Watches & clients'],
-  events: ['Events', 'Events'],
-  access: ['Access', 'Access control'],
+  inbox: ['Inbox', 'Inbox', null],
+  config: ['Config', 'Configuration', 'Data'],
+  keys: ['Keys', 'Keys', 'Data'],
+  events: ['Events', 'Events', 'Data'],
+  locks: ['Locks', 'Locks, elections & sessions', 'Coordination'],
+  jobs: ['Jobs', 'Jobs', 'Coordination'],
+  services: ['Services', 'Services', 'Coordination'],
+  cluster: ['Cluster', 'Cluster', 'Operations'],
+  load: ['Load', 'Load', 'Operations'],
+  clients: ['Clients', 'Watches & clients', 'Operations'],
+  access: ['Access', 'Access control', 'Operations'],
 } as const;
 
 export type PageName = keyof typeof pages;
 
 /** The current view. It lives in the URL fragment, so links can be shared. */
 export interface Route {
-  /** `null` if the URL names no page. The dashboard then shows the first one that the user may see. */
+  /** `null` if the URL names no page. The dashboard then shows `startPage`. */
   readonly page: PageName | null;
   readonly query: Readonly<Record<string, string>>;
 }

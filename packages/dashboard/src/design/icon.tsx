@@ -2,6 +2,7 @@ import type { JSX } from 'preact';
 
 /** SVG paths on a 16 × 16 grid. */
 const shapes = {
+  inbox: 'M2.500 9 4 3.500h8L13.500 9v3.500h-11zM2.500 9H6l.5 1.500h3L10 9h3.500',
   cluster: 'M8 2.5 13.500 5.500v5L8 13.500 2.500 10.500v-5zM8 8l5.500-2.500M8 8 2.500 5.500M8 8v5.500',
   load: 'M2 12.500 5.500 8l3 2.500L14 4M2 2v12h12',
   keys: 'M2.500 4h11M2.500 8h11M2.500 12h7',
@@ -15,6 +16,7 @@ const shapes = {
   events: 'M8 4.500V8l2.500 1.500M14 8A6 6 0 1 1 2 8a6 6 0 0 1 12 0',
   alarms: 'M8 2.500 14 13H2zM8 6.500v3M8 11.200v.1',
   add: 'M8 3v10M3 8h10',
+  menu: 'M2.500 4h11M2.500 8h11M2.500 12h11',
   back: 'M9.500 3.500 5 8l4.500 4.500',
   close: 'm4 4 8 8M12 4l-8 8',
   copy: 'M6 6h7v7H6zM3.500 10H3V3h7v.5',

@@ -65,7 +65,7 @@ function navigation(page: Page): Locator {
 }
 
 async function offeredPages(page: Page): Promise<string> {
-  // The digits are the number of active alarms.
+  // The digits are badges.
   return (await navigation(page).allTextContents()).join(' ').replaceAll(/\d/g, '');
 }
 
@@ -128,8 +128,8 @@ for (const role of ['viewer', 'operator']) {
       if (role === 'operator') await button(page, name).first().waitFor();
       else assert.equal(await button(page, name).count(), 0, String(name));
     };
-    assert.equal(await offeredPages(page), 'Cluster Load Locks Services Clients');
-    await visit(page, 'cluster', 'Follower');
+    assert.equal(await offeredPages(page), 'Locks Services Cluster Load Clients');
+    await expectText(page, 'Follower');
     await expectOffer(/^Make leader/);
     assert.equal(await button(page, /^(Add member|Remove)/).count(), 0);
     await visit(page, 'load', 'Write latency');
@@ -152,8 +152,9 @@ test('a role with a prefix sees and edits only its own keys, and the page follow
   const grants = ['keys read,write shop/', 'keys read config/shop', 'locks hold shop/'];
   await using tab = await openTab(await cluster.tokenFor('shop', ...grants));
   const { page } = tab;
-  assert.equal(await offeredPages(page), 'Keys Config Locks Jobs Events');
-  await expectText(page, '3 keys · showing only the keys that you may read');
+  assert.equal(await offeredPages(page), 'Inbox Config Keys Events Locks Jobs');
+  await expectText(page, 'Nothing is waiting for you');
+  await visit(page, 'keys', '3 keys · showing only the keys that you may read');
   await page.getByLabel('Search keys').fill('config');
   await expectText(page, '1 found in 3 keys');
   await visit(page, 'keys?prefix=config/&key=config/shop', 'Read-only');

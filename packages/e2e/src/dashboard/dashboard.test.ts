@@ -122,6 +122,7 @@ test('a page whose code fails to load says so, and the others work', options, as
 });
 
 test('Cluster: transfers leadership, adds a member and removes it', options, async () => {
+  await open('#/cluster');
   const next = (await cluster.followers()).find((id) => id !== server) ?? 0;
   const row = page.locator(`[data-member="${next}"]`);
   await row.getByRole('button', { name: `Make leader: member-${next}` }).click();

@@ -31,7 +31,7 @@ test('low disk space on two of three members blocks writes and raises alarms unt
   const page = await browser.newPage();
   page.setDefaultTimeout(waitTimeoutMs);
   // Member 3 is the one whose disk stays healthy.
-  await page.goto(`${cluster.endpoint(3).replace('ws:', 'http:')}/`);
+  await page.goto(`${cluster.endpoint(3).replace('ws:', 'http:')}/#/cluster`);
 
   /** Waits until the dashboard, `check`, `status` and /metrics all show exactly these alarms. */
   const waitForAlarms = async (...kinds: readonly AlarmKind[]): Promise<void> => {

@@ -121,5 +121,6 @@ async function signIn(machines: Machines, token: string): Promise<void> {
     .getByText(/\bana\b/)
     .first()
     .waitFor();
+  await page.getByRole('navigation').getByRole('link', { name: 'Cluster' }).click();
   await page.getByText('10.0.0.3:7400').first().waitFor();
 }

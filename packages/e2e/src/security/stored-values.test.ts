@@ -141,6 +141,7 @@ test('every page of the dashboard renders', { skip: requires('chromium') }, asyn
   await page.getByRole('link', { name: 'Access' }).waitFor();
   /** Each route, and something that it shows once it has loaded. */
   const routes = {
+    inbox: 'text=Unreadable',
     cluster: 'tr[data-member="2"]',
     keys: 'a.key-row',
     'keys?prefix=config/&key=config/app': 'text=[[[[',

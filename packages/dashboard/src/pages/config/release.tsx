@@ -1,7 +1,7 @@
 import type { Entry, WriteOptions } from '@conclave/client';
 import { emergencyOf } from '@conclave/client/internal';
 import { approveRelease, inspectRelease, type Release, type ReleaseStatus, rollbackConfig } from '@conclave/config';
-import { isOpen, type ReleasedDocument } from '@conclave/config/internal';
+import { isOpen, type ReleasedDocument, whyNotApprover } from '@conclave/config/internal';
 import type { JSX } from 'preact';
 import { useMemo, useRef, useState } from 'preact/hooks';
 import { may, user } from '../../auth/user.ts';
@@ -47,7 +47,9 @@ export function LatestRelease({ document, entry, record }: LatestReleaseProps): 
   const { error, value: status } = useReleaseStatus(document);
   if (status === undefined) return error === null ? <p class="muted">Loading…</p> : <Failure error={error} />;
   if (status === null) return <Empty title="No releases">A policy with approval or steps makes each change one.</Empty>;
-  const { documents, release, waitingFor } = status;
+  const { documents, policy, release, waitingFor } = status;
+  const needsApproval = isOpen(release) && policy?.approval !== undefined && release.approver === undefined;
+  const obstacle = needsApproval && user.value !== null ? whyNotApprover(policy, release, user.value) : null;
   const changedMs = record?.time?.getTime() ?? null;
   return (
     <>
@@ -62,7 +64,11 @@ export function LatestRelease({ document, entry, record }: LatestReleaseProps): 
         ) : null}
       </div>
       {release.outcome === undefined ? null : <Callout tone="warn">{release.outcome}</Callout>}
-      {waitingFor === null ? null : <Callout tone="plain">Waiting for {waitingFor}.</Callout>}
+      {waitingFor === null ? null : (
+        <Callout tone="plain">
+          Waiting for {waitingFor}.{obstacle === null ? null : <p class="muted">You cannot approve it: {obstacle}.</p>}
+        </Callout>
+      )}
       <dl class="facts">
         <dt>Proposed by</dt>
         <dd>
@@ -129,8 +135,8 @@ function Actions({ document: { key, name, namespace }, entry, status }: ActionsP
   /** The same for a rollback, which compares the values, because each step changes the release's revision. */
   const [undoing, setUndoing] = useState<readonly ReleasedDocument[] | null>(null);
   const { documents, policy, release, revision } = status;
-  const { principal = null, roles = [] } = user.value ?? {};
-  const isApprover = principal !== null && principal !== release.author && roles.includes(policy?.approval ?? '');
+  const principal = user.value?.principal;
+  const isApprover = user.value !== null && whyNotApprover(policy, release, user.value) === null;
   const canUndo = entry?.modRevision === revision && emergencyOf(release.reason) !== 'rollback';
   const canRollBack = release.state === 'rolling' || (release.state === 'completed' && canUndo);
   const candidate = documents.find((item) => item.key === key)?.candidate;

@@ -9,11 +9,18 @@ export const stateBadges: Readonly<Record<ReleaseState, readonly [tone: string, 
   'rolled-back': ['bad', 'Rolled back'],
 };
 
+type Badged = Pick<Release, 'state' | 'outcome'>;
+
 /** A proposal that a person has turned down reached no instance, so it does not look like a failure. */
-export function StateBadge({ release }: { readonly release: Pick<Release, 'state' | 'outcome'> }): JSX.Element {
+export function badgeOf(release: Badged): { readonly tone: string; readonly text: string } {
   const ending = endingOf(release);
-  if (ending === 'rejected') return <span class="badge">Rejected</span>;
-  if (ending === 'withdrawn') return <span class="badge">Withdrawn</span>;
-  const [tone, label] = stateBadges[release.state];
-  return <span class={`badge ${tone}`}>{label}</span>;
+  if (ending === 'rejected') return { tone: '', text: 'Rejected' };
+  if (ending === 'withdrawn') return { tone: '', text: 'Withdrawn' };
+  const [tone, text] = stateBadges[release.state];
+  return { tone, text };
+}
+
+export function StateBadge({ release }: { readonly release: Badged }): JSX.Element {
+  const { text, tone } = badgeOf(release);
+  return <span class={`badge ${tone}`}>{text}</span>;
 }

@@ -63,7 +63,7 @@ export function useJob(id: JobId, maxRuns: number): QueryResult<Job | null> {
   });
 }
 
-async function fetchRecord(
+export async function fetchRecord(
   { kind, name, namespace }: JobId,
   limit: number,
   previous: Job | null,
@@ -85,7 +85,7 @@ async function fetchRecord(
   return { cron, running: cron.running, runs };
 }
 
-async function fetchInstances(id: JobId, signal: AbortSignal): Promise<Job['instances']> {
+export async function fetchInstances(id: JobId, signal: AbortSignal): Promise<Job['instances']> {
   if (!may.value.readLock('lock', jobKey(id))) return null;
   const { holders, queue, waiting } = await inspectLock(client, jobKey(id), { signal });
   const live = holders.filter(({ delayMs }) => delayMs === null);

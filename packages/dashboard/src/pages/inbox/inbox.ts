@@ -1,0 +1,84 @@
+import type { AccessInfo } from '@conclave/client/admin';
+import { computed, effect, type ReadonlySignal, signal } from '@preact/signals';
+import { user } from '../../auth/user.ts';
+import { skipWhileRunning, tick } from '../../cluster/polling.ts';
+import { route } from '../../router.ts';
+import { jobScanner } from './jobs.ts';
+import { releaseScanner } from './releases.ts';
+import type { Findings, Item, Scanner } from './scan.ts';
+
+export interface Inbox extends Findings {
+  /** False until a scan has succeeded. */
+  readonly isLoaded: boolean;
+  /** The error of the latest scan, or `null` if it succeeded. */
+  readonly error: unknown;
+}
+
+const loading: Inbox = { items: [], isPartial: false, isLoaded: false, error: null };
+/** After a scan, the next one waits for this multiple of its duration, so large clusters are scanned less often. */
+const idleFactor = 20;
+const maxIdleMs = 30_000;
+
+/** Leaves out the expiry, so that a refreshed token does not restart the scans. */
+const access = computed(() => JSON.stringify([user.value?.principal, user.value?.roles, user.value?.grants]));
+
+function keepScanning(createScanner: (user: AccessInfo, signal: AbortSignal) => Scanner): ReadonlySignal<Inbox> {
+  const result = signal(loading);
+  let dueMs = 0;
+  route.subscribe(() => (dueMs = 0));
+  effect(() => {
+    void access.value;
+    const identity = user.peek();
+    [result.value, dueMs] = [loading, 0];
+    if (identity === null) return undefined;
+    const abort = new AbortController();
+    const scan = createScanner(identity, abort.signal);
+    const refresh = async (): Promise<void> => {
+      const startedMs = performance.now();
+      if (document.hidden || startedMs < dueMs) return;
+      const next = await scan().then(
+        (findings) => ({ ...findings, isLoaded: true, error: null }),
+        (error: unknown) => ({ ...result.peek(), error }),
+      );
+      if (abort.signal.aborted) return;
+      result.value = next;
+      dueMs = performance.now() + Math.min(maxIdleMs, idleFactor * (performance.now() - startedMs));
+    };
+    const stop = tick.subscribe(skipWhileRunning(refresh));
+    return () => {
+      stop();
+      abort.abort();
+    };
+  });
+  return result;
+}
+
+const releases = keepScanning(releaseScanner);
+const jobs = keepScanning((_, aborted) => jobScanner(aborted));
+
+const storageKey = 'conclave.dismissed';
+const maxDismissed = 2_000;
+const loadDismissed = (): readonly string[] => localStorage.getItem(storageKey)?.split(' ') ?? [];
+const dismissed = signal(loadDismissed());
+addEventListener('storage', () => (dismissed.value = loadDismissed()));
+
+/** Reveals no name to the next user of the browser. The time tells apart two clusters that have used one address. */
+const idOf = ({ revision, timeMs }: Item): string => `${revision}@${timeMs}`;
+
+/** Hides failures in this browser. A job that fails again returns. */
+export function dismiss(items: readonly Item[]): void {
+  dismissed.value = [...dismissed.value, ...items.map(idOf)].slice(-maxDismissed);
+  localStorage.setItem(storageKey, dismissed.value.join(' '));
+}
+
+/** The releases and jobs that concern the user. */
+export const inbox: ReadonlySignal<Inbox> = computed(() => {
+  const sources = [releases.value, jobs.value];
+  const hidden = new Set(dismissed.value);
+  return {
+    items: sources.flatMap(({ items }) => items).filter((item) => !hidden.has(idOf(item))),
+    isPartial: sources.some(({ isPartial }) => isPartial),
+    isLoaded: sources.every(({ isLoaded }) => isLoaded),
+    error: releases.value.error ?? jobs.value.error,
+  };
+});

@@ -1,0 +1,205 @@
+// The inbox and the navigation. The tests share one member and a tab for each person, and depend on running in order.
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import type { Client } from '@conclave/client';
+import { cron, once } from '@conclave/client/jobs';
+import { approveRelease, inspectRelease, instance, rollbackConfig, setConfigs, updatePolicy } from '@conclave/config';
+import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
+import { requires } from '@conclave/harness/processes/requires';
+import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
+import type { BrowserContext, Locator, Page } from 'playwright-core';
+import { z } from 'zod';
+import { buildDashboard, checkAppearance, desktop, expectText, phone, submitToken } from './harness.ts';
+
+const skip = requires('chromium');
+const options = { skip, timeout: 180_000 };
+const waitTimeoutMs = 60_000;
+const nothing = 'Nothing is waiting for you';
+
+interface Person {
+  readonly page: Page;
+  /** Works in the namespace `shop/`. */
+  readonly client: Client;
+}
+
+let cluster: SecureCluster;
+let browser: BrowserContext;
+let shop: Client;
+/** Both own the namespace `shop/`, and can read nothing else. Only the reviewer may approve. */
+let alice: Person;
+let reviewer: Person;
+/** The uncaught errors of each tab, and the responses that name a missing permission. */
+const problems: string[][] = [];
+
+before(async () => {
+  if (skip !== false) return;
+  cluster = await SecureCluster.start({ member: { dashboard: await buildDashboard() } });
+  browser = await openBrowser(join(cluster.directory.path, 'profile'), ['--ignore-certificate-errors']);
+  shop = cluster.admin.namespace('shop/');
+  for (const name of ['limits', 'prices', 'taxes']) await manage(shop, name);
+  const prefixes = ['shop/', 'conclave/policy/shop/', 'conclave/release/shop/', 'conclave/instances/shop/'];
+  const signIn = async (name: string): Promise<Person> => {
+    const token = await cluster.tokenFor(name, ...prefixes.map((prefix) => `keys read,write ${prefix}`));
+    return { page: await openTab(token), client: (await cluster.connect(token)).namespace('shop/') };
+  };
+  alice = await signIn('alice');
+  reviewer = await signIn('reviewer');
+});
+
+after(async () => {
+  await browser?.close();
+  await cluster?.[Symbol.asyncDispose]();
+});
+
+async function manage(client: Client, name: string): Promise<void> {
+  const rollout = { steps: ['100%'], bakeMs: 0, maxFailedPercent: 0 };
+  await updatePolicy(client, name, () => ({ approval: 'reviewer', rollout }), { initialText: '1' });
+}
+
+async function openTab(token: string): Promise<Page> {
+  const page = await browser.newPage();
+  page.setDefaultTimeout(waitTimeoutMs);
+  await page.setViewportSize(desktop);
+  const errors = await collectPageErrors(page);
+  problems.push(errors);
+  page.on('websocket', (socket) =>
+    socket.on('framereceived', ({ payload }) => {
+      if (payload.includes('permission')) errors.push(payload.toString());
+    }),
+  );
+  await page.goto(`https://127.0.0.1:${cluster.member(1).clientPort}/`);
+  await submitToken(page, token);
+  await page.getByRole('heading', { name: 'Inbox' }).waitFor();
+  return page;
+}
+
+function section(page: Page, name: string): Locator {
+  return page.getByRole('region', { name });
+}
+
+async function titles(page: Page, name: string): Promise<string[]> {
+  return section(page, name).locator('strong').allInnerTexts();
+}
+
+/** The name of a link includes its badge. */
+function navigationLink(page: Page, name: string): Locator {
+  return page.getByRole('navigation').getByRole('link', { name, exact: true });
+}
+
+test('a proposal waits only for those who may approve all of it, and counts once', options, async () => {
+  await expectText(reviewer.page, nothing);
+  await checkAppearance(reviewer.page, 'inbox-empty');
+  await manage(cluster.admin, 'logging');
+  const across = ['shop/config/taxes', 'config/logging'];
+  const record = { state: 'proposed', documents: across, text: '2', author: 'root', reason: null };
+  const then = across.map((key) => ({ put: `conclave/release/${key}`, value: JSON.stringify(record) }));
+  await cluster.admin.txn({ then });
+  await manage(shop, 'banner');
+  await setConfigs(reviewer.client, [{ name: 'banner', text: '2' }]);
+  const changes = ['limits', 'prices'].map((name) => ({ name, text: '2' }));
+  await setConfigs(alice.client, changes, { reason: 'summer sale' });
+
+  await expectText(section(reviewer.page, 'Waiting for your approval'), 'alice: summer sale');
+  assert.deepEqual(await titles(reviewer.page, 'Waiting for your approval'), ['shop/config/limits and 1 more']);
+  assert.deepEqual(await titles(reviewer.page, 'Your open releases'), ['shop/config/banner']);
+  await navigationLink(reviewer.page, 'Inbox 1').waitFor();
+  await expectText(section(alice.page, 'Your open releases'), 'summer sale');
+  await expectText(alice.page, nothing);
+
+  await section(reviewer.page, 'Waiting for your approval').getByRole('link').click();
+  await navigationLink(reviewer.page, 'Config 1').waitFor();
+  await reviewer.page.getByRole('button', { name: 'Reject' }).click();
+  await reviewer.page.getByLabel('Reason').fill('not before July');
+  await reviewer.page.keyboard.press('Enter');
+  await navigationLink(reviewer.page, 'Inbox').click();
+  await expectText(section(alice.page, 'Failed releases'), 'rejected by reviewer: not before July');
+  await expectText(reviewer.page, nothing);
+});
+
+test('a failed release stays until its document changes', options, async () => {
+  await using _config = await shop.config('limits', z.number().max(100), { rollout: instance({ id: 'api-1' }) });
+  await rollbackConfig(reviewer.client, 'banner');
+  await setConfigs(alice.client, [{ name: 'limits', text: '500' }], { reason: 'a larger sale' });
+  const ifRevision = (await inspectRelease(shop, 'limits'))?.revision ?? 0;
+  await approveRelease(reviewer.client, 'limits', { ifRevision });
+  await expectText(section(reviewer.page, 'Failed releases'), /1 of 1 instances .* api-1/);
+  assert.deepEqual(await titles(reviewer.page, 'Failed releases'), ['shop/config/limits']);
+  await setConfigs(shop, [{ name: 'limits', text: '3' }], { force: true });
+  await expectText(reviewer.page, nothing);
+});
+
+test('a job is listed while it fails or nobody runs it, and returns after it was dismissed', options, async () => {
+  const { page } = reviewer;
+  const fail = (): never => {
+    throw new Error('the payment provider timed out');
+  };
+  let isBroken = true;
+  await using _billing = cron(shop, 'billing', '* * * * * *', async () => (isBroken ? fail() : undefined));
+  await expectText(section(page, 'Failing jobs'), 'the payment provider timed out');
+  await page.getByRole('button', { name: 'Dismiss: shop/billing' }).click();
+  await navigationLink(page, 'Jobs 1').waitFor();
+  isBroken = false;
+  await expectText(page, nothing);
+
+  await once(cluster.admin, 'not-theirs', fail).catch(() => {});
+  await once(shop, 'fine', () => {});
+  await once(shop, 'import', fail).catch(() => {});
+  const last = new Date(Date.now() - 7_200_000);
+  const next = new Date(Date.now() - 3_600_000);
+  await shop.put(
+    'jobs/cron/report',
+    JSON.stringify({ schedule: '@hourly', timezone: 'UTC', last, next, running: null }),
+  );
+  await shop.put('jobs/cron/damaged', 'not a record');
+  await navigationLink(page, 'Jobs 3').waitFor();
+  assert.deepEqual(await titles(page, 'Failing jobs'), ['shop/damaged', 'shop/report', 'shop/import']);
+  await page.getByRole('button', { name: 'Dismiss: shop/damaged' }).click();
+  await page.reload();
+  await navigationLink(page, 'Jobs 2').waitFor();
+  await section(page, 'Failing jobs').getByRole('link', { name: 'shop/report' }).click();
+  await expectText(section(page, 'report'), 'Overdue');
+});
+
+test('hundreds of completed releases and finished jobs hide no older proposal', options, async () => {
+  await setConfigs(alice.client, [{ name: 'banner', text: '3' }], { reason: 'the oldest proposal' });
+  const names = Array.from({ length: 240 }, (_, i) => `many/${i}`);
+  for (let start = 0; start < names.length; start += 16) {
+    const batch = names.slice(start, start + 16);
+    const keys = batch.map((name) => `shop/config/${name}`);
+    const then = keys.flatMap((key) => [
+      { put: key, value: '1' },
+      { put: `conclave/policy/${key}`, value: '{}' },
+    ]);
+    await cluster.admin.txn({ then });
+    const record = JSON.stringify({ state: 'proposed', documents: keys, text: '2', author: 'root', reason: null });
+    await cluster.admin.txn({ then: keys.map((key) => ({ put: `conclave/release/${key}`, value: record })) });
+  }
+  const done = (await shop.get('jobs/once/fine'))?.text() ?? '';
+  await shop.txn({ then: Array.from({ length: 1_000 }, (_, i) => ({ put: `jobs/once/order-${i}`, value: done })) });
+  await reviewer.page.getByRole('link', { name: 'Inbox' }).click();
+  await reviewer.page.reload();
+  await expectText(section(reviewer.page, 'Waiting for your approval'), 'the oldest proposal');
+  await expectText(reviewer.page, 'too many releases or jobs');
+  await checkAppearance(reviewer.page, 'inbox');
+});
+
+test('on a phone, the menu shows the count, reaches every page, and closes', options, async () => {
+  const page = await openTab(cluster.adminToken);
+  await expectText(section(page, 'Failing jobs'), 'shop/report');
+  await page.setViewportSize(phone);
+  assert.equal(await page.getByRole('navigation').isVisible(), false);
+  await page.getByRole('button', { name: /^Menu \d+$/ }).click();
+  await checkAppearance(page, 'menu');
+  await page.setViewportSize({ width: 320, height: 568 });
+  const links = await page.getByRole('navigation').getByRole('link').all();
+  assert.equal(links.length, 11);
+  for (const link of links) {
+    const { height = 0, width = 0, x = 0, y = 0 } = (await link.boundingBox()) ?? {};
+    assert.ok(height >= 40 && x + width <= 320 && y + height <= 568, await link.innerText());
+  }
+  await navigationLink(page, 'Services').click();
+  await page.getByRole('navigation').waitFor({ state: 'hidden' });
+  await expectText(page, 'No services announced');
+  assert.deepEqual(problems.flat(), []);
+});
