@@ -4,6 +4,8 @@ packages:
 # Each dependency has one exact version, so every update is a reviewed change.
 catalog:
   '@arethetypeswrong/core': 0.18.5
+  '@aws-sdk/client-s3': 3.1193.0
+  '@aws-sdk/lib-storage': 3.1193.0
   '@biomejs/biome': 2.6.8
   '@cfworker/json-schema': 4.1.8
   '@codemirror/commands': 6.11.2
@@ -31,6 +33,7 @@ catalog:
   '@types/react': 19.3.4
   '@types/react-dom': 19.3.0
   '@types/ws': 8.18.2
+  age-encryption: 0.3.1
   axe-core: 4.14.1
   classic-level: 3.0.0
   commander: 14.0.3

@@ -59,6 +59,12 @@ backup:
   enabled: false
   schedule: '17 * * * *'
   keep: 48
+  prune: true
+  url: ''
+  recipients: []
+  serviceAccountName: ''
+  envSecret: ''
+  extraEnv: []
   existingClaim: ''
   storage:
     size: 50Gi

@@ -37,7 +37,6 @@ test('a misspelled command, subcommand or flag gets a suggestion', async () => {
 
 test('a URL is refused wherever a path is expected', async () => {
   for (const line of [
-    'snapshot schedule s3://key:secret@bucket',
     'snapshot save s3://bucket/backup',
     'config export s3://bucket',
     'config render limits s3://bucket/limits',
@@ -86,6 +85,7 @@ const sharedMeanings: Readonly<Record<string, string>> = {
   '--clear': 'remove the stored setting',
   '--data': 'data directory',
   '--from': 'first revision',
+  '--identity': 'age key file to decrypt with',
   '--if-revision': 'change it only if it is at this revision',
   '--json': 'print JSON',
   '--keep': 'how many of the latest to keep',
@@ -94,6 +94,7 @@ const sharedMeanings: Readonly<Record<string, string>> = {
   '--now': 'end holds without the delay of one TTL',
   '--once': 'exit after the first round',
   '--prefix': 'the keys that start with this',
+  '--recipient': 'age public key to encrypt to',
   '--revision': 'read at this revision',
   '--timeout': 'how long to wait for the cluster',
   '--to': 'target revision',
@@ -239,6 +240,7 @@ test('a flag that another one would override is a usage error', async () => {
     'cluster set --extended-prefix=a --no-extended-prefix',
     'lock a --shared --permits=2',
     'snapshot schedule dir --once --interval=1s',
+    'snapshot schedule dir --no-prune --keep=1',
     'watch a --snapshot --from=1',
   ]) {
     await assertUsageError(line.split(' '), /^--\S+ cannot be combined with --\S+$/);
@@ -276,6 +278,27 @@ test('a value that would be read as something else is a usage error', async () =
 
 test('a backup schedule that can never connect does not start', async () => {
   await assertUsageError(['snapshot', 'schedule', '/dev/null/backups', '--endpoints=db1:7400'], /must be URLs/);
+});
+
+test('a mistaken backup location or key is a usage error that repeats no secret', async () => {
+  for (const [line, message] of [
+    ['schedule s3://bucket', /must be encrypted/],
+    ['schedule s3://bucket --recipient=age1typo', /must be a public key .* got age1typo$/],
+    ['schedule s3://bucket --recipient=AGE-SECRET-KEY-1HUNTER2', /must be a public key/],
+    ['schedule s3://key:HUNTER2@bucket', /must have the form s3:\/\/BUCKET\/PATH/],
+    ['schedule gs://key:HUNTER2@bucket', /got a URL that starts with gs:\/\/$/],
+    ['schedule -', /got -$/],
+    ...['s3:/bucket', 's3://', 's3://host:9000/a', 's3://b//a', 's3://b/../a', 's3://b/a?region=x'].map(
+      (url) => [`list ${url}`, /must have the form/] as const,
+    ),
+    ['inspect s3://bucket/folder/', /is a folder/],
+    ['inspect file --identity=AGE-SECRET-KEY-1HUNTER2', /must name a file/],
+    ['inspect file --sha256=abc', /must be 64 hexadecimal digits/],
+    [`inspect file --identity=${import.meta.filename}`, /^line 1 of \S+ is not a private key from age-keygen$/],
+  ] as const) {
+    await assertUsageError(['snapshot', ...line.split(' ')], message);
+    await assertUsageError(['snapshot', ...line.split(' ')], /^(?!.*HUNTER2)/);
+  }
 });
 
 test('commands that affect the whole cluster refuse --namespace', async () => {

@@ -7,4 +7,4 @@ export {
   writeAll,
   writeOutputFile,
 } from './files/output-file.ts';
-export { onTemporaryPath, removeTemporaryPaths, temporaryPath } from './files/temporary-path.ts';
+export { onTemporaryPath, removeTemporaryPaths, type TemporaryPath, temporaryPath } from './files/temporary-path.ts';

@@ -18,32 +18,54 @@ spec:
         spec:
           {{- include "conclave.pod" . | nindent 10 }}
           automountServiceAccountToken: false
+          {{- with .Values.backup.serviceAccountName }}
+          serviceAccountName: {{ quote . }}
+          {{- end }}
           restartPolicy: Never
           containers:
             - name: backup
               {{- include "conclave.container" . | nindent 14 }}
-              command: [conclave, snapshot, schedule, /backups/{{ $name }}, --once, --keep={{ .Values.backup.keep }}]
+              command:
+                - conclave
+                - snapshot
+                - schedule
+                - {{ .Values.backup.url | default (printf "/backups/%s" $name) | quote }}
+                - --once
+                - {{ ternary (printf "--keep=%v" .Values.backup.keep) "--no-prune" .Values.backup.prune }}
+                {{- range .Values.backup.recipients }}
+                - --recipient={{ . }}
+                {{- end }}
               env:
                 - { name: CONCLAVE_ENDPOINTS, value: 'wss://{{ include "conclave.host" . }}:7400' }
                 - { name: CONCLAVE_CA, value: /secrets/tls/ca.crt }
                 - { name: CONCLAVE_TOKEN_FILE, value: /secrets/backup/token }
+                {{- with .Values.backup.extraEnv }}
+                {{- toYaml . | nindent 16 }}
+                {{- end }}
+              {{- with .Values.backup.envSecret }}
+              envFrom: [{ secretRef: { name: {{ quote . }} } }]
+              {{- end }}
               resources: {{- toYaml .Values.backup.resources | nindent 16 }}
               volumeMounts:
+                {{- if not .Values.backup.url }}
                 - { name: backups, mountPath: /backups }
+                {{- end }}
                 - { name: test-restore, mountPath: /tmp }
                 - { name: ca, mountPath: /secrets/tls, readOnly: true }
                 - { name: token, mountPath: /secrets/backup, readOnly: true }
           volumes:
+            {{- if not .Values.backup.url }}
             - name: backups
               persistentVolumeClaim:
                 claimName: {{ .Values.backup.existingClaim | default (printf "%s-backup" $name) | quote }}
+            {{- end }}
             - name: test-restore
               emptyDir: {}
             - name: ca
               secret: { secretName: {{ include "conclave.tlsSecret" . }}, items: [{ key: ca.crt, path: ca.crt }] }
             - name: token
               secret: { secretName: {{ $name }}-backup, defaultMode: 288 }
-{{- if not .Values.backup.existingClaim }}
+{{- if not (or .Values.backup.url .Values.backup.existingClaim) }}
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim

@@ -16,6 +16,21 @@
 {{- fail "etcd.clientCaSecret requires etcd.enabled" }}
 {{- end }}
 
+{{- if and .Values.backup.url (not .Values.backup.recipients) }}
+{{- fail "backup.url requires backup.recipients, because backups in a bucket are always encrypted" }}
+{{- end }}
+
+{{- if and .Values.backup.url .Values.backup.existingClaim }}
+{{- fail "set only one of backup.url and backup.existingClaim" }}
+{{- end }}
+
+{{- /* The message leaves out the value, which may be a private key. */}}
+{{- range .Values.backup.recipients }}
+{{- if not (regexMatch "^age1[a-z0-9]{58,}$" .) }}
+{{- fail "backup.recipients must be public keys from `age-keygen -y FILE`, which start with age1" }}
+{{- end }}
+{{- end }}
+
 {{- $reserved := "DATA|ID|ADVERTISE|CLUSTER|MEMBERS|FOUNDING_SECRET|JOIN|LISTEN(_PEER)?|TLS_(CERT|KEY)|ALLOW_HOSTS" }}
 {{- range .Values.extraEnv }}
 {{- if regexMatch (printf "^CONCLAVE_(%s)$" $reserved) .name }}

@@ -1,17 +1,31 @@
-import { readdir, readFile, rename, rm } from 'node:fs/promises';
-import { constants, setPriority, tmpdir } from 'node:os';
+import { createReadStream } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { saveSnapshot } from '@conclave/client/admin';
 import { testRestore } from '@conclave/server';
 import { formatDuration } from '@conclave/server/units';
 import { writeSnapshotFile } from '@conclave/storage';
-import { makeDirectory, temporaryPath, writeOutputFile } from '@conclave/trust/files';
+import { makeDirectory, writeOutputFile } from '@conclave/trust/files';
+import { type Cipher, encryptTo } from '../backups/encryption.ts';
+import { type Location, openStore, parseLocation } from '../backups/location.ts';
+import { backupName, pruneBackups } from '../backups/store.ts';
+import { createScratch, storeBackup } from '../backups/transfer.ts';
 import { type ClientFlags, clientFlags, parseTarget, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
-import { duration, type FlagTable, integer, toggle, type ValuesOf, withDefault } from '../command-line/flag.ts';
-import { exitCode } from '../exit.ts';
-import { printError, printOrSkip } from '../output.ts';
+import {
+  duration,
+  type FlagTable,
+  integer,
+  repeatable,
+  text,
+  toggle,
+  type ValuesOf,
+  withDefault,
+} from '../command-line/flag.ts';
+import { exitCode, UsageError } from '../exit.ts';
+import { formatError, printError, printOrSkip } from '../output.ts';
 
 /** Generous, because the first chunk waits for a leader and a checkpoint. */
 export const chunkTimeoutMs = 30_000;
@@ -20,16 +34,21 @@ const defaultIntervalMs = 3_600_000;
 const defaultKeep = 24;
 const maxKeep = 10_000;
 
-/** Only files that match this pattern are ever pruned. */
-const backupNamePattern = /^backup-\d{8}T\d{9}Z\.snapshot$/;
 const metricsName = 'conclave_backup.prom';
 const verifiedMetric = 'conclave_backup_verified_timestamp_seconds';
 
-interface BackupResult {
+interface Backup {
   readonly file: string;
+  readonly sha256: string;
   readonly keys: number;
   readonly revision: number;
-  readonly removed: readonly string[];
+  readonly removed: string[];
+}
+
+/** Both are set if a backup was saved, but pruning failed. */
+interface Outcome {
+  readonly backup: Backup | null;
+  readonly failure: string | null;
 }
 
 export const backupFlags: FlagTable<ClientFlags> = {
@@ -40,6 +59,9 @@ export const backupFlags: FlagTable<ClientFlags> = {
 const scheduleFlags = {
   intervalMs: withDefault(duration('time between backups', minIntervalMs), defaultIntervalMs),
   keep: withDefault(integer('N', 'number of backups to keep', 1, maxKeep), defaultKeep),
+  noPrune: { ...toggle('delete no old backups, for a bucket that expires them'), conflicts: ['keep'] },
+  recipient: repeatable(text('AGE_KEY', 'encrypt to this age public key; required for s3://')),
+  metricsFile: { ...text('FILE', 'write Prometheus metrics to this file'), defaultHelp: `DIR/${metricsName}` },
   once: { ...toggle('save one backup and exit, for cron'), conflicts: ['intervalMs'] },
   ...backupFlags,
 };
@@ -48,9 +70,12 @@ type ScheduleFlags = ValuesOf<typeof scheduleFlags>;
 
 export const schedule: Command = command({
   summary: 'Save backups periodically, verify each with a test restore, and delete the oldest.',
-  details: ['The test restore needs room for two copies of the data in $TMPDIR.'],
-  json: '{file,keys,revision,removed} per backup',
-  arguments: ['DIR'],
+  details: [
+    'URL is s3://BUCKET/PATH, with the usual $AWS_… variables. Give each cluster its own DIR or URL.',
+    '$TMPDIR needs room for three copies of the data.',
+  ],
+  json: '{file,sha256,keys,revision,removed} per backup',
+  arguments: ['DIR|URL'],
   flags: scheduleFlags,
   run: runSchedule,
 });
@@ -64,64 +89,63 @@ export function lowerCpuPriority(): void {
   }
 }
 
-async function runSchedule(flags: ScheduleFlags, directory: string): Promise<number> {
-  lowerCpuPriority();
+async function runSchedule(flags: ScheduleFlags, destination: string): Promise<number> {
+  const location = parseLocation(destination);
+  const isLocal = location.bucket === null;
+  const encrypt = flags.recipient.length === 0 ? null : await encryptTo(flags.recipient);
+  if (!isLocal && encrypt === null)
+    throw new UsageError('backups to s3:// must be encrypted: pass a public key from age-keygen with --recipient');
   // The loop survives every error, so it would keep running with flags that can never work.
   if (!flags.once) await parseTarget(flags);
-  await makeDirectory(directory);
+  if (isLocal) await makeDirectory(destination);
+  const metricsFile = flags.metricsFile ?? (isLocal ? join(destination, metricsName) : null);
+  lowerCpuPriority();
   for (;;) {
     const startMs = performance.now();
-    const result = await tryBackup(flags, directory);
+    const outcome = await tryBackup(flags, location, encrypt);
+    const { backup, failure } = outcome;
     // A full disk fails both the backup and its metrics, and must not end the schedule.
-    const hasMetrics = await writeMetrics(join(directory, metricsName), result).then(
-      () => true,
-      (error: Error) => printError(`conclave snapshot: cannot update ${metricsName}: ${error.message}`),
-    );
-    if (result instanceof Error) printError(`conclave snapshot: backup failed: ${result.message}`);
-    else if (flags.json) printOrSkip(JSON.stringify(result));
-    else printOrSkip(`${result.file}: ${result.keys} keys at revision ${result.revision}, verified by a test restore`);
-    if (flags.once) return result instanceof Error || !hasMetrics ? exitCode.unavailable : exitCode.ok;
+    const metricsFailure = metricsFile === null ? null : await writeMetrics(metricsFile, outcome).catch(formatError);
+    if (backup !== null) printOrSkip(flags.json ? JSON.stringify(backup) : formatBackup(backup));
+    if (failure !== null) printError(`conclave snapshot: ${failure}`);
+    if (metricsFailure) printError(`conclave snapshot: cannot update ${metricsFile}: ${metricsFailure}`);
+    if (flags.once) return failure || metricsFailure ? exitCode.unavailable : exitCode.ok;
     await delay(Math.max(0, flags.intervalMs - (performance.now() - startMs)));
   }
 }
 
 /** Returns errors instead of throwing them, so that the schedule survives a transient failure. */
-async function tryBackup(flags: ScheduleFlags, directory: string): Promise<BackupResult | Error> {
+async function tryBackup(flags: ScheduleFlags, location: Location, encrypt: Cipher | null): Promise<Outcome> {
   const { keep, timeoutMs = chunkTimeoutMs } = flags;
-  const name = `backup-${new Date().toISOString().replaceAll(/[-:.]/g, '')}.snapshot`;
+  const name = backupName(new Date(), encrypt !== null);
+  let backup: Backup | null = null;
   try {
-    await using unverified = temporaryPath(join(directory, `.${name}.unverified`));
-    await withClient(flags, async ({ client }) =>
-      writeSnapshotFile(unverified.path, saveSnapshot(client, { timeoutMs })),
-    );
-    const { saved } = await testRestore(unverified.path, tmpdir());
-    const file = join(directory, name);
-    await rename(unverified.path, file);
-    return { file, keys: saved.keys, revision: saved.revision, removed: await pruneBackups(directory, name, keep) };
+    await using scratch = await createScratch();
+    const snapshot = join(scratch.path, 'snapshot');
+    await withClient(flags, async ({ client }) => writeSnapshotFile(snapshot, saveSnapshot(client, { timeoutMs })));
+    const { keys, revision } = (await testRestore(snapshot, scratch.path)).saved;
+    using store = await openStore(location, timeoutMs);
+    const sha256 = await storeBackup(store, name, (encrypt ?? createReadStream)(snapshot));
+    backup = { file: store.locate(name), sha256, keys, revision, removed: [] };
+    if (!flags.noPrune) for await (const removed of pruneBackups(store, name, keep)) backup.removed.push(removed);
+    return { backup, failure: null };
   } catch (error) {
-    if (error instanceof Error) return error;
-    throw error;
+    const summary = backup === null ? 'backup failed' : 'the backup is saved, but older ones remain';
+    return { backup, failure: `${summary}: ${formatError(error)}` };
   }
 }
 
-/** Keeps `newest` even if a wrong clock has given other backups a later name. */
-async function pruneBackups(directory: string, newest: string, keep: number): Promise<string[]> {
-  // The names contain a timestamp, so they sort oldest first.
-  const others = (await readdir(directory))
-    .filter((name) => backupNamePattern.test(name) && name !== newest)
-    .toSorted();
-  const old = others.slice(0, Math.max(0, others.length + 1 - keep));
-  for (const name of old) await rm(join(directory, name));
-  return old;
+function formatBackup({ file, keys, revision, sha256 }: Backup): string {
+  return `${file}: ${keys} keys at revision ${revision}, verified by a test restore, SHA-256 ${sha256}`;
 }
 
 /** Writes metrics for the textfile collector of the Prometheus node exporter. */
-async function writeMetrics(path: string, result: BackupResult | Error): Promise<void> {
-  const verifiedAt = result instanceof Error ? await readVerifiedAt(path) : Date.now() / 1_000;
+async function writeMetrics(path: string, { backup, failure }: Outcome): Promise<void> {
+  const verifiedAt = backup === null ? await readVerifiedAt(path) : Date.now() / 1_000;
   const lines = [
-    '# HELP conclave_backup_failed Whether the last backup or its test restore failed.',
+    '# HELP conclave_backup_failed Whether any step of the last backup failed.',
     '# TYPE conclave_backup_failed gauge',
-    `conclave_backup_failed ${result instanceof Error ? 1 : 0}`,
+    `conclave_backup_failed ${failure === null ? 0 : 1}`,
     `# HELP ${verifiedMetric} Unix time of the last verified backup, or 0 if there was none.`,
     `# TYPE ${verifiedMetric} gauge`,
     `${verifiedMetric} ${verifiedAt}`,

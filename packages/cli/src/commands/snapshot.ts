@@ -1,16 +1,28 @@
 import { saveSnapshot } from '@conclave/client/admin';
 import { type InspectedSnapshot, inspectSnapshot, restoreMember } from '@conclave/server';
 import { StorageError, writeSnapshotFile } from '@conclave/storage';
+import { openStore, parseLocation } from '../backups/location.ts';
+import { listBackups } from '../backups/store.ts';
+import { type SourceFlags, withBackup } from '../backups/transfer.ts';
 import { withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
-import { given, integer, toggle } from '../command-line/flag.ts';
+import { type FlagTable, given, integer, parsed, text, toggle } from '../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../exit.ts';
-import { json, type OutputFlags, printError, printJson, report } from '../output.ts';
+import { json, type OutputFlags, printError, printJson, printLine, report } from '../output.ts';
 import { withProgress } from '../progress-line.ts';
 import { configFlag, loadConfiguration, settingFlags } from './server-configuration.ts';
 import { backupFlags, chunkTimeoutMs, lowerCpuPriority, schedule } from './snapshot-schedule.ts';
 
 const maxIncarnation = 4_096;
+
+const sourceFlags: FlagTable<SourceFlags> = {
+  identity: text('FILE', 'age private key that decrypts the backup'),
+  sha256: parsed('HASH', 'refuse the backup unless it has the hash that `schedule` printed', (label, value) => {
+    if (/^[\da-f]{64}$/i.test(value)) return value.toLowerCase();
+    throw new UsageError(`${label} must be 64 hexadecimal digits, got ${JSON.stringify(value)}`);
+  }),
+};
+const sourceDetails = 'URL is s3://BUCKET/PATH. With a URL, --identity or --sha256, $TMPDIR needs room for two copies.';
 
 const save = command({
   summary: 'Back up all acknowledged writes of a running cluster.',
@@ -39,13 +51,31 @@ const save = command({
   },
 });
 
+const list = command({
+  summary: 'List the backups that `schedule` has saved, oldest first.',
+  json: '{backups}',
+  arguments: ['DIR|URL'],
+  flags: { json },
+  async run(flags, folder) {
+    using store = await openStore(parseLocation(folder));
+    const backups = (await listBackups(store)).map((name) => store.locate(name));
+    if (flags.json) printJson({ backups });
+    else for (const backup of backups) printLine(backup);
+    if (backups.length === 0) throw new NegativeResult(`there are no backups in ${folder}`);
+  },
+});
+
 const inspect = command({
   summary: 'Verify a backup, and exit with 1 if it is corrupt.',
-  arguments: ['FILE'],
-  flags: { json },
+  details: [sourceDetails],
+  arguments: ['FILE|URL'],
+  flags: { ...sourceFlags, json },
   async run(flags, file) {
     try {
-      reportContents(flags, file, await withProgress(flags, async (onProgress) => inspectSnapshot(file, onProgress)));
+      const inspected = await withProgress(flags, async (onProgress) =>
+        withBackup(file, flags, onProgress, async (local) => inspectSnapshot(local, onProgress)),
+      );
+      reportContents(flags, file, inspected);
     } catch (error) {
       if (!(error instanceof StorageError) || error.code !== 'bad-snapshot') throw error;
       if (flags.json) printJson({ file, intact: false, message: error.found });
@@ -59,9 +89,11 @@ const restore = command({
   details: [
     'Restore the same file for every member, with the --config file or the --data, --id, --cluster and --member flags',
     'that `conclave server` will use. DIR must be empty. Keep the old cluster name to let existing clients reconnect.',
+    sourceDetails,
   ],
-  arguments: ['FILE'],
+  arguments: ['FILE|URL'],
   flags: {
+    ...sourceFlags,
     config: configFlag,
     ...settingFlags(['data', 'id', 'advertise', 'cluster', 'members']),
     incarnation: {
@@ -71,16 +103,18 @@ const restore = command({
     revokeTokens: toggle('revoke all access tokens; use it for every member or none'),
     json,
   },
-  async run(flags, file) {
+  async run(flags, source) {
     const { cluster, data: directory, id, members } = loadConfiguration(flags, process.env);
     if (id === undefined || cluster === undefined) {
       throw new UsageError(
         'a restore founds a new cluster, so it needs --id, --cluster and --member, not a join token',
       );
     }
-    const options = { file, directory, id, cluster, members, revokeTokens: flags.revokeTokens };
+    const options = { directory, id, cluster, members, revokeTokens: flags.revokeTokens };
     const { clusterId, incarnation, keys, previousName, revision } = await withProgress(flags, async (onProgress) =>
-      restoreMember({ ...options, ...given({ incarnation: flags.incarnation }), onProgress }),
+      withBackup(source, flags, onProgress, async (file) =>
+        restoreMember({ ...options, ...given({ incarnation: flags.incarnation }), file, onProgress }),
+      ),
     );
     if (previousName !== cluster) {
       printError(`conclave snapshot: the backup is of the cluster ${previousName}, so its clients must be restarted`);
@@ -96,7 +130,7 @@ const restore = command({
 export const snapshot: Command = {
   summary: 'Back up or restore a cluster.',
   details: ['See docs/operations/disaster.md.'],
-  subcommands: { save, inspect, restore, schedule },
+  subcommands: { save, schedule, list, inspect, restore },
 };
 
 function reportContents(flags: OutputFlags, file: string, inspected: InspectedSnapshot): void {

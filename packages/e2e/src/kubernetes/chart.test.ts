@@ -92,6 +92,17 @@ test('an empty list of clients does not open the network policy to everyone', { 
   );
 });
 
+test('backups go to either a bucket or a volume', { skip }, () => {
+  const job = (...args: string[]): string => JSON.stringify(find(render('conclave', ...args), 'CronJob'));
+  assert.match(job(), /"schedule","s3:\/\/acme\/conclave","--once","--keep=10000","--recipient=age1\w+"\]/);
+  assert.match(job('--set', 'backup.prune=false'), /"--once","--no-prune","--recipient/);
+  assert.doesNotMatch(
+    JSON.stringify(render('conclave')),
+    /"PersistentVolumeClaim","metadata":\{"name":"conclave-backup|claimName/,
+  );
+  assert.match(job('--set', 'backup.url=,backup.existingClaim=nfs'), /"\/backups\/conclave".*"claimName":"nfs"/);
+});
+
 test('dangerous and misspelled values are refused with the reason', { skip }, () => {
   const refusals = [
     ['conclave', 'replicas=1', /replicas must be 3, 4 or 5, got 1/],
@@ -103,6 +114,10 @@ test('dangerous and misspelled values are refused with the reason', { skip }, ()
     ['conclave', 'podLabels.app\\.kubernetes\\.io/name=mine', /podLabels must not set app.kubernetes.io\/name/],
     ['conclave', 'etcd.enabled=false', /etcd.clientCaSecret requires etcd.enabled/],
     ['conclave', 'backup.keep=0', /keep/],
+    ['conclave', 'backup.url=gs://acme', /url/],
+    ['conclave', 'backup.recipients=null', /backup.url requires backup.recipients/],
+    ['conclave', 'backup.recipients={AGE-SECRET-KEY-1}', /backup.recipients must be public keys/],
+    ['conclave', 'backup.existingClaim=nfs', /only one of backup.url and backup.existingClaim/],
     ['v1.2', 'replicas=3', /must start with a letter and have no dots, got "v1.2"/],
   ] as const;
   for (const [release, value, reason] of refusals) {

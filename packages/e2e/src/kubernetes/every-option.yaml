@@ -20,4 +20,12 @@ automountServiceAccountToken: true
 podSecurityContext: { runAsUser: null, runAsGroup: null, fsGroup: null }
 networkPolicy: { clients: [] }
 monitoring: { enabled: true, labels: { release: prometheus } }
-backup: { enabled: true, schedule: '@hourly', keep: 10000, existingClaim: nfs }
+backup:
+  enabled: true
+  schedule: '@hourly'
+  keep: 10000
+  url: s3://acme/conclave
+  recipients: [age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p]
+  serviceAccountName: uploader
+  envSecret: bucket
+  extraEnv: [{ name: AWS_REGION, value: eu-west-1 }]

@@ -6,8 +6,15 @@ import { build } from 'rolldown';
 const libraryFolder = /^.*[/\\]node_modules[/\\](?:@[^/\\]+[/\\])?[^/\\]+/;
 const fileOfLibrary = /readFileSync\(new URL\(import\.meta\.resolve\('([a-z][^']+)'\)\), 'utf8'\)/g;
 
+const awsNotice =
+  'Copyright Amazon.com, Inc. or its affiliates. Licensed under the Apache License, Version 2.0:\n' +
+  'https://www.apache.org/licenses/LICENSE-2.0';
+
 /** Notices that a library should contain, but does not. */
 const missingNotices = {
+  '@aws-sdk/credential-provider-http': awsNotice,
+  '@aws-sdk/credential-provider-login': awsNotice,
+  '@aws-sdk/nested-clients': awsNotice,
   etcd3:
     'The .proto files of this package are part of etcd. Copyright The etcd Authors. Licensed under the Apache License,\n' +
     'Version 2.0: https://www.apache.org/licenses/LICENSE-2.0',

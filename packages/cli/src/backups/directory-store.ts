@@ -1,0 +1,21 @@
+import { createReadStream } from 'node:fs';
+import { readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { openOutputFile } from '@conclave/trust/files';
+import type { BackupStore } from './store.ts';
+
+export function openDirectory(directory: string): BackupStore {
+  const locate = (name: string): string => join(directory, name);
+  return {
+    locate,
+    list: async () => readdir(directory),
+    read: (name) => createReadStream(locate(name)),
+    async write(name, bytes) {
+      await using file = await openOutputFile(locate(name));
+      for await (const chunk of bytes) await file.write(chunk);
+      await file.commit();
+    },
+    delete: async (name) => rm(locate(name), { force: true }),
+    [Symbol.dispose]() {},
+  };
+}

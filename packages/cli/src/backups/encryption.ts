@@ -1,0 +1,64 @@
+// Backups are encrypted in the age format (age-encryption.org/v1). The library is loaded on demand.
+import { createReadStream } from 'node:fs';
+import { open, readFile, stat } from 'node:fs/promises';
+import { Readable } from 'node:stream';
+import { StorageError } from '@conclave/storage';
+import { UsageError } from '../exit.ts';
+import { formatError } from '../output.ts';
+
+const ageMagic = Buffer.from('age-encryption.org/');
+
+/** Yields the encrypted or decrypted bytes of a file. */
+export type Cipher = (path: string) => AsyncIterable<Uint8Array>;
+
+export async function encryptTo(recipients: readonly string[]): Promise<Cipher> {
+  const encrypter = new (await import('age-encryption')).Encrypter();
+  for (const recipient of recipients) {
+    try {
+      encrypter.addRecipient(recipient);
+    } catch {
+      const got = /^age1\w*$/.test(recipient) ? recipient : 'a value that is not shown, because it may be private';
+      throw new UsageError(`--recipient must be a public key from \`age-keygen -y FILE\`, got ${got}`);
+    }
+  }
+  return async function* (path) {
+    yield* await encrypter.encrypt(readStream(path));
+  };
+}
+
+/** Reads the private keys in `identityFile`. Errors of the result call the encrypted file `label`. */
+export async function decryptWith(identityFile: string, label: string): Promise<Cipher> {
+  // The error about a missing file would print the key.
+  if (identityFile.includes('AGE-SECRET-KEY-')) throw new UsageError('--identity must name a file, but got a key');
+  const decrypter = new (await import('age-encryption')).Decrypter();
+  for (const [index, line] of (await readFile(identityFile, 'utf8')).split('\n').entries()) {
+    try {
+      if (!/^\s*(?:#|$)/.test(line)) decrypter.addIdentity(line.trim());
+    } catch {
+      // The library's message can contain the key.
+      throw new UsageError(`line ${index + 1} of ${identityFile} is not a private key from age-keygen`);
+    }
+  }
+  return async function* (path) {
+    try {
+      yield* await decrypter.decrypt(readStream(path));
+    } catch (cause) {
+      const reason = formatError(cause);
+      if (reason.startsWith('no identity matched')) throw new UsageError(`no key in ${identityFile} decrypts ${label}`);
+      throw new StorageError('bad-snapshot', `${label} is damaged and cannot be decrypted: ${reason}`, { cause });
+    }
+  };
+}
+
+/** Returns `false` for a pipe, which cannot be read twice, and for a file that does not exist. */
+export async function isEncrypted(path: string): Promise<boolean> {
+  if ((await stat(path).catch(() => null))?.isFile() !== true) return false;
+  await using file = await open(path);
+  const { buffer } = await file.read(Buffer.alloc(ageMagic.length), 0, ageMagic.length, 0);
+  return buffer.equals(ageMagic);
+}
+
+function readStream(path: string): ReadableStream<Uint8Array> {
+  // The default strategy of Node.js 20 counts chunks against a limit that is meant as bytes, and buffers a gigabyte.
+  return Readable.toWeb(createReadStream(path), { strategy: { highWaterMark: 1 } }) as ReadableStream<Uint8Array>;
+}

@@ -1,0 +1,81 @@
+// The AWS SDK is larger than the server, so import this module only on demand.
+import { Readable } from 'node:stream';
+import { DeleteObjectCommand, GetObjectCommand, ListObjectsV2Command, S3Client } from '@aws-sdk/client-s3';
+import { Upload } from '@aws-sdk/lib-storage';
+import type { BackupStore } from './store.ts';
+
+/** A page has up to 1,000 objects. */
+const maxListPages = 1_000;
+
+/** Opens a folder of a bucket. A request fails once its connection has been idle for `timeoutMs`. */
+export function openBucket(bucket: string, folder: string, timeoutMs: number): BackupStore {
+  const client = createClient(timeoutMs);
+  const prefix = folder === '' ? '' : `${folder}/`;
+  const locate = (name: string): string => `s3://${bucket}/${prefix}${name}`;
+  const object = (name: string): { Bucket: string; Key: string } => ({ Bucket: bucket, Key: prefix + name });
+  const fail = (action: string, name: string) => (cause: unknown) => {
+    throw new Error(`cannot ${action} ${locate(name)}: ${describe(cause as SdkError)}`, { cause });
+  };
+  return {
+    locate,
+    async list() {
+      const names: string[] = [];
+      let token: string | undefined;
+      for (let pages = 0; pages < maxListPages; pages++) {
+        const request = { Bucket: bucket, Prefix: prefix, Delimiter: '/', ContinuationToken: token };
+        const page = await client.send(new ListObjectsV2Command(request)).catch(fail('list', ''));
+        for (const { Key = '' } of page.Contents ?? []) names.push(Key.slice(prefix.length));
+        if (page.IsTruncated !== true) return names;
+        token = page.NextContinuationToken;
+      }
+      throw new Error(`cannot list ${locate('')}: the listing has more than ${maxListPages} pages`);
+    },
+    async *read(name) {
+      try {
+        yield* (await client.send(new GetObjectCommand(object(name)))).Body as Readable;
+      } catch (error) {
+        fail('download', name)(error);
+      }
+    },
+    async write(name, bytes) {
+      const params = { ...object(name), Body: Readable.from(bytes) };
+      await new Upload({ client, params }).done().catch(fail('upload', name));
+    },
+    async delete(name) {
+      // Deleting several objects in one request needs a checksum that some stores reject.
+      await client.send(new DeleteObjectCommand(object(name))).catch(fail('delete', name));
+    },
+    [Symbol.dispose]: () => client.destroy(),
+  };
+}
+
+/** The SDK finds the credentials, region and endpoint in the usual variables and files. */
+function createClient(timeoutMs: number): S3Client {
+  const { env } = process;
+  // The warning tells developers about future versions of the SDK. Operators get the bundled one.
+  env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] = 'true';
+  const isOtherStore = Boolean(env['AWS_ENDPOINT_URL_S3'] || env['AWS_ENDPOINT_URL']);
+  // Some other stores reject the SDK's checksums. AWS needs them for a bucket with Object Lock.
+  if (isOtherStore) env['AWS_REQUEST_CHECKSUM_CALCULATION'] ??= 'WHEN_REQUIRED';
+  // Node.js 22.21 and 24.5 added `proxyEnv`. Earlier versions ignore it.
+  const httpsAgent = { keepAlive: true, proxyEnv: env };
+  return new S3Client({
+    // Other stores rarely have a host name for each bucket.
+    forcePathStyle: isOtherStore,
+    followRegionRedirects: true,
+    responseChecksumValidation: 'WHEN_REQUIRED',
+    requestHandler: { connectionTimeout: timeoutMs, socketTimeout: timeoutMs, httpsAgent },
+  });
+}
+
+interface SdkError extends NodeJS.ErrnoException {
+  readonly $metadata?: { readonly httpStatusCode?: number };
+}
+
+function describe({ $metadata, code, message, name }: SdkError): string {
+  if (name === 'CredentialsProviderError') return `${message}. Set $AWS_ACCESS_KEY_ID and $AWS_SECRET_ACCESS_KEY`;
+  if (message === 'Region is missing') return 'the region is unknown. Set $AWS_REGION';
+  // The message is empty if a host refuses connections on several addresses.
+  const [reason = ''] = (message || (code ?? name)).split('\n');
+  return $metadata?.httpStatusCode === undefined ? reason : `${reason} (${name}, HTTP ${$metadata.httpStatusCode})`;
+}

@@ -1,0 +1,114 @@
+// Moves a snapshot file into a store and back. Its SHA-256 is always that of the stored, possibly encrypted bytes.
+import { createHash, type Hash, randomUUID } from 'node:crypto';
+import { createReadStream } from 'node:fs';
+import { mkdir, rm, stat, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import type { OnProgress } from '@conclave/server';
+import { StorageError } from '@conclave/storage';
+import { type TemporaryPath, temporaryPath } from '@conclave/trust/files';
+import { UsageError } from '../exit.ts';
+import { formatError } from '../output.ts';
+import { decryptWith, isEncrypted } from './encryption.ts';
+import { type Location, openStore, parseLocation } from './location.ts';
+import type { BackupStore } from './store.ts';
+
+const listAdvice = 'Name one of the backups that `conclave snapshot list` prints';
+
+/** Creates a private directory for plaintext. It is removed on disposal, and if a signal ends the process. */
+export async function createScratch(): Promise<TemporaryPath> {
+  const scratch = temporaryPath(join(tmpdir(), `conclave-backup-${randomUUID()}`));
+  await mkdir(scratch.path, { mode: 0o700 });
+  return scratch;
+}
+
+/** Stores a backup, reads it back, and returns its SHA-256. */
+export async function storeBackup(store: BackupStore, name: string, bytes: AsyncIterable<Uint8Array>): Promise<string> {
+  const [written, read] = [createHash('sha256'), createHash('sha256')];
+  await store.write(name, hashing(bytes, written));
+  try {
+    for await (const chunk of store.read(name)) read.update(chunk);
+    const [expected, actual] = [written.digest('hex'), read.digest('hex')];
+    if (actual === expected) return actual;
+    throw new Error(`${store.locate(name)} was written with the SHA-256 ${expected}, but reading it gave ${actual}`);
+  } catch (cause) {
+    // It would pass for the newest backup, and later take the place of a verified one.
+    await store.delete(name).catch((error: unknown) => {
+      throw new Error(`${formatError(cause)}. Do not use that backup: ${formatError(error)}`, { cause });
+    });
+    throw cause;
+  }
+}
+
+export interface SourceFlags {
+  readonly identity: string | undefined;
+  readonly sha256: string | undefined;
+}
+
+/**
+ * Calls `use` with the path of a local, unencrypted snapshot file that has the content of `source`. Rejects with the
+ * StorageError `bad-snapshot` if the backup is damaged or has another hash.
+ */
+export async function withBackup<T>(
+  source: string,
+  { identity, sha256 }: SourceFlags,
+  onProgress: OnProgress | undefined,
+  use: (file: string) => Promise<T>,
+): Promise<T> {
+  const location = parseLocation(source);
+  if (location.path === '' || source.endsWith('/')) throw new UsageError(`${source} is a folder. ${listAdvice}`);
+  const useUnencrypted = async (file: string): Promise<T> => {
+    if (await isEncrypted(file)) throw new UsageError(`${source} is encrypted: pass its private key with --identity`);
+    return use(file).catch((cause: unknown) => {
+      if (file === source || !(cause instanceof StorageError)) throw cause;
+      throw new StorageError(cause.code, cause.found.split(file).join(source), { cause });
+    });
+  };
+  if (location.bucket === null && identity === undefined && sha256 === undefined) return useUnencrypted(source);
+
+  const decrypt = identity === undefined ? null : await decryptWith(identity, source);
+  await using scratch = await createScratch();
+  // Even a local file is copied, so that it cannot change after its hash was checked.
+  const copy = join(scratch.path, 'stored');
+  const hash = createHash('sha256');
+  await writeFile(copy, reporting(hashing(readSource(location), hash), 'fetching', onProgress));
+  // SeaweedFS serves a folder as an empty object.
+  if ((await stat(copy)).size === 0) throw new Error(`${source} is empty or a folder. ${listAdvice}`);
+  const actual = hash.digest('hex');
+  if (sha256 !== undefined && actual !== sha256)
+    throw new StorageError('bad-snapshot', `${source} has the SHA-256 ${actual}, but --sha256 is ${sha256}`);
+  if (decrypt === null) return await useUnencrypted(copy);
+
+  if (!(await isEncrypted(copy)))
+    throw new StorageError('bad-snapshot', `${source} is not encrypted with age, but --identity was given`);
+  const decrypted = join(scratch.path, 'decrypted');
+  await writeFile(decrypted, reporting(decrypt(copy), 'decrypting', onProgress));
+  await rm(copy);
+  return await useUnencrypted(decrypted);
+}
+
+async function* readSource({ bucket, path }: Location): AsyncGenerator<Uint8Array> {
+  if (bucket === null) return yield* createReadStream(path);
+  using store = await openStore({ bucket, path: path.split('/').slice(0, -1).join('/') });
+  yield* store.read(basename(path));
+}
+
+async function* hashing(bytes: AsyncIterable<Uint8Array>, hash: Hash): AsyncGenerator<Uint8Array> {
+  for await (const chunk of bytes) {
+    hash.update(chunk);
+    yield chunk;
+  }
+}
+
+async function* reporting(
+  bytes: AsyncIterable<Uint8Array>,
+  phase: string,
+  onProgress: OnProgress | undefined,
+): AsyncGenerator<Uint8Array> {
+  let done = 0;
+  for await (const chunk of bytes) {
+    done += chunk.length;
+    onProgress?.({ phase, done, total: null, unit: 'bytes' });
+    yield chunk;
+  }
+}
