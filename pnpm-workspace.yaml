@@ -67,6 +67,7 @@ catalog:
   reflect-metadata: 0.2.2
   rolldown: 1.4.0
   sorted-btree: 2.1.0
+  standardwebhooks: 1.4.2
   tsx: 4.23.15
   turbo: 2.11.11
   typescript: 7.1.2

@@ -96,6 +96,20 @@ tests:
               summary: Member 2 is losing audit log lines
               runbook: docs/operations/runbooks/audit-log.md
 
+  - name: Webhook ignores a short outage of the receiver
+    interval: 1m
+    input_series:
+      - { series: 'conclave_alarm{kind="webhookFailing",about="2"}', values: '1x10' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: ConclaveWebhook, exp_alerts: [] }
+      - eval_time: 5m
+        alertname: ConclaveWebhook
+        exp_alerts:
+          - exp_labels: { severity: warning, kind: webhookFailing, about: '2' }
+            exp_annotations:
+              summary: Member 2 cannot deliver to a webhook
+              runbook: docs/operations/runbooks/webhook.md
+
   - name: Certificate ignores the minute in which only one of the two files is new
     interval: 1m
     input_series:

@@ -22,6 +22,9 @@ clusterDomain: cluster.local
 extraHosts: []
 extraEnv: []
 
+webhooks: []
+dashboardUrl: ''
+
 storage:
   size: 10Gi
   className: ''

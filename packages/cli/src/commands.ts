@@ -16,6 +16,7 @@ const loaders: Readonly<Record<string, () => Promise<Command>>> = {
   member: async () => (await import('./commands/member.ts')).member,
   status: async () => (await import('./commands/status.ts')).status,
   check: async () => (await import('./commands/check.ts')).check,
+  webhook: async () => (await import('./commands/webhook.ts')).webhook,
   cluster: async () => (await import('./commands/cluster.ts')).cluster,
   leader: async () => (await import('./commands/leader.ts')).leader,
   upgrade: async () => (await import('./commands/upgrade.ts')).upgrade,

@@ -14,14 +14,17 @@ import {
   toReason,
   transition,
 } from '@conclave/config/internal';
-import type { Logger, Member, ReleaseController } from '@conclave/member';
+import type { LeaderDuty, Logger, Member } from '@conclave/member';
 import { emergencyOf, emergencyReason } from '@conclave/protocol';
 import { decide, type Observed } from './decide.ts';
 import { connectInMemory } from './memory-socket.ts';
+import type { ReleaseCensus } from './release-census.ts';
 
 export interface ControllerOptions extends Pick<Environment, 'clock' | 'timers' | 'random'> {
   readonly log: Logger;
   readonly member: () => Pick<Member, 'connectClient' | 'isOutOfSpace'>;
+  /** If omitted, the member has no metrics of releases. */
+  readonly createCensus?: () => ReleaseCensus;
 }
 
 const minPauseMs = 250;
@@ -43,11 +46,12 @@ const noInstances: Fleet = { live: new Map(), reports: new Map() };
  * It keeps no state that matters and no timers for releases. Each decision is one guarded transaction, so a leader
  * change only pauses a rollout, and a former leader's late decision is harmless.
  */
-export class Controller implements ReleaseController {
+export class Controller implements LeaderDuty {
   readonly #options: ControllerOptions;
   /** The `modRevision` of each record whose release has ended or waits for approval, which saves reading it again. */
   #idle = new Map<string, number>();
   #running: AbortController | null = null;
+  #census: ReleaseCensus | undefined;
   #isWoken = false;
   /** Records and instance keys that the current round has read. */
   #keysRead = 0;
@@ -57,6 +61,7 @@ export class Controller implements ReleaseController {
   }
 
   wake(): void {
+    this.#census ??= this.#options.createCensus?.();
     this.#isWoken = true;
     if (this.#running !== null) return;
     this.#running = new AbortController();
@@ -64,6 +69,8 @@ export class Controller implements ReleaseController {
   }
 
   stop(): void {
+    this.#census?.close();
+    this.#census = undefined;
     this.#running?.abort();
     this.#running = null;
   }
@@ -75,6 +82,7 @@ export class Controller implements ReleaseController {
       this.#keysRead = 0;
       try {
         if (await this.#round(client, { signal })) this.#isWoken = true;
+        if (this.#census !== undefined) await this.#census.update(client, { signal });
       } catch (error) {
         this.#isWoken = true;
         if (!signal.aborted) this.#warn(error, null);

@@ -3,6 +3,14 @@
 export { configKeys } from '@conclave/protocol';
 export { describeApprover, personOf, whyNotApprover, whyNotAuthor } from './approval.ts';
 export { differences } from './difference.ts';
+export {
+  type Change,
+  type DocumentHistory,
+  type FailedRelease,
+  listDocumentHistory,
+  readChanges,
+  toRelease,
+} from './document-history.ts';
 export { type PolicyResult, replaceDocument } from './documents.ts';
 export { deleteReports, type Fleet, lacksLabel, type Progress, progressOf, readFleet } from './fleet.ts';
 export { childrenOf, compactText, type JsonNode, locateJson, textOf } from './json-text.ts';

@@ -203,9 +203,9 @@ export interface ReviewRequest extends Omit<ReviewSubject, 'basis'> {
   readonly inTurn: <Result>(work: () => Result) => Promise<Result>;
 }
 
-/** Advances configuration releases while this member leads. */
-export interface ReleaseController {
-  /** Called when a release may have opened or changed. */
+/** Work that the host does while this member leads. */
+export interface LeaderDuty {
+  /** Called when a term begins, and when a policy or a release may have changed. */
   wake(): void;
   /** Called when this member stops leading. */
   stop(): void;
@@ -240,7 +240,10 @@ export interface Environment {
    * verdict. If this function is omitted, policies cannot be stored.
    */
   readonly review?: (request: ReviewRequest) => Promise<ProtocolError | null>;
-  readonly releases?: ReleaseController;
+  /** Advances configuration releases. It is woken only if there are any. */
+  readonly releases?: LeaderDuty;
+  /** Sends events to webhooks. */
+  readonly notifier?: LeaderDuty;
   /** Receives every audit event, without a rate limit. Must not throw. */
   readonly audit?: (event: AuditEvent) => void;
   /** Receives the member table at the start, and whenever a change to it is durable. A repair needs it. */

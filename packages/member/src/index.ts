@@ -20,12 +20,12 @@ export {
   type Environment,
   type FenceClaims,
   type Host,
+  type LeaderDuty,
   type Logger,
   type PeerConnection,
   type PeerRoute,
   type PeerTransport,
   type ProcessUsage,
-  type ReleaseController,
   type ReviewRequest,
   type Store,
   type Timers,
@@ -34,7 +34,7 @@ export {
 } from './environment.ts';
 export type { ClientConnection } from './gateway/connection.ts';
 export { Member } from './member.ts';
-export type { Histogram } from './meters.ts';
+export type { Histogram, OpenRelease } from './meters.ts';
 export { endorsementMessage } from './peers/endorsements.ts';
 export { decodeHello, encodeHello, type PeerHello } from './peers/handshake.ts';
 export type { TransferFailure } from './peers/messages.ts';

@@ -2,6 +2,14 @@ import type { ErrorBody, ErrorCode, PrefixResource, PrincipalResource, Timings }
 
 type QuotaResource = PrefixResource | PrincipalResource;
 
+export interface OpenRelease {
+  readonly state: 'proposed' | 'rolling';
+  /** Wall-clock time of the proposal, or `null` if it has been compacted. */
+  readonly sinceMs: number | null;
+}
+
+type DeliveryCounts = Record<'delivered' | 'failed' | 'dropped', number>;
+
 /** Counters and histograms since the start of the member. The server package exports them as metrics. */
 export class Meters {
   /** Latency of the writes and reads of this member's clients. */
@@ -29,6 +37,17 @@ export class Meters {
   throttledMs = 0;
   /** Batches that this member proposed as leader, their writes, and how often it lingered. See `BatchPacer`. */
   readonly batches = { count: 0, writes: 0, lingers: 0 };
+  /** Configuration releases, which only the leader counts. */
+  openReleases: readonly OpenRelease[] = [];
+  readonly endedReleases = { completed: 0, 'rolled-back': 0 };
+  /** Attempts to send an event, by webhook. */
+  readonly deliveries: Map<string, DeliveryCounts> = new Map();
+
+  deliveriesTo(webhook: string): DeliveryCounts {
+    const counts = this.deliveries.get(webhook) ?? { delivered: 0, failed: 0, dropped: 0 };
+    this.deliveries.set(webhook, counts);
+    return counts;
+  }
 
   /** Counts the error if a quota caused it. Only those errors name a `resource`. */
   countIfOverQuota({ details: { resource = '' } }: Pick<ErrorBody, 'details'>): void {

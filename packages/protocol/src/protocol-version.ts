@@ -3,7 +3,7 @@
 // with its own golden files.
 //
 // History (version, schema hash, changes):
-// 1 1df27235c7c94adc Initial version.
+// 1 fec2e3ccaa43cdfc Initial version.
 import { ProtocolError } from './error.ts';
 
 export const protocolVersion = 1;

@@ -111,6 +111,7 @@ export const AlarmKind = choice({
   stateDisputed: 21,
   diskDamaged: 22,
   memberRepaired: 24,
+  webhookFailing: 25,
 });
 
 /** A condition that needs an operator's attention. It clears automatically. */
@@ -271,6 +272,14 @@ export const alarmDescriptions: Readonly<Record<AlarmKind, AlarmDescription>> = 
     effect: 'The member keeps serving, but its audit log has a gap.',
     remedy: 'Check the free space and the permissions of the --audit-log file and its directory.',
     runbook: 'audit-log',
+  },
+  webhookFailing: {
+    // A receiver's outage must not hold up a rolling restart, which waits for `conclave check`.
+    severity: 'note',
+    title: 'Webhook failing',
+    effect: 'Its notifications are delayed, and dropped after 24 hours.',
+    remedy: 'Run conclave webhook test on that member, and check the receiver.',
+    runbook: 'webhook',
   },
   tokenExpiry: {
     severity: 'warning',

@@ -19,12 +19,13 @@ export { adminSocketPath } from './clients/admin-socket.ts';
 export {
   type MemberConfiguration,
   mergeConfiguration,
+  mergeSettings,
   readConfigurationFile,
   toMemberOptions,
 } from './config/configuration.ts';
 export type { FoundingOptions, JoiningOptions, MemberOptions } from './config/options.ts';
 export { OptionError } from './config/options.ts';
-export { settingsSchema, settingUsage } from './config/settings.ts';
+export { settingsSchema, settingUsage, type WebhookSettings } from './config/settings.ts';
 export { type RunningMember, startMember } from './start-member.ts';
 export { CertificateChain } from './tls/certificate-chain.ts';
 export { createAuthority, issueCertificate, type KeyedCertificate } from './tls/certificates.ts';

@@ -1,6 +1,7 @@
 import type { Validator } from '@conclave/config-server/validator';
-import type { Clock, Environment, Logger, Member, ReleaseController, ReviewRequest, Timers } from '@conclave/member';
+import type { Clock, Environment, LeaderDuty, Logger, Member, ReviewRequest, Timers } from '@conclave/member';
 import { ProtocolError } from '@conclave/protocol';
+import { random } from './system-time.ts';
 
 interface Dependencies {
   readonly clock: Clock;
@@ -11,12 +12,12 @@ interface Dependencies {
 
 interface Loaded {
   readonly review: NonNullable<Environment['review']>;
-  readonly controller: ReleaseController;
+  readonly controller: LeaderDuty;
   readonly validators: readonly Validator[];
 }
 
 /** Gives a member its reviews and its release controller. A cluster without policies never loads their code. */
-export class ManagedConfig implements ReleaseController {
+export class ManagedConfig implements LeaderDuty {
   readonly #dependencies: Dependencies;
   #loading: Promise<Loaded> | null = null;
 
@@ -65,17 +66,17 @@ export class ManagedConfig implements ReleaseController {
 }
 
 async function load(dependencies: Dependencies): Promise<Loaded> {
-  const { Controller, review } = await import('@conclave/config-server');
+  const { Controller, ReleaseCensus, review } = await import('@conclave/config-server');
   const { Validator } = await import('@conclave/config-server/validator');
   // A rollback must not wait for the slow schemas of other writes.
   const [ordinary, emergency] = [new Validator(), new Validator()];
-  const random = { fraction: Math.random, bytes: (length: number) => crypto.getRandomValues(new Uint8Array(length)) };
+  const createCensus = () => new ReleaseCensus(dependencies.member().stats);
   return {
     review: async (request) => {
       const validator = request.isEmergency ? emergency : ordinary;
       return review(request, async (validation) => validator.validate(validation, request));
     },
-    controller: new Controller({ ...dependencies, random }),
+    controller: new Controller({ ...dependencies, random, createCensus }),
     validators: [ordinary, emergency],
   };
 }

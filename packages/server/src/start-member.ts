@@ -172,6 +172,7 @@ async function run(
     checkIssuer: async (issuer, stored) => jwts.checkIssuer(issuer, stored),
     review: async (request) => managedConfig.review(request),
     releases: managedConfig,
+    notifier: { wake: () => notifier?.wake(), stop: () => notifier?.stop() },
     saveRoster: (roster) => rosterWriter.save(roster),
     audit: (event) => auditLog?.record(event),
     onFatal: (error) => {
@@ -195,7 +196,10 @@ async function run(
   };
   // Most members never need protobufjs and node:http2, which take time and memory to load.
   const adapter = options.etcd === true ? await import('@conclave/etcd') : null;
+  const webhooks = options.webhooks?.length ? await import('./webhooks/create-notifier.ts') : null;
   const member: Member = await Member.open(settings, environment, storage.storeUuid);
+  const notifier = webhooks?.createNotifier(options, member, ownAddress(identity).clientUrl, log);
+  host.alarms.set('webhookFailing', () => notifier?.problem ?? null);
   logIgnoredOptions(options, enrollment, member, log);
   const peers: PeerListener = new PeerListener(
     member,

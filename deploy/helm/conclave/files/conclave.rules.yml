@@ -143,6 +143,14 @@ groups:
           summary: Member {{ $labels.about }} is losing audit log lines
           runbook: docs/operations/runbooks/audit-log.md
 
+      - alert: ConclaveWebhook
+        expr: conclave_alarm{kind="webhookFailing"} == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Member {{ $labels.about }} cannot deliver to a webhook
+          runbook: docs/operations/runbooks/webhook.md
+
       - alert: ConclaveDataLost
         expr: conclave_alarm{kind="dataLost"} == 1
         labels: { severity: critical }

@@ -84,3 +84,11 @@ storageClassName: {{ quote . }}
 resources:
   requests: { storage: {{ .size }} }
 {{- end }}
+
+{{/* One item of $CONCLAVE_WEBHOOKS. Spaces separate the items, and Kubernetes would expand $(NAME). */}}
+{{- define "conclave.webhook" -}}
+{{- $directory := printf "/secrets/webhooks/%s" .name }}
+{{- $webhook := set (pick . "name" "events" "prefix") "urlFile" (printf "%s/url" $directory) }}
+{{- if .signed }}{{ $_ := set $webhook "secretFile" (printf "%s/secret" $directory) }}{{ end }}
+{{- toJson $webhook | replace " " "\\u0020" | replace "$" "\\u0024" }}
+{{- end }}

@@ -108,6 +108,16 @@ spec:
             {{- if .Values.etcd.clientCaSecret }}
             - { name: CONCLAVE_ETCD_CLIENT_CA, value: /secrets/etcd-client-ca/ca.crt }
             {{- end }}
+            {{- with .Values.webhooks }}
+            - name: CONCLAVE_WEBHOOKS
+              value: >-
+                {{- range . }}
+                {{ include "conclave.webhook" . }}
+                {{- end }}
+            {{- end }}
+            {{- with .Values.dashboardUrl }}
+            - { name: CONCLAVE_DASHBOARD_URL, value: {{ quote . }} }
+            {{- end }}
             {{- with .Values.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -126,6 +136,9 @@ spec:
             {{- if .Values.etcd.clientCaSecret }}
             - { name: etcd-client-ca, mountPath: /secrets/etcd-client-ca, readOnly: true }
             {{- end }}
+            {{- range .Values.webhooks }}
+            - { name: webhook-{{ .name }}, mountPath: /secrets/webhooks/{{ .name }}, readOnly: true }
+            {{- end }}
       volumes:
         # Mode 288 is 0440.
         - name: tls
@@ -141,6 +154,11 @@ spec:
         # The Secret may also hold the CA's private key, which must stay out of the pod.
         - name: etcd-client-ca
           secret: { secretName: {{ quote . }}, items: [{ key: ca.crt, path: ca.crt }] }
+        {{- end }}
+        {{- range .Values.webhooks }}
+        # A missing Secret raises an alarm, but must not keep a member from starting.
+        - name: webhook-{{ .name }}
+          secret: { secretName: {{ quote .existingSecret }}, defaultMode: 288, optional: true }
         {{- end }}
   volumeClaimTemplates:
     - apiVersion: v1

@@ -31,6 +31,12 @@
 {{- end }}
 {{- end }}
 
+{{- $webhooks := dict }}
+{{- range .Values.webhooks }}
+{{- if hasKey $webhooks .name }}{{ fail (printf "webhooks must have different names, got %q twice" .name) }}{{ end }}
+{{- $_ := set $webhooks .name true }}
+{{- end }}
+
 {{- $reserved := "DATA|ID|ADVERTISE|CLUSTER|MEMBERS|FOUNDING_SECRET|JOIN|LISTEN(_PEER)?|TLS_(CERT|KEY)|ALLOW_HOSTS" }}
 {{- range .Values.extraEnv }}
 {{- if regexMatch (printf "^CONCLAVE_(%s)$" $reserved) .name }}

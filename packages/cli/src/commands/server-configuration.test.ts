@@ -44,6 +44,7 @@ test('flags override the environment, which overrides the file and the defaults'
     members: [],
     allowHosts: [],
     allowOrigins: [],
+    webhooks: [],
     heartbeatInterval: '20ms',
     electionTimeout: '400ms',
     logLevel: 'warn',
@@ -153,6 +154,24 @@ test('docs/reference/server-configuration.md lists every setting with its flag a
     rows,
     Object.keys(settingsSchema.shape).map((name, i) => [name, flags[i]?.slice(2), serverVariables[i]]),
   );
+});
+
+test('an invalid webhook is refused, and its URL is not repeated', () => {
+  const flags = flagsOf(['--data', 'd', '--id', '1', '--cluster', 'c']);
+  const hook = (fields: object): string => JSON.stringify({ name: 'a', urlFile: 'a.url', ...fields });
+  for (const [CONCLAVE_WEBHOOKS, message] of [
+    ['https://hooks.example/t0ken', /must be JSON without spaces/],
+    [hook({ urlFile: 'https://hooks.example/t0ken' }), /webhooks\.0\.urlFile: must be a local path/],
+    [hook({ url: 'https://hooks.example/t0ken' }), /webhooks\.0: .*"url"/],
+    [hook({ name: 'config/a' }), /webhooks\.0\.name: must be 1 to 32 lowercase/],
+    [hook({ events: ['release.failed'] }), /webhooks\.0\.events\.0: .*release\.rolled-back/],
+    [`${hook({})} ${hook({})}`, /must have different names/],
+  ] as const) {
+    assert.throws(
+      () => loadConfiguration(flags, { CONCLAVE_WEBHOOKS }),
+      (error: Error) => message.test(error.message) && !error.message.includes('t0ken'),
+    );
+  }
 });
 
 test('a URL is no path in the environment or the file', async (context) => {

@@ -19,6 +19,7 @@ const parsers: Readonly<Record<string, (label: string, value: string) => unknown
   N: (label, value) => parseInteger(label, value, 1),
   'C,P': parseUrls,
   'ID=C,P': parseMember,
+  JSON: parseObject,
 };
 
 /**
@@ -64,17 +65,30 @@ function parseMember(label: string, value: string): object {
   throw new UsageError(`${label} must be ID=CLIENT_URL,PEER_URL such as ${example}, got ${JSON.stringify(value)}`);
 }
 
+/** The error leaves out the value, in which someone may have put a webhook's URL. */
+function parseObject(label: string, value: string): unknown {
+  try {
+    return JSON.parse(value);
+  } catch {
+    throw new UsageError(`${label} must be JSON without spaces, such as {"name":"slack","urlFile":"slack.url"}`);
+  }
+}
+
 function toVariable(name: string): string {
   return `CONCLAVE_${name.replaceAll(/[A-Z]/g, '_$&').toUpperCase()}`;
 }
 
 export const serverVariables: readonly string[] = [...settingNames, 'config'].map(toVariable);
 
-/** Merges flags, environment and file, in that order of precedence. Throws `UsageError` or `OptionError`. */
-export function loadConfiguration(
-  flags: { readonly config: string | undefined; readonly [key: string]: unknown },
-  environment: Readonly<Record<string, string | undefined>>,
-): MemberConfiguration {
+type ServerFlags = { readonly config: string | undefined; readonly [key: string]: unknown };
+
+/** Merges flags, environment and file. Throws `UsageError` or `OptionError`. */
+export function loadConfiguration(flags: ServerFlags, environment: NodeJS.ProcessEnv): MemberConfiguration {
+  return mergeConfiguration(readLayers(flags, environment));
+}
+
+/** Returns the settings from flags and environment, and then those from the file, in their order of precedence. */
+export function readLayers(flags: ServerFlags, environment: NodeJS.ProcessEnv): Record<string, unknown>[] {
   // An empty variable counts as unset.
   const file = flags.config ?? environment['CONCLAVE_CONFIG'] ?? '';
   const settings = settingNames.map((name) => {
@@ -82,7 +96,7 @@ export function loadConfiguration(
     const inherited = readVariable(flag, `$${toVariable(name)}`, environment[toVariable(name)] ?? '');
     return [name, flags[key] ?? inherited];
   });
-  return mergeConfiguration([Object.fromEntries(settings), file === '' ? {} : readConfigurationFile(file)]);
+  return [Object.fromEntries(settings), file === '' ? {} : readConfigurationFile(file)];
 }
 
 function readVariable({ isRepeatable, placeholder, read }: Flag<unknown>, label: string, value: string): unknown {

@@ -4,6 +4,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { requires } from '@conclave/harness/processes/requires';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { root } from '@conclave/tooling/workspace';
@@ -17,6 +18,11 @@ interface Manifest {
   readonly kind: string;
   readonly metadata: { readonly name: string };
   readonly spec: Readonly<Record<string, unknown>>;
+}
+
+interface Container {
+  readonly env: readonly { readonly name: string; readonly value?: string }[];
+  readonly volumeMounts: readonly { readonly mountPath: string }[];
 }
 
 const output = (program: string, ...args: readonly string[]): string =>
@@ -84,6 +90,26 @@ test('the cluster domain is in the certificate, but not in the addresses of memb
   assert.doesNotMatch(JSON.stringify(manifests), /cluster\.local|k8s\.example:7/);
 });
 
+test('a member understands the webhooks of the chart, whose files are mounted from Secrets', { skip }, async () => {
+  const { template } = find(render('conclave'), 'StatefulSet').spec as {
+    template: { spec: { containers: Container[] } };
+  };
+  const [{ env, volumeMounts } = assert.fail('there is no container')] = template.spec.containers;
+  const value = env.find(({ name }) => name === 'CONCLAVE_WEBHOOKS')?.value ?? '';
+  assert.doesNotMatch(value, /\$/);
+  const args = ['server', '--data', '/data', '--id', '1', '--cluster', 'c', '--print-config'];
+  const { webhooks } = JSON.parse((await runConclave(args, { env: { CONCLAVE_WEBHOOKS: value } })).stdout);
+  assert.deepEqual([webhooks[0].urlFile, webhooks[0].secretFile], ['/secrets/webhooks/slack/url', undefined]);
+  assert.deepEqual(webhooks[1], {
+    name: 'audit',
+    urlFile: '/secrets/webhooks/audit/url',
+    secretFile: '/secrets/webhooks/audit/secret',
+    events: ['policy.changed'],
+    prefix: 'a $(POD_NAME)/',
+  });
+  assert.equal(volumeMounts.filter(({ mountPath }) => mountPath.startsWith('/secrets/webhooks/')).length, 2);
+});
+
 test('an empty list of clients does not open the network policy to everyone', { skip }, () => {
   const rules = find(render('conclave'), 'NetworkPolicy').spec['ingress'] as { from: unknown[] }[];
   assert.deepEqual(
@@ -113,6 +139,7 @@ test('dangerous and misspelled values are refused with the reason', { skip }, ()
     ['conclave', 'extraEnv[0].name=CONCLAVE_DATA', /extraEnv must not set CONCLAVE_DATA/],
     ['conclave', 'podLabels.app\\.kubernetes\\.io/name=mine', /podLabels must not set app.kubernetes.io\/name/],
     ['conclave', 'etcd.enabled=false', /etcd.clientCaSecret requires etcd.enabled/],
+    ['conclave', 'webhooks[1].name=slack', /webhooks must have different names, got "slack" twice/],
     ['conclave', 'backup.keep=0', /keep/],
     ['conclave', 'backup.url=gs://acme', /url/],
     ['conclave', 'backup.recipients=null', /backup.url requires backup.recipients/],

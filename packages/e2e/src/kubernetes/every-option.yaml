@@ -29,3 +29,7 @@ backup:
   serviceAccountName: uploader
   envSecret: bucket
   extraEnv: [{ name: AWS_REGION, value: eu-west-1 }]
+dashboardUrl: https://locks.example
+webhooks:
+  - { name: slack, existingSecret: slack }
+  - { name: audit, existingSecret: audit, signed: true, events: [policy.changed], prefix: 'a $(POD_NAME)/' }

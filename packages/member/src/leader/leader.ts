@@ -38,6 +38,7 @@ export class LeaderRole implements Component {
     if ((this.#current?.term ?? null) !== term) {
       this.#current?.dispose();
       this.#context.releases?.stop();
+      this.#context.notifier?.stop();
       this.#current = term === null ? null : new Leader(this.#context, term, this.#services);
     }
     return this.#current;
@@ -49,8 +50,10 @@ export class LeaderRole implements Component {
     if (leader?.term !== term) return;
     if (isNewTerm) leader.start(this.#terms.previousMs);
     else leader.lessor.applied(deadlines);
-    const { machine, releases } = this.#context;
-    if ((isNewTerm || review === 'passed') && machine.hasKeysWithPrefix(configKeys.release)) releases?.wake();
+    if (!isNewTerm && review !== 'passed') return;
+    const { machine, notifier, releases } = this.#context;
+    if (machine.hasKeysWithPrefix(configKeys.release)) releases?.wake();
+    notifier?.wake();
   }
 
   membersChanged(): void {

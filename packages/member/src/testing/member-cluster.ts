@@ -10,7 +10,7 @@ import {
 import type { LevelRange } from '@conclave/protocol';
 import { initMemoryStorage, MemoryDisk, openMemoryStorage, type PendingWrite } from '@conclave/storage/memory';
 import { unpack } from 'msgpackr/unpack';
-import type { Clock, Environment, PeerRoute, ReleaseController, Timers } from '../environment.ts';
+import type { Clock, Environment, LeaderDuty, PeerRoute, Timers } from '../environment.ts';
 import { Member } from '../member.ts';
 import { decodeHello } from '../peers/handshake.ts';
 import { EnrollmentPendingError, PeerRefusedError } from '../peers/refusal.ts';
@@ -38,7 +38,7 @@ export interface World {
 
 type Hooks = Partial<Pick<Environment, 'audit' | 'checkIssuer' | 'hash' | 'review' | 'verifyJwt'>> & {
   /** Called each time a member starts. */
-  readonly releases?: (member: () => Member, log: Environment['log']) => ReleaseController;
+  readonly releases?: (member: () => Member, log: Environment['log']) => LeaderDuty;
 };
 
 /** Settings of all members. */

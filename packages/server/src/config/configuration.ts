@@ -21,11 +21,17 @@ type ConfigurationLayer = Record<string, unknown>;
  */
 export function readConfigurationFile(path: string): ConfigurationLayer {
   const layer = readJson(path) as ConfigurationLayer;
-  validate(layer, path);
+  const { webhooks } = validate(layer, path);
+  const locate = (file: string): string => resolve(dirname(path), file);
   for (const [name, schema] of Object.entries(settingsSchema.shape)) {
     const isPath = /^(?:FILE|DIR)$/.test(settingUsage.get(schema)?.placeholder ?? '');
-    if (isPath && typeof layer[name] === 'string') layer[name] = resolve(dirname(path), layer[name]);
+    if (isPath && typeof layer[name] === 'string') layer[name] = locate(layer[name]);
   }
+  layer['webhooks'] &&= webhooks.map(({ secretFile, urlFile, ...rest }) => ({
+    ...rest,
+    urlFile: locate(urlFile),
+    secretFile: secretFile && locate(secretFile),
+  }));
   return layer;
 }
 
@@ -45,13 +51,18 @@ function readJson(path: string): unknown {
   }
 }
 
-/** Merges and validates the layers. Earlier layers take precedence. Throws OptionError. */
-export function mergeConfiguration(layers: readonly ConfigurationLayer[]): MemberConfiguration {
+/** Merges the layers and validates each setting. Earlier layers take precedence. Throws OptionError. */
+export function mergeSettings(layers: readonly ConfigurationLayer[]): Settings {
   const merged: ConfigurationLayer = {};
   for (const source of layers.toReversed()) {
     for (const [name, value] of Object.entries(source)) if (value !== undefined) merged[name] = value;
   }
-  const validated = validate(merged, 'configuration');
+  return validate(merged, 'configuration');
+}
+
+/** Like `mergeSettings`, but also checks that the settings together describe a member. */
+export function mergeConfiguration(layers: readonly ConfigurationLayer[]): MemberConfiguration {
+  const validated = mergeSettings(layers);
   if (validated.data === undefined) throw new OptionError(describeMissing('data'));
   const configuration = { ...validated, data: validated.data };
   parseAllowed(configuration);

@@ -5,6 +5,8 @@ import { durationProblem, parseBytes } from './units.ts';
 
 const maxMemberId = 2 ** 32 - 1;
 const maxElectionMs = 60_000;
+const maxWebhooks = 8;
+const maxPrefixLength = 1_024;
 
 /** How a setting appears on the command line. */
 interface Usage {
@@ -26,9 +28,13 @@ function toggle(help: string, byDefault = false) {
   return z.boolean().default(byDefault).register(settingUsage, { help });
 }
 
+const localPath = z
+  .string()
+  .min(1)
+  .refine((text) => !/^[a-z][\w+.-]+:\/\//i.test(text), 'must be a local path, got a URL');
+
 function path(placeholder: 'FILE' | 'DIR', help: string) {
-  const local = z.string().refine((text) => !/^[a-z][\w+.-]+:\/\//i.test(text), 'must be a local path, got a URL');
-  return setting(local.min(1).optional(), placeholder, help);
+  return setting(localPath.optional(), placeholder, help);
 }
 
 function list<Item extends z.ZodType>(item: Item, placeholder: string, help: string) {
@@ -60,6 +66,36 @@ const memberId = z.int().refine((id) => id >= 1 && id <= maxMemberId, {
 });
 const urls = z.strictObject({ clientUrl: z.string(), peerUrl: z.string() });
 
+const eventTypes = [
+  'release.proposed',
+  'release.approved',
+  'release.completed',
+  'release.rolled-back',
+  'policy.changed',
+  'alarm.raised',
+  'alarm.cleared',
+] as const;
+
+const webhook = z.strictObject({
+  name: z.string().regex(/^[a-z0-9-]{1,32}$/, 'must be 1 to 32 lowercase letters, digits or dashes'),
+  urlFile: localPath,
+  secretFile: localPath.optional(),
+  events: z.array(z.enum(eventTypes)).min(1).readonly().default(eventTypes),
+  prefix: z.string().max(maxPrefixLength).default(''),
+});
+
+export type WebhookSettings = Readonly<z.output<typeof webhook>>;
+
+const webhooks = z
+  .array(webhook)
+  .max(maxWebhooks)
+  .refine((all) => new Set(all.map(({ name }) => name)).size === all.length, 'must have different names');
+
+const dashboardUrl = z.url({
+  protocol: /^https?$/,
+  error: ({ input }) => `must be an https:// or http:// URL, got ${JSON.stringify(input)}`,
+});
+
 export const settingsSchema = z.strictObject({
   data: path('DIR', 'data directory'),
   id: setting(memberId.optional(), 'N', 'ID of this founding member'),
@@ -89,6 +125,10 @@ export const settingsSchema = z.strictObject({
   logLevel: choice(['info', 'warn', 'error', 'silent'], 'LEVEL', 'info, warn, error or silent'),
   logFormat: choice(['json', 'text'], 'FORMAT', 'json or text'),
   auditLog: path('FILE', 'append sign-ins, refusals and admin actions to this file'),
+  webhooks: setting(webhooks.readonly().default([]), 'JSON', 'send releases and alarms to this webhook'),
+  dashboardUrl: setting(dashboardUrl.optional(), 'URL', 'address of the dashboard, for the links in webhooks', {
+    defaultHelp: 'from the client URL',
+  }),
   memoryBudget: setting(quantity(budgetProblem).optional(), 'SIZE', 'memory to size buffers and connections for', {
     defaultHelp: "the container's limit",
   }),

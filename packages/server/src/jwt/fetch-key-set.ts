@@ -5,9 +5,8 @@ import { TLSSocket } from 'node:tls';
 import { gunzipSync } from 'node:zlib';
 import { quote } from '@conclave/member';
 import { type Issuer, wireLimits } from '@conclave/protocol';
-import { checkServerIdentity, trustOptions } from '@conclave/trust';
-import { HttpsProxyAgent } from 'https-proxy-agent';
-import { proxyFor } from './proxy.ts';
+import { trustOptions } from '@conclave/trust';
+import { connectionOptions, proxyFor } from './proxy.ts';
 
 /** Time for all requests of one fetch. A lost DNS packet alone costs five seconds. */
 const fetchTimeoutMs = 10_000;
@@ -51,15 +50,8 @@ export async function fetchKeySet(
 }
 
 async function request(url: URL, proxy: URL | null, options: RequestOptions): Promise<IncomingMessage> {
-  const host = url.hostname.replace(/^\[|\]$/g, '');
-  const connection: RequestOptions = {
-    // Without the signal, a proxy that never responds would keep the request and its socket forever.
-    agent: proxy !== null && new HttpsProxyAgent(proxy, { signal: options.signal }),
-    // The agent does not pass an IP address on to TLS, which would then expect the proxy's name in the certificate.
-    checkServerIdentity: (_name, certificate) => checkServerIdentity(host, certificate),
-  };
   return new Promise((resolve, reject) => {
-    get(url, { ...options, ...connection }, resolve).on('error', reject);
+    get(url, { ...options, ...connectionOptions(url, proxy, options.signal) }, resolve).on('error', reject);
   });
 }
 

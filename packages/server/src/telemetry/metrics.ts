@@ -245,6 +245,37 @@ const metrics: Readonly<Record<string, Definition>> = {
     help: 'Log lines lost because standard error failed or was not read.',
     read: () => standardError.droppedLines,
   },
+  conclave_releases: {
+    type: 'gauge',
+    help: 'Open configuration releases by state: proposed or rolling. Leader only.',
+    read: ({ raft: { role }, stats }) =>
+      (role === 'leader' ? ['proposed', 'rolling'] : []).map((state) => ({
+        labels: { state },
+        value: stats.meters.openReleases.filter((release) => release.state === state).length,
+      })),
+  },
+  conclave_release_oldest_open_seconds: {
+    type: 'gauge',
+    help: 'Time since the oldest open release was proposed, or 0. Leader only.',
+    read: ({ clock, raft: { role }, stats }) => {
+      const agesMs = stats.meters.openReleases.map(({ sinceMs }) => (sinceMs === null ? 0 : clock.wallMs() - sinceMs));
+      return role === 'leader' ? agesMs.reduce((a, b) => Math.max(a, b), 0) / 1_000 : null;
+    },
+  },
+  conclave_releases_ended_total: {
+    type: 'counter',
+    help: 'Releases that ended while this member led, by result: completed or rolled-back.',
+    read: ({ stats }) =>
+      Object.entries(stats.meters.endedReleases).map(([result, value]) => ({ labels: { result }, value })),
+  },
+  conclave_webhook_deliveries_total: {
+    type: 'counter',
+    help: 'Attempts to send an event, by webhook and result: delivered, failed, or dropped (a gap was sent).',
+    read: ({ stats }) =>
+      [...stats.meters.deliveries].flatMap(([webhook, counts]) =>
+        Object.entries(counts).map(([result, value]) => ({ labels: { webhook, result }, value })),
+      ),
+  },
   conclave_alarm: {
     type: 'gauge',
     help: '1 for each active alarm. The `about` label is the affected member.',

@@ -1,5 +1,7 @@
 import type { KeyRevision } from '@conclave/client/history';
-import { diffConfig, listConfigHistory } from '@conclave/config';
+import { unwrap } from '@conclave/client/internal';
+import { diffConfig } from '@conclave/config';
+import { type FailedRelease, keyOf, listDocumentHistory } from '@conclave/config/internal';
 import { type Command, command } from '../../command-line/command.ts';
 import { given, integer, withDefault } from '../../command-line/flag.ts';
 import { exitCode } from '../../exit.ts';
@@ -12,9 +14,12 @@ const defaultLimit = 20;
 const maxValueWidth = 60;
 
 export const history: Command = command({
-  summary: 'List the revisions of the key config/NAME, newest first.',
+  summary: 'List the revisions and failed releases of a document, newest first.',
   details: ['For the next page, pass next to --before.'],
-  json: '{name,revisions:[{revision,type,value?,encoding?,version?,author,reason,time}],next,compacted}',
+  json: [
+    '{name,revisions:[{revision,type,value?,encoding?,version?,author,reason,time,approver?,outcome?}],next,compacted}',
+    'type is put, delete or rolled-back. The value of a release that was rolled back never became the stable one.',
+  ].join('\n'),
   arguments: ['NAME'],
   flags: {
     limit: withDefault(integer('N', 'maximum number of revisions', 1, maxLimit), defaultLimit),
@@ -24,7 +29,7 @@ export const history: Command = command({
   async run(flags, name) {
     const { before, limit } = flags;
     const { compacted, next, revisions } = await withDocument(flags, name, async ({ call, client }) =>
-      listConfigHistory(client, name, { ...call, ...given({ before, limit }) }),
+      listDocumentHistory(unwrap(client).root, keyOf(client, name), { ...call, ...given({ before, limit }) }),
     );
     if (flags.json) printJson({ name, revisions: revisions.map(jsonRevision), next, compacted });
     else {
@@ -54,15 +59,28 @@ export const diff: Command = command({
   },
 });
 
-function jsonRevision({ author, entry, reason: why, revision, time }: KeyRevision): Readonly<Record<string, unknown>> {
-  const change =
-    entry === null ? { type: 'delete' } : { type: 'put', ...jsonValue(entry.value), version: entry.version };
-  return { revision, ...change, author, reason: why, time: time?.toISOString() ?? null };
+function jsonRevision(item: KeyRevision | FailedRelease): Readonly<Record<string, unknown>> {
+  const { author, reason, revision, time } = item;
+  return { revision, ...jsonChange(item), author, reason, time: time?.toISOString() ?? null };
 }
 
-function formatRow({ author, entry, reason: why, revision, time }: KeyRevision): Cell[] {
-  const value = entry === null ? '(deleted)' : truncate(formatValue(entry.value));
-  return [revision, time?.toISOString() ?? null, author, why, value];
+function jsonChange(item: KeyRevision | FailedRelease): object {
+  if ('release' in item) {
+    const { approver = null, outcome, text } = item.release;
+    return { type: 'rolled-back', value: text, approver, outcome };
+  }
+  const { entry } = item;
+  return entry === null ? { type: 'delete' } : { type: 'put', ...jsonValue(entry.value), version: entry.version };
+}
+
+function formatRow(item: KeyRevision | FailedRelease): Cell[] {
+  const { author, reason, revision, time } = item;
+  const origin = [revision, time?.toISOString() ?? null, author];
+  if (!('release' in item))
+    return [...origin, reason, item.entry === null ? '(deleted)' : truncate(formatValue(item.entry.value))];
+  const { approver, outcome, text } = item.release;
+  const story = [reason, approver && `approved by ${approver}`, outcome].filter(Boolean).join('; ');
+  return [...origin, story, `(not released) ${truncate(text)}`];
 }
 
 /** Truncates a value for a terminal. Piped output is left intact. */

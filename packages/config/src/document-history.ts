@@ -1,0 +1,78 @@
+// A failed release never changes its document, so only the history of its record remembers it.
+import type { CallOptions, Client, Entry, Revision } from '@conclave/client';
+import { whoami } from '@conclave/client/admin';
+import { type HistoryOptions, type KeyHistory, type KeyRevision, listKeyHistory } from '@conclave/client/history';
+import { isOpen, type ReleaseRecord, releaseKey } from './records.ts';
+
+/** A release that was rolled back before it completed. `author` and `reason` are those of its proposal. */
+export interface FailedRelease extends Omit<KeyRevision, 'entry'> {
+  readonly release: ReleaseRecord;
+}
+
+export interface DocumentHistory extends Omit<KeyHistory, 'revisions'> {
+  /** Newest first. A forced change shares its revision with the release that it replaced. */
+  readonly revisions: readonly (KeyRevision | FailedRelease)[];
+}
+
+/** A write or deletion of a key, with the entry that it replaced. */
+export interface Change extends KeyRevision {
+  /** `null` if the key did not exist, or that part of its history has been compacted. */
+  readonly previous: Entry | null;
+}
+
+const defaultLimit = 20;
+/** Each version of a record can have 1.5 MiB. */
+const versionsPerRead = 4;
+
+/**
+ * Returns the history of the document with the whole key `key`. It includes failed releases if the caller may read
+ * them. A page can exceed the limit by one, so that it does not end in the middle of a revision.
+ */
+export async function listDocumentHistory(
+  root: Client,
+  key: string,
+  options: HistoryOptions = {},
+): Promise<DocumentHistory> {
+  const { before: _, limit = defaultLimit, ...call } = options;
+  const written = await listKeyHistory(root, key, options);
+  // Trying it out would put a refusal into the audit log.
+  if (!(await whoami(root, call)).allows('keys read', releaseKey(key))) return written;
+  const failed: FailedRelease[] = [];
+  for await (const { entry, previous, revision, time } of readChanges(root, releaseKey(key), options)) {
+    if (revision < (written.next ?? 0) || failed.length > limit) break;
+    const release = toRelease(entry);
+    if (release?.state !== 'rolled-back') continue;
+    // Undoing a completed release writes the document, so its history already has that change.
+    const hasFailed =
+      previous === null ? written.revisions.every((item) => item.revision !== revision) : isOpen(toRelease(previous));
+    if (hasFailed) failed.push({ revision, time, author: release.author, reason: release.reason, release });
+  }
+  const all = [...written.revisions, ...failed].toSorted((a, b) => b.revision - a.revision);
+  const last = all[limit - 1]?.revision ?? 0;
+  const revisions = all.filter(({ revision }) => revision >= last);
+  return revisions.length < all.length ? { revisions, next: last, compacted: null } : { ...written, revisions };
+}
+
+/** Yields the changes of a key, newest first, as far back as they have not been compacted. */
+export async function* readChanges(
+  client: Client,
+  key: string,
+  options: CallOptions & { readonly before?: Revision },
+): AsyncGenerator<Change, void, void> {
+  let newer: KeyRevision | undefined;
+  let page = await listKeyHistory(client, key, { ...options, limit: versionsPerRead });
+  for (;;) {
+    for (const older of page.revisions) {
+      if (newer !== undefined) yield { ...newer, previous: older.entry };
+      newer = older;
+    }
+    if (page.next === null) break;
+    page = await listKeyHistory(client, key, { ...options, limit: versionsPerRead, before: page.next });
+  }
+  if (newer !== undefined) yield { ...newer, previous: null };
+}
+
+/** Parses a version of a release record, which members have reviewed. */
+export function toRelease(entry: Entry | null): ReleaseRecord | null {
+  return entry === null ? null : (entry.json() as ReleaseRecord);
+}

@@ -1,0 +1,126 @@
+// One request to a webhook. Its URL is a credential, so no error quotes any part of it.
+import { createHash, createHmac } from 'node:crypto';
+import { readFile, stat } from 'node:fs/promises';
+import { type IncomingMessage, type RequestOptions, request as requestHttp } from 'node:http';
+import { request as requestHttps } from 'node:https';
+import { TLSSocket } from 'node:tls';
+import type { Message, Reply } from '@conclave/config-server';
+import { isLoopback } from '../config/options.ts';
+import type { WebhookSettings } from '../config/settings.ts';
+import { connectionOptions, proxyFor } from '../jwt/proxy.ts';
+
+const requestTimeoutMs = 10_000;
+const maxFileBytes = 8_192;
+/** The minimum of the Standard Webhooks specification. */
+const minKeyBytes = 24;
+
+/** Reads the files anew, so that a URL or secret can change without a restart. Rejects if there is no response. */
+export async function post(
+  { secretFile, urlFile }: Pick<WebhookSettings, 'secretFile' | 'urlFile'>,
+  message: Message,
+  cancel?: AbortSignal,
+  timeoutMs: number = requestTimeoutMs,
+): Promise<Reply> {
+  const url = parseUrl(await readSetting('urlFile', urlFile));
+  const keys = secretFile === undefined ? [] : parseSecrets(await readSetting('secretFile', secretFile));
+  const proxy = url.protocol === 'https:' ? proxyFor(url, process.env) : null;
+  cancel?.throwIfAborted();
+  const attempt = new AbortController();
+  const abort = (): void => attempt.abort();
+  const timer = setTimeout(abort, timeoutMs);
+  cancel?.addEventListener('abort', abort);
+  try {
+    const { signal } = attempt;
+    const options = { headers: headersOf(message, keys), signal, ...connectionOptions(url, proxy, signal) };
+    const response = await send(url, options, message.body).catch((error: unknown) => {
+      const reason = signal.aborted ? `no response within ${timeoutMs} ms` : `the request failed: ${codeOf(error)}`;
+      throw new Error(proxy === null ? reason : `${reason}, through the proxy ${proxy.host}`);
+    });
+    // If a proxy refuses the tunnel, the agent passes its response off as the receiver's.
+    if (proxy !== null && !(response.socket instanceof TLSSocket))
+      throw new Error(`the proxy ${proxy.host} sent HTTP status ${response.statusCode} instead of a tunnel`);
+    return await toReply(response);
+  } finally {
+    clearTimeout(timer);
+    cancel?.removeEventListener('abort', abort);
+    // Closes the connection, however long the body is.
+    abort();
+  }
+}
+
+/** See https://www.standardwebhooks.com. Each key signs, so that receivers can change theirs at any time. */
+function headersOf({ body, id: name }: Message, keys: readonly Buffer[]): Record<string, string> {
+  const id = `msg_${createHash('sha256').update(name).digest('hex').slice(0, 32)}`;
+  const timestamp = String(Math.floor(Date.now() / 1_000));
+  const sign = (key: Buffer): string => createHmac('sha256', key).update(`${id}.${timestamp}.${body}`).digest('base64');
+  return {
+    'content-type': 'application/json',
+    'user-agent': 'conclave',
+    'webhook-id': id,
+    'webhook-timestamp': timestamp,
+    ...(keys.length > 0 && { 'webhook-signature': keys.map((key) => `v1,${sign(key)}`).join(' ') }),
+  };
+}
+
+async function send(url: URL, options: RequestOptions, body: string): Promise<IncomingMessage> {
+  return new Promise((resolve, reject) => {
+    const request = (url.protocol === 'https:' ? requestHttps : requestHttp)(url, { ...options, method: 'POST' });
+    request.on('response', resolve).on('error', reject);
+    // After status 101, Node.js closes the request without a response or an error.
+    request.on('close', () => reject(Object.assign(new Error('closed'), { code: 'ECONNRESET' })));
+    request.end(body);
+  });
+}
+
+/** A redirect is a failure. Slack answers a wrong URL with one, and its target would answer with status 200. */
+async function toReply(response: IncomingMessage): Promise<Reply> {
+  const { headers, statusCode: status = 0 } = response;
+  const retryAfterMs = 1_000 * (Number(headers['retry-after']) || 0);
+  if (status >= 200 && status < 300) return { status, problem: null, retryAfterMs };
+  const detail = status >= 300 && status < 400 ? 'redirects are not followed' : await readErrorCode(response);
+  return { status, problem: `HTTP status ${status}${detail === null ? '' : ` (${detail})`}`, retryAfterMs };
+}
+
+/** Returns a body such as Slack's `channel_is_archived`. Any other could repeat the URL. */
+async function readErrorCode(response: IncomingMessage): Promise<string | null> {
+  const first = await response[Symbol.asyncIterator]()
+    .next()
+    .catch(() => null);
+  return /^[a-z_]{1,48}$/.exec(String(first?.value ?? ''))?.[0] ?? null;
+}
+
+/** The message of a network error names the host, which is the secret part of some URLs. */
+function codeOf(error: unknown): string {
+  return (error as NodeJS.ErrnoException).code ?? (error as Error).name;
+}
+
+async function readSetting(name: 'urlFile' | 'secretFile', path: string): Promise<string> {
+  try {
+    const file = await stat(path);
+    // Opening a pipe would block one of the threads that the disk needs.
+    if (file.isFile() && file.size <= maxFileBytes) return (await readFile(path, 'utf8')).trim();
+  } catch (error) {
+    // The path is left out, because it may be the secret itself.
+    throw new Error(`${name} must be the path of a readable file, got ${codeOf(error)}`, { cause: error });
+  }
+  throw new Error(`${name} must be the path of a regular file with at most ${maxFileBytes} bytes`);
+}
+
+function parseUrl(text: string): URL {
+  const url = /^\S+$/.test(text) && URL.canParse(text) ? new URL(text) : null;
+  const isLocal = url?.protocol === 'http:' && isLoopback(url.hostname.replaceAll(/^\[|\]$/g, ''));
+  if (url !== null && (url.protocol === 'https:' || isLocal)) return url;
+  throw new Error('urlFile must hold one URL that starts with https://, or with http:// for this machine');
+}
+
+function parseSecrets(text: string): Buffer[] {
+  return text.split(/\s+/).map((secret) => {
+    const key = Buffer.from(secret.slice('whsec_'.length), 'base64');
+    // Node.js skips what is not base64, so a receiver's library could get another key from the same text.
+    if (secret === `whsec_${key.toString('base64')}` && key.length >= minKeyBytes) return key;
+    throw new Error(
+      `secretFile must hold whsec_ and at least ${minKeyBytes} bytes in base64: ` +
+        'create one with `echo "whsec_$(openssl rand -base64 32)"`',
+    );
+  });
+}
