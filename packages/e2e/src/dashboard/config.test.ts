@@ -165,6 +165,7 @@ test('an approval or a rejection applies only to the release that was shown', op
   await button(alice, 'Edit').click();
   await propose(50, 'a first try');
   assert.equal(await button(alice, 'Approve').count(), 0);
+  await expectText(alice, 'You cannot approve it: alice is its author');
   await reviewer.setViewportSize(phone);
   await rows(reviewer).filter({ hasText: 'Proposed' }).click();
   await button(reviewer, 'Approve').click();
@@ -222,6 +223,18 @@ test('a phone approves a rollout, follows it until it fails or completes, and un
     await button(reviewer, 'Approve').click();
     await confirm(reviewer, 'Approve');
   };
+  await setConfigs(shop, [{ name: 'limits', text: stored(20) }]);
+  await approve();
+  await button(reviewer, 'Roll back').click();
+  await rollbackConfig(shop, 'limits');
+  await setConfigs(shop, [{ name: 'limits', text: stored(21) }]);
+  await expectText(reviewer, '"perSecond": 21');
+  await button(reviewer.getByRole('dialog'), 'Roll back').click();
+  await expectText(reviewer.getByRole('dialog'), 'nothing was rolled back');
+  await confirm(reviewer, 'Cancel');
+  await rollbackConfig(shop, 'limits');
+  await expectState(reviewer, 'Withdrawn');
+
   await button(alice, 'Edit').click();
   await propose(500, 'summer sale');
   await approve();
@@ -246,6 +259,22 @@ test('a phone approves a rollout, follows it until it fails or completes, and un
   await button(reviewer, 'Roll back').click();
   await confirm(reviewer, 'Roll back');
   assert.equal(await textOf('limits'), stored(12));
+});
+
+test('the history lists failed and rejected releases with their changes, and follows new ones', options, async () => {
+  await button(alice, 'History').click();
+  await button(alice, /Rolled back summer sale alice/).click();
+  const failed = alice.getByRole('listitem').filter({ hasText: 'summer sale' });
+  await expectText(failed, 'error rate is 14%');
+  await expectText(failed.locator('.removed'), '"perSecond": 12');
+  await expectText(failed.locator('.added'), '"perSecond": 500');
+  assert.match(await failed.innerText(), /Approved by\s+reviewer/);
+  assert.equal(await button(failed, 'Restore this revision').count(), 0);
+  await button(alice, /Rejected a first try/).waitFor();
+  await setConfigs(shop, [{ name: 'limits', text: stored(30) }], { reason: 'while the history is open' });
+  await rollbackConfig(shop, 'limits');
+  await button(alice, /Withdrawn while the history is open/).waitFor();
+  await checkAppearance(alice, 'config-history');
 });
 
 test('a restore proposes a release, which then tops the list of all namespaces', options, async () => {

@@ -1,5 +1,5 @@
 import type { Policy, Release } from '@conclave/config';
-import { isOpen } from '@conclave/config/internal';
+import { describeApprover, isOpen } from '@conclave/config/internal';
 import type { JSX } from 'preact';
 import { NoPermission } from '../../auth/no-permission.tsx';
 import { may } from '../../auth/user.ts';
@@ -32,7 +32,8 @@ export function DocumentDetail({ document }: { readonly document: Document }): J
     const missing = missingGrant(document, section, policy);
     if (missing !== undefined) return <NoPermission needs={`keys read ${missing}`} />;
     if (value === undefined) return <p class="muted">Loading…</p>;
-    if (section === 'history') return <KeyHistory name={key} entry={entry} />;
+    if (section === 'history')
+      return <KeyHistory name={key} entry={entry} releaseRevision={releaseRecord?.entry?.modRevision ?? 0} />;
     if (section === 'policy') return <PolicyView name={document.policy} live={policyRecord} />;
     if (section === 'release') return <LatestRelease document={document} entry={entry} record={releaseRecord} />;
     if (drafts.value.has(key)) return <KeyEditor name={key} entry={entry} isJsonOnly />;
@@ -117,14 +118,18 @@ function PolicyView({ live, name }: { readonly name: string; readonly live: Live
     );
   }
   if (entry === null) return <Empty title="No policy">Any value can be stored, and reaches all readers at once.</Empty>;
-  const { approval, rollout, schema } = entry.json() as Policy;
+  const policy = entry.json() as Policy;
+  const { allowedAuthors = [], approval, rollout, schema } = policy;
   return (
     <>
       <dl class="facts">
         <dt>Schema</dt>
         <dd>{schema === undefined ? 'any JSON' : schema === 'flagd' ? 'feature flags for flagd' : 'JSON Schema'}</dd>
         <dt>Approval</dt>
-        <dd>{approval === undefined ? 'not required' : `by a second principal with the role ${approval}`}</dd>
+        <dd>
+          {approval === undefined ? 'not required' : `by ${describeApprover(policy)}`}
+          {allowedAuthors.length === 0 ? null : <p class="muted">{allowedAuthors.join(', ')} may also propose.</p>}
+        </dd>
         <dt>Rollout</dt>
         <dd>
           {rollout === undefined ? 'to all instances at once' : rollout.steps.join(', then ')}

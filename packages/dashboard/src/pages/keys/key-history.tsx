@@ -1,36 +1,41 @@
 import type { Entry } from '@conclave/client';
 import { type KeyRevision, listKeyHistory } from '@conclave/client/history';
-import type { JSX } from 'preact';
+import { type DocumentHistory, type FailedRelease, listDocumentHistory } from '@conclave/config/internal';
+import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import { Failure } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
 import { Ago } from '../../design/time.tsx';
+import { StateBadge } from '../config/state-badge.tsx';
 import { Diff } from './diff.tsx';
 import { parseKey } from './key-name.ts';
 import { SaveDialog } from './saving.tsx';
 
-interface HistoryPage {
-  readonly revisions: readonly KeyRevision[];
-  readonly next: number | null;
-  readonly compacted: number | null;
+const pageSize = 20;
+const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
+
+export interface KeyHistoryProps {
+  readonly name: string;
+  readonly entry: Entry | null;
+  /** Set for a document, to list its failed releases too. 0 if it has no release. */
+  readonly releaseRevision?: number;
 }
 
-const pageSize = 20;
-
 /** Lists the revisions of a key. Each one expands to a diff and can be restored. */
-export function KeyHistory({ entry, name }: { readonly name: string; readonly entry: Entry | null }): JSX.Element {
-  const [loaded, setLoaded] = useState<HistoryPage | null>(null);
+export function KeyHistory({ entry, name, releaseRevision }: KeyHistoryProps): JSX.Element {
+  const [loaded, setLoaded] = useState<DocumentHistory | null>(null);
   const [failure, setFailure] = useState<unknown>(null);
-  const [open, setOpen] = useState<number | null>(null);
   const [restoring, setRestoring] = useState<KeyRevision | null>(null);
   const newest = entry?.modRevision ?? null;
-  const read = async (before: HistoryPage | null, signal?: AbortSignal): Promise<void> => {
+  const read = async (before: DocumentHistory | null, signal?: AbortSignal): Promise<void> => {
     const from = before?.next ?? undefined;
     const options = { limit: pageSize, ...(from === undefined ? {} : { before: from }), ...(signal ? { signal } : {}) };
     try {
-      const { compacted, next, revisions } = await listKeyHistory(client, parseKey(name), options);
+      const { compacted, next, revisions } = await (releaseRevision === undefined
+        ? listKeyHistory(client, parseKey(name), options)
+        : listDocumentHistory(client, decoder.decode(parseKey(name)), options));
       setLoaded({ revisions: [...(before?.revisions ?? []), ...revisions], next, compacted });
       setFailure(null);
     } catch (error) {
@@ -41,42 +46,26 @@ export function KeyHistory({ entry, name }: { readonly name: string; readonly en
     const abort = new AbortController();
     void read(null, abort.signal);
     return () => abort.abort();
-  }, [name, newest]);
+  }, [name, newest, releaseRevision]);
   if (failure !== null) return <Failure error={failure} />;
   if (loaded === null) return <p class="muted">Loading…</p>;
   return (
     <div class="stack">
       <ol class="history">
-        {loaded.revisions.map((item, index) => (
-          <li key={item.revision}>
-            <button
-              type="button"
-              class="history-row"
-              aria-expanded={open === item.revision}
-              onClick={() => setOpen(open === item.revision ? null : item.revision)}
-            >
-              <span class="mono">{formatCount(item.revision)}</span>
-              <span class="truncate">
-                {item.entry === null ? <span class="bad">deleted </span> : null}
-                {item.reason ?? <span class="muted">no reason given</span>}
-              </span>
-              <span class="muted truncate">
-                {item.author ?? 'unknown'}
-                {item.time === null ? null : [' · ', <Ago key="ago" timeMs={item.time.getTime()} />]}
-              </span>
-            </button>
-            {open === item.revision ? (
-              <div class="stack history-detail">
-                <Diff before={loaded.revisions[index + 1]?.entry?.value ?? null} after={item.entry?.value ?? null} />
-                {item.entry === null || item.revision === newest || !may.value.writeKey(name) ? null : (
-                  <button type="button" class="button" onClick={() => setRestoring(item)}>
-                    Restore this revision
-                  </button>
-                )}
-              </div>
-            ) : null}
-          </li>
-        ))}
+        {loaded.revisions.map((item) =>
+          'release' in item ? (
+            <FailedRow key={`release ${item.revision}`} name={name} item={item} />
+          ) : (
+            <Row key={item.revision} item={item} badge={item.entry === null && <span class="badge bad">Deleted</span>}>
+              <Change name={name} revision={item.revision} after={item.entry?.value ?? null} />
+              {item.entry === null || item.revision === newest || !may.value.writeKey(name) ? null : (
+                <button type="button" class="button" onClick={() => setRestoring(item)}>
+                  Restore this revision
+                </button>
+              )}
+            </Row>
+          ),
+        )}
       </ol>
       {loaded.next === null ? null : (
         <button type="button" class="button" onClick={() => void read(loaded)}>
@@ -101,4 +90,63 @@ export function KeyHistory({ entry, name }: { readonly name: string; readonly en
       )}
     </div>
   );
+}
+
+interface RowProps {
+  readonly item: Omit<KeyRevision, 'entry'>;
+  readonly badge: ComponentChildren;
+  /** Shown while the row is expanded. */
+  readonly children: ComponentChildren;
+}
+
+function Row({ badge, children, item: { author, reason, revision, time } }: RowProps): JSX.Element {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <li>
+      <button type="button" class="history-row" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+        <span class="mono">{formatCount(revision)}</span>
+        <span class={isOpen ? '' : 'truncate'}>
+          {badge} {reason ?? <span class="muted">no reason given</span>}
+        </span>
+        <span class="muted truncate">
+          {author ?? 'unknown'}
+          {time === null ? null : [' · ', <Ago key="ago" timeMs={time.getTime()} />]}
+        </span>
+      </button>
+      {isOpen ? <div class="stack history-detail">{children}</div> : null}
+    </li>
+  );
+}
+
+function FailedRow({ item, name }: { readonly name: string; readonly item: FailedRelease }): JSX.Element {
+  const { approver, outcome, text } = item.release;
+  return (
+    <Row item={item} badge={<StateBadge release={item.release} />}>
+      <dl class="facts">
+        <dt>Outcome</dt>
+        <dd>{outcome}</dd>
+        <dt>Approved by</dt>
+        <dd>{approver ?? 'nobody'}</dd>
+      </dl>
+      <Change name={name} revision={item.revision} after={new TextEncoder().encode(text)} />
+    </Row>
+  );
+}
+
+interface ChangeProps {
+  readonly name: string;
+  readonly revision: number;
+  readonly after: Uint8Array | null;
+}
+
+/** Compares a value with the one before `revision`, which may not be on a page that has been loaded. */
+function Change({ after, name, revision }: ChangeProps): JSX.Element {
+  const [view, setView] = useState(<p class="muted">Loading…</p>);
+  useEffect(() => {
+    listKeyHistory(client, parseKey(name), { before: revision, limit: 1 }).then(
+      ({ revisions: [previous] }) => setView(<Diff before={previous?.entry?.value ?? null} after={after} />),
+      (error: unknown) => setView(<Failure error={error} />),
+    );
+  }, []);
+  return view;
 }

@@ -1,7 +1,7 @@
 import type { Entry, WriteOptions } from '@conclave/client';
 import { emergencyReason } from '@conclave/client/internal';
 import type { Policy, SetResult } from '@conclave/config';
-import { replaceDocument, requiresRelease } from '@conclave/config/internal';
+import { describeApprover, replaceDocument, requiresRelease } from '@conclave/config/internal';
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
@@ -55,9 +55,10 @@ export function useSaving(name: string, verb: string): Saving {
   return { isManaged: policy !== null, action: force ? 'Force now' : needsRelease ? 'Propose' : verb, notice, save };
 }
 
-function describeRelease({ approval, rollout }: Policy): string {
+function describeRelease(policy: Policy): string {
+  const { approval, rollout } = policy;
   const parts = [
-    approval === undefined ? [] : `needs approval by the role ${approval}`,
+    approval === undefined ? [] : `needs approval by ${describeApprover(policy)}`,
     rollout === undefined ? [] : `rolls out to ${rollout.steps.join(', then ')}`,
   ];
   return `This proposes a release, which ${parts.flat().join(' and ')}.`;
