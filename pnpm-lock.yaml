@@ -440,6 +440,9 @@ importers:
       '@noble/hashes':
         specifier: 'catalog:'
         version: 2.5.0
+      age-encryption:
+        specifier: 'catalog:'
+        version: 0.3.1
     devDependencies:
       '@conclave/client':
         specifier: workspace:*
@@ -487,6 +490,9 @@ importers:
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
+      age-encryption:
+        specifier: 'catalog:'
+        version: 0.3.1
       typescript:
         specifier: 'catalog:'
         version: 7.1.2
@@ -625,6 +631,9 @@ importers:
       '@types/ws':
         specifier: 'catalog:'
         version: 8.18.2
+      age-encryption:
+        specifier: 'catalog:'
+        version: 0.3.1
       axe-core:
         specifier: 'catalog:'
         version: 4.14.1

@@ -1,6 +1,6 @@
 // The exact shapes of policies and releases. Everything that reads them later can rely on these checks.
 import type { Policy } from '@conclave/config';
-import { configLimits, percentOf, type ReleaseRecord } from '@conclave/config/internal';
+import { configLimits, isRecipient, percentOf, type ReleaseRecord } from '@conclave/config/internal';
 import { limits, utf8Length } from '@conclave/protocol';
 import * as z from 'zod';
 import { parseJson, parseStrictJson } from './json.ts';
@@ -10,6 +10,8 @@ import { violation } from './violation.ts';
 const maxPolicyItems = 10_000;
 /** Twice what the largest valid release has. */
 const maxReleaseItems = 128;
+/** Each one adds 130 bytes to every secret. */
+const maxRecipients = 16;
 
 function text(maxBytes: number, minBytes = 0): z.ZodString {
   const fits = (bytes: number): boolean => bytes >= minBytes && bytes <= maxBytes;
@@ -65,6 +67,11 @@ const policyShape = z.strictObject({
       bakeMs,
       maxFailedPercent: integer(0, 99),
     })
+    .optional(),
+  recipients: z
+    .array(z.unknown())
+    .max(maxRecipients, `must have at most ${maxRecipients} recipients`)
+    .pipe(z.array(z.string().refine(isRecipient, 'must be an age public key of the form age1…')))
     .optional(),
 });
 

@@ -196,7 +196,16 @@ test('a review parses the records of each document in a turn of its own', async 
   };
   assert.equal(
     await review(
-      { writes, stored: [], sender, client: '', isEmergency: false, isWanted: () => true, inTurn },
+      {
+        writes,
+        stored: [],
+        sender,
+        client: '',
+        isEmergency: false,
+        isWanted: () => true,
+        inTurn,
+        storedValue: () => null,
+      },
       validate,
     ),
     null,

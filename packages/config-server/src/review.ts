@@ -1,9 +1,9 @@
-// The rules for writes to managed documents, policies and releases. R1 to R6 are listed in
+// The rules for writes to managed documents, policies and releases. R1 to R7 are listed in
 // docs/internals/configuration.md.
 import type { Schema } from '@conclave/config';
 import { isOpen, requiresRelease } from '@conclave/config/internal';
 import type { ReviewRequest } from '@conclave/member';
-import { describeGrant, limits, ProtocolError } from '@conclave/protocol';
+import { describeGrant, findPlaintext, limits, ProtocolError } from '@conclave/protocol';
 import { bytesOf, changesOf, type DocumentChanges } from './changes.ts';
 import { checkTransition, type Transition } from './transitions.ts';
 import { violation } from './violation.ts';
@@ -12,12 +12,15 @@ import { violation } from './violation.ts';
 export interface Validation {
   readonly schema: Schema | null;
   readonly value: Uint8Array | null;
+  readonly recipients?: readonly string[] | undefined;
+  /** The value that `value` replaces. Its secrets may stay, even if they are for other recipients. */
+  readonly previous?: Uint8Array | null;
 }
 
 /** The result of a failed validation. */
 export interface Problem {
   readonly in: 'schema' | 'value';
-  readonly rule: 'json' | 'schema';
+  readonly rule: 'json' | 'schema' | 'plaintext' | 'secret';
   /** A JSON Pointer. */
   readonly path: string;
   /** Completes a sentence whose subject is the schema or the value. It never quotes the value. */
@@ -34,6 +37,8 @@ const refusalCodes: ReadonlySet<string> = new Set(['POLICY_VIOLATION', 'PERMISSI
 export async function review(request: ReviewRequest, validate: Validate): Promise<ProtocolError | null> {
   try {
     const documents = await changesOf(request, (key) => authorize(request.sender, key));
+    for (const changes of documents.values())
+      if (changes.policy.after?.recipients !== undefined) await request.inTurn(() => checkPlaintext(changes));
     const check = (changes: DocumentChanges): { changes: DocumentChanges; transition: Transition | null } => {
       checkLifetime(changes);
       checkSize(changes);
@@ -43,7 +48,7 @@ export async function review(request: ReviewRequest, validate: Validate): Promis
     };
     const checked = await request.inTurn(() => [...documents.values()].map(check));
     for (const { changes, transition } of checked)
-      await checkValue(changes, transition, async (validation) => validate(validation, request));
+      await checkValue(changes, transition, request, async (validation) => validate(validation, request));
     return null;
   } catch (error) {
     if (error instanceof ProtocolError && refusalCodes.has(error.code)) return error;
@@ -59,6 +64,15 @@ function authorize({ permissions, principal }: ReviewRequest['sender'], key: Uin
     const message = `${principal} lacks the permission ${describeGrant({ permission, range })}, which its policy and release need too`;
     throw new ProtocolError('PERMISSION_DENIED', message, 'not-applied', { permission });
   }
+}
+
+/** R7. The member has made this check before, but with an older policy. It comes first, so that the writer is told. */
+function checkPlaintext({ document, key, policy, release }: DocumentChanges): void {
+  const values = [document.isWritten && document.after, release.isWritten && bytesOf(release.after?.text ?? '')];
+  const [found] = values.flatMap((value) => (value && findPlaintext(policy.after?.schema, value)) || []);
+  if (found === undefined) return;
+  const advice = 'The policy changed during the write, so the value has reached the disks: change the secret';
+  throw violation('plaintext', key, `the new value of ${key} ${found.message}. ${advice}`, found.path);
 }
 
 /** R2. Nothing that is managed can disappear by itself. */
@@ -105,13 +119,17 @@ function openRelease(key: string): ProtocolError {
 async function checkValue(
   { document, key, policy, release }: DocumentChanges,
   transition: Transition | null,
+  { isEmergency, storedValue }: ReviewRequest,
   validate: (validation: Validation) => Promise<Problem | null>,
 ): Promise<void> {
   const wasAccepted = transition === 'complete' || (transition === 'undo' && policy.revision < release.revision);
   const isNew = policy.isWritten || (document.isWritten && !wasAccepted);
   if (policy.after === null || !(isNew || transition === 'propose')) return;
   const value = transition === 'propose' ? bytesOf(release.after?.text ?? '') : document.after;
-  const problem = await validate({ schema: policy.after.schema ?? null, value });
+  const { recipients, schema = null } = policy.after;
+  // A rollback may bring back secrets for earlier recipients.
+  const previous = recipients && (isEmergency || transition === 'undo' ? value : storedValue(bytesOf(key)));
+  const problem = await validate({ schema, value, recipients, previous: previous ?? null });
   if (problem === null) return;
   const { message, path, rule } = problem;
   if (problem.in === 'schema') throw violation('record', key, `the schema of ${key} ${message}`, `/schema${path}`);
@@ -120,5 +138,6 @@ async function checkValue(
     throw violation(rule, key, `the earlier value of ${key} ${message}. ${advice}`, path);
   }
   const subject = document.isWritten || transition === 'propose' ? 'new' : 'stored';
-  throw violation(rule, key, `the ${subject} value of ${key} ${message}`, path);
+  const advice = rule === 'plaintext' ? '. Encrypt it with `conclave config schema --encrypt`' : '';
+  throw violation(rule, key, `the ${subject} value of ${key} ${message}${advice}`, path);
 }

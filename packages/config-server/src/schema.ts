@@ -166,6 +166,7 @@ export function readSchema(root: unknown): Subschemas {
   /** Generators repeat a subschema together with its `$id`, so a URI can have several pointers. */
   const pointersByUri = new Map([[rootUri, ['']]]);
   const references: { readonly from: Schema; readonly path: string; readonly url: URL }[] = [];
+  const secrets: string[] = [];
 
   const identify = (url: URL, path: string): string => {
     const uri = url.href.replace(/#$/, '');
@@ -176,6 +177,10 @@ export function readSchema(root: unknown): Subschemas {
     // The validator does not say where a `false` is.
     if (typeof source === 'boolean') return (subschemas[path] = source ? {} : { not: {} });
     if (!isObject(source)) throw new SchemaError(path, 'must be a schema, which is an object or a boolean');
+    if ((source['writeOnly'] ?? false) !== false) {
+      secrets.push(path);
+      return (subschemas[path] = readSecretField(source, path));
+    }
     const { $anchor, $id, $ref } = source;
     const uri = typeof $id === 'string' ? identify(urlOf($id, parentUri, `${path}/$id`), path) : parentUri;
     if (typeof $anchor === 'string') identify(urlOf(`#${$anchor}`, uri, `${path}/$anchor`), path);
@@ -193,11 +198,26 @@ export function readSchema(root: unknown): Subschemas {
       throw new SchemaError(`${path}/$ref`, 'must point to a part of this schema');
     const other = others.find((pointer) => JSON.stringify(subschemas[pointer]) !== JSON.stringify(subschemas[first]));
     if (other !== undefined) throw new SchemaError(`${path}/$ref`, `could mean ${first || 'the root'} or ${other}`);
+    if (secrets.some((secret) => `${secret}/`.startsWith(`${target}/`)))
+      throw new SchemaError(`${path}/$ref`, 'must not lead to a secret field, which would not be secret there');
     return target;
   };
   const targets = references.map(resolve);
   for (const [index, { from }] of references.entries()) from.$ref = targets[index] as string;
   return subschemas;
+}
+
+/** The other keywords of a secret field describe its plaintext, which only the application can check. */
+function readSecretField({ type, writeOnly }: Readonly<Record<string, unknown>>, path: string): Schema {
+  if (writeOnly !== true) throw new SchemaError(`${path}/writeOnly`, 'must be true or false');
+  // Members must find secret fields without running the schema.
+  if (!/^(\/properties\/[^/]*)*$/.test(path))
+    throw new SchemaError(
+      `${path}/writeOnly`,
+      'marks a secret field, which must be reachable through properties alone',
+    );
+  if (type !== 'string') throw new SchemaError(`${path}/type`, 'must be "string" in a secret field');
+  return { type };
 }
 
 function readKeywords(source: Readonly<Record<string, unknown>>, path: string, subschema: Parameters<Read>[2]): Schema {

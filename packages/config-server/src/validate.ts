@@ -5,25 +5,28 @@ import { validateFlags } from './flagd.ts';
 import { parseStrictJson } from './json.ts';
 import type { Problem, Validation } from './review.ts';
 import { readSchema, SchemaError } from './schema.ts';
+import { checkSecrets } from './secrets.ts';
 import { limitUniqueItems } from './unique-items.ts';
 
 /**
  * Returns the first problem, or `null` if there is none. Its time and memory have no bound. It keeps nothing between
  * calls, and the library has no registry or cache, so the result depends only on the argument.
  */
-export async function validate({ schema, value }: Validation): Promise<Problem | null> {
+export async function validate(validation: Validation): Promise<Problem | null> {
+  const { schema, value } = validation;
   let json: unknown;
   try {
     json = value === null ? undefined : parseStrictJson(value);
   } catch (error) {
     return notJson((error as Error).message);
   }
-  if (schema === null) return null;
+  const secretProblem = checkSecrets(validation);
+  if (schema === null) return secretProblem;
   if (hasInfinity(json)) return notJson(`has a number beyond ±${Number.MAX_VALUE}`);
-  if (schema === 'flagd') return json === undefined ? null : validateFlags(json);
+  if (schema === 'flagd') return json === undefined ? null : (secretProblem ?? validateFlags(json));
   try {
     const subschemas = readSchema(schema);
-    if (json === undefined) return null;
+    if (secretProblem !== null || json === undefined) return secretProblem;
     limitUniqueItems(subschemas, json);
     const { errors, valid } = evaluate(json, subschemas[''] as Schema, '2020-12', subschemas);
     return valid ? null : explain(errors, subschemas, json);

@@ -4,6 +4,8 @@ import { ProtocolError } from '@conclave/protocol';
 export type Rule =
   | 'json'
   | 'schema'
+  | 'plaintext'
+  | 'secret'
   | 'record'
   | 'lease'
   | 'delete'

@@ -36,6 +36,8 @@ type ConnectAs = (principal: string, role: string, grants: readonly string[], mo
 interface ClusterOptions {
   /** Default: 1. */
   readonly members?: number;
+  /** Default: virtual. */
+  readonly time?: 'virtual' | 'real';
   readonly validator?: Validate;
   /** While this returns false, every write passes. */
   readonly isReviewing?: () => boolean;
@@ -46,8 +48,8 @@ export class ConfigCluster extends TestClusterHandle {
   #admin: Client | null = null;
 
   static async start(options: ClusterOptions = {}): Promise<ConfigCluster> {
-    const { isReviewing = () => true, members = 1, validator = validate } = options;
-    const cluster = new ConfigCluster({ members, limitMs: 600_000 }, async (request) =>
+    const { isReviewing = () => true, members = 1, time = 'virtual', validator = validate } = options;
+    const cluster = new ConfigCluster({ members, time, limitMs: 600_000 }, async (request) =>
       isReviewing() ? review(request, validator) : null,
     );
     await cluster.start();

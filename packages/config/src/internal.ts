@@ -1,6 +1,6 @@
 // The parts that this project's other packages need. Not a stable API.
 
-export { configKeys } from '@conclave/protocol';
+export { configKeys, isEncrypted, secretPaths } from '@conclave/protocol';
 export { describeApprover, personOf, whyNotApprover, whyNotAuthor } from './approval.ts';
 export { differences } from './difference.ts';
 export {
@@ -30,5 +30,14 @@ export {
   selects,
 } from './records.ts';
 export { type ReleasedDocument, undoRelease } from './releases.ts';
+export { createDecrypt, type Decrypt, encryptSecret, isEncryptedFor, isRecipient } from './secrets/encryption.ts';
+export {
+  abbreviateSecrets,
+  decryptSecrets,
+  replaceStrings,
+  secretsIn,
+  withoutLineEnd,
+  withString,
+} from './secrets/secret-text.ts';
 export { isAt, keyOf, readReleased, readStored, recordsUnchanged } from './stored-document.ts';
 export { endingOf, type ReleaseChange, rolledBack, toReason, transition } from './transition.ts';

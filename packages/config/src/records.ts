@@ -19,6 +19,8 @@ export interface Policy {
   readonly allowedAuthors?: readonly string[];
   /** Without it, a release completes as soon as it has any approval that it needs. */
   readonly rollout?: RolloutPolicy;
+  /** Up to 16 age public keys. Secrets, which the schema marks with `writeOnly: true`, are encrypted for them. */
+  readonly recipients?: readonly string[];
 }
 
 /** How a release reaches the instances. */

@@ -193,6 +193,8 @@ export interface ReviewRequest extends Omit<ReviewSubject, 'basis'> {
     readonly roles: readonly string[];
     readonly permissions: Permissions;
   };
+  /** Reads a key that is not in `stored`. A later change of that key does not outdate the verdict. */
+  readonly storedValue: (key: Uint8Array) => Uint8Array | null;
   /** Identifies the sender for fair scheduling. */
   readonly client: string;
   /** Whether the write is a rollback or a forced change, which must not wait behind a flood of others. */

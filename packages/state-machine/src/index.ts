@@ -4,6 +4,7 @@ export type { Applied } from './apply.ts';
 export type { DeadlineChange, Notification, SessionEnd } from './apply-context.ts';
 export { type LoadOptions, StateLoader, type StateRecord } from './checkpoint/load.ts';
 export type { Digest } from './encoding/digest.ts';
+export { fromLatin1, toLatin1 } from './encoding/key-bytes.ts';
 export type { Change } from './encoding/record.ts';
 export {
   DamagedStateError,
@@ -17,7 +18,7 @@ export {
 export { type AppliedEvents, isRewrite } from './keys/events.ts';
 export type { HistoryPage } from './keys/history.ts';
 export type { FirstByRevision } from './keys/range.ts';
-export type { ReviewSubject } from './keys/review.ts';
+export { mayBeManaged, type ReviewSubject } from './keys/review.ts';
 export type { Sweep } from './keys/sweeper.ts';
 export { assertLevelSupported } from './level.ts';
 export type { Membership } from './members.ts';

@@ -241,6 +241,13 @@ export class StateMachine {
     return reviewSubject(this.#state, operation);
   }
 
+  /** Returns the current value of a key, or `null` if it does not exist. */
+  storedValue(key: Uint8Array): Uint8Array | null {
+    this.#assertHealthy();
+    const version = this.#state.keys.get(key);
+    return version === null ? null : this.#state.keys.entry(version).value;
+  }
+
   hasKeysWithPrefix(prefix: string): boolean {
     return this.#state.keys.count({ low: prefix, high: prefixEnd(prefix) }) > 0;
   }

@@ -8,6 +8,7 @@ import { approve, status } from './config/releases.ts';
 import { render } from './config/render.ts';
 import { roles } from './config/roles.ts';
 import { rollback } from './config/rollback.ts';
+import { rekey, secret } from './config/secrets.ts';
 import { get, remove, set } from './config/values.ts';
 
 export const config: Command = {
@@ -21,6 +22,8 @@ export const config: Command = {
     get,
     set,
     edit,
+    secret,
+    rekey,
     delete: remove,
     history,
     diff,

@@ -172,8 +172,9 @@ export class OutgoingRequest {
   /** Fails the request with the member's error. The reported outcome covers all attempts (P4). */
   reject(error: ErrorBody): void {
     if (error.outcome === 'not-applied') this.#attemptsInDoubt--;
-    // The state machine does not cache LIMIT_EXCEEDED for deduplication, so another attempt may still succeed.
-    const coversAllAttempts = this.spec.mutates && !memberErrors.has(error.code) && error.code !== 'LIMIT_EXCEEDED';
+    // The state machine does not cache LIMIT_EXCEEDED, and never sees plaintext, so another attempt may still succeed.
+    const isUncached = error.code === 'LIMIT_EXCEEDED' || error.details['rule'] === 'plaintext';
+    const coversAllAttempts = this.spec.mutates && !memberErrors.has(error.code) && !isUncached;
     this.fail(fromBody(error, coversAllAttempts ? error.outcome : this.outcome));
   }
 

@@ -9,6 +9,7 @@ import {
   reportsPrefix,
   type Step,
 } from '../records.ts';
+import { secretHolders } from '../secrets/holders.ts';
 import { isAt } from '../stored-document.ts';
 import { toReason } from '../transition.ts';
 import type { FollowedConfig } from './followed-config.ts';
@@ -43,6 +44,7 @@ interface TrialContext {
   readonly ended: AbortController;
 }
 
+const schemaFailed = 'the schema failed';
 const healthIntervalMs = 1_000;
 /** Time limit for a call to the application's schema or health check. */
 const callTimeoutMs = 10_000;
@@ -183,11 +185,11 @@ export class Trial {
     await Promise.all(joining.map(async (config) => config.reach(releaseRevision, options)));
     if (!(await this.#reportTrying([...texts.keys()], releaseRevision))) return;
     const revision = this.#startRevision;
-    const validated = await this.#call('the schema failed', callTimeoutMs, async () =>
+    const validated = await this.#call(schemaFailed, callTimeoutMs, async () =>
       Promise.all(joining.map(async (config) => ({ config, candidates: await config.validate(texts, revision) }))),
     );
     this.#over.signal.throwIfAborted();
-    const listenerFailed = (error: unknown): void => this.#fail(`a listener failed: ${messageOf(error)}`);
+    const listenerFailed = (error: unknown): void => this.#fail(this.#explain('a listener failed', error));
     for (const { candidates, config } of validated) {
       this.#adopted.add(config);
       config.show(name, { candidates, listenerFailed }, { revision, author: release.author, reason: release.reason });
@@ -238,9 +240,15 @@ export class Trial {
       if (environment.clock.nowMs() > deadline.atMs) throw new Error(`${label}: timed out`);
       return result;
     } catch (error) {
-      this.#fail(`${problem}: ${messageOf(error)}`);
+      this.#fail(this.#explain(problem, error));
       throw error;
     }
+  }
+
+  /** The application's errors may quote a secret. `secretConfig` has already cleaned those of its schema. */
+  #explain(problem: string, error: unknown): string {
+    const isPrivate = problem !== schemaFailed && secretHolders.has(this.#context.environment);
+    return isPrivate ? problem : `${problem}: ${messageOf(error)}`;
   }
 
   async #report(

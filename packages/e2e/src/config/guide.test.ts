@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, test } from 'node:test';
+import { after, type TestContext, test } from 'node:test';
 import { listInstances } from '@conclave/config';
 import { Child } from '@conclave/harness/processes/child';
 import { conclaveArguments } from '@conclave/harness/processes/conclave-program';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { waitFor } from '@conclave/harness/processes/wait-for';
@@ -27,12 +28,21 @@ function normalize(line: string): string {
 }
 
 test('every command in docs/guides/releases.md works and prints what the guide shows', async (context) => {
+  await followGuide('releases', context);
+  assert.equal((await cluster.admin.get('config/limits'))?.text(), '{"perSecond":200}\n');
+});
+
+test('every command in docs/guides/secrets.md works too', { skip: requires('age') }, async (context) => {
+  await followGuide('secrets', context);
+});
+
+async function followGuide(name: string, context: TestContext): Promise<void> {
   const cwd = temporaryDirectory().path;
   mkdirSync(join(cwd, 'node_modules'));
   symlinkSync(join(root, 'packages'), join(cwd, 'node_modules/@conclave'));
   symlinkSync(join(root, 'node_modules/zod'), join(cwd, 'node_modules/zod'));
   writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }');
-  const guide = readFileSync(join(root, 'docs/guides/releases.md'), 'utf8');
+  const guide = readFileSync(join(root, `docs/guides/${name}.md`), 'utf8');
   const printed: string[] = [];
   const blocks = /```(?<language>ts|sh|yaml)\n(?<code>[^]*?)```(?:\n\n```text\n(?<output>[^]*?)```)?/g;
   for (const { groups: { code = '', language, output = '' } = {} } of guide.matchAll(blocks)) {
@@ -62,5 +72,4 @@ test('every command in docs/guides/releases.md works and prints what the guide s
       assert.ok(lines.map(normalize).includes(normalize(line)), `${code} did not print\n${line}\n${child.output()}`);
     printed.push(...lines);
   }
-  assert.equal((await cluster.admin.get('config/limits'))?.text(), '{"perSecond":200}\n');
-});
+}

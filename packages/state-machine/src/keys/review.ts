@@ -70,7 +70,8 @@ function mayNeedReview(operation: Operation): operation is Put | Delete {
   return operation.type === 'delete' && (operation.range.end !== null || mayBeManaged(operation.range.key));
 }
 
-function mayBeManaged(key: Uint8Array): boolean {
+/** Returns false for most keys that are neither a managed document nor one of its records. */
+export function mayBeManaged(key: Uint8Array): boolean {
   const first = marker[0];
   const last = key.length - marker.length;
   for (let offset = 0; offset <= last; offset++) if (key[offset] === first && hasAt(key, offset, marker)) return true;

@@ -10,6 +10,7 @@ export const entries: Readonly<Record<string, string>> = {
   'client/file-cache': 'A file cache for [configuration documents](../../guides/configuration.md). Node.js only.',
   'client/admin': 'Cluster administration.',
   config: '[Schemas, approval and rollouts](../../guides/releases.md) for configuration documents.',
+  'config/secrets': 'Decrypts the [secret fields](../../guides/secrets.md) of configuration documents.',
   'openfeature/server': 'A provider of [feature flags](../../guides/flags.md) for servers.',
   'openfeature/web': 'A provider of [feature flags](../../guides/flags.md) for browsers.',
   react: 'Hooks for [React](../../guides/react.md) and [Next.js](../../guides/nextjs.md).',

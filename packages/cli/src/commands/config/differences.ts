@@ -1,4 +1,5 @@
 import type { Difference } from '@conclave/config';
+import { abbreviateSecrets, isEncrypted } from '@conclave/config/internal';
 import { printLine } from '../../output.ts';
 
 /** Leaves out the parsed values if they are nested too deeply for `JSON.stringify`. The Text fields remain. */
@@ -20,11 +21,12 @@ export function printDifferences(differences: readonly Difference[], indent = ''
 export function formatDifference(difference: Difference): string[] {
   const path = difference.path === '' ? '(all)' : difference.path;
   // Print the stored text, because JavaScript rounds long numbers.
-  if (difference.op === 'add') return [`+ ${path}  ${difference.valueText}`];
-  if (difference.op === 'remove') return [`- ${path}  ${difference.previousText}`];
+  if (difference.op === 'add') return [`+ ${path}  ${abbreviateSecrets(difference.valueText)}`];
+  if (difference.op === 'remove') return [`- ${path}  ${abbreviateSecrets(difference.previousText)}`];
   const { previous, value } = difference;
+  if (isEncrypted(value)) return [`~ ${path}  (secret changed)`];
   if (isMultiline(previous) && isMultiline(value) && previous !== value) return formatTextChange(path, previous, value);
-  return [`~ ${path}  ${difference.previousText} → ${difference.valueText}`];
+  return [`~ ${path}  ${abbreviateSecrets(difference.previousText)} → ${abbreviateSecrets(difference.valueText)}`];
 }
 
 function isMultiline(value: unknown): value is string {

@@ -1,7 +1,7 @@
 import type { KeyRevision } from '@conclave/client/history';
 import { unwrap } from '@conclave/client/internal';
 import { diffConfig } from '@conclave/config';
-import { type FailedRelease, keyOf, listDocumentHistory } from '@conclave/config/internal';
+import { abbreviateSecrets, type FailedRelease, keyOf, listDocumentHistory } from '@conclave/config/internal';
 import { type Command, command } from '../../command-line/command.ts';
 import { given, integer, withDefault } from '../../command-line/flag.ts';
 import { exitCode } from '../../exit.ts';
@@ -86,6 +86,6 @@ function formatRow(item: KeyRevision | FailedRelease): Cell[] {
 /** Truncates a value for a terminal. Piped output is left intact. */
 function truncate(text: string): string {
   if (!process.stdout.isTTY) return text;
-  const line = text.replaceAll(/\s+/g, ' ');
+  const line = abbreviateSecrets(text).replaceAll(/\s+/g, ' ');
   return line.length <= maxValueWidth ? line : `${line.slice(0, maxValueWidth - 1)}…`;
 }

@@ -4,8 +4,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { NegativeResult } from '../../exit.ts';
 import { type NamespaceFlags, namespaceEnvironment } from '../../namespace.ts';
 
-/** The shell commands of `config render`. */
-export type Hooks = Readonly<Record<'check' | 'reload' | 'health', string | undefined>> & NamespaceFlags;
+/** The shell commands of `config render`, and its key file. */
+export type Hooks = Readonly<Record<'check' | 'reload' | 'health' | 'identity', string | undefined>> & NamespaceFlags;
 
 /** As long as an instance waits for its health check. */
 const timeoutMs = 10_000;
@@ -35,6 +35,8 @@ export async function runHook(hooks: Hooks, name: 'check' | 'reload' | 'health',
     },
   );
   if (problem === null) return;
+  // The error goes into logs and reports, and a program that rejects a file often quotes it.
+  if (hooks.identity !== undefined) throw new NegativeResult(`--${name} ${problem} (its output may hold secrets)`);
   await Promise.race([closed, delay(drainMs)]);
   throw new NegativeResult([`--${name} ${problem}`, output.replaceAll(/\s+/g, ' ').trim()].filter(Boolean).join(': '));
 }

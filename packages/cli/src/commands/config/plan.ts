@@ -119,7 +119,7 @@ async function planDocument(wanted: Wanted, isWithdrawn: boolean): Promise<Chang
   if (staysOpen && (changesPolicy || (changesValue && !isProposed)))
     throw new Error('another release is open: wait for its end, or roll it back');
   if (text === null && requiresRelease(policy)) throw new Error('its policy requires releases, so it needs a document');
-  const problem = policy !== null && (changesPolicy || changesValue) ? await findProblem(policy, text) : null;
+  const problem = policy !== null && (changesPolicy || changesValue) ? await findProblem(policy, text, stored) : null;
   if (problem !== null) throw new Error(problem);
   const change = { name, stored, policy: changesPolicy ? { text: policyText, differences: policyDifferences } : null };
   if (isReverted(wanted)) {
@@ -134,7 +134,7 @@ async function planDocument(wanted: Wanted, isWithdrawn: boolean): Promise<Chang
 /** `policy` is `null` if it does not change. */
 async function chooseAction(stored: StoredDocument, policy: Policy | null): Promise<Action> {
   if (stored.text === null) return 'create';
-  const problem = policy === null ? null : await findProblem(policy, stored.text);
+  const problem = policy === null ? null : await findProblem(policy, stored.text, stored);
   if (problem === null) return requiresRelease(policy ?? stored.policy) ? 'propose' : 'write';
   // Writing the value together with the policy would skip its approval and rollout.
   if (!requiresRelease(stored.policy) || !requiresRelease(policy)) return 'migrate';
@@ -144,7 +144,9 @@ async function chooseAction(stored: StoredDocument, policy: Policy | null): Prom
   );
 }
 
-async function findProblem({ schema }: Policy, text: string | null): Promise<string | null> {
-  const problem = await validate({ schema: schema ?? null, value: text === null ? null : Buffer.from(text) });
+async function findProblem(policy: Policy, text: string | null, stored: StoredDocument): Promise<string | null> {
+  const { recipients, schema = null } = policy;
+  const [value = null, previous = null] = [text, stored.text].map((one) => (one === null ? null : Buffer.from(one)));
+  const problem = await validate({ schema, value, recipients, previous });
   return problem && `the ${problem.in} ${problem.message}`;
 }

@@ -1,7 +1,13 @@
 import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 import { inspectConfig, type Policy, type Schema, updatePolicy } from '@conclave/config';
-import { configLimits, describeApprover, type PolicyResult, rolloutDefaults } from '@conclave/config/internal';
+import {
+  configLimits,
+  describeApprover,
+  type PolicyResult,
+  rolloutDefaults,
+  secretPaths,
+} from '@conclave/config/internal';
 import { formatDuration } from '@conclave/server/units';
 import { reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
@@ -9,6 +15,7 @@ import { duration, given, integer, parsed, repeatable, text, toggle } from '../.
 import { NegativeResult, UsageError } from '../../exit.ts';
 import { type Cell, formatError, printJson, printLine, report } from '../../output.ts';
 import { type DocumentFlags, documentFlags, parseJson, withDocument } from './document.ts';
+import { parseRecipient, storeSchemaAndEncrypt } from './secrets.ts';
 
 export const schema: Command = command({
   summary: 'Print or store the JSON Schema that every value of the document must match.',
@@ -18,15 +25,20 @@ export const schema: Command = command({
   flags: {
     flagd: toggle("require feature flags in flagd's format"),
     clear: { ...toggle('remove the schema'), conflicts: ['flagd'] },
+    encrypt: toggle('also encrypt the stored values of the fields that FILE marks as secret, without a release'),
     reason,
     ...documentFlags,
   },
   async run(flags, name, file) {
     if (file !== undefined && (flags.flagd || flags.clear))
       throw new UsageError(`FILE cannot be combined with ${flags.clear ? '--clear' : '--flagd'}`);
+    if (file === undefined && flags.encrypt) throw new UsageError('--encrypt requires FILE');
     const wanted = file === undefined ? (flags.flagd ? 'flagd' : undefined) : await readSchema(file);
     if (wanted === undefined && !flags.clear) return printSchema(flags, name);
-    const { revision } = await changePolicy(flags, name, (stored) => given({ ...stored, schema: wanted }));
+    const { revision } =
+      flags.encrypt && wanted !== undefined
+        ? await storeSchemaAndEncrypt(flags, name, wanted)
+        : await changePolicy(flags, name, (stored) => given({ ...stored, schema: wanted }));
     const line = `${flags.clear ? 'removed' : 'stored'} the schema of ${name} at revision ${revision}`;
     report(flags, { name, schema: wanted ?? null, revision }, line);
   },
@@ -36,9 +48,12 @@ export const policy: Command = command({
   summary: 'Print or change how the document is approved and rolled out.',
   details: [
     'A step is a label such as tier=canary, or a share of the instances such as 5%. The last step is 100%.',
-    'Settings that you leave out stay as they are, unless you pass --clear. --allow-author replaces the whole list.',
+    'Settings that you leave out stay as they are, unless you pass --clear. A repeatable flag replaces its whole list.',
   ],
-  json: '{name,policy:{schema?,approval?,people?,allowedAuthors?,rollout?:{steps,bakeMs,maxFailedPercent}},revision?}',
+  json: [
+    '{name,policy:{schema?,approval?,people?,allowedAuthors?,rollout?,recipients?},revision?}',
+    'rollout is {steps,bakeMs,maxFailedPercent}.',
+  ].join('\n'),
   arguments: ['NAME'],
   flags: {
     approval: text('ROLE', 'require approval by a second principal with this role'),
@@ -53,22 +68,24 @@ export const policy: Command = command({
       ...integer('N', 'roll back if more than N percent of the selected instances fail', 0, 99),
       defaultHelp: `${rolloutDefaults.maxFailedPercent}`,
     },
-    clear: toggle('remove the approval and the rollout, but keep the schema'),
+    recipient: repeatable(parsed('AGE_KEY', 'encrypt secret fields for this public key', parseRecipient)),
+    clear: toggle('remove all settings but the schema, and the recipients that it needs'),
     reason,
     ...documentFlags,
   },
   async run(flags, name) {
-    const { allowAuthor, approval, bakeMs, clear, maxFailedPercent, people, steps } = flags;
-    const review = given({ approval, people, allowedAuthors: allowAuthor.length === 0 ? undefined : allowAuthor });
+    const { allowAuthor, approval, bakeMs, clear, maxFailedPercent, people, recipient, steps } = flags;
+    const [allowedAuthors, recipients] = [allowAuthor, recipient].map((list) => (list.length === 0 ? undefined : list));
+    const replaced = given({ approval, people, allowedAuthors, recipients });
     const settings = given({ steps, bakeMs, maxFailedPercent });
     const changesRollout = Object.keys(settings).length > 0;
-    if (!changesRollout && Object.keys(review).length === 0 && !clear) {
+    if (!changesRollout && Object.keys(replaced).length === 0 && !clear) {
       const stored = await readPolicy(flags, name);
       if (stored === null) throw new NegativeResult(`${name} has no policy`);
       return report(flags, { name, policy: stored }, policyRows(stored));
     }
     const result = await changePolicy(flags, name, (stored) => {
-      const kept: Policy = { ...(clear ? given({ schema: stored.schema }) : stored), ...review };
+      const kept: Policy = { ...(clear ? cleared(stored) : stored), ...replaced };
       if (!changesRollout) return kept;
       const rollout = { steps: [], ...rolloutDefaults, ...kept.rollout, ...settings };
       if (rollout.steps.length === 0) throw new UsageError(`${name} has no rollout yet, so --steps is required`);
@@ -77,6 +94,10 @@ export const policy: Command = command({
     report(flags, { name, ...result }, policyRows(result.policy ?? {}));
   },
 });
+
+function cleared({ recipients, schema: kept }: Policy): Policy {
+  return given({ schema: kept, recipients: secretPaths(kept).length > 0 ? recipients : undefined });
+}
 
 async function readSchema(file: string): Promise<Schema> {
   const bytes = await (file === '-' ? buffer(process.stdin) : readFile(file)).catch((error: unknown) => {
@@ -111,7 +132,7 @@ async function changePolicy(
 }
 
 function policyRows(shown: Policy): Cell[][] {
-  const { allowedAuthors = [], approval, rollout, schema: stored } = shown;
+  const { allowedAuthors = [], approval, recipients = [], rollout, schema: stored } = shown;
   return [
     ['schema', stored === undefined ? 'none' : stored === 'flagd' ? stored : 'JSON Schema'],
     ['approval', approval === undefined ? 'none' : describeApprover(shown)],
@@ -119,5 +140,7 @@ function policyRows(shown: Policy): Cell[][] {
     ['steps', rollout?.steps.join(',') ?? 'none'],
     ...(rollout === undefined ? [] : [['bake time', `${rollout.bakeMs} ms`]]),
     ...(rollout === undefined ? [] : [['max failed', `${rollout.maxFailedPercent}%`]]),
+    ...secretPaths(stored).map((path) => ['secret field', path || '/']),
+    ...recipients.map((recipient) => ['recipient', recipient]),
   ];
 }

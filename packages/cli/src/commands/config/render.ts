@@ -1,7 +1,8 @@
 import { once } from 'node:events';
 import { hostname } from 'node:os';
 import type { StandardSchema } from '@conclave/client';
-import { documentKey } from '@conclave/client/internal';
+import { documentKey, parseJson } from '@conclave/client/internal';
+import { type Decrypt, decryptSecrets } from '@conclave/config/internal';
 import { type Command, command } from '../../command-line/command.ts';
 import { given, parsed, repeatable, text, toggle } from '../../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
@@ -10,10 +11,17 @@ import { sessionTtl } from '../../session-ttl.ts';
 import { interruption } from '../../signals.ts';
 import { documentFlags, notFound, withDocument } from './document.ts';
 import { runHook } from './hooks.ts';
+import { documentsPrefix } from './listing.ts';
 import { RenderedFile } from './rendered-file.ts';
 import { Renderer, type Version } from './renderer.ts';
+import { readIdentity } from './secrets.ts';
 
 const anyJson: StandardSchema = { '~standard': { version: 1, vendor: 'conclave', validate: (value) => ({ value }) } };
+
+/** The program would take the ciphertext for its password. */
+const withoutIdentity: Decrypt = async ({ key }) => {
+  throw new NegativeResult(`${key} has secret fields, so --identity is required`);
+};
 
 export const render: Command = command({
   summary: 'Keep a file equal to the document, and take part in rollouts.',
@@ -26,6 +34,7 @@ export const render: Command = command({
   arguments: ['NAME', 'FILE'],
   keepsUmask: true,
   flags: {
+    identity: text('FILE', 'age key file that decrypts the secret fields'),
     check: text('CMD', 'test a temporary file before it replaces FILE'),
     reload: text('CMD', 'make the program read FILE again'),
     health: text('CMD', 'test the program every second while it runs a candidate'),
@@ -37,8 +46,10 @@ export const render: Command = command({
   },
   async run(flags, name, path) {
     const file = new RenderedFile(path, flags);
+    const decrypt = flags.identity === undefined ? withoutIdentity : await readIdentity(flags.identity);
     const install = async ({ isCandidate, revision, text: stored, value }: Version): Promise<void> => {
-      const changed = await file.install(typeof value === 'string' ? value : stored, isCandidate);
+      const plain = await decryptSecrets(documentsPrefix(flags) + name, stored, decrypt);
+      const changed = await file.install(typeof value === 'string' ? (parseJson(plain) as string) : plain, isCandidate);
       const what = `${isCandidate ? 'a candidate' : 'the stable value'} of ${name} (revision ${revision})`;
       const data = { name, file: path, revision, candidate: isCandidate, changed };
       printOrSkip(flags.json ? JSON.stringify(data) : `${path} ${changed ? 'now' : 'already'} has ${what}`);

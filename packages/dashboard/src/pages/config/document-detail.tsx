@@ -16,6 +16,7 @@ import { DocumentValue } from './document-value.tsx';
 import { FlagTable } from './flag-table.tsx';
 import { RejectingInstances } from './instances.tsx';
 import { LatestRelease } from './release.tsx';
+import { SecretFields } from './secret-fields.tsx';
 
 const sections = { value: 'Value', release: 'Release', policy: 'Policy', history: 'History' } as const;
 
@@ -40,7 +41,10 @@ export function DocumentDetail({ document }: { readonly document: Document }): J
     return policy?.schema === 'flagd' && entry !== null ? (
       <FlagTable name={key} entry={entry} />
     ) : (
-      <DocumentValue live={value} />
+      <>
+        <DocumentValue live={value} />
+        <SecretFields document={document} entry={entry} policy={policy} />
+      </>
     );
   };
   const edited = section === 'policy' ? { name: document.policy, live: policyRecord } : { name: key, live: value };
@@ -110,7 +114,7 @@ function PolicyView({ live, name }: { readonly name: string; readonly live: Live
     return (
       <>
         <p class="muted">
-          Each of these three fields is optional. For feature flags, the schema is <code>"flagd"</code>.
+          Each field is optional. For feature flags, the schema is <code>"flagd"</code>.
         </p>
         <pre class="muted">{examplePolicy}</pre>
         <KeyEditor name={name} entry={entry} isJsonOnly />

@@ -1,3 +1,4 @@
+import { abbreviateSecrets } from '@conclave/config/internal';
 import type { JSX } from 'preact';
 import { Empty } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
@@ -12,7 +13,10 @@ export function DocumentValue({ live: { author, entry, reason, time } }: { reado
     return <Empty title="Document not found">{author === null ? undefined : `Deleted by ${author}.`}</Empty>;
   return (
     <>
-      <ValueText revision={entry.modRevision} text={formatValue(entry.value, detectView(entry.value))} />
+      <ValueText
+        revision={entry.modRevision}
+        text={abbreviateSecrets(formatValue(entry.value, detectView(entry.value)))}
+      />
       <p class="muted byline">
         Changed {time === null ? null : <Ago timeMs={time.getTime()} />} in revision {formatCount(entry.modRevision)}
         {author === null ? null : ` by ${author}`}

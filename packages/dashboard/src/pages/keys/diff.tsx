@@ -1,3 +1,4 @@
+import { abbreviateSecrets } from '@conclave/config/internal';
 import { diffLines } from 'diff';
 import type { JSX } from 'preact';
 import { changedFields, type Row } from './changed-fields.ts';
@@ -22,12 +23,14 @@ export function Diff({ after, before }: DiffProps): JSX.Element {
     return <p class="muted">{isEqual(before, after) ? 'No difference.' : 'Only the formatting is different.'}</p>;
   }
   const marks: Readonly<Record<string, string>> = { added: '+', removed: '−' };
+  // A line with an unchanged secret can differ by its comma.
+  const removed = rows.flatMap(({ kind, line }) => (kind === 'removed' ? line : [])).join();
   return (
     <pre class="difference">
       {rows.map(({ kind, line }, index) => (
         <span key={`${index} ${line}`} class={kind}>
           <i>{marks[kind] ?? ' '}</i>
-          {line}
+          {abbreviateSecrets(line, (secret) => kind === 'added' && !removed.includes(secret))}
           {'\n'}
         </span>
       ))}

@@ -70,7 +70,8 @@ export class Reviews {
       const sender = { author: intent.author, principal, sub, roles, permissions };
       const inTurn = async <Result>(work: () => Result): Promise<Result> => scheduler.inTurn(flow, heldBytes, work);
       const { basis, ...changes } = subject;
-      const refusal = await review({ ...changes, sender, client, isEmergency, isWanted, inTurn });
+      const storedValue = (key: Uint8Array): Uint8Array | null => machine.storedValue(key);
+      const refusal = await review({ ...changes, sender, client, isEmergency, isWanted, inTurn, storedValue });
       return { basis, refusal: refusal === null ? null : toErrorBody(refusal) };
     } finally {
       account.close();

@@ -1,0 +1,61 @@
+import {
+  type Client,
+  ConclaveError,
+  type Config,
+  type ConfigOptions,
+  type SchemaIssue,
+  type StandardSchema,
+} from '@conclave/client';
+import { check, standardSchema, unwrap } from '@conclave/client/internal';
+import { createDecrypt } from './secrets/encryption.ts';
+import { secretHolders } from './secrets/holders.ts';
+import { decryptSecrets } from './secrets/secret-text.ts';
+import { keyOf } from './stored-document.ts';
+
+/** Options for `secretConfig`. */
+export interface SecretConfigOptions<T> extends ConfigOptions<T> {
+  /** The content of a key file from `age-keygen`. It can have several keys, one on each line. */
+  readonly identity: string;
+}
+
+/**
+ * Like `client.config`, but decrypts the secret fields before `schema` sees them. A `cache` stores only ciphertext. A
+ * value that cannot be decrypted counts as invalid.
+ *
+ * Error messages can quote a secret. Issues therefore have only their paths, and the instance of this client no longer
+ * reports the errors of listeners and health checks.
+ * @throws `INVALID_ARGUMENT` if `identity` is malformed, or if the document is invalid and there is no `default`.
+ */
+export async function secretConfig<T>(
+  client: Client,
+  name: string,
+  schema: StandardSchema<unknown, T>,
+  options: SecretConfigOptions<NoInfer<T>>,
+): Promise<Config<T>> {
+  check('schema', schema, standardSchema);
+  // The error of `check` would quote the key.
+  if (typeof options?.identity !== 'string')
+    throw new ConclaveError('INVALID_ARGUMENT', `identity must be a string, got ${typeof options?.identity}`);
+  const { identity, ...rest } = options;
+  const key = keyOf(client, name);
+  const decrypt = await createDecrypt(identity);
+  secretHolders.add(unwrap(client).environment);
+  const validate: (typeof schema)['~standard']['validate'] = async (stored) => {
+    const document: unknown = JSON.parse(await decryptSecrets(key, JSON.stringify(stored), decrypt));
+    try {
+      const result = await schema['~standard'].validate(document);
+      return result.issues === undefined ? result : { issues: result.issues.map(withoutValues) };
+    } catch {
+      return { issues: [{ message: 'the schema threw an error' }] };
+    }
+  };
+  return client.config(name, { '~standard': { version: 1, vendor: 'conclave', validate } }, rest);
+}
+
+/** Some libraries attach the input to an issue, and to each segment of its path. */
+function withoutValues({ path = [] }: SchemaIssue): SchemaIssue {
+  return {
+    message: 'does not match the schema',
+    path: path.map((part) => (typeof part === 'object' ? part.key : part)),
+  };
+}

@@ -1,0 +1,87 @@
+// Encrypts and decrypts single secrets. age is loaded on demand, and its errors are dropped because they quote keys.
+import { ConclaveError } from '@conclave/client';
+import { sha256 } from '@noble/hashes/sha2.js';
+import { bytesToHex } from '@noble/hashes/utils.js';
+
+/** The place of a secret. It is encrypted together with the value, so that ciphertext is useless anywhere else. */
+export interface SecretField {
+  /** The whole key of the document. */
+  readonly key: string;
+  /** A JSON Pointer. */
+  readonly path: string;
+}
+
+/** Returns the value of an encrypted field. Its errors never quote a secret. */
+export type Decrypt = (field: SecretField, encrypted: string) => Promise<string>;
+
+/** The ciphertext reveals the length of a secret only in steps of this size. */
+const paddingBytes = 64;
+
+/** Returns whether a text has the form of an X25519 public key of age. */
+export function isRecipient(text: string): boolean {
+  return /^age1[02-9ac-hj-np-z]{58}$/.test(text);
+}
+
+/** Returns whether a secret says that it was encrypted for exactly these recipients. Only a key could prove it. */
+export function isEncryptedFor(encrypted: string, recipients: readonly string[]): boolean {
+  return encrypted.startsWith(prefixFor(recipients));
+}
+
+function prefixFor(recipients: readonly string[]): string {
+  const hash = sha256(new TextEncoder().encode([...new Set(recipients)].toSorted().join('\n')));
+  return `age:v1:${bytesToHex(hash.subarray(0, 8))}:`;
+}
+
+export async function encryptSecret(
+  { key, path }: SecretField,
+  value: string,
+  recipients: readonly string[],
+): Promise<string> {
+  // age would produce a file that nobody can read.
+  if (recipients.length === 0) throw invalid(`the policy of ${key} has no recipients to encrypt for`);
+  const { Encrypter } = await import('age-encryption');
+  const encrypter = new Encrypter();
+  for (const [index, recipient] of recipients.entries()) {
+    try {
+      encrypter.addRecipient(recipient);
+    } catch {
+      throw invalid(`recipient ${index + 1} of ${key} is not a valid age public key`);
+    }
+  }
+  const json = new TextEncoder().encode(JSON.stringify({ key, path, value }));
+  const padded = new Uint8Array(Math.ceil(json.length / paddingBytes) * paddingBytes).fill(' '.charCodeAt(0));
+  padded.set(json);
+  const file = await encrypter.encrypt(padded);
+  return prefixFor(recipients) + btoa(Array.from(file, (byte) => String.fromCharCode(byte)).join(''));
+}
+
+/** `identity` is the content of one or more key files from `age-keygen`. Any of its keys may match. */
+export async function createDecrypt(identity: string): Promise<Decrypt> {
+  const { Decrypter } = await import('age-encryption');
+  const decrypter = new Decrypter();
+  const lines = identity.split('\n').map((line) => line.replace(/#.*/s, '').trim());
+  if (lines.join('') === '') throw invalid('the identity has no private key');
+  for (const [index, line] of lines.entries()) {
+    try {
+      if (line !== '') decrypter.addIdentity(line);
+    } catch {
+      throw invalid(`line ${index + 1} of the identity must be a private key of the form AGE-SECRET-KEY-1…`);
+    }
+  }
+  const open = async (encrypted: string): Promise<Partial<SecretField> & { readonly value?: unknown }> => {
+    const file = Uint8Array.from(atob(encrypted.slice(encrypted.lastIndexOf(':') + 1)), (byte) => byte.charCodeAt(0));
+    return { ...JSON.parse(await decrypter.decrypt(file, 'text')) };
+  };
+  return async (field, encrypted) => {
+    const secret = `the secret ${field.path || '(all)'} of ${field.key}`;
+    const { key, path, value } = await open(encrypted).catch(() => {
+      throw invalid(`${secret} is damaged, or was not encrypted for this identity`);
+    });
+    if (key === field.key && path === field.path && typeof value === 'string') return value;
+    throw invalid(`${secret} was encrypted for another field, document or namespace: set it again`);
+  };
+}
+
+function invalid(message: string): ConclaveError {
+  return new ConclaveError('INVALID_ARGUMENT', message);
+}
