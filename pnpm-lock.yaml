@@ -153,6 +153,9 @@ catalogs:
     node-sqlite3-wasm:
       specifier: 0.8.60
       version: 0.8.60
+    oauth4webapi:
+      specifier: 3.8.9
+      version: 3.8.9
     oidc-provider:
       specifier: 8.8.1
       version: 8.8.1
@@ -379,6 +382,9 @@ importers:
       '@conclave/server':
         specifier: workspace:*
         version: link:../server
+      '@conclave/sign-in':
+        specifier: workspace:*
+        version: link:../sign-in
       '@conclave/storage':
         specifier: workspace:*
         version: link:../storage
@@ -532,6 +538,9 @@ importers:
       '@conclave/config':
         specifier: workspace:*
         version: link:../config
+      '@conclave/sign-in':
+        specifier: workspace:*
+        version: link:../sign-in
       '@lezer/highlight':
         specifier: 'catalog:'
         version: 1.2.5
@@ -944,6 +953,16 @@ importers:
       '@types/ws':
         specifier: 'catalog:'
         version: 8.18.2
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+
+  packages/sign-in:
+    dependencies:
+      oauth4webapi:
+        specifier: 'catalog:'
+        version: 3.8.9
+    devDependencies:
       typescript:
         specifier: 'catalog:'
         version: 7.1.2
@@ -3446,6 +3465,9 @@ packages:
   nth-check@3.0.1:
     resolution: {integrity: sha512-GX0gsdbGVCgnRgbeGaubfjpBXyYRWOOCVeYh08bSQvDZqxz5ndXs1OTfAt/h36G1xvI94YIspsI0sVFqAV9+RQ==}
     engines: {node: '>=20.19.0'}
+
+  oauth4webapi@3.8.9:
+    resolution: {integrity: sha512-gyn4jpaxyYFm1epl3mwqc1sFShLjT9eq/63JW+Nvk286Lz6FC72pVv/SyhJHxo+sQiHEcjIHs4TtFKX/+Md07A==}
 
   object-hash@3.0.0:
     resolution: {integrity: sha512-RSn9F68PjH9HqtltsSnqYC1XXoWe9Bju5+213R98cNGttag9q9yAOTzdbsqvIa7aNm5WffBZFpWYr2aWrklWAw==}
@@ -6077,6 +6099,8 @@ snapshots:
   nth-check@3.0.1:
     dependencies:
       boolbase: 2.0.0
+
+  oauth4webapi@3.8.9: {}
 
   object-hash@3.0.0: {}
 

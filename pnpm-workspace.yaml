@@ -52,6 +52,7 @@ catalog:
   marked: 18.4.1
   msgpackr: 2.1.3
   node-sqlite3-wasm: 0.8.60
+  oauth4webapi: 3.8.9
   oidc-provider: 8.8.1
   oxlint-tsgolint: 7.0.2007
   oxlint: 1.94.0

@@ -63,7 +63,7 @@ export async function parseTarget(flags: EndpointFlags & Partial<ClientFlags>): 
   // Not an error, because the cluster may advertise wss:// URLs during a migration to TLS.
   const plain = endpoints.find((url) => url.startsWith('ws:'));
   if (ca !== undefined && plain !== undefined) warnOnce(`${plain} is not encrypted: --ca applies only to wss://`);
-  return { endpoints, ca, credentials: await readCredentials(flags.tokenFile) };
+  return { endpoints, ca, credentials: await readCredentials(flags.tokenFile, endpoints) };
 }
 
 async function findAdminSocket(directory: string): Promise<string> {
@@ -89,7 +89,7 @@ export function parseCaFile(label: string, path: string): string {
   }
 }
 
-function parseEndpoints(flag: string | undefined): string[] {
+export function parseEndpoints(flag: string | undefined): string[] {
   const list = flag ?? process.env['CONCLAVE_ENDPOINTS'];
   if (list === undefined) return defaultEndpoints;
   const endpoints = list.split(',').map((url) => url.trim());

@@ -20,6 +20,8 @@ const loaders: Readonly<Record<string, () => Promise<Command>>> = {
   cluster: async () => (await import('./commands/cluster.ts')).cluster,
   leader: async () => (await import('./commands/leader.ts')).leader,
   upgrade: async () => (await import('./commands/upgrade.ts')).upgrade,
+  login: async () => (await import('./commands/login.ts')).login,
+  logout: async () => (await import('./commands/login.ts')).logout,
   auth: async () => (await import('./commands/auth.ts')).auth,
   role: async () => (await import('./commands/auth/roles.ts')).role,
   principal: async () => (await import('./commands/auth/principals.ts')).principal,

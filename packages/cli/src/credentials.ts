@@ -2,16 +2,23 @@ import { readFileSync } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import type { Credentials } from '@conclave/client';
 import { UsageError } from './exit.ts';
+import { loginCredentials } from './saved-logins.ts';
 
 /** A pipe, as in `--token-file <(vault …)`, can be read only once. */
 const tokensByPipe = new Map<string, string>();
 
-/** Reads `--token-file`, `$CONCLAVE_TOKEN` or `$CONCLAVE_TOKEN_FILE`. A token in a flag would show in `ps`. */
-export async function readCredentials(path: string | undefined): Promise<Credentials | undefined> {
+/**
+ * Reads `--token-file`, `$CONCLAVE_TOKEN`, `$CONCLAVE_TOKEN_FILE` or the login that is saved for the endpoints. A token
+ * in a flag would show in `ps`.
+ */
+export async function readCredentials(
+  path: string | undefined,
+  endpoints: readonly string[],
+): Promise<Credentials | undefined> {
   if (path !== undefined) return fromFile('--token-file', path);
   const { CONCLAVE_TOKEN: token = '', CONCLAVE_TOKEN_FILE: file = '' } = process.env;
   if (token !== '') return token;
-  return file === '' ? undefined : fromFile('$CONCLAVE_TOKEN_FILE', file);
+  return file === '' ? loginCredentials(endpoints) : fromFile('$CONCLAVE_TOKEN_FILE', file);
 }
 
 async function fromFile(source: string, path: string): Promise<Credentials> {

@@ -54,6 +54,11 @@ export class NegativeResult extends CommandError {
   override readonly exitCode: number = exitCode.negative;
 }
 
+/** The user has no valid credentials. */
+export class AccessDenied extends CommandError {
+  override readonly exitCode: number = exitCode.denied;
+}
+
 /** The child command after `--` failed to start. */
 export class CommandNotStarted extends CommandError {
   override readonly name = 'CommandNotStarted';

@@ -42,7 +42,8 @@ function reportError(title: string, error: unknown): number {
     // The SDK wraps a refusal to add advice about connect(). The command line gives its own advice below.
     const { message } = error.code === 'UNAUTHENTICATED' && ConclaveError.is(error.cause) ? error.cause : error;
     printError(`${title}: ${message} (${error.code}${error.outcome === 'unknown' ? ', outcome unknown' : ''})`);
-    if (error.code === 'UNAUTHENTICATED') printError('Pass a valid token with --token-file FILE or $CONCLAVE_TOKEN.');
+    if (error.code === 'UNAUTHENTICATED')
+      printError('Run `conclave login`, or pass a valid token with --token-file FILE or $CONCLAVE_TOKEN.');
     return toExitCode(error);
   }
   const { cause, code, name } = Object(error) as NodeJS.ErrnoException;

@@ -68,6 +68,7 @@ export type { Cause, RolloutGuest, RolloutHost } from './config/rollout.ts';
 export { createClient } from './connect.ts';
 export type { Cancel, Clock, Environment, OpenSocket, Random, Socket, SocketEvents, Timers } from './environment.ts';
 export { asConclaveError, ConclaveError } from './error.ts';
+export { isConfidential } from './link/credentials.ts';
 export { backoffMs } from './link/endpoints.ts';
 export { realEnvironment } from './real-environment.ts';
 export { ttlRule } from './session/session.ts';

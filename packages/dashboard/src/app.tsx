@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useEffect, useErrorBoundary, useRef } from 'preact/hooks';
-import { ExpiryBanner } from './auth/account.tsx';
+import { AccountBanner } from './auth/account.tsx';
 import { NoPermission } from './auth/no-permission.tsx';
 import { SignInPage } from './auth/sign-in.tsx';
 import { isRefused, user } from './auth/user.ts';
@@ -53,7 +53,7 @@ function Dashboard(): JSX.Element {
       <Sidebar current={page} />
       <main ref={main} tabIndex={-1} aria-label={pages[page][1]}>
         <OutageBanner hasVerdict={page === 'cluster'} />
-        <ExpiryBanner />
+        <AccountBanner />
         <Page key={page} page={page} />
       </main>
       <Notices />

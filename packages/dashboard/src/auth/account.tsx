@@ -4,28 +4,29 @@ import { useState } from 'preact/hooks';
 import { author, setAuthor } from '../cluster/connection.ts';
 import { TextField } from '../design/controls.tsx';
 import { Dialog } from '../design/dialog.tsx';
-import { Callout } from '../design/feedback.tsx';
+import { Callout, Failure } from '../design/feedback.tsx';
 import { Icon } from '../design/icon.tsx';
 import { nowMs, Until } from '../design/time.tsx';
+import { isRenewing, signInFailure } from './provider.ts';
 import { GrantList, RoleList } from './rule-lists.tsx';
 import { SignInDialog } from './sign-in.tsx';
-import { switchToken, token } from './token.ts';
+import { credentials, signOut } from './token.ts';
 import { user } from './user.ts';
 
 /** Shows who the user is. Signing out works even while no member is reachable. */
 export function AccountButton(): JSX.Element {
   const [isOpen, setOpen] = useState(false);
   const close = (): void => setOpen(false);
-  const name = token === null ? 'Not signed in' : (user.value?.principal ?? 'Signed in');
+  const name = credentials === null ? 'Not signed in' : (user.value?.principal ?? 'Signed in');
   return (
     <>
       <button type="button" class="button quiet" aria-label={`Account: ${name}`} onClick={() => setOpen(true)}>
         <Icon name="user" />
         <span class="truncate">{name}</span>
       </button>
-      {isOpen && token === null ? <Anonymous onClose={close} /> : null}
-      {isOpen && token !== null ? (
-        <Dialog title="Your account" action="Sign out" onClose={close} onSubmit={async () => switchToken(null)}>
+      {isOpen && credentials === null ? <Anonymous onClose={close} /> : null}
+      {isOpen && credentials !== null ? (
+        <Dialog title="Your account" action="Sign out" onClose={close} onSubmit={async () => signOut()}>
           {user.value && <Account identity={user.value} />}
         </Dialog>
       ) : null}
@@ -43,7 +44,10 @@ function Account({ identity }: { readonly identity: AccessInfo }): JSX.Element {
         <p class="muted">Your changes carry this verified name.</p>
       </dd>
       <dt>Token expires</dt>
-      <dd>{expiresAt === null ? 'never' : <Until timeMs={expiresAt.getTime()} />}</dd>
+      <dd>
+        {expiresAt === null ? 'never' : <Until timeMs={expiresAt.getTime()} />}
+        {isRenewing.value ? <p class="muted">This tab renews it automatically.</p> : null}
+      </dd>
       <dt>Roles</dt>
       <dd>
         <RoleList roles={roles} />
@@ -75,7 +79,7 @@ function Anonymous({ onClose }: { readonly onClose: () => void }): JSX.Element {
       />
       <button type="button" class="button" onClick={() => setSigningIn(true)}>
         <Icon name="key" />
-        Sign in with an access token
+        Sign in
       </button>
     </Dialog>
   );
@@ -85,11 +89,12 @@ function Anonymous({ onClose }: { readonly onClose: () => void }): JSX.Element {
 const maxNameLength = 42;
 const warningMs = 300_000;
 
-/** Gives the user time to save an edit before the token expires. */
-export function ExpiryBanner(): JSX.Element | null {
+/** Gives the user time to save an edit before the token expires. Also reports a failed sign-in to an open cluster. */
+export function AccountBanner(): JSX.Element | null {
   const [isOpen, setOpen] = useState(false);
   const expiresMs = user.value?.expiresAt?.getTime();
-  if (expiresMs === undefined || expiresMs - nowMs.value > warningMs) return null;
+  if (credentials === null) return <Failure error={signInFailure.value} />;
+  if (expiresMs === undefined || isRenewing.value || expiresMs - nowMs.value > warningMs) return null;
   return (
     <Callout tone="warn">
       <strong>
@@ -97,7 +102,7 @@ export function ExpiryBanner(): JSX.Element | null {
       </strong>{' '}
       Save your changes, then{' '}
       <button type="button" class="link" onClick={() => setOpen(true)}>
-        sign in with a new token
+        sign in again
       </button>
       .{isOpen ? <SignInDialog onClose={() => setOpen(false)} /> : null}
     </Callout>

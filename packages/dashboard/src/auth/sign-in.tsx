@@ -1,4 +1,5 @@
 import { ConclaveError, connect } from '@conclave/client';
+import type { Provider } from '@conclave/sign-in';
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { firstEndpoint } from '../cluster/connection.ts';
@@ -6,25 +7,26 @@ import { Field } from '../design/controls.tsx';
 import { Dialog } from '../design/dialog.tsx';
 import { Callout, Failure } from '../design/feedback.tsx';
 import { useSubmit } from '../design/use-submit.ts';
-import { switchToken, token } from './token.ts';
+import { listProviders, redirectTo, signInFailure } from './provider.ts';
+import { credentials, forgetToken, switchToken } from './token.ts';
+import { refusal, user } from './user.ts';
 
 /** Tries the token before it is stored, so that a typo gets an error next to the field. */
 async function signIn(text: string): Promise<void> {
-  const credentials = text.trim();
+  const token = text.trim();
   try {
-    const probe = await connect({ endpoints: [firstEndpoint()], credentials, identity: 'idempotency-key' });
+    const probe = await connect({ endpoints: [firstEndpoint()], credentials: token, identity: 'idempotency-key' });
     await probe.close();
   } catch (error) {
     if (!ConclaveError.is(error, 'UNAUTHENTICATED')) throw error;
     throw new Error('This token was refused. It may be incomplete, expired or revoked.', { cause: error });
   }
-  switchToken(credentials);
+  switchToken(token);
 }
 
-/** Replaces the dashboard while the cluster requires a token that this tab does not have. */
+/** Replaces the dashboard while the cluster requires credentials that this tab does not have. */
 export function SignInPage(): JSX.Element {
-  const [text, setText] = useState('');
-  const { error, isBusy, submit } = useSubmit(async () => signIn(text));
+  const providers = useProviders();
   useEffect(() => {
     document.title = 'Sign in · Conclave';
   }, []);
@@ -32,26 +34,56 @@ export function SignInPage(): JSX.Element {
     <main class="sign-in">
       <img src="./icon.svg" alt="" />
       <h1>Sign in to Conclave</h1>
-      <form class="panel stack" onSubmit={submit}>
-        {token === null || error !== null ? null : (
-          <Callout tone="warn">You were signed out because your token has expired or your access was revoked.</Callout>
-        )}
-        <TokenField value={text} onInput={setText} />
-        <Failure error={error} />
-        <button class="button primary" disabled={isBusy || !isSecureContext}>
-          {isBusy ? 'Signing in…' : 'Sign in'}
-        </button>
-      </form>
-      <p class="muted">
-        No token? An admin can create one on the Access page, or with <code class="grant">conclave token create</code>
-      </p>
+      {providers === null ? null : <SignInChoices providers={providers} />}
     </main>
   );
+}
+
+function SignInChoices({ providers }: { readonly providers: readonly Provider[] }): JSX.Element {
+  const [text, setText] = useState('');
+  const [usesToken, setUsesToken] = useState(providers.length === 0);
+  const { error, isBusy, submit } = useSubmit(async () => signIn(text));
+  return (
+    <>
+      <form class="panel stack" onSubmit={submit}>
+        {error === null ? <WhySignedOut /> : null}
+        <ProviderButtons providers={providers} isPrimary={!usesToken} />
+        {usesToken ? (
+          <>
+            <TokenField value={text} onInput={setText} />
+            <Failure error={error} />
+            <button class="button primary" disabled={isBusy || !isSecureContext}>
+              {isBusy ? 'Signing in…' : 'Sign in'}
+            </button>
+          </>
+        ) : null}
+      </form>
+      {usesToken ? (
+        <p class="muted">
+          No token? An admin can create one on the Access page, or with <code class="grant">conclave token create</code>
+        </p>
+      ) : (
+        <button type="button" class="link muted" onClick={() => setUsesToken(true)}>
+          Use an access token
+        </button>
+      )}
+    </>
+  );
+}
+
+function WhySignedOut(): JSX.Element | null {
+  if (credentials === null) return <Failure error={signInFailure.value} />;
+  if (typeof credentials === 'function' && user.value === null) {
+    const reason = refusal.value?.message.replace(/^wss?:\S+ /, '');
+    return <Callout tone="bad">You have signed in, but the cluster refused you: {reason}</Callout>;
+  }
+  return <Callout tone="warn">You were signed out because your token has expired or your access was revoked.</Callout>;
 }
 
 /** Signs in to a cluster that does not require it, or replaces a token that is about to expire. */
 export function SignInDialog({ onClose }: { readonly onClose: () => void }): JSX.Element {
   const [text, setText] = useState('');
+  const providers = useProviders();
   return (
     <Dialog
       title="Sign in"
@@ -60,8 +92,49 @@ export function SignInDialog({ onClose }: { readonly onClose: () => void }): JSX
       onClose={onClose}
       onSubmit={async () => signIn(text)}
     >
+      <ProviderButtons providers={providers ?? []} isPrimary={false} />
       <TokenField value={text} onInput={setText} />
     </Dialog>
+  );
+}
+
+/** Returns `null` while loading. Without HTTPS there are none, and the token field says why. */
+function useProviders(): readonly Provider[] | null {
+  const [providers, setProviders] = useState<readonly Provider[] | null>(isSecureContext ? null : []);
+  useEffect(() => {
+    if (isSecureContext) void listProviders().then(setProviders);
+  }, []);
+  return providers;
+}
+
+interface ProviderButtonsProps {
+  readonly providers: readonly Provider[];
+  /** `false` if the token field follows. */
+  readonly isPrimary: boolean;
+}
+
+function ProviderButtons({ isPrimary, providers }: ProviderButtonsProps): JSX.Element | null {
+  const [error, setError] = useState<unknown>(null);
+  const start = async (provider: Provider): Promise<void> => {
+    await redirectTo(provider, 'assign');
+    forgetToken();
+  };
+  if (providers.length === 0) return null;
+  return (
+    <>
+      {providers.map((provider) => (
+        <button
+          key={provider.name}
+          type="button"
+          class={isPrimary ? 'button primary' : 'button'}
+          onClick={() => void start(provider).catch(setError)}
+        >
+          <span class="truncate">Sign in with {provider.name}</span>
+        </button>
+      ))}
+      <Failure error={error} />
+      {isPrimary ? null : <p class="alternative muted">or</p>}
+    </>
   );
 }
 

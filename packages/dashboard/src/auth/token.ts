@@ -1,14 +1,24 @@
-// The access token lives in sessionStorage. It survives a reload, but other tabs and origins cannot read it, and the
-// browser never attaches it to a request as it would a cookie.
+// A pasted access token lives in sessionStorage. It survives a reload, but other tabs and origins cannot read it, and
+// the browser never attaches it to a request as it would a cookie.
+import type { Credentials } from '@conclave/client';
+import { forgetProvider, resumeSignIn } from './provider.ts';
+
 const storageKey = 'conclave.token';
 
-/** The token with which this page was loaded, or `null`. */
-export const token: string | null = sessionStorage.getItem(storageKey);
+const token = sessionStorage.getItem(storageKey);
 
-/** Reloads the page, so that nothing remains of the previous user's connection and data. `null` signs out. */
-export function switchToken(next: string | null): void {
-  if (next === null) forgetToken();
-  else sessionStorage.setItem(storageKey, next);
+/** The pasted token with which this page was loaded, a function that returns the provider's ID token, or `null`. */
+export const credentials: Credentials | null = token ?? (await resumeSignIn());
+
+/** Reloads the page, so that nothing remains of the previous user's connection and data. */
+export function switchToken(next: string): void {
+  sessionStorage.setItem(storageKey, next);
+  location.reload();
+}
+
+export function signOut(): void {
+  forgetToken();
+  forgetProvider();
   location.reload();
 }
 

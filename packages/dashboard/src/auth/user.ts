@@ -3,25 +3,30 @@ import { computed, type ReadonlySignal, signal } from '@preact/signals';
 import { client } from '../cluster/connection.ts';
 import { skipWhileRunning, tick } from '../cluster/polling.ts';
 import { type Abilities, toAbilities } from './abilities.ts';
-import { forgetToken } from './token.ts';
+import { forgetProvider } from './provider.ts';
+import { credentials, forgetToken } from './token.ts';
 
 const current = signal<AccessInfo | null>(null);
-const refused = signal(false);
+const refused = signal<Error | null>(null);
 
 /** The user as the connected member sees them, or `null` before its first response. */
 export const user: ReadonlySignal<AccessInfo | null> = current;
 
-/** Whether the cluster has refused the token of this page, or the lack of one. */
-export const isRefused: ReadonlySignal<boolean> = refused;
+/** Why the cluster has refused the credentials of this page or the lack of them, or `null` if it has not. */
+export const refusal: ReadonlySignal<Error | null> = refused;
+
+export const isRefused: ReadonlySignal<boolean> = computed(() => refused.value !== null);
 
 /** Follows changes to the user's roles within a second. Allows nothing until the user is known. */
 export const may: ReadonlySignal<Abilities> = computed(() =>
-  toAbilities((refused.value ? null : current.value) ?? { ranges: () => [] }),
+  toAbilities((isRefused.value ? null : current.value) ?? { ranges: () => [] }),
 );
 
-client.on('unauthenticated', () => {
+client.on('unauthenticated', (error) => {
   forgetToken();
-  refused.value = true;
+  // Otherwise each reload would sign in as a user whom the cluster does not accept.
+  if (typeof credentials === 'function' && current.peek() === null) forgetProvider();
+  refused.value = error;
   void client.close();
 });
 

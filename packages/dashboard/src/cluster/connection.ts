@@ -1,7 +1,7 @@
 import { type Client, type ClientState, connect } from '@conclave/client';
 import { connectedMember } from '@conclave/client/internal';
 import { type ReadonlySignal, signal } from '@preact/signals';
-import { token } from '../auth/token.ts';
+import { credentials } from '../auth/token.ts';
 
 export interface Connection {
   readonly state: ClientState;
@@ -31,7 +31,7 @@ export function firstEndpoint(): string {
 /** Uses idempotency keys, so that the dashboard does not add its own sessions to the list it shows. */
 export const client: Client = await connect({
   endpoints: [firstEndpoint()],
-  ...(token === null ? { author } : { credentials: token }),
+  ...(credentials === null ? { author } : { credentials }),
   identity: 'idempotency-key',
   // The page shows which member it is connected to, and a browser may trust only that member's certificate.
   preferLeader: false,

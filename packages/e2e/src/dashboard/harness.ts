@@ -24,7 +24,9 @@ export async function buildDashboard(): Promise<string> {
 function isBuilt(): boolean {
   const built = join(folder, 'dist/index.html');
   if (!existsSync(built)) return false;
-  const sources = ['dashboard', 'client', 'config', 'protocol'].map((name) => join(root, 'packages', name, 'src'));
+  const sources = ['dashboard', 'client', 'config', 'protocol', 'sign-in'].map((name) =>
+    join(root, 'packages', name, 'src'),
+  );
   if (sources.some((source) => latestMtime(source) > statSync(built).mtimeMs)) return false;
   // A concurrent build may not have written all assets yet.
   const parts = readFileSync(built, 'utf8').matchAll(/"\.\/(assets\/[^"]+)"/g);

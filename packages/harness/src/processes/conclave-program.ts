@@ -18,6 +18,7 @@ const runtimePackages = [
   'client',
   'config',
   'config-server',
+  'sign-in',
   'dashboard',
   'cli',
 ];

@@ -13,6 +13,7 @@ const mayImport: Readonly<Record<string, readonly string[] | typeof everything>>
   core: [],
   protocol: [],
   trust: [],
+  'sign-in': [],
   storage: ['types:core', 'trust'],
   'state-machine': ['protocol'],
   member: ['core', 'protocol', 'state-machine', 'types:storage'],
@@ -24,8 +25,8 @@ const mayImport: Readonly<Record<string, readonly string[] | typeof everything>>
   etcd: ['member', 'protocol'],
   server: ['config-server', 'etcd', 'member', 'storage', 'protocol', 'trust'],
   client: ['protocol', 'trust'],
-  cli: ['client', 'config', 'config-server', 'etcd', 'trust', 'server', 'storage'],
-  dashboard: ['client', 'config'],
+  cli: ['client', 'config', 'config-server', 'etcd', 'trust', 'server', 'sign-in', 'storage'],
+  dashboard: ['client', 'config', 'sign-in'],
   playground: ['client', 'core', 'member', 'protocol', 'testing'],
   sim: [
     'member',
@@ -62,6 +63,7 @@ const portable = new Set([
   'config-server',
   'openfeature',
   'react',
+  'sign-in',
   'testing',
 ]);
 const nodeOnlyFiles = new Set([

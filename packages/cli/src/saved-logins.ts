@@ -1,0 +1,111 @@
+// The tokens that `conclave login` has saved, and their use by other commands.
+import { mkdir, readFile, rm, stat } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { dirname, isAbsolute, join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Credentials } from '@conclave/client';
+import type { Login } from '@conclave/sign-in';
+import { makeDirectory, temporaryPath, writeOutputFile } from '@conclave/trust/files';
+import { AccessDenied } from './exit.ts';
+import { formatError, warnOnce } from './output.ts';
+
+export interface SavedLogin extends Login {
+  /** The only addresses to which a command may present the ID token. */
+  readonly endpoints: readonly string[];
+}
+
+/** A lock this old belongs to a process that was killed, because a refresh times out much earlier. */
+const staleLockMs = 30_000;
+const lockRetryMs = 50;
+
+/** The file is not under `~/.config`, which many people keep in Git. */
+function loginsPath(): string {
+  const { XDG_STATE_HOME: state = '' } = process.env;
+  return join(isAbsolute(state) ? state : join(homedir(), '.local', 'state'), 'conclave', 'logins.json');
+}
+
+export async function readLogins(): Promise<readonly SavedLogin[]> {
+  let text: string;
+  try {
+    text = await readFile(loginsPath(), 'utf8');
+  } catch {
+    // A service may have no home directory, or that of another user.
+    return [];
+  }
+  try {
+    return JSON.parse(text) as SavedLogin[];
+  } catch {
+    // The SyntaxError could quote a token.
+    warnOnce(`ignoring ${loginsPath()}, which is damaged`);
+    return [];
+  }
+}
+
+/** Replaces the saved logins with the result of `change`, while no other process can do so. */
+export async function updateLogins(
+  change: (logins: readonly SavedLogin[]) => Promise<readonly SavedLogin[]>,
+): Promise<readonly SavedLogin[]> {
+  const path = loginsPath();
+  await makeDirectory(dirname(path));
+  await using _lock = await lock(`${path}.lock`);
+  const logins = await change(await readLogins());
+  if (logins.length === 0) await rm(path, { force: true });
+  else await writeOutputFile(path, `${JSON.stringify(logins, null, 2)}\n`);
+  return logins;
+}
+
+/** Node.js has no `flock`, so the lock is a directory. */
+async function lock(path: string): Promise<AsyncDisposable> {
+  for (let waitedMs = 0; waitedMs < 2 * staleLockMs; waitedMs += lockRetryMs) {
+    try {
+      await mkdir(path);
+      return temporaryPath(path);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
+    }
+    const held = await stat(path).catch(() => null);
+    if (held !== null && Math.abs(Date.now() - held.mtimeMs) > staleLockMs)
+      await rm(path, { recursive: true, force: true });
+    await delay(lockRetryMs);
+  }
+  throw new Error(`other commands have held ${path} for ${2 * staleLockMs} ms`);
+}
+
+/** Returns whether the login was made for this endpoint. */
+export function covers({ endpoints }: SavedLogin, endpoint: string): boolean {
+  return endpoints.some((saved) => new URL(saved).href === new URL(endpoint).href);
+}
+
+/** Returns the credentials of the login that covers all of the endpoints, if there is one. */
+export async function loginCredentials(endpoints: readonly string[]): Promise<Credentials | undefined> {
+  const matches = (login: SavedLogin): boolean => endpoints.every((endpoint) => covers(login, endpoint));
+  if (!(await readLogins()).some(matches)) return undefined;
+  // The first call happens here, so that an expired login fails the command with its own advice.
+  let first: string | null = await currentToken(matches);
+  return async () => {
+    const token = first ?? (await currentToken(matches));
+    first = null;
+    return token;
+  };
+}
+
+async function currentToken(matches: (login: SavedLogin) => boolean): Promise<string> {
+  const isDue = (login: SavedLogin): boolean =>
+    matches(login) && login.refreshToken !== null && Date.now() >= login.refreshAtMs;
+  let logins = await readLogins();
+  if (logins.some(isDue)) {
+    try {
+      const { refreshLogin } = await import('@conclave/sign-in');
+      // Another command may have refreshed the login while this one waited for the lock.
+      const refresh = async (login: SavedLogin): Promise<SavedLogin> =>
+        isDue(login) ? { ...login, ...(await refreshLogin(login)) } : login;
+      logins = await updateLogins(async (saved) => Promise.all(saved.map(refresh)));
+    } catch (error) {
+      // The ID token may outlast the provider's outage.
+      warnOnce(formatError(error));
+    }
+  }
+  const login = logins.find(matches);
+  if (login !== undefined && Date.now() < login.expiresAtMs) return login.idToken;
+  throw new AccessDenied('your login has ended: run `conclave login` again, or `conclave logout` to forget it');
+}

@@ -1,0 +1,1 @@
+export { type Attempt, beginSignIn, finishSignIn, type Login, type Provider, refreshLogin } from './code-flow.ts';
