@@ -49,6 +49,7 @@ export {
   revisionNumber,
   shortText,
 } from './argument.ts';
+export { beforeClose } from './before-close.ts';
 export {
   Condition,
   callRules,

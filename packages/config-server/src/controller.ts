@@ -43,13 +43,15 @@ const noInstances: Fleet = { live: new Map(), reports: new Map() };
 /**
  * Advances releases on the leader. It is an ordinary client, which is connected only while a release can advance.
  *
- * It keeps no state that matters and no timers for releases. Each decision is one guarded transaction, so a leader
+ * It keeps no state that matters and no bake timers. Each decision is one guarded transaction, so a leader
  * change only pauses a rollout, and a former leader's late decision is harmless.
  */
 export class Controller implements LeaderDuty {
   readonly #options: ControllerOptions;
   /** The `modRevision` of each record whose release has ended or waits for approval, which saves reading it again. */
   #idle = new Map<string, number>();
+  /** When each document of a rolling release was first read with its current departures. */
+  readonly #departures = new Map<string, { readonly tally: string; readonly atMs: number }>();
   #running: AbortController | null = null;
   #census: ReleaseCensus | undefined;
   #isWoken = false;
@@ -116,6 +118,7 @@ export class Controller implements LeaderDuty {
       }
     }
     this.#idle = idle;
+    for (const key of this.#departures.keys()) if (!active.has(key)) this.#departures.delete(key);
     return active.size > 0;
   }
 
@@ -128,7 +131,8 @@ export class Controller implements LeaderDuty {
         if (release.state === 'proposed') await deleteReports(client, key, options);
         const fleet = policy?.rollout ? await readFleet(client, key, id, { ...options, revision }) : noInstances;
         this.#keysRead += fleet.live.size + fleet.reports.size;
-        observed.push({ key, step: record?.step, began: revisions.release, fleet });
+        const sinceDepartureMs = this.#sinceDepartureMs(key, id, fleet);
+        observed.push({ key, step: record?.step, started: id, began: revisions.release, fleet, sinceDepartureMs });
       }
       const change = decide(policy?.rollout, observed);
       if (change !== null) await this.#commit(client, documents, release, { ...change, id }, options);
@@ -136,6 +140,16 @@ export class Controller implements LeaderDuty {
       if (!ConclaveError.is(error) || !refusals.has(error.code)) throw error;
       await this.#commit(client, documents, release, rolledBack(error.message), options);
     }
+  }
+
+  /** A new leader starts from zero, which only prolongs the wait for a replacement. */
+  #sinceDepartureMs(key: string, release: number, { reports }: Fleet): number {
+    const nowMs = this.#options.clock.nowMs();
+    const tally = `${release} ${[...reports.values()].reduce((sum, { departures }) => sum + departures, 0)}`;
+    const known = this.#departures.get(key);
+    if (known?.tally === tally) return nowMs - known.atMs;
+    this.#departures.set(key, { tally, atMs: nowMs });
+    return 0;
   }
 
   async #commit(

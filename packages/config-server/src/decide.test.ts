@@ -6,22 +6,24 @@ import { decide, type Observed } from './decide.ts';
 
 const rollout: RolloutPolicy = { steps: ['5%', '25%', '100%'], bakeMs: 1_000, maxFailedPercent: 5 };
 
-/** Instance `i` has the bucket `first + i`, and a report if `results` has a letter for it: trying, passed or failed. */
+/** Instance `i` has the bucket `first + i`, and a report if `results` has its initial: trying, passed, failed, left. */
 function fleetOf(count: number, results = '', first = 0): Fleet {
   const live = Array.from({ length: count }, (_, i): [string, LiveInstance] => [
     `web-${i}`,
     { id: `web-${i}`, session: 1, revision: 1, bucket: first + i, labels: { zone: `${i}` } },
   ]);
-  const names = { t: 'trying', p: 'passed', f: 'failed' } as const;
+  const names = { t: 'trying', p: 'passed', f: 'failed', l: 'left' } as const;
   const reports = Array.from(results, (letter, i) => {
     const result = names[letter as keyof typeof names];
-    return [`web-${i}`, { session: 1, result, ...(result === 'failed' && { reason: 'too slow' }) }] as const;
+    const reason = result === 'failed' ? { reason: 'too slow' } : {};
+    return [`web-${i}`, { session: 1, result, ...reason, departures: Number(result === 'left') }] as const;
   });
-  return { live: new Map(live), reports: new Map(reports) };
+  return { live: new Map(live.filter((_, i) => results[i] !== 'l')), reports: new Map(reports) };
 }
 
-function observed(fleet: Fleet, step?: Pick<Step, 'index' | 'cutoff'>, key = 'config/a'): Observed {
-  return { key, fleet, began: 1, step: step && { labels: [], bakeMs: 1_000, spreadMs: 0, ...step } };
+function observed(fleet: Fleet, step?: Partial<Step>, key = 'config/a'): Observed {
+  const defaults = { index: 0, cutoff: 0, labels: [], size: 1, bakeMs: 1_000, spreadMs: 0 };
+  return { key, fleet, started: 1, began: 1, sinceDepartureMs: 0, step: step && { ...defaults, ...step } };
 }
 
 const last = { index: 2, cutoff: configLimits.maxBucket };
@@ -40,7 +42,7 @@ test('a share is rounded up to a whole instance, and the spread grows with the n
   ] as const) {
     assert.deepEqual(decide(rollout, [observed(fleetOf(count))]), {
       state: 'rolling',
-      steps: [{ index: 0, labels: [], cutoff: selected - 1, bakeMs: 1_000, spreadMs: 2 * selected }],
+      steps: [{ index: 0, labels: [], cutoff: selected - 1, size: selected, bakeMs: 1_000, spreadMs: 2 * selected }],
     });
   }
   assert.equal(decide(rollout, [observed(fleetOf(20, 'p'), { index: 0, cutoff: 0 })])?.steps?.[0]?.spreadMs, 8);
@@ -110,4 +112,30 @@ test('a step without instances waits, and picks another canary when one appears'
   assert.equal(decide(rollout, [observed(fleetOf(0), { index: 0, cutoff: 3 })]), null);
   const step = decide(rollout, [observed(fleetOf(2, '', 7), { index: 0, cutoff: 3 })])?.steps?.[0];
   assert.deepEqual([step?.index, step?.cutoff], [0, 7]);
+});
+
+test('a step does not advance with less than its share, and replaces only those that left', () => {
+  const document = observed(fleetOf(20, 'pplpl'), { index: 1, cutoff: 4, size: 5 });
+  assert.equal(decide(rollout, [document]), null);
+  const [step] = decide(rollout, [{ ...document, sinceDepartureMs: 1_000 }])?.steps ?? [];
+  assert.deepEqual([step?.index, step?.cutoff, step?.joinedAfter, step?.size], [1, 6, 0, 5]);
+});
+
+test('the cutoff for a replacement is not inherited by the next step, and does not widen another document', () => {
+  const replaced = observed(fleetOf(20, 'p'), { cutoff: 19, joinedAfter: 1 });
+  assert.equal(decide(rollout, [replaced])?.steps?.[0]?.cutoff, 4);
+  const vacant = { ...observed(fleetOf(20, 'l'), {}, 'config/b'), started: 0 };
+  assert.deepEqual(
+    decide(rollout, [replaced, vacant])?.steps?.map(({ cutoff }) => cutoff),
+    [-1, 1],
+  );
+});
+
+test('the limit on departures does not shrink with the fleet', () => {
+  const outcome = (size: number): unknown => decide(rollout, [observed(fleetOf(5, 'lllll'), { ...last, size })]);
+  assert.equal(outcome(5), null);
+  assert.deepEqual(outcome(2), {
+    state: 'rolled-back',
+    outcome: 'instances of config/a exited 5 times while they had the candidate, the limit is 4',
+  });
 });

@@ -1,3 +1,4 @@
+import type { LiveInstance } from '@conclave/config';
 import {
   configLimits,
   type Fleet,
@@ -10,19 +11,35 @@ import {
   rolledBack,
   type Step,
   selects,
+  shareOf,
+  untried,
+  vacanciesOf,
 } from '@conclave/config/internal';
 
 /** One document of an open release, with its instances. All documents are read at one revision. */
 export interface Observed {
   readonly key: string;
   readonly step: Step | undefined;
+  /** The revision at which the release was ready to start. */
+  readonly started: number;
   /** The revision at which the step began. */
   readonly began: number;
   readonly fleet: Fleet;
+  /** Milliseconds since an instance last left, or since this controller first read the release. */
+  readonly sinceDepartureMs: number;
+}
+
+interface Assessed extends Observed, Progress {
+  readonly step: Step;
+  readonly vacancies: number;
 }
 
 /** An instance makes two writes for a release, so a step causes about 1,000 writes per second at most. */
 const spreadMsPerInstance = 2;
+/** A step waits for one bake time, but no longer than this, for a new process to replace one that left. */
+const maxVacancyMs = 60_000;
+/** Stands for the revision of a step that is not written yet, and so has no latecomers. */
+const unwritten = Number.POSITIVE_INFINITY;
 
 /** Returns the next change to a release that has started or may start, or `null` if it must wait. */
 export function decide(rollout: RolloutPolicy | undefined, documents: readonly Observed[]): ReleaseChange | null {
@@ -31,30 +48,47 @@ export function decide(rollout: RolloutPolicy | undefined, documents: readonly O
   const index = documents[0]?.step?.index;
   if (index === undefined) return { state: 'rolling', steps: stepsAt(0) };
 
-  const progress = documents.map((item) => ({ ...item, ...progressOf(item.fleet, item.step as Step, item.began) }));
-  const isTolerable = (count: number, { selected }: Progress): boolean =>
-    count * 100 <= rollout.maxFailedPercent * selected;
-  const broken = progress.find((item) => !isTolerable(item.failed.length, item));
+  const name = rollout.steps[index] ?? '';
+  const assessed = documents.map((document) => assess(document, name));
+  const isTolerable = (count: number, total: number): boolean => count * 100 <= rollout.maxFailedPercent * total;
+  const broken = assessed.find(({ failed, selected }) => !isTolerable(failed.length, selected));
   if (broken !== undefined) return rolledBack(describeFailure(broken));
-  if (progress.some(({ selected }) => selected === 0)) {
-    // The instances at the cutoff have left, or there were none yet.
+  const deserted = assessed.find(({ departures, maxDepartures }) => departures > maxDepartures);
+  if (deserted !== undefined) return rolledBack(describeDepartures(deserted));
+  const isEmpty = ({ selected, vacancies }: Assessed): boolean => selected + vacancies === 0;
+  if (assessed.some(isEmpty)) {
+    // The instances at the cutoff have stopped before they tried the candidate, or there were none yet.
     const steps = stepsAt(index);
-    const finds = ({ fleet, selected }: Observed & Progress, i: number): boolean =>
-      selected === 0 && [...fleet.live.values()].some((instance) => selects(steps[i] as Step, instance, false));
-    return progress.some(finds) ? { steps } : null;
+    const finds = (item: Assessed, i: number): boolean =>
+      isEmpty(item) && untried(item.fleet).some((instance) => selects(steps[i] as Step, instance, unwritten));
+    return assessed.some(finds) ? { steps } : null;
   }
-  // Only latecomers may be left behind, because a fleet that keeps growing would never be done.
-  const isDone = (item: Observed & Progress): boolean =>
-    !lacksLabel(item.fleet, rollout.steps[index] ?? '') &&
-    item.pending.every((id) => (item.fleet.live.get(id)?.revision ?? 0) > item.began) &&
-    isTolerable(item.selected - item.passed, item);
-  if (!progress.every(isDone)) return null;
-  return index === rollout.steps.length - 1 ? { state: 'completed' } : { steps: stepsAt(index + 1) };
+  // Only latecomers and vacancies may be left behind, because a fleet that keeps changing would never be done.
+  const isDone = ({ began, fleet, passed, pending, selected, vacancies }: Assessed): boolean =>
+    !lacksLabel(fleet, name) &&
+    pending.every((id) => (fleet.live.get(id)?.revision ?? 0) > began) &&
+    isTolerable(selected + vacancies - passed, selected + vacancies);
+  if (assessed.every(isDone))
+    return index === rollout.steps.length - 1 ? { state: 'completed' } : { steps: stepsAt(index + 1) };
+  // Every instance receives each change of a release, so vacancies are filled in batches.
+  if (assessed.some(({ pending }) => pending.length > 0)) return null;
+  const steps = assessed.map(fillVacancies);
+  return steps.some(({ cutoff }) => cutoff >= 0) ? { steps } : null;
 }
 
-function describeFailure({ failed, key, selected }: Progress & { readonly key: string }): string {
+function assess(document: Observed, name: string): Assessed {
+  const step = document.step as Step;
+  const progress = progressOf(document.fleet, step, document.began);
+  return { ...document, ...progress, step, vacancies: vacanciesOf(document.fleet, name, progress) };
+}
+
+function describeFailure({ failed, key, selected }: Assessed): string {
   const [first] = failed;
   return `${failed.length} of ${selected} instances of ${key} failed, such as ${first?.id}: ${first?.reason}`;
+}
+
+function describeDepartures({ departures, key, maxDepartures }: Assessed): string {
+  return `instances of ${key} exited ${departures} times while they had the candidate, the limit is ${maxDepartures}`;
 }
 
 /**
@@ -62,18 +96,32 @@ function describeFailure({ failed, key, selected }: Progress & { readonly key: s
  * one may have a bucket above most instances of another.
  */
 function stepAt(index: number, { bakeMs, steps }: RolloutPolicy, { fleet, step: previous }: Observed): Step {
-  const labels = steps.slice(0, index + 1).filter((name) => percentOf(name) === null);
-  const cutoff = Math.max(previous?.cutoff ?? -1, cutoffOf(fleet, percentOf(steps[index] ?? '') ?? 0));
-  const step = { index, labels, cutoff, bakeMs, spreadMs: 0 };
-  const added = [...fleet.live.values()].filter((item) => !fleet.reports.has(item.id) && selects(step, item, false));
-  return { ...step, spreadMs: spreadMsPerInstance * added.length };
+  const name = steps[index] ?? '';
+  const labels = steps.slice(0, index + 1).filter((other) => percentOf(other) === null);
+  // Going by rank gives even three instances a canary.
+  const own = percentOf(name) === 100 ? configLimits.maxBucket : bucketAt(fleet.live.values(), shareOf(fleet, name));
+  // A cutoff among replacements would select far too many of the whole fleet.
+  const inherited = previous === undefined || previous.joinedAfter !== undefined ? -1 : previous.cutoff;
+  const step = { index, labels, cutoff: Math.max(own, inherited), size: previous?.size ?? 0, bakeMs, spreadMs: 0 };
+  const added = untried(fleet).filter((instance) => selects(step, instance, unwritten));
+  const size = Math.max(step.size, progressOf(fleet, step, unwritten).selected);
+  return { ...step, size, spreadMs: spreadMsPerInstance * added.length };
 }
 
-/** Going by rank gives even three instances a canary. */
-function cutoffOf({ live }: Fleet, percent: number): number {
-  if (percent === 100) return configLimits.maxBucket;
-  const buckets = Uint32Array.from(live.values(), ({ bucket }) => bucket).toSorted();
-  // In floating point, 1.1% of 1,000 is a little more than 11.
-  const rank = Math.ceil(Number(((percent * buckets.length) / 100).toPrecision(12)));
-  return buckets[rank - 1] ?? -1;
+/**
+ * Returns the same step with a cutoff that selects one instance for each vacancy. It prefers processes that are newer
+ * than the release. A deployment is about to stop the others, and a value that causes exits should not reach them.
+ */
+function fillVacancies({ fleet, sinceDepartureMs, started, step, vacancies }: Assessed): Step {
+  const available = untried(fleet);
+  const isOverdue = sinceDepartureMs >= Math.min(step.bakeMs, maxVacancyMs);
+  const joinedAfter = isOverdue && available.every(({ revision }) => revision <= started) ? 0 : started;
+  const eligible = available.filter(({ revision }) => revision > joinedAfter);
+  const count = Math.min(vacancies, eligible.length);
+  return { ...step, cutoff: bucketAt(eligible, count), joinedAfter, spreadMs: spreadMsPerInstance * count };
+}
+
+/** Returns the lowest cutoff that selects `rank` of the instances. */
+function bucketAt(instances: Iterable<LiveInstance>, rank: number): number {
+  return Uint32Array.from(instances, ({ bucket }) => bucket).toSorted()[rank - 1] ?? -1;
 }

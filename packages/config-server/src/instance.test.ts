@@ -108,7 +108,7 @@ test('the bake time and the health checks start once the application has applied
   await propose('3');
   assert.equal(await outcome(), 'completed');
   await loop;
-  assert.match(checked.join(''), /^2{6,}3{6,}$/);
+  assert.match(checked.join(''), /^12{7,}3{6,}$/);
 });
 
 test('the bake time waits for a loop that is still busy with an earlier change', async () => {
@@ -127,7 +127,7 @@ test('the bake time waits for a loop that is still busy with an earlier change',
   await setConfigs(fixture.client, [{ name: 'limits', text: '2' }], { force: true });
   await propose('3');
   assert.equal(await outcome(), 'completed');
-  assert.match(checked.join(''), /^3{6,}$/);
+  assert.match(checked.join(''), /^13{6,}$/);
   await loop;
 });
 
@@ -135,9 +135,9 @@ test('the time for which a process is paused does not count as bake time', async
   await using fixture = await setUp();
   const { cluster, outcome, propose } = fixture;
   let checks = 0;
-  const app = await cluster.app({ id: 'web', ttlMs: 60_000, health: () => ++checks < 5 });
+  const app = await cluster.app({ id: 'web', ttlMs: 60_000, health: () => ++checks < 6 });
   await propose('2');
-  await cluster.until(() => checks > 0);
+  await cluster.until(() => checks > 1);
   app.process.pause();
   await cluster.sleep(8_000);
   app.process.resume();
@@ -382,11 +382,14 @@ test('closing the last Config or the client during a trial leaves no key, sessio
   await using fixture = await setUp();
   const { client, cluster, outcome, propose } = fixture;
   for (const closed of ['config', 'client'] as const) {
-    const app = await cluster.app({ id: 'web', health: never, connect: { identity: 'idempotency-key' } });
+    const health = (): unknown => app.config.value === 1 || never();
+    const app = await cluster.app({ id: 'web', health, connect: { identity: 'idempotency-key' } });
     await propose('2');
     await cluster.until(() => app.config.value === 2);
     await app[closed].close();
-    assert.match(await outcome(), /exited/);
+    await cluster.sleep(2_500);
+    await rollbackConfig(client, 'limits');
+    assert.equal(await outcome(), 'rolled back by ana');
     for await (const { metadata } of listLeases(client)) assert.notEqual(metadata?.['purpose'], 'rollout');
     assert.deepEqual(await listInstances(client, 'limits'), []);
     await app.client.close();

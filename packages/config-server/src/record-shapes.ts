@@ -95,6 +95,8 @@ const releaseShape = z.strictObject({
       index: integer(0, configLimits.maxSteps - 1),
       labels: z.array(step).max(configLimits.maxSteps),
       cutoff: integer(-1, configLimits.maxBucket),
+      joinedAfter: integer(0).optional(),
+      size: integer(0),
       bakeMs,
       spreadMs: integer(0),
     })

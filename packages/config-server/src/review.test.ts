@@ -195,7 +195,7 @@ test('R6: a proposal cannot be forged', async () => {
   for (const [name, policy] of Object.entries(policies)) await manage(client, name, policy);
   await write({ put: 'config/plain', value: '1' }, putPolicy('config/missing', {}));
   const [a, b, c] = ['config/a', 'config/b', 'config/c'] as const;
-  const step = { index: 0, labels: [], cutoff: 0, bakeMs: 0, spreadMs: 0 };
+  const step = { index: 0, labels: [], cutoff: 0, size: 1, bakeMs: 0, spreadMs: 0 };
   const states = ['rolling', 'completed', 'rolled-back'].map((state) => ({ state }));
   const lists = [[b], [a, a], [a, b], [b, a]].map((documents) => ({ documents }));
   for (const fields of [

@@ -34,18 +34,24 @@ export interface Fleet {
 export interface Progress {
   /** Number of running instances. */
   readonly live: number;
-  /** Number of instances that the steps so far select, or that have a report. */
+  /** Number of instances that the steps so far select, or that have tried the candidate and not left. */
   readonly selected: number;
   readonly passed: number;
   /** The IDs of the selected instances that have neither passed nor failed yet. */
   readonly pending: readonly string[];
   readonly failed: readonly { readonly id: string; readonly reason: string }[];
+  /** How often an instance has exited cleanly while it had the candidate. */
+  readonly departures: number;
+  /** The release rolls back if `departures` exceeds this. */
+  readonly maxDepartures: number;
 }
 
 /** An honest value is smaller, even if every character of its labels and its reason needs an escape. */
 const maxValueBytes = 8_192;
 /** This many of the longest keys fit into one transaction. */
 const deletedPerWrite = 256;
+/** A deployment stops each selected instance once, and may stop its replacement if that was an old process too. */
+const departuresPerInstance = 2;
 
 /** Returns the running instances of a document, in the order of their IDs. */
 export async function listInstances(client: Client, name: string, options: CallOptions = {}): Promise<LiveInstance[]> {
@@ -74,6 +80,9 @@ export async function readFleet(root: Client, key: string, release: number, opti
       }
     }
   }
+  // An instance reports that it has left before it closes its session.
+  for (const [id, { result, session }] of fleet.reports)
+    if (result === 'left' && fleet.live.get(id)?.session === session) fleet.live.delete(id);
   return fleet;
 }
 
@@ -92,10 +101,13 @@ function parseLive(id: string, entry: Entry): LiveInstance | null {
   };
 }
 
-function parseReport(entry: Entry): Report {
-  const { reason, result, session } = fieldsOf(entry);
-  if ((result === 'trying' || result === 'passed') && typeof session === 'number') return { session, result };
-  return { session: 0, result: 'failed', reason: typeof reason === 'string' ? reason : 'its report is malformed' };
+export function parseReport(entry: Entry): Report {
+  const { departures: count, reason, result, session } = fieldsOf(entry);
+  const departures = Number.isSafeInteger(count) ? Math.max(0, count as number) : 0;
+  if ((result === 'trying' || result === 'passed' || result === 'left') && typeof session === 'number')
+    return { session, result, departures };
+  const why = typeof reason === 'string' ? reason : 'its report is malformed';
+  return { session: 0, result: 'failed', reason: why, departures };
 }
 
 function fieldsOf(entry: Entry): Readonly<Record<string, unknown>> {
@@ -107,20 +119,41 @@ function fieldsOf(entry: Entry): Readonly<Record<string, unknown>> {
 }
 
 /** `began` is the revision at which the step was written. */
-export function progressOf({ live, reports }: Fleet, step: Step, began: Revision): Progress {
+export function progressOf(fleet: Fleet, step: Step, began: Revision): Progress {
+  const { live, reports } = fleet;
   const failed: { id: string; reason: string }[] = [];
   const pending: string[] = [];
-  let passed = 0;
-  for (const [id, { reason, result, session }] of reports) {
-    // A clean exit counts too, because a failed liveness probe causes one.
+  let [passed, departures] = [0, 0];
+  for (const [id, report] of reports) {
+    const { reason, result, session } = report;
+    departures += report.departures;
+    if (result === 'left') continue;
     if (result === 'failed' || live.get(id)?.session !== session)
-      failed.push({ id, reason: reason ?? 'it crashed, hung, exited or lost its connection' });
+      failed.push({ id, reason: reason ?? 'it crashed, hung, lost its connection or exited without client.close()' });
     else if (result === 'passed') passed++;
     else pending.push(id);
   }
-  for (const [id, instance] of live)
-    if (!reports.has(id) && selects(step, instance, instance.revision > began)) pending.push(id);
-  return { live: live.size, selected: passed + pending.length + failed.length, passed, pending, failed };
+  for (const instance of untried(fleet)) if (selects(step, instance, began)) pending.push(instance.id);
+  const selected = passed + pending.length + failed.length;
+  const maxDepartures = departuresPerInstance * Math.max(1, step.size, selected);
+  return { live: live.size, selected, passed, pending, failed, departures, maxDepartures };
+}
+
+/** Returns the running instances that may still try the candidate. */
+export function untried({ live, reports }: Fleet): LiveInstance[] {
+  return [...live.values()].filter(({ id }) => (reports.get(id)?.result ?? 'left') === 'left');
+}
+
+/** Returns how many instances a step of a policy, such as `5%`, asks for. That is 0 for a label. */
+export function shareOf({ live }: Fleet, step: string): number {
+  // In floating point, 1.1% of 1,000 is a little more than 11.
+  return Math.ceil(Number((((percentOf(step) ?? 0) * live.size) / 100).toPrecision(12)));
+}
+
+/** Returns how many instances a step of a policy lacks for its share because they have left. */
+export function vacanciesOf(fleet: Fleet, step: string, { selected }: Progress): number {
+  const gone = [...fleet.reports.values()].filter(({ result }) => result === 'left');
+  return Math.max(0, Math.min(gone.length, shareOf(fleet, step) - selected));
 }
 
 /** Returns whether a step of a policy names a label that no running instance has. */

@@ -12,7 +12,17 @@ export {
   toRelease,
 } from './document-history.ts';
 export { type PolicyResult, replaceDocument } from './documents.ts';
-export { deleteReports, type Fleet, lacksLabel, type Progress, progressOf, readFleet } from './fleet.ts';
+export {
+  deleteReports,
+  type Fleet,
+  lacksLabel,
+  type Progress,
+  progressOf,
+  readFleet,
+  shareOf,
+  untried,
+  vacanciesOf,
+} from './fleet.ts';
 export { childrenOf, compactText, type JsonNode, locateJson, textOf } from './json-text.ts';
 export {
   configLimits,

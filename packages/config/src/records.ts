@@ -1,5 +1,5 @@
 // The records that belong to a document. They are JSON in ordinary keys. See docs/internals/configuration.md.
-import { configKeys } from '@conclave/protocol';
+import { configKeys, type Revision } from '@conclave/protocol';
 
 /** A JSON Schema of draft 2020-12 or draft 7, or `flagd` for a document of feature flags. */
 export type Schema = Readonly<Record<string, unknown>> | boolean | 'flagd';
@@ -52,7 +52,7 @@ export interface Release {
   readonly approver?: string;
   /** Names the release in the keys of its reports. Set when it starts. */
   readonly id?: number;
-  /** The latest step that the rollout has reached. Each document has its own `cutoff` and `spreadMs`. */
+  /** The latest step that the rollout has reached. Each document has its own, with the same `index`. */
   readonly step?: Step;
   /** Why the release was rolled back. */
   readonly outcome?: string;
@@ -71,6 +71,10 @@ export interface Step {
   readonly labels: readonly string[];
   /** -1 selects no bucket. */
   readonly cutoff: number;
+  /** Set when the step replaces instances that left. The cutoff selects only instances that joined after it. */
+  readonly joinedAfter?: Revision;
+  /** The most instances that this step or an earlier one selected when it began. */
+  readonly size: number;
   readonly bakeMs: number;
   /** Each selected instance waits for a random part of this time, which spreads their writes. */
   readonly spreadMs: number;
@@ -85,11 +89,13 @@ export interface Presence {
   readonly error?: string;
 }
 
-/** An instance's result with a candidate. Unless it is `failed`, it holds only while `session` owns the live key. */
+/** An instance's result with a candidate. `trying` and `passed` hold only while `session` owns the live key. */
 export interface Report {
   readonly session: number;
-  readonly result: 'trying' | 'passed' | 'failed';
+  readonly result: 'trying' | 'passed' | 'failed' | 'left';
   readonly reason?: string;
+  /** How often a process with this ID has left during the release. */
+  readonly departures: number;
 }
 
 export const configLimits = {
@@ -135,12 +141,13 @@ export function percentOf(step: string): number | null {
 }
 
 /**
- * `isLate` says that the instance has joined since the step began. A share leaves it out, because its cutoff was chosen
- * for a fleet that may have been much smaller.
+ * `revision` is that of the instance's live key, and `began` that of the step. A share leaves out an instance that has
+ * joined since then, because its cutoff was chosen for a fleet that may have been much smaller.
  */
-export function selects({ cutoff, labels }: Step, instance: Presence, isLate: boolean): boolean {
-  if (cutoff === configLimits.maxBucket || (!isLate && instance.bucket <= cutoff)) return true;
-  return labels.some((label) => hasLabel(instance, label));
+export function selects(step: Step, instance: Presence & { readonly revision: Revision }, began: Revision): boolean {
+  const { cutoff, joinedAfter = 0, labels } = step;
+  const isInShare = instance.bucket <= cutoff && instance.revision > joinedAfter && instance.revision <= began;
+  return cutoff === configLimits.maxBucket || isInShare || labels.some((label) => hasLabel(instance, label));
 }
 
 export function hasLabel({ labels }: Presence, label: string): boolean {

@@ -4,7 +4,7 @@ import { whoami } from '@conclave/client/admin';
 import { check, emergencyOf, emergencyReason, revisionNumber, unwrap } from '@conclave/client/internal';
 import { describeApprover } from './approval.ts';
 import { untilCommitted } from './conflicts.ts';
-import { type Fleet, lacksLabel, type Progress, progressOf, readFleet } from './fleet.ts';
+import { type Fleet, lacksLabel, type Progress, progressOf, readFleet, vacanciesOf } from './fleet.ts';
 import { isOpen, type Policy, type Release, type ReleaseRecord, type ReleaseState } from './records.ts';
 import { keyOf, readReleased, readStored, type StoredDocument } from './stored-document.ts';
 import { endedBy, type ReleaseChange, transition } from './transition.ts';
@@ -168,6 +168,8 @@ function waitingFor(release: Release, policy: Policy | null, documents: readonly
     const { key, progress } = document;
     if (progress === null || fleet === null) continue;
     const { live, pending, selected } = progress;
+    if (pending.length === 0 && vacanciesOf(fleet, step, progress) > 0)
+      return `replacements for the instances of ${key} that left`;
     if (selected === 0 || lacksLabel(fleet, step))
       return `an instance that follows ${key}${live === 0 ? '' : ` and matches ${step}`}`;
     if (pending.length > 0) return `${pending.length} of ${selected} instances of ${key} to pass`;

@@ -26,6 +26,9 @@ export interface InstanceOptions {
    * Called every second once the `change` listeners have finished with a candidate. The candidate fails if it throws,
    * rejects, returns `false` or takes more than 10 seconds. Default: only crashes, hangs and errors of the schema or a
    * listener count.
+   *
+   * It is also called just before a candidate and on a clean exit. If it already fails before, the candidate gets the
+   * bake time to repair that.
    */
   readonly health?: () => unknown;
   /**
@@ -51,6 +54,8 @@ const instanceRules: Rules<InstanceOptions> = { id: idRule, labels: labelsRule, 
  *
  * An instance always starts on the stable value. It returns to it if a candidate fails or its session expires. Problems
  * in the background, such as a missing permission, go to the client's `onError`.
+ *
+ * Await `client.close()` before the process exits. Any other exit during a rollout counts as a crash.
  */
 export function instance(options: InstanceOptions): Rollout {
   checkPart('options', options, instanceRules);

@@ -1,5 +1,15 @@
 import { type Client, ConclaveError, type Mirror, type MirrorView, type Session } from '@conclave/client';
-import { backoffMs, Condition, type Environment, noDeadline, onAbort, sleep } from '@conclave/client/internal';
+import {
+  backoffMs,
+  beforeClose,
+  Condition,
+  type Environment,
+  noDeadline,
+  onAbort,
+  sleep,
+  toDeadline,
+  waitFor,
+} from '@conclave/client/internal';
 import { limits } from '@conclave/protocol';
 import { livePrefix, type Presence, type ReleaseRecord, releaseKey, type Step, selects } from '../records.ts';
 import { toReason } from '../transition.ts';
@@ -8,6 +18,8 @@ import { type Identity, type Rolling, Trial } from './trial.ts';
 
 /** Errors that an outage or a restore causes. They are retried without being reported. */
 const routineErrors: ReadonlySet<string> = new Set(['SESSION_EXPIRED', 'OUTCOME_UNKNOWN', 'COMPACTED', 'CANCELLED']);
+/** Time limit for the last health checks and reports of a clean exit. */
+const leaveTimeoutMs = 2_000;
 
 /** The state of the instance during one session. */
 interface Term {
@@ -18,13 +30,15 @@ interface Term {
   readonly claimed: Set<string>;
   /** By `Rolling.name`. A trial that is over stays until its release ends, so that it is not repeated. */
   readonly trials: Map<string, Trial>;
+  isLeaving: boolean;
 }
 
 /**
  * An instance on one connection. It keeps a live key for each document, follows their releases, and starts a `Trial`
  * when a step selects it.
  *
- * Any failure closes the session. That withdraws all candidates here, and makes their reports count as failed.
+ * Any failure closes the session. That withdraws all candidates here, and makes their reports count as failed. Only
+ * closing the client or a `Config` reports them as `left` first.
  */
 export class Participant {
   readonly #root: Client;
@@ -33,8 +47,11 @@ export class Participant {
   readonly #configs = new Set<FollowedConfig>();
   readonly #woken: Condition;
   #isWoken = false;
-  /** Aborts when the last `Config` is closed. */
+  /** Aborts when the client or the last `Config` is closed. */
   #stopped = new AbortController();
+  #term: Term | null = null;
+  /** Resolves once the latest clean exit has ended its session. */
+  #left: Promise<void> = Promise.resolve();
   /** Consecutive failures. */
   #failures = 0;
   #hasWarnedOfTwin = false;
@@ -56,12 +73,21 @@ export class Participant {
     this.#configs.add(config);
     onAbort(config.host.signal, () => {
       this.#configs.delete(config);
+      const abandoned = config.keys.filter((key) => !this.#keys.includes(key));
+      const isTried = [...(this.#term?.trials.values() ?? [])].some((trial) => trial.concerns(abandoned));
+      if (isTried && ConclaveError.is(config.host.signal.reason, 'CANCELLED')) this.#leave();
       if (this.#configs.size === 0) this.#stopped.abort();
       this.wake();
     });
     if (this.#configs.size === 1) {
-      this.#stopped = new AbortController();
-      void this.#run(this.#stopped.signal);
+      const stopped = new AbortController();
+      this.#stopped = stopped;
+      const cancel = beforeClose(this.#root, async () => {
+        this.#leave();
+        stopped.abort();
+        await this.#left;
+      });
+      void this.#run(stopped.signal).finally(cancel);
     }
     this.wake();
   }
@@ -77,6 +103,17 @@ export class Participant {
 
   #liveKey(key: string): string {
     return livePrefix(key) + this.#identity.id;
+  }
+
+  /** Reports all trials as `left`, and then ends the session. If any `Config` remains, a new session follows. */
+  #leave(): void {
+    const term = this.#term;
+    if (term === null || term.isLeaving) return;
+    term.isLeaving = true;
+    const reported = Promise.all([...term.trials.values()].map(async (trial) => trial.leave(leaveTimeoutMs / 2)));
+    const deadline = toDeadline(this.#environment, { timeoutMs: leaveTimeoutMs });
+    const end = (): void => term.ended.abort(new ConclaveError('CANCELLED', 'the instance has left'));
+    this.#left = waitFor(this.#environment, reported, { label: 'leave', deadline }).then(end, end);
   }
 
   async #run(stopped: AbortSignal): Promise<void> {
@@ -101,10 +138,24 @@ export class Participant {
     const { id, ttlMs } = this.#identity;
     const metadata = { purpose: 'rollout', instance: id };
     const options = { metadata, signal: stopped, timeoutMs: Number.POSITIVE_INFINITY };
+    // A new session would take the live keys from the one that is leaving.
+    await this.#left;
     const session = await this.#root.session(ttlMs === null ? options : { ...options, ttlMs });
-    const term: Term = { session, ended: new AbortController(), claimed: new Set(), trials: new Map() };
+    const term: Term = {
+      session,
+      ended: new AbortController(),
+      claimed: new Set(),
+      trials: new Map(),
+      isLeaving: false,
+    };
+    this.#term = term;
     const { ended } = term;
-    const stopListening = [stopped, session.signal].map((signal) => onAbort(signal, () => ended.abort(signal.reason)));
+    const stopListening = [
+      onAbort(session.signal, () => ended.abort(session.signal.reason)),
+      onAbort(stopped, () => {
+        if (!term.isLeaving) ended.abort(stopped.reason);
+      }),
+    ];
     try {
       stopped.throwIfAborted();
       for (;;) await this.#follow(this.#keys, term);
@@ -136,6 +187,9 @@ export class Participant {
       this.#failures = 0;
       await this.#woken.until(() => this.#isWoken, { ...noDeadline, signal });
     }
+    // A report of `left` needs the live key.
+    await this.#left;
+    signal.throwIfAborted();
     for (const key of term.claimed) {
       if (this.#keys.includes(key)) continue;
       term.claimed.delete(key);
@@ -168,7 +222,7 @@ export class Participant {
     await mirror.waitFor(revision, options);
   }
 
-  #updateTrials(keys: readonly string[], view: MirrorView, { ended, session, trials }: Term): void {
+  #updateTrials(keys: readonly string[], view: MirrorView, { ended, isLeaving, session, trials }: Term): void {
     const rolling = new Map<string, Rolling>();
     const selected = new Set<string>();
     for (const key of keys) {
@@ -179,8 +233,8 @@ export class Participant {
       const name = `${id} ${documents[0]}`;
       const step = release.step as Step;
       // An instance that one document selects tries the candidates of all.
-      const isLate = (view.get(this.#liveKey(key))?.modRevision ?? Number.POSITIVE_INFINITY) > entry.modRevision;
-      if (selects(step, this.#identity, isLate)) selected.add(name);
+      const revision = view.get(this.#liveKey(key))?.modRevision ?? Number.POSITIVE_INFINITY;
+      if (!isLeaving && selects(step, { ...this.#identity, revision }, entry.modRevision)) selected.add(name);
       const texts = new Map([...(rolling.get(name)?.texts ?? []), [key, release.text]]);
       rolling.set(name, { name, id, step, release, texts, revision: entry.modRevision });
     }

@@ -1,5 +1,14 @@
 import { type Client, type Revision, type Session, type TxnCompare, type WriteOptions } from '@conclave/client';
-import { type Environment, emergencyOf, emergencyReason, onAbort, sleep, waitFor } from '@conclave/client/internal';
+import {
+  type Environment,
+  emergencyOf,
+  emergencyReason,
+  onAbort,
+  sleep,
+  toDeadline,
+  waitFor,
+} from '@conclave/client/internal';
+import { parseReport } from '../fleet.ts';
 import {
   livePrefix,
   type Presence,
@@ -34,6 +43,8 @@ export interface Rolling {
   readonly texts: ReadonlyMap<string, string>;
 }
 
+type Verdict = Pick<Report, 'result' | 'reason'>;
+
 interface TrialContext {
   readonly root: Client;
   readonly environment: Environment;
@@ -53,25 +64,34 @@ const applyTimeoutMs = 60_000;
 /** The bake time is counted in timers of this length, so a pause of the process adds no more than this to it. */
 const bakeTickMs = 250;
 
-/** One instance's only attempt at one release: report, adopt the candidates, watch the health, and withdraw them. */
+/** One session's only attempt at one release: report, adopt the candidates, watch the health, and withdraw them. */
 export class Trial {
   readonly #context: TrialContext;
   readonly #over = new AbortController();
   readonly #adopted = new Set<FollowedConfig>();
   /** The documents that have a report from this trial. */
   readonly #reported = new Set<string>();
+  /** The reports of `left` that earlier processes with this ID have written, by document. */
+  readonly #predecessors = new Map<string, { readonly revision: Revision; readonly departures: number }>();
+  /** Resolves once the candidates are withdrawn and the last report is written. */
+  readonly #finished: Promise<void>;
   #rolling: Rolling;
+  /** The latest write of `trying` reports. */
+  #reporting: Promise<boolean> = Promise.resolve(false);
   /** The revision of the latest `trying` report. */
   #startRevision = 0;
   /** The latest health check. Checks never overlap. */
-  #checked: Promise<void> = Promise.resolve();
+  #checked: Promise<unknown> = Promise.resolve();
+  /** Whether a failed health check fails the trial, because the candidates are applied and any grace period is over. */
+  #mustBeHealthy = false;
+  #isLeaving = false;
   #endRevision: Revision | null = null;
   #failure: string | null = null;
 
   constructor(context: TrialContext, rolling: Rolling) {
     this.#context = context;
     this.#rolling = rolling;
-    this.#run().catch((error: unknown) => context.ended.abort(error));
+    this.#finished = this.#run().catch((error: unknown) => context.ended.abort(error));
   }
 
   update(rolling: Rolling): void {
@@ -82,6 +102,27 @@ export class Trial {
   end(revision: Revision): void {
     this.#endRevision = revision;
     this.#over.abort();
+  }
+
+  /** Returns whether the trial is running, and has a candidate for one of the documents. */
+  concerns(keys: readonly string[]): boolean {
+    return !this.#over.signal.aborted && keys.some((key) => this.#rolling.texts.has(key));
+  }
+
+  /**
+   * Ends the trial for a clean exit. It checks the health once more, because a failed liveness probe causes such an
+   * exit too. A check that takes longer than `checkMs` proves nothing, and `left` is not a pass anyway.
+   */
+  async leave(checkMs: number): Promise<void> {
+    const { environment } = this.#context;
+    this.#isLeaving = true;
+    await this.#reporting.catch(() => {});
+    if (this.#mustBeHealthy) {
+      const deadline = toDeadline(environment, { timeoutMs: checkMs });
+      await waitFor(environment, this.#requireHealth(), { label: 'health', deadline }).catch(() => {});
+    }
+    this.#over.abort();
+    await this.#finished;
   }
 
   #fail(reason: string): void {
@@ -101,30 +142,38 @@ export class Trial {
       this.#over.abort();
       await this.#withdraw();
     }
-    if (this.#failure === null) return;
+    // If the report cannot be written, the session ends, and that counts as a failure.
+    const options = { signal: this.#context.ended.signal, timeoutMs: callTimeoutMs };
+    const keys = [...this.#reported];
     // A report that no longer exists belongs to an old release, and is not written again.
-    const exists = (key: string): TxnCompare => ({ key, target: 'mod', op: '!=', value: 0 });
-    // If the report cannot be written, the session ends, and that counts as a failure too.
-    const options = {
-      reason: emergencyReason('rollback'),
-      signal: this.#context.ended.signal,
-      timeoutMs: callTimeoutMs,
-    };
-    await this.#report([...this.#reported], { result: 'failed', reason: this.#failure }, exists, options);
+    const exists = (key: string): TxnCompare => ({ key: this.#reportKey(key), target: 'mod', op: '!=', value: 0 });
+    if (this.#failure !== null) {
+      const emergency = { ...options, reason: emergencyReason('rollback') };
+      await this.#report(keys, { result: 'failed', reason: this.#failure }, keys.map(exists), emergency);
+    } else if (this.#isLeaving && this.#endRevision === null) {
+      // An instance that has lost its live key has already failed.
+      const conditions = keys.flatMap((key) => [exists(key), this.#isLive(key)]);
+      await this.#report(keys, { result: 'left' }, conditions, { ...this.#writeOptions, ...options });
+    }
   }
 
   async #try(): Promise<void> {
     const { environment } = this.#context;
     const { signal } = this.#over;
     await sleep(environment, environment.random.fraction() * this.#rolling.step.spreadMs, signal);
+    const isRepair = (await this.#checkHealth()) !== null;
+    let recovered: Promise<void> | undefined;
     while (!signal.aborted) {
       const known = new Set(this.#reported);
       // The application may open further documents of the release at any time. Another `Config` of the same documents
       // does not restart the bake time, or frequent ones would never let it end.
       await this.#adopt();
       const added = [...this.#reported].filter((key) => !known.has(key));
-      if (added.length > 0) this.#start(this.#bake(added));
-      if (added.length > 0 && known.size === 0) this.#start(this.#watchHealth());
+      if (added.length > 0) {
+        recovered ??= isRepair ? this.#recover() : Promise.resolve();
+        this.#start(recovered.then(async () => this.#bake(added)));
+        if (known.size === 0) this.#start(recovered.then(async () => this.#watchHealth()));
+      }
       await sleep(environment, healthIntervalMs, signal);
     }
   }
@@ -136,33 +185,57 @@ export class Trial {
     });
   }
 
-  /** The bake time lies between two health checks, both of which see the applied candidates. */
-  async #bake(keys: readonly string[]): Promise<void> {
-    const { signal } = this.#over;
-    await this.#checkHealth();
-    for (let leftMs = this.#rolling.step.bakeMs; leftMs > 0 && !signal.aborted; leftMs -= bakeTickMs)
-      await sleep(this.#context.environment, Math.min(leftMs, bakeTickMs), signal);
-    await this.#checkHealth();
-    // The condition keeps a late write from replacing a failure.
-    const value = this.#encode({ result: 'trying' });
-    const isTrying = (key: string): TxnCompare => ({ key, target: 'value', op: '=', value });
-    await this.#report(keys, { result: 'passed' }, isTrying, this.#writeOptions);
-  }
-
-  async #watchHealth(): Promise<never> {
+  /** Gives the candidates one bake time to end a failure that began before them, such as a high error rate. */
+  async #recover(): Promise<void> {
+    const { environment } = this.#context;
+    const untilMs = environment.clock.nowMs() + this.#rolling.step.bakeMs;
     for (;;) {
-      await sleep(this.#context.environment, healthIntervalMs, this.#over.signal);
-      await this.#checkHealth();
+      const leftMs = untilMs - environment.clock.nowMs();
+      const problem = await this.#checkHealth();
+      if (problem === null) return;
+      if (leftMs <= 0) this.#fail(this.#explain('the health check failed, as it did before the release', problem));
+      await sleep(environment, Math.min(leftMs, healthIntervalMs), this.#over.signal);
     }
   }
 
-  async #checkHealth(): Promise<void> {
-    this.#checked = this.#checked.then(async () =>
-      this.#call('the health check failed', callTimeoutMs, async () => {
-        if ((await this.#context.identity.health()) === false) throw new Error('it returned false');
-      }),
-    );
-    await this.#checked;
+  /** The bake time lies between two health checks, both of which see the applied candidates. */
+  async #bake(keys: readonly string[]): Promise<void> {
+    const { signal } = this.#over;
+    await this.#requireHealth();
+    for (let leftMs = this.#rolling.step.bakeMs; leftMs > 0 && !signal.aborted; leftMs -= bakeTickMs)
+      await sleep(this.#context.environment, Math.min(leftMs, bakeTickMs), signal);
+    await this.#requireHealth();
+    if (this.#isLeaving) return;
+    // The condition keeps a late write from replacing a failure or a departure.
+    const isTrying = (key: string): TxnCompare => {
+      return { key: this.#reportKey(key), target: 'value', op: '=', value: this.#encode(key, { result: 'trying' }) };
+    };
+    await this.#report(keys, { result: 'passed' }, keys.map(isTrying), this.#writeOptions);
+  }
+
+  async #watchHealth(): Promise<never> {
+    this.#mustBeHealthy = true;
+    for (;;) {
+      await sleep(this.#context.environment, healthIntervalMs, this.#over.signal);
+      await this.#requireHealth();
+    }
+  }
+
+  async #requireHealth(): Promise<void> {
+    const problem = await this.#checkHealth();
+    if (problem !== null) this.#fail(this.#explain('the health check failed', problem));
+    this.#over.signal.throwIfAborted();
+  }
+
+  /** Returns why the application is unhealthy, or `null`. Throws once the trial is over. */
+  async #checkHealth(): Promise<string | null> {
+    const check = async (): Promise<string | null> =>
+      (await this.#context.identity.health()) === false ? 'it returned false' : null;
+    const checked = this.#checked.then(async () => this.#limit(callTimeoutMs, check)).catch(messageOf);
+    this.#checked = checked;
+    const problem = await checked;
+    this.#over.signal.throwIfAborted();
+    return problem;
   }
 
   /** A release that restores an older value needs its reports in an emergency too. */
@@ -183,7 +256,9 @@ export class Trial {
     const options = { signal: this.#over.signal, timeoutMs: Number.POSITIVE_INFINITY };
     // The candidates must not overtake a stable value, and must not join documents that are older than the release.
     await Promise.all(joining.map(async (config) => config.reach(releaseRevision, options)));
-    if (!(await this.#reportTrying([...texts.keys()], releaseRevision))) return;
+    if (this.#isLeaving) return;
+    this.#reporting = this.#reportTrying([...texts.keys()], releaseRevision);
+    if (!(await this.#reporting)) return;
     const revision = this.#startRevision;
     const validated = await this.#call(schemaFailed, callTimeoutMs, async () =>
       Promise.all(joining.map(async (config) => ({ config, candidates: await config.validate(texts, revision) }))),
@@ -201,44 +276,38 @@ export class Trial {
 
   /**
    * Commits the reports before application code sees a candidate, so that a crash counts and is not repeated. Returns
-   * false if the release has just changed, or if another process has this ID.
+   * false if the release has just changed, if another process has this ID, or if it has just found a predecessor.
    */
   async #reportTrying(keys: readonly string[], releaseRevision: Revision): Promise<boolean> {
-    const { identity, root, session } = this.#context;
     const unreported = keys.filter((key) => !this.#reported.has(key));
-    const reports = unreported.map((key) => this.#reportKey(key));
-    const value = this.#encode({ result: 'trying' });
-    const conditions = keys.flatMap((key): TxnCompare[] => [
-      isAt(releaseKey(key), releaseRevision),
-      { key: livePrefix(key) + identity.id, target: 'lease', op: '=', value: session.id },
-    ]);
-    const result = await root.txn(
+    const conditions = keys.flatMap((key) => [isAt(releaseKey(key), releaseRevision), this.#isLive(key)]);
+    const isFree = (key: string): TxnCompare => isAt(this.#reportKey(key), this.#predecessors.get(key)?.revision ?? 0);
+    const result = await this.#context.root.txn(
       {
-        if: [...conditions, ...reports.map((report) => isAt(report, 0))],
-        then: reports.map((report) => ({ put: report, value })),
-        else: reports.map((report) => ({ get: report })),
+        if: [...conditions, ...unreported.map(isFree)],
+        then: unreported.map((key) => ({ put: this.#reportKey(key), value: this.#encode(key, { result: 'trying' }) })),
+        else: unreported.map((key) => ({ get: this.#reportKey(key) })),
       },
       this.#writeOptions,
     );
     if (result.ok) {
       for (const key of keys) this.#reported.add(key);
       this.#startRevision = result.revision;
-    } else if (result.results.some((report) => report !== null)) this.#fail('this ID has already had its attempt');
-    return result.ok;
+      return true;
+    }
+    for (const [index, entry] of result.results.entries()) {
+      if (entry === null) continue;
+      const { departures, result: earlier } = parseReport(entry);
+      if (earlier !== 'left') this.#fail('this ID has already had its attempt');
+      else this.#predecessors.set(unreported[index] as string, { revision: entry.modRevision, departures });
+    }
+    return false;
   }
 
   /** Runs application code. If it fails, so does the trial. */
   async #call<Result>(problem: string, timeoutMs: number, run: () => Promise<Result>): Promise<Result> {
-    const { environment } = this.#context;
-    const { signal } = this.#over;
-    signal.throwIfAborted();
     try {
-      const deadline = { atMs: environment.clock.nowMs() + timeoutMs, signal };
-      const label = `limit of ${timeoutMs} ms`;
-      const result = await waitFor(environment, run(), { label, deadline });
-      // Code that blocks the event loop returns before the timer can fire.
-      if (environment.clock.nowMs() > deadline.atMs) throw new Error(`${label}: timed out`);
-      return result;
+      return await this.#limit(timeoutMs, run);
     } catch (error) {
       this.#fail(this.#explain(problem, error));
       throw error;
@@ -251,20 +320,37 @@ export class Trial {
     return isPrivate ? problem : `${problem}: ${messageOf(error)}`;
   }
 
+  async #limit<Result>(timeoutMs: number, run: () => Promise<Result>): Promise<Result> {
+    const { environment } = this.#context;
+    const { signal } = this.#over;
+    signal.throwIfAborted();
+    const deadline = { atMs: environment.clock.nowMs() + timeoutMs, signal };
+    const label = `limit of ${timeoutMs} ms`;
+    const result = await waitFor(environment, run(), { label, deadline });
+    // Code that blocks the event loop returns before the timer can fire.
+    if (environment.clock.nowMs() > deadline.atMs) throw new Error(`${label}: timed out`);
+    return result;
+  }
+
   async #report(
     keys: readonly string[],
-    report: Omit<Report, 'session'>,
-    condition: (report: string) => TxnCompare,
+    verdict: Verdict,
+    conditions: readonly TxnCompare[],
     options: WriteOptions,
   ): Promise<void> {
     if (keys.length === 0) return;
-    const reports = keys.map((key) => this.#reportKey(key));
-    const then = reports.map((key) => ({ put: key, value: this.#encode(report) }));
-    await this.#context.root.txn({ if: reports.map(condition), then }, options);
+    const then = keys.map((key) => ({ put: this.#reportKey(key), value: this.#encode(key, verdict) }));
+    await this.#context.root.txn({ if: conditions, then }, options);
   }
 
-  #encode(report: Omit<Report, 'session'>): string {
-    return JSON.stringify({ session: this.#context.session.id, ...report });
+  #encode(key: string, verdict: Verdict): string {
+    const departures = (this.#predecessors.get(key)?.departures ?? 0) + (verdict.result === 'left' ? 1 : 0);
+    return JSON.stringify({ session: this.#context.session.id, ...verdict, departures } satisfies Report);
+  }
+
+  #isLive(key: string): TxnCompare {
+    const { identity, session } = this.#context;
+    return { key: livePrefix(key) + identity.id, target: 'lease', op: '=', value: session.id };
   }
 
   #reportKey(key: string): string {

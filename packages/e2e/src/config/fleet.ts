@@ -7,20 +7,20 @@ import { type ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/
 import { waitFor } from '@conclave/harness/processes/wait-for';
 import * as esbuild from 'esbuild';
 
-const size = 20;
 /** Outlasts elections on a busy machine. */
 const longTtlMs = 60_000;
 
-/** 20 processes of service.process.ts. */
+/** Processes of service.process.ts. */
 export class Fleet implements AsyncDisposable {
   /** In the order in which rollouts select them. */
-  ids: readonly string[] = Array.from({ length: size }, (_, index) => `web-${index}`);
+  ids: readonly string[];
   readonly #cluster: ProcessCluster;
   readonly #client: Client;
   /** Every process that has run under each ID, the latest last. */
   readonly #processes = new Map<string, Child[]>();
 
-  constructor(cluster: ProcessCluster, client: Client) {
+  constructor(cluster: ProcessCluster, client: Client, size = 20) {
+    this.ids = Array.from({ length: size }, (_, index) => `web-${index}`);
     this.#cluster = cluster;
     this.#client = client;
   }
@@ -69,6 +69,14 @@ export class Fleet implements AsyncDisposable {
     );
   }
 
+  /** Stops an instance as a deployment does, and starts another in its place. */
+  async replace(id: string, successor: string): Promise<void> {
+    this.process(id).signal('SIGTERM');
+    await this.process(id).waitForExit(waitTimeoutMs);
+    this.ids = this.ids.map((other) => (other === id ? successor : other));
+    await this.restart(successor);
+  }
+
   /** Makes these instances reject newer formats. */
   outdate(ids: readonly string[]): void {
     for (const id of ids) writeFileSync(this.#path(`${id}.outdated`), '');
@@ -85,7 +93,7 @@ export class Fleet implements AsyncDisposable {
     );
   }
 
-  /** Waits until all 20 instances run the value with this name. */
+  /** Waits until all instances run the value with this name. */
   async runs(name: string): Promise<void> {
     const others = (): string[] =>
       this.ids.filter((id) => this.process(id).end !== undefined || valuesOf(this.process(id)).at(-1) !== name);

@@ -337,14 +337,14 @@ test('reloads take turns and skip old values, and a deleted or malformed documen
   assert.equal(host.read(), 'd');
 });
 
-test('a reload that hangs fails the candidate before any health check, and is killed', async () => {
+test('a reload that hangs fails the candidate without a health check of it, and is killed', async () => {
   const host = new Host('hung');
   await manage('hung', 'a', 0);
   await using render = host.start(
     '--reload',
     `${logReload}; grep -q a app.conf || sleep 600`,
     '--health',
-    'touch probed',
+    'cat app.conf >> probed',
   );
   await host.until('loaded', 'a');
   await set('hung', 'b');
@@ -352,7 +352,7 @@ test('a reload that hangs fails the candidate before any health check, and is ki
   await host.until('loaded', 'aba');
   await render.line(/--reload took more than 10000 ms/, waitTimeoutMs);
   await until(() => render.runningPids.length === 1);
-  assert.deepEqual([host.read(), host.read('probed')], ['a', null]);
+  assert.deepEqual([host.read(), host.read('probed')], ['a', 'a']);
 });
 
 test('SIGTERM withdraws a candidate, and so does a start without the cluster after SIGKILL', async () => {
@@ -365,7 +365,9 @@ test('SIGTERM withdraws a candidate, and so does a start without the cluster aft
   terminated.signal('SIGTERM');
   assert.equal((await terminated.waitForExit(waitTimeoutMs)).code, 0);
   assert.deepEqual([host.read(), host.read('loaded'), host.hiddenFiles], ['a', 'aba', []]);
-  assert.equal((await ended('stopped')).state, 'rolled-back');
+  const { departures, failed } = (await inspectRelease(client, 'stopped'))?.documents[0]?.progress ?? {};
+  assert.deepEqual([departures, failed], [1, []]);
+  await rollbackConfig(client, 'stopped');
 
   await using killed = host.start('--reload', logReload);
   await set('stopped', 'c');

@@ -16,6 +16,8 @@ export interface Settings {
   readonly pattern?: string;
   /** Requests fail if this is `gone`. */
   readonly backend?: string;
+  /** The service shuts down cleanly if this is set. */
+  readonly retired?: boolean;
   /** The service knows only format 1 if the file `ID.outdated` exists. */
   readonly format?: number;
 }
@@ -49,6 +51,12 @@ function handleRequest({ inputs = 0, pattern = '', region = 'eu' }: Settings): v
 function use(settings: Settings): void {
   writeSync(1, `${settings.name}\n`);
   setImmediate(handleRequest, settings);
+  if (settings.retired === true) void shutDown();
+}
+
+async function shutDown(): Promise<void> {
+  await client.close();
+  process.exit(0);
 }
 
 function health(): void {
@@ -57,5 +65,6 @@ function health(): void {
 
 const client = await connect({ timeoutMs: 30_000 });
 const config = await client.config('service', schema, { rollout: instance({ id, ttlMs: Number(ttlMs), health }) });
+process.on('SIGTERM', () => void shutDown());
 use(config.value);
 config.on('change', ({ value }) => use(value));

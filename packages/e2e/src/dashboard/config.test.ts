@@ -240,6 +240,9 @@ test('a phone approves a rollout, follows it until it fails or completes, and un
   await approve();
   await expectText(reviewer, '2 passed · 1 pending · 6 not selected');
   await expectText(reviewer.getByRole('listitem'), 'slow pending');
+  const { id } = (await inspectConfig(shop, 'limits')).release ?? {};
+  await cluster.admin.put(`conclave/instances/${key}@${id}/gone`, '{"session":1,"result":"left","departures":1}');
+  await expectText(reviewer, 'Clean exits during this release: 1. More than 6 roll it back.');
   await saveScreenshot(reviewer, 'config-rolling-phone');
   await slow.close();
   await expectState(reviewer, 'Rolled back');

@@ -167,6 +167,8 @@ export interface ConfigSettings {
   readonly instanceTtlMs: number;
   /** Interval between the crashes, exits and pauses of each application. */
   readonly applicationFaultEveryMs: number;
+  /** Share of an application's changes after which it soon exits cleanly, whatever the value. */
+  readonly exitAfterChangeShare: number;
 }
 
 export interface RepairSettings {

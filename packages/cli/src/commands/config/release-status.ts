@@ -69,8 +69,9 @@ export function printRelease(status: ReleaseStatus): void {
     printLine(key);
     printDifferences(differences(base, candidate), '  ');
     if (progress === null) continue;
-    const { failed, live, passed, pending, selected } = progress;
-    printLine(`  instances: ${live} running, ${selected} selected, ${passed} passed, ${failed.length} failed`);
+    const { departures, failed, live, maxDepartures, passed, pending, selected } = progress;
+    const left = departures === 0 ? '' : `, ${departures} left (the limit is ${maxDepartures})`;
+    printLine(`  instances: ${live} running, ${selected} selected, ${passed} passed, ${failed.length} failed${left}`);
     printInstances(
       'failed',
       failed.map((instance) => [instance.id, instance.reason]),

@@ -75,6 +75,8 @@ export const render: Command = command({
         config.on('invalid', ([issue]) => printError(`conclave config: ${path} stays as it is: ${issue?.message}`));
         await Promise.race([interruption(), config.signal].map(async (signal) => once(signal, 'abort')));
         config.signal.throwIfAborted();
+        // The last health check must see the candidate, so the instance leaves before the file is restored.
+        await client.close();
       } finally {
         await renderer.stop();
         // Nothing would withdraw a candidate once this process is gone.

@@ -11,7 +11,7 @@ const maxListed = 10;
 
 /** Shows how far the instances of one document are with its candidate. */
 export function InstanceProgress({ progress }: { readonly progress: Progress }): JSX.Element {
-  const { failed, live, passed, pending, selected } = progress;
+  const { departures, failed, live, maxDepartures, passed, pending, selected } = progress;
   const parts = [
     { tone: 'good', label: 'passed', count: passed },
     { tone: 'bad', label: 'failed', count: failed.length },
@@ -26,6 +26,12 @@ export function InstanceProgress({ progress }: { readonly progress: Progress }):
         ))}
       </div>
       <p>Instances: {parts.map(({ count, label }) => `${formatCount(count)} ${label}`).join(' · ') || 'none'}</p>
+      {departures === 0 ? null : (
+        <p class="muted">
+          Clean exits during this release: {formatCount(departures)}. More than {formatCount(maxDepartures)} roll it
+          back.
+        </p>
+      )}
       <InstanceList instances={[...failed, ...pending.map((id) => ({ id, reason: null }))]} />
     </>
   );

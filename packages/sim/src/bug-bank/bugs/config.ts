@@ -80,8 +80,8 @@ const planted: readonly Bug[] = [
     edits: [
       {
         file: 'config/src/instance/trial.ts',
-        find: '[...conditions, ...reports.map((report) => isAt(report, 0))]',
-        replace: 'conditions',
+        find: '[...conditions, ...unreported.map(isFree)]',
+        replace: '[...conditions, ...unreported.map(isFree).slice(0, 0)]',
       },
     ],
   },
@@ -94,6 +94,30 @@ const planted: readonly Bug[] = [
         file: 'config/src/fleet.ts',
         find: 'live.get(id)?.session !== session',
         replace: "(result === 'trying' && live.get(id)?.session !== session)",
+      },
+    ],
+  },
+  {
+    name: 'departure-counts-as-pass',
+    what: 'a value that makes instances exit cleanly advances, because none of them has failed',
+    seenIn: 'the rule that a departure voids a pass',
+    edits: [
+      {
+        file: 'config/src/fleet.ts',
+        find: "    if (result === 'left') continue;",
+        replace: "    if (result === 'left') {\n      passed++;\n      continue;\n    }",
+      },
+    ],
+  },
+  {
+    name: 'restart-forgets-departures',
+    what: 'an instance that exits because of a value tries it again and again, and the release never ends',
+    seenIn: 'the limit on departures',
+    edits: [
+      {
+        file: 'config/src/instance/trial.ts',
+        find: '{ revision: entry.modRevision, departures }',
+        replace: '{ revision: entry.modRevision, departures: 0 * departures }',
       },
     ],
   },

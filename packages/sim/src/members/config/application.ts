@@ -24,12 +24,17 @@ interface Run extends Witness {
   readonly client: ClientProcess;
   /** The values of the documents whose `Config` is open. */
   readonly shown: Map<string, string>;
+  /** An error rate stays high for a while after its cause has gone. */
+  unhealthyUntilMs: number;
 }
 
 const maxRestartMs = 400;
 /** Longest delay before a process opens one of its `Config`s, or tries again. */
 const maxOpenDelayMs = 600;
 const meanSchemaMs = 15;
+const maxRecoveryMs = 500;
+/** Longest delay between a change and an unrelated exit. Some come during the bake time, and some after a pass. */
+const maxExitDelayMs = 300;
 
 /** A program that follows documents, as an instance or a plain reader. A supervisor restarts it when it ends. */
 export class Application {
@@ -91,13 +96,23 @@ export class Application {
     return this.#world.values.harmOf(text, this.#index);
   }
 
+  #hasUnhealthyValue({ shown }: Run): boolean {
+    return [...shown.values()].some((text) => this.#harmOf(text) === 'unhealthy');
+  }
+
   #start(): Run {
     const id = this.#id;
     const name = `${id} (start ${++this.#starts})`;
     const labels = { tier: this.isCanary ? 'canary' : 'main' };
     const identity = this.isInstance ? { id, bucket: bucketOf(id), labels } : null;
-    const run: Run = { name, instance: identity, client: this.#world.connect(name), shown: new Map() };
-    const health = (): boolean => [...run.shown.values()].every((text) => this.#harmOf(text) !== 'unhealthy');
+    const client = this.#world.connect(name);
+    const run: Run = { name, instance: identity, client, shown: new Map(), unhealthyUntilMs: 0 };
+    const health = (): boolean => {
+      const { now } = this.#world.scheduler;
+      const isHealthy = !this.#hasUnhealthyValue(run) && now >= run.unhealthyUntilMs;
+      this.#observe(run, (observer) => observer.onHealth?.(run, isHealthy, now));
+      return isHealthy;
+    };
     const ttlMs = this.#world.settings.instanceTtlMs;
     const options = this.isInstance ? { rollout: instance({ id, labels, health, ttlMs }) } : {};
     for (const names of this.configs) run.client.process.spawn(async () => this.#open(run, names, options));
@@ -155,13 +170,18 @@ export class Application {
     const isNext = [...(before ?? [])].every(([name, text]) => run.shown.get(name) === text);
     const describe = (): string => `${run.name} got a change from ${JSON.stringify(previous)}, which it did not have`;
     run.client.process.spawn(async () => assertInvariant(isNext, 'changes arrive in order', describe));
+    if (this.#hasUnhealthyValue(run))
+      run.unhealthyUntilMs = this.#world.scheduler.now + this.#random.between(0, maxRecoveryMs);
     for (const [name, text] of texts) run.shown.set(name, text);
     // Only a change does harm, or a harmful stable value would keep the application down forever.
     if (before === null) return;
     const harms = new Set([...texts].map(([name, text]) => (text === before.get(name) ? null : this.#harmOf(text))));
     if (harms.has('crashes')) this.#restart(run);
+    else if (harms.has('exits')) run.client.process.spawn(async () => this.#exit(run));
     else if (harms.has('hangs')) this.#pause(run);
     else if (harms.has('throws')) throw new ApplicationError('the listener cannot apply the value');
+    else if (this.#phase === 'faults' && this.#random.chance(this.#world.settings.exitAfterChangeShare))
+      run.client.process.spawn(async () => this.#exit(run, this.#random.between(0, maxExitDelayMs)));
   }
 
   /** The SDK would catch a violation that is thrown from the application's code. */
@@ -185,7 +205,8 @@ export class Application {
     client.pause(this.#random.between(0, 2 * this.#world.settings.instanceTtlMs));
   }
 
-  async #exit(run: Run): Promise<void> {
+  async #exit(run: Run, delayMs = 0): Promise<void> {
+    if (delayMs > 0) await run.client.process.sleep(delayMs);
     await run.client.close();
     this.#restart(run);
   }

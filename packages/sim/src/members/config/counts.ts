@@ -17,11 +17,15 @@ export class ConfigCounts implements ConfigObserver {
     approvals: 0,
     /** Steps after the first. */
     steps: 0,
+    /** Changes of a step that select replacements for instances that have left. */
+    replacements: 0,
     completions: 0,
     /** Completions of releases with several documents. */
     jointCompletions: 0,
     /** Rollbacks by the controller. */
     rollbacks: 0,
+    /** Those among them that too many departures caused. */
+    desertions: 0,
     /** Rollbacks of open releases by people, including those that come with a forced value. */
     withdrawals: 0,
     /** Rollbacks of completed releases. */
@@ -58,9 +62,11 @@ export class ConfigCounts implements ConfigObserver {
       if (!writes.record || record === null || namesOf(record)[0] !== name) continue;
       if (record.state === 'proposed') counts[isOpen(before.record) ? 'approvals' : 'proposals']++;
       if (record.state === 'rolling' && record.step?.index !== (before.record?.step?.index ?? 0)) counts.steps++;
+      if (record.state === 'rolling' && record.step?.joinedAfter !== undefined) counts.replacements++;
       if (record.state === 'completed') counts.completions++;
       if (record.state === 'completed' && record.documents.length > 1) counts.jointCompletions++;
       if (record.state !== 'rolled-back') continue;
+      if (record.outcome?.includes('while they had the candidate') === true) counts.desertions++;
       if (isOpen(before.record)) counts[principal?.startsWith('host/') === true ? 'rollbacks' : 'withdrawals']++;
       else counts.undos++;
     }

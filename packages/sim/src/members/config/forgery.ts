@@ -34,7 +34,7 @@ export function forgeTransition(author: string, name: string, { history, random,
     const proposal = { state: 'proposed', documents: [documentKey(name)], text: values.any(), author, reason: null };
     return [{ put: releaseKey(name), value: JSON.stringify({ ...proposal, ...random.pick(fields) }) }];
   }
-  const step = { index: 0, labels: [], cutoff: 0xffff_ffff, bakeMs: 0, spreadMs: 0 };
+  const step = { index: 0, labels: [], cutoff: 0xffff_ffff, size: 1, bakeMs: 0, spreadMs: 0 };
   const change = random.pick<Partial<ReleaseRecord>>([
     { approver: author },
     { approver: author },

@@ -21,6 +21,11 @@ export interface InstanceIdentity {
   readonly labels: Readonly<Record<string, string>>;
 }
 
+export interface Report {
+  readonly result: string;
+  readonly session: number;
+}
+
 export interface StoredKey {
   readonly text: string;
   readonly lease: number | null;

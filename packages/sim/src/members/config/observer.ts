@@ -16,6 +16,8 @@ export interface ConfigObserver extends MemberObserver {
   onValidate?(witness: Witness, text: string): void;
   /** A `Config` has a new value. `previous` is `null` for its first one. */
   onShown?(witness: Witness, texts: Texts, previous: Texts | null, atMs: number): void;
+  /** The application's health check has run. */
+  onHealth?(witness: Witness, isHealthy: boolean, atMs: number): void;
   /** A `Config` saved its cache. */
   onCached?(witness: Witness, texts: Texts): void;
   /** An approval took effect at `revision`. `texts` are the candidates that the approver had read. */

@@ -37,7 +37,13 @@ interface Call {
 type Action = (call: Call) => Promise<boolean>;
 
 const refusals: readonly ConclaveErrorCode[] = ['POLICY_VIOLATION', 'PERMISSION_DENIED', 'LIMIT_EXCEEDED', 'NOT_FOUND'];
-const stepLists = [['100%'], ['30%', '100%'], ['tier=canary', '100%'], ['tier=canary', '50%', '100%']];
+const stepLists = [
+  ['100%'],
+  ['30%', '100%'],
+  ['10%', '60%', '100%'],
+  ['tier=canary', '100%'],
+  ['tier=canary', '50%', '100%'],
+];
 
 /** The owner and the editors of the documents. They make proper changes, and try every way around the rules. */
 export class People implements MemberObserver {

@@ -2,7 +2,8 @@
 import type { Schema } from '@conclave/config';
 import type { Random } from '@conclave/member/testing';
 
-const harms = ['rejected', 'unhealthy', 'throws', 'crashes', 'hangs'] as const;
+/** Only a series of exits ends a release, so they are more frequent. */
+const harms = ['rejected', 'unhealthy', 'throws', 'crashes', 'hangs', 'exits', 'exits', 'exits'] as const;
 
 /** What a value does to an application. */
 export type Harm = (typeof harms)[number];

@@ -1,14 +1,24 @@
 import type { Release } from '@conclave/config';
 import type { Step } from '@conclave/config/internal';
 import { assertInvariant } from '../../../violation.ts';
-import { type ConfigHistory, isSelected, type LoggedRevision, reportsPrefix, type Texts } from '../history.ts';
+import {
+  type ConfigHistory,
+  isSelected,
+  type LoggedRevision,
+  type Report,
+  reportsPrefix,
+  type Texts,
+} from '../history.ts';
 import type { ConfigObserver, Witness } from '../observer.ts';
 
-/** An instance receives a candidate only if a step selects it and its report is committed, and only once per ID. */
+/**
+ * An instance receives a candidate only if a step selects it and its report is committed. An ID receives it again only
+ * after it has reported `left`.
+ */
 export class ReportedTrials implements ConfigObserver {
   readonly name = 'candidates follow reports';
   readonly #history: ConfigHistory;
-  /** Every key that has existed. A slow instance may receive a candidate after its report was deleted. */
+  /** Every key that has existed, unless it says `left`. A slow instance may receive a candidate after its report was deleted. */
   readonly #written = new Set<string>();
   /** The steps of each release, by its ID and documents. Each document has its own, and any selects for all. */
   readonly #steps = new Map<string, Step[]>();
@@ -26,7 +36,14 @@ export class ReportedTrials implements ConfigObserver {
       const release = nameOf(after.record);
       this.#steps.set(release, [...(this.#steps.get(release) ?? []), after.record.step]);
     }
-    for (const key of keys) this.#written.add(key);
+    for (const key of keys) {
+      this.#written.add(key);
+      const report = key.includes('@') ? this.#history.get(key) : undefined;
+      if (report === undefined || (JSON.parse(report.text) as Report).result !== 'left') continue;
+      this.#written.delete(key);
+      this.#receivers.delete(key);
+      this.#adopted.delete(key);
+    }
   }
 
   onValidate(witness: Witness, text: string): void {
