@@ -538,6 +538,9 @@ importers:
       '@conclave/config':
         specifier: workspace:*
         version: link:../config
+      '@conclave/openfeature':
+        specifier: workspace:*
+        version: link:../openfeature
       '@conclave/sign-in':
         specifier: workspace:*
         version: link:../sign-in

@@ -21,7 +21,7 @@ import { type CallOptions, callRules } from './call.ts';
 import type { Client } from './client.ts';
 import { ClientCore } from './client-core.ts';
 import { ClientHandle } from './client-handle.ts';
-import type { Environment, OpenSocket, Trust } from './environment.ts';
+import type { Environment, Trust } from './environment.ts';
 import { ConclaveError } from './error.ts';
 import type { Tracer } from './exchange/trace.ts';
 import { type Key, KeySpace } from './keys/key-space.ts';
@@ -53,8 +53,8 @@ export interface ConnectOptions extends CallOptions {
    */
   readonly credentials?: Credentials | undefined;
   /**
-   * Labels for the client's sessions that operators see, up to 1,024 bytes in total. They are merged over the defaults,
-   * and an empty value removes one. See docs/guides/sessions.md.
+   * Labels for the client's connection and sessions that operators see, up to 1,024 bytes in total. They are merged
+   * over the defaults, and an empty value removes one. See docs/guides/sessions.md.
    * Default: `host`, `pid` and `program`, but none in a browser.
    */
   readonly metadata?: Readonly<Record<string, string>>;
@@ -132,18 +132,30 @@ export async function createClient(environment: Environment, options: ConnectOpt
   checkOptions(options, connectRules);
   // Ignoring an option such as `url` or `hosts` would connect to the wrong cluster.
   if (options.endpoints === undefined) checkPart('options', options, connectRules);
-  const { author = null, endpoints = defaultEndpoints(), identity = 'session', metadata = {}, namespace } = options;
+  const {
+    author = null,
+    endpoints = defaultEndpoints(),
+    identity = 'session',
+    metadata = {},
+    namespace,
+    preferLeader,
+    waitForReady = true,
+  } = options;
   checkEndpoints(endpoints);
   const space = namespace === undefined ? new KeySpace() : new KeySpace().within(namespace);
-  const { onError: report = environment.report, tracer } = options;
-  const { onWarning = environment.warn, preferLeader, waitForReady = true } = options;
+  const { onError: report = environment.report, onWarning = environment.warn, tracer } = options;
   const warn = onWarning && reportingErrors(onWarning, report);
   // The environment's token is for the environment's cluster, so other endpoints do not receive it.
   const { credentials = options.endpoints === undefined ? defaultCredentials() : undefined } = options;
   const trust = parseTrust(options.ca);
-  const openSocket: OpenSocket = (url, events) => environment.openSocket(url, events, trust);
   const core = new ClientCore(
-    { ...environment, openSocket, report, tracer, warn },
+    {
+      ...environment,
+      openSocket: (url, events) => environment.openSocket(url, events, trust, metadata),
+      report,
+      tracer,
+      warn,
+    },
     { endpoints, author, credentials, identity, metadata, preferLeader, waitForReady },
   );
   try {

@@ -45,7 +45,7 @@ export interface Trust {
 }
 
 /** Opens a WebSocket. Never throws: an invalid URL is reported through `closed`. */
-export type OpenSocket = (url: string, events: SocketEvents, trust?: Trust) => Socket;
+export type OpenSocket = (url: string, events: SocketEvents, trust?: Trust, metadata?: SessionMetadata) => Socket;
 
 export interface Environment {
   readonly clock: Clock;

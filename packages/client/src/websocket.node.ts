@@ -1,14 +1,15 @@
 import type { IncomingMessage } from 'node:http';
-import { subprotocol, wireLimits } from '@conclave/protocol';
+import { type SessionMetadata, subprotocol, wireLimits } from '@conclave/protocol';
+import { labelSession } from '#process';
 import { loadWs } from '#ws';
 import type { OpenSocket, Socket, SocketEvents, Trust } from './environment.ts';
 import { isConfidential } from './link/credentials.ts';
 import { explainTlsError, openTransport, unixScheme } from './transport.node.ts';
 
 /** Uses `ws`, because Node.js 20 has no global WebSocket. */
-export const openSocket: OpenSocket = (url, events, trust = {}) => {
+export const openSocket: OpenSocket = (url, events, trust = {}, metadata = {}) => {
   try {
-    return open(url, events, trust);
+    return open(url, events, trust, metadata);
   } catch (error) {
     const reason = error instanceof Error ? error.message : `${url} is not a valid URL`;
     queueMicrotask(() => events.closed(reason, true));
@@ -16,10 +17,12 @@ export const openSocket: OpenSocket = (url, events, trust = {}) => {
   }
 };
 
-function open(url: string, events: SocketEvents, trust: Trust): Socket {
+function open(url: string, events: SocketEvents, trust: Trust, metadata: SessionMetadata): Socket {
   const { WebSocket } = loadWs();
   const socket = new WebSocket(url.startsWith(unixScheme) ? 'ws://localhost' : url, subprotocol, {
     createConnection: () => openTransport(url, trust),
+    // A client that only reads has no session to carry its labels.
+    headers: { 'conclave-labels': new URLSearchParams(labelSession?.(metadata)).toString() },
     perMessageDeflate: false,
     maxPayload: wireLimits.maxMemberFrameBytes,
     // Masks protect proxies that intercept plain text on the network (RFC 6455 §10.3). Where there can be none, a zero

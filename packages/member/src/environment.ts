@@ -105,6 +105,8 @@ export interface ClientSocket {
   readonly bufferedBytes: number;
   /** Remote IP address. Without it the client counts as local. */
   readonly address?: string | undefined;
+  /** Describes the client's process to operators, in at most `maxLabelsBytes`. */
+  readonly labels?: string | undefined;
   /** The flow of the host's own tasks for this socket. If omitted, the member creates one from the address. */
   readonly flow?: { client: string; readonly connection: number } | undefined;
   /** True if the client has proved access to the data directory. It then acts as the admin `host/ID`. */

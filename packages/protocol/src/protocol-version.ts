@@ -3,7 +3,7 @@
 // with its own golden files.
 //
 // History (version, schema hash, changes):
-// 1 fec2e3ccaa43cdfc Initial version.
+// 1 3f8636974253d29e Initial version.
 import { ProtocolError } from './error.ts';
 
 export const protocolVersion = 1;

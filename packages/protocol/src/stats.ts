@@ -1,6 +1,6 @@
 // Statistics and alarms. They are not replicated state: each member measures itself and broadcasts to its peers.
 
-import { author, count, memberId, shortString, wallTimeMs } from './fields.ts';
+import { author, count, LeaseId, memberId, shortString, wallTimeMs } from './fields.ts';
 import { wireLimits } from './limits.ts';
 import { list, nullable, struct, union, variantBy } from './schema/composites.ts';
 import { boolean, choice, integer, string } from './schema/primitives.ts';
@@ -24,6 +24,7 @@ export const statsLimits = {
   maxAlarms: 32,
   maxAlarmDetailBytes: 256,
   maxClientDetails: 256,
+  maxLabelsBytes: 1_024,
 } as const;
 
 /** Count and latency percentiles in microseconds. The percentiles are `null` if the count is 0. */
@@ -147,8 +148,12 @@ export interface ClientDetails extends Infer<typeof ClientDetails> {}
 export const ClientDetails = struct({
   author,
   address: nullable(shortString),
+  /** The `Conclave-Labels` header of the connection, or an empty string. The cluster does not verify it. */
+  labels: string(statsLimits.maxLabelsBytes),
   sinceMs: wallTimeMs,
   sessions: count,
+  /** The oldest of those sessions. */
+  session: nullable(LeaseId),
   watches: count,
   /** Watches that must catch up from history. */
   watchesBehind: count,

@@ -49,12 +49,13 @@ export function SessionClient({ metadata, owner }: Partial<Pick<LeaseInfo, 'meta
           {owner}
         </span>
       ) : null}{' '}
-      <bdi class="muted" title={labels}>
-        {labels}
-      </bdi>
+      <bdi title={labels}>{labels}</bdi>
     </>
   );
 }
+
+export const aboutSessions =
+  'A client keeps a session alive while it runs. When the session ends, its locks and attached keys are released.';
 
 interface SessionLinkProps {
   readonly id: number;
@@ -62,14 +63,17 @@ interface SessionLinkProps {
   readonly owner?: string | null;
 }
 
-/** A link to a session, showing its ID, principal and labels. */
+/** A link to a session, showing its principal, labels and ID. */
 export function SessionLink({ id, owner = null }: SessionLinkProps): JSX.Element {
   const session = loadSession(id);
   const link = may.value.readSessions ? { href: hrefTo('locks', { show: 'sessions', session: `${id}` }) } : {};
   return (
     <a class="session" {...link}>
-      {id} <SessionClient owner={owner} {...session} />
-      {session === null ? <span class="muted">ended</span> : null}
+      <SessionClient owner={owner} {...session} />{' '}
+      <span class="muted" title={aboutSessions}>
+        {session?.isSession === false ? 'lease' : 'session'}&nbsp;{id}
+        {session === null ? ', ended' : null}
+      </span>
     </a>
   );
 }

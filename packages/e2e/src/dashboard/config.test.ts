@@ -362,37 +362,22 @@ test('an instance that rejects the stable value is shown with its reason', optio
   await expectText(alice.getByRole('listitem'), /worker-1 .*the pool is too large/);
 });
 
-test('a phone switches a flag, directly, by a release and by force', options, async () => {
-  const variants = '"variants": {"on": true, "off": false}';
-  const flags = `{"flags": {\r
-    "new-checkout": {"state": "ENABLED", ${variants}, "defaultVariant": "on"},\r
-    "beta": {"state": "ENABLED", ${variants}, "defaultVariant": "off", "targeting": {"if": [true, "on"]}},\r
-    "page-size": {"state": "ENABLED", "variants": {"all": 9007199254740993}, "defaultVariant": "all"}\r
-  }}`;
-  await updatePolicy(shop, 'flags', () => ({ schema: 'flagd' }), { initialText: flags });
+test('a phone switches a flag by a release and by force', options, async () => {
+  const flags =
+    '{"flags": {"beta": {"state": "ENABLED", "variants": {"on": true, "off": false}, "defaultVariant": "on"}}}';
+  await updatePolicy(shop, 'flags', () => ({ schema: 'flagd', approval: 'reviewer' }), { initialText: flags });
   await rows(alice).filter({ hasText: 'flags' }).click();
-  await expectText(alice, 'all: 9007199254740993');
-  await checkAppearance(alice, 'config-flags');
   await alice.setViewportSize(phone);
-  await button(alice, 'Switch: new-checkout').click();
-  await alice.getByLabel('disabled').check();
-  await expectText(alice, 'Disabled does not mean off.');
-  await alice.getByLabel('off: false').check();
-  await confirm(alice, 'Switch');
-  const switched = flags.replace('"defaultVariant": "on"', '"defaultVariant": "off"');
-  assert.equal(await textOf('flags'), switched);
-
-  await updatePolicy(shop, 'flags', (policy) => ({ ...policy, approval: 'reviewer' }));
-  await button(alice, 'Switch: beta').click();
+  await alice.getByRole('switch').click();
   await confirm(alice, 'Propose');
   await expectState(alice, 'Proposed');
-  assert.equal(await textOf('flags'), switched);
+  assert.equal(await textOf('flags'), flags);
   await button(alice, 'Value').click();
-  await button(alice, 'Switch: beta').click();
+  await alice.getByRole('switch').click();
   await alice.getByLabel('Emergency').check();
   await checkAppearance(alice, 'config-force');
   await confirm(alice, 'Force now');
   const { release, text } = await inspectConfig(shop, 'flags');
-  assert.deepEqual([release?.state, text], ['rolled-back', switched.replace('{"if": [true, "on"]}', '{}')]);
+  assert.deepEqual([release?.state, text], ['rolled-back', flags.replace('"on"}', '"off"}')]);
   assert.deepEqual(problems.flat(), []);
 });

@@ -260,6 +260,14 @@ test('Locks: shows holders and waiters, and forces a release', options, async ()
   await page.getByRole('link', { name: 'orders/42' }).click();
   const panel = page.getByRole('region', { name: 'orders/42' });
   await expectText(panel, 'Queue (1)');
+  await expectText(panel, /session\s\d+/);
+  await using _long = await holder.lock('billing/invoices/2026-12/customer-4711');
+  const name = page.getByRole('cell', { name: 'billing/invoices' });
+  for (const size of [{ width: 1_024, height: 768 }, desktop]) {
+    await page.setViewportSize(size);
+    const { width = 0 } = (await name.boundingBox()) ?? {};
+    assert.ok(width > 250, `a name has ${width} px next to the details, on a screen of ${size.width}`);
+  }
   await expectText(panel, `web-2\ufffd · pid ${process.pid} · `);
   await button('Revoke hold').click();
   await confirm('its host is gone', 'Revoke hold');
@@ -322,9 +330,18 @@ test('Events and Clients: show live changes and connections', options, async () 
   await open('#/events?prefix=flags/');
   await expectText(page, 'No recent changes');
   await client.put('flags/dark', 'on', { reason: 'for the night' });
-  await expectText(page.getByRole('region', { name: 'Changes' }), 'test: for the night');
+  await page.getByRole('cell', { name: 'test: for the night' }).waitFor();
+  await page.getByRole('columnheader', { name: 'Revision' }).waitFor();
   await open('#/clients');
-  await expectText(page.getByRole('row', { name: /^test 127\.0\.0\.1/ }), 'test');
+  // This client has no session. It hides its PID, and tries to reorder the text around its host name.
+  const endpoints = [cluster.endpoint(server)];
+  await using _reader = await connect({ endpoints, metadata: { host: 'büro&1\u202e', pid: '', program: 'reader' } });
+  // These labels are too long for the header once they are encoded, so they come from the session.
+  await using writer = await connect({ endpoints, metadata: { host: 'ü'.repeat(200) } });
+  await writer.put('flags/dark', 'off');
+  await expectText(page, `${'ü'.repeat(200)} · pid ${process.pid}`);
+  await page.getByLabel('Search clients').fill('reader');
+  await page.getByRole('cell', { name: 'büro&1\ufffd · reader', exact: true }).waitFor();
 });
 
 test('Jobs: shows the schedule, failures and instances, also in a namespace', options, async () => {

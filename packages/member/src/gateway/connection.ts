@@ -55,6 +55,7 @@ export class ClientConnection {
     this.#socket = socket;
     this.client = service.open({
       address,
+      labels: socket.labels,
       isHostAdmin,
       flow,
       notify: (notice) => this.notify(notice),

@@ -277,10 +277,12 @@ export class RequestService implements Component {
     return [...this.#clients.all].map(({ author, output, pendingRequests, sessions, sinceMs, transport, watches }) => ({
       author,
       address: transport.address ?? null,
+      labels: transport.labels ?? '',
       sinceMs,
       bufferedBytes: output.used,
       ...watches.lagBehind(this.#context.machine.revision),
       sessions: sessions.count,
+      session: sessions.ids[0] ?? null,
       pending: pendingRequests,
     }));
   }

@@ -5,6 +5,7 @@ import type { MemberQuotas, QuotaAccount } from '../access/member-quotas.ts';
 import type { Admission } from '../admission/admission.ts';
 import { admissionLimits } from '../admission/limits.ts';
 import type { Account } from '../admission/pool.ts';
+import type { ClientSocket } from '../environment.ts';
 import { toRequestError } from '../request-error.ts';
 import { WatchClient } from '../watch/watch-client.ts';
 import type { WatchHub } from '../watch/watch-hub.ts';
@@ -15,7 +16,7 @@ import type { Attachments } from './sessions/attachments.ts';
 import { ClientSessions } from './sessions/client-sessions.ts';
 
 /** The transport's side of one client. */
-export interface ClientTransport extends Omit<Applicant, 'credentials'> {
+export interface ClientTransport extends Omit<Applicant, 'credentials'>, Pick<ClientSocket, 'labels'> {
   /** The flow that is charged for the client. Authentication replaces `flow.client` with the principal, in place. */
   readonly flow: { client: string; readonly connection: number };
   /**

@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { EtcdApi } from '@conclave/etcd';
 import { clientIdentity, type Member } from '@conclave/member';
-import { noConnection, subprotocol, wireLimits } from '@conclave/protocol';
+import { noConnection, statsLimits, subprotocol, wireLimits } from '@conclave/protocol';
 import type { Logger } from 'pino';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { bounds } from '../bounds.ts';
@@ -145,7 +145,7 @@ export class ClientListener {
     const originRejection = this.#policy.checkUpgrade(request.headers);
     this.#sockets.handleUpgrade(request, transport, head, (client) => {
       const input = new SocketReader(this.#member.admission, client, transport);
-      if (originRejection === null) return this.#accept(client, transport, input);
+      if (originRejection === null) return this.#accept(client, transport, input, labelsOf(request));
       this.#port.logRefusal(transport.remoteAddress, originRejection);
       // A web page can read a WebSocket's close reason, but not the response to a rejected upgrade.
       client.on('error', () => {});
@@ -169,7 +169,7 @@ export class ClientListener {
     return `this member has ${this.#port.connections.establishedLimit} client connections, which is its limit`;
   }
 
-  #accept(client: WebSocket, transport: Socket, input: SocketReader): void {
+  #accept(client: WebSocket, transport: Socket, input: SocketReader, labels: string): void {
     const address = transport.remoteAddress;
     const logClosing = (reason: string): void => this.#log.warn({ address, reason }, 'closing a client connection');
     client.binaryType = 'nodebuffer';
@@ -187,6 +187,7 @@ export class ClientListener {
         return client.bufferedAmount;
       },
       address,
+      labels,
       flow: flowOf(transport),
       pause: () => input.pause(),
       resume: () => input.resume(),
@@ -212,4 +213,10 @@ export class ClientListener {
     });
     client.on('close', () => connection.closed());
   }
+}
+
+/** Ignores a header that is too long or not URL-encoded. Labels are never a reason to refuse a client. */
+function labelsOf({ headers }: IncomingMessage): string {
+  const labels = String(headers['conclave-labels'] ?? '');
+  return labels.length <= statsLimits.maxLabelsBytes && /^[!-~]*$/.test(labels) ? labels : '';
 }

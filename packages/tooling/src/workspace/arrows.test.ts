@@ -26,7 +26,7 @@ const mayImport: Readonly<Record<string, readonly string[] | typeof everything>>
   server: ['config-server', 'etcd', 'member', 'storage', 'protocol', 'trust'],
   client: ['protocol', 'trust'],
   cli: ['client', 'config', 'config-server', 'etcd', 'trust', 'server', 'sign-in', 'storage'],
-  dashboard: ['client', 'config', 'sign-in'],
+  dashboard: ['client', 'config', 'openfeature', 'sign-in'],
   playground: ['client', 'core', 'member', 'protocol', 'testing'],
   sim: [
     'member',

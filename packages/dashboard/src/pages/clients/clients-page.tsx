@@ -4,6 +4,7 @@ import { useState } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import { useQuery } from '../../cluster/polling.ts';
+import { formatLabels, sessionText } from '../../cluster/sessions.tsx';
 import { status } from '../../cluster/status.ts';
 import { SearchBox, Segments } from '../../design/controls.tsx';
 import { Callout, Empty } from '../../design/feedback.tsx';
@@ -13,6 +14,8 @@ import { MemberLabel } from '../../member-label.tsx';
 
 interface ConnectedClient extends ClientDetails {
   readonly member: number;
+  /** The labels that identify the client's process, or an empty string. */
+  readonly process: string;
 }
 
 type Filter = 'all' | 'behind';
@@ -26,12 +29,12 @@ export function ClientsPage(): JSX.Element {
   const unresponsive =
     details === undefined ? [] : all.filter(({ id }) => !details.some(({ member }) => member === id));
   const connected = (details ?? []).flatMap(({ clients, member }) =>
-    clients.map((connection) => ({ ...connection, member })),
+    clients.map((connection) => ({ ...connection, member, process: describeProcess(connection) })),
   );
   const shown = connected
     .filter((connection) => mode === 'all' || isSlow(connection))
-    .filter(({ address, author }) =>
-      `${author ?? ''} ${address ?? ''}`.toLowerCase().includes(searchText.toLowerCase()),
+    .filter(({ address, author, process }) =>
+      `${author ?? ''} ${process} ${address ?? ''}`.toLowerCase().includes(searchText.toLowerCase()),
     )
     .toSorted(
       (a, b) => b.revisionsBehind - a.revisionsBehind || b.bufferedBytes - a.bufferedBytes || a.sinceMs - b.sinceMs,
@@ -50,7 +53,7 @@ export function ClientsPage(): JSX.Element {
       )}
       <section class="panel" aria-label="Connections">
         <header>
-          <SearchBox label="Search clients" placeholder="Search by name or address" onSearch={setSearchText} />
+          <SearchBox label="Search clients" placeholder="Search by name, process or address" onSearch={setSearchText} />
         </header>
         {!may.value.readSessions ? (
           <Empty title="You don’t have access to the clients">Listing them needs the permission sessions read.</Empty>
@@ -76,6 +79,12 @@ async function inspectAll(members: readonly number[], signal: AbortSignal): Prom
   return results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
 }
 
+/** Browsers cannot label a connection, but can label their sessions. */
+function describeProcess({ labels, session }: ClientDetails): string {
+  if (labels !== '') return formatLabels(Object.fromEntries(new URLSearchParams(labels)));
+  return session === null ? '' : sessionText(session);
+}
+
 function isSlow({ bufferedBytes, watchesBehind }: ClientDetails): boolean {
   return watchesBehind > 0 || bufferedBytes > 0;
 }
@@ -88,28 +97,33 @@ function ClientTable({ clients }: { readonly clients: readonly ConnectedClient[]
           <tr>
             <th>Client</th>
             <th class="wide-only">Address</th>
-            <th>Member</th>
-            <th class="number">Connected for</th>
-            <th class="number">Sessions</th>
-            <th class="number">Watches</th>
+            <th class="wide-only">Member</th>
+            <th class="number wide-only">Connected for</th>
+            <th class="number wide-only">Sessions</th>
+            <th class="number wide-only">Watches</th>
             <th class="number">Watch lag</th>
             <th class="number">Send buffer</th>
-            <th class="number">In flight</th>
+            <th class="number wide-only">In flight</th>
           </tr>
         </thead>
         <tbody>
           {clients.map((connection) => (
             <tr key={`${connection.member} ${connection.address ?? ''} ${connection.sinceMs}`}>
-              <td class="long-name">{connection.author ?? <span class="muted">unnamed</span>}</td>
+              <td class="long-name">
+                <strong>{connection.author}</strong>
+                <p class="muted">
+                  <bdi>{connection.process || (connection.author === null ? 'unnamed' : null)}</bdi>
+                </p>
+              </td>
               <td class="mono muted wide-only">{connection.address ?? '–'}</td>
-              <td>
+              <td class="wide-only">
                 <MemberLabel id={connection.member} />
               </td>
-              <td class="number">
+              <td class="number wide-only">
                 <Since timeMs={connection.sinceMs} />
               </td>
-              <td class="number">{formatCount(connection.sessions)}</td>
-              <td class="number">{formatCount(connection.watches)}</td>
+              <td class="number wide-only">{formatCount(connection.sessions)}</td>
+              <td class="number wide-only">{formatCount(connection.watches)}</td>
               <td class="number">
                 {connection.watchesBehind === 0 ? (
                   <span class="muted">–</span>
@@ -120,7 +134,7 @@ function ClientTable({ clients }: { readonly clients: readonly ConnectedClient[]
               <td class="number">
                 {connection.bufferedBytes === 0 ? <span class="muted">–</span> : formatBytes(connection.bufferedBytes)}
               </td>
-              <td class="number">{formatCount(connection.pending)}</td>
+              <td class="number wide-only">{formatCount(connection.pending)}</td>
             </tr>
           ))}
         </tbody>

@@ -69,11 +69,22 @@ export function EventsPage(): JSX.Element {
         {shown.length === 0 ? (
           <Empty title="No recent changes">New changes appear here as they happen.</Empty>
         ) : (
-          <ol class="feed">
-            {shown.slice(0, maxShown).map((change) => (
-              <ChangeRow key={change.id} change={change} />
-            ))}
-          </ol>
+          <table class="table feed">
+            <thead>
+              <tr>
+                <th>Time</th>
+                <th>Change</th>
+                <th>Key</th>
+                <th class="wide-only">Author and reason</th>
+                <th class="number wide-only">Revision</th>
+              </tr>
+            </thead>
+            <tbody>
+              {shown.slice(0, maxShown).map((change) => (
+                <ChangeRow key={change.id} change={change} />
+              ))}
+            </tbody>
+          </table>
         )}
         {may.value.readPrefix(prefix) ? null : (
           <footer class="list-footer muted">Showing only the keys that you may read.</footer>
@@ -93,19 +104,24 @@ const tones: Readonly<Record<Change['kind'], string>> = {
 
 function ChangeRow({ change }: { readonly change: Change }): JSX.Element {
   const { atMs, author, key, reason, revision, kind } = change;
+  const by = `${author ?? 'system'}${reason === null ? '' : `: ${reason}`}`;
   return (
-    <li>
-      <Clock timeMs={atMs} />
-      <span class={`badge ${tones[kind]}`}>{kind}</span>
-      <a class="mono truncate" href={hrefTo('keys', { key, prefix: key.replace(/[^/]*$/, '') })}>
-        {key}
-      </a>
-      <span class="truncate muted">
-        {author ?? 'system'}
-        {reason === null ? null : `: ${reason}`}
-      </span>
-      <span class="muted number mono">{formatCount(revision)}</span>
-    </li>
+    <tr>
+      <td>
+        <Clock timeMs={atMs} />
+      </td>
+      <td>
+        <span class={`badge ${tones[kind]}`}>{kind}</span>
+      </td>
+      <td class="truncate">
+        <a class="mono" href={hrefTo('keys', { key, prefix: key.replace(/[^/]*$/, '') })}>
+          {key}
+        </a>
+        <p class="truncate muted">{by}</p>
+      </td>
+      <td class="truncate muted wide-only">{by}</td>
+      <td class="muted number mono wide-only">{formatCount(revision)}</td>
+    </tr>
   );
 }
 

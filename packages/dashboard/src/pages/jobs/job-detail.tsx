@@ -104,7 +104,7 @@ function Facts({ job }: { readonly job: Job }): JSX.Element | null {
             <dd>
               {[...new Set(instances.sessions.slice(0, maxInstances))].map((session, index) => (
                 <p key={session}>
-                  session <SessionLink id={session} />{' '}
+                  <SessionLink id={session} />{' '}
                   {index === 0 && running === null ? <span class="badge">runs next</span> : null}
                 </p>
               ))}

@@ -85,19 +85,30 @@ export interface SaveDialogProps extends Omit<ChangeDialogProps, 'change'> {
   readonly value: Uint8Array;
   /** The revision that `value` comes from, if the change is a rollback. */
   readonly restores?: number;
+  /** Set if the children already describe the change. */
+  readonly isDiffFolded?: boolean;
 }
 
 /** Shows how `value` differs from the entry, and saves it once the user confirms. */
-export function SaveDialog({ children, entry, name, restores, value, ...dialog }: SaveDialogProps): JSX.Element {
+export function SaveDialog(props: SaveDialogProps): JSX.Element {
+  const { children, entry, isDiffFolded = false, name, restores, value, ...dialog } = props;
   const { action, notice, save } = useSaving(name, dialog.action);
   const change: ChangeDialogProps['change'] = async (options) => {
     if (restores === undefined) return save(entry, value, options);
     return save(entry, value, { reason: emergencyReason(`rollback to revision ${restores}`, options.reason) });
   };
+  const diff = <Diff before={entry?.value ?? null} after={value} />;
   return (
     <ChangeDialog {...dialog} action={action} change={change}>
       {children}
-      <Diff before={entry?.value ?? null} after={value} />
+      {isDiffFolded ? (
+        <details>
+          <summary class="muted">Changes to the JSON</summary>
+          {diff}
+        </details>
+      ) : (
+        diff
+      )}
       {notice}
     </ChangeDialog>
   );

@@ -152,7 +152,7 @@ function RevokeHold({ holder, kind, name, onClose }: RevokeHoldProps): JSX.Eleme
       change={revoke}
     >
       <p>
-        Held by session <SessionLink id={session} owner={holder.owner} />
+        Held by <SessionLink id={session} owner={holder.owner} />
       </p>
       <p>The holder is notified. The next grant waits for one TTL, so even a disconnected holder has time to stop.</p>
       <label class="check">

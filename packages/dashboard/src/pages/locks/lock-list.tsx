@@ -52,7 +52,7 @@ function LocksInUse({ kind, lock }: { readonly kind: string; readonly lock: stri
     if (isSearch) navigate('locks', { kind: first?.kind ?? 'lock', lock: first?.name ?? searchText });
   };
   return (
-    <section class="panel" aria-label="Locks, elections and semaphores">
+    <section class="panel lock-list" aria-label="Locks, elections and semaphores">
       <header>
         <form class="search" onSubmit={open}>
           <SearchBox label="Search locks" onSearch={setSearchText} />
@@ -62,7 +62,6 @@ function LocksInUse({ kind, lock }: { readonly kind: string; readonly lock: stri
         {(locks, onViewportChange) => (
           <LockTable
             locks={locks}
-            isNarrow={lock !== null}
             isSelected={(item) => item.name === lock && item.kind === kind}
             onViewportChange={onViewportChange}
           />
@@ -74,26 +73,21 @@ function LocksInUse({ kind, lock }: { readonly kind: string; readonly lock: stri
 
 interface LockTableProps {
   readonly locks: readonly LockListing[];
-  /** Hides some columns to make room for the detail panel. */
-  readonly isNarrow: boolean;
   readonly isSelected: (lock: LockListing) => boolean;
   readonly onViewportChange: OnViewportChange | undefined;
 }
 
-const narrowColumns: readonly Column[] = [
+/** A narrow list drops columns, so that names stay readable. See locks.css. */
+const columns: readonly Column[] = [
   { name: 'Name' },
-  { name: 'Kind', width: '92px', class: 'wide-only' },
-  { name: 'Holder', width: '42%' },
+  { name: 'Kind', width: '100px', class: 'wide-only' },
+  { name: 'Holder', class: 'wide-only' },
+  { name: 'Held for', width: '110px', class: 'widest-only' },
+  { name: 'Fence', width: '110px', class: 'number widest-only' },
   { name: 'Waiting', width: '78px', class: 'number' },
 ];
-const wideColumns: readonly Column[] = [
-  ...narrowColumns.slice(0, -1),
-  { name: 'Held for', width: '124px', class: 'wide-only' },
-  { name: 'Fence', width: '120px', class: 'number wide-only' },
-  ...narrowColumns.slice(-1),
-];
 
-function LockTable({ isSelected, isNarrow, locks, onViewportChange }: LockTableProps): JSX.Element {
+function LockTable({ isSelected, locks, onViewportChange }: LockTableProps): JSX.Element {
   const row = (lock: LockListing, index: number): JSX.Element => {
     const { delayed, holder, holding, kind, name, waiting } = lock;
     return (
@@ -109,26 +103,16 @@ function LockTable({ isSelected, isNarrow, locks, onViewportChange }: LockTableP
           </a>
         </td>
         <td class="muted wide-only">{kinds[kind]}</td>
-        <td>
+        <td class="wide-only">
           {delayed ? <span class="badge warn">release delayed</span> : null}
           {holder === null ? <span class="muted">none</span> : <SessionLink id={holder.session} owner={holder.owner} />}
           {holding > 1 ? <span class="muted"> and {formatCount(holding - 1)} more</span> : null}
         </td>
-        {isNarrow ? null : (
-          <td class="wide-only">{holder === null ? '–' : <Since timeMs={holder.since.getTime()} />}</td>
-        )}
-        {isNarrow ? null : <td class="number mono wide-only">{holder === null ? '–' : formatCount(holder.fence)}</td>}
+        <td class="widest-only">{holder === null ? '–' : <Since timeMs={holder.since.getTime()} />}</td>
+        <td class="number mono widest-only">{holder === null ? '–' : formatCount(holder.fence)}</td>
         <td class="number">{waiting === 0 ? <span class="muted">0</span> : formatCount(waiting)}</td>
       </tr>
     );
   };
-  return (
-    <VirtualTable
-      label="In use"
-      columns={isNarrow ? narrowColumns : wideColumns}
-      items={locks}
-      row={row}
-      onViewportChange={onViewportChange}
-    />
-  );
+  return <VirtualTable label="In use" columns={columns} items={locks} row={row} onViewportChange={onViewportChange} />;
 }

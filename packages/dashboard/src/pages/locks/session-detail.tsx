@@ -7,7 +7,7 @@ import { may } from '../../auth/user.ts';
 import { ChangeDialog } from '../../change-dialog.tsx';
 import { client } from '../../cluster/connection.ts';
 import { useQuery } from '../../cluster/polling.ts';
-import { sanitizeLabel } from '../../cluster/sessions.tsx';
+import { aboutSessions, sanitizeLabel } from '../../cluster/sessions.tsx';
 import { BackLink } from '../../design/controls.tsx';
 import { Empty, Failure, notify } from '../../design/feedback.tsx';
 import { formatCount, formatDuration } from '../../design/format.ts';
@@ -59,6 +59,7 @@ export function SessionDetail({ id }: { readonly id: number }): JSX.Element {
         <Empty title="Session ended">It no longer holds any locks or keys.</Empty>
       ) : (
         <div class="body stack">
+          {info.isSession ? <p class="muted">{aboutSessions}</p> : null}
           <dl class="facts">
             {info.owner === null ? null : (
               <>

@@ -1,0 +1,96 @@
+// Reads and changes the flags of a document in flagd's format, which a member has validated. It works on the text,
+// because parsing and printing would round long numbers and lose the formatting.
+import { childrenOf, compactText, type JsonNode, locateJson, textOf } from '@conclave/config/internal';
+import { operandsOf, readTargeting, type Targeting, writeTargeting } from './rules.ts';
+
+export interface Flag {
+  readonly name: string;
+  readonly node: JsonNode;
+  readonly description: string | null;
+  /** The exact JSON of each variant, by name. */
+  readonly variants: ReadonlyMap<string, string>;
+  /** The names of the variants that are `true` and `false`, or `null` unless the flag has both. */
+  readonly booleans: { readonly on: string; readonly off: string } | null;
+  /** `off` gives everyone `false`. `disabled` gives applications the default in their code, which can be `true`. */
+  readonly state: 'on' | 'off' | 'disabled';
+  /** The rules that apply while the flag is on. */
+  readonly targeting: Targeting;
+  /**
+   * The rules that the switch has set aside, if any. flagd has no state that means `false`, so switching off wraps the
+   * targeting in `{"if": [true, "off", RULES]}`, which is an ordinary rule.
+   */
+  readonly kept: JsonNode | undefined;
+}
+
+export function readFlags(text: string): Flag[] {
+  return [...fieldsOf(fieldsOf(locateJson(text)).get('flags'))].map(([name, node]) => readFlag(name, node));
+}
+
+function readFlag(name: string, node: JsonNode): Flag {
+  const fields = fieldsOf(node);
+  const variants = new Map([...fieldsOf(fields.get('variants'))].map(([key, value]) => [key, compactText(value)]));
+  const [on, off] = ['true', 'false'].map((json) => [...variants].find(([, value]) => value === json)?.[0]);
+  const booleans = on === undefined || off === undefined ? null : { on, off };
+  const isOff = (variant: string | null): boolean => booleans !== null && variants.get(variant ?? '') === 'false';
+  const [condition, result, rules, ...more] = operandsOf(fields.get('targeting'), 'if') ?? [];
+  const isWrapped = condition !== undefined && textOf(condition) === 'true' && isOff(stringOf(result));
+  const kept = isWrapped && rules?.kind === 'object' && more.length === 0 ? rules : undefined;
+  const targeting = readTargeting(kept ?? fields.get('targeting'), stringOf(fields.get('defaultVariant')));
+  const { otherwise } = targeting;
+  const isOffForAll = targeting.rules.length === 0 && 'variant' in otherwise && isOff(otherwise.variant);
+  const isDisabled = stringOf(fields.get('state')) === 'DISABLED';
+  const state = isDisabled ? 'disabled' : kept !== undefined || isOffForAll ? 'off' : 'on';
+  return { name, node, description: stringOf(fields.get('description')), variants, booleans, state, targeting, kept };
+}
+
+/** Returns true if users can get different variants while the flag is on. */
+export function hasRules({ targeting }: Flag): boolean {
+  return targeting.rules.length > 0 || !('variant' in targeting.otherwise);
+}
+
+/** Returns the flag in a new copy of its document. Switching off and on again restores the rules byte for byte. */
+export function switchFlag(flag: Flag, isOn: boolean): Flag {
+  const { booleans, kept, node, state } = flag;
+  if ((state === 'on') === isOn) return flag;
+  if (booleans === null) return withFields(flag, { state: isOn ? '"ENABLED"' : '"DISABLED"' });
+  if (state === 'disabled') return switchFlag(withFields(flag, { state: '"ENABLED"' }), isOn);
+  if (kept !== undefined) return switchFlag(withFields(flag, { targeting: textOf(kept) }), isOn);
+  const variant = isOn ? booleans.on : booleans.off;
+  if (!hasRules(flag)) return withTargeting(flag, { ...flag.targeting, otherwise: { variant } });
+  const rules = textOf(fieldsOf(node).get('targeting') as JsonNode);
+  return withFields(flag, { targeting: `{"if": [true, ${JSON.stringify(variant)}, ${rules}]}` });
+}
+
+/** Returns the flag with other rules, in a new copy of its document. Rules that were set aside remain so. */
+export function withTargeting(flag: Flag, targeting: Targeting): Flag {
+  if (JSON.stringify(targeting) === JSON.stringify(flag.targeting)) return flag;
+  const fields = writeTargeting(targeting);
+  const { booleans, kept } = flag;
+  if (kept === undefined || booleans === null) return withFields(flag, fields);
+  const off = JSON.stringify(booleans.off);
+  if (fields['targeting'] === '{}') return withFields(flag, { ...fields, defaultVariant: off });
+  return withFields(flag, { ...fields, targeting: `{"if": [true, ${off}, ${fields['targeting']}]}` });
+}
+
+/** The JSON that means the same as a missing field. */
+const absent: Readonly<Record<string, string>> = { targeting: '{}', defaultVariant: 'null' };
+
+/** Sets fields to the given JSON. Every byte outside the values that have to change stays as it is. */
+function withFields({ name, node }: Flag, fields: Readonly<Record<string, string>>): Flag {
+  let text = textOf(node);
+  for (const [field, json] of Object.entries(fields)) {
+    const old = fieldsOf(locateJson(text)).get(field);
+    if (old !== undefined) text = text.slice(0, old.start) + json + text.slice(old.end);
+    else if (json !== absent[field]) text = `${text.slice(0, -1).trimEnd()}, "${field}": ${json}}`;
+  }
+  const document = node.source.slice(0, node.start) + text + node.source.slice(node.end);
+  return readFlag(name, fieldsOf(fieldsOf(locateJson(document)).get('flags')).get(name) as JsonNode);
+}
+
+function fieldsOf(node: JsonNode | undefined): ReadonlyMap<string, JsonNode> {
+  return node?.kind === 'object' ? (childrenOf(node) as ReadonlyMap<string, JsonNode>) : new Map();
+}
+
+function stringOf(node: JsonNode | undefined): string | null {
+  return node?.source[node.start] === '"' ? (JSON.parse(textOf(node)) as string) : null;
+}
