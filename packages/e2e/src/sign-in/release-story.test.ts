@@ -149,7 +149,7 @@ async function config(cluster: SecureCluster, line: string): Promise<string> {
   return stdout;
 }
 
-/** Starts an application that cannot bear more than 1,000 requests per second. Returns the values that it changes to. */
+/** Starts an application that cannot bear more than 1,000 requests per second. Returns the values that it gets. */
 async function startInstance(cluster: SecureCluster, tier: string): Promise<readonly number[]> {
   const seen: number[] = [];
   const health = (): void => {
