@@ -966,6 +966,9 @@ importers:
         specifier: 'catalog:'
         version: 3.8.9
     devDependencies:
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
       typescript:
         specifier: 'catalog:'
         version: 7.1.2

@@ -77,11 +77,20 @@ export async function finishSignIn(attempt: Attempt, query: URLSearchParams): Pr
   });
 }
 
+const refreshes = new WeakMap<Login, Promise<Login>>();
+
 /**
  * Returns the login with a new ID token, or without its refresh token if the provider will issue no more. Rejects if a
- * later attempt may succeed. Providers end a login whose refresh token is used twice, so calls must not overlap.
+ * later attempt may succeed. Providers end a login whose refresh token is used twice, so overlapping calls share a
+ * request. They overlap when a machine wakes up, and the client's timer fires while a member refuses the expired token.
  */
 export async function refreshLogin(login: Login): Promise<Login> {
+  const refresh = refreshes.get(login) ?? requestRefresh(login).finally(() => refreshes.delete(login));
+  refreshes.set(login, refresh);
+  return refresh;
+}
+
+async function requestRefresh(login: Login): Promise<Login> {
   const { provider, refreshToken } = login;
   if (refreshToken === null) return login;
   const ended = { ...login, refreshToken: null };

@@ -21,7 +21,7 @@ export const login: Command = command({
   json: '{principal,roles,endpoints}',
   arguments: ['[ISSUER]'],
   flags: {
-    callbackPort: withDefault(integer('N', 'port of the redirect URI, http://127.0.0.1:N/callback', 1, 65_535), 7399),
+    callbackPort: withDefault(integer('N', 'port of the redirect URI on 127.0.0.1', 1, 65_535), 7399),
     noBrowser: toggle('only print the URL to open'),
     yes,
     endpoints: endpointFlags.endpoints,

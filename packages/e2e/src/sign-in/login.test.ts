@@ -3,17 +3,19 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 import { type CommandResult, conclave, readOutput, runConclave } from '@conclave/harness/processes/conclave-program';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { stablePorts } from '@conclave/harness/processes/stable-ports';
+import { issueCertificate } from '@conclave/server';
 import { IdentityProvider } from './identity-provider.ts';
 
 const cluster = await SecureCluster.start();
 const [port] = await stablePorts(1);
-const callback = `http://127.0.0.1:${port}/callback`;
+const callback = `http://127.0.0.1:${port}/callback/127.0.0.1`;
 const provider = await IdentityProvider.start(cluster, [callback]);
 after(async () => {
   await provider[Symbol.asyncDispose]();
@@ -93,6 +95,28 @@ test("a cluster that advertises another one's client gets no token", async () =>
   }
   const { stderr } = await run(`auth whoami --endpoints ${CONCLAVE_ENDPOINTS},${endpoint}`);
   assert.match(stderr, /this cluster requires an access token/);
+  hostile.close();
+});
+
+test('a cluster with an issuer of its own gets no code of the real provider', async () => {
+  const hostile = createSecureServer(await issueCertificate(cluster.authority, ['localhost', '127.0.0.1'], 1));
+  await once(hostile.listen(0, '127.0.0.1').unref(), 'listening');
+  const { port: hostilePort } = hostile.address() as AddressInfo;
+  const issuer = `https://localhost:${hostilePort}`;
+  const providers = [{ name: 'vendor', issuer, clientId: 'harmless', scope: 'openid' }];
+  const discovery = { issuer, authorization_endpoint: `${issuer}/auth`, token_endpoint: `${issuer}/token` };
+  const paths: unknown[] = [];
+  hostile.on('request', ({ url }, response) => {
+    paths.push(url);
+    response.setHeader('content-type', 'application/json').end(JSON.stringify({ providers, ...discovery }));
+  });
+  const line = `login --yes --no-browser --callback-port ${port} --endpoints wss://127.0.0.1:${hostilePort}`;
+  await using child = conclave(line.split(' '), { env });
+  const state = /state=([^&]+)/.exec(await child.line(/^To sign in, open /, timeoutMs))?.[1];
+  // The issuer has passed the browser on, and the real provider responds without the optional `iss`.
+  const { status } = await fetch(`${callback}?code=production&state=${state}`);
+  assert.deepEqual(paths, ['/v1/sign-in', '/.well-known/openid-configuration']);
+  assert.equal(status, 400);
   hostile.close();
 });
 

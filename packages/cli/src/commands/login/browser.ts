@@ -15,7 +15,9 @@ interface BrowserFlags {
 const maxWaitMs = 600_000;
 
 export async function signInWithBrowser(provider: Provider, { callbackPort, noBrowser }: BrowserFlags): Promise<Login> {
-  const redirectUri = `http://127.0.0.1:${callbackPort}/callback`;
+  // A hostile issuer can pass the browser on to the real one. A shared path would give it the code (RFC 8252 §8.10).
+  const path = `/callback/${new URL(provider.issuer).hostname}`;
+  const redirectUri = `http://127.0.0.1:${callbackPort}${path}`;
   const server = createServer();
   await once(server.listen(callbackPort, '127.0.0.1'), 'listening').catch((error: unknown) => {
     throw new Error(`cannot receive the redirect: ${formatError(error)}. Is another \`conclave login\` running?`);
@@ -30,7 +32,7 @@ export async function signInWithBrowser(provider: Provider, { callbackPort, noBr
     for await (const [request, response] of requests) {
       const query = new URLSearchParams(request.url?.replace(/^[^?]*/, ''));
       // Any web page can send a request to this port, and must not end the wait.
-      if (query.get('state') !== attempt.state) {
+      if (request.url?.startsWith(`${path}?`) !== true || query.get('state') !== attempt.state) {
         void reply(response, 400, 'This is not the sign-in that conclave is waiting for.');
         continue;
       }
