@@ -10,6 +10,8 @@ import { cachedReader, type Item, isRecent, listNewest, readEach, type Scanner }
 
 const maxJobsPerKind = 1_000;
 const maxLocks = 5_000;
+/** The SDK records no more, but any writer can store a megabyte, which the browser would have to lay out. */
+const maxErrorLength = 1_024;
 const searchIntervalMs = 60_000;
 
 interface Stored {
@@ -89,7 +91,7 @@ async function toItem({ id, job, revision }: Stored, signal: AbortSignal): Promi
       ...common,
       timeMs: last.endedAt.getTime(),
       badge: { tone: 'bad', text: 'Failed' },
-      lines: [last.error],
+      lines: [last.error.slice(0, maxErrorLength)],
     };
     return kind === 'cron' || isRecent(item) ? item : null;
   }

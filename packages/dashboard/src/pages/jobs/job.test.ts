@@ -33,3 +33,10 @@ test('job keys round-trip, and other keys are not taken for jobs', () => {
     assert.equal(parseJobKey(key), null, key);
   }
 });
+
+test('a name that members would refuse as a key or as a lock is no job', () => {
+  const longest = 'ü/jobs/cron/'.padEnd(1_023, 'a');
+  assert.equal(parseJobKey(longest)?.namespace, 'ü/');
+  assert.equal(parseJobKey(`${longest}a`), null);
+  assert.equal(parseJobKey('\0jobs/cron/a'), null);
+});

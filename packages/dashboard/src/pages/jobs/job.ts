@@ -1,3 +1,4 @@
+import { limits } from '@conclave/client/internal';
 import type { CronInfo, JobOutcome } from '@conclave/client/jobs';
 
 export type JobKind = 'cron' | 'once';
@@ -63,6 +64,8 @@ export function jobKey({ kind, name, namespace }: JobId): string {
 
 /** The inverse of `jobKey`. Returns `null` for any other key. */
 export function parseJobKey(key: string): JobId | null {
+  // It must be valid both as a key and as a lock name, or one refused request would fail the scan of all jobs.
+  if (key.startsWith('\0') || new TextEncoder().encode(key).length > limits.maxLockNameBytes) return null;
   const [, namespace, kind, escaped] = /^(.*)jobs\/(cron|once)\/([^/]+)$/s.exec(key) ?? [];
   if (namespace === undefined || escaped === undefined) return null;
   try {
