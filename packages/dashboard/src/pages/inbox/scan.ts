@@ -1,5 +1,5 @@
-// Every open tab scans for the inbox, whichever page it shows. So a scan lists keys without their values, and reads only
-// those that have changed since the previous one.
+// Every open tab scans for the inbox, whichever page it shows. So a scan lists keys without their values, and reads
+// only those that have changed since the previous one.
 import type { KeyEntry } from '@conclave/client';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
