@@ -18,7 +18,7 @@ import type { ConfigObserver, Witness } from '../observer.ts';
 export class ReportedTrials implements ConfigObserver {
   readonly name = 'candidates follow reports';
   readonly #history: ConfigHistory;
-  /** Every key that has existed, unless it says `left`. A slow instance may receive a candidate after its report was deleted. */
+  /** Keys that have existed, unless they say `left`. A slow instance may get a candidate after its report has gone. */
   readonly #written = new Set<string>();
   /** The steps of each release, by its ID and documents. Each document has its own, and any selects for all. */
   readonly #steps = new Map<string, Step[]>();
