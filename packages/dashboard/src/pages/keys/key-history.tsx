@@ -108,7 +108,7 @@ function Row({ badge, children, item: { author, reason, revision, time } }: RowP
         <span class={isOpen ? '' : 'truncate'}>
           {badge} {reason ?? <span class="muted">no reason given</span>}
         </span>
-        <span class="muted truncate">
+        <span class="muted">
           {author ?? 'unknown'}
           {time === null ? null : [' · ', <Ago key="ago" timeMs={time.getTime()} />]}
         </span>
