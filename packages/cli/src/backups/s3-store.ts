@@ -1,4 +1,5 @@
 // The AWS SDK is larger than the server, so import this module only on demand.
+import { Agent } from 'node:https';
 import { Readable } from 'node:stream';
 import { DeleteObjectCommand, GetObjectCommand, ListObjectsV2Command, S3Client } from '@aws-sdk/client-s3';
 import { Upload } from '@aws-sdk/lib-storage';
@@ -58,7 +59,9 @@ function createClient(timeoutMs: number): S3Client {
   // Some other stores reject the SDK's checksums. AWS needs them for a bucket with Object Lock.
   if (isOtherStore) env['AWS_REQUEST_CHECKSUM_CALCULATION'] ??= 'WHEN_REQUIRED';
   // Node.js 22.21 and 24.5 added `proxyEnv`. Earlier versions ignore it.
-  const httpsAgent = { keepAlive: true, proxyEnv: env };
+  const agentOptions = { keepAlive: true, proxyEnv: env };
+  // Unless it gets an agent, the SDK sends large bodies through a new one, which knows no proxy.
+  const httpsAgent = env['HTTPS_PROXY'] || env['https_proxy'] ? new Agent(agentOptions) : agentOptions;
   return new S3Client({
     // Other stores rarely have a host name for each bucket.
     forcePathStyle: isOtherStore,

@@ -1,7 +1,7 @@
 // Encrypted backups in a bucket, against SeaweedFS and the reference implementation of age.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -262,7 +262,12 @@ test('backups go to a bucket, survive its faults, and restore a cluster that los
   });
 });
 
-test('requests to AWS go through $HTTPS_PROXY', { skip: requires('node26') }, async (context) => {
+test('a large upload to AWS goes through $HTTPS_PROXY', { skip: requires('node26', 'age') }, async (context) => {
+  await using cluster = await ProcessCluster.start({ members: 1 });
+  await using client = await cluster.connect();
+  // The SDK treats bodies from 2 MiB differently.
+  for (const key of ['a', 'b', 'c']) await client.put(key, randomBytes(1_000_000));
+  const identity = execFileSync('age-keygen', { encoding: 'utf8', stdio: 'pipe' });
   const hosts = new Set<string | undefined>();
   const proxy = createServer().on('connect', ({ url }, socket) => {
     hosts.add(url);
@@ -271,13 +276,15 @@ test('requests to AWS go through $HTTPS_PROXY', { skip: requires('node26') }, as
   context.after(() => proxy.close());
   await once(proxy.listen(0, '127.0.0.1'), 'listening');
   const env = {
+    ...cluster.environment,
     HTTPS_PROXY: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`,
     https_proxy: undefined,
     AWS_REGION: 'eu-west-1',
     AWS_ACCESS_KEY_ID: 'id',
     AWS_SECRET_ACCESS_KEY: 'secret',
   };
-  const { code, stderr } = await runConclave(['snapshot', 'list', folder], { env, program: programPath('node26')! });
+  const args = ['snapshot', 'schedule', folder, '--once', `--recipient=${/age1\w+/.exec(identity)?.[0]}`];
+  const { code, stderr } = await runConclave(args, { env, program: programPath('node26')! });
   assert.deepEqual([code, ...hosts], [3, 'acme.s3.eu-west-1.amazonaws.com:443'], stderr);
 });
 
