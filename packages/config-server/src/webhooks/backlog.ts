@@ -1,6 +1,7 @@
 // Events are not stored. They are derived from the history of policies and releases, which every member keeps. A watch
 // could not do that, because it reaches back only as far as the history of ordinary keys, which may be seconds.
 import { type CallOptions, type Client, ConclaveError, type Revision } from '@conclave/client';
+import { listKeyHistory } from '@conclave/client/history';
 import type { Policy } from '@conclave/config';
 import { configKeys, policyKey, readChanges, toRelease } from '@conclave/config/internal';
 import { type DatedChange, type EventType, expiryGap, policyEvent, releaseEvent, type WebhookEvent } from './events.ts';
@@ -71,11 +72,14 @@ export async function readBacklog(
         if (hasLostPrevious && change.revision > after.revision) lostUpTo = Math.max(lostUpTo, change.revision - 1);
         const event =
           kind === 'policy'
-            ? policyEvent(document, { ...change, time })
+            ? await readPolicyEvent(client, document, { ...change, time }, options)
             : await readReleaseEvent(client, document, prefix, { ...change, time }, options);
         if (event === null || !events.includes(event.type)) continue;
-        if (isExpired(time, nowMs)) lostUpTo = Math.max(lostUpTo, change.revision);
-        else add(position, event);
+        if (isExpired(time, nowMs)) {
+          lostUpTo = Math.max(lostUpTo, change.revision);
+          break;
+        }
+        add(position, event);
       }
     }
   }
@@ -103,6 +107,17 @@ async function listChanged(
     else changed.delete(key);
   }
   return changed;
+}
+
+async function readPolicyEvent(
+  client: Client,
+  document: string,
+  change: DatedChange,
+  options: CallOptions,
+): Promise<WebhookEvent> {
+  const [latest] = (await listKeyHistory(client, document, { ...options, limit: 1, before: change.revision + 1 }))
+    .revisions;
+  return policyEvent(document, change, latest?.revision === change.revision && latest.entry !== null);
 }
 
 /** A release has a record for each of its documents. The first one that `prefix` selects stands for all. */

@@ -2,7 +2,7 @@
 import type { Revision } from '@conclave/client';
 import { alarmDescriptions, type Problem } from '@conclave/client/internal';
 import type { Policy } from '@conclave/config';
-import { type Change, endingOf, type ReleaseRecord } from '@conclave/config/internal';
+import { type Change, endingOf, type ReleaseRecord, requiresRelease } from '@conclave/config/internal';
 import { emergencyOf, truncateUtf8 } from '@conclave/protocol';
 
 export type EventType =
@@ -69,14 +69,17 @@ export function releaseEvent(
   return event('release.rolled-back', summary, { cause: ending, step, by, comment });
 }
 
-/** The writer chooses the reason, so a forced change also names the fields of the policy that differ. */
-export function policyEvent(key: string, change: DatedChange): WebhookEvent {
+/**
+ * The writer chooses the reason. So a change counts as forced also if it `writesDocument` without the release that was
+ * required, and a forced change also names the fields of the policy that differ.
+ */
+export function policyEvent(key: string, change: DatedChange, writesDocument: boolean): WebhookEvent {
   const { author, entry, previous, revision, time } = change;
   const [before, after] = [previous, entry].map((item) => (item?.json() ?? {}) as Policy) as [Policy, Policy];
   const fields = (Object.keys({ ...before, ...after }) as (keyof Policy)[]).filter(
     (field) => JSON.stringify(before[field]) !== JSON.stringify(after[field]),
   );
-  const forced = emergencyOf(change.reason) === 'forced';
+  const forced = emergencyOf(change.reason) === 'forced' || (writesDocument && requiresRelease(before));
   const reason = withoutLabel(change.reason);
   const verb = entry === null ? 'removed' : entry.version === 1 ? 'created' : 'changed';
   const action = forced ? 'forced a change to' : `${verb} the policy of`;

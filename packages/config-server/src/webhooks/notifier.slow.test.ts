@@ -97,6 +97,24 @@ test('every way around a policy is announced, including its removal', async () =
   ]);
 });
 
+test('a change that skips its release counts as forced, whatever its reason says', async () => {
+  const receiver = new Receiver({ events: ['policy.changed'] });
+  await using world = await start(1, receiver);
+  const { client, cluster } = world;
+  const samePolicy = { put: 'conclave/policy/config/limits', value: JSON.stringify({ rollout }) };
+  await client.txn({ then: [samePolicy, { put: 'config/limits', value: '2' }] }, { reason: 'tidy up' });
+  await client.txn({ then: [samePolicy] });
+  await manage(client, 'new', { rollout });
+  await cluster.sleep(5_000);
+  await deleteConfig(client, 'limits');
+  await cluster.sleep(5_000);
+  assert.equal(receiver.summaries[0], 'ann forced a change to config/limits (“tidy up”).');
+  assert.deepEqual(
+    receiver.accepted.map(({ data }) => data['forced']),
+    [true, false, false, false],
+  );
+});
+
 test('a release of several documents is one event, and a prefix selects among them', async () => {
   const events = ['release.proposed'] as const;
   const all = new Receiver({ name: 'all', events });
