@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Client, StandardSchema, TxnRequest, TxnStep } from '@conclave/client';
 import { instance, type Policy, rollbackConfig, type Schema, setConfigs, updatePolicy } from '@conclave/config';
-import { encryptSecret, policyKey, releaseKey } from '@conclave/config/internal';
+import { configLimits, encryptSecret, policyKey, releaseKey } from '@conclave/config/internal';
 import { secretConfig } from '@conclave/config/secrets';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { ConfigCluster } from '../testing/cluster.ts';
@@ -70,6 +70,13 @@ test('no form of a write carries plaintext into the log', async () => {
     { then: [{ put: releaseKey(key), value: JSON.stringify({ ...release, text: JSON.parse(plain) }) }] },
     { then: [{ put: 'config/new', value: plain }, newPolicy] },
     { then: [put, { put: policyKey(key), value: '{' }] },
+    { then: [put, { put: policyKey(key), value: '{}'.padEnd(configLimits.maxPolicyBytes + 1) }] },
+    {
+      then: [
+        { put: 'config/new', value: plain },
+        { ...newPolicy, value: newPolicy.value.padEnd(configLimits.maxPolicyBytes) },
+      ],
+    },
     { then: [put], else: [{ put: policyKey(key), value: '{}' }] },
   ];
   for (const transaction of transactions) await refused(client.txn(transaction), 'plaintext');

@@ -64,7 +64,7 @@ export * from './protocol-version.ts';
 export { findRepeatedField } from './repeated-field.ts';
 export type { Review } from './review.ts';
 export { truncateUtf8, utf8Length } from './schema/utf8.ts';
-export { fieldOf, findPlaintext, isEncrypted, type Plaintext, parseUnambiguous, secretPaths } from './secret-fields.ts';
+export * from './secret-fields.ts';
 export * from './session-metadata.ts';
 export type * from './stats.ts';
 export { alarmDescriptions, statsLimits, statsSpans } from './stats.ts';

@@ -26,6 +26,13 @@ export function secretPaths(schema: unknown, path = ''): string[] {
   );
 }
 
+/** Unlike `secretPaths`, this builds no pointers. Escaping a long name takes far longer than parsing it. */
+export function hasSecrets(schema: unknown): boolean {
+  if (fieldOf(schema, 'writeOnly') === true) return true;
+  const properties = fieldOf(schema, 'properties');
+  return typeof properties === 'object' && properties !== null && Object.values(properties).some(hasSecrets);
+}
+
 /** A place where a value may reveal a secret. */
 export interface Plaintext {
   readonly path: string;
@@ -35,23 +42,28 @@ export interface Plaintext {
 
 /** Returns `null` if `json` has ciphertext in each secret field that it has, or if the schema has no such fields. */
 export function findPlaintext(schema: unknown, json: Uint8Array): Plaintext | null {
-  if (json.length === 0 || secretPaths(schema).length === 0) return null;
+  if (json.length === 0 || !hasSecrets(schema)) return null;
   const value = parseUnambiguous(json, maxDocumentItems);
-  if (value !== undefined) return findIn(schema, value, '');
+  if (value !== undefined) return findIn(schema, value, []);
   const expected = `valid JSON with at most ${maxDocumentItems} items and fields, and no field twice`;
   return { path: '', message: `cannot be checked for plaintext secrets: it must be ${expected}` };
 }
 
-function findIn(schema: unknown, value: unknown, path: string): Plaintext | null {
-  if (fieldOf(schema, 'writeOnly') === true)
-    return isEncrypted(value) ? null : { path, message: `has plaintext in the secret field ${path || '(all)'}` };
+function findIn(schema: unknown, value: unknown, names: readonly string[]): Plaintext | null {
+  if (fieldOf(schema, 'writeOnly') === true) {
+    if (isEncrypted(value)) return null;
+    const path = names.reduce(pointerTo, '');
+    return { path, message: `has plaintext in the secret field ${path || '(all)'}` };
+  }
   // JSON that was encoded twice, or wrapped in an array, would hide the secret fields from this check.
   if (typeof value === 'string' || Array.isArray(value)) {
+    if (!hasSecrets(schema)) return null;
+    const path = names.reduce(pointerTo, '');
     const message = `must have an object${path && ` at ${path}`}, because that is where its secret fields are`;
-    return secretPaths(schema).length === 0 ? null : { path, message };
+    return { path, message };
   }
   for (const [name, field] of fieldsOf(value)) {
-    const found = findIn(fieldOf(fieldOf(schema, 'properties'), name), field, pointerTo(path, name));
+    const found = findIn(fieldOf(fieldOf(schema, 'properties'), name), field, [...names, name]);
     if (found !== null) return found;
   }
   return null;

@@ -5,12 +5,12 @@ import {
   configKeys,
   fieldOf,
   findPlaintext,
+  hasSecrets,
   limits,
   type Plaintext,
   ProtocolError,
   parseUnambiguous,
   printable,
-  secretPaths,
   type Txn,
 } from '@conclave/protocol';
 import { fromLatin1, mayBeManaged, type StateMachine, toLatin1 } from '@conclave/state-machine';
@@ -18,17 +18,18 @@ import { encodeUtf8 } from '../../peers/wire.ts';
 
 type Keys = Pick<StateMachine, 'storedValue'>;
 
-/** Each value makes the member parse a policy. The largest release writes a document and a record for each key. */
+/** The largest release writes a document and a record for each key. */
 const maxValues = 2 * limits.maxManagedDocuments;
 /** No valid policy or release has more items and fields. */
 const maxRecordItems = 10_000;
+/** The review refuses a larger policy, so this check ignores it. */
+const maxPolicyBytes = 65_536;
 
-/** A value that would enter the log, and the policy of its document. */
+/** The values of one document that would enter the log, and its policy. */
 interface Carried {
   /** The document's key, with one character per byte. */
   readonly key: string;
-  readonly value: Uint8Array;
-  readonly isRelease: boolean;
+  readonly values: { readonly value: Uint8Array; readonly isRelease: boolean }[];
   readonly storedPolicy: Uint8Array | null;
   /** The policy that the same branch writes, if any. */
   readonly newPolicy: Uint8Array | null;
@@ -40,8 +41,9 @@ export function refusePlaintext(keys: Keys, operation: ClientOperation): void {
   // The log holds a whole transaction, including its conditions and the branch that does not run.
   const branches = operation.type === 'put' ? [[operation]] : [operation.then, operation.else, comparedBy(operation)];
   const carried = branches.flatMap((branch) => carriedBy(keys, branch));
-  if (carried.length > maxValues) {
-    const message = `the command has ${carried.length} values of managed documents; the limit is ${maxValues}`;
+  const count = carried.reduce((sum, { values }) => sum + values.length, 0);
+  if (count > maxValues) {
+    const message = `the command has ${count} values of managed documents; the limit is ${maxValues}`;
     throw new ProtocolError('TOO_LARGE', message, 'not-applied', { limit: maxValues });
   }
   for (const item of carried) {
@@ -72,22 +74,30 @@ function carriedBy(keys: Keys, branch: Txn['then']): Carried[] {
   const puts = branch.flatMap((step) =>
     step.type === 'put' && mayBeManaged(step.key) ? { name: toLatin1(step.key), value: step.value } : [],
   );
-  const written = new Map(puts.map(({ name, value }) => [name, value]));
-  return puts.flatMap(({ name, value }) => {
+  const written = new Map(puts.flatMap(({ name, value }) => (value.length > maxPolicyBytes ? [] : [[name, value]])));
+  const documents = new Map<string, Carried['values']>();
+  for (const { name, value } of puts) {
     const isRelease = name.startsWith(configKeys.release);
     const key = isRelease ? name.slice(configKeys.release.length) : name;
+    documents.set(key, [...(documents.get(key) ?? []), { value, isRelease }]);
+  }
+  return [...documents].flatMap(([key, values]) => {
     const storedPolicy = keys.storedValue(fromLatin1(configKeys.policy + key));
     const newPolicy = written.get(configKeys.policy + key) ?? null;
-    return (storedPolicy ?? newPolicy) === null ? [] : { key, value, isRelease, storedPolicy, newPolicy };
+    return (storedPolicy ?? newPolicy) === null ? [] : { key, values, storedPolicy, newPolicy };
   });
 }
 
-function plaintextIn({ isRelease, newPolicy, storedPolicy, value }: Carried): Plaintext | null {
+function plaintextIn({ newPolicy, storedPolicy, values }: Carried): Plaintext | null {
   const parse = (record: Uint8Array | null): unknown => (record ? parseUnambiguous(record, maxRecordItems) : undefined);
   const schema = fieldOf(parse(newPolicy) ?? parse(storedPolicy), 'schema');
-  if (!isRelease) return findPlaintext(schema, value);
-  if (secretPaths(schema).length === 0) return null;
-  const text = fieldOf(parse(value), 'text');
-  if (typeof text === 'string') return findPlaintext(schema, encodeUtf8(text));
-  return { path: '', message: 'cannot be checked for plaintext secrets, because its release is malformed' };
+  if (!hasSecrets(schema)) return null;
+  for (const { isRelease, value } of values) {
+    const text = isRelease ? fieldOf(parse(value), 'text') : '';
+    if (typeof text !== 'string')
+      return { path: '', message: 'cannot be checked for plaintext secrets, because its release is malformed' };
+    const found = findPlaintext(schema, isRelease ? encodeUtf8(text) : value);
+    if (found !== null) return found;
+  }
+  return null;
 }
