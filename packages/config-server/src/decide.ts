@@ -32,6 +32,10 @@ export interface Observed {
 interface Assessed extends Observed, Progress {
   readonly step: Step;
   readonly vacancies: number;
+  /** Whether the wait for new processes is over. */
+  readonly isOverdue: boolean;
+  /** The vacancies, or more while instances that have left may be restarting. */
+  readonly awaited: number;
 }
 
 /** An instance makes two writes for a release, so a step causes about 1,000 writes per second at most. */
@@ -64,10 +68,10 @@ export function decide(rollout: RolloutPolicy | undefined, documents: readonly O
     return assessed.some(finds) ? { steps } : null;
   }
   // Only latecomers and vacancies may be left behind, because a fleet that keeps changing would never be done.
-  const isDone = ({ began, fleet, passed, pending, selected, vacancies }: Assessed): boolean =>
+  const isDone = ({ awaited, began, fleet, passed, pending, selected }: Assessed): boolean =>
     !lacksLabel(fleet, name) &&
     pending.every((id) => (fleet.live.get(id)?.revision ?? 0) > began) &&
-    isTolerable(selected + vacancies - passed, selected + vacancies);
+    isTolerable(selected + awaited - passed, selected + awaited);
   if (assessed.every(isDone))
     return index === rollout.steps.length - 1 ? { state: 'completed' } : { steps: stepsAt(index + 1) };
   // Every instance receives each change of a release, so vacancies are filled in batches.
@@ -79,7 +83,11 @@ export function decide(rollout: RolloutPolicy | undefined, documents: readonly O
 function assess(document: Observed, name: string): Assessed {
   const step = document.step as Step;
   const progress = progressOf(document.fleet, step, document.began);
-  return { ...document, ...progress, step, vacancies: vacanciesOf(document.fleet, name, progress) };
+  const vacancies = vacanciesOf(document.fleet, name, progress);
+  const isOverdue = document.sinceDepartureMs >= Math.min(step.bakeMs, maxVacancyMs);
+  // Otherwise a value that restarts an instance again and again would pass between two of its processes.
+  const restarting = isOverdue ? 0 : Math.min(progress.departures, step.size - progress.selected);
+  return { ...document, ...progress, step, vacancies, isOverdue, awaited: Math.max(vacancies, restarting) };
 }
 
 function describeFailure({ failed, key, selected }: Assessed): string {
@@ -112,9 +120,8 @@ function stepAt(index: number, { bakeMs, steps }: RolloutPolicy, { fleet, step: 
  * Returns the same step with a cutoff that selects one instance for each vacancy. It prefers processes that are newer
  * than the release. A deployment is about to stop the others, and a value that causes exits should not reach them.
  */
-function fillVacancies({ fleet, sinceDepartureMs, started, step, vacancies }: Assessed): Step {
+function fillVacancies({ fleet, isOverdue, started, step, vacancies }: Assessed): Step {
   const available = untried(fleet);
-  const isOverdue = sinceDepartureMs >= Math.min(step.bakeMs, maxVacancyMs);
   const joinedAfter = isOverdue && available.every(({ revision }) => revision <= started) ? 0 : started;
   const eligible = available.filter(({ revision }) => revision > joinedAfter);
   const count = Math.min(vacancies, eligible.length);

@@ -119,6 +119,28 @@ test('a value that makes instances exit rolls back after three exits, with or wi
   }
 });
 
+test('a value that keeps restarting one instance does not complete between two of its processes', async () => {
+  await using fixture = await setUp(['100%']);
+  const { cluster, outcome, propose } = fixture;
+  await cluster.app({ id: 'idle' });
+  const supervise = async (): Promise<void> => {
+    const { client, config } = await cluster.app({ id: 'busy' });
+    config.on('change', ({ value }) => {
+      if (value === 2) void restart(client);
+    });
+  };
+  const restart = async (client: Client): Promise<void> => {
+    await cluster.sleep(1_000);
+    await client.close();
+    await cluster.sleep(2_000);
+    await supervise();
+  };
+  await supervise();
+  await propose();
+  assert.match(await outcome(), /exited 5 times .*, the limit is 4$/);
+  await cluster.sleep(5_000);
+});
+
 test('a departure voids a pass, and the next process with that ID bakes in full', async () => {
   await using fixture = await setUp(['tier=canary', '100%']);
   const { cluster, outcome, progress, propose } = fixture;

@@ -174,5 +174,6 @@ function waitingFor(release: Release, policy: Policy | null, documents: readonly
       return `an instance that follows ${key}${live === 0 ? '' : ` and matches ${step}`}`;
     if (pending.length > 0) return `${pending.length} of ${selected} instances of ${key} to pass`;
   }
-  return 'the leader to advance the release';
+  const hasDepartures = documents.some(({ document }) => (document.progress?.departures ?? 0) > 0);
+  return hasDepartures ? 'instances that left and may be restarting' : 'the leader to advance the release';
 }
