@@ -110,18 +110,6 @@ const planted: readonly Bug[] = [
     ],
   },
   {
-    name: 'restart-forgets-departures',
-    what: 'an instance that exits because of a value tries it again and again, and the release never ends',
-    seenIn: 'the limit on departures',
-    edits: [
-      {
-        file: 'config/src/instance/trial.ts',
-        find: '{ revision: entry.modRevision, departures }',
-        replace: '{ revision: entry.modRevision, departures: 0 * departures }',
-      },
-    ],
-  },
-  {
     name: 'candidate-cached',
     what: 'an instance saves a candidate in its cache, and could start with it after a rollback',
     seenIn: 'the rule that a cache holds only stable values',
