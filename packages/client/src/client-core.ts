@@ -61,6 +61,8 @@ export class ClientCore {
   readonly author: string | null;
   /** Number of running `watchStats` iterations. */
   statsSubscribers = 0;
+  /** `close()` runs these first, while the client still works. Each must end soon and never reject. */
+  readonly closeTasks: Set<() => Promise<void>> = new Set();
   readonly #usesImplicitSession: boolean;
   readonly livenessProbe: LivenessProbe;
   readonly #hasCredentials: boolean;
@@ -245,6 +247,7 @@ export class ClientCore {
   }
 
   async close(): Promise<void> {
+    if (this.closeTasks.size > 0) await Promise.all([...this.closeTasks].map(async (task) => task()));
     this.#closed ??= this.#close();
     await this.#closed;
   }

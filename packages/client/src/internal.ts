@@ -49,7 +49,6 @@ export {
   revisionNumber,
   shortText,
 } from './argument.ts';
-export { beforeClose } from './before-close.ts';
 export {
   Condition,
   callRules,
@@ -61,7 +60,7 @@ export {
   waitFor,
   writeRules,
 } from './call.ts';
-export { checkClient, type Unwrapped, unwrap } from './client-handle.ts';
+export { checkClient, getCore, type Unwrapped, unwrap } from './client-handle.ts';
 export type { ValidDocument, Versions } from './config/cache.ts';
 export { documentKey, formatIssues, readDocument, standardSchema } from './config/document.ts';
 export { spellOutVersions } from './config/flagd-versions.ts';

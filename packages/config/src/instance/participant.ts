@@ -1,9 +1,9 @@
 import { type Client, ConclaveError, type Mirror, type MirrorView, type Session } from '@conclave/client';
 import {
   backoffMs,
-  beforeClose,
   Condition,
   type Environment,
+  getCore,
   noDeadline,
   onAbort,
   sleep,
@@ -82,12 +82,13 @@ export class Participant {
     if (this.#configs.size === 1) {
       const stopped = new AbortController();
       this.#stopped = stopped;
-      const cancel = beforeClose(this.#root, async () => {
+      const leave = async (): Promise<void> => {
         this.#leave();
         stopped.abort();
         await this.#left;
-      });
-      void this.#run(stopped.signal).finally(cancel);
+      };
+      const tasks = getCore(this.#root).closeTasks.add(leave);
+      void this.#run(stopped.signal).finally(() => tasks.delete(leave));
     }
     this.wake();
   }
