@@ -3,7 +3,7 @@
 import type { Schema } from '@conclave/config';
 import { isOpen, requiresRelease } from '@conclave/config/internal';
 import type { ReviewRequest } from '@conclave/member';
-import { describeGrant, findPlaintext, limits, ProtocolError } from '@conclave/protocol';
+import { describeGrant, findPlaintext, limits, marksOf, ProtocolError } from '@conclave/protocol';
 import { bytesOf, changesOf, type DocumentChanges } from './changes.ts';
 import { checkTransition, type Transition } from './transitions.ts';
 import { violation } from './violation.ts';
@@ -69,7 +69,7 @@ function authorize({ permissions, principal }: ReviewRequest['sender'], key: Uin
 /** R7. The member has made this check before, but with an older policy. It comes first, so that the writer is told. */
 function checkPlaintext({ document, key, policy, release }: DocumentChanges): void {
   const values = [document.isWritten && document.after, release.isWritten && bytesOf(release.after?.text ?? '')];
-  const [found] = values.flatMap((value) => (value && findPlaintext(policy.after?.schema, value)) || []);
+  const [found] = values.flatMap((value) => (value && findPlaintext(marksOf(policy.after?.schema), value)) || []);
   if (found === undefined) return;
   const advice = 'The policy changed during the write, so the value has reached the disks: change the secret';
   throw violation('plaintext', key, `the new value of ${key} ${found.message}. ${advice}`, found.path);

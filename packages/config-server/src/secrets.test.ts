@@ -90,6 +90,20 @@ test('no form of a write carries plaintext into the log', async () => {
   assert.ok(appliedIndex() > before, 'an accepted write must move the index');
 });
 
+test('a command is refused before it makes a member parse many large policies with secret fields', async () => {
+  await using fixture = await setUp();
+  const withPolicies = (policy: Policy): TxnStep[] =>
+    Array.from({ length: 9 }, (_, i) => [
+      { put: `config/${i}`, value: '{}' },
+      { put: policyKey(`config/${i}`), value: JSON.stringify(policy).padEnd(configLimits.maxPolicyBytes) },
+    ]).flat();
+  await assert.rejects(fixture.client.txn({ then: withPolicies({ schema, recipients }) }), {
+    code: 'TOO_LARGE',
+    message: /has 589824 bytes of policies with secret fields; the limit is 524288/,
+  });
+  assert.equal((await fixture.client.txn({ then: withPolicies({ schema: true }) })).ok, true);
+});
+
 test('plaintext that overtakes its policy is refused, and the error says that it has reached the disks', async () => {
   await using cluster = await ConfigCluster.start();
   const client = await cluster.connect();

@@ -1,6 +1,6 @@
 // The rules for the secret fields of a value. Members have no key, so they can check only the form of a secret.
 import { isEncryptedFor, secretsIn } from '@conclave/config/internal';
-import { findPlaintext, secretPaths } from '@conclave/protocol';
+import { findPlaintext, marksOf, secretPaths } from '@conclave/protocol';
 import type { Problem, Validation } from './review.ts';
 
 /** Returns the first problem, or `null`. The value must be valid JSON. */
@@ -11,7 +11,7 @@ export function checkSecrets({ previous = null, recipients = [], schema, value }
     return { in: 'schema', rule: 'schema', path: '', message };
   }
   if (value === null) return null;
-  const plaintext = findPlaintext(schema, value);
+  const plaintext = findPlaintext(marksOf(schema), value);
   if (plaintext !== null) return { in: 'value', rule: 'plaintext', ...plaintext };
   const kept = secretsOf(previous);
   for (const [path, encrypted] of secretsOf(value)) {

@@ -18,19 +18,25 @@ export function isEncrypted(value: unknown): value is string {
   return typeof value === 'string' && envelope.test(value);
 }
 
-/** Returns the JSON Pointers of a schema's secret fields. The pointer of the whole document is `''`. */
-export function secretPaths(schema: unknown, path = ''): string[] {
-  if (fieldOf(schema, 'writeOnly') === true) return [path];
-  return fieldsOf(fieldOf(schema, 'properties')).flatMap(([name, property]) =>
-    secretPaths(property, pointerTo(path, name)),
-  );
+/** What remains of a schema without all that leads to no secret field. `true` is such a field. */
+export type Marks = true | ReadonlyMap<string, Marks>;
+
+/** Returns `null` if the schema has no secret fields. */
+export function marksOf(schema: unknown): Marks | null {
+  if (fieldOf(schema, 'writeOnly') === true) return true;
+  const fields = new Map<string, Marks>();
+  for (const [name, property] of fieldsOf(fieldOf(schema, 'properties'))) {
+    const marks = marksOf(property);
+    if (marks !== null) fields.set(name, marks);
+  }
+  return fields.size > 0 ? fields : null;
 }
 
-/** Unlike `secretPaths`, this builds no pointers. Escaping a long name takes far longer than parsing it. */
-export function hasSecrets(schema: unknown): boolean {
-  if (fieldOf(schema, 'writeOnly') === true) return true;
-  const properties = fieldOf(schema, 'properties');
-  return typeof properties === 'object' && properties !== null && Object.values(properties).some(hasSecrets);
+/** Returns the JSON Pointers of a schema's secret fields. The pointer of the whole document is `''`. */
+export function secretPaths(schema: unknown): string[] {
+  const pathsOf = (marks: Marks | null, path: string): string[] =>
+    marks === true ? [path] : [...(marks ?? [])].flatMap(([name, inner]) => pathsOf(inner, pointerTo(path, name)));
+  return pathsOf(marksOf(schema), '');
 }
 
 /** A place where a value may reveal a secret. */
@@ -40,30 +46,26 @@ export interface Plaintext {
   readonly message: string;
 }
 
-/** Returns `null` if `json` has ciphertext in each secret field that it has, or if the schema has no such fields. */
-export function findPlaintext(schema: unknown, json: Uint8Array): Plaintext | null {
-  if (json.length === 0 || !hasSecrets(schema)) return null;
+/** Returns `null` if `json` has ciphertext in each secret field that it has. */
+export function findPlaintext(marks: Marks | null, json: Uint8Array): Plaintext | null {
+  if (json.length === 0 || marks === null) return null;
   const value = parseUnambiguous(json, maxDocumentItems);
-  if (value !== undefined) return findIn(schema, value, []);
+  if (value !== undefined) return findIn(marks, value, []);
   const expected = `valid JSON with at most ${maxDocumentItems} items and fields, and no field twice`;
   return { path: '', message: `cannot be checked for plaintext secrets: it must be ${expected}` };
 }
 
-function findIn(schema: unknown, value: unknown, names: readonly string[]): Plaintext | null {
-  if (fieldOf(schema, 'writeOnly') === true) {
-    if (isEncrypted(value)) return null;
-    const path = names.reduce(pointerTo, '');
-    return { path, message: `has plaintext in the secret field ${path || '(all)'}` };
-  }
+function findIn(marks: Marks, value: unknown, names: readonly string[]): Plaintext | null {
+  if (marks === true && isEncrypted(value)) return null;
   // JSON that was encoded twice, or wrapped in an array, would hide the secret fields from this check.
-  if (typeof value === 'string' || Array.isArray(value)) {
-    if (!hasSecrets(schema)) return null;
+  if (marks === true || typeof value === 'string' || Array.isArray(value)) {
     const path = names.reduce(pointerTo, '');
-    const message = `must have an object${path && ` at ${path}`}, because that is where its secret fields are`;
-    return { path, message };
+    if (marks === true) return { path, message: `has plaintext in the secret field ${path || '(all)'}` };
+    return { path, message: `must have an object${path && ` at ${path}`}, because that is where its secret fields are` };
   }
   for (const [name, field] of fieldsOf(value)) {
-    const found = findIn(fieldOf(fieldOf(schema, 'properties'), name), field, [...names, name]);
+    const inner = marks.get(name);
+    const found = inner === undefined ? null : findIn(inner, field, [...names, name]);
     if (found !== null) return found;
   }
   return null;

@@ -5,8 +5,8 @@ import {
   configKeys,
   fieldOf,
   findPlaintext,
-  hasSecrets,
   limits,
+  marksOf,
   type Plaintext,
   ProtocolError,
   parseUnambiguous,
@@ -20,6 +20,8 @@ type Keys = Pick<StateMachine, 'storedValue'>;
 
 /** The largest release writes a document and a record for each key. */
 const maxValues = 2 * limits.maxManagedDocuments;
+/** Bounds the policies that one command makes a member parse in one turn. */
+const maxParsedBytes = 524_288;
 /** No valid policy or release has more items and fields. */
 const maxRecordItems = 10_000;
 /** The review refuses a larger policy, so this check ignores it. */
@@ -30,9 +32,8 @@ interface Carried {
   /** The document's key, with one character per byte. */
   readonly key: string;
   readonly values: { readonly value: Uint8Array; readonly isRelease: boolean }[];
-  readonly storedPolicy: Uint8Array | null;
-  /** The policy that the same branch writes, if any. */
-  readonly newPolicy: Uint8Array | null;
+  /** The policy that the same branch writes, and then the stored one. The first that is valid applies. */
+  readonly policies: readonly Uint8Array[];
 }
 
 /** Throws POLICY_VIOLATION if the operation carries a document with plaintext in a secret field. */
@@ -41,12 +42,12 @@ export function refusePlaintext(keys: Keys, operation: ClientOperation): void {
   // The log holds a whole transaction, including its conditions and the branch that does not run.
   const branches = operation.type === 'put' ? [[operation]] : [operation.then, operation.else, comparedBy(operation)];
   const carried = branches.flatMap((branch) => carriedBy(keys, branch));
-  const count = carried.reduce((sum, { values }) => sum + values.length, 0);
-  if (count > maxValues) {
-    const message = `the command has ${count} values of managed documents; the limit is ${maxValues}`;
-    throw new ProtocolError('TOO_LARGE', message, 'not-applied', { limit: maxValues });
-  }
-  for (const item of carried) {
+  assertAtMost(carried.flatMap(({ values }) => values).length, maxValues, 'values of managed documents');
+  // Most policies are spared a parse. A mark without this word would need a Unicode escape.
+  const marked = carried.filter(({ policies }) => policies.some((policy) => /writeOnly|\\u/.test(toLatin1(policy))));
+  const policyBytes = marked.flatMap(({ policies }) => policies).reduce((sum, { length }) => sum + length, 0);
+  assertAtMost(policyBytes, maxParsedBytes, 'bytes of policies with secret fields');
+  for (const item of marked) {
     const found = plaintextIn(item);
     if (found === null) continue;
     const key = printable(fromLatin1(item.key));
@@ -59,6 +60,12 @@ export function refusePlaintext(keys: Keys, operation: ClientOperation): void {
       details,
     );
   }
+}
+
+function assertAtMost(count: number, limit: number, unit: string): void {
+  if (count <= limit) return;
+  const message = `the command has ${count} ${unit}; the limit is ${limit}`;
+  throw new ProtocolError('TOO_LARGE', message, 'not-applied', { limit });
 }
 
 /** Describes the operands of value conditions as puts. */
@@ -82,21 +89,21 @@ function carriedBy(keys: Keys, branch: Txn['then']): Carried[] {
     documents.set(key, [...(documents.get(key) ?? []), { value, isRelease }]);
   }
   return [...documents].flatMap(([key, values]) => {
-    const storedPolicy = keys.storedValue(fromLatin1(configKeys.policy + key));
-    const newPolicy = written.get(configKeys.policy + key) ?? null;
-    return (storedPolicy ?? newPolicy) === null ? [] : { key, values, storedPolicy, newPolicy };
+    const name = configKeys.policy + key;
+    const policies = [written.get(name), keys.storedValue(fromLatin1(name))].flatMap((policy) => policy ?? []);
+    return policies.length === 0 ? [] : { key, values, policies };
   });
 }
 
-function plaintextIn({ newPolicy, storedPolicy, values }: Carried): Plaintext | null {
-  const parse = (record: Uint8Array | null): unknown => (record ? parseUnambiguous(record, maxRecordItems) : undefined);
-  const schema = fieldOf(parse(newPolicy) ?? parse(storedPolicy), 'schema');
-  if (!hasSecrets(schema)) return null;
+function plaintextIn({ policies, values }: Carried): Plaintext | null {
+  const parse = (record: Uint8Array): unknown => parseUnambiguous(record, maxRecordItems);
+  const marks = marksOf(fieldOf(policies.map(parse).find(Boolean), 'schema'));
+  if (marks === null) return null;
   for (const { isRelease, value } of values) {
     const text = isRelease ? fieldOf(parse(value), 'text') : '';
     if (typeof text !== 'string')
       return { path: '', message: 'cannot be checked for plaintext secrets, because its release is malformed' };
-    const found = findPlaintext(schema, isRelease ? encodeUtf8(text) : value);
+    const found = findPlaintext(marks, isRelease ? encodeUtf8(text) : value);
     if (found !== null) return found;
   }
   return null;
