@@ -18,7 +18,7 @@ export function isEncrypted(value: unknown): value is string {
   return typeof value === 'string' && envelope.test(value);
 }
 
-/** What remains of a schema without all that leads to no secret field. `true` is such a field. */
+/** The tree of field names that lead to a schema's secret fields. Each leaf is `true`. */
 export type Marks = true | ReadonlyMap<string, Marks>;
 
 /** Returns `null` if the schema has no secret fields. */
@@ -61,7 +61,8 @@ function findIn(marks: Marks, value: unknown, names: readonly string[]): Plainte
   if (marks === true || typeof value === 'string' || Array.isArray(value)) {
     const path = names.reduce(pointerTo, '');
     if (marks === true) return { path, message: `has plaintext in the secret field ${path || '(all)'}` };
-    return { path, message: `must have an object${path && ` at ${path}`}, because that is where its secret fields are` };
+    const message = `must have an object${path && ` at ${path}`}, because that is where its secret fields are`;
+    return { path, message };
   }
   for (const [name, field] of fieldsOf(value)) {
     const inner = marks.get(name);

@@ -52,13 +52,8 @@ export function refusePlaintext(keys: Keys, operation: ClientOperation): void {
     if (found === null) continue;
     const key = printable(fromLatin1(item.key));
     const advice = 'Nothing was stored. Set secrets with `conclave config secret`';
-    const details = { rule: 'plaintext', key, path: found.path };
-    throw new ProtocolError(
-      'POLICY_VIOLATION',
-      `the value of ${key} ${found.message}. ${advice}`,
-      'not-applied',
-      details,
-    );
+    const message = `the value of ${key} ${found.message}. ${advice}`;
+    throw new ProtocolError('POLICY_VIOLATION', message, 'not-applied', { rule: 'plaintext', key, path: found.path });
   }
 }
 
