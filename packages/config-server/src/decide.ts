@@ -85,7 +85,7 @@ function assess(document: Observed, name: string): Assessed {
   const progress = progressOf(document.fleet, step, document.began);
   const vacancies = vacanciesOf(document.fleet, name, progress);
   const isOverdue = document.sinceDepartureMs >= Math.min(step.bakeMs, maxVacancyMs);
-  // Otherwise a value that restarts an instance again and again would pass between two of its processes.
+  // Waits for instances that may be restarting. Otherwise a value that causes a restart loop could complete.
   const restarting = isOverdue ? 0 : Math.min(progress.departures, step.size - progress.selected);
   return { ...document, ...progress, step, vacancies, isOverdue, awaited: Math.max(vacancies, restarting) };
 }

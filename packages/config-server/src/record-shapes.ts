@@ -10,7 +10,7 @@ import { violation } from './violation.ts';
 const maxPolicyItems = 10_000;
 /** Twice what the largest valid release has. */
 const maxReleaseItems = 128;
-/** Each one adds 130 bytes to every secret. */
+/** Each recipient adds 130 bytes to every secret. */
 const maxRecipients = 16;
 
 function text(maxBytes: number, minBytes = 0): z.ZodString {

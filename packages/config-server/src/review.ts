@@ -66,7 +66,7 @@ function authorize({ permissions, principal }: ReviewRequest['sender'], key: Uin
   }
 }
 
-/** R7. The member has made this check before, but with an older policy. It comes first, so that the writer is told. */
+/** R7. Repeats the member's check with the current policy. It runs first, so that no other error hides a leak. */
 function checkPlaintext({ document, key, policy, release }: DocumentChanges): void {
   const values = [document.isWritten && document.after, release.isWritten && bytesOf(release.after?.text ?? '')];
   const [found] = values.flatMap((value) => (value && findPlaintext(marksOf(policy.after?.schema), value)) || []);

@@ -26,6 +26,6 @@ export function checkSecrets({ previous = null, recipients = [], schema, value }
 
 function secretsOf(json: Uint8Array | null): ReadonlyMap<string, string> {
   const text = json === null ? '' : new TextDecoder().decode(json);
-  // Most documents are spared a second parse. A ciphertext without this text would need a Unicode escape.
+  // Skips the parse for most documents. A ciphertext contains this prefix, unless a Unicode escape hides it.
   return text.includes('age:v1:') || text.includes('\\u') ? secretsIn(text) : new Map();
 }

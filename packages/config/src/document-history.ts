@@ -35,7 +35,7 @@ export async function listDocumentHistory(
 ): Promise<DocumentHistory> {
   const { before: _, limit = defaultLimit, ...call } = options;
   const written = await listKeyHistory(root, key, options);
-  // Trying it out would put a refusal into the audit log.
+  // Asks for the permission first, because a refused read would appear in the audit log.
   if (!(await whoami(root, call)).allows('keys read', releaseKey(key))) return written;
   const failed: FailedRelease[] = [];
   for await (const { entry, previous, revision, time } of readChanges(root, releaseKey(key), options)) {

@@ -52,7 +52,7 @@ export async function secretConfig<T>(
   return client.config(name, { '~standard': { version: 1, vendor: 'conclave', validate } }, rest);
 }
 
-/** Some libraries attach the input to an issue, and to each segment of its path. */
+/** Keeps only the path, because some libraries attach the input to an issue and to each segment of its path. */
 function withoutValues({ path = [] }: SchemaIssue): SchemaIssue {
   return {
     message: 'does not match the schema',

@@ -72,7 +72,7 @@ export async function finishSignIn(attempt: Attempt, query: URLSearchParams): Pr
     const grant = [code, redirectUri, verifier] as const;
     const response = await oauth.authorizationCodeGrantRequest(server, client, oauth.None(), ...grant, options);
     const tokens = await oauth.processAuthorizationCodeResponse(server, client, response, { expectedNonce: nonce });
-    // Expecting a nonce has made the ID token mandatory.
+    // The response has an ID token, because oauth4webapi requires one when it checks a nonce.
     return toLogin(provider, tokens, null) as Login;
   });
 }

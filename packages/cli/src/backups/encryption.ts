@@ -28,7 +28,7 @@ export async function encryptTo(recipients: readonly string[]): Promise<Cipher> 
 
 /** Reads the private keys in `identityFile`. Errors of the result call the encrypted file `label`. */
 export async function decryptWith(identityFile: string, label: string): Promise<Cipher> {
-  // The error about a missing file would print the key.
+  // If the user passed the key itself, the error about a missing file would print it.
   if (identityFile.includes('AGE-SECRET-KEY-')) throw new UsageError('--identity must name a file, but got a key');
   const decrypter = new (await import('age-encryption')).Decrypter();
   for (const [index, line] of (await readFile(identityFile, 'utf8')).split('\n').entries()) {

@@ -53,7 +53,7 @@ export function openBucket(bucket: string, folder: string, timeoutMs: number): B
 /** The SDK finds the credentials, region and endpoint in the usual variables and files. */
 function createClient(timeoutMs: number): S3Client {
   const { env } = process;
-  // The warning tells developers about future versions of the SDK. Operators get the bundled one.
+  // The SDK warns that its future versions need a newer Node.js. That is irrelevant here, because it is bundled.
   env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] = 'true';
   const isOtherStore = Boolean(env['AWS_ENDPOINT_URL_S3'] || env['AWS_ENDPOINT_URL']);
   // Some other stores reject the SDK's checksums. AWS needs them for a bucket with Object Lock.

@@ -32,7 +32,7 @@ export async function storeBackup(store: BackupStore, name: string, bytes: Async
     if (actual === expected) return actual;
     throw new Error(`${store.locate(name)} was written with the SHA-256 ${expected}, but reading it gave ${actual}`);
   } catch (cause) {
-    // It would pass for the newest backup, and later take the place of a verified one.
+    // An unverified file would look like the newest backup, and pruning would keep it instead of a verified one.
     await store.delete(name).catch((error: unknown) => {
       throw new Error(`${formatError(cause)}. Do not use that backup: ${formatError(error)}`, { cause });
     });

@@ -40,7 +40,7 @@ export interface DeliveryHost extends Pick<Environment, 'clock' | 'timers' | 'ra
 /** Slack accepts one message per second. */
 const minPauseMs = 1_000;
 const maxPauseMs = 300_000;
-/** Statuses that may blame the body, in which case repeating it is useless. */
+/** Statuses that can mean that the receiver will never accept this body. */
 const refusals: ReadonlySet<number> = new Set([400, 413]);
 
 const emptyBacklog: Backlog = { pending: [], end: null };

@@ -17,7 +17,7 @@ export type EventType =
 
 export interface WebhookEvent {
   readonly type: EventType;
-  /** Tells the event from all others of its type. Every leader derives the same value. */
+  /** Unique among the events of its type. Every leader derives the same value. */
   readonly identity: string;
   readonly time: Date;
   /** One or two sentences of plain text. */

@@ -188,7 +188,7 @@ export class Participant {
       this.#failures = 0;
       await this.#woken.until(() => this.#isWoken, { ...noDeadline, signal });
     }
-    // A report of `left` needs the live key.
+    // Keeps the live key until the reports of `left` are written, because they require it.
     await this.#left;
     signal.throwIfAborted();
     for (const key of term.claimed) {

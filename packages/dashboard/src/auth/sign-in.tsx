@@ -98,7 +98,7 @@ export function SignInDialog({ onClose }: { readonly onClose: () => void }): JSX
   );
 }
 
-/** Returns `null` while loading. Without HTTPS there are none, and the token field says why. */
+/** Returns the identity providers, or `null` while loading. Without HTTPS there are none. */
 function useProviders(): readonly Provider[] | null {
   const [providers, setProviders] = useState<readonly Provider[] | null>(isSecureContext ? null : []);
   useEffect(() => {

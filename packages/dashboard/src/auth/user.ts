@@ -12,7 +12,7 @@ const refused = signal<Error | null>(null);
 /** The user as the connected member sees them, or `null` before its first response. */
 export const user: ReadonlySignal<AccessInfo | null> = current;
 
-/** Why the cluster has refused the credentials of this page or the lack of them, or `null` if it has not. */
+/** The error with which the cluster refused to authenticate this page, or `null`. */
 export const refusal: ReadonlySignal<Error | null> = refused;
 
 export const isRefused: ReadonlySignal<boolean> = computed(() => refused.value !== null);

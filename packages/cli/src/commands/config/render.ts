@@ -18,7 +18,7 @@ import { readIdentity } from './secrets.ts';
 
 const anyJson: StandardSchema = { '~standard': { version: 1, vendor: 'conclave', validate: (value) => ({ value }) } };
 
-/** The program would take the ciphertext for its password. */
+/** Refuses to render secrets, because the program would use the ciphertext as its password. */
 const withoutIdentity: Decrypt = async ({ key }) => {
   throw new NegativeResult(`${key} has secret fields, so --identity is required`);
 };

@@ -138,7 +138,7 @@ function OutcomeEditor({
       </p>
     );
   const split = (): void => {
-    // The feature comes first, so that raising its share only adds users.
+    // The variant `on` comes first, so that raising its share only adds users.
     const variants = flag.booleans === null ? [...flag.variants.keys()] : [flag.booleans.on, flag.booleans.off];
     const all = 'variant' in value && variants.includes(value.variant ?? '') ? value.variant : variants.at(-1);
     onChange({ by: null, shares: variants.map((variant) => ({ variant, percent: variant === all ? '100' : '0' })) });

@@ -62,7 +62,7 @@ const loadDismissed = (): readonly string[] => localStorage.getItem(storageKey)?
 const dismissed = signal(loadDismissed());
 addEventListener('storage', () => (dismissed.value = loadDismissed()));
 
-/** Reveals no name to the next user of the browser. The time tells apart two clusters that have used one address. */
+/** Returns an ID that is safe to store in a shared browser. The time distinguishes clusters at the same address. */
 const idOf = ({ revision, timeMs }: Item): string => `${revision}@${timeMs}`;
 
 /** Hides failures in this browser. A job that fails again returns. */

@@ -10,7 +10,7 @@ import { cachedReader, type Item, isRecent, listNewest, readEach, type Scanner }
 
 const maxJobsPerKind = 1_000;
 const maxLocks = 5_000;
-/** The SDK records no more, but any writer can store a megabyte, which the browser would have to lay out. */
+/** The SDK's limit. Other writers can store a megabyte, which the browser would have to lay out. */
 const maxErrorLength = 1_024;
 const searchIntervalMs = 60_000;
 

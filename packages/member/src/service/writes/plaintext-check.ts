@@ -43,7 +43,7 @@ export function refusePlaintext(keys: Keys, operation: ClientOperation): void {
   const branches = operation.type === 'put' ? [[operation]] : [operation.then, operation.else, comparedBy(operation)];
   const carried = branches.flatMap((branch) => carriedBy(keys, branch));
   assertAtMost(carried.flatMap(({ values }) => values).length, maxValues, 'values of managed documents');
-  // Most policies are spared a parse. A mark without this word would need a Unicode escape.
+  // Skips the parse for most policies. One with secret fields contains `writeOnly`, unless a Unicode escape hides it.
   const marked = carried.filter(({ policies }) => policies.some((policy) => /writeOnly|\\u/.test(toLatin1(policy))));
   const policyBytes = marked.flatMap(({ policies }) => policies).reduce((sum, { length }) => sum + length, 0);
   assertAtMost(policyBytes, maxParsedBytes, 'bytes of policies with secret fields');
