@@ -112,7 +112,7 @@ export function parsePolicy(key: string, bytes: Uint8Array): Policy {
   const policy = parseRecord('policy', key, policyShape, () => parseStrictJson(bytes, maxPolicyItems)) as Policy;
   for (const [field, needed] of dependentFields) {
     if (policy[field] !== undefined && policy[needed] === undefined)
-      throw violation('record', key, `the policy of ${key} has ${field}, so it needs ${needed} too`, `/${field}`);
+      throw violation('record', key, `the policy of ${key} sets "${field}", which requires "${needed}"`, `/${field}`);
   }
   return policy;
 }

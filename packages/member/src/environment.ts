@@ -1,8 +1,8 @@
 // Everything that a member needs from its host. The same code runs in a process, in the simulator and in a browser.
 
 import type { MemberId, Prng } from '@conclave/core';
-import type { AlarmKind, ErrorCode, Issuer, Permissions, ProtocolError } from '@conclave/protocol';
-import type { ReviewSubject } from '@conclave/state-machine';
+import type { AlarmKind, ClientOperation, ErrorCode, Issuer, Permissions, ProtocolError } from '@conclave/protocol';
+import type { ReviewSubject, StateMachine } from '@conclave/state-machine';
 import type { Roster, Storage } from '@conclave/storage';
 
 export interface Clock {
@@ -244,6 +244,8 @@ export interface Environment {
    * verdict. If this function is omitted, policies cannot be stored.
    */
   readonly review?: (request: ReviewRequest) => Promise<ProtocolError | null>;
+  /** Runs before a write enters the log, and throws if it would reveal a secret. Pass it together with `review`. */
+  readonly refusePlaintext?: (keys: Pick<StateMachine, 'storedValue'>, operation: ClientOperation) => void;
   /** Advances configuration releases. It is woken only if there are any. */
   readonly releases?: LeaderDuty;
   /** Sends events to webhooks. */

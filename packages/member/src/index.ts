@@ -61,6 +61,7 @@ export { entryOverheadBytes, sizeOfEntries, sizeOfEntry, sizeOfResult } from './
 export type { RequestService } from './service/request-service.ts';
 export type { ClientTransport, ServiceClient } from './service/service-client.ts';
 export type { JoinedSession } from './service/sessions/joined-sessions.ts';
+export { refusePlaintext } from './service/writes/plaintext-check.ts';
 export {
   bounds as memberBounds,
   type EnrollmentMethod,

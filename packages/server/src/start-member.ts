@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type EnrollmentMethod, type Environment, Member, QuarantineError } from '@conclave/member';
+import { type EnrollmentMethod, type Environment, Member, QuarantineError, refusePlaintext } from '@conclave/member';
 import { quarantineDirectory, StorageError } from '@conclave/storage';
 import type { Logger } from 'pino';
 import { bounds } from './bounds.ts';
@@ -171,6 +171,7 @@ async function run(
     verifyJwt: async (jwt, issuers, client) => jwts.verify(jwt, issuers, client),
     checkIssuer: async (issuer, stored) => jwts.checkIssuer(issuer, stored),
     review: async (request) => managedConfig.review(request),
+    refusePlaintext,
     releases: managedConfig,
     notifier: { wake: () => notifier?.wake(), stop: () => notifier?.stop() },
     saveRoster: (roster) => rosterWriter.save(roster),

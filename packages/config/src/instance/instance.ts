@@ -27,8 +27,8 @@ export interface InstanceOptions {
    * rejects, returns `false` or takes more than 10 seconds. Default: only crashes, hangs and errors of the schema or a
    * listener count.
    *
-   * It is also called just before a candidate and on a clean exit. If it already fails before, the candidate gets the
-   * bake time to repair that.
+   * It is also called before the instance applies a candidate, and on a clean exit. An instance that is unhealthy with
+   * the old value gets one bake time to recover with the new one.
    */
   readonly health?: () => unknown;
   /**

@@ -49,8 +49,8 @@ test('a policy cannot have a setting that would have no effect, or too many auth
   await admin.put('config/limits', '1');
   const allowedAuthors = Array.from({ length: 17 }, String);
   const cases: [Policy, RegExp][] = [
-    [{ people: 'okta' }, /has people, so it needs approval too/],
-    [{ approval: 'reviewer', allowedAuthors: ['ci'] }, /has allowedAuthors, so it needs people too/],
+    [{ people: 'okta' }, /sets "people", which requires "approval"/],
+    [{ approval: 'reviewer', allowedAuthors: ['ci'] }, /sets "allowedAuthors", which requires "people"/],
     [{ approval: 'reviewer', people: 'https://acme.okta.com' }, /must be the name of an issuer/],
     [{ approval: 'reviewer', people: 'okta', allowedAuthors }, /at most 16 principals/],
   ];

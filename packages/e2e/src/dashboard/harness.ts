@@ -55,7 +55,7 @@ export async function saveScreenshot(page: Page, name: string): Promise<void> {
 }
 
 export async function expectText(where: Page | Locator, text: string | RegExp): Promise<void> {
-  await where.getByText(text).first().waitFor();
+  await where.getByText(text).filter({ visible: true }).first().waitFor();
 }
 
 /** Returns the text of a CodeMirror editor whose lines are all in view. */

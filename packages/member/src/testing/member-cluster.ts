@@ -36,7 +36,8 @@ export interface World {
   readonly prng: (member: MemberId) => Prng;
 }
 
-type Hooks = Partial<Pick<Environment, 'audit' | 'checkIssuer' | 'hash' | 'review' | 'verifyJwt'>> & {
+type HookName = 'audit' | 'checkIssuer' | 'hash' | 'refusePlaintext' | 'review' | 'verifyJwt';
+type Hooks = Partial<Pick<Environment, HookName>> & {
   /** Called each time a member starts. */
   readonly releases?: (member: () => Member, log: Environment['log']) => LeaderDuty;
 };
@@ -191,7 +192,7 @@ export class MemberCluster {
       this.logs.push({ by: id, fields, message });
     };
     const log = { info: () => {}, warn: record, error: record };
-    const { audit, checkIssuer, hash = fingerprint, releases, review, verifyJwt, ...shared } = this.#settings;
+    const { audit, checkIssuer, hash, refusePlaintext, releases, review, verifyJwt, ...shared } = this.#settings;
     const environment: Environment = {
       clock: this.world.clock,
       timers: this.world.timers,
@@ -209,12 +210,13 @@ export class MemberCluster {
         usage: () => ({ loopLagMs: 0, memoryBytes: 1 }),
         sizes: { logBytes: null, stateBytes: null },
       },
-      hash,
-      ...(audit === undefined ? {} : { audit }),
-      ...(verifyJwt === undefined ? {} : { verifyJwt }),
-      ...(checkIssuer === undefined ? {} : { checkIssuer }),
-      ...(review === undefined ? {} : { review }),
-      ...(releases === undefined ? {} : { releases: releases(() => member, log) }),
+      hash: hash ?? fingerprint,
+      ...(audit && { audit }),
+      ...(verifyJwt && { verifyJwt }),
+      ...(checkIssuer && { checkIssuer }),
+      ...(review && { review }),
+      ...(refusePlaintext && { refusePlaintext }),
+      ...(releases && { releases: releases(() => member, log) }),
       signFence: async (claims) => encodeURIComponent(JSON.stringify(claims)),
       ...fakeSignatures(key),
       hmac: (secret, message) => fingerprint(Uint8Array.of(...secret, ...message)),

@@ -125,12 +125,8 @@ function ConditionEditor({ onChange, value }: Omit<EditorProps<Condition>, 'flag
   );
 }
 
-function OutcomeEditor({
-  flag,
-  label,
-  onChange,
-  value,
-}: EditorProps<Outcome> & { readonly label: string }): JSX.Element {
+function OutcomeEditor(props: EditorProps<Outcome> & { readonly label: string }): JSX.Element {
+  const { flag, label, onChange, value } = props;
   if ('json' in value)
     return (
       <p>

@@ -11,7 +11,6 @@ import type { MemberContext } from '../../component.ts';
 import type { Job } from '../job.ts';
 import type { Request } from '../request.ts';
 import { type Intent, Mutation, type MutationResult } from './mutation.ts';
-import { refusePlaintext } from './plaintext-check.ts';
 import type { WritePipeline } from './write-pipeline.ts';
 
 /** The part of a command that depends on the call. The client supplies the rest. */
@@ -39,7 +38,7 @@ export class WriteRequests {
     if (identity.by === 'session') client.sessions.assertAttached(identity);
     if (!machine.hasRoomForResponse(identity, decoded))
       throw new ProtocolError('OVERLOADED', "the client's sessions have too many unacknowledged responses");
-    refusePlaintext(machine, decoded);
+    this.#context.refusePlaintext?.(machine, decoded);
     // A session's commands count against the client that opened it.
     const write = { identity, reason, flow: identity.by === 'session' ? null : client.flow, operation };
     const steps = stepsOf(decoded) + stepsPerDeletion * machine.estimateDeletions(decoded);
