@@ -87,8 +87,9 @@ test('revoking a token ends its streams', async () => {
 
 test('a token beyond the limit displaces an idle login, but never a busy one', async () => {
   using client = dial();
+  // The calls wait for each other, so the last one needs the time of all.
   const create = async (_: unknown, i: number) =>
-    (await createToken(secure.admin, `tenant-${i}`, { roles: ['admin'] })).token;
+    (await createToken(secure.admin, `tenant-${i}`, { roles: ['admin'], timeoutMs: 120_000 })).token;
   const [idle, extra, ...tokens] = await Promise.all(Array.from({ length: 1_026 }, create));
   const watch = async (token?: string) => client.start(paths.watch, { token }).send(watchKey).responded();
   assert.equal(await client.call(paths.range, key, { token: idle }), 'OK');
