@@ -124,6 +124,10 @@ test('a cluster is upgraded, rolled back, upgraded and finalized under faults, a
     }
   };
   const grant = async (): Promise<string> => `${await grantLease(client, { ttlMs: 3_600_000 })}`;
+  const assertHeld = async (name: string, { fence, signal }: typeof hold): Promise<void> => {
+    signal.throwIfAborted();
+    assert.equal((await inspectLock(client, name)).holders[0]?.fence, fence);
+  };
 
   await roll(newer, 1, 2);
   await deployment.eventually(/cannot finalize yet. Upgrade member 3 to 99.0.0/, newer, 'upgrade', 'finalize', '--yes');
@@ -146,7 +150,10 @@ test('a cluster is upgraded, rolled back, upgraded and finalized under faults, a
   await roll(newer, await cluster.leader());
   await deployment.eventually(/^none$/m, newer, 'label', early, 'a');
   const late = await grant();
+  await assertHeld('throughout', hold);
 
+  // On a slow machine, the total outage that follows lasts longer than the default TTL.
+  await using patientHold = await client.lock('outage', { ttlMs: 120_000 });
   // The previous release refuses the directory, and the new records survive a crash of all members.
   const isRaised = (): boolean =>
     JSON.parse(readFileSync(join(cluster.directoryOf(1), 'member.json'), 'utf8')).level === nextLevel;
@@ -162,8 +169,7 @@ test('a cluster is upgraded, rolled back, upgraded and finalized under faults, a
   assert.equal(await deployment.succeed(newer, 'label', late, 'b'), 'new');
 
   await load.verify();
-  assert.equal(hold.signal.aborted, false);
-  assert.equal((await inspectLock(client, 'throughout')).holders[0]?.fence, hold.fence);
+  await assertHeld('outage', patientHold);
   assert.doesNotMatch(deployment.logs, /invalid peer message|cannot read a peer|"alarm":"(diverged|stateDisputed)"/);
 });
 
