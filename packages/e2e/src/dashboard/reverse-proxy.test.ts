@@ -31,10 +31,13 @@ test('behind the documented nginx configuration, the dashboard signs in and fail
     /NOT_RESOLVED/,
   );
 
+  await cluster.admin.put('greeting', 'first value');
   const response = await page.goto(`https://${publicName}:${port}/#/keys?key=greeting`);
   assert.equal(response?.status(), 200, nginx.output());
   await submitToken(page, cluster.adminToken);
   await expectText(page, 'Connected to member 1');
+  // The page's code comes from member 1 too, and may arrive after the connection.
+  await expectText(page, 'first value');
   await cluster.member(1).stop();
   await cluster.admin.put('greeting', 'still live');
   await expectText(page, 'still live');

@@ -164,7 +164,8 @@ test('every page of the dashboard renders', { skip: requires('chromium') }, asyn
       () => [],
       (error: Error) => [error.message],
     );
-    const alerts = await page.getByRole('alert').allTextContents();
+    // The inbox also announces alarms, such as a slow disk.
+    const alerts = await page.getByRole('alert').filter({ hasNotText: 'needs attention' }).allTextContents();
     assert.deepEqual([...errors, ...alerts, ...failure], [], route);
     assert.doesNotMatch(await page.innerText('main'), /\bNaN\b|\bundefined\b|Invalid Date/, route);
   }
