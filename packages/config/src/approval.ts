@@ -1,4 +1,4 @@
-// Who may propose and approve a release. Members enforce these rules, and tools use them to explain a refusal early.
+// The rules for proposing and approving a release. Members enforce them, and tools use them to explain a refusal early.
 import type { AccessInfo } from '@conclave/client/admin';
 import type { Policy, Release } from './records.ts';
 

@@ -1,4 +1,4 @@
-// What each event says. Receivers are outside the access rules, so no event quotes a value, a schema or a report.
+// The text of each event. Receivers are outside the access rules, so no event quotes a value, a schema or a report.
 import type { Revision } from '@conclave/client';
 import { alarmDescriptions, type Problem } from '@conclave/client/internal';
 import type { Policy } from '@conclave/config';
@@ -30,7 +30,7 @@ export interface WebhookEvent {
 /** A change whose author and time have not been compacted. */
 export type DatedChange = Change & { readonly time: Date };
 
-/** What a summary shows of a release. Its `data` has all keys in full. */
+/** Limits on the keys in a summary. The event's `data` has all keys in full. */
 const maxNamedDocuments = 3;
 const maxNameBytes = 200;
 

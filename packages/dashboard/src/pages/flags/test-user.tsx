@@ -5,7 +5,7 @@ import { TextField } from '../../design/controls.tsx';
 import { parseValue } from './conditions.ts';
 import type { Flag } from './flags.ts';
 
-/** What was typed for each attribute of a user. */
+/** The entered text for each attribute of a user. */
 export type TestUser = ReadonlyMap<string, string>;
 
 type Engine = ReturnType<typeof loadFlags>;
