@@ -24,4 +24,5 @@ test('each phase of an upgrade names its next step', () => {
 test('releases of one level are ordered by their version', () => {
   assert.match(assess(1, '1.10.0/1', '1.9.0/1'), /^mixed 1: Upgrade member 2 to 1.10.0/);
   assert.match(assess(1, '1.1.0/1', '1.1.0-rc.1/1'), /^mixed 1: Upgrade member 2 to 1.1.0,/);
+  assert.match(assess(1, '1.0.0-rc.10/1', '1.0.0-rc.9/1'), /^mixed 1: Upgrade member 2 to 1.0.0-rc.10,/);
 });

@@ -21,10 +21,9 @@ test('a changeset for a private package gives all public packages and the chart 
   using directory = temporaryDirectory();
   const read = (path: string): Record<string, string> => parse(readFileSync(join(directory.path, path), 'utf8'));
   const manifests = workspacePackages().map(({ name }) => `packages/${name}/package.json`);
-  for (const path of ['package.json', 'pnpm-workspace.yaml', '.changeset/config.json', 'deploy', ...manifests])
+  for (const path of ['package.json', 'pnpm-workspace.yaml', '.changeset', 'deploy', ...manifests])
     cpSync(join(root, path), join(directory.path, path), { recursive: true });
   writeFileSync(join(directory.path, '.changeset/core.md'), "---\n'@conclave/core': minor\n---\n\nFaster elections.\n");
-  const [major, minor] = read('packages/client/package.json')['version']?.split('.') ?? [];
 
   const { jobs } = parse(readFileSync(join(workflows, 'release.yml'), 'utf8')) as {
     readonly jobs: { readonly build: { readonly steps: readonly { readonly id?: string; readonly run?: string }[] } };
@@ -36,5 +35,5 @@ test('a changeset for a private package gives all public packages and the chart 
 
   const versions = publicPackages.map((name) => read(`packages/${name}/package.json`)['version']);
   const { appVersion, version } = read('deploy/helm/conclave/Chart.yaml');
-  assert.deepEqual(new Set([...versions, appVersion, version]), new Set([`${major}.${Number(minor) + 1}.0`]));
+  assert.deepEqual(new Set([...versions, appVersion, version]), new Set(['1.0.0-rc.2']));
 });
