@@ -42,6 +42,7 @@ export const clientFlags: FlagTable<ClientFlags> = {
   ...endpointFlags,
   data: {
     ...text('DIR', 'connect as an admin through the data directory of a running member'),
+    defaultHelp: '$CONCLAVE_DATA, without endpoints or a token',
     conflicts: ['endpoints', 'tokenFile', 'ca'],
   },
   timeoutMs: { ...duration('command timeout', 1, maxTimeoutMs), defaultHelp: formatDuration(defaultTimeoutMs) },
@@ -55,8 +56,20 @@ export interface Target extends Pick<ConnectOptions, 'ca' | 'credentials'> {
   readonly endpoints: readonly string[];
 }
 
+/**
+ * Returns the data directory through which a command connects, if any. A container has its member's in $CONCLAVE_DATA.
+ * That is only a last resort, so that a command with a token never runs as an admin instead.
+ */
+function findDataDirectory(flags: EndpointFlags & Partial<ClientFlags>): string | undefined {
+  if (flags.data !== undefined) return flags.data;
+  const { CONCLAVE_DATA, CONCLAVE_ENDPOINTS, CONCLAVE_TOKEN, CONCLAVE_TOKEN_FILE } = process.env;
+  const remote = [flags.endpoints, flags.ca, flags.tokenFile, CONCLAVE_ENDPOINTS, CONCLAVE_TOKEN, CONCLAVE_TOKEN_FILE];
+  return CONCLAVE_DATA === '' || remote.some((value) => value !== undefined) ? undefined : CONCLAVE_DATA;
+}
+
 export async function parseTarget(flags: EndpointFlags & Partial<ClientFlags>): Promise<Target> {
-  if (flags.data !== undefined) return { endpoints: [`unix:${await findAdminSocket(flags.data)}`] };
+  const directory = findDataDirectory(flags);
+  if (directory !== undefined) return { endpoints: [`unix:${await findAdminSocket(directory)}`] };
   const endpoints = parseEndpoints(flags.endpoints);
   // Without --ca, the SDK reads $CONCLAVE_CA.
   const ca = flags.ca === undefined ? undefined : parseCaFile('--ca', flags.ca);
@@ -131,7 +144,8 @@ export async function withClient<T>(
   work: (connection: Connection) => Promise<T>,
   identity: 'session' | 'idempotency-key' = 'idempotency-key',
 ): Promise<T> {
-  const { data: directory, namespace = '', timeoutMs = defaultTimeoutMs } = flags;
+  const { namespace = '', timeoutMs = defaultTimeoutMs } = flags;
+  const directory = findDataDirectory(flags);
   const author = `${userName()} (conclave)`;
   const call = { timeoutMs, ...given({ reason: flags.reason }) };
   // Without a timeout, `connect` fails early if the cluster is down. With --data, the member may be starting.

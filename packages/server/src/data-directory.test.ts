@@ -96,6 +96,16 @@ test('a restored member asks for a new founding secret, and ignores a token of t
   assert.equal((await open({ ...options, foundingSecret, insecure: true })).by, 'none');
 });
 
+test('the rejoin secret lets restored members meet, but founds nothing in an empty directory', async () => {
+  const options = { ...founder(), foundingSecret: join(root, 'deleted'), rejoinSecret: secretFile(secret) };
+  await assert.rejects(open(options), /cannot found a cluster/);
+  const { clusterId: original, id: memberId, members } = foundingIdentity(options);
+  const clusterId = restoredClusterId(original, '0123abcd');
+  const configuration = initialConfiguration(members);
+  await initStorage({ directory: options.directory, clusterId, memberId, configuration, reserveBytes: 0 });
+  assert.equal((await open(options)).by, 'secret');
+});
+
 test('the list of members can change once the cluster is founded, and its name cannot', async () => {
   const options = founder('127.0.0.1', [1, 2, 3]);
   const { members } = founder('127.0.0.1', [1, 2, 4]);

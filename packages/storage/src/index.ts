@@ -7,6 +7,7 @@ export {
   maxValueBytes,
 } from './bounds.ts';
 export { isStateName, keyFileName } from './directory/layout.ts';
+export { moveAside } from './directory/move-aside.ts';
 export { quarantineDirectory } from './directory/quarantine.ts';
 export { createReadOnlyCopy, type ReadOnlyCopy } from './directory/read-only-copy.ts';
 export { RepairFiles } from './directory/repair.ts';

@@ -13,6 +13,8 @@ import { decryptWith, isEncrypted } from './encryption.ts';
 import { type Location, openStore, parseLocation } from './location.ts';
 import type { BackupStore } from './store.ts';
 
+/** Read through its descriptor, because a socket or another user's pipe cannot be opened by name. */
+const standardInput = '/dev/stdin';
 const listAdvice = 'Name one of the backups that `conclave snapshot list` prints';
 
 /** Creates a private directory for plaintext. It is removed on disposal, and if a signal ends the process. */
@@ -64,7 +66,8 @@ export async function withBackup<T>(
       throw new StorageError(cause.code, cause.found.split(file).join(source), { cause });
     });
   };
-  if (location.bucket === null && identity === undefined && sha256 === undefined) return useUnencrypted(source);
+  const isFile = location.bucket === null && source !== standardInput;
+  if (isFile && identity === undefined && sha256 === undefined) return useUnencrypted(source);
 
   const decrypt = identity === undefined ? null : await decryptWith(identity, source);
   await using scratch = await createScratch();
@@ -88,7 +91,7 @@ export async function withBackup<T>(
 }
 
 async function* readSource({ bucket, path }: Location): AsyncGenerator<Uint8Array> {
-  if (bucket === null) return yield* createReadStream(path);
+  if (bucket === null) return yield* path === standardInput ? process.stdin : createReadStream(path);
   using store = await openStore({ bucket, path: path.split('/').slice(0, -1).join('/') });
   yield* store.read(basename(path));
 }

@@ -21,16 +21,16 @@ import {
 } from '../client.ts';
 import { describeCatchUp, surveyCluster } from '../cluster-survey.ts';
 import { type Command, command } from '../command-line/command.ts';
-import { given, parseInteger, text, toggle } from '../command-line/flag.ts';
+import { given, text, toggle } from '../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../exit.ts';
-import { parseUrls, type Urls } from '../member-urls.ts';
+import { resolveMember, resolveUrls } from '../member-operands.ts';
+import type { Urls } from '../member-urls.ts';
 import { type OutputFlags, printError, report } from '../output.ts';
 import { withProgress } from '../progress-line.ts';
 
 const pollMs = 200;
 /** Long enough for an operator to start the new member and for it to catch up. */
 const waitTimeoutMs = 600_000;
-const maxMemberId = 2 ** 32 - 1;
 
 type Role = 'voter' | 'learner' | 'removed';
 
@@ -40,6 +40,9 @@ const roleMessages: Readonly<Record<Role, string>> = {
   learner: 'is a learner',
   removed: 'has been removed',
 };
+
+const hostDetails = "HOST is the host in a member's client or peer URL. The first label of a DNS name is enough.";
+const addressDetails = 'ADDRESS is CLIENT_URL,PEER_URL, or only a host if all members use the same schemes and ports.';
 
 const name = text('TEXT', 'display name of the member');
 const wait = toggle('wait for the change to take effect');
@@ -76,12 +79,13 @@ const list = command({
 
 const add = command({
   summary: 'Add a member and print a token for `conclave server --data DIR --join TOKEN`.',
-  arguments: ['CLIENT_URL,PEER_URL'],
+  details: [addressDetails],
+  arguments: ['ADDRESS'],
   flags: { name, learner: toggle('join as a non-voting learner'), wait, ...changeFlags },
   async run(flags, operand) {
-    const urls = parseUrls('the address', operand);
     const role = flags.learner ? 'learner' : 'voter';
     await withClient(flags, async (connection) => {
+      const urls = resolveUrls(operand, await listMembers(connection.client, connection.call));
       const id = await register(flags, connection, urls, role);
       if (!flags.wait) return;
       await waitForRole(flags, connection, id, role);
@@ -92,7 +96,8 @@ const add = command({
 
 const update = command({
   summary: "Change a member's name or URLs.",
-  arguments: ['ID'],
+  details: [hostDetails],
+  arguments: ['ID|HOST'],
   flags: {
     name,
     clientUrl: text('URL', 'new client URL'),
@@ -101,22 +106,25 @@ const update = command({
     ...clientFlags,
   },
   async run(flags, operand) {
-    const id = parseId(operand);
     const changes = given({ name: flags.name, clientUrl: flags.clientUrl, peerUrl: flags.peerUrl });
     if (Object.keys(changes).length === 0) throw new UsageError('update requires --name, --client-url or --peer-url');
-    const changed = await withClient(flags, async ({ call, client }) => updateMember(client, id, changes, call));
-    report(flags, { id, changed }, `member ${id} ${changed ? 'updated' : 'unchanged'}`);
+    await withClient(flags, async ({ call, client }) => {
+      const id = resolveMember(operand, await listMembers(client, call));
+      const changed = await updateMember(client, id, changes, call);
+      report(flags, { id, changed }, `member ${id} ${changed ? 'updated' : 'unchanged'}`);
+    });
   },
 });
 
 function setRole(role: Role, summary: string): Command {
   return command({
     summary,
-    arguments: ['ID'],
+    details: [hostDetails],
+    arguments: ['ID|HOST'],
     flags: { wait, ...changeFlags },
     async run(flags, operand) {
-      const id = parseId(operand);
       await withClient(flags, async ({ call, client }) => {
+        const id = resolveMember(operand, await listMembers(client, call));
         const changed = await requestRole[role](client, id, call);
         if (flags.wait) await waitForRole(flags, { call, client }, id, role);
         const desired = `member ${id}: desired role ${changed ? 'set to' : 'is already'} ${role}`;
@@ -128,21 +136,25 @@ function setRole(role: Role, summary: string): Command {
 
 const replace = command({
   summary: 'Print the token for a new member, and wait until it has taken over.',
-  details: ['Without URLs, the new member reuses the addresses of member ID, which must be down.'],
-  arguments: ['ID', '[CLIENT_URL,PEER_URL]'],
+  details: [
+    'Without ADDRESS, the new member reuses the URLs of the old one, which must be down.',
+    hostDetails,
+    addressDetails,
+  ],
+  arguments: ['ID|HOST', '[ADDRESS]'],
   flags: { name, ...changeFlags },
-  async run(flags, idOperand, urlsOperand) {
-    const oldId = parseId(idOperand);
-    const newUrls = urlsOperand === undefined ? null : parseUrls('the address', urlsOperand);
+  async run(flags, operand, address) {
     await withClient(flags, async (connection) => {
       const { call, client } = connection;
       const members = await listMembers(client, call);
+      const oldId = resolveMember(operand, members);
       const oldRecord = members.find((record) => record.id === oldId && record.role !== 'removed');
       if (oldRecord === undefined) throw new NegativeResult(`member ${oldId} not found`);
       const role = oldRecord.role === 'learner' ? 'learner' : 'voter';
-      const urls = newUrls ?? { clientUrl: oldRecord.clientUrl, peerUrl: oldRecord.peerUrl };
+      const { clientUrl, peerUrl } = oldRecord;
+      const urls = address === undefined ? { clientUrl, peerUrl } : resolveUrls(address, members);
       // Two members cannot share an address, so the old one must go first. Other URLs could be refused after that.
-      const isInPlace = urls.clientUrl === oldRecord.clientUrl && urls.peerUrl === oldRecord.peerUrl;
+      const isInPlace = urls.clientUrl === clientUrl && urls.peerUrl === peerUrl;
       if (isInPlace) await removeStopped(connection, oldId);
       const newId = await register(flags, connection, urls, role);
       const advice = ` Once member ${newId} has caught up, finish with \`conclave member remove ${oldId}\`.`;
@@ -150,7 +162,7 @@ const replace = command({
       // The old server may have repaired itself meanwhile, and then has another ID.
       const { id: replaced } =
         (await listMembers(client, call)).find(
-          (record) => record.peerUrl === oldRecord.peerUrl && record.role !== 'removed' && record.id !== newId,
+          (record) => record.peerUrl === peerUrl && record.role !== 'removed' && record.id !== newId,
         ) ?? oldRecord;
       await removeMember(client, replaced, call);
       await waitForRole(flags, connection, replaced, 'removed');
@@ -235,8 +247,4 @@ function catchUpProgress(
   const isReachable = target !== undefined && target.role !== 'unreachable';
   const phase = isReachable ? `member ${memberId} is catching up` : `waiting for member ${memberId} to start`;
   return { phase, done: isReachable ? (target.applied ?? 0) : 0, total, unit: 'entries' };
-}
-
-function parseId(operand: string): number {
-  return parseInteger('ID', operand, 1, maxMemberId);
 }

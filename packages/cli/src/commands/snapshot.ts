@@ -22,7 +22,8 @@ const sourceFlags: FlagTable<SourceFlags> = {
     throw new UsageError(`${label} must be 64 hexadecimal digits, got ${JSON.stringify(value)}`);
   }),
 };
-const sourceDetails = 'URL is s3://BUCKET/PATH. With a URL, --identity or --sha256, $TMPDIR needs room for two copies.';
+const sourceDetails =
+  'URL is s3://BUCKET/PATH. With a URL, /dev/stdin, --identity or --sha256, $TMPDIR needs room for two copies.';
 
 const save = command({
   summary: 'Back up all acknowledged writes of a running cluster.',
@@ -88,7 +89,7 @@ const restore = command({
   summary: 'Create the data directory of one founding member of a new cluster.',
   details: [
     'Restore the same file for every member, with the --config file or the --data, --id, --cluster and --member flags',
-    'that `conclave server` will use. DIR must be empty. Keep the old cluster name to let existing clients reconnect.',
+    'that `conclave server` will use. Keep the old cluster name to let existing clients reconnect.',
     sourceDetails,
   ],
   arguments: ['FILE|URL'],
@@ -100,6 +101,7 @@ const restore = command({
       ...integer('N', 'new incarnation; raise it if you reuse a backup', 1, maxIncarnation),
       defaultHelp: "the backup's + 1",
     },
+    replace: toggle('if DIR holds a stopped member, rename it to DIR.TIME instead of failing'),
     revokeTokens: toggle('revoke all access tokens; use it for every member or none'),
     json,
   },
@@ -110,12 +112,14 @@ const restore = command({
         'a restore founds a new cluster, so it needs --id, --cluster and --member, not a join token',
       );
     }
-    const options = { directory, id, cluster, members, revokeTokens: flags.revokeTokens };
-    const { clusterId, incarnation, keys, previousName, revision } = await withProgress(flags, async (onProgress) =>
+    const options = { directory, id, cluster, members, replace: flags.replace, revokeTokens: flags.revokeTokens };
+    const restored = await withProgress(flags, async (onProgress) =>
       withBackup(source, flags, onProgress, async (file) =>
         restoreMember({ ...options, ...given({ incarnation: flags.incarnation }), file, onProgress }),
       ),
     );
+    const { clusterId, incarnation, keys, previousData, previousName, revision } = restored;
+    if (previousData !== null) printError(`conclave snapshot: the previous data is now in ${previousData}`);
     if (previousName !== cluster) {
       printError(`conclave snapshot: the backup is of the cluster ${previousName}, so its clients must be restarted`);
     }

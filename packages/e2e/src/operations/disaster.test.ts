@@ -216,6 +216,7 @@ test('snapshot and data commands explain a bad file or directory and use the rig
   const memberFlags = ['--id', '1', '--cluster', 'test', '--member', '1=ws://127.0.0.1:7401,ws://127.0.0.1:7501'];
   const data = cluster.directoryOf(1);
   await run(3, /already belongs to a member/, 'snapshot', 'restore', target.file, '--data', data, ...memberFlags);
+  await run(3, /is in use/, 'snapshot', 'restore', target.file, '--replace', '--data', data, ...memberFlags);
   await run(
     2,
     /incarnation must be an integer from 2 to/,

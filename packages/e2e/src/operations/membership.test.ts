@@ -273,13 +273,25 @@ test('member commands explain invalid arguments and use the right exit code', {
   };
   await assertRejected(2, /member: unknown command "kick"/, 'kick', '1');
   await assertRejected(2, /usage: conclave member remove ID/, 'remove');
-  await assertRejected(2, /ID must be an integer from 1 to 4294967295, got "x"/, 'remove', 'x');
+  await assertRejected(2, /ID must be an integer from 1 to 4294967295, got "0"/, 'remove', '0');
+  await assertRejected(1, /no member has the host x/, 'remove', 'x');
   await assertRejected(2, /CLIENT_URL,PEER_URL/, 'add', 'ws://127.0.0.1:1');
   await assertRejected(2, /clientUrl must be a URL with a valid host and a port/, 'add', 'http://h:1,ws://h:2');
-  await assertRejected(2, /member 1 is the last voter/, 'remove', '1');
+  await assertRejected(2, /member 1 is the last voter/, 'remove', '127.0.0.1');
   await assertRejected(1, /there is no member 9/, 'promote', '9');
   await assertRejected(2, /is the address of member 1/, 'add', cluster.urlsOf(1).join(','));
   const server = await runConclave(['server', '--data', `${cluster.directory.path}/none`, '--join', 'nonsense']);
   assert.equal(server.code, 2);
   assert.match(server.stderr, /join token: malformed/);
+});
+
+test('a command uses $CONCLAVE_DATA only if it has neither endpoints nor a token', { timeout }, async () => {
+  await using cluster = await ProcessCluster.start({ members: 1 });
+  const missing = `${cluster.directory.path}/none`;
+  const list = async (env: Readonly<Record<string, string>>) =>
+    runConclave(['member', 'list', '--timeout', '10s'], { env });
+  assert.match((await list({ CONCLAVE_DATA: cluster.directoryOf(1) })).stdout, /^1 /m);
+  assert.match((await list({ CONCLAVE_DATA: missing, ...cluster.environment })).stdout, /^1 /m);
+  const withToken = await list({ CONCLAVE_DATA: cluster.directoryOf(1), CONCLAVE_TOKEN_FILE: missing });
+  assert.match(withToken.stderr, /CONCLAVE_TOKEN_FILE: cannot read/);
 });

@@ -74,6 +74,18 @@ test('restoring with a higher incarnation gives larger fences and a new cluster 
   await assert.rejects(restore('low', { incarnation: 1 }), /incarnation must be an integer from 2 /);
 });
 
+test('a restore replaces a member only after all checks, keeps its data, and moves no other directory', async () => {
+  using temporary = temporaryDirectory();
+  const { directory, restore } = createFixture(temporary.path);
+  const first = await restore('member', { replace: true });
+  assert.equal(first.previousData, null);
+  await assert.rejects(restore('member', { replace: true, incarnation: 1 }), /incarnation must be/);
+  await assert.rejects(restore('.', { replace: true }), /contains unrelated files/);
+  const second = await restore('member', { replace: true, incarnation: 9 });
+  assert.equal((await verifyData(second.previousData ?? '')).clusterId, first.clusterId);
+  assert.equal((await verifyData(directory('member'))).clusterId, second.clusterId);
+});
+
 test('restoring a corrupt backup fails without initializing the directory', async () => {
   using temporary = temporaryDirectory();
   const { directory, file, restore } = createFixture(temporary.path);

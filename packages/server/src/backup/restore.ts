@@ -12,7 +12,7 @@ import {
   verifySnapshot,
 } from '@conclave/member';
 import { originalClusterId, restoredClusterId } from '@conclave/protocol';
-import { initStorage, openSnapshotFile, type SnapshotSummary, StorageError } from '@conclave/storage';
+import { initStorage, moveAside, openSnapshotFile, type SnapshotSummary, StorageError } from '@conclave/storage';
 import { temporaryPath } from '@conclave/trust/files';
 import { clusterName } from '../config/cluster-id.ts';
 import { foundingIdentity, initialConfiguration } from '../config/identity.ts';
@@ -25,6 +25,8 @@ export interface RestoreOptions {
   readonly file: string;
   /** Created if absent. Must be empty, except for leftovers of an interrupted restore. */
   readonly directory: string;
+  /** Renames `directory` if it holds a stopped member, once the file and the options have passed all checks. */
+  readonly replace?: boolean;
   readonly id: number;
   /**
    * Name of the new cluster. Clients of the old cluster accept it only under the old name. All founding members must
@@ -49,6 +51,8 @@ export interface RestoredMember extends StateContents {
   readonly id: MemberId;
   /** The name of the cluster that the backup came from. */
   readonly previousName: string;
+  /** The new path of the directory that `replace` has renamed, or `null`. */
+  readonly previousData: string | null;
 }
 
 /**
@@ -79,6 +83,7 @@ export async function restoreMember(options: RestoreOptions): Promise<RestoredMe
     restoreSuffix(head.meta.id, incarnation, configuration.voters, revokeTokens),
   );
   await using source = await openSnapshotFile(file);
+  const previousData = options.replace === true ? await moveAside(directory) : null;
   let contents: StateContents | null = null;
   await initStorage({
     directory,
@@ -96,7 +101,7 @@ export async function restoreMember(options: RestoreOptions): Promise<RestoredMe
     },
   });
   if (contents === null) throw new Error('nothing was restored');
-  return { clusterId, id: identity.id, previousName, ...(contents as StateContents) };
+  return { clusterId, id: identity.id, previousData, previousName, ...(contents as StateContents) };
 }
 
 /** Each incarnation has 2^40 revisions, and all revisions must be safe integers. */

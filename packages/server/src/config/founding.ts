@@ -11,7 +11,7 @@ import {
   parseEndpoint,
   parseListen,
 } from './options.ts';
-import { howToCreate, minSecretBytes, readSecret } from './secret-file.ts';
+import { howToCreate, minSecretBytes, readRejoinSecret, readSecret } from './secret-file.ts';
 
 export class Founding {
   readonly #options: FoundingOptions;
@@ -31,7 +31,8 @@ export class Founding {
 
   /** Returns how this member enrolls founders of the cluster that its directory belongs to. */
   method(clusterId: string): EnrollmentMethod {
-    if (this.#secret !== null) return { by: 'secret', secret: this.#secret };
+    const secret = this.#secretFor(clusterId);
+    if (secret !== null) return { by: 'secret', secret };
     // Dropping the flag or the file must not open a cluster that was founded with a secret.
     const hadNoSecret = this.#options.foundingSecret === undefined && this.#matches(clusterId);
     return hadNoSecret && this.#trustsNetwork() ? { by: 'network' } : { by: 'none' };
@@ -41,7 +42,7 @@ export class Founding {
   assertPossible(clusterId: string, founders: readonly number[]): void {
     const { directory, foundingSecret, members } = this.#options;
     // The value is left out, because it may be the secret itself.
-    if (foundingSecret !== undefined && this.#secret === null) {
+    if (foundingSecret !== undefined && this.#secretFor(clusterId) === null) {
       const remedy = isRestored(clusterId)
         ? `All restored members need the same new file: ${howToCreate}`
         : 'If this member lost its disk, replace it or restore a backup (see docs/operations/disaster.md)';
@@ -66,6 +67,11 @@ export class Founding {
     throw new OptionError(
       `founding a cluster beyond loopback requires --founding-secret FILE or --insecure. All founding members need the same file: ${howToCreate}`,
     );
+  }
+
+  /** Restored members can use the rejoin secret. It cannot found an empty cluster, not even if a restore has failed. */
+  #secretFor(clusterId: string): Uint8Array | null {
+    return this.#secret ?? (isRestored(clusterId) ? (readRejoinSecret(this.#options) ?? null) : null);
   }
 
   /** A restored cluster takes its ID from the backup, so it can be founded with any secret. */
