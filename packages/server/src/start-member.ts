@@ -206,7 +206,7 @@ async function run(
     member,
     key.certificate,
     log,
-    (peer) => dialer.retryNow(peer),
+    (peer, source) => dialer.peerConnected(peer, source),
     limits.peers,
   );
   const etcd = adapter === null ? null : new adapter.EtcdApi(member, log, clientLiveness);

@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
+import dns from 'node:dns';
+import { EventEmitter, once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer } from 'node:https';
+import { syncBuiltinESMExports } from 'node:module';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { channels, encodeHello, type Member, type MemberId, type PeerHello } from '@conclave/member';
 import { pino } from 'pino';
 import { WebSocket, WebSocketServer } from 'ws';
@@ -18,13 +20,14 @@ import { RecordStream } from '../tls/record-stream.ts';
 import { DialFailures } from './dial-failures.ts';
 import { OutboundConnection } from './peer-dialer.ts';
 import { peerSubprotocol } from './peer-listener.ts';
+import { PeerLocator } from './peer-locator.ts';
 import { dialerOptions } from './peer-tls.ts';
 
 const [near, far] = [1 as MemberId, 2 as MemberId];
 const log = pino({ level: 'silent' });
 
-/** Starts one member of a two-member cluster. `farPort` is the peer port configured for member 2. */
-async function startOne(id: MemberId, farPort: number): Promise<RunningMember> {
+/** Starts one member of a two-member cluster. `farHost` and `farPort` are configured for member 2. */
+async function startOne(id: MemberId, farPort: number, farHost = '127.0.0.1'): Promise<RunningMember> {
   const directory = await mkdtemp(join(tmpdir(), 'conclave-connection-'));
   const running = await startMember({
     directory: join(directory, 'member'),
@@ -32,11 +35,12 @@ async function startOne(id: MemberId, farPort: number): Promise<RunningMember> {
     cluster: 'connection',
     members: [
       { id: near, clientUrl: 'ws://127.0.0.1:7401', peerUrl: 'ws://127.0.0.1:7501' },
-      { id: far, clientUrl: 'ws://127.0.0.1:7402', peerUrl: `ws://127.0.0.1:${farPort}` },
+      { id: far, clientUrl: 'ws://127.0.0.1:7402', peerUrl: `ws://${farHost}:${farPort}` },
     ],
     listen: '127.0.0.1:0',
     listenPeer: '127.0.0.1:0',
     logLevel: 'silent',
+    insecure: true,
   });
   void running.stopped.then(async () => rm(directory, { recursive: true }));
   return running;
@@ -59,10 +63,53 @@ const hello = encodeHello({
 });
 
 /** Listens as member 2. */
-async function listen(): Promise<WebSocketServer> {
-  const server = createServer(certificate).listen(0, '127.0.0.1');
+async function listen(identity = certificate): Promise<WebSocketServer> {
+  const server = createServer(identity).listen(0, '127.0.0.1');
   await once(server, 'listening');
   return new WebSocketServer({ server, handleProtocols: () => peerSubprotocol }).on('close', () => server.close());
+}
+
+/** Connects to `running` as member 2, from 127.0.0.1, and leaves once it has been admitted. */
+async function connectAsPeer(running: RunningMember): Promise<void> {
+  const url = `wss://127.0.0.1:${running.peerPort}/control`;
+  const peer = new WebSocket(url, peerSubprotocol, { ...certificate, rejectUnauthorized: false });
+  await once(peer, 'open');
+  peer.send(hello);
+  await once(peer, 'message');
+  peer.terminate();
+}
+
+const farName = 'far.example';
+type Answer = (error: Error | null, addresses: dns.LookupAddress[]) => void;
+
+/** Lets `resolve` handle the lookups of `farName`. The returned emitter reports each as `lookup`. */
+function replaceDns(context: TestContext, resolve: (answer: Answer) => void): EventEmitter {
+  const events = new EventEmitter();
+  const { lookup } = dns;
+  const { mock } = context.mock.method(dns, 'lookup', (host: string, options: dns.LookupAllOptions, answer: Answer) => {
+    if (host !== farName) return lookup(host, options, answer);
+    events.emit('lookup');
+    setImmediate(resolve, answer);
+  });
+  syncBuiltinESMExports();
+  context.after(() => {
+    mock.restore();
+    syncBuiltinESMExports();
+  });
+  return events;
+}
+
+const unknownName = (answer: Answer): void => answer(new Error('getaddrinfo ENOTFOUND'), []);
+
+/** Starts member 1, which knows the port of `server` by `farName`. */
+async function startWithName(context: TestContext, server: WebSocketServer): Promise<RunningMember> {
+  context.after(() => stopListening(server));
+  return startOne(near, (server.address() as AddressInfo).port, farName);
+}
+
+function stopListening(server: WebSocketServer): void {
+  server.close();
+  for (const socket of server.clients) socket.terminate();
 }
 
 test('a connection interleaves pings with bulk data', {
@@ -78,13 +125,19 @@ test('a connection interleaves pings with bulk data', {
       acceptedBy: () => resolve(),
       peerLost: () => {},
     };
-    const shared = { log, liveness, tls: dialerOptions(certificate, near), failures: new DialFailures(far, log) };
+    const tls = dialerOptions(certificate, near);
+    const shared = {
+      log,
+      liveness,
+      tls,
+      failures: new DialFailures(far, log),
+      locator: new PeerLocator(tls, () => {}),
+    };
     const connection = new OutboundConnection('snapshot', { peer: far, member: () => member as Member, ...shared });
     context.after(() => {
       connection.close();
       liveness.close();
-      for (const socket of server.clients) socket.terminate();
-      server.close();
+      stopListening(server);
     });
     server.once('connection', (socket: WebSocket) => {
       let [bytes, pings] = [0, 0];
@@ -141,27 +194,77 @@ test('a returning peer is dialed at once, without waiting for the backoff', {
   for (const socket of server.clients) socket.terminate();
   const dialed: WebSocket[] = [];
   server.on('connection', (socket) => dialed.push(socket));
-  const connectAsPeer = async (): Promise<void> => {
-    const peer = new WebSocket(`wss://127.0.0.1:${running.peerPort}/control`, peerSubprotocol, {
-      ...certificate,
-      rejectUnauthorized: false,
-    });
-    await once(peer, 'open');
-    peer.send(hello);
-    await once(peer, 'message');
-    peer.terminate();
-  };
-  while (dialed.length < channels.length) await connectAsPeer();
+  while (dialed.length < channels.length) await connectAsPeer(running);
   // The peer now drops our connections but keeps dialing. Its attempts must not each trigger one of ours.
   server.on('connection', (socket) => socket.terminate());
   for (const socket of dialed) socket.terminate();
   const startedMs = performance.now();
-  for (let attempt = 0; attempt < 30; attempt++) await connectAsPeer();
+  for (let attempt = 0; attempt < 30; attempt++) await connectAsPeer(running);
   const most = channels.length * (1 + Math.ceil((performance.now() - startedMs) / bounds.peerProbeMs));
   assert.ok(dialed.length <= most, `${dialed.length} attempts, ${most} at most`);
   context.mock.timers.reset();
-  for (const socket of server.clients) socket.terminate();
-  server.close();
+  stopListening(server);
+});
+
+const outdatedAnswers: Record<string, (answer: Answer) => void> = {
+  // RFC 5737 reserves this address, so nothing responds there.
+  'has its old address': (answer) => answer(null, [{ address: '192.0.2.1', family: 4 }]),
+  'does not know it yet': unknownName,
+  'does not answer': () => {},
+};
+
+for (const [problem, resolve] of Object.entries(outdatedAnswers)) {
+  test(`a peer is dialed at the address that it connects from, if DNS ${problem}`, {
+    timeout: 20_000,
+  }, async (context) => {
+    const lookedUp = once(replaceDns(context, resolve), 'lookup');
+    const server = await listen();
+    const offers = new Set<string | undefined>();
+    server.on('connection', (_socket, { headers }) => offers.add(headers['sec-websocket-protocol']));
+    await using running = await startWithName(context, server);
+    await lookedUp;
+    await connectAsPeer(running);
+    while (server.clients.size < channels.length) await once(server, 'connection');
+    assert.deepEqual([...offers], [peerSubprotocol], 'a repair must not be offered at this address');
+  });
+}
+
+test('DNS is asked again once the peer has left the address that it connected from', {
+  timeout: 20_000,
+}, async (context) => {
+  const resolver = replaceDns(context, unknownName);
+  const server = await listen();
+  await using running = await startWithName(context, server);
+  await connectAsPeer(running);
+  while (server.clients.size < channels.length) await once(server, 'connection');
+  stopListening(server);
+  await once(resolver, 'lookup');
+});
+
+test('a source address with another key, as behind NAT or a sidecar, is not dialed', {
+  timeout: 20_000,
+}, async (context) => {
+  const resolver = replaceDns(context, unknownName);
+  const stranger = await listen(await createSelfSigned('gateway'));
+  let upgrades = 0;
+  stranger.on('connection', () => upgrades++);
+  const probed = once(stranger.options.server as EventEmitter, 'secureConnection');
+  await using running = await startWithName(context, stranger);
+  await connectAsPeer(running);
+  await probed;
+  for (let attempt = 0; attempt < 2 * channels.length; attempt++) await once(resolver, 'lookup');
+  assert.equal(upgrades, 0);
+});
+
+test('the connections to a peer wait for one lookup together (nodejs/node#62599)', {
+  timeout: 20_000,
+}, async (context) => {
+  const firstLookup = new Promise<Answer>((resolve) => replaceDns(context, resolve));
+  const locator = new PeerLocator(dialerOptions(certificate, near), () => {});
+  const locations = Promise.all(channels.map(async () => locator.locate(`ws://${farName}:7501`)));
+  const addresses = [{ address: '10.0.0.2', family: 4 }];
+  (await firstLookup)(null, addresses);
+  for (const location of await locations) assert.deepEqual(location.addresses, addresses);
 });
 
 const sending: { connection: OutboundConnection | null } = { connection: null };

@@ -25,9 +25,8 @@ import {
   repairSubprotocol,
   verdictCodes,
 } from './peer-listener.ts';
+import { lookupOf, type PeerLocation, PeerLocator, type PeerSource, secureUrl } from './peer-locator.ts';
 import { type DialerOptions, describeConnection } from './peer-tls.ts';
-
-const subprotocols = [peerSubprotocol, repairSubprotocol];
 
 /** State that the connections to one peer share. */
 interface ConnectionContext {
@@ -37,9 +36,11 @@ interface ConnectionContext {
   readonly liveness: LivenessMonitor;
   readonly tls: DialerOptions;
   readonly failures: DialFailures;
+  readonly locator: PeerLocator;
 }
 
-type ConnectionsToPeer = Readonly<Record<Channel, OutboundConnection>> & Pick<ConnectionContext, 'failures'>;
+type ConnectionsToPeer = Readonly<Record<Channel, OutboundConnection>> &
+  Pick<ConnectionContext, 'failures' | 'locator'>;
 
 /** This member's outgoing connections: one per channel to each peer. */
 export class PeerDialer {
@@ -80,7 +81,7 @@ export class PeerDialer {
     for (const [id, connections] of this.#connections) {
       if (peerIds.has(id)) continue;
       this.#connections.delete(id);
-      for (const channel of channels) connections[channel].close();
+      closeAll(connections);
     }
     for (const route of peers) {
       const { id } = route;
@@ -91,24 +92,37 @@ export class PeerDialer {
   }
 
   /** Retries any broken connections to a peer that has just connected to this member. */
-  retryNow(from: MemberId): void {
-    const connections = this.#connections.get(from);
-    if (connections !== undefined) for (const channel of channels) connections[channel].retryNow();
+  peerConnected(peer: MemberId, source: PeerSource): void {
+    const connections = this.#connections.get(peer);
+    if (connections === undefined) return;
+    for (const channel of channels) connections[channel].retryNow();
+    const { url } = connections.control;
+    if (url !== undefined) connections.locator.probe(url, source);
   }
 
   #createConnections(peer: MemberId): ConnectionsToPeer {
     const failures = new DialFailures(peer, this.#log);
-    const context = { peer, member: this.#member, log: this.#log, liveness: this.#liveness, tls: this.#tls, failures };
-    const connection = (channel: Channel): OutboundConnection => new OutboundConnection(channel, context);
-    return { control: connection('control'), bulk: connection('bulk'), snapshot: connection('snapshot'), failures };
+    const locator = new PeerLocator(this.#tls, (address) => {
+      for (const channel of channels) connections[channel].redirect(address);
+    });
+    const shared = { member: this.#member, log: this.#log, liveness: this.#liveness, tls: this.#tls };
+    const open = (channel: Channel): OutboundConnection =>
+      new OutboundConnection(channel, { ...shared, peer, failures, locator });
+    const connections = { control: open('control'), bulk: open('bulk'), snapshot: open('snapshot') };
+    return { ...connections, failures, locator };
   }
 
   close(): void {
     this.#isClosed = true;
     this.#liveness.close();
-    for (const connections of this.#connections.values()) for (const channel of channels) connections[channel].close();
+    for (const connections of this.#connections.values()) closeAll(connections);
     this.#connections.clear();
   }
+}
+
+function closeAll(connections: ConnectionsToPeer): void {
+  for (const channel of channels) connections[channel].close();
+  connections.locator.close();
 }
 
 /** The outgoing WebSocket for one channel to one peer. It connects, handshakes, and reconnects with backoff. */
@@ -122,7 +136,12 @@ export class OutboundConnection {
   readonly #liveness: LivenessMonitor;
   readonly #tls: DialerOptions;
   readonly #failures: DialFailures;
+  readonly #locator: PeerLocator;
+  /** The lookup that the current attempt is waiting for. */
+  #locating: Promise<PeerLocation> | null = null;
   #socket: WebSocket | null = null;
+  /** Where `#socket` was dialed. */
+  #location: PeerLocation | null = null;
   /** The first thing that went wrong with `#socket`. */
   #failure: DialFailure | null = null;
   /** The TLS socket under `#socket`. */
@@ -136,7 +155,7 @@ export class OutboundConnection {
   /** Earliest time at which `retryNow` may skip the backoff again. */
   #nextEarlyRetryMs = 0;
 
-  constructor(channel: Channel, { failures, liveness, log, member, peer, tls }: ConnectionContext) {
+  constructor(channel: Channel, { failures, liveness, locator, log, member, peer, tls }: ConnectionContext) {
     this.#tls = tls;
     this.#liveness = liveness;
     this.#peer = peer;
@@ -144,6 +163,12 @@ export class OutboundConnection {
     this.#member = member;
     this.#log = log;
     this.#failures = failures;
+    this.#locator = locator;
+  }
+
+  /** The peer's most likely URL. */
+  get url(): string | undefined {
+    return this.#urls[0];
   }
 
   /** Updates the peer's addresses. An open connection is kept, unless it uses the wrong key. */
@@ -166,22 +191,54 @@ export class OutboundConnection {
     const nowMs = performance.now();
     if (this.#retryTimer === null || nowMs < this.#nextEarlyRetryMs) return;
     this.#nextEarlyRetryMs = nowMs + bounds.peerProbeMs;
-    clearTimeout(this.#retryTimer);
+    this.#dial();
+  }
+
+  /** Dials the address at which the peer was just found. An attempt to connect to another one is abandoned. */
+  redirect(address: string): void {
+    const socket = this.#socket;
+    if (socket !== null) {
+      const isRightAddress = this.#location?.addresses.some((dialed) => dialed.address === address) === true;
+      if (isRightAddress || socket.readyState !== WebSocket.CONNECTING) return;
+      this.#socket = null;
+      this.#failure = null;
+      socket.terminate();
+    }
+    this.#attempts = 0;
     this.#dial();
   }
 
   #dialAfter(delayMs: number): void {
     if (this.#retryTimer !== null) clearTimeout(this.#retryTimer);
+    this.#locating = null;
     this.#retryTimer = setTimeout(() => this.#dial(), delayMs);
   }
 
   #dial(): void {
+    if (this.#retryTimer !== null) clearTimeout(this.#retryTimer);
     this.#retryTimer = null;
     const url = this.#urls[this.#attempts % Math.max(1, this.#urls.length)];
     if (this.#isClosed || url === undefined) return;
-    // Connections use TLS whatever the scheme of the peer URL.
-    const socket = new WebSocket(new URL(`/${this.#channel}`, url.replace(/^ws:/i, 'wss:')).href, subprotocols, {
+    const locating = this.#locator.locate(url);
+    this.#locating = locating;
+    locating.then(
+      (location) => {
+        if (locating === this.#locating) this.#connect(url, location);
+      },
+      (error: unknown) => {
+        if (locating !== this.#locating) return;
+        this.#failures.record(url, { kind: 'unreachable', reason: describeNetworkError(error) }, performance.now());
+        this.#backOff();
+      },
+    );
+  }
+
+  #connect(url: string, location: PeerLocation): void {
+    // A repair requires that the URL itself leads to the damaged member.
+    const subprotocols = location.isSource ? [peerSubprotocol] : [peerSubprotocol, repairSubprotocol];
+    const socket = new WebSocket(new URL(`/${this.#channel}`, secureUrl(url)).href, subprotocols, {
       ...this.#tls,
+      lookup: lookupOf(location),
       perMessageDeflate: false,
       handshakeTimeout: bounds.peerSilenceMs,
       // The peer sends only its hello or its request for a repair on this connection.
@@ -190,6 +247,7 @@ export class OutboundConnection {
       generateMask: (mask) => mask.fill(0),
     });
     this.#socket = socket;
+    this.#location = location;
     const onError = (error: Error): void => {
       if (socket === this.#socket) this.#failure ??= { kind: 'unreachable', reason: describeNetworkError(error) };
     };
@@ -207,7 +265,7 @@ export class OutboundConnection {
         if (code !== verdictCodes[verdict] || this.#connection === null) continue;
         this.#member().rejectedBy(this.#peer, verdict, this.#connection);
       }
-      this.#onClose(socket, url, code, reason.toString());
+      if (socket === this.#socket && !this.#isClosed) this.#onClose(url, location, code, reason.toString());
     });
   }
 
@@ -268,6 +326,7 @@ export class OutboundConnection {
 
   close(): void {
     this.#isClosed = true;
+    this.#locating = null;
     if (this.#retryTimer !== null) clearTimeout(this.#retryTimer);
     this.#socket?.terminate();
   }
@@ -284,12 +343,13 @@ export class OutboundConnection {
     this.#member().acceptedBy(this.#peer);
     this.#attempts = 0;
     this.#failures.connected();
-    this.#log.info({ peer: this.#peer, channel: this.#channel }, 'connected to a peer');
+    const address = this.#transport?.remoteAddress;
+    this.#log.info({ peer: this.#peer, channel: this.#channel, address }, 'connected to a peer');
   }
 
-  #onClose(socket: WebSocket, url: string, code: number, closeReason: string): void {
-    if (socket !== this.#socket || this.#isClosed) return;
+  #onClose(url: string, location: PeerLocation, code: number, closeReason: string): void {
     const wasReady = this.#isReady;
+    const hasMoved = location.isSource && this.#connection === null;
     const failure = this.#failure ?? describeClose(code, closeReason);
     this.#failure = null;
     this.#socket = null;
@@ -300,7 +360,12 @@ export class OutboundConnection {
       if (code === leftClusterCode) this.#log.info(fields, 'the peer closed the connection');
       else this.#log.warn(fields, 'lost a peer connection');
       this.#member().peerLost(this.#peer, this.#channel);
-    } else this.#failures.record(url, failure, performance.now());
+    } else if (hasMoved) this.#locator.forget(location);
+    else this.#failures.record(url, failure, performance.now());
+    this.#backOff();
+  }
+
+  #backOff(): void {
     const ceiling = Math.min(bounds.peerProbeMs, bounds.minReconnectMs * 2 ** this.#attempts++);
     this.#dialAfter(ceiling * (0.5 + Math.random() / 2));
   }

@@ -20,6 +20,7 @@ import { LivenessMonitor, type LivenessOptions } from '../net/liveness.ts';
 import { closeWebSocket, failWebSocket, policyViolation, webSocketServerOptions } from '../net/web-socket.ts';
 import type { KeyedCertificate } from '../tls/certificates.ts';
 import { TlsAcceptor } from '../tls/tls-acceptor.ts';
+import type { PeerSource } from './peer-locator.ts';
 import { describeConnection, listenerOptions } from './peer-tls.ts';
 
 export const peerSubprotocol = 'conclave-peer.v1';
@@ -49,7 +50,7 @@ interface AdmittedConnection {
 export class PeerListener {
   readonly #member: Member;
   readonly #log: Logger;
-  readonly #onConnected: (peer: MemberId) => void;
+  readonly #onConnected: (peer: MemberId, source: PeerSource) => void;
   readonly #tls: TlsAcceptor;
   readonly #port: HttpPort;
   readonly #sockets: WebSocketServer;
@@ -63,7 +64,7 @@ export class PeerListener {
     member: Member,
     certificate: KeyedCertificate,
     log: Logger,
-    onConnected: (peer: MemberId) => void,
+    onConnected: (peer: MemberId, source: PeerSource) => void,
     maxConnections: number = bounds.maxPeerConnections,
   ) {
     this.#member = member;
@@ -166,7 +167,7 @@ export class PeerListener {
           this.#port.connections.establish(transport);
           this.#tls.trust(transport);
           socket.resume();
-          this.#onConnected(admitted.peer);
+          if (address !== undefined) this.#onConnected(admitted.peer, { address, key: admitted.connection.key });
         })
         .catch((error: unknown) => this.#reject(socket, error));
     });
