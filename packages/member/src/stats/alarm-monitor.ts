@@ -20,6 +20,8 @@ const expiryAlarmLifeMs = 300_000;
 const repairAlarmLifeMs = 86_400_000;
 /** Grace period before a new leader reports other members as down. */
 const settlingMs = 5_000;
+/** A member is down if it has not responded to the leader for this long, and for an election timeout. */
+const minSilenceMs = 3_000;
 /** Leadership counts as unstable after this many failures of a leader within the window. Transfers do not count. */
 const unstableElections = 4;
 const electionWindowMs = 900_000;
@@ -120,18 +122,25 @@ export class AlarmMonitor {
   }
 
   #checkPeers(members: readonly MemberId[], nowMs: number): void {
-    const { leaderRole, replication } = this.#sources;
-    const isLeader = leaderRole.current !== null;
+    const isLeader = this.#sources.leaderRole.current !== null;
     this.#leaderSinceMs = isLeader ? (this.#leaderSinceMs ?? nowMs) : null;
     const isSettled = this.#leaderSinceMs !== null && nowMs - this.#leaderSinceMs >= settlingMs;
     for (const member of members) {
       const damage = this.#describeDamage(member);
-      const isDown = isSettled && damage === null && replication.reports.get(member) === null;
+      const isDown = isSettled && damage === null && !this.#isReachable(member);
       this.#set('memberDown', member, isDown ? this.#withDialFailures('the leader cannot reach it', [member]) : null);
       this.#set('diverged', member, isLeader ? this.#describeDivergence(member) : null);
       this.#set('dataLost', member, damage);
       this.#set('clockSkew', member, isLeader ? this.#describeSkew(member) : null);
     }
+  }
+
+  /** Reports only show that the member reaches the leader. Responses to heartbeats show the other direction too. */
+  #isReachable(member: MemberId): boolean {
+    const { raft, settings } = this.#context;
+    const silenceMs = raft.status().peers.find(({ id }) => id === member)?.sinceLastContactMs ?? 0;
+    const isResponding = silenceMs <= Math.max(minSilenceMs, settings.electionMs);
+    return isResponding && this.#sources.replication.reports.get(member) !== null;
   }
 
   /** Raises or updates an alarm, or clears it if `detail` is `null`. */
