@@ -1,7 +1,7 @@
 #!/usr/bin/env node
-// Usage: npm run test:only -- [--slow] [--file-seconds N] [PART | FILE]...
+// Usage: npm run test:only -- [--slow | --deploy] [--file-seconds N] [PART | FILE]...
 //
-// Runs the fast tests, or with --slow the others (see slow-tests.mjs). With arguments, runs every test file whose path
+// Runs the fast tests, or those of another stage (see stages.mjs). With arguments, runs every test file whose path
 // contains a PART, and each FILE given by absolute path. A file that timed out or needs a third-party program is
 // retried once, alone (see repeatable.mjs). If it then passes, it is listed as FLAKY and does not fail the run. The
 // last line is `N passed, N failed, N skipped`.
@@ -18,7 +18,7 @@ import { bundleCommand } from './bundled-command.mjs';
 import { bundleTests } from './bundled-tests.mjs';
 import { isRepeatable } from './repeatable.mjs';
 import { inSharedProcesses } from './shared-processes.mjs';
-import { isSlow } from './slow-tests.mjs';
+import { stageOf } from './stages.mjs';
 import { inStartOrder } from './start-order.mjs';
 import { printFailure, root, runTestProcesses } from './test-processes.mjs';
 
@@ -27,6 +27,7 @@ const isSoak = Boolean(process.env.CONCLAVE_TEST_SOAK);
 
 /** Time limit for one test process, so that a hanging test fails the run. */
 const defaultFileSeconds = 5 * 60;
+const deployFileSeconds = 15 * 60;
 /** If more files fail, the build is considered broken and nothing is retried. Exceeds one shared process. */
 const maxRetriedFiles = 24;
 /** Time budget for retries. A retry that has already started runs until its own timeout. */
@@ -35,9 +36,9 @@ const slowFilesShown = 10;
 
 const { positionals, values } = parseArgs({
   allowPositionals: true,
-  options: { slow: { type: 'boolean', default: false }, 'file-seconds': { type: 'string' } },
+  options: { slow: { type: 'boolean' }, deploy: { type: 'boolean' }, 'file-seconds': { type: 'string' } },
 });
-const timeoutMs = Number(values['file-seconds'] ?? defaultFileSeconds) * 1_000;
+const selectedStage = ['slow', 'deploy'].find((stage) => values[stage]) ?? 'fast';
 const parts = positionals.filter((argument) => !isAbsolute(argument));
 const explicitFiles = positionals.filter((argument) => isAbsolute(argument));
 const sources = readdirSync(join(root, 'packages')).flatMap((name) =>
@@ -49,9 +50,11 @@ const matchedFiles = sources.filter((file) => file.endsWith('.test.ts') && isSel
 const { family } = guard();
 const directory = realpathSync(mkdtempSync(join(tmpdir(), 'conclave-tests-')));
 guardDirectory(directory);
+// The first deployment test that needs the container image builds it here for the others.
+process.env.CONCLAVE_TEST_IMAGE ??= join(directory, 'image.tar');
 
 const started = performance.now();
-if (matchedFiles.some((file) => isSlow(relative(root, file))))
+if (matchedFiles.some((file) => stageOfFile(file) !== 'fast'))
   process.env.CONCLAVE_TEST_PROGRAM = await bundleCommand(root);
 const bundledRuns = await bundleTests(inSharedProcesses(matchedFiles, root, directory), {
   programs: sources.filter((file) => file.endsWith('.process.ts')),
@@ -59,11 +62,27 @@ const bundledRuns = await bundleTests(inSharedProcesses(matchedFiles, root, dire
   folder: join(directory, 'bundles'),
 });
 const runs = [...bundledRuns, ...explicitFiles.map(createSoloRun)];
-const firstOutcomes = await runTestProcesses(inStartOrder(runs), { family, timeoutMs });
+const deployRuns = runs.filter(isDeployRun);
+const otherRuns = inStartOrder(runs.filter((run) => !isDeployRun(run)));
+const firstOutcomes = await runTogether(otherRuns);
+for (const run of deployRuns) firstOutcomes.push(...(await runTogether([run])));
 report(await retryFailed(firstOutcomes));
 
 function isSelected(path) {
-  return positionals.length === 0 ? isSlow(path) === values.slow : parts.some((part) => path.includes(part));
+  return positionals.length === 0 ? stageOf(path) === selectedStage : parts.some((part) => path.includes(part));
+}
+
+function stageOfFile(file) {
+  return stageOf(relative(root, file));
+}
+
+function isDeployRun({ testFiles }) {
+  return stageOfFile(testFiles[0]) === 'deploy';
+}
+
+async function runTogether(someRuns) {
+  const seconds = values['file-seconds'] ?? (someRuns.some(isDeployRun) ? deployFileSeconds : defaultFileSeconds);
+  return runTestProcesses(someRuns, { family, timeoutMs: Number(seconds) * 1_000 });
 }
 
 function createSoloRun(file) {
@@ -119,7 +138,7 @@ async function retryEach(files) {
       break;
     }
     console.log(`Repeating ${relative(root, file)} alone.`);
-    retried.set(file, await runTestProcesses([createSoloRun(file)], { family, timeoutMs }));
+    retried.set(file, await runTogether([createSoloRun(file)]));
   }
   return retried;
 }
@@ -133,7 +152,7 @@ function report({ flaky, outcomes }) {
   const [passed, failed, skipped] = ['passed', 'failed', 'skipped'].map(count);
   for (const { files, reason, result, test } of outcomes)
     if (result === 'skipped') console.log(`SKIP ${relative(root, files[0])}: ${test}: ${reason}`);
-  if (runs.length > slowFilesShown) printSlowest(outcomes);
+  if (runs.length > slowFilesShown || deployRuns.length > 1) printSlowest(outcomes);
   console.log(
     `${matchedFiles.length + explicitFiles.length} files in ${((performance.now() - started) / 1000).toFixed(1)} s`,
   );

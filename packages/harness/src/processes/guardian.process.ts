@@ -6,6 +6,7 @@ import { rmSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { killFamily } from './family.ts';
 import { unmountBelow } from './mounts.ts';
+import { cgroupRoot, removeCgroup } from './remove-cgroup.ts';
 
 const [family = ''] = process.argv.slice(2);
 const directories = new Set<string>();
@@ -18,5 +19,6 @@ for await (const line of createInterface({ input: process.stdin })) {
 await killFamily(family);
 for (const path of directories) {
   unmountBelow(path);
-  rmSync(path, { recursive: true, force: true, maxRetries: 3 });
+  if (path.startsWith(`${cgroupRoot}/`)) await removeCgroup(path);
+  else rmSync(path, { recursive: true, force: true, maxRetries: 3 });
 }

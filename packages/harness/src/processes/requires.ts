@@ -6,8 +6,12 @@ import { delimiter, join } from 'node:path';
 export type Facility =
   | 'actionlint'
   | 'age'
+  | 'catatonit'
   | 'chromium'
   | 'curl'
+  | 'debootstrap'
+  | 'docker'
+  | 'docker-compose'
   | 'etcd'
   | 'etcdctl'
   | 'gcc'
@@ -20,11 +24,13 @@ export type Facility =
   | 'linux'
   | 'namespaces'
   | 'nginx'
+  | 'node24'
   | 'node26'
   | 'npm'
   | 'openssl'
   | 'patroni'
   | 'plpython'
+  | 'podman'
   | 'postgres'
   | 'promtool'
   | 'python-etcd3'
@@ -36,6 +42,7 @@ export type Facility =
   | 'ps'
   | 'setfacl'
   | 'setpriv'
+  | 'slirp4netns'
   | 'spin'
   | 'strace'
   | 'systemd'
@@ -44,8 +51,12 @@ export type Facility =
 const programs: Readonly<Partial<Record<Facility, readonly string[]>>> = {
   actionlint: ['actionlint'],
   age: ['age'],
+  catatonit: ['catatonit'],
   chromium: ['chromium', 'chromium-browser', 'google-chrome'],
   curl: ['curl'],
+  debootstrap: ['debootstrap'],
+  docker: ['docker'],
+  'docker-compose': ['docker-compose'],
   etcd: ['etcd'],
   etcdctl: ['etcdctl'],
   gcc: ['gcc'],
@@ -56,10 +67,12 @@ const programs: Readonly<Partial<Record<Facility, readonly string[]>>> = {
   'kube-controller-manager': ['kube-controller-manager'],
   kubectl: ['kubectl'],
   nginx: ['nginx'],
+  node24: ['node24'],
   node26: ['node26'],
   npm: ['npm'],
   openssl: ['openssl'],
   patroni: ['patroni'],
+  podman: ['podman'],
   postgres: ['initdb'],
   promtool: ['promtool'],
   python: ['python3'],
@@ -69,6 +82,7 @@ const programs: Readonly<Partial<Record<Facility, readonly string[]>>> = {
   ps: ['ps'],
   setfacl: ['setfacl'],
   setpriv: ['setpriv'],
+  slirp4netns: ['slirp4netns'],
   spin: ['spin'],
   strace: ['strace'],
   systemd: ['systemd-analyze'],

@@ -1,0 +1,41 @@
+// The image that deploy/docker/Dockerfile builds.
+import { execFileSync } from 'node:child_process';
+import { existsSync, renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { root } from '@conclave/tooling/workspace';
+import { configurePodman, importBaseImage } from './podman.ts';
+import { Sandbox } from './sandbox.ts';
+
+export const imageName = 'localhost/conclave:test';
+
+const buildTimeoutMs = 10 * 60_000;
+
+/**
+ * Returns the path of a Docker archive with the image, and builds it unless the file exists. The test runner chooses
+ * one path for a whole run. To keep an image between runs, set CONCLAVE_TEST_IMAGE to a path yourself.
+ */
+export async function imageArchive(): Promise<string> {
+  const archive = (process.env['CONCLAVE_TEST_IMAGE'] ??= join(temporaryDirectory().path, 'image.tar'));
+  if (existsSync(archive)) return archive;
+  await using sandbox = await Sandbox.start();
+  await configurePodman(sandbox);
+  await importBaseImage(sandbox);
+  await sandbox.run(
+    `podman build --format docker --network host ${mountRegistrySettings(sandbox)} \\
+      --file ${root}/deploy/docker/Dockerfile --tag ${imageName} ${root}
+    podman save --quiet ${imageName} >${archive}.partial`,
+    { timeoutMs: buildTimeoutMs },
+  );
+  renameSync(`${archive}.partial`, archive);
+  return archive;
+}
+
+/** Returns the flags that make the build use this machine's npm registry. They leave nothing in the image. */
+function mountRegistrySettings(sandbox: Sandbox): string {
+  const registry = execFileSync('npm', ['config', 'get', 'registry'], { encoding: 'utf8' }).trim();
+  const certificates = process.env['NODE_EXTRA_CA_CERTS'];
+  const npmrc = join(sandbox.home, 'npmrc');
+  writeFileSync(npmrc, `registry=${registry}\n${certificates ? 'cafile=/run/registry.crt\n' : ''}`);
+  return `--volume ${npmrc}:/root/.npmrc:ro ${certificates ? `--volume ${certificates}:/run/registry.crt:ro` : ''}`;
+}
