@@ -16,6 +16,8 @@ bootstrap() {
   mkdir -p "$node/bin" "$node/lib" "$(dirname "$npm")"
   cp "$1/bin/node" "$node/bin"
   cp -a "$1"/lib/*.so* "$node/lib"
+  # OpenSSL would look for its configuration in NODE_PREFIX, which may be under /root. Slashes keep the path's length.
+  LC_ALL=C sed -i "s#$1/ssl#$(printf "%${#1}s" /usr/lib | tr ' ' /)/ssl#g" "$node/lib/libcrypto.so.3"
   cp -a "$1/lib/node_modules/npm" "$npm"
   echo prefix=/usr/local >"$npm/npmrc"
   ln -s ../lib/nodejs/bin/node "$partial/usr/local/bin/node"
