@@ -7,10 +7,10 @@ on:
     branches: [main]
   workflow_call:
     inputs:
-      soak:
-        description: Run many more seeds and random cases
-        type: boolean
-        default: false
+      release:
+        description: The ID of an artifact with a release. Tests its files, with many more seeds and random cases
+        type: string
+        required: true
 
 concurrency:
   group: test-${{ github.workflow }}-${{ github.ref }}
@@ -59,6 +59,13 @@ jobs:
         with:
           init-shell: none
           generate-run-shell: false
+      - if: inputs.release
+        uses: ./.github/actions/download-release
+        with:
+          artifact: ${{ inputs.release }}
+      - if: inputs.release
+        name: Switch to the release
+        run: |
+          git apply --index --allow-empty "$RUNNER_TEMP/release/version.patch"
+          printf '%s\n' "CONCLAVE_TEST_RELEASE=$RUNNER_TEMP/release" CONCLAVE_TEST_SOAK=1 >>"$GITHUB_ENV"
       - run: .ci/run
-        env:
-          CONCLAVE_TEST_SOAK: ${{ inputs.soak && '1' || '' }}

@@ -37,6 +37,7 @@ export default defineConfig({
     // The first load would otherwise be cut into a dozen files, one for each set of pages that shares some of it.
     rolldownOptions: { output: { codeSplitting: { groups: [{ name: 'first-load', tags: ['$initial'] }] } } },
     assetsInlineLimit: 0,
-    license: { fileName: 'third-party-licenses.txt' },
+    // The command line's build turns this into a list of licenses, and adds it to the SBOM.
+    license: { fileName: 'libraries.json' },
   },
 });

@@ -3,17 +3,27 @@
 //
 // Builds the `bundle` folder of the published package in the working directory. `tsc -b` must have run before.
 // See docs/decisions/packaging.md.
-import { cpSync, rmSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { bundleCode } from './bundler/code.mjs';
 import { copyDeclarations } from './bundler/declarations.mjs';
+import { findLibraries, readViteLibraries, writeLicenses, writeSbom } from './bundler/libraries.mjs';
 import { readPackage } from './bundler/package.mjs';
 
 const published = readPackage(process.cwd());
 const output = join(published.folder, 'bundle');
 
 rmSync(output, { recursive: true, force: true });
-await bundleCode(published, output);
+const libraries = findLibraries(await bundleCode(published, output));
 copyDeclarations(published, output);
-if (published.isCommand)
-  cpSync(join(published.folder, '../dashboard/dist'), join(output, 'dashboard'), { recursive: true });
+if (published.isCommand) libraries.push(...copyDashboard(join(output, 'dashboard')));
+writeLicenses(output, libraries);
+writeSbom(output, JSON.parse(readFileSync('package.json', 'utf8')), libraries);
+
+/** Returns the libraries in the dashboard. */
+function copyDashboard(dir) {
+  const source = join(published.folder, '../dashboard/dist');
+  const list = join(source, 'libraries.json');
+  cpSync(source, dir, { recursive: true, filter: (path) => path !== list });
+  return readViteLibraries(list);
+}

@@ -4,6 +4,7 @@ import { existsSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { root } from '@conclave/tooling/workspace';
+import { builtRelease } from '../packaging/install.ts';
 import { configurePodman, importBaseImage } from './podman.ts';
 import { Sandbox } from './sandbox.ts';
 
@@ -18,6 +19,10 @@ const buildTimeoutMs = 10 * 60_000;
 export async function imageArchive(): Promise<string> {
   const archive = (process.env['CONCLAVE_TEST_IMAGE'] ??= join(temporaryDirectory().path, 'image.tar'));
   if (existsSync(archive)) return archive;
+  if (builtRelease !== undefined) {
+    execFileSync('skopeo', ['copy', `oci-archive:${builtRelease}/image.tar`, `docker-archive:${archive}:${imageName}`]);
+    return archive;
+  }
   await using sandbox = await Sandbox.start();
   await configurePodman(sandbox);
   await importBaseImage(sandbox);

@@ -14,6 +14,11 @@ export const publicPackages: readonly string[] = workspacePackages()
   .map(({ name }) => name)
   .filter((name) => manifestOf(join(root, 'packages', name)).private !== true);
 
+export const version: string = manifestOf(join(root, 'packages/client')).version ?? '';
+
+/** The folder of the release that the workflow is about to publish. Tests then use its files and build none. */
+export const builtRelease: string | undefined = process.env['CONCLAVE_TEST_RELEASE'];
+
 /** The libraries that a user installs together with the bindings, in the versions of the workspace. */
 const peers = [
   ...pinned('openfeature', '@openfeature/server-sdk', '@openfeature/web-sdk'),
@@ -22,8 +27,8 @@ const peers = [
 
 /** Runs `npm run pack`. Returns the path of each tarball, by the package's name without its scope. */
 export function pack(folder: string): ReadonlyMap<string, string> {
-  run('npm', ['run', 'pack', '--', folder], root);
-  const { version } = manifestOf(join(root, 'packages/client'));
+  if (builtRelease === undefined) run('npm', ['run', 'pack', '--', folder], root);
+  else cpSync(join(builtRelease, 'packed'), folder, { recursive: true });
   return new Map(publicPackages.map((name) => [name, join(folder, `conclave-${name}-${version}.tgz`)]));
 }
 

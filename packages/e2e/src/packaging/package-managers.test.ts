@@ -1,6 +1,7 @@
 // Installs tarballs with each package manager, in a blank project and without overrides, and runs what was installed.
+// The rehearsal of a release covers npm.
 import assert from 'node:assert/strict';
-import { mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { connect } from '@conclave/client';
@@ -42,7 +43,6 @@ const yarnClassic = [...npx('yarn@1.22.22', 'yarn'), '--cache-folder', join(dire
 const { bun } = installRuntimes(join(directory.path, 'runtimes'));
 
 const managers: Readonly<Record<string, PackageManager>> = {
-  npm: { add: ['npm', 'install', '--prefer-offline', '--no-audit'], exec: ['npx', '--no'] },
   // From version 11 on, pnpm fails by default if a dependency has an install script.
   pnpm: { add: [...pnpm, 'add', '--prefer-offline', '--config.strict-dep-builds=true'], exec: [...pnpm, 'exec'] },
   Yarn: { add: [...yarn, 'add'], exec: [...yarn, 'run'], node: [...yarn, 'node'] },
@@ -59,16 +59,6 @@ function createProject(name: string): string {
   mkdirSync(project);
   writeFileSync(join(project, 'package.json'), JSON.stringify({ name: 'blank', private: true, type: 'module' }));
   return project;
-}
-
-function describeSize(project: string): string {
-  const folder = join(project, 'node_modules');
-  const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' });
-  const count = paths.filter((path) => /(^|node_modules\/)(@[^/]+\/)?[^/@]+\/package\.json$/.test(path)).length;
-  const bytes = paths
-    .map((path) => statSync(join(folder, path)))
-    .reduce((sum, file) => sum + (file.isFile() ? file.size : 0), 0);
-  return `${count} packages, ${(bytes / 1e6).toFixed(1)} MB`;
 }
 
 const useSdk = `
@@ -90,21 +80,19 @@ for (const [name, { add, exec, node = [process.execPath] }] of Object.entries(ma
   const install = (project: string, ...packages: string[]): void =>
     void runIn(project, [...add, ...packages.map((which) => tarballs.get(which) ?? which)]);
 
-  test(`${name} installs the SDK alone, and then its bindings`, (context) => {
+  test(`${name} installs the SDK alone, and then its bindings`, () => {
     const project = createProject(`${name} sdk`);
     writeFileSync(join(project, 'sdk.js'), useSdk);
     writeFileSync(join(project, 'bindings.js'), useBindings);
     install(project, 'client');
-    if (name === 'npm') context.diagnostic(describeSize(project));
     assert.equal(runIn(project, [...node, 'sdk.js']), 'yes\n');
     install(project, 'config', 'testing');
     runIn(project, [...node, 'bindings.js']);
   });
 
-  test(`${name} installs the command line alone, which runs a member with its dashboard and validator`, async (context) => {
+  test(`${name} installs the command line alone, which runs a member with its dashboard and validator`, async () => {
     const project = createProject(`${name} cli`);
     install(project, 'cli');
-    if (name === 'npm') context.diagnostic(describeSize(project));
     const [program, ...args] = [...exec, 'conclave', 'dev', '--json', '--port', '0', '--members', '1'];
     await using dev = new Child(args, { program, cwd: project });
     const ready = JSON.parse(await dev.line(/"event":"ready"/, waitTimeoutMs)) as { readonly endpoints: string[] };

@@ -86,15 +86,6 @@ test('a stack trace names the original functions, and with source maps their Typ
   assert.match(trace('--enable-source-maps'), /at checkOptions .*client\/src\/argument\.ts:\d+/);
 });
 
-test('the command line includes the licenses of the libraries that it bundles', () => {
-  const read = (path: string): string => readFileSync(join(installed('cli'), 'bundle', path), 'utf8');
-  assert.match(read('third-party-licenses.txt'), /^## pino \S+ \(MIT\)\n\n[^#]*Copyright/m);
-  assert.match(read('third-party-licenses.txt'), /^## etcd3 [^#]*Copyright The etcd Authors/m);
-  assert.match(read('third-party-licenses.txt'), /^## @aws-sdk\/client-s3 [^#]*Apache License/m);
-  assert.doesNotMatch(read('third-party-licenses.txt'), /^## @aws-sdk.*\n\n## /m);
-  assert.match(read('dashboard/third-party-licenses.txt'), /^## preact /m);
-});
-
 test('every entry point of every package can be imported and required', () => {
   const entries = publicPackages.flatMap(entriesOf);
   assert.ok(entries.includes('@conclave/testing'), entries.join());

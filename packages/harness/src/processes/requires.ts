@@ -8,10 +8,12 @@ export type Facility =
   | 'age'
   | 'catatonit'
   | 'chromium'
+  | 'cosign'
   | 'curl'
   | 'debootstrap'
   | 'docker'
   | 'docker-compose'
+  | 'docker-registry'
   | 'etcd'
   | 'etcdctl'
   | 'gcc'
@@ -43,6 +45,7 @@ export type Facility =
   | 'setfacl'
   | 'setpriv'
   | 'slirp4netns'
+  | 'skopeo'
   | 'spin'
   | 'strace'
   | 'systemd'
@@ -53,10 +56,12 @@ const programs: Readonly<Partial<Record<Facility, readonly string[]>>> = {
   age: ['age'],
   catatonit: ['catatonit'],
   chromium: ['chromium', 'chromium-browser', 'google-chrome'],
+  cosign: ['cosign'],
   curl: ['curl'],
   debootstrap: ['debootstrap'],
   docker: ['docker'],
   'docker-compose': ['docker-compose'],
+  'docker-registry': ['docker-registry'],
   etcd: ['etcd'],
   etcdctl: ['etcdctl'],
   gcc: ['gcc'],
@@ -83,6 +88,7 @@ const programs: Readonly<Partial<Record<Facility, readonly string[]>>> = {
   setfacl: ['setfacl'],
   setpriv: ['setpriv'],
   slirp4netns: ['slirp4netns'],
+  skopeo: ['skopeo'],
   spin: ['spin'],
   strace: ['strace'],
   systemd: ['systemd-analyze'],

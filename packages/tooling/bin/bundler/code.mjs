@@ -1,31 +1,17 @@
-import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';
 import { build } from 'rolldown';
 
-const libraryFolder = /^.*[/\\]node_modules[/\\](?:@[^/\\]+[/\\])?[^/\\]+/;
 const fileOfLibrary = /readFileSync\(new URL\(import\.meta\.resolve\('([a-z][^']+)'\)\), 'utf8'\)/g;
 
-const awsNotice =
-  'Copyright Amazon.com, Inc. or its affiliates. Licensed under the Apache License, Version 2.0:\n' +
-  'https://www.apache.org/licenses/LICENSE-2.0';
-
-/** Notices that a library should contain, but does not. */
-const missingNotices = {
-  '@aws-sdk/credential-provider-http': awsNotice,
-  '@aws-sdk/credential-provider-login': awsNotice,
-  '@aws-sdk/nested-clients': awsNotice,
-  etcd3:
-    'The .proto files of this package are part of etcd. Copyright The etcd Authors. Licensed under the Apache License,\n' +
-    'Version 2.0: https://www.apache.org/licenses/LICENSE-2.0',
-};
-
 /**
- * Writes the JavaScript of a package, its source maps, and the licenses of the libraries in it. The code is not
- * minified, so stack traces are readable without the maps. All files are in one folder and can find each other by name.
+ * Writes the JavaScript of a package and its source maps. The code is not minified, so stack traces are readable
+ * without the maps. All files are in one folder and can find each other by name.
  *
  * @param {import('./package.mjs').PublishedPackage} published
  * @param {string} dir
+ * @returns {Promise<string[]>} The paths of the files that went into the bundle.
  */
 export async function bundleCode(published, dir) {
   const { entries, main, variants } = published;
@@ -37,10 +23,7 @@ export async function bundleCode(published, dir) {
   const modules = await bundle(published, entries, { output: { ...output, codeSplitting: { groups } } });
   // That file imports a variant, so each variant gets its own copies of the modules that it needs.
   for (const variant of variants) modules.push(...(await bundle(published, [variant], { output })));
-
-  const libraries = new Set(modules.flatMap((path) => libraryFolder.exec(path) ?? []));
-  if (libraries.size === 0) return;
-  writeFileSync(join(dir, 'third-party-licenses.txt'), [...libraries].toSorted().map(describeLicense).join('\n\n'));
+  return modules;
 }
 
 /** Returns the paths of the modules and other files that the output contains. */
@@ -91,17 +74,4 @@ function copyAddon(dir) {
     return { code: code.replace('__dirname', 'import.meta.dirname'), map: null };
   };
   return { name: 'copy-addon', transform: { filter: { id: /classic-level[/\\]binding\.js$/ }, handler } };
-}
-
-function describeLicense(folder) {
-  const { license, name, version } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
-  const texts = readdirSync(folder)
-    .filter((file) => /^(licen[cs]e|notice|copying)/i.test(file))
-    .concat(name === 'classic-level' ? ['deps/leveldb/leveldb-1.20/LICENSE', 'deps/snappy/snappy/COPYING'] : [])
-    .map((file) => readFileSync(join(folder, file), 'utf8').trim());
-  return [
-    `## ${name} ${version} (${license})`,
-    ...texts,
-    ...(name in missingNotices ? [missingNotices[name]] : []),
-  ].join('\n\n');
 }

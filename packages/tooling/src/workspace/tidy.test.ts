@@ -60,7 +60,7 @@ test('only the entry point of a package is named index.ts', () => {
   assert.deepEqual(barrels, []);
 });
 
-const texts = ['README.md', 'LICENSE', 'CONTRIBUTING.md', 'SECURITY.md', 'CHANGELOG.md'];
+const texts = ['README.md', 'LICENSE', 'CONTRIBUTING.md', 'RELEASING.md', 'SECURITY.md', 'CHANGELOG.md'];
 const design = ['package.json', 'tsconfig.json', 'packages', 'docs', 'deploy', 'turbo.json', 'pnpm-workspace.yaml'];
 
 test('the repository root contains only the expected files', () => {

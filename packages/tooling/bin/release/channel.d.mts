@@ -1,0 +1,1 @@
+export function channelOf(version: string, published: readonly string[]): 'latest' | 'next';
