@@ -18,6 +18,7 @@ etcd:
   enabled: false
   clientCaSecret: ''
 rejoinSecret: ''
+extraCaSecret: ''
 clusterDomain: cluster.local
 extraHosts: []
 extraEnv: []

@@ -75,6 +75,16 @@ securityContext:
   capabilities: { drop: [ALL] }
 {{- end }}
 
+{{/* Keeps a container running for `kubectl exec`. Without the trap, process 1 would ignore SIGTERM. */}}
+{{- define "conclave.idle" -}}
+command: [sh, -c, 'trap exit TERM; sleep infinity & wait']
+{{- end }}
+
+{{/* Takes the quoted name of a Secret. That may also hold a private key, which must stay out of the pod. */}}
+{{- define "conclave.caVolume" -}}
+secret: { secretName: {{ . }}, items: [{ key: ca.crt, path: ca.crt }] }
+{{- end }}
+
 {{/* Takes a `storage` value. */}}
 {{- define "conclave.claim" -}}
 accessModes: [ReadWriteOnce]

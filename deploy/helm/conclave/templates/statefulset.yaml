@@ -1,4 +1,6 @@
 {{- $name := include "conclave.name" . -}}
+{{- /* During maintenance, the pods have the backup job's access to the bucket, so that they can restore from it. */ -}}
+{{- $bucket := ternary .Values.backup dict (and .Values.maintenance (not (empty .Values.backup.url))) -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -27,6 +29,9 @@ spec:
     spec:
       {{- include "conclave.pod" . | nindent 6 }}
       automountServiceAccountToken: {{ .Values.automountServiceAccountToken }}
+      {{- with $bucket.serviceAccountName }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
       # SIGTERM waits for a majority without this member, transfers leadership and drains clients: 7 seconds at most.
       terminationGracePeriodSeconds: 30
       affinity:
@@ -54,8 +59,7 @@ spec:
         - name: conclave
           {{- include "conclave.container" . | nindent 10 }}
           {{- if .Values.maintenance }}
-          # Without the trap, process 1 would ignore SIGTERM.
-          command: [sh, -c, 'trap exit TERM; sleep infinity & wait']
+          {{- include "conclave.idle" . | nindent 10 }}
           {{- else }}
           command: [conclave, server]
           # Allow five minutes to load a large state.
@@ -118,9 +122,20 @@ spec:
             {{- with .Values.dashboardUrl }}
             - { name: CONCLAVE_DASHBOARD_URL, value: {{ quote . }} }
             {{- end }}
-            {{- with .Values.extraEnv }}
-            {{- toYaml . | nindent 12 }}
+            {{- if .Values.extraCaSecret }}
+            - { name: NODE_EXTRA_CA_CERTS, value: /secrets/extra-ca/ca.crt }
             {{- end }}
+            {{- /* Server-side apply refuses a name that appears twice. */}}
+            {{- $variables := dict }}
+            {{- range concat (.Values.extraEnv | default list) ($bucket.extraEnv | default list) }}
+            {{- if not (hasKey $variables .name) }}
+            {{- $_ := set $variables .name true }}
+            {{- list . | toYaml | nindent 12 }}
+            {{- end }}
+            {{- end }}
+          {{- with $bucket.envSecret }}
+          envFrom: [{ secretRef: { name: {{ quote . }} } }]
+          {{- end }}
           ports:
             - { name: clients, containerPort: 7400 }
             - { name: peers, containerPort: 7500 }
@@ -132,6 +147,12 @@ spec:
             - { name: founding, mountPath: /secrets/founding, readOnly: true }
             {{- if .Values.rejoinSecret }}
             - { name: rejoin, mountPath: /secrets/rejoin, readOnly: true }
+            {{- end }}
+            {{- if .Values.extraCaSecret }}
+            - { name: extra-ca, mountPath: /secrets/extra-ca, readOnly: true }
+            {{- end }}
+            {{- if .Values.maintenance }}
+            - { name: scratch, mountPath: /tmp }
             {{- end }}
             {{- if .Values.etcd.clientCaSecret }}
             - { name: etcd-client-ca, mountPath: /secrets/etcd-client-ca, readOnly: true }
@@ -150,10 +171,18 @@ spec:
         - name: rejoin
           secret: { secretName: {{ quote . }}, defaultMode: 288 }
         {{- end }}
+        {{- with .Values.extraCaSecret }}
+        - name: extra-ca
+          {{- include "conclave.caVolume" (quote .) | nindent 10 }}
+        {{- end }}
+        {{- if .Values.maintenance }}
+        # For exports and restores. A running member has none, because `kubectl drain` refuses pods with an emptyDir.
+        - name: scratch
+          emptyDir: {}
+        {{- end }}
         {{- with .Values.etcd.clientCaSecret }}
-        # The Secret may also hold the CA's private key, which must stay out of the pod.
         - name: etcd-client-ca
-          secret: { secretName: {{ quote . }}, items: [{ key: ca.crt, path: ca.crt }] }
+          {{- include "conclave.caVolume" (quote .) | nindent 10 }}
         {{- end }}
         {{- range .Values.webhooks }}
         # A missing Secret raises an alarm, but must not keep a member from starting.

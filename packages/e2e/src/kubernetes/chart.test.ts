@@ -1,4 +1,4 @@
-// Checks what the Helm chart renders. guide.test.ts runs it.
+// Checks what the Helm chart renders. deploy/kubernetes.test.ts runs it.
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -127,6 +127,17 @@ test('backups go to either a bucket or a volume', { skip }, () => {
     /"PersistentVolumeClaim","metadata":\{"name":"conclave-backup|claimName/,
   );
   assert.match(job('--set', 'backup.url=,backup.existingClaim=nfs'), /"\/backups\/conclave".*"claimName":"nfs"/);
+});
+
+test('members have scratch space and access to the bucket only during maintenance', { skip }, () => {
+  const members = (...args: string[]): string => JSON.stringify(find(render('conclave', ...args), 'StatefulSet'));
+  const idle = members('--set', 'maintenance=true');
+  const running = members();
+  for (const access of [/"emptyDir"/, /"uploader"/, /"bucket"/, /"AWS_REGION"/]) {
+    assert.match(idle, access);
+    assert.doesNotMatch(running, access);
+  }
+  assert.equal(members('--set', 'maintenance=true,extraEnv[0].name=AWS_REGION').match(/AWS_REGION/g)?.length, 1);
 });
 
 test('dangerous and misspelled values are refused with the reason', { skip }, () => {

@@ -6,6 +6,7 @@ tls:
   issuerRef: { kind: ClusterIssuer, name: internal-ca }
 etcd: { enabled: true, clientCaSecret: etcd-ca }
 rejoinSecret: conclave-rejoin
+extraCaSecret: company-ca
 clusterDomain: k8s.example
 extraHosts: [locks.example]
 extraEnv: [{ name: CONCLAVE_ELECTION_TIMEOUT, value: '2s' }]

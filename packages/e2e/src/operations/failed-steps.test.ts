@@ -34,17 +34,6 @@ test('a server whose restore failed gets no founding secret, so it cannot found 
   assert.doesNotMatch(calls, /^configure_conclave .*founding\.secret/m);
 });
 
-test('a failed restore on Kubernetes stops before it creates a founding secret', () => {
-  const onlyExecFails = 'conclave() { :; }; deploy() { :; }; sed() { :; }; k() { echo "$@" >&3; [ $1 != exec ]; }';
-  const calls = runFailing(
-    onlyExecFails,
-    'BACKUP=production.snapshot',
-    ...shellBlocks('kubernetes.md', 'Restore a backup'),
-  );
-  assert.match(calls, /snapshot restore/);
-  assert.doesNotMatch(calls, /create secret/);
-});
-
 test('a failed export leaves the last backup intact', () => {
   const calls = runFailing(...shellBlocks('disaster.md', 'Recover from a lost majority'), 'cat production.snapshot');
   assert.match(calls, /data export.*^intact$/ms);

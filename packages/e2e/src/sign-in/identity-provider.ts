@@ -23,6 +23,13 @@ const signInPage = `<!doctype html><title>Acme</title><link rel="icon" href="dat
 <form><label>Name <input name="name"></label><button>Continue</button></form>`;
 const signingKey = generateKeyPairSync('rsa', { modulusLength: 2_048 }).privateKey.export({ format: 'jwk' });
 
+export interface ProviderSettings {
+  readonly issuer: string;
+  /** The CA of the server's certificate. */
+  readonly ca: string;
+  readonly redirectUris: string[];
+}
+
 export class IdentityProvider implements AsyncDisposable {
   readonly issuer: string;
   /** The lifetime of the next ID tokens. */
@@ -34,14 +41,15 @@ export class IdentityProvider implements AsyncDisposable {
   /** The names of the people who have left the company. */
   readonly deactivated: Set<string> = new Set();
   readonly counts: { authorizations: number; refreshes: number } = { authorizations: 0, refreshes: 0 };
-  readonly #cluster: SecureCluster;
+  readonly #ca: string;
   readonly #server: Server;
   readonly #provider: OidcProvider;
 
-  private constructor(cluster: SecureCluster, server: Server, redirectUris: string[]) {
-    this.#cluster = cluster;
+  /** Answers the requests of `server`. */
+  constructor(server: Server, { ca, issuer, redirectUris }: ProviderSettings) {
+    this.#ca = ca;
     this.#server = server;
-    this.issuer = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    this.issuer = issuer;
     this.#provider = new OidcProvider(this.issuer, this.#configuration(redirectUris));
     this.#provider.on('refresh_token.consumed', () => this.counts.refreshes++);
     const handle = this.#provider.callback();
@@ -57,7 +65,8 @@ export class IdentityProvider implements AsyncDisposable {
   static async start(cluster: SecureCluster, redirectUris: string[]): Promise<IdentityProvider> {
     const server = createServer(await issueCertificate(cluster.authority, ['127.0.0.1'], 1));
     await once(server.listen(0, '127.0.0.1').unref(), 'listening');
-    const provider = new IdentityProvider(cluster, server, redirectUris);
+    const issuer = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const provider = new IdentityProvider(server, { issuer, ca: cluster.ca, redirectUris });
     const setup = `conclave config roles
       conclave issuer set acme --issuer ${provider.issuer} --keys-ca "$CONCLAVE_CA" --audience conclave \\
         --sign-in 'openid email groups offline_access' --subject-claim email \\
@@ -116,7 +125,7 @@ export class IdentityProvider implements AsyncDisposable {
       if (url.pathname.startsWith('/interaction/')) url.search = `name=${name}`;
       const headers = { cookie: [...cookies.values()].join('; ') };
       const get = url.protocol === 'https:' ? getSecure : getPlain;
-      const [response] = (await once(get(url, { ca: this.#cluster.ca, headers }), 'response')) as [IncomingMessage];
+      const [response] = (await once(get(url, { ca: this.#ca, headers }), 'response')) as [IncomingMessage];
       for (const cookie of response.headers['set-cookie'] ?? [])
         cookies.set(cookie.replace(/=.*/, ''), cookie.replace(/;.*/, ''));
       const body = await text(response);

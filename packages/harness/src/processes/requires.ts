@@ -8,6 +8,8 @@ export type Facility =
   | 'age'
   | 'catatonit'
   | 'chromium'
+  | 'containerd'
+  | 'coredns'
   | 'cosign'
   | 'curl'
   | 'debootstrap'
@@ -22,7 +24,10 @@ export type Facility =
   | 'helm'
   | 'kube-apiserver'
   | 'kube-controller-manager'
+  | 'kube-proxy'
+  | 'kube-scheduler'
   | 'kubectl'
+  | 'kubelet'
   | 'linux'
   | 'namespaces'
   | 'nginx'
@@ -56,6 +61,8 @@ const programs: Readonly<Partial<Record<Facility, readonly string[]>>> = {
   age: ['age'],
   catatonit: ['catatonit'],
   chromium: ['chromium', 'chromium-browser', 'google-chrome'],
+  containerd: ['containerd'],
+  coredns: ['coredns'],
   cosign: ['cosign'],
   curl: ['curl'],
   debootstrap: ['debootstrap'],
@@ -70,7 +77,10 @@ const programs: Readonly<Partial<Record<Facility, readonly string[]>>> = {
   helm: ['helm'],
   'kube-apiserver': ['kube-apiserver'],
   'kube-controller-manager': ['kube-controller-manager'],
+  'kube-proxy': ['kube-proxy'],
+  'kube-scheduler': ['kube-scheduler'],
   kubectl: ['kubectl'],
+  kubelet: ['kubelet'],
   nginx: ['nginx'],
   node24: ['node24'],
   node26: ['node26'],
