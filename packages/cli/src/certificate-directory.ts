@@ -1,7 +1,9 @@
 // A directory with a certificate authority (ca.crt, ca.key) and the certificates that it has issued.
 import { randomUUID } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
+import { isIP } from 'node:net';
 import { join } from 'node:path';
+import { domainToASCII } from 'node:url';
 import { CertificateChain, createAuthority, issueCertificate } from '@conclave/server';
 import { makeDirectory, resolveDestination, writeOutputFile } from '@conclave/trust/files';
 import { UsageError } from './exit.ts';
@@ -18,6 +20,20 @@ export interface WrittenCertificate {
   readonly expiresAt: string;
 }
 
+/** Returns a DNS name or an IP address in the form that a certificate holds. */
+export function parseHost(host: string): string {
+  if (isIP(host) === 4) return host;
+  if (isIP(host) === 6 && !host.includes('%')) return new URL(`ws://[${host}]`).hostname.slice(1, -1);
+  const name = /[/\\?#]/.test(host) ? '' : domainToASCII(host);
+  if (isIP(name) === 0 && /^(?:\*\.)?[\w-]{1,63}(?:\.[\w-]{1,63})*$/.test(name)) return name;
+  throw new UsageError(`HOST must be a DNS name or an IP address without a port, got ${JSON.stringify(host)}`);
+}
+
+/** Returns the name of the files of a certificate whose first host is `host`, without their extension. */
+export function certificateName(host: string): string {
+  return host.replaceAll(/[*:]/g, '_').replace(/^ca$/, 'ca-host');
+}
+
 /** Creates or replaces a certificate, in files named after its first host. Never replaces the authority. */
 export async function writeCertificate(
   directory: string,
@@ -28,7 +44,7 @@ export async function writeCertificate(
   const ca = join(directory, 'ca');
   await ensureAuthority(ca);
   const issued = await issue(ca, hosts, days);
-  const stem = join(directory, (hosts[0] ?? '').replaceAll(/[*:]/g, '_').replace(/^ca$/, 'ca-host'));
+  const stem = join(directory, certificateName(hosts[0] ?? ''));
   await writeOutputFile(`${stem}.key`, issued.key);
   await writeOutputFile(`${stem}.crt`, issued.path.join(''), { mode: 0o644 });
   const expiresAt = new Date(issued.leaf.validTo).toISOString();

@@ -87,6 +87,7 @@ const sharedMeanings: Readonly<Record<string, string>> = {
   '--from': 'first revision',
   '--identity': 'age key file to decrypt with',
   '--if-revision': 'change it only if it is at this revision',
+  '--join': 'join token',
   '--json': 'print JSON',
   '--keep': 'how many of the latest to keep',
   '--limit': 'maximum number of results',
@@ -204,6 +205,19 @@ test('commands about access reject a bad line before they connect', async () => 
     ['auth status --data dir --endpoints ws://other:1', /cannot be combined/],
   ] as const) {
     await assertUsageError(line.split(' '), message);
+  }
+});
+
+test('service install rejects an incomplete place in the cluster before it changes the server', async () => {
+  for (const [line, message] of [
+    ['--cluster production db1', /--host is required/],
+    ['--host db1 db1', /--host requires --cluster NAME/],
+    ['--host db1 --cluster production db2 db3', /must include --host db1, got db2 db3$/],
+    ['--host db1 --cluster production db1 DB1', /each founder needs its own host/],
+    ['--host db1 --cluster production db1,db2', /HOST must be a DNS name or an IP address/],
+    ['--host db1 --join token db1', /--join takes no founders/],
+  ] as const) {
+    await assertUsageError(['service', 'install', ...line.split(' ')], message);
   }
 });
 

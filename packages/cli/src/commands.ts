@@ -12,6 +12,7 @@ import { namespace } from './namespace.ts';
 const loaders: Readonly<Record<string, () => Promise<Command>>> = {
   dev: async () => (await import('./commands/dev.ts')).dev,
   server: async () => (await import('./commands/server.ts')).server,
+  service: async () => (await import('./commands/service.ts')).service,
   cert: async () => (await import('./commands/cert.ts')).cert,
   member: async () => (await import('./commands/member.ts')).member,
   status: async () => (await import('./commands/status.ts')).status,

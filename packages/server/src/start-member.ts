@@ -241,6 +241,7 @@ async function run(
     { member: id, cluster: settings.clusterId, clients: clientPort, peers: peerPort, memoryBudgetBytes },
     'member is running',
   );
+  options.onListening?.();
 
   const prepare = async (): Promise<void> =>
     prepareToStop(member, { isConnected: (peer) => dialer.isConnected(peer), log });

@@ -11,7 +11,6 @@ const longFiles = [
   'packaging/packed',
   'packaging/react',
   'dashboard/dashboard',
-  'operations/production',
   'failures/kill-members',
   'storage/src/level.test',
 ];

@@ -1,6 +1,4 @@
-import { isIP } from 'node:net';
-import { domainToASCII } from 'node:url';
-import { authorityDays, defaultCertificateDays, writeCertificate } from '../certificate-directory.ts';
+import { authorityDays, defaultCertificateDays, parseHost, writeCertificate } from '../certificate-directory.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { duration, withDefault } from '../command-line/flag.ts';
 import { UsageError } from '../exit.ts';
@@ -47,11 +45,3 @@ const create = command({
 });
 
 export const cert: Command = { summary: 'Create TLS certificates for members.', subcommands: { create } };
-
-function parseHost(host: string): string {
-  if (isIP(host) === 4) return host;
-  if (isIP(host) === 6 && !host.includes('%')) return new URL(`ws://[${host}]`).hostname.slice(1, -1);
-  const name = /[/\\?#]/.test(host) ? '' : domainToASCII(host);
-  if (isIP(name) === 0 && /^(?:\*\.)?[\w-]{1,63}(?:\.[\w-]{1,63})*$/.test(name)) return name;
-  throw new UsageError(`HOST must be a DNS name or an IP address without a port, got ${JSON.stringify(host)}`);
-}

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, ConclaveError } from '@conclave/client';
 import {
   alarmDescriptions,
@@ -8,11 +9,14 @@ import {
   type MemberDetails,
   type Problem,
 } from '@conclave/client/internal';
-import { clientFlags, defaultTimeoutMs, isAccessError, parseTarget, type Target } from '../client.ts';
+import { formatDuration } from '@conclave/server/units';
+import { clientFlags, defaultTimeoutMs, isAccessError, parseTarget } from '../client.ts';
 import { agree, describeCatchUp, describeDisagreement, type Survey, surveyCluster } from '../cluster-survey.ts';
 import { type Command, command } from '../command-line/command.ts';
+import { toggle, type ValuesOf } from '../command-line/flag.ts';
 import { exitCode } from '../exit.ts';
 import { colorize, escapeControls, formatCount, printJson, printLine } from '../output.ts';
+import { withProgress } from '../progress-line.ts';
 
 interface Finding {
   /** A `problem` makes the check fail. A `note` is informational. */
@@ -24,31 +28,73 @@ interface Finding {
 }
 
 const slowWatchLagRevisions = 1_000;
+const pollMs = 1_000;
+/** Long enough for a member to restart and catch up. */
+const waitTimeoutMs = 600_000;
+/** These describe the last minutes, and last after their cause is gone. Waiting for them makes a restart no safer. */
+const lingeringAlarms: ReadonlySet<Problem['kind']> = new Set(['diskSlow', 'leaderChanges', 'massExpiry']);
+
+const checkFlags = {
+  wait: toggle('repeat the check until it finds no problem'),
+  ...clientFlags,
+  timeoutMs: {
+    ...clientFlags.timeoutMs,
+    defaultHelp: `${formatDuration(defaultTimeoutMs)}, or ${formatDuration(waitTimeoutMs)} with --wait`,
+  },
+};
+
+type CheckFlags = ValuesOf<typeof checkFlags>;
 
 export const check: Command = command({
   summary: 'Diagnose cluster problems and suggest fixes.',
-  details: ['Exits with 1 if it finds a problem. An alarm can outlast its cause by a few seconds.'],
+  details: [
+    'Exits with 1 if it finds a problem. An alarm can outlast its cause by a few seconds.',
+    '',
+    'Use --wait between the restarts of members. It counts a member that is behind as a problem. A slow disk, frequent',
+    'elections and mass expiry are then only notes.',
+  ],
   json: '{ok,findings:[{severity:"problem"|"note",message,remedy,runbook?}]}',
-  flags: clientFlags,
+  flags: checkFlags,
   async run(flags) {
-    const areExplicit = (flags.endpoints ?? flags.data ?? process.env['CONCLAVE_ENDPOINTS']) !== undefined;
-    const findings = await diagnose(await parseTarget(flags), flags.timeoutMs ?? defaultTimeoutMs, areExplicit);
-    const hasProblem = findings.some(({ severity }) => severity === 'problem');
+    const findings = flags.wait
+      ? await waitForHealth(flags)
+      : await diagnose(flags, flags.timeoutMs ?? defaultTimeoutMs);
+    const hasProblem = findings.some(isProblem);
     if (flags.json) printJson({ ok: !hasProblem, findings });
     else print(findings);
     return hasProblem ? exitCode.negative : exitCode.ok;
   },
 });
 
-async function diagnose(target: Target, timeoutMs: number, areExplicit: boolean): Promise<Finding[]> {
-  const { endpoints } = target;
-  const survey = await surveyCluster(target, timeoutMs).catch((error: unknown) => {
-    if (ConclaveError.is(error) && !isAccessError(error)) return error;
-    throw error;
+function isProblem({ severity }: Finding): boolean {
+  return severity === 'problem';
+}
+
+/** Returns the first findings without a problem, or the last ones before the timeout. */
+async function waitForHealth(flags: CheckFlags): Promise<Finding[]> {
+  const { timeoutMs = waitTimeoutMs } = flags;
+  const deadlineMs = performance.now() + timeoutMs;
+  return withProgress(flags, async (onProgress) => {
+    for (;;) {
+      const findings = await diagnose(flags, Math.min(timeoutMs, defaultTimeoutMs));
+      const problem = findings.find(isProblem);
+      if (problem === undefined || performance.now() >= deadlineMs) return findings;
+      onProgress?.({ phase: problem.message, done: 0, total: null, unit: 'entries' });
+      await sleep(pollMs);
+    }
   });
-  if (ConclaveError.is(survey)) return [describeOutage(endpoints, survey)];
-  await using _closed = survey;
-  return await examine(survey, timeoutMs, areExplicit ? endpoints : []);
+}
+
+async function diagnose(flags: CheckFlags, timeoutMs: number): Promise<Finding[]> {
+  const target = await parseTarget(flags);
+  const areExplicit = (flags.endpoints ?? flags.data ?? process.env['CONCLAVE_ENDPOINTS']) !== undefined;
+  try {
+    await using survey = await surveyCluster(target, timeoutMs);
+    return await examine(survey, timeoutMs, areExplicit ? target.endpoints : [], flags.wait);
+  } catch (error) {
+    if (ConclaveError.is(error) && !isAccessError(error)) return [describeOutage(target.endpoints, error)];
+    throw error;
+  }
 }
 
 function print(findings: readonly Finding[]): void {
@@ -68,12 +114,25 @@ function describeOutage(endpoints: readonly string[], { message }: ConclaveError
   };
 }
 
-/** @param explicitEndpoints Endpoints specified by the user. Unlike the defaults, each one is expected to respond. */
-async function examine(survey: Survey, timeoutMs: number, explicitEndpoints: readonly string[]): Promise<Finding[]> {
+/**
+ * @param explicitEndpoints Endpoints specified by the user. Unlike the defaults, each one is expected to respond.
+ * @param isWaiting Rates the findings by whether they should hold up the next step, such as a restart.
+ */
+async function examine(
+  survey: Survey,
+  timeoutMs: number,
+  explicitEndpoints: readonly string[],
+  isWaiting: boolean,
+): Promise<Finding[]> {
   const { client, status } = survey;
   const { members } = status;
   const { alarms } = await clusterHealth(client, { timeoutMs });
-  const findings = findProblems(status, alarms).map(describeProblem);
+  const findings = findProblems(status, alarms).map(
+    (problem): Finding =>
+      isWaiting && lingeringAlarms.has(problem.kind)
+        ? { ...describeProblem(problem), severity: 'note' }
+        : describeProblem(problem),
+  );
   findings.push(...checkAgreement(survey), ...checkEndpoints(survey, explicitEndpoints));
   const voters = members.filter(({ membership }) => membership === 'voter').length;
   if (voters < 3 || voters % 2 === 0) {
@@ -88,7 +147,7 @@ async function examine(survey: Survey, timeoutMs: number, explicitEndpoints: rea
   const details = await Promise.all(reachable.map(async ({ id }) => fetchDetails(client, id, timeoutMs)));
   return [
     ...findings,
-    ...(await checkProgress(survey, timeoutMs)),
+    ...(await checkProgress(survey, timeoutMs, isWaiting ? 'problem' : 'note')),
     ...details.flatMap((member) => (member === null ? [] : checkWatchLag(member))),
     ...checkReleases(survey),
   ];
@@ -136,14 +195,18 @@ function checkEndpoints({ status, unreachable }: Survey, explicitEndpoints: read
 }
 
 /** Reports the members that respond, but are behind or in the middle of a membership change. */
-async function checkProgress({ client, status }: Survey, timeoutMs: number): Promise<Finding[]> {
+async function checkProgress(
+  { client, status }: Survey,
+  timeoutMs: number,
+  severity: Finding['severity'],
+): Promise<Finding[]> {
   const catchUp = await describeCatchUp(client, status, timeoutMs / 2);
   return status.members.flatMap(({ id, membership, role }): Finding[] => {
     const change = membership === 'joining' || membership === 'leaving' ? membership : undefined;
     const state = catchUp.has(id) ? `catching up: ${catchUp.get(id)}` : change;
     if (state === undefined || role === 'unreachable') return [];
     const remedy = "If this lasts, the leader's log says why a snapshot fails or a membership change is waiting.";
-    return [{ severity: 'note', message: `Member ${id} is ${state}.`, remedy }];
+    return [{ severity, message: `Member ${id} is ${state}.`, remedy }];
   });
 }
 

@@ -25,7 +25,7 @@ import { given, text, toggle } from '../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../exit.ts';
 import { resolveMember, resolveUrls } from '../member-operands.ts';
 import type { Urls } from '../member-urls.ts';
-import { type OutputFlags, printError, report } from '../output.ts';
+import { type OutputFlags, printError, printJson, report } from '../output.ts';
 import { withProgress } from '../progress-line.ts';
 
 const pollMs = 200;
@@ -166,7 +166,9 @@ const replace = command({
         ) ?? oldRecord;
       await removeMember(client, replaced, call);
       await waitForRole(flags, connection, replaced, 'removed');
-      report(flags, { id: newId, replaced }, `member ${newId} has replaced member ${replaced}`);
+      // Standard output holds only the token, so that it can be piped to the new server.
+      if (flags.json) printJson({ id: newId, replaced });
+      else printError(`Member ${newId} has replaced member ${replaced}.`);
     });
   },
 });

@@ -1,3 +1,4 @@
+import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -43,7 +44,8 @@ const earlyOptimizationFlag = '--interrupt-budget=20000';
 async function serve(configuration: MemberConfiguration): Promise<never> {
   setFlagsFromString(heapGrowthFlag);
   if (process.versions.node.startsWith('20.')) setFlagsFromString(earlyOptimizationFlag);
-  const starting = startMember({ ...toMemberOptions(configuration), ...given({ dashboard: findDashboard() }) });
+  const options = { ...toMemberOptions(configuration), ...given({ dashboard: findDashboard() }) };
+  const starting = startMember({ ...options, onListening: notifySystemd });
   // A reload during startup takes effect afterward, because the certificate may have been read already.
   const started = starting.catch(() => null);
   onReloadSignal(() => void started.then(async (member) => member?.reloadCertificate()));
@@ -80,6 +82,14 @@ function notifyParent({ clientPort, member }: RunningMember): void {
   const send = (message: object): void => void process.send?.(message, () => {});
   send({ event: 'listening', clientPort });
   member.watchLeader((leader) => send({ event: 'leader', leader }));
+}
+
+/** Ends the start of a unit with `Type=notify`. Node.js cannot write to systemd's datagram socket itself. */
+function notifySystemd(): void {
+  if (process.env['NOTIFY_SOCKET'] === undefined) return;
+  execFile('systemd-notify', ['--ready'], (error) => {
+    if (error !== null) standardError.write(`conclave server: cannot notify systemd: ${formatError(error)}\n`);
+  });
 }
 
 /** Bounds a shutdown that is stuck on the disk. Exiting is safe because acknowledged writes are already durable. */

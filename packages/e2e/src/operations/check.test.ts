@@ -44,6 +44,25 @@ test('check passes on a healthy cluster, and names the member and the runbook wh
   assert.match(degraded.findings[0]?.message ?? '', new RegExp(`[Mm]ember ${killed}\\b`));
 });
 
+test('check --wait fails at its timeout while a member is down, and passes once the member is back', {
+  timeout: 90_000,
+}, async () => {
+  await using cluster = await ProcessCluster.start();
+  const check = async (...flags: string[]): Promise<number | null> =>
+    (await runConclave(['check', ...flags], { env: cluster.environment })).code;
+  const [killed = 0] = await cluster.followers();
+  await cluster.kill(killed);
+  await waitFor(
+    async () => (await check()) === 1,
+    20_000,
+    () => cluster.output(),
+  );
+  assert.equal(await check('--wait', '--timeout=2s'), 1);
+  const waiting = check('--wait');
+  cluster.run(killed);
+  assert.equal(await waiting, 0);
+});
+
 test('status and check report the real leader even if their only endpoint is partitioned', {
   timeout: 90_000,
 }, async () => {

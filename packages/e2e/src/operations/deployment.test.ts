@@ -1,13 +1,12 @@
-// Checks the files for Docker and systemd with linters and the server's option parser. Needs no container engine.
+// Checks the files for Docker with linters and the server's option parser. Needs no container engine.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Child } from '@conclave/harness/processes/child';
 import { conclave, conclaveArguments, runConclave } from '@conclave/harness/processes/conclave-program';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
-import { programPath, requires } from '@conclave/harness/processes/requires';
 import { stablePorts } from '@conclave/harness/processes/stable-ports';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { root } from '@conclave/tooling/workspace';
@@ -94,19 +93,4 @@ test('the commands of the Dockerfile install a member that passes its health che
   member.signal(image.stopSignal);
   assert.equal((await member.waitForExit(waitTimeoutMs)).code, 0);
   assert.equal(await checkHealth(), 1);
-});
-
-test('the systemd unit is valid and hardened', { skip: requires('systemd') }, () => {
-  using directory = temporaryDirectory();
-  const unit = join(directory.path, 'conclave.service');
-  // systemd-analyze requires the executable to exist.
-  writeFileSync(unit, read('systemd/conclave.service').replace('/usr/local/bin/conclave', process.execPath));
-  const analyze = (...args: string[]): string => {
-    const run = spawnSync(programPath('systemd') ?? '', [...args, unit], { encoding: 'utf8' });
-    assert.equal(run.status, 0, `${run.stdout}${run.stderr}`);
-    return `${run.stdout}${run.stderr}`;
-  };
-  assert.equal(analyze('verify'), '');
-  // The threshold is an exposure of 2.0, on a scale from 0 (best) to 10.
-  analyze('security', '--offline=yes', '--threshold=20');
 });

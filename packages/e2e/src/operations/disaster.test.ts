@@ -1,4 +1,4 @@
-// Backups and restores on loopback. operations/production.test.ts runs the commands in docs/operations/disaster.md.
+// Backups and restores on loopback. deploy/systemd.test.ts runs the commands in docs/operations/disaster.md.
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -22,6 +22,7 @@ export type Facility =
   | 'git'
   | 'haproxy'
   | 'helm'
+  | 'iptables'
   | 'kube-apiserver'
   | 'kube-controller-manager'
   | 'kube-proxy'
@@ -52,8 +53,9 @@ export type Facility =
   | 'slirp4netns'
   | 'skopeo'
   | 'spin'
+  | 'ssh'
   | 'strace'
-  | 'systemd'
+  | 'systemd-nspawn'
   | 'traefik';
 
 const programs: Readonly<Partial<Record<Facility, readonly string[]>>> = {
@@ -75,6 +77,7 @@ const programs: Readonly<Partial<Record<Facility, readonly string[]>>> = {
   git: ['git'],
   haproxy: ['haproxy'],
   helm: ['helm'],
+  iptables: ['iptables'],
   'kube-apiserver': ['kube-apiserver'],
   'kube-controller-manager': ['kube-controller-manager'],
   'kube-proxy': ['kube-proxy'],
@@ -100,8 +103,9 @@ const programs: Readonly<Partial<Record<Facility, readonly string[]>>> = {
   slirp4netns: ['slirp4netns'],
   skopeo: ['skopeo'],
   spin: ['spin'],
+  ssh: ['ssh'],
   strace: ['strace'],
-  systemd: ['systemd-analyze'],
+  'systemd-nspawn': ['systemd-nspawn'],
   traefik: ['traefik'],
 };
 

@@ -70,6 +70,8 @@ interface RunOptions extends Partial<Omit<Settings, IdentitySetting | ConvertedS
   readonly memoryBudgetMib?: number | undefined;
   /** Directory of a built dashboard to serve at `/`. Without it, `/` is a simple status page. */
   readonly dashboard?: string;
+  /** Called whenever the ports have opened, for the running member or to wait for a repair. */
+  readonly onListening?: () => void;
   /** Destination for log lines. Defaults to stderr. */
   readonly log?: { write(line: string): void };
 }

@@ -101,6 +101,7 @@ async function repair(
   const key = (await findMemberKey(options.directory))?.certificate ?? (await createSelfSigned('conclave member'));
   await using ports = new RepairPorts(member, key, place, options, log);
   await ports.listen();
+  options.onListening?.();
   const repaired = member.repair();
   if (patienceMs !== undefined) {
     await Promise.race([repaired, delay(patienceMs, null, { ref: false })]);

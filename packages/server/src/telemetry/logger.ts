@@ -1,3 +1,4 @@
+import { fstatSync } from 'node:fs';
 import type { MemberId } from '@conclave/member';
 import { type Logger, type LoggerOptions, pino } from 'pino';
 import type { MemberOptions } from '../config/options.ts';
@@ -7,10 +8,9 @@ import { LogLimit } from './log-limit.ts';
 /** Creates the member's rate-limited logger. Never log stored values or secrets with it. */
 export function createLogger({ log, logFormat, logLevel }: MemberOptions, id: MemberId): Logger {
   const target = log ?? standardError;
-  const textTarget = {
-    write: (line: string): void => {
-      target.write(formatLine(line, id));
-    },
+  const hasPriority = log === undefined && isJournal();
+  const writeLine = (line: string): void => {
+    target.write(`${hasPriority ? journalPrefix(line) : ''}${logFormat === 'text' ? formatLine(line, id) : line}`);
   };
   const limit = new LogLimit();
   const hooks: LoggerOptions['hooks'] = {
@@ -21,9 +21,23 @@ export function createLogger({ log, logFormat, logLevel }: MemberOptions, id: Me
       else if (suppressedLines !== null) write.call(this, { ...fields, suppressedLines }, message);
     },
   };
-  const logger = pino({ level: logLevel ?? 'info', base: null, hooks }, logFormat === 'text' ? textTarget : target);
+  const logger = pino({ level: logLevel ?? 'info', base: null, hooks }, { write: writeLine });
   standardError.onResume = (lines) => logger.error({ lines }, 'dropped log lines that standard error did not accept');
   return logger;
+}
+
+/** Returns whether standard error leads to systemd's journal. A child with other output inherits the variable too. */
+function isJournal(): boolean {
+  const stream = process.env['JOURNAL_STREAM'];
+  if (stream === undefined) return false;
+  const { dev, ino } = fstatSync(2, { bigint: true });
+  return stream === `${dev}:${ino}`;
+}
+
+/** Returns the prefix that the journal turns into the line's syslog priority. See sd-daemon(3). */
+function journalPrefix(line: string): string {
+  if (line.startsWith('{"level":30')) return '<6>';
+  return line.startsWith('{"level":40') ? '<4>' : '<3>';
 }
 
 const levels: Readonly<Record<number, string>> = { 30: 'info', 40: 'warning', 50: 'error', 60: 'error' };
