@@ -13,7 +13,9 @@ const images = join(import.meta.dirname, '../../../docs/images');
 const colors = ['#0072b2', '#d55e00', '#009e73'] as const;
 const panel = { width: 210, height: 170 };
 
-function etcdChart({ etcdVersion, rows }: SideBySideReport): TopLevelSpec {
+type Saved<Report> = Report & { readonly nodeVersion: string };
+
+function etcdChart({ etcdVersion, nodeVersion, rows }: Saved<SideBySideReport>): TopLevelSpec {
   // The snapshot's row is not a ratio to etcd.
   const values = rows
     .filter(({ work }) => !work.includes('snapshot'))
@@ -23,7 +25,7 @@ function etcdChart({ etcdVersion, rows }: SideBySideReport): TopLevelSpec {
     });
   const x = { type: 'quantitative', scale: { type: 'log', base: 2 } } as const;
   return {
-    title: `Conclave against etcd ${etcdVersion.split(' ').at(-1)}`,
+    title: `Conclave on Node.js ${nodeVersion} against etcd ${etcdVersion.split(' ').at(-1)}`,
     width: 380,
     data: { values },
     encoding: { y: { field: 'work', sort: null, title: null, axis: { labelLimit: 0, ticks: false } } },
@@ -41,7 +43,7 @@ function etcdChart({ etcdVersion, rows }: SideBySideReport): TopLevelSpec {
   };
 }
 
-function fleetChart({ results: sizes }: FleetReport): TopLevelSpec {
+function fleetChart({ nodeVersion, results: sizes }: Saved<FleetReport>): TopLevelSpec {
   const values = sizes.map(({ clients, cpuPercents, deliveryMs, residentMiB }) => ({
     clients,
     memory: Math.max(...residentMiB),
@@ -54,6 +56,7 @@ function fleetChart({ results: sizes }: FleetReport): TopLevelSpec {
     deliveryMs: 'A change reaches all clients, ms',
   };
   return {
+    title: caption(nodeVersion),
     data: { values },
     hconcat: Object.entries(titles).map(([field, title]) => ({
       ...panel,
@@ -64,9 +67,10 @@ function fleetChart({ results: sizes }: FleetReport): TopLevelSpec {
   };
 }
 
-function soakChart({ minutes, series }: SoakReport): TopLevelSpec {
+function soakChart({ minutes, nodeVersion, series }: Saved<SoakReport>): TopLevelSpec {
   const titles = { 'resident memory': 'Resident memory, MiB', disk: 'Data directory, MiB' };
   return {
+    title: caption(nodeVersion),
     hconcat: Object.entries(titles).map(([name, title]) => ({
       ...panel,
       width: 320,
@@ -86,6 +90,10 @@ function soakChart({ minutes, series }: SoakReport): TopLevelSpec {
   };
 }
 
+function caption(nodeVersion: string): NonNullable<TopLevelSpec['title']> {
+  return { text: `Node.js ${nodeVersion}`, orient: 'bottom', anchor: 'end', fontSize: 11, fontWeight: 'normal' };
+}
+
 /** The chart of each benchmark that has one. */
 const charts: Readonly<Record<string, (report: never) => TopLevelSpec>> = {
   etcd: etcdChart,
@@ -98,7 +106,7 @@ export function canSave(benchmark: string): boolean {
 }
 
 /** Replaces the published results of a benchmark, and its chart. */
-export async function saveReport(benchmark: string, report: object): Promise<void> {
+export async function saveReport(benchmark: string, report: Saved<object>): Promise<void> {
   await writeFile(join(results, `${benchmark}.json`), `${JSON.stringify(report)}\n`);
   await drawCharts();
 }

@@ -168,7 +168,9 @@ async function main(): Promise<number> {
   if (values.save && !canSave(name)) throw new CannotRunError(`--save needs a benchmark that has a chart\n${usage}`);
   const command = Object.hasOwn(commands, name) && positionals.length === 1 ? commands[name] : undefined;
   if (command === undefined) throw new CannotRunError(usage);
-  const { isMet, report, text } = await command(values);
+  const { isMet, report: results, text } = await command(values);
+  // Members run on the same Node.js as this process.
+  const report = { ...results, nodeVersion: process.versions.node };
   console.log(text);
   if (values.json || name === 'etcd') console.log(JSON.stringify(report));
   if (values.save) await saveReport(name, report);
