@@ -8,8 +8,8 @@ import { filesOf, readJson } from './files.mjs';
  * major one, because some packages are peer dependencies of others.
  */
 const changesets = '@changesets/cli@3.2.0';
-/** The pages and files that tell users what to install. */
-const instructions = ['README.md', 'SECURITY.md', 'docs', 'deploy', 'packages/*/README.md'];
+/** The pages and files that name the repository, or a version to install. */
+const instructions = ['README.md', 'SECURITY.md', 'docs', 'deploy', 'packages/*/README.md', 'packages/cli/systemd'];
 
 /** Turns the working tree into the next version, and saves the difference as a patch. */
 export function setVersion(folder, destination) {
