@@ -6,17 +6,19 @@ import './view/stage.css';
 import './view/logs.css';
 
 /** Starts the playground in `element`. Returns a function that stops and removes it. */
-export function mountPlayground(element: HTMLElement): () => void {
+export function mountPlayground(element: HTMLElement, { showsLogs }: { showsLogs: boolean }): () => void {
   const player = new Player();
   let isMounted = true;
   const drawFrames = async (): Promise<void> => {
     for (let lastMs = performance.now(); ; ) {
       const nowMs = await new Promise(requestAnimationFrame);
+      const isDue = player.story === null || isInView(element);
       // The loop outlives an error in the cluster, so that the visitor can still reset it.
-      await player.advance(nowMs - lastMs).catch(reportError);
+      if (isDue) await player.advance(nowMs - lastMs).catch(reportError);
       lastMs = nowMs;
       if (!isMounted) return;
-      if (player.story !== null) render(h(Playground, { player, story: player.story }), element);
+      const { story } = player;
+      if (isDue && story !== null) render(h(Playground, { player, story, showsLogs }), element);
     }
   };
   void drawFrames();
@@ -24,4 +26,9 @@ export function mountPlayground(element: HTMLElement): () => void {
     isMounted = false;
     render(null, element);
   };
+}
+
+function isInView(element: HTMLElement): boolean {
+  const { bottom, top } = element.getBoundingClientRect();
+  return bottom > 0 && top < innerHeight;
 }

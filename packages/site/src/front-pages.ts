@@ -1,41 +1,82 @@
 // The two pages that look different on the site than on GitHub.
+import { Marked, type Token, type Tokens } from 'marked';
 
-/** Title, guide and summary of each card on the landing page. */
-const features = [
+/** Title, summary and guides of each use on the landing page. */
+const uses = [
   [
-    'Locks with fencing',
-    'locks',
-    'Waiters take turns. Each grant has a fence that stops a paused holder’s late write.',
+    'Locks',
+    'Waiters take turns. Every grant carries a fence, so your database can refuse a holder that was paused.',
+    ['guides/locks', 'guides/fencing', 'guides/sessions'],
   ],
-  ['Leader election', 'elections', 'One process leads. It learns that it has lost before the next one takes over.'],
-  ['Live configuration', 'configuration', 'Typed settings and feature flags change without a restart.'],
   [
-    'Rollouts that roll back',
-    'releases',
-    'Check a change against a schema, roll it out in steps, undo it if it fails.',
+    'Leader election',
+    'One instance of your service does the work. It learns that it has lost before the next one takes over.',
+    ['guides/elections', 'guides/jobs'],
   ],
-  ['Watches without gaps', 'watches', 'Every change arrives once and in order, even when a member crashes.'],
-  ['A cluster in your tests', 'testing-your-code', 'Test pauses and partitions against real members, in memory.'],
+  [
+    'Live configuration',
+    'Typed settings change without a restart. A change can reach your fleet in steps, and roll itself back.',
+    ['guides/configuration', 'guides/releases', 'guides/flags'],
+  ],
 ] as const;
 
-/** Returns the README with a hero and cards in place of its introduction. `link` resolves a path in the repository. */
-export function landingPage(readme: string, link: (path: string) => string): string {
-  const [, introduction = '', ...rest] = readme.split('\n\n');
-  const [text, ...tagline] = introduction.replaceAll('\n', ' ').split('. ');
-  const actions = [
-    { text: 'Get started', link: link('docs/guides/getting-started.md') },
-    { text: 'Open the playground', link: link('docs/playground.md'), theme: 'alt' },
-    { text: 'Deploy to production', link: link('docs/operations/production.md'), theme: 'alt' },
-  ];
+/** The pages that the landing page ends with, by the reader's task. */
+const nextSteps = {
+  Decide: ['limitations', 'operations/performance', 'reference/stability'],
+  Build: ['guides/getting-started', 'guides/testing-your-code', 'etcd'],
+  Deploy: ['operations/production', 'operations/kubernetes', 'operations/running'],
+};
+
+/** The parts of the repository that the landing page is made of. */
+interface Sources {
+  /** The README, with its links resolved. */
+  readonly readme: string;
+  readonly example: string;
+  /** Returns the title and URL of a Markdown file. */
+  readonly page: (path: string) => { text: string | undefined; link: string };
+}
+
+/**
+ * Returns the page that `Landing.vue` shows. Its headline, the note below it and the promises are the README's, so they
+ * change with it.
+ */
+export function landingPage({ example, page, readme }: Sources): string {
+  const marked = new Marked();
+  const tokens = marked.lexer(readme);
+  const introduction = sectionOf(tokens, 'Conclave');
+  const [headline, ...tagline] = (find<Tokens.Paragraph>(introduction, 'paragraph')?.text ?? '').split(/\.\s/);
+  const promises = sectionOf(tokens, 'Promises');
+  const html = (markdown = '') => marked.parseInline(markdown, { async: false });
+  const pages = (names: readonly string[]) => names.map((name) => page(`docs/${name}.md`));
   const frontMatter = {
-    layout: 'home',
-    hero: { text, tagline: tagline.join('. '), actions },
-    features: features.map(([title, guide, details]) => ({ title, details, link: link(`docs/guides/${guide}.md`) })),
+    layout: 'Landing',
+    pageClass: 'front-page',
+    sidebar: false,
+    search: false,
+    headline,
+    tagline: html(tagline.join('. ')),
+    note: html(find<Tokens.Blockquote>(introduction, 'blockquote')?.text),
+    uses: uses.map(([title, text, guides]) => ({ title, text, pages: pages(guides) })),
+    promises: find<Tokens.Table>(promises, 'table')?.rows.map((cells) => cells.map(({ text }) => html(text))),
+    promisesNote: html(find<Tokens.Paragraph>(promises, 'paragraph')?.text),
+    nextSteps: Object.entries(nextSteps).map(([title, names]) => ({ title, pages: pages(names) })),
   };
-  return `---\n${JSON.stringify(frontMatter)}\n---\n${rest.join('\n\n')}`;
+  return `---\n${JSON.stringify(frontMatter)}\n---\n\`\`\`ts\n${example}\`\`\`\n`;
 }
 
 /** Keeps the title and the introduction. The rest tells a reader on GitHub how to open this page. */
 export function playgroundPage(markdown: string): string {
-  return `---\n{ layout: Playground, sidebar: false }\n---\n${markdown.split('\n\n', 2).join('\n\n')}\n`;
+  return `---\n{ layout: PlaygroundPage, sidebar: false }\n---\n${markdown.split('\n\n', 2).join('\n\n')}\n`;
+}
+
+/** Returns the blocks between a heading and the next one. */
+function sectionOf(tokens: readonly Token[], heading: string): Token[] {
+  const start = tokens.findIndex((token) => token.type === 'heading' && token.text === heading);
+  if (start === -1) throw new Error(`README.md needs the heading "${heading}" for the landing page`);
+  const end = tokens.findIndex(({ type }, index) => index > start && type === 'heading');
+  return tokens.slice(start + 1, end === -1 ? undefined : end);
+}
+
+function find<T extends Token>(tokens: readonly Token[], type: T['type']): T | undefined {
+  return tokens.find((token): token is T => token.type === type);
 }

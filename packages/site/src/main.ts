@@ -25,6 +25,7 @@ process.on('SIGTERM', () => vitepress.kill());
 
 function writePages(): void {
   const pages = new Pages(process.cwd(), repositoryUrl && `${repositoryUrl}/blob/${commit}`);
+  pages.addLandingPage();
   for (const link of pages.deadLinks) console.error(`dead link in ${link}`);
   if (pages.deadLinks.length > 0 && !isServing) process.exit(1);
   for (const [path, contents] of pages.files) writeIfChanged(path, contents);

@@ -6,7 +6,7 @@ import { temporaryDirectory } from '@conclave/harness/processes/temporary-direct
 import { Pages } from './pages.ts';
 import { sidebarsOf } from './sidebar.ts';
 
-/** Returns the pages of a repository with these files, and the dead links outside its landing page. */
+/** Returns the pages of a repository with these files. */
 function pagesOf(t: TestContext, files: Record<string, string>, sourceUrl?: string) {
   const root = temporaryDirectory();
   t.after(() => root[Symbol.dispose]());
@@ -14,8 +14,7 @@ function pagesOf(t: TestContext, files: Record<string, string>, sourceUrl?: stri
     mkdirSync(dirname(join(root.path, path)), { recursive: true });
     writeFileSync(join(root.path, path), text);
   }
-  const pages = new Pages(root.path, sourceUrl);
-  return { pages, deadLinks: pages.deadLinks.filter((link) => !link.startsWith('README.md')) };
+  return new Pages(root.path, sourceUrl);
 }
 
 test("anchors are GitHub's, and a link to a missing file or heading is dead", (t) => {
@@ -34,18 +33,19 @@ test('source code is on the site unless the repository has a URL, and examples a
     'docs/examples/c.ts': 'imported',
     'docs/examples/admin.token': 'secret',
   };
-  const offline = pagesOf(t, files).pages.files;
+  const offline = pagesOf(t, files).files;
   assert.equal(offline.get('docs/index.md'), '[source](/packages/a-ts.txt) [example](/docs/examples/b-ts)');
   assert.equal(String(offline.get('public/packages/a-ts.txt')), 'source');
 
-  const hosted = pagesOf(t, files, 'https://example.com/blob/1').pages.files;
+  const hosted = pagesOf(t, files, 'https://example.com/blob/1').files;
   assert.match(String(hosted.get('docs/index.md')), /\(https:\/\/example\.com\/blob\/1\/packages\/a\.ts\)/);
   assert.match(String(hosted.get('docs/examples/c-ts.md')), /imported/);
+  assert.equal(String(hosted.get('public/raw/docs/examples/c.ts')), 'imported');
   assert.doesNotMatch([...hosted.values()].join(), /secret|token/);
 });
 
 test('the sidebar follows docs/README.md and the READMEs that it lists', (t) => {
-  const { pages } = pagesOf(t, {
+  const pages = pagesOf(t, {
     'docs/README.md': '[Not in a section](a.md)\n## Operate\n[Label](a.md), [Runbooks](runbooks/README.md)',
     'docs/a.md': '# Title',
     'docs/runbooks/README.md': '[this one](disk.md), [Elsewhere](../a.md), [Overview](README.md)',
@@ -59,7 +59,7 @@ test('the sidebar follows docs/README.md and the READMEs that it lists', (t) => 
 });
 
 test('contributors have a sidebar of their own', (t) => {
-  const { pages } = pagesOf(t, {
+  const pages = pagesOf(t, {
     'docs/README.md': '[Internals](internals/README.md)\n## Start\n[Guide](a.md)',
     'docs/a.md': '# Guide',
     'docs/internals/README.md': '## Design\n[Raft](raft.md)',

@@ -5,11 +5,12 @@ import { basename, dirname, extname, join, relative } from 'node:path/posix';
 import { landingPage, playgroundPage } from './front-pages.ts';
 import { type Outline, outlineOf } from './markdown.ts';
 
-/** Readers copy the files in these folders, so each gets a page. Other files are source code. */
+/** Readers copy the files in these folders, so each gets a page and a download. Other files are source code. */
 const exampleFolders = /^(docs|deploy)\//;
 /** A folder's page lists only these files, which keeps a stray token or private key off the site. */
 const listedFile = /(\.(md|[cm]?[jt]sx?|json|ya?ml|html|css|sql|service|sh|tpl|go)|^Dockerfile)$/;
 const unlisted = /^(\..*|node_modules|dist|bundle)$/;
+const pageByPath: Readonly<Record<string, string>> = { 'README.md': 'overview', 'docs/playground.md': 'playground' };
 const languageByExtension: Readonly<Record<string, string>> = { '': 'docker', '.service': 'ini', '.tpl': 'text' };
 
 export class Pages {
@@ -45,15 +46,25 @@ export class Pages {
     return `${url}#${anchor}`;
   }
 
+  /** Adds the site's front page, which the repository has no file for. */
+  addLandingPage(): void {
+    this.#addPage('index', () =>
+      landingPage({
+        readme: String(this.files.get('overview.md')),
+        example: this.#read('docs/examples/ten-lines.ts').toString(),
+        page: (path) => ({ link: this.link('.', path), text: this.outlines.get(path)?.title }),
+      }),
+    );
+  }
+
   #addMarkdown(path: string): string {
-    const page = path === 'docs/playground.md' ? 'playground' : path.replace(/\.md$/, '').replace(/README$/, 'index');
+    const page = pageByPath[path] ?? path.replace(/\.md$/, '').replace(/README$/, 'index');
     return this.#addPage(page, () => {
       let text = this.#read(path).toString();
       const outline = outlineOf(text);
       this.outlines.set(path, outline);
       for (const comment of outline.comments) text = text.replace(comment, '');
       for (const { href } of outline.links) text = text.replace(`](${href})`, () => `](${this.link(path, href)})`);
-      if (page === 'index') return landingPage(text, (href) => this.link(path, href));
       return page === 'playground' ? playgroundPage(text) : text;
     });
   }
@@ -83,8 +94,9 @@ export class Pages {
 
   #example(path: string): string {
     const language = languageByExtension[extname(path)] ?? extname(path).slice(1);
-    const folder = `In [\`${dirname(path)}\`](${this.link(path, '.')}).`;
-    return filePage(basename(path), `${folder}\n\n~~~~${language}\n${this.#read(path).toString()}\n~~~~`);
+    const folder = `[\`${dirname(path)}\`](${this.link(path, '.')})`;
+    const introduction = `[Download](${this.#addCopy(`raw/${path}`, path)}) this file from ${folder}.`;
+    return filePage(basename(path), `${introduction}\n\n~~~~${language}\n${this.#read(path).toString()}\n~~~~`);
   }
 
   #folder(path: string): string {

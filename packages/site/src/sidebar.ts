@@ -32,15 +32,15 @@ function sidebarOf(pages: Pages, contents: string): SidebarItem[] {
   const sections = new Set(links.flatMap(({ section }) => section ?? []));
   return [...sections].map((text, index) => ({
     text,
-    // The groups for newcomers are open. VitePress also opens the group of the current page.
-    collapsed: index > 2,
+    // With one group open, all of them fit on the screen. VitePress also opens the group of the current page.
+    collapsed: index > 0,
     items: links.filter(({ section }) => section === text).map(toItem),
   }));
 
   function linksToPages(index: string) {
     return (pages.outlines.get(index)?.links ?? [])
       .map((link) => ({ ...link, index, path: join(dirname(index), link.href.replace(/#.*/, '')) }))
-      .filter(({ path }) => path !== index && pages.outlines.has(path));
+      .filter(({ path }) => path !== index && (pages.outlines.has(path) || pages.files.has(`${path}/index.md`)));
   }
 
   function toItem({ index, href, path, text }: (typeof links)[0]): SidebarItem {

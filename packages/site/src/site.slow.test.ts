@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { appendFileSync, cpSync, existsSync, readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { extname, join } from 'node:path';
+import { basename, extname, join } from 'node:path';
 import { test } from 'node:test';
 import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
 import { Child } from '@conclave/harness/processes/child';
@@ -14,6 +14,8 @@ import { root } from '@conclave/tooling/workspace';
 
 const base = '/conclave/';
 const buildTimeoutMs = 280_000;
+const desktop = { width: 1_280, height: 800 };
+const phone = { width: 390, height: 844 };
 const vueLookalike = 'A Promise<T> of {{ name }} or {{{ for { id }';
 /** Searches of a reader in a hurry, and the page that answers each. */
 const firstResults = {
@@ -48,7 +50,10 @@ test('the site', { skip: requires('chromium') }, async (t) => {
   const server = createServer((request, response) => {
     const file = fileAt(dist.path, new URL(request.url ?? '', 'http://site').pathname);
     if (file === undefined) response.writeHead(404).end();
-    else response.setHeader('content-type', contentTypes[extname(file)] ?? 'text/plain').end(readFileSync(file));
+    else
+      response
+        .setHeader('content-type', contentTypes[extname(file)] ?? 'application/octet-stream')
+        .end(readFileSync(file));
   }).listen(0, '127.0.0.1');
   t.after(() => server.close());
   await once(server, 'listening');
@@ -61,7 +66,12 @@ test('the site', { skip: requires('chromium') }, async (t) => {
   const requests: string[] = [];
   page.on('request', (request) => requests.push(request.url()));
   const heading = (name: string) => page.getByRole('heading', { name, level: 1 }).waitFor();
-  const sidebarLink = (name: string) => page.locator('.VPSidebar').getByRole('link', { name, exact: true });
+  const story = page.getByRole('region', { name: 'Story' });
+  const openFromSidebar = async (group: string, name: string) => {
+    const link = page.locator('.VPSidebar').getByRole('link', { name, exact: true });
+    if (await link.isHidden()) await page.locator('.VPSidebar h2').getByText(group, { exact: true }).click();
+    await link.click();
+  };
   const open = async (path: string) => {
     await page.goto(site + path);
     await page.locator('#app:has(.VPSwitchAppearance[title^=Switch])').waitFor();
@@ -87,12 +97,70 @@ test('the site', { skip: requires('chromium') }, async (t) => {
     assert.deepEqual(dead, []);
   });
 
+  await t.test('shows what Conclave is, the tested example and the playground on its first screen', async () => {
+    const example = page.locator('.example pre');
+    const firstButton = story.getByRole('button', { name: 'Pause Alice' });
+    for (const [viewport, playground] of [
+      [phone, firstButton],
+      [desktop, page.locator('#playground-root')],
+    ] as const) {
+      await page.setViewportSize(viewport);
+      await open('');
+      await firstButton.waitFor();
+      for (const part of [page.getByRole('heading', { name: 'Distributed locks' }), example, playground]) {
+        const box = await part.boundingBox();
+        assert.ok(box !== null && box.y + box.height <= viewport.height, `${String(part)} is below the first screen`);
+      }
+    }
+    assert.equal(`${await example.textContent()}\n`, readFileSync(join(root, 'docs/examples/ten-lines.ts'), 'utf8'));
+    assert.ok(await example.evaluate((pre) => pre.scrollWidth === pre.clientWidth), 'the example is too wide');
+  });
+
+  await t.test('reaches the rejected late write in two clicks, and says when there is no majority', async () => {
+    for (const name of ['Pause Alice', 'Resume Alice']) await story.getByRole('button', { name }).click();
+    await story.getByText('The late write was rejected').waitFor();
+    for (const name of ['Kill member 2', 'Kill member 3']) await page.getByRole('button', { name }).click();
+    await story.getByText('There is no majority').waitFor();
+  });
+
+  await t.test('keeps the place of the playground while that loads, and says if it fails to', async () => {
+    const place = page.locator('.playground');
+    const loaded = await place.boundingBox();
+    await using withoutPlayground = await browser.newPage();
+    await withoutPlayground.setViewportSize(desktop);
+    await withoutPlayground.route('**/assets/chunks/src.*.js', (route) => route.abort());
+    await withoutPlayground.goto(site);
+    await withoutPlayground.getByText('The playground did not load').waitFor();
+    assert.deepEqual(await withoutPlayground.locator('.playground').boundingBox(), loaded);
+  });
+
+  await t.test('leads through the sidebar to Kubernetes, stability and the files that a deployment needs', async () => {
+    await open('docs/');
+    await openFromSidebar('Reference', 'Stability');
+    await heading('Stability');
+    await openFromSidebar('Reference', 'Security policy');
+    await page.waitForURL('**/SECURITY');
+    await openFromSidebar('Deploy', 'Run on Kubernetes');
+    await heading('Run on Kubernetes');
+    for (const file of ['helm/conclave/values.yaml', 'docker/compose.yaml', 'systemd/conclave.service']) {
+      await openFromSidebar('Deploy', 'Deployment files');
+      await page.getByRole('link', { name: file }).click();
+      await heading(basename(file));
+      const [download] = await Promise.all([
+        page.waitForEvent('download'),
+        page.getByRole('link', { name: 'Download' }).click(),
+      ]);
+      assert.equal(download.suggestedFilename(), basename(file));
+      assert.equal(readFileSync(await download.path(), 'utf8'), readFileSync(join(root, 'deploy', file), 'utf8'));
+    }
+  });
+
   await t.test('leads through the sidebar to a guide and its example, without Mermaid', async () => {
     await open('');
     await page.getByRole('link', { name: 'Get started', exact: true }).click();
-    await sidebarLink('Locks').click();
+    await openFromSidebar('Locks and leaders', 'Locks');
     await page.getByText(vueLookalike).waitFor();
-    await sidebarLink('Fencing').click();
+    await openFromSidebar('Locks and leaders', 'Fencing');
     await page.locator('main a[href$="fencing/postgres-ts"]').first().click();
     await heading('postgres.ts');
     assert.doesNotMatch(requests.join(), /mermaid/);
@@ -122,8 +190,8 @@ test('the site', { skip: requires('chromium') }, async (t) => {
 
   await t.test('mounts the playground on its page, and unmounts it on leaving', async () => {
     await open('');
-    await page.getByRole('link', { name: 'Open the playground' }).click();
-    await page.locator('#playground-root button').first().waitFor();
+    await page.getByRole('link', { name: 'See their Raft logs' }).click();
+    await page.getByRole('table').waitFor();
     const element = await page.locator('#playground-root').elementHandle();
     await page.getByRole('link', { name: 'Documentation', exact: true }).click();
     await heading('Documentation');
@@ -133,7 +201,7 @@ test('the site', { skip: requires('chromium') }, async (t) => {
   await t.test('fits a phone', async () => {
     await page.setViewportSize({ width: 360, height: 740 });
     for (const [path, content] of [
-      ['', '.VPHero'],
+      ['', '#playground-root button'],
       ['docs/internals/architecture', '.diagram svg'],
       ['docs/reference/server-configuration', 'table'],
       ['playground', '#playground-root button'],

@@ -10,7 +10,7 @@ import { root } from '@conclave/tooling/workspace';
 import { build } from 'vite';
 import { checkAppearance, desktop } from '../dashboard/harness.ts';
 
-/** A whole member and the SDK make up 95% of this. The site loads it only on the page of the playground. */
+/** A whole member and the SDK make up 95% of this. The site loads it after a page has appeared. */
 const maxGzippedBytes = 225_000;
 
 const directory = temporaryDirectory();
@@ -23,7 +23,7 @@ before(async () => {
     <main><h1>Playground</h1><div></div></main>
     <script type="module">
       import { mountPlayground } from ${JSON.stringify(join(root, 'packages/playground/src/index.ts'))};
-      window.unmount = mountPlayground(document.querySelector('div'));
+      window.unmount = mountPlayground(document.querySelector('div'), { showsLogs: true });
     </script>`;
   writeFileSync(join(directory.path, 'index.html'), html);
   const resolve = { conditions: ['conclave-source', 'browser', 'module', 'import'] };
@@ -52,22 +52,34 @@ test('a visitor plays the story with the keyboard', { skip: requires('chromium')
   // The story's button keeps the focus from the first step to the last.
   const story = page.getByRole('region', { name: 'Story' });
   await story.getByRole('button').first().focus();
-  const actions = ['Lock as Alice', 'Kill', 'Lock as Bob', 'Restart', 'Cut', 'Repair', 'Pause Alice', 'Resume Alice'];
-  for (const name of actions) {
-    await story.getByRole('button', { name }).waitFor();
-    await page.keyboard.press('Enter');
-  }
-  await story.getByText('The cluster rejected Alice’s write').waitFor();
+  const press = async (...names: string[]): Promise<void> => {
+    for (const name of names) {
+      await story.getByRole('button', { name }).waitFor();
+      await page.keyboard.press('Enter');
+    }
+  };
+  await press('Pause Alice', 'Resume Alice');
+  await story.getByText('The late write was rejected').waitFor();
   await page.getByRole('cell', { name: 'Alice: write if fence' }).nth(2).waitFor();
-  await page.getByRole('button', { name: 'Stop time' }).click();
   await checkAppearance(page, 'playground');
 
-  await story.getByRole('button', { name: 'Back' }).click();
-  await page.getByText('Paused while holding').waitFor();
-  await page.getByRole('button', { name: 'Kill member 1' }).click();
-  await story.getByRole('button', { name: 'Return to the story' }).waitFor();
-  await page.getByRole('button', { name: 'Reset' }).click();
-  await story.getByRole('button', { name: 'Lock as Alice' }).waitFor();
+  const outage = page.getByText('No majority', { exact: true });
+  await press('Kill member');
+  await story.getByText('Bob keeps the lock').waitFor();
+  await press('Kill member');
+  await outage.waitFor();
+  await press('Restart member');
+  await story.getByText('The cluster is back').waitFor();
+  await outage.waitFor({ state: 'detached' });
+  await press('Start over');
+  await story.getByText('Try to break the lock').waitFor();
+
+  for (const id of [1, 2, 3]) await page.getByRole('button', { name: `Kill member ${id}` }).click();
+  await story.getByText('There is no majority').waitFor();
+  await checkAppearance(page, 'playground-outage');
+  for (const name of ['Restart member 1', 'Restart member 2', 'Return to the story', 'Pause Alice']) {
+    await story.getByRole('button', { name }).click();
+  }
 
   await page.evaluate('unmount()');
   await story.waitFor({ state: 'detached' });

@@ -113,7 +113,7 @@ export class DemoApplication {
   /** A holder is paused at the worst moment: it has checked its lock, and writes as soon as it runs again. */
   #pause(): void {
     this.process.pause();
-    this.#tell(this.state === 'holding' ? 'freezes just before a write.' : 'freezes.');
+    this.#tell(this.state === 'holding' ? 'is paused just before a write.' : 'is paused.');
     if (this.state === 'holding') this.process.virtual.after(0, () => void this.#write());
   }
 

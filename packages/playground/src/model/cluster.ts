@@ -83,6 +83,11 @@ export class DemoCluster {
     return this.members.filter(({ role }) => role === 'leader').toSorted((a, b) => b.term - a.term)[0];
   }
 
+  /** Whether two running members can reach each other. */
+  get hasMajority(): boolean {
+    return links.some((link) => !this.isCut(link) && link.every((id) => this.members[id - 1]?.role !== 'down'));
+  }
+
   get controls(): Control[] {
     return [
       ...this.members.map(({ id }) => this.power(id)),

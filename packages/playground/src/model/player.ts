@@ -2,14 +2,14 @@ import { maxAdvanceMs } from './cluster.ts';
 import { Story } from './story.ts';
 
 /** The speed at which the story skips a long wait. */
-const fastForwardSpeed = 0.75;
+const fastForwardSpeed = 2;
 
 /** Turns the visitor's time into cluster time. */
 export class Player {
   /** `null` until the first frame. */
   story: Story | null = null;
   /** Milliseconds of cluster time per real millisecond. */
-  speed: number = 1 / 8;
+  speed: number = 1 / 5;
   isPaused = false;
   #requestedStep: number | null = 0;
 
@@ -20,7 +20,7 @@ export class Player {
   }
 
   get isFastForwarding(): boolean {
-    return this.story?.isWaiting === true && !this.isPaused && this.speed < fastForwardSpeed;
+    return this.story?.isWaiting === true && !this.isPaused;
   }
 
   /** Plays one frame. A hidden tab gets no frames, and the cluster does not make up for that time. */
@@ -29,6 +29,6 @@ export class Player {
     this.#requestedStep = null;
     if (step !== null) this.story = await Story.at(step);
     const speed = this.isFastForwarding ? fastForwardSpeed : this.speed;
-    await this.story?.advance(this.isPaused ? 0 : Math.min(Math.max(realMs, 0), maxAdvanceMs) * speed);
+    await this.story?.advance(this.isPaused ? 0 : Math.min(Math.max(realMs, 0) * speed, maxAdvanceMs));
   }
 }

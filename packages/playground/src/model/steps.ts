@@ -1,113 +1,140 @@
 import { type DemoApplication, ttlMs } from './application.ts';
-import { type DemoCluster, links, type MemberPair } from './cluster.ts';
+import type { DemoCluster, MemberState } from './cluster.ts';
 import type { Control } from './control.ts';
 import { sessionExpired } from './wording.ts';
 
-export interface Step {
+export type Condition = (cluster: DemoCluster) => boolean;
+
+/** One click, and the time until it has taken effect. */
+interface Action {
+  readonly control: (cluster: DemoCluster) => Control;
+  readonly isDone: Condition;
+}
+
+/** What the guide says. */
+export interface Narration {
   readonly title: string;
-  /** Says what to try and what to watch for. */
-  readonly prompt: string;
-  /** Starts the step. The first step has none, because it starts by itself. */
-  readonly control?: (cluster: DemoCluster) => Control;
-  /** Whether the step only waits for a timeout, which the player then fast-forwards. */
-  readonly isWaiting?: (cluster: DemoCluster) => boolean;
-  readonly isDone: (cluster: DemoCluster) => boolean;
-  /** Explains what has just happened. */
-  readonly outcome: (cluster: DemoCluster) => string;
+  readonly text: string;
+}
+
+export interface Step {
+  /** Explains the situation and leads to the action. It must stay true however long the visitor reads it. */
+  readonly narration: (cluster: DemoCluster) => Narration;
+  /** Leads to the next step. The last step has none. */
+  readonly action?: Action & {
+    /** Says what to watch for. */
+    readonly narration: Narration;
+    /** Whether the action only waits for a timeout, which the player then fast-forwards. */
+    readonly isWaiting?: Condition;
+  };
 }
 
 const alice = ({ applications }: DemoCluster): DemoApplication => applications[0] as DemoApplication;
 const bob = ({ applications }: DemoCluster): DemoApplication => applications[1] as DemoApplication;
 const isInLog = ({ leader }: DemoCluster, text: string): boolean => leader?.log.some((e) => e.text === text) === true;
 
-/** Returns whether every running member follows the leader and knows that its whole log is committed. */
-function isSettled({ leader, members }: DemoCluster): boolean {
-  const running = members.filter(({ role }) => role !== 'down');
-  return running.every((member) => member.leader === leader?.id && member.commit === leader.log.at(-1)?.index);
+/** Returns the control that kills or restarts the first member with this role. */
+function power(cluster: DemoCluster, role: MemberState['role']): Control {
+  return cluster.power(cluster.members.find((member) => member.role === role)?.id ?? 1);
 }
+
+/** Returns whether exactly `count` members run, follow the leader, and know that its whole log is committed. */
+function isSettled({ leader, members }: DemoCluster, count: number): boolean {
+  const running = members.filter(({ role }) => role !== 'down');
+  return (
+    running.length === count &&
+    running.every((member) => member.leader === leader?.id && member.commit === leader.log.at(-1)?.index)
+  );
+}
+
+/** Happens before the visitor sees the cluster. */
+export const prologue: readonly Action[] = [
+  { control: (cluster) => alice(cluster).lock, isDone: (cluster) => alice(cluster).state === 'holding' },
+  {
+    control: (cluster) => bob(cluster).lock,
+    isDone: (cluster) => isInLog(cluster, 'Bob: lock') && isSettled(cluster, 3),
+  },
+];
 
 export const steps: readonly Step[] = [
   {
-    title: 'Elect a leader',
-    prompt:
-      'Three members have just started, and none of them leads. Each ring is an election timer of random length. ' +
-      'The member whose timer runs out first asks the others for their votes.',
-    isDone: isSettled,
-    outcome: ({ leader }) =>
-      `Member ${leader?.id} got a majority of the votes and leads term ${leader?.term}. Its heartbeats keep ` +
-      'refilling the other timers, so nobody starts another election.',
+    narration: () => ({
+      title: 'Try to break the lock',
+      text: 'Alice holds it, and Bob waits. Pause Alice just before she writes, as a long garbage collection would.',
+    }),
+    action: {
+      control: (cluster) => alice(cluster).pause,
+      narration: {
+        title: 'Alice is paused',
+        text: `She cannot renew her session, so it expires within ${ttlMs / 1_000} seconds. Bob is next in line.`,
+      },
+      isWaiting: (cluster) => !isInLog(cluster, sessionExpired),
+      isDone: (cluster) => bob(cluster).state === 'holding',
+    },
   },
   {
-    title: 'Take a lock',
-    prompt:
-      'Alice is a client. She opens a session and asks for a lock. Watch each request become a log entry, which is ' +
-      'committed once two of the three members have it.',
-    control: (cluster) => alice(cluster).lock,
-    isDone: (cluster) => alice(cluster).state === 'holding',
-    outcome: (cluster) =>
-      `Alice holds the lock with fence ${alice(cluster).guard?.fence}. Every later holder will get a larger fence. ` +
-      'She keeps the lock for as long as she renews her session.',
+    narration: (cluster) => ({
+      title: 'Both think that they hold the lock',
+      text: `Bob got it with fence ${bob(cluster).guard?.fence}, but Alice has noticed nothing. Let her finish her write.`,
+    }),
+    action: {
+      control: (cluster) => alice(cluster).pause,
+      narration: { title: 'Alice writes too late', text: 'She continues where she stopped, with her old fence.' },
+      isDone: (cluster) => alice(cluster).lastWrite === 'rejected',
+    },
   },
   {
-    title: 'Kill the leader',
-    prompt: 'Without heartbeats, the timers of the two followers run out. Two of three are still a majority.',
-    control: (cluster) => cluster.power(cluster.leader?.id ?? 1),
-    isDone: (cluster) => cluster.members.some(({ role }) => role === 'down') && isSettled(cluster),
-    outcome: ({ leader }) =>
-      `Member ${leader?.id} leads term ${leader?.term}, and Alice still holds her lock. Only a member that has every ` +
-      'committed entry can win an election, so nothing was lost.',
+    narration: (cluster) => ({
+      title: 'The late write was rejected',
+      text:
+        `Its guard named fence ${alice(cluster).guard?.fence}, and the lock is at fence ` +
+        `${bob(cluster).guard?.fence}. Bob’s work is safe. Now attack the cluster: kill its leader.`,
+    }),
+    action: {
+      control: (cluster) => power(cluster, 'leader'),
+      narration: {
+        title: 'The heartbeats have stopped',
+        text: 'Each ring is an election timer. The member whose timer runs out first asks for votes.',
+      },
+      isDone: (cluster) => isSettled(cluster, 2),
+    },
   },
   {
-    title: 'Join the queue',
-    prompt: 'Bob wants the same lock. One member is still down, so watch which logs get his entries.',
-    control: (cluster) => bob(cluster).lock,
-    isDone: (cluster) => isInLog(cluster, 'Bob: lock') && isSettled(cluster),
-    outcome: () => 'Two members were enough to commit the request. Bob now waits in line behind Alice.',
+    narration: ({ leader }) => ({
+      title: `Member ${leader?.id} leads, and Bob keeps the lock`,
+      text: 'Two of three members are a majority, so nothing was lost. What if another one fails?',
+    }),
+    action: {
+      control: (cluster) => power(cluster, 'follower'),
+      narration: { title: 'The leader is alone', text: 'Nobody answers its heartbeats, so it will step down.' },
+      isDone: ({ leader }) => leader === undefined,
+    },
   },
   {
-    title: 'Restart the member',
-    prompt: 'The old leader starts from its disk, with an old term and a log that is too short.',
-    control: (cluster) => cluster.power(cluster.members.find(({ role }) => role === 'down')?.id ?? 1),
-    isDone: (cluster) => cluster.members.every(({ role }) => role !== 'down') && isSettled(cluster),
-    outcome: () => 'The old leader now follows the new one, which sent it the entries that it had missed.',
+    narration: () => ({
+      title: 'Without a majority, nothing commits',
+      text: 'The last member cannot tell whether the others are dead or only cut off. It waits rather than guess.',
+    }),
+    action: {
+      control: (cluster) => power(cluster, 'down'),
+      narration: { title: 'A member starts from its disk', text: 'Together, the two can elect a leader again.' },
+      isDone: (cluster) => isSettled(cluster, 2),
+    },
   },
   {
-    title: 'Cut a link',
-    prompt: 'One follower will stop hearing the leader, but can still reach the other follower. Can it take over?',
-    control: (cluster) => cluster.link(links.find((link) => link.includes(cluster.leader?.id ?? 1)) as MemberPair),
-    isDone: ({ flights, members }) =>
-      members.some(({ role }) => role === 'pre-candidate') && flights.every(({ kind }) => kind !== 'election'),
-    outcome: ({ leader }) =>
-      'The follower asked for a pre-vote. The other one still hears the leader and ignored it, so there was no ' +
-      `election and the term is still ${leader?.term}.`,
-  },
-  {
-    title: 'Repair the link',
-    prompt: 'The follower keeps asking until it hears from a leader.',
-    control: (cluster) => cluster.link(links.find((link) => cluster.isCut(link)) as MemberPair),
-    isDone: isSettled,
-    outcome: () => 'One heartbeat brought the follower back. The cluster was available the whole time.',
-  },
-  {
-    title: 'Pause the holder',
-    prompt:
-      'Alice has checked that she holds the lock and is about to write. Freeze her right there, as a long garbage ' +
-      `collection would. Her session lasts ${ttlMs / 1_000} seconds without a renewal.`,
-    control: (cluster) => alice(cluster).pause,
-    isWaiting: (cluster) => !isInLog(cluster, sessionExpired),
-    isDone: (cluster) => bob(cluster).state === 'holding',
-    outcome: (cluster) =>
-      `Alice’s session expired, and Bob got the lock with fence ${bob(cluster).guard?.fence}. Alice has noticed ` +
-      'nothing. Both now believe that they hold the lock, and no lock service can prevent that.',
-  },
-  {
-    title: 'Write too late',
-    prompt: 'Alice continues where she stopped and sends her write. It carries her old fence.',
-    control: (cluster) => alice(cluster).pause,
-    isDone: (cluster) => alice(cluster).lastWrite === 'rejected',
-    outcome: (cluster) =>
-      `The cluster rejected Alice’s write. Its entry requires fence ${alice(cluster).guard?.fence}, but the ` +
-      `lock is at fence ${bob(cluster).guard?.fence}, so it changed nothing. Without the fence, she could have ` +
-      'overwritten Bob’s work.',
+    narration: () => ({
+      title: 'The cluster is back',
+      text: 'It still has every committed write. Now try your own failures: cut links, or kill all three members.',
+    }),
   },
 ];
+
+export const freePlay: Narration = {
+  title: 'Free play',
+  text: 'Break whatever you like. For example, cut both links of the leader, and watch the others elect a new one.',
+};
+
+export const noMajority: Narration = {
+  title: 'There is no majority',
+  text: 'No two members can reach each other, so nothing commits. A holder loses the lock when its TTL runs out.',
+};

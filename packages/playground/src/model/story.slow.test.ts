@@ -35,25 +35,57 @@ async function press(story: Story, pattern: RegExp): Promise<void> {
 }
 
 test('the story is true, however long the visitor reads between its steps', async () => {
-  const delaysMs = fc.array(fc.nat(2_500), { minLength: steps.length, maxLength: steps.length });
+  const delayMs = fc.oneof({ weight: 4, arbitrary: fc.nat(2_500) }, { weight: 1, arbitrary: fc.nat(40_000) });
   const play = async (delays: readonly number[]): Promise<void> => {
-    const story = await Story.at(1);
+    const story = await Story.at(0);
     const { cluster } = story;
     const [alice, bob] = cluster.applications as [DemoApplication, DemoApplication];
-    for (const [position, { title }] of [...steps.entries()].slice(1)) {
+    const facts = [
+      () => alice.state === 'holding' && bob.state === 'waiting',
+      () => alice.state === 'holding' && bob.state === 'holding',
+      () => alice.lastWrite === 'rejected' && (bob.guard?.fence ?? 0) > (alice.guard?.fence ?? 0),
+      () => bob.state === 'holding' && cluster.leader?.term === 2,
+      () => !cluster.hasMajority && cluster.leader === undefined,
+      () => cluster.hasMajority && cluster.leader !== undefined,
+    ];
+    for (const [position, isTrue] of facts.entries()) {
+      await until(story, () => story.position === position);
+      const { narration } = story;
+      assert.doesNotMatch(narration.title + narration.text, /undefined/);
+      assert.ok(isTrue(), `"${narration.title}" is false`);
       await wait(story, delays[position] ?? 0);
-      const term = cluster.leader?.term;
-      story.perform(story.next as Control);
-      await until(story, () => story.position > position);
-      assert.doesNotMatch(story.outcome, /undefined/);
-      assert.equal(cluster.leader?.term !== term, title === 'Kill the leader', `the term after "${title}"`);
-      assert.equal(alice.state, title === 'Write too late' ? 'lost' : 'holding', `Alice after "${title}"`);
+      assert.ok(isTrue(), `"${narration.title}" has become false`);
+      assert.deepEqual(story.narration, narration);
+      if (story.next !== undefined) story.perform(story.next);
     }
-    assert.deepEqual([alice.lastWrite, bob.state], ['rejected', 'holding']);
-    assert.ok((bob.guard?.fence ?? 0) > (alice.guard?.fence ?? 0), 'the fence did not grow');
+    assert.deepEqual([story.position, story.phase], [steps.length - 1, 'ready']);
   };
-  await fc.assert(fc.asyncProperty(fc.noShrink(delaysMs), play), { numRuns: runs, includeErrorInReport: true });
+  const delays = fc.array(delayMs, { minLength: steps.length, maxLength: steps.length });
+  await fc.assert(fc.asyncProperty(fc.noShrink(delays), play), { numRuns: runs, includeErrorInReport: true });
 });
+
+for (const [failure, names, hasMajority] of [
+  ['two members are down', /Kill member [12]/, false],
+  ['all members are down', /Kill/, false],
+  ['all links are cut', /Cut/, false],
+  ['one member is down and the others are cut apart', /Kill member 1|Cut link 2–3/, false],
+  ['one member is down and cut off', /Kill member 1|Cut link 1/, true],
+  ['two links are cut', /Cut link .*2/, true],
+] as const) {
+  test(`the guide says whether there is a majority when ${failure}, and leads back to one`, async () => {
+    const story = await Story.at(0);
+    const { cluster } = story;
+    await press(story, names);
+    await wait(story, 5_000);
+    assert.equal(story.narration.title, hasMajority ? 'Free play' : 'There is no majority');
+    assert.equal(cluster.leader !== undefined, hasMajority);
+    await until(story, () => {
+      if (story.next !== undefined) story.perform(story.next);
+      return cluster.leader !== undefined;
+    });
+    assert.equal(story.narration.title, 'Free play');
+  });
+}
 
 test('after any actions in any order, the logs agree and the repaired cluster grants the lock', async () => {
   const action = fc.record({ control: fc.nat(11), delayMs: fc.oneof(fc.constant(0), fc.nat(200), fc.nat(4_000)) });
@@ -87,14 +119,14 @@ test('after any actions in any order, the logs agree and the repaired cluster gr
     await until(story, () => bob.lastWrite === 'accepted');
   };
   const actions = fc.array(action, { maxLength: 40, size: 'max' });
-  await fc.assert(fc.asyncProperty(fc.nat(3), fc.noShrink(actions), play), {
+  await fc.assert(fc.asyncProperty(fc.nat(steps.length - 1), fc.noShrink(actions), play), {
     numRuns: runs,
     includeErrorInReport: true,
   });
 });
 
 test('a leader that is cut off shows its entry as uncommitted, and the next leader replaces it', async () => {
-  const story = await Story.at(2);
+  const story = await Story.at(0);
   const { cluster } = story;
   const old = cluster.leader?.id ?? 0;
   const last = () => cluster.members[old - 1]?.log.at(-1);
@@ -112,7 +144,7 @@ test('an action outside the story starts free play, and the visitor can return t
   const player = new Player();
   player.goTo(2);
   await player.advance(0);
-  await press(player.story as Story, /Kill/);
+  await press(player.story as Story, /Cut link 1–2/);
   assert.deepEqual([player.story?.phase, player.story?.next], ['free', undefined]);
   player.goTo(player.story?.position ?? 0);
   await player.advance(0);
@@ -121,10 +153,12 @@ test('an action outside the story starts free play, and the visitor can return t
 
 test('no cluster time passes while the player is paused, and little after an hour in a hidden tab', async () => {
   const player = new Player();
+  await player.advance(0);
+  const startMs = player.story?.cluster.nowMs ?? 0;
   player.isPaused = true;
   await player.advance(16);
-  assert.equal(player.story?.cluster.nowMs, 0);
+  assert.equal(player.story?.cluster.nowMs, startMs);
   player.isPaused = false;
   await player.advance(3_600_000);
-  assert.equal(player.story?.cluster.nowMs, maxAdvanceMs * player.speed);
+  assert.equal(player.story?.cluster.nowMs, maxAdvanceMs + startMs);
 });

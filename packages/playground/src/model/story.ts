@@ -1,27 +1,29 @@
 import { DemoCluster, maxAdvanceMs } from './cluster.ts';
 import type { Control } from './control.ts';
-import { type Step, steps } from './steps.ts';
+import { type Condition, freePlay, type Narration, noMajority, prologue, type Step, steps } from './steps.ts';
 
-/** A replay of the whole story needs about 11 seconds of cluster time. */
+/** A replay of the whole story needs about 12 seconds of cluster time. */
 const maxReplayMs = 60_000;
 
 /** Leads the visitor through the steps. Any other action starts free play, where the steps no longer apply. */
 export class Story {
   readonly cluster: DemoCluster;
-  /** Index of the current step, or the number of steps at the end. */
+  /** Index of the current step. */
   position = 0;
-  phase: 'ready' | 'running' | 'free' = 'running';
-  /** The explanation of the previous step. */
-  outcome = '';
+  phase: 'ready' | 'running' | 'free' = 'ready';
 
-  /** Starts a new cluster and replays the steps before `position`. */
+  /** Starts a new cluster, and replays the prologue and the steps before `position`. */
   static async at(position: number): Promise<Story> {
     const story = new Story(await DemoCluster.start());
-    while (story.position < position) {
-      if (story.cluster.nowMs > maxReplayMs) throw new Error(`step ${story.position} took over ${maxReplayMs} ms`);
-      if (story.next !== undefined) story.perform(story.next);
-      await story.advance(maxAdvanceMs);
+    await story.#replayUntil(({ leader }) => leader !== undefined);
+    for (const { control, isDone } of [
+      ...prologue,
+      ...steps.slice(0, position).flatMap(({ action }) => action ?? []),
+    ]) {
+      control(story.cluster).run();
+      await story.#replayUntil(isDone);
     }
+    story.position = position;
     return story;
   }
 
@@ -29,32 +31,49 @@ export class Story {
     this.cluster = cluster;
   }
 
-  get step(): Step | undefined {
-    return this.phase === 'free' ? undefined : steps[this.position];
+  get narration(): Narration {
+    if (this.phase === 'free') return this.cluster.hasMajority ? freePlay : noMajority;
+    return this.#runningAction?.narration ?? this.#step.narration(this.cluster);
   }
 
-  /** The control that the story suggests now. */
+  /** The control that the guide suggests now. In free play, it helps to restore a lost majority. */
   get next(): Control | undefined {
-    return this.phase === 'ready' ? this.step?.control?.(this.cluster) : undefined;
+    if (this.phase === 'ready') return this.#step.action?.control(this.cluster);
+    if (this.phase === 'running' || this.cluster.hasMajority) return undefined;
+    return this.cluster.controls.find(({ label }) => label === 'Restart' || label === 'Repair');
   }
 
   get isWaiting(): boolean {
-    return this.phase === 'running' && this.step?.isWaiting?.(this.cluster) === true;
+    return this.#runningAction?.isWaiting?.(this.cluster) === true;
   }
 
   /** Looks the control up again, because a button is up to a frame old and can be clicked twice in that time. */
   perform({ name }: Control): void {
     const control = this.cluster.controls.find((current) => current.name === name);
     if (control?.isEnabled !== true) return;
-    this.phase = name === this.next?.name ? 'running' : 'free';
+    this.phase = this.phase === 'ready' && name === this.next?.name ? 'running' : 'free';
     control.run();
   }
 
   async advance(ms: number): Promise<void> {
     await this.cluster.advance(ms);
-    if (this.phase !== 'running' || this.step?.isDone(this.cluster) !== true) return;
-    this.outcome = this.step.outcome(this.cluster);
+    if (this.#runningAction?.isDone(this.cluster) !== true) return;
     this.position++;
     this.phase = 'ready';
+  }
+
+  get #step(): Step {
+    return steps[this.position] as Step;
+  }
+
+  get #runningAction(): Step['action'] {
+    return this.phase === 'running' ? this.#step.action : undefined;
+  }
+
+  async #replayUntil(isDone: Condition): Promise<void> {
+    while (!isDone(this.cluster)) {
+      if (this.cluster.nowMs > maxReplayMs) throw new Error(`the replay took over ${maxReplayMs} ms`);
+      await this.cluster.advance(maxAdvanceMs);
+    }
   }
 }

@@ -5,17 +5,18 @@ import type { Story } from '../model/story.ts';
 interface ButtonProps {
   readonly onClick: () => void;
   readonly isEnabled?: boolean;
-  readonly isPrimary?: boolean;
+  /** `primary` is the guide's button, and `suggested` the one on the stage that does the same. */
+  readonly emphasis?: 'primary' | 'suggested' | undefined;
   readonly name?: string;
   readonly children: ComponentChildren;
 }
 
 /** Uses `aria-disabled`, because a button with `disabled` would lose the keyboard focus. */
-export function Button({ children, isEnabled = true, isPrimary = false, name, onClick }: ButtonProps): VNode {
+export function Button({ children, emphasis, isEnabled = true, name, onClick }: ButtonProps): VNode {
   return (
     <button
       type="button"
-      class={isPrimary ? 'primary' : ''}
+      class={emphasis}
       aria-label={name}
       aria-disabled={!isEnabled}
       onClick={() => isEnabled && onClick()}
@@ -31,7 +32,7 @@ export function ControlButton({ control, story }: { readonly control: Control; r
     <Button
       name={name}
       isEnabled={isEnabled}
-      isPrimary={name === story.next?.name}
+      emphasis={name === story.next?.name ? 'suggested' : undefined}
       onClick={() => story.perform(control)}
     >
       {label}

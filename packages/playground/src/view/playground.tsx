@@ -11,28 +11,19 @@ interface Props {
   readonly story: Story;
 }
 
-const slowdowns = [24, 8, 3, 1];
+const slowdowns = [20, 5, 1];
 
-const freePlay =
-  'Kill two members and see that nothing commits. Or stop time while an append is in flight, and cut both links of ' +
-  'the leader. Repair them after the next election, and the new leader replaces that entry.';
-
-export function Playground({ player, story }: Props): VNode {
+export function Playground({ player, showsLogs, story }: Props & { readonly showsLogs: boolean }): VNode {
   const { events, members } = story.cluster;
   return (
     <div class="conclave-playground">
-      <Guide player={player} story={story} />
-      <div class="columns">
-        <div class="panel">
-          <Clock player={player} story={story} />
-          <Stage story={story} />
-          <p class="legend">
-            <span class="timer">election timer</span>
-            <span class="heartbeat">heartbeat</span>
-            <span class="client">client traffic</span>
-          </p>
-        </div>
-        <div class="panel">
+      <div class="panel">
+        <Guide player={player} story={story} />
+        <Stage story={story} />
+        <Clock player={player} story={story} />
+      </div>
+      {showsLogs && (
+        <div class="panel logs">
           <Logs members={members} />
           <div class="events" role="log" aria-label="What happened" tabIndex={0}>
             {events.map(({ atMs, id, text }) => (
@@ -42,40 +33,35 @@ export function Playground({ player, story }: Props): VNode {
             ))}
           </div>
         </div>
-      </div>
+      )}
     </div>
   );
 }
 
 function Guide({ player, story }: Props): VNode {
-  const { next, outcome, phase, position, step } = story;
-  const isFree = phase === 'free';
+  const { narration, next, phase, position } = story;
+  const canReturn = phase === 'free' && position < steps.length - 1;
+  const running = player.isPaused ? 'Time is stopped' : player.isFastForwarding ? 'Fast-forwarding…' : 'Watch…';
   const proceed = (): void => {
-    if (next === undefined) return player.goTo(position < steps.length ? position : 0);
+    if (next === undefined) return player.goTo(canReturn ? position : 0);
     story.perform(next);
     player.isPaused = false;
   };
-  const leave = position < steps.length ? 'Return to the story' : 'Start over';
   return (
-    <section class="guide" aria-label="Story" style={{ '--done': isFree ? 0 : position / steps.length }}>
-      <div class="text" aria-live="polite">
-        {!isFree && outcome !== '' && (
-          <p class="outcome">
-            <strong>What happened in step {position}</strong> {outcome}
-          </p>
-        )}
-        <p>
-          <strong>{step ? `Step ${position + 1} of ${steps.length}: ${step.title}` : 'Free play'}</strong>{' '}
-          {step?.prompt ?? freePlay}
-        </p>
+    <section class="guide" aria-label="Story">
+      <div aria-live="polite">
+        <strong>{narration.title}</strong>
+        <p>{narration.text}</p>
       </div>
-      <div class="buttons">
-        <Button isPrimary={phase !== 'running'} isEnabled={phase !== 'running'} onClick={proceed}>
-          {phase === 'running' ? 'Watch…' : (next?.name ?? leave)}
+      <div class="row">
+        <Button emphasis="primary" isEnabled={phase !== 'running'} onClick={proceed}>
+          {phase === 'running' ? running : (next?.name ?? (canReturn ? 'Return to the story' : 'Start over'))}
         </Button>
-        <Button isEnabled={!isFree && position > 0} onClick={() => player.goTo(position - (phase === 'ready' ? 1 : 0))}>
-          Back
-        </Button>
+        {phase !== 'free' && (
+          <span>
+            {position + 1} of {steps.length}
+          </span>
+        )}
       </div>
     </section>
   );
@@ -83,7 +69,8 @@ function Guide({ player, story }: Props): VNode {
 
 function Clock({ player, story }: Props): VNode {
   return (
-    <div class="buttons clock">
+    <div class="row clock">
+      <Button onClick={() => player.goTo(0)}>Reset</Button>
       <Button onClick={() => (player.isPaused = !player.isPaused)}>
         {player.isPaused ? 'Start time' : 'Stop time'}
       </Button>
@@ -94,10 +81,7 @@ function Clock({ player, story }: Props): VNode {
           </option>
         ))}
       </select>
-      <Button onClick={() => player.goTo(0)}>Reset</Button>
-      <span>
-        {player.isFastForwarding && <strong>Fast-forward</strong>} {seconds(story.cluster.nowMs)}
-      </span>
+      <span>{seconds(story.cluster.nowMs)}</span>
     </div>
   );
 }

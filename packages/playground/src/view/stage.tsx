@@ -6,9 +6,9 @@ import { ControlButton } from './button.tsx';
 
 /** Positions in percent of the stage. The lines of an application end at the top of its card, below the stage. */
 const places: Readonly<Record<number | string, readonly [number, number]>> = {
-  1: [50, 17],
-  2: [16, 66],
-  3: [84, 66],
+  1: [50, 20],
+  2: [18, 66],
+  3: [82, 66],
   Alice: [33, 100],
   Bob: [67, 100],
 };
@@ -27,6 +27,8 @@ function along(from: number | string, to: number | string, progress: number): Re
 /** The members, the applications, and the messages between them. */
 export function Stage({ story }: { readonly story: Story }): VNode {
   const { cluster } = story;
+  // Messages would only flicker during a fast-forward.
+  const flights = story.isWaiting ? [] : cluster.flights;
   return (
     <>
       <div class="stage">
@@ -53,8 +55,9 @@ export function Stage({ story }: { readonly story: Story }): VNode {
             <ControlButton story={story} control={cluster.link(link)} />
           </div>
         ))}
+        {!cluster.hasMajority && <strong class="outage">No majority</strong>}
         <div aria-hidden="true">
-          {cluster.flights.map(({ arrivesMs, from, kind, sentMs, text, to }, i) => (
+          {flights.map(({ arrivesMs, from, kind, sentMs, text, to }, i) => (
             <span
               key={i}
               class={`flight ${kind}`}
@@ -73,7 +76,7 @@ export function Stage({ story }: { readonly story: Story }): VNode {
               {application.lastWrite && `Write ${application.lastWrite}`}
             </span>
             <p>{describe(application)}</p>
-            <div class="buttons">
+            <div class="controls">
               <ControlButton story={story} control={application.lock} />
               <ControlButton story={story} control={application.write} />
               <ControlButton story={story} control={application.pause} />
@@ -86,8 +89,8 @@ export function Stage({ story }: { readonly story: Story }): VNode {
 }
 
 function describe({ guard, isPaused, state }: DemoApplication): string {
-  if (isPaused) return state === 'holding' ? `Paused while holding fence ${guard?.fence}` : 'Paused';
-  if (state === 'holding') return `Holds the lock with fence ${guard?.fence}`;
-  if (state === 'lost') return `Lost the lock, had fence ${guard?.fence}`;
+  if (isPaused) return state === 'holding' ? `Paused with fence ${guard?.fence}` : 'Paused';
+  if (state === 'holding') return `Holds the lock, fence ${guard?.fence}`;
+  if (state === 'lost') return `Lost the lock, fence ${guard?.fence}`;
   return state === 'waiting' ? 'Waits for the lock' : 'Has no lock';
 }

@@ -1,3 +1,4 @@
+import { basename } from 'node:path/posix';
 import { slug } from 'github-slugger';
 import { defineConfig } from 'vitepress';
 import site from '../.pages/site.json';
@@ -19,12 +20,14 @@ export default defineConfig({
   themeConfig: {
     logo: '/icon.svg',
     nav: [
+      { text: 'Overview', link: '/overview' },
       { text: 'Documentation', link: '/docs/', activeMatch: '^/docs/(?!internals|decisions)' },
       { text: 'Playground', link: '/playground' },
       { text: 'Contribute', link: '/docs/internals/', activeMatch: `^(${site.contributorPaths.join('|')})` },
     ],
     sidebar: site.sidebar,
     outline: [2, 3],
+    footer: { message: 'Open source under the Apache License 2.0' },
     search: {
       provider: 'local',
       options: {
@@ -53,6 +56,8 @@ export default defineConfig({
   markdown: {
     html: false,
     attrs: { disable: true },
+    // Unlike the default themes, these have enough contrast for comments.
+    theme: { light: 'github-light-high-contrast', dark: 'github-dark-default' },
     anchor: { slugify: slug },
     languageAlias: { caddy: 'nginx' },
     config(md) {
@@ -62,6 +67,14 @@ export default defineConfig({
         return info === 'mermaid'
           ? `<Diagram text="${md.utils.escapeHtml(content)}" />`
           : fence(tokens, index, ...rest);
+      };
+      // VitePress would treat a file with an unknown extension, such as `conclave.service`, as a missing page.
+      const { link_open: openLink } = md.renderer.rules;
+      md.renderer.rules.link_open = (tokens, index, ...rest) => {
+        const href = tokens[index].attrGet('href');
+        return href.startsWith('/raw/')
+          ? `<a href="${base}${md.utils.escapeHtml(href.slice(1))}" download="${basename(href)}">`
+          : openLink(tokens, index, ...rest);
       };
       const render = md.renderer.render.bind(md.renderer);
       md.renderer.render = (...args) => render(...args).replaceAll(/\{(?=\{)/g, '&#123;');

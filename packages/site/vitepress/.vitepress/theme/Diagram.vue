@@ -24,7 +24,7 @@ const svg = ref();
 const isNear = ref(false);
 let observer;
 
-// Mermaid is 3 MB, and the landing page has a diagram near its end. It loads once the reader is a screen away.
+// Mermaid is 3 MB, and the overview has a diagram near its end. It loads once the reader is a screen away.
 onMounted(() => {
   observer = new IntersectionObserver((entries) => (isNear.value ||= entries.at(-1).isIntersecting), {
     rootMargin: '100%',

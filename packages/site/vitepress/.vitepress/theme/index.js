@@ -1,11 +1,12 @@
 import DefaultTheme from 'vitepress/theme';
 import Diagram from './Diagram.vue';
-import Playground from './Playground.vue';
+import Landing from './Landing.vue';
+import PlaygroundPage from './PlaygroundPage.vue';
 import './style.css';
 
 export default {
   extends: DefaultTheme,
   enhanceApp({ app }) {
-    app.component('Diagram', Diagram).component('Playground', Playground);
+    app.component('Diagram', Diagram).component('Landing', Landing).component('PlaygroundPage', PlaygroundPage);
   },
 };
