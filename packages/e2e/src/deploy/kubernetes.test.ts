@@ -86,8 +86,7 @@ test('the Kubernetes page leads from an empty cluster through every task', {
 
   await step('the settings of the ServiceMonitor are enough to scrape a member', async () => {
     await reader.follow('Monitor');
-    await waitUntilHealthy(reader);
-    await reader.follow('Change a value', { 'conclave check &&': 'conclave check || true\n' });
+    await reader.follow('Change a value');
     assert.match(await scrape(reader), /^conclave_has_leader \d$/m);
   });
 
@@ -227,11 +226,6 @@ async function readSecret(reader: Reader, namespace: string, name: string, key: 
 async function readFirstPods(reader: Reader, path: string): Promise<string[]> {
   const output = await reader.run(`${kubectl} get pods conclave-{0,1,2} --output jsonpath='{.items[*].${path}}'`);
   return [...new Set(output.split(' '))];
-}
-
-/** Waits until `conclave check` has only the findings that an overloaded machine causes. */
-async function waitUntilHealthy(reader: Reader): Promise<void> {
-  await reader.waitForOutput(`${conclave} check || true`, /^(?!.*problem +(?!Slow disk|Frequent elections| )).+$/s);
 }
 
 /** Waits until the pod runs a voter with a higher ID than `lastId`. */
