@@ -39,7 +39,6 @@ catalog:
   commander: 14.0.3
   croner: 11.2.0
   diff: 9.0.0
-  dockerfile-utils: 0.16.3
   esbuild: 0.28.2
   etcd3: 1.1.2
   fast-check: 4.10.2

@@ -46,10 +46,12 @@ jobs:
     name: All tests
     runs-on: ubuntu-latest
     timeout-minutes: 90
-    # The tests install Debian packages and mount small disks.
+    # The tests install Debian packages, mount small disks and run containers.
     container:
       image: node:24-bookworm
       options: --privileged --init
+      # An overlay cannot keep its changes on the container's own overlay.
+      volumes: [/tmp]
     steps:
       - uses: actions/checkout@v5
         with:
@@ -68,4 +70,12 @@ jobs:
         run: |
           git apply --index --allow-empty "$RUNNER_TEMP/release/version.patch"
           printf '%s\n' "CONCLAVE_TEST_RELEASE=$RUNNER_TEMP/release" CONCLAVE_TEST_SOAK=1 >>"$GITHUB_ENV"
+      - name: Let the deployment tests create cgroups
+        # In cgroup v2, only a cgroup without processes can pass controllers on to its children.
+        run: |
+          cd /sys/fs/cgroup
+          mkdir job
+          mapfile -t pids <cgroup.procs
+          for pid in "${pids[@]}"; do echo "$pid" >job/cgroup.procs; done
+          sed -E 's/\w+/+&/g' cgroup.controllers >cgroup.subtree_control
       - run: .ci/run

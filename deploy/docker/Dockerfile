@@ -13,19 +13,25 @@ RUN npm install --global --prefix /opt/conclave --ignore-scripts --no-audit --no
 FROM node:24-bookworm-slim
 # A larger young generation reduces garbage collection under load (docs/operations/running.md).
 ENV NODE_ENV=production NODE_OPTIONS=--max-semi-space-size=32
+# Without these, glibc keeps the buffers of a past flood, and they count against the memory limit.
+ENV MALLOC_ARENA_MAX=2 MALLOC_MMAP_THRESHOLD_=262144
 COPY --from=install /opt/conclave /opt/conclave
+# Any other user ID can use the volumes through group 0, which is the default group of an unknown user.
 RUN ln -s /opt/conclave/bin/conclave /usr/local/bin/conclave \
-  && install -d -o node -g node -m 0700 /data /secrets
-USER node
+  && install -d -o node -g root -m 0770 /data /secrets
+# The user `node`. Kubernetes can verify runAsNonRoot only for a number.
+USER 1000
 # Use a subdirectory, because the volume root may contain lost+found.
 ENV CONCLAVE_DATA=/data/member
-VOLUME /data
+# Backups and commands on a stopped member's data need /tmp, even if the root file system is read-only.
+VOLUME /data /tmp
 # 7400: clients, dashboard, health checks and metrics. 7500: peers.
 EXPOSE 7400 7500
 # Check liveness only. Restarting a member does not restore a lost quorum or repair a certificate.
-# Any response counts, including the 400 that a TLS port sends to plain HTTP.
+# Any response counts, including the 400 that a TLS port sends to plain HTTP. Starting Node.js for each check would take
+# more CPU time than an idle member does.
 HEALTHCHECK --interval=10s --timeout=3s --start-period=30s --retries=3 \
-  CMD ["node", "-e", "fetch(`http://127.0.0.1:${process.env.CONCLAVE_HEALTH_PORT ?? 7400}/livez`).then(() => process.exit(0), () => process.exit(1))"]
+  CMD ["bash", "-ec", "exec <>/dev/tcp/127.0.0.1/${CONCLAVE_HEALTH_PORT:-7400}; printf 'GET /livez HTTP/1.0\\r\\n\\r\\n' >&0; read -r"]
 # On SIGTERM, a leader transfers leadership before it exits.
 STOPSIGNAL SIGTERM
 ENTRYPOINT ["conclave"]

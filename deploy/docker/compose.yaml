@@ -1,20 +1,14 @@
-# A three-member cluster on one machine, for evaluation only. In this directory:
-#   docker compose up --build --detach
-#   docker compose cp conclave-1:/secrets/ca.crt .
-#   docker compose exec conclave-1 conclave token create ana --role admin --data /data/member
-#   export CONCLAVE_ENDPOINTS=wss://localhost:7401 CONCLAVE_CA=$PWD/ca.crt CONCLAVE_TOKEN=THE_PRINTED_TOKEN
-#   npx conclave status          (the dashboard is at https://localhost:7401)
+# A three-member cluster with TLS and access control on one machine, for evaluation. See docs/operations/docker.md.
+name: conclave
+
 x-member: &member
-  build:
-    context: ../..
-    dockerfile: deploy/docker/Dockerfile
-  image: conclave
+  image: ghcr.io/OWNER/REPOSITORY:1.0.0-rc.1
   restart: unless-stopped
   stop_grace_period: 15s
+  mem_limit: 1g
   read_only: true
   cap_drop: [ALL]
   security_opt: ['no-new-privileges:true']
-  networks: [conclave]
   depends_on:
     setup: { condition: service_completed_successfully }
 
@@ -26,6 +20,7 @@ x-environment: &environment
     3=wss://localhost:7403,wss://conclave-3:7500
   # For HTTP requests from other containers on the network.
   CONCLAVE_ALLOW_HOSTS: conclave-1 conclave-2 conclave-3
+  CONCLAVE_LISTEN: 0.0.0.0:7400
   CONCLAVE_LISTEN_PEER: 0.0.0.0:7500
   CONCLAVE_TLS_CERT: /secrets/localhost.crt
   CONCLAVE_TLS_KEY: /secrets/localhost.key
@@ -43,26 +38,24 @@ services:
       - |
         conclave cert create /data localhost,127.0.0.1,conclave-1,conclave-2,conclave-3
         cp /data/ca.crt /data/localhost.crt /data/localhost.key /secrets
+        chmod 644 /secrets/ca.crt
         [ -s /secrets/founding.secret ] || head -c 32 /dev/urandom | base64 > /secrets/founding.secret
     volumes: ['authority:/data', 'secrets:/secrets']
   conclave-1:
     <<: *member
-    environment: { <<: *environment, CONCLAVE_ID: '1', CONCLAVE_LISTEN: '0.0.0.0:7401', CONCLAVE_HEALTH_PORT: '7401' }
-    ports: ['127.0.0.1:7401:7401']
+    environment: { <<: *environment, CONCLAVE_ID: '1' }
+    ports: ['127.0.0.1:7401:7400']
     volumes: ['data-1:/data', 'secrets:/secrets:ro']
   conclave-2:
     <<: *member
-    environment: { <<: *environment, CONCLAVE_ID: '2', CONCLAVE_LISTEN: '0.0.0.0:7402', CONCLAVE_HEALTH_PORT: '7402' }
-    ports: ['127.0.0.1:7402:7402']
+    environment: { <<: *environment, CONCLAVE_ID: '2' }
+    ports: ['127.0.0.1:7402:7400']
     volumes: ['data-2:/data', 'secrets:/secrets:ro']
   conclave-3:
     <<: *member
-    environment: { <<: *environment, CONCLAVE_ID: '3', CONCLAVE_LISTEN: '0.0.0.0:7403', CONCLAVE_HEALTH_PORT: '7403' }
-    ports: ['127.0.0.1:7403:7403']
+    environment: { <<: *environment, CONCLAVE_ID: '3' }
+    ports: ['127.0.0.1:7403:7400']
     volumes: ['data-3:/data', 'secrets:/secrets:ro']
-
-networks:
-  conclave:
 
 volumes:
   data-1:

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { setFlagsFromString } from 'node:v8';
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { type MemberConfiguration, type RunningMember, startMember, toMemberOptions } from '@conclave/server';
 import { standardError } from '@conclave/server/standard-error';
 import { type Command, command } from '../command-line/command.ts';
@@ -33,6 +33,8 @@ export const server: Command = command({
  * default, a busy member runs two full collections per second, and they determine its p99 latency.
  */
 const heapGrowthFlag = '--heap-growing-percent=300';
+/** V8 takes half of a container's limit. Below 1 GiB, the container has no room for that much garbage. */
+const minGrowingHeapBytes = 512 * 2 ** 20;
 
 /**
  * Makes V8 optimize a function about three times sooner. A member runs most of its write path only once per batch, so
@@ -42,7 +44,7 @@ const heapGrowthFlag = '--heap-growing-percent=300';
 const earlyOptimizationFlag = '--interrupt-budget=20000';
 
 async function serve(configuration: MemberConfiguration): Promise<never> {
-  setFlagsFromString(heapGrowthFlag);
+  if (getHeapStatistics().heap_size_limit >= minGrowingHeapBytes) setFlagsFromString(heapGrowthFlag);
   if (process.versions.node.startsWith('20.')) setFlagsFromString(earlyOptimizationFlag);
   const options = { ...toMemberOptions(configuration), ...given({ dashboard: findDashboard() }) };
   const starting = startMember({ ...options, onListening: notifySystemd });

@@ -1,4 +1,7 @@
 // Podman in a sandbox, with a local stand-in for the Dockerfile's base image, because tests pull nothing.
+import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { programPath } from '@conclave/harness/processes/requires';
+import { waitFor } from '@conclave/harness/processes/wait-for';
 import { debianRoot } from './debian-root.ts';
 import type { Sandbox } from './sandbox.ts';
 
@@ -33,4 +36,17 @@ FROM localhost/debian
 ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 RUN useradd --uid 1000 --user-group --create-home node
 END`);
+}
+
+/** Serves Docker's API with Podman, so that the real `docker` and `docker compose` work in the sandbox. */
+export async function startDocker(sandbox: Sandbox): Promise<void> {
+  await configurePodman(sandbox);
+  await sandbox.run(`install -d .docker/cli-plugins && ln -s ${programPath('docker-compose')} .docker/cli-plugins`);
+  const service = sandbox.spawn(['podman', 'system', 'service', '--time=0', 'unix:///run/docker.sock']);
+  await waitFor(
+    async () => (await sandbox.run('[ ! -S /run/docker.sock ] || echo listening')) !== '',
+    waitTimeoutMs,
+    () => service.output(),
+    100,
+  );
 }

@@ -39,8 +39,8 @@ done
 # Container runtimes need a real file system for their own overlays.
 for folder in /var/{cache,lib,log,tmp}; do
   mkdir -p "$state$folder"
-  chmod --reference=$folder "$state$folder"
-  mount --bind "$state$folder" $folder
+  chmod --reference="$folder" "$state$folder"
+  mount --bind "$state$folder" "$folder"
 done
 mount -t tmpfs -o mode=755 tmpfs /run
 mount -t tmpfs tmpfs /dev/shm

@@ -40,7 +40,7 @@ const storedKeys = 500;
 const storedValue = 'x'.repeat(2_000);
 
 /** Writes 1 MB of small values for the attacks to read. */
-export async function fillStore({ endpoints }: ProcessCluster): Promise<void> {
+export async function fillStore({ endpoints }: Pick<ProcessCluster, 'endpoints'>): Promise<void> {
   await using client = await connect({ endpoints });
   const keys = Array.from({ length: storedKeys }, (_, index) => `stored/${index}`);
   await Promise.all(keys.map(async (key) => client.put(key, storedValue)));

@@ -5,6 +5,9 @@ import { dirname, join, relative } from 'node:path';
 import { guardDirectory, releaseDirectory } from './guardian.ts';
 import { cgroupRoot, removeCgroup } from './remove-cgroup.ts';
 
+/** On a busy machine, all processes of a cgroup together would otherwise get the CPU time of one. */
+const weightInProcesses = 4;
+
 export class Cgroup implements AsyncDisposable {
   /** Its folder in each hierarchy. cgroup v2 has only one. */
   readonly paths: readonly string[];
@@ -15,10 +18,7 @@ export class Cgroup implements AsyncDisposable {
     for (const path of this.paths) {
       guardDirectory(path);
       mkdirSync(path);
-      // A cpuset of cgroup v1 starts empty, and accepts no process until it has CPUs and memory.
-      if (!existsSync(join(path, 'tasks'))) continue;
-      for (const file of ['cpuset.cpus', 'cpuset.mems'])
-        if (existsSync(join(path, file))) writeFileSync(join(path, file), readFileSync(join(path, '..', file)));
+      configure(path);
     }
   }
 
@@ -29,6 +29,17 @@ export class Cgroup implements AsyncDisposable {
       releaseDirectory(path);
     }
   }
+}
+
+function configure(path: string): void {
+  const set = (file: string, value: () => string): void => {
+    if (existsSync(join(path, file))) writeFileSync(join(path, file), value());
+  };
+  set('cpu.shares', () => `${1_024 * weightInProcesses}`);
+  set('cpu.weight', () => `${100 * weightInProcesses}`);
+  // A cpuset of cgroup v1 starts empty, and accepts no process until it has CPUs and memory.
+  if (!existsSync(join(path, 'tasks'))) return;
+  for (const file of ['cpuset.cpus', 'cpuset.mems']) set(file, () => readFileSync(join(path, '..', file), 'utf8'));
 }
 
 function findParents(): string[] {

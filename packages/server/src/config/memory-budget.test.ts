@@ -10,10 +10,16 @@ test("the budget is the container's limit, within the supported range", () => {
   for (const [containerBytes, expected] of [
     [512 * mib, 512 * mib],
     [1_000_000_000, 1_000_000_000],
-    [memoryBudgets.min / 2, memoryBudgets.min],
     [2 * memoryBudgets.max, memoryBudgets.max],
   ])
     assert.equal(memoryBudget({}, { machineBytes, containerBytes }), expected);
+});
+
+test('a container that is smaller than the least budget is refused, but a small machine is not', () => {
+  assert.throws(() => memoryBudget({}, { machineBytes, containerBytes: 512_000_000 }), {
+    message: 'the memory limit of this container or service is 488 MiB, but a member needs 512 MiB',
+  });
+  assert.equal(memoryBudget({}, { machineBytes: 470 * mib, containerBytes: 0 }), memoryBudgets.min);
 });
 
 test('every way of reporting no limit gives the default, or the memory of a smaller machine', () => {

@@ -16,7 +16,7 @@ interface Memory {
   readonly containerBytes: number | undefined;
 }
 
-/** Returns the memory budget in bytes. Throws OptionError if the configured one is out of range. */
+/** Returns the memory budget in bytes. Throws OptionError if it is out of range, or the container is too small. */
 export function memoryBudget(
   { memoryBudgetMib }: Pick<MemberOptions, 'memoryBudgetMib'>,
   { containerBytes = 0, machineBytes }: Memory = {
@@ -28,6 +28,12 @@ export function memoryBudget(
   if (memoryBudgetMib === undefined) {
     // Some versions of Node.js report the largest 64-bit number if there is no limit.
     const isLimited = containerBytes > 0 && containerBytes < machineBytes;
+    if (isLimited && containerBytes < min) {
+      const limit = `${Math.floor(containerBytes / bytesPerMib)} MiB`;
+      throw new OptionError(
+        `the memory limit of this container or service is ${limit}, but a member needs ${memoryBudgetsMib.min} MiB`,
+      );
+    }
     const bytes = isLimited ? containerBytes : Math.min(machineBytes, memoryBudgets.default);
     return Math.min(Math.max(bytes, min), max);
   }

@@ -1,0 +1,28 @@
+// Usage: attack.process.ts PORT ATTACK...
+// Runs the attacks one after another against the member on 127.0.0.1:PORT, and prints their counts.
+import { setTimeout as delay } from 'node:timers/promises';
+import { Attacker } from '@conclave/harness/attacks/attacker';
+import { fillStore } from '@conclave/harness/attacks/trial';
+import { waitFor } from '@conclave/harness/processes/wait-for';
+
+/** How long an attack goes on after its first request. */
+const attackMs = 3_000;
+/** The member may still be busy with the previous attack. */
+const beginTimeoutMs = 90_000;
+
+const [port = '', ...attacks] = process.argv.slice(2);
+// The peer port is not published.
+const members = [{ clientPort: Number(port), peerPort: 0 }];
+await fillStore({ endpoints: [`ws://127.0.0.1:${port}`] });
+using attacker = await Attacker.start();
+for (const attack of attacks) {
+  await attacker.during({ attack, members, localAddress: '127.0.0.1' }, async () => {
+    await waitFor(
+      () => Object.keys(attacker.counts).some((label) => !/connections|refused/.test(label)),
+      beginTimeoutMs,
+      () => `${attack} sent no request: ${JSON.stringify(attacker.counts)}`,
+    );
+    await delay(attackMs);
+  });
+  console.log(attack, JSON.stringify(attacker.counts));
+}
