@@ -61,7 +61,9 @@ test('a visitor plays the story with the keyboard', { skip: requires('chromium')
   await press('Pause Alice', 'Resume Alice');
   await story.getByText('The late write was rejected').waitFor();
   await page.getByRole('cell', { name: 'Alice: write if fence' }).nth(2).waitFor();
+  await page.getByRole('button', { name: 'Stop time' }).click();
   await checkAppearance(page, 'playground');
+  await story.getByRole('button').focus();
 
   const outage = page.getByText('No majority', { exact: true });
   await press('Kill member');
@@ -76,6 +78,7 @@ test('a visitor plays the story with the keyboard', { skip: requires('chromium')
 
   for (const id of [1, 2, 3]) await page.getByRole('button', { name: `Kill member ${id}` }).click();
   await story.getByText('There is no majority').waitFor();
+  await page.getByRole('button', { name: 'Stop time' }).click();
   await checkAppearance(page, 'playground-outage');
   for (const name of ['Restart member 1', 'Restart member 2', 'Return to the story', 'Pause Alice']) {
     await story.getByRole('button', { name }).click();

@@ -3,6 +3,8 @@ import { Story } from './story.ts';
 
 /** The speed at which the story skips a long wait. */
 const fastForwardSpeed = 2;
+/** A slow device catches up on this much real time per frame. A hidden tab gets no frames, and loses the rest. */
+export const maxFrameMs = 500;
 
 /** Turns the visitor's time into cluster time. */
 export class Player {
@@ -23,12 +25,17 @@ export class Player {
     return this.story?.isWaiting === true && !this.isPaused;
   }
 
-  /** Plays one frame. A hidden tab gets no frames, and the cluster does not make up for that time. */
+  /** Plays one frame. */
   async advance(realMs: number): Promise<void> {
     const step = this.#requestedStep;
     this.#requestedStep = null;
     if (step !== null) this.story = await Story.at(step);
-    const speed = this.isFastForwarding ? fastForwardSpeed : this.speed;
-    await this.story?.advance(this.isPaused ? 0 : Math.min(Math.max(realMs, 0) * speed, maxAdvanceMs));
+    let leftMs = this.isPaused ? 0 : Math.min(Math.max(realMs, 0), maxFrameMs);
+    do {
+      const speed = this.isFastForwarding ? fastForwardSpeed : this.speed;
+      const ms = Math.min(leftMs, maxAdvanceMs / speed);
+      await this.story?.advance(ms * speed);
+      leftMs -= ms;
+    } while (leftMs > 0);
   }
 }

@@ -4,7 +4,7 @@ import * as fc from 'fast-check';
 import type { DemoApplication } from './application.ts';
 import { maxAdvanceMs, maxEvents } from './cluster.ts';
 import type { Control } from './control.ts';
-import { Player } from './player.ts';
+import { maxFrameMs, Player } from './player.ts';
 import { steps } from './steps.ts';
 import { Story } from './story.ts';
 
@@ -160,5 +160,15 @@ test('no cluster time passes while the player is paused, and little after an hou
   assert.equal(player.story?.cluster.nowMs, startMs);
   player.isPaused = false;
   await player.advance(3_600_000);
-  assert.equal(player.story?.cluster.nowMs, maxAdvanceMs + startMs);
+  assert.equal(player.story?.cluster.nowMs, startMs + maxFrameMs * player.speed);
+});
+
+test('a device that draws two frames per second fast-forwards as quickly as any other', async () => {
+  const player = new Player();
+  await player.advance(0);
+  const story = player.story as Story;
+  const startMs = story.cluster.nowMs;
+  story.perform(story.next as Control);
+  await player.advance(500);
+  assert.equal(story.cluster.nowMs, startMs + 1_000);
 });

@@ -3,7 +3,7 @@ import type { Control } from '../model/control.ts';
 import type { Story } from '../model/story.ts';
 
 interface ButtonProps {
-  readonly onClick: () => void;
+  readonly onClick: (button: Element) => void;
   readonly isEnabled?: boolean;
   /** `primary` is the guide's button, and `suggested` the one on the stage that does the same. */
   readonly emphasis?: 'primary' | 'suggested' | undefined;
@@ -19,7 +19,7 @@ export function Button({ children, emphasis, isEnabled = true, name, onClick }: 
       class={emphasis}
       aria-label={name}
       aria-disabled={!isEnabled}
-      onClick={() => isEnabled && onClick()}
+      onClick={({ currentTarget }) => isEnabled && onClick(currentTarget)}
     >
       {children}
     </button>

@@ -42,7 +42,8 @@ function Guide({ player, story }: Props): VNode {
   const { narration, next, phase, position } = story;
   const canReturn = phase === 'free' && position < steps.length - 1;
   const running = player.isPaused ? 'Time is stopped' : player.isFastForwarding ? 'Fast-forwarding…' : 'Watch…';
-  const proceed = (): void => {
+  const proceed = (button: Element): void => {
+    revealPanel(button);
     if (next === undefined) return player.goTo(canReturn ? position : 0);
     story.perform(next);
     player.isPaused = false;
@@ -65,6 +66,12 @@ function Guide({ player, story }: Props): VNode {
       </div>
     </section>
   );
+}
+
+/** On a phone, the guide can be in view while the cluster that it describes is not. */
+function revealPanel(button: Element): void {
+  const behavior = matchMedia('(prefers-reduced-motion)').matches ? 'instant' : 'smooth';
+  button.closest('.panel')?.scrollIntoView({ behavior, block: 'nearest' });
 }
 
 function Clock({ player, story }: Props): VNode {

@@ -6,7 +6,7 @@ import { ControlButton } from './button.tsx';
 
 /** Positions in percent of the stage. The lines of an application end at the top of its card, below the stage. */
 const places: Readonly<Record<number | string, readonly [number, number]>> = {
-  1: [50, 20],
+  1: [50, 22],
   2: [18, 66],
   3: [82, 66],
   Alice: [33, 100],

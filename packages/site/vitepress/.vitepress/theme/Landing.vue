@@ -99,12 +99,15 @@ const withBases = (html) => html.replaceAll('href="/', `href="${withBase('/')}`)
   font-size: 13px;
   line-height: 20px;
 }
+.landing .small a {
+  white-space: nowrap;
+}
 
 /* The first screen */
 .landing .first-screen {
   display: grid;
   grid-template-columns: minmax(0, 1fr);
-  gap: 16px 56px;
+  gap: 16px;
   padding: 24px 0 48px;
 }
 .landing .introduction {
@@ -237,10 +240,14 @@ const withBases = (html) => html.replaceAll('href="/', `href="${withBase('/')}`)
 }
 @media (min-width: 1000px) {
   .landing .first-screen {
-    grid-template-columns: repeat(2, minmax(0, 1fr));
+    grid-template-columns: minmax(520px, 1fr) minmax(0, 1fr);
+    column-gap: min(56px, 4.4vw);
     align-content: center;
     min-height: min(100svh - var(--vp-nav-height), 900px);
     padding: 24px 0 32px;
+  }
+  .landing h1 {
+    margin-top: 12px;
   }
 }
 </style>
