@@ -161,9 +161,10 @@ export function encode<T>(schema: Schema<T>, value: T, code: ErrorCode, label: s
   }
 }
 
+/** The code `PROTOCOL` marks what a member has sent. That member may be newer, so its input is read leniently. */
 export function decode<T>(schema: Pick<Schema<T>, 'read'>, input: Uint8Array, code: ErrorCode, label: string): T {
   try {
-    return decodeExact(schema, input);
+    return decodeExact(schema, input, code === 'PROTOCOL');
   } catch (error) {
     throw toProtocolError(error, code, label);
   }

@@ -84,5 +84,5 @@ export const errorDescriptions: Readonly<Record<ErrorCode, string>> = {
   UNAUTHENTICATED: 'The credentials are missing, unknown, expired or revoked, or their principal is blocked.',
   PERMISSION_DENIED: 'The principal lacks a permission. The message names it.',
   POLICY_VIOLATION: 'The write breaks the schema or the policy of a configuration document.',
-  INTERNAL: 'A bug in Conclave. Please report it.',
+  INTERNAL: 'A bug in Conclave, which you should report, or an error that is newer than this client.',
 };

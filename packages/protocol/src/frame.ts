@@ -1,7 +1,7 @@
 // A frame is one binary WebSocket message: a MessagePack array of protocol messages.
 //
-// Encoders throw INVALID_ARGUMENT or TOO_LARGE. Decoders throw PROTOCOL, and the caller must close the connection. An
-// unknown message type is an error too, because the handshake has already settled the version.
+// Encoders throw INVALID_ARGUMENT or TOO_LARGE. Decoders throw PROTOCOL, and the caller must close the connection. A
+// member treats an unknown message type as such an error, and a client skips the message.
 
 import { checkSize, encode } from './codec.ts';
 import { ProtocolError } from './error.ts';
@@ -130,7 +130,7 @@ function readMessageCount(reader: Reader): number {
 export function decodeMemberFrame(frame: Uint8Array): readonly MemberMessage[] {
   checkSize(frame, wireLimits.maxMemberFrameBytes, 'frame', 'PROTOCOL');
   try {
-    return decodeExact(memberFrame, frame);
+    return decodeExact(memberFrame, frame, true);
   } catch (error) {
     throw toFrameError(error);
   }

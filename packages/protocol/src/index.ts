@@ -67,5 +67,5 @@ export { truncateUtf8, utf8Length } from './schema/utf8.ts';
 export * from './secret-fields.ts';
 export * from './session-metadata.ts';
 export type * from './stats.ts';
-export { alarmDescriptions, statsLimits, statsSpans } from './stats.ts';
+export { alarmDescriptions, alarmSeverities, describeAlarm, statsLimits, statsSpans } from './stats.ts';
 export * from './stats-codec.ts';

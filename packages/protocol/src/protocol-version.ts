@@ -1,9 +1,9 @@
 // Versions of the client protocol. A test hashes the schemas, limits and error numbers, and compares the hash with the
-// last line of the history below. Update that line while its version is unreleased. After a release, add a new version
-// with its own golden files.
+// last line of the history below. A released line never changes: add a version, by the rules of
+// docs/internals/protocol.md#versions.
 //
 // History (version, schema hash, changes):
-// 1 3f8636974253d29e Initial version.
+// 1 98c40db9e278b86e Initial version.
 import { ProtocolError } from './error.ts';
 
 export const protocolVersion = 1;

@@ -92,33 +92,42 @@ export const TermRecord = struct({
   cause: TermCause,
 });
 
-export type AlarmKind = Infer<typeof AlarmKind>;
-export const AlarmKind = choice({
-  diskLow: 0,
-  writesRefused: 1,
-  noLeader: 2,
-  memberDown: 3,
-  massExpiry: 4,
-  clockSkew: 5,
-  diskSlow: 6,
-  dataLost: 7,
-  certificate: 8,
-  upgradePending: 9,
-  tokenExpiry: 12,
-  auditLog: 15,
-  leaderChanges: 16,
-  clientsRejected: 17,
-  diverged: 20,
-  stateDisputed: 21,
-  diskDamaged: 22,
-  memberRepaired: 24,
-  webhookFailing: 25,
-});
+/** `critical` means lost redundancy. A `note` is about clients, and does not fail `conclave check`. */
+export type AlarmSeverity = Infer<typeof AlarmSeverity>;
+export const AlarmSeverity = choice({ outage: 0, critical: 1, warning: 2, note: 3 }, 'warning');
+
+/** The alarms that this release raises. */
+export type AlarmKind = keyof typeof alarmSeverities;
+export const alarmSeverities = {
+  writesRefused: 'outage',
+  noLeader: 'outage',
+  stateDisputed: 'outage',
+  memberDown: 'critical',
+  dataLost: 'critical',
+  diverged: 'critical',
+  diskDamaged: 'critical',
+  diskLow: 'warning',
+  massExpiry: 'warning',
+  clockSkew: 'warning',
+  auditLog: 'warning',
+  tokenExpiry: 'warning',
+  certificate: 'warning',
+  diskSlow: 'warning',
+  leaderChanges: 'warning',
+  // A receiver's outage must not hold up a rolling restart, which waits for `conclave check`.
+  webhookFailing: 'note',
+  // A problem would fail `conclave check`, on which a rolling upgrade or rollback waits.
+  upgradePending: 'note',
+  memberRepaired: 'note',
+  clientsRejected: 'note',
+} as const;
 
 /** A condition that needs an operator's attention. It clears automatically. */
 export interface Alarm extends Infer<typeof Alarm> {}
 export const Alarm = struct({
-  kind: AlarmKind,
+  /** A name such as `diskLow`. Any release can add one, and older ones pass it on and show it. */
+  kind: shortString,
+  severity: AlarmSeverity,
   /** The affected member. */
   member: memberId,
   sinceMs: wallTimeMs,
@@ -216,8 +225,6 @@ export const StatsResult = union('stats result', [
 
 /** Explanation of an alarm for operators. */
 export interface AlarmDescription {
-  /** `critical` means lost redundancy. A `note` is about clients, and does not fail `conclave check`. */
-  readonly severity: 'outage' | 'critical' | 'warning' | 'note';
   readonly title: string;
   /** The consequence for the cluster and its clients. */
   readonly effect: string;
@@ -227,138 +234,128 @@ export interface AlarmDescription {
   readonly runbook: string;
 }
 
+/** Explains an alarm, even one that a newer release has raised. */
+export function describeAlarm(kind: string): AlarmDescription {
+  if (Object.hasOwn(alarmDescriptions, kind)) return alarmDescriptions[kind as AlarmKind];
+  return {
+    title: `Alarm ${kind}`,
+    effect: 'A member with a newer release raised it.',
+    remedy: 'Run conclave check from that release, which explains it.',
+    runbook: 'README',
+  };
+}
+
 /** Explanations of all alarms, as shown by the CLI and the dashboard. */
 export const alarmDescriptions: Readonly<Record<AlarmKind, AlarmDescription>> = {
   diskLow: {
-    severity: 'warning',
     title: 'Disk nearly full',
     effect: 'Writes are rejected once a majority of the voters is low on space or down.',
     remedy: 'Free or add disk space. Deleting keys and compacting history also helps, after a delay.',
     runbook: 'disk-low',
   },
   writesRefused: {
-    severity: 'outage',
     title: 'Writes rejected',
     effect: 'Writes that add data fail with NO_SPACE. Reads, deletes, rollbacks and lock releases still work.',
     remedy: 'Free or add space on the disks that are nearly full. Writes then resume automatically.',
     runbook: 'writes-refused',
   },
   noLeader: {
-    severity: 'outage',
     title: 'No leader',
     effect: 'Writes, locks and linearizable reads fail. Clients give up their locks within one TTL.',
     remedy: 'Start the members that are down, and check that a majority can reach each other.',
     runbook: 'no-leader',
   },
   memberDown: {
-    severity: 'critical',
     title: 'Member unreachable',
     effect: 'The cluster has less redundancy. It stops if a majority of its voters is down.',
     remedy: 'Read the end of its log, and restart it. If its machine or disk is lost, run conclave member replace.',
     runbook: 'member-down',
   },
   massExpiry: {
-    severity: 'warning',
     title: 'Mass session expiry',
     effect: 'Many clients were disconnected or stopped renewing, and have lost their locks and leases.',
     remedy: 'Check the network between clients and members, and any recent deployment.',
     runbook: 'mass-expiry',
   },
   clockSkew: {
-    severity: 'warning',
     title: 'Clock skew',
     effect: 'Timestamps and schedules may be wrong. Locks are not affected.',
     remedy: 'Synchronize the clock with chrony or systemd-timesyncd.',
     runbook: 'clock-skew',
   },
   auditLog: {
-    severity: 'warning',
     title: 'Audit log failing',
     effect: 'The member keeps serving, but its audit log has a gap.',
     remedy: 'Check the free space and the permissions of the --audit-log file and its directory.',
     runbook: 'audit-log',
   },
   webhookFailing: {
-    // A receiver's outage must not hold up a rolling restart, which waits for `conclave check`.
-    severity: 'note',
     title: 'Webhook failing',
     effect: 'Its notifications are delayed, and dropped after 24 hours.',
     remedy: 'Run conclave webhook test on that member, and check the receiver.',
     runbook: 'webhook',
   },
   tokenExpiry: {
-    severity: 'warning',
     title: 'Access token expiring',
     effect: 'When it expires, its clients are disconnected and lose their locks.',
     remedy: 'Create a new token with conclave token create, deploy it, and revoke the old one.',
     runbook: 'token-expiry',
   },
   certificate: {
-    severity: 'warning',
     title: 'TLS certificate expiring or unusable',
     effect: 'Clients cannot connect to a member without a valid certificate.',
     remedy: 'Replace the files named by --tls-cert and --tls-key. The member loads them within a minute.',
     runbook: 'certificate',
   },
   upgradePending: {
-    // A problem would fail `conclave check`, on which a rolling upgrade or rollback waits.
-    severity: 'note',
     title: 'Upgrade not finalized',
     effect: "The new release's features stay off. You can still roll back.",
     remedy: 'Run conclave upgrade status, and take the next step that it shows.',
     runbook: 'upgrade-pending',
   },
   diskSlow: {
-    severity: 'warning',
     title: 'Slow disk',
     effect: 'If the member is the leader, all writes are slow.',
     remedy: 'Check what else uses the disk. Meanwhile, move leadership with conclave leader transfer.',
     runbook: 'disk-slow',
   },
   dataLost: {
-    severity: 'critical',
     title: 'Data damaged or lost',
     effect: 'The member neither votes nor serves until it has been repaired.',
     remedy: 'Keep its process running, so that it can repair itself. If it cannot, run conclave member replace.',
     runbook: 'data-lost',
   },
   memberRepaired: {
-    severity: 'note',
     title: 'Member repaired',
     effect: 'It has a new ID, and gets its data from the other members.',
     remedy: 'Check its disk. Its old files are in the folder damaged of its data directory.',
     runbook: 'data-lost',
   },
   diverged: {
-    severity: 'critical',
     title: 'State diverged',
     effect: 'The member may have given wrong answers. It has stopped, and its directory is quarantined.',
     remedy: 'Let its supervisor restart it, so that it repairs itself. Keep its old files and report this.',
     runbook: 'diverged',
   },
   stateDisputed: {
-    severity: 'outage',
     title: 'Members disagree',
     effect: 'No majority says which state is right, so the member serves only admin requests.',
     remedy: 'Start the voters that are down. If that does not help, choose a state and remove the other members.',
     runbook: 'diverged',
   },
   diskDamaged: {
-    severity: 'critical',
     title: 'Damaged file',
     effect: 'The member still runs, but it could not start again.',
     remedy: 'Do not restart it. Run conclave snapshot save, and then conclave member replace.',
     runbook: 'data-lost',
   },
   leaderChanges: {
-    severity: 'warning',
     title: 'Frequent elections',
     effect: 'Writes and locks pause during each election.',
     remedy: 'For "disconnected", look for a crash or network failure. For "silent", check the disk and CPU.',
     runbook: 'leader-changes',
   },
   clientsRejected: {
-    severity: 'note',
     title: 'Clients rejected',
     effect: 'Some clients cannot connect, or their requests fail.',
     remedy: "Find the client and the reason in the member's log. Then fix its token, its role, its quota or its load.",

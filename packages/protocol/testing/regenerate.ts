@@ -1,4 +1,4 @@
-// Regenerates the golden bytes and the generated parts of the docs. Never change the bytes of a released version.
+// Regenerates the golden bytes and the generated parts of the docs. The bytes of past releases are in e2e/frozen.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorsDocument, protocolDocument, regenerate } from './documents.ts';

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, ConclaveError } from '@conclave/client';
 import {
-  alarmDescriptions,
   assessUpgrade,
   clusterHealth,
+  describeAlarm,
   findProblems,
   inspectMember,
   type MemberDetails,
@@ -153,8 +153,8 @@ async function examine(
   ];
 }
 
-function describeProblem({ detail, kind, member, sinceMs }: Problem): Finding {
-  const { effect, remedy, runbook, severity, title } = alarmDescriptions[kind];
+function describeProblem({ detail, kind, member, severity, sinceMs }: Problem): Finding {
+  const { effect, remedy, runbook, title } = describeAlarm(kind);
   const where = member === null ? '' : ` (member ${member})`;
   const since = sinceMs === null ? '' : ` since ${new Date(sinceMs).toISOString()}`;
   const message = `${title}${where}${since}: ${detail}. ${effect}`;

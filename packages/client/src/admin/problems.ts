@@ -1,13 +1,11 @@
-import { type Alarm, type AlarmKind, alarmDescriptions, type ClusterStatus } from '@conclave/protocol';
+import { type Alarm, type AlarmKind, alarmSeverities, type ClusterStatus } from '@conclave/protocol';
 
-/** Something that needs an operator's attention. `alarmDescriptions[kind]` has its effect and its remedy. */
-export interface Problem {
-  readonly kind: AlarmKind;
+/** Something that needs an operator's attention. `describeAlarm(kind)` returns its effect and its remedy. */
+export interface Problem extends Pick<Alarm, 'kind' | 'severity' | 'detail'> {
   /** The affected member, or `null` for the whole cluster. */
   readonly member: number | null;
   /** When the alarm was raised, or `null` if no member has raised one. */
   readonly sinceMs: number | null;
-  readonly detail: string;
 }
 
 const severities = ['outage', 'critical', 'warning', 'note'] as const;
@@ -19,13 +17,15 @@ const severities = ['outage', 'critical', 'warning', 'note'] as const;
  */
 export function findProblems({ leader, members }: ClusterStatus, alarms: readonly Alarm[]): Problem[] {
   const problems: Problem[] = [...alarms];
-  if (leader === null && !alarms.some(({ kind }) => kind === 'noLeader'))
-    problems.push({ kind: 'noLeader', member: null, sinceMs: null, detail: 'no leader is known' });
+  const add = (kind: AlarmKind, member: number | null, detail: string): void => {
+    problems.push({ kind, severity: alarmSeverities[kind], member, sinceMs: null, detail });
+  };
+  if (leader === null && !alarms.some(({ kind }) => kind === 'noLeader')) add('noLeader', null, 'no leader is known');
   const explained = alarms.filter(({ kind }) => kind === 'memberDown' || kind === 'dataLost');
   for (const { id, peerUrl, role } of members) {
     if (role === 'unreachable' && !explained.some(({ member }) => member === id))
-      problems.push({ kind: 'memberDown', member: id, sinceMs: null, detail: `no reports arrive from ${peerUrl}` });
+      add('memberDown', id, `no reports arrive from ${peerUrl}`);
   }
-  const rank = ({ kind }: Problem): number => severities.indexOf(alarmDescriptions[kind].severity);
+  const rank = ({ severity }: Problem): number => severities.indexOf(severity);
   return problems.toSorted((a, b) => rank(a) - rank(b));
 }

@@ -255,7 +255,7 @@ export class SessionIdentity implements MutationSession {
     if (this.#phase === 'closed') return;
     const code = cause === 'fenced' ? 'FENCED' : 'SESSION_EXPIRED';
     const error = new ConclaveError(code, `${this.liveness.label} has ended: ${cause}`, { details: { cause } });
-    this.liveness.end(cause === 'revoked' ? 'expired' : cause, error);
+    this.liveness.end(cause === 'fenced' || cause === 'closed' ? cause : 'expired', error);
     this.#dispose();
   }
 

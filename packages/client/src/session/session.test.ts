@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ErrorBody } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
+import { getCore } from '../client-handle.ts';
 import { ConclaveError } from '../error.ts';
 import { perform } from '../internal.ts';
 import { SequenceLedger } from './identity.ts';
@@ -248,6 +249,14 @@ test('a revoked session aborts its holds', async (context) => {
   const lock = await client.lock('l', { session });
   await perform(operator, { type: 'leaseRevoke', lease: session.id });
   await until(() => lock.signal.aborted);
+  assert.equal(session.state, 'expired');
+});
+
+test('a session that ends for a cause from a newer release counts as expired', async (context) => {
+  const harness = await Harness.start(context);
+  const { client } = await harness.client();
+  const session = await client.session();
+  getCore(client).sessions.handleMessage({ type: 'sessionEnded', session: session.id, cause: 'unknown' as never });
   assert.equal(session.state, 'expired');
 });
 

@@ -1,5 +1,5 @@
 import type { Problem } from '@conclave/client/internal';
-import type { Cursor } from './cursor.ts';
+import type { AnnouncedAlarm, Cursor } from './cursor.ts';
 import { alarmEvent, type WebhookEvent } from './events.ts';
 
 /** Covers the restart of a member, and the time that a new leader needs to raise its predecessor's alarms again. */
@@ -26,15 +26,13 @@ export class AlarmChanges {
     this.#sinceMs = new Map(differences.map(nameOf).map((name) => [name, this.#sinceMs.get(name) ?? nowMs]));
     const due = differences.find((item) => nowMs - (this.#sinceMs.get(nameOf(item)) ?? nowMs) >= settlingMs);
     if (due === undefined) return null;
-    const { detail, kind, member } = due;
-    const alarms = detail === null ? without(cursor.alarms, [due]) : [...cursor.alarms, { kind, member }];
+    const { detail, kind, member, severity } = due;
+    const alarms = detail === null ? without(cursor.alarms, [due]) : [...cursor.alarms, { kind, member, severity }];
     const serial = cursor.serial + 1;
     return { event: alarmEvent(due, detail, serial, time), cursor: { ...cursor, alarms, serial } };
   }
 }
 
-type Alarm = Pick<Problem, 'kind' | 'member'>;
-
-function without<Item extends Alarm>(items: readonly Item[], others: readonly Alarm[]): Item[] {
+function without<Item extends AnnouncedAlarm>(items: readonly Item[], others: readonly AnnouncedAlarm[]): Item[] {
   return items.filter(({ kind, member }) => !others.some((other) => other.kind === kind && other.member === member));
 }

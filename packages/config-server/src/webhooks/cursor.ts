@@ -3,29 +3,32 @@
 import type { CallOptions, Client, Revision } from '@conclave/client';
 import { type KeyRevision, listKeyHistory } from '@conclave/client/history';
 import type { Problem } from '@conclave/client/internal';
-import { type AlarmKind, alarmDescriptions, statsLimits, wireLimits } from '@conclave/protocol';
+import { statsLimits, wireLimits } from '@conclave/protocol';
 import * as z from 'zod';
 import { parseJson } from '../json.ts';
 import type { Position } from './backlog.ts';
 
 const maxAlarms = statsLimits.maxAlarms * wireLimits.maxMembers;
-const maxItems = 4 * maxAlarms;
+const maxItems = 5 * maxAlarms;
 /** How far back to look for a version that a leader has written. */
 const maxVersions = 10;
+
+export type AnnouncedAlarm = Pick<Problem, 'kind' | 'member' | 'severity'>;
 
 export interface Cursor {
   /** All events up to here have been delivered. */
   readonly position: Position;
   /** The alarms that were announced as raised. */
-  readonly alarms: readonly Pick<Problem, 'kind' | 'member'>[];
+  readonly alarms: readonly AnnouncedAlarm[];
   /** Increases with each alarm event. It starts at a revision, so that a new cursor repeats no earlier number. */
   readonly serial: number;
 }
 
-const kind = z.enum(Object.keys(alarmDescriptions) as AlarmKind[]);
+// A leader with a newer release may have announced an alarm that this one does not know.
+const severity = z.enum(['outage', 'critical', 'warning', 'note']).catch('warning');
 const cursorShape = z.object({
   position: z.object({ revision: z.int().min(1), key: z.string() }),
-  alarms: z.array(z.object({ kind, member: z.int().nullable() })),
+  alarms: z.array(z.object({ kind: z.string(), member: z.int().nullable(), severity })),
   serial: z.int(),
 });
 

@@ -1,6 +1,6 @@
 // The text of each event. Receivers are outside the access rules, so no event quotes a value, a schema or a report.
 import type { Revision } from '@conclave/client';
-import { alarmDescriptions, type Problem } from '@conclave/client/internal';
+import { describeAlarm, type Problem } from '@conclave/client/internal';
 import type { Policy } from '@conclave/config';
 import { type Change, endingOf, type ReleaseRecord, requiresRelease } from '@conclave/config/internal';
 import { emergencyOf, truncateUtf8 } from '@conclave/protocol';
@@ -96,12 +96,12 @@ export function policyEvent(key: string, change: DatedChange, writesDocument: bo
 
 /** `serial` counts the webhook's alarm events. `detail` is `null` if the alarm has cleared. */
 export function alarmEvent(
-  { kind, member }: Pick<Problem, 'kind' | 'member'>,
+  { kind, member, severity }: Pick<Problem, 'kind' | 'member' | 'severity'>,
   detail: string | null,
   serial: number,
   time: Date,
 ): WebhookEvent {
-  const { effect, remedy, severity, title } = alarmDescriptions[kind];
+  const { effect, remedy, title } = describeAlarm(kind);
   const name = `${title}${member === null ? '' : ` (member ${member})`}`;
   return {
     type: detail === null ? 'alarm.cleared' : 'alarm.raised',

@@ -285,7 +285,9 @@ test('a lasting alarm is announced once across leaders, and a brief one never', 
   await using world = await start(3, receiver);
   const { cluster, notifiers } = world;
   const hold = async (isRaised: boolean, ms: number): Promise<void> => {
-    notifiers.alarms = isRaised ? [{ kind: 'diskLow', member: 2, sinceMs: 0, detail: '90 MiB are free' }] : [];
+    notifiers.alarms = isRaised
+      ? [{ kind: 'diskLow', severity: 'warning', member: 2, sinceMs: 0, detail: '90 MiB are free' }]
+      : [];
     await cluster.sleep(ms);
   };
   await hold(true, 20_000);
@@ -302,4 +304,18 @@ test('a lasting alarm is announced once across leaders, and a brief one never', 
   assert.equal(new Set(receiver.accepted.map(({ id }) => id)).size, 3);
   assert.match(receiver.summaries[0] ?? '', /^Disk nearly full \(member 2\): 90 MiB are free\. /);
   assert.equal(receiver.summaries[1], 'Resolved: Disk nearly full (member 2).');
+});
+
+test('an alarm of a newer release is announced once across leaders, and cleared', async () => {
+  const receiver = new Receiver({ events: ['alarm.raised', 'alarm.cleared'] });
+  await using world = await start(3, receiver);
+  const { cluster, notifiers } = world;
+  notifiers.alarms = [{ kind: 'sunspots', severity: 'note', member: 2, sinceMs: 0, detail: 'many' }];
+  await cluster.sleep(40_000);
+  await notifiers.replaceLeader();
+  await cluster.sleep(40_000);
+  notifiers.alarms = [];
+  await cluster.sleep(40_000);
+  assert.deepEqual(receiver.types, ['alarm.raised', 'alarm.cleared']);
+  assert.equal(receiver.summaries[1], 'Resolved: Alarm sunspots (member 2).');
 });

@@ -1,5 +1,6 @@
 // A future release, as a patch to the current sources. It adds a level with a command, a record field and a peer
-// message, by the rules of docs/internals/levels.md, and a version of the client protocol.
+// message, by the rules of docs/internals/levels.md, and a version of the client protocol with additions that it
+// sends to older clients too.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -91,10 +92,40 @@ const peerMessage: readonly Edit[] = [
   ],
 ];
 
+/** Members raise an alarm, and send a field, a message, an event and an error code, that no earlier release knows. */
+const additionsForClients: readonly Edit[] = [
+  ['protocol/src/stats.ts', 'export const alarmSeverities = {', "$& sunspots: 'note',"],
+  ['member/src/stats/alarm-monitor.ts', "this.#set('diskSlow'", "this.#set('sunspots', id, 'many'); $&"],
+  ['protocol/src/messages/connection.ts', /(variant\('welcome', .*?)\n}\)/s, '$1 motto: string(9) })'],
+  // The welcome of an older member lacks the field.
+  [
+    'protocol/src/schema/composites.ts',
+    'const added = length - this.#length;',
+    `if (this.#names.at(-1) === 'motto' && length < this.#length) {
+      const { motto, ...fields } = this.shape.fields;
+      return new Struct({ ...this.shape, fields }).readFields(reader, length);
+    }
+    $&`,
+  ],
+  ['member/src/gateway/connection.ts', "type: 'welcome',", "$& motto: 'onward',"],
+  ['protocol/src/messages/connection.ts', /$/, "export const Tip = variant('tip', 127, { text: string(9) });"],
+  ['protocol/src/messages/message.ts', 'connection.Welcome,', '$& connection.Tip,'],
+  ['member/src/gateway/connection.ts', 'for (const notice of', "this.outbox.add({ type: 'tip', text: 'upgrade' }); $&"],
+  ['protocol/src/messages/watches.ts', "variant('put', 1,", "variant('hint', 3, {}), $&"],
+  [
+    'protocol/src/codec.ts',
+    'encode(RevisionEvents, events,',
+    "encode(RevisionEvents, { ...events, events: [{ type: 'hint' }, ...events.events] },",
+  ],
+  ['protocol/src/error.ts', 'export const errorCodes = {', '$& RETIRED: { number: 99, retryable: false },'],
+  ['member/src/stats/inspections.ts', "new ProtocolError('NOT_FOUND'", "new ProtocolError('RETIRED'"],
+];
+
 /** Bundles the future release like a real one, and returns the path of its `conclave` command. */
 export async function buildNextRelease(): Promise<string> {
   const sources = new Map<string, string>();
-  for (const [file, find, replacement] of [...versions, ...recordField, ...command, ...peerMessage]) {
+  const edits = [...versions, ...recordField, ...command, ...peerMessage, ...additionsForClients];
+  for (const [file, find, replacement] of edits) {
     const path = join(root, 'packages', file);
     const source = sources.get(path) ?? readFileSync(path, 'utf8');
     const patched = source.replace(find, replacement);

@@ -3,7 +3,9 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { connect } from '@conclave/client';
 import { addMember, grantLease, inspectLock } from '@conclave/client/admin';
+import { inspectMember } from '@conclave/client/internal';
 import { openBrowser } from '@conclave/harness/processes/browser';
 import { Child } from '@conclave/harness/processes/child';
 import { type CommandResult, conclaveArguments, readOutput } from '@conclave/harness/processes/conclave-program';
@@ -173,6 +175,34 @@ test('a cluster is upgraded, rolled back, upgraded and finalized under faults, a
   assert.doesNotMatch(deployment.logs, /invalid peer message|cannot read a peer|"alarm":"(diverged|stateDisputed)"/);
 });
 
+test('an older SDK, command line and member carry on when a newer member sends what they do not know', {
+  timeout: 180_000,
+}, async () => {
+  await using deployment = await Deployment.start(older);
+  const { cluster } = deployment;
+  await deployment.install(newer, 1);
+  const [throughNewer, throughOlder] = [cluster.endpoint(1), cluster.endpoint(2)];
+  for (const endpoint of [throughNewer, throughOlder])
+    await deployment.eventually(/^note +Alarm sunspots \(member 1\).*: many/m, older, 'check', '--endpoints', endpoint);
+
+  await using client = await connect({ endpoints: [throughNewer], preferLeader: false });
+  const { revision } = await client.put('key', 'value');
+  for await (const batch of client.watch('key', { from: revision })) {
+    assert.deepEqual(batch.type === 'events' && batch.events.map(({ key, type }) => [type, key]), [['put', 'key']]);
+    break;
+  }
+  const unknownCode = { code: 'INTERNAL', message: /there is no member 9/, outcome: 'not-applied' };
+  await assert.rejects(inspectMember(client, { member: 9 }), unknownCode);
+});
+
+test('a newer command line works with older members, which refuse only what is new', { timeout: 180_000 }, async () => {
+  await using deployment = await Deployment.start(older, 1);
+  await deployment.succeed(newer, 'put', 'key', 'value');
+  assert.equal(await deployment.succeed(newer, 'get', 'key'), 'value');
+  await deployment.succeed(newer, 'status');
+  assert.match(await deployment.fail(newer, 'label', '1', 'a'), /unknown operation/);
+});
+
 test('backups and new members keep to the level', { timeout: 180_000 }, async (context) => {
   await buildDashboard();
   await using deployment = await Deployment.start(older, 1);
@@ -189,6 +219,7 @@ test('backups and new members keep to the level', { timeout: 180_000 }, async (c
     await page.goto(`${cluster.endpoint(1).replace('ws:', 'http:')}/#/cluster`);
     await expectText(page.getByRole('region', { name: 'Upgrade in progress' }), /run conclave upgrade finalize/);
     await expectText(page.locator('[data-member="1"]'), nextVersion);
+    await expectText(page.getByRole('region', { name: 'Alarm sunspots' }), /many/);
     await saveScreenshot(page, 'upgrade');
   });
   assert.match(await deployment.fail(newer, 'upgrade', 'finalize'), /not confirmed/);

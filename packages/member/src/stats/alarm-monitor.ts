@@ -1,5 +1,12 @@
 import type { MemberId } from '@conclave/core';
-import { type Alarm, type AlarmKind, type ErrorCode, type MemberSample, statsLimits } from '@conclave/protocol';
+import {
+  type Alarm,
+  type AlarmKind,
+  alarmSeverities,
+  type ErrorCode,
+  type MemberSample,
+  statsLimits,
+} from '@conclave/protocol';
 import { describeExpiringTokens } from '../access/token-expiry.ts';
 import type { MemberContext } from '../component.ts';
 import type { LeaderRole } from '../leader/leader.ts';
@@ -43,7 +50,7 @@ export class AlarmMonitor {
   readonly #context: MemberContext;
   readonly #sources: AlarmSources;
   /** Active alarms, by kind and member. */
-  readonly #alarms = new Map<string, Alarm>();
+  readonly #alarms = new Map<string, Alarm & { readonly kind: AlarmKind }>();
   readonly #startedMs: number;
   #leaderlessSinceMs: number | null = null;
   #leaderSinceMs: number | null = null;
@@ -153,7 +160,8 @@ export class AlarmMonitor {
       return;
     }
     if (raised === undefined) log.warn({ alarm: kind, member, reason: detail }, 'raised an alarm');
-    this.#alarms.set(key, { kind, member, sinceMs: raised?.sinceMs ?? clock.wallMs(), detail: fitDetail(detail) });
+    const sinceMs = raised?.sinceMs ?? clock.wallMs();
+    this.#alarms.set(key, { kind, severity: alarmSeverities[kind], member, sinceMs, detail: fitDetail(detail) });
   }
 
   #withDialFailures(problem: string, peers: readonly MemberId[]): string {

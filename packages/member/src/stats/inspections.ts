@@ -110,7 +110,6 @@ export class Inspections {
     try {
       pending?.resolve(decodeStatsResult(bytes));
     } catch (error) {
-      // A member with a different release may use another format.
       if (!(error instanceof ProtocolError)) throw error;
       pending?.reject(new ProtocolError('UNAVAILABLE', `cannot decode the member's response: ${error.message}`));
     }

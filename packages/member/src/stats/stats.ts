@@ -177,7 +177,7 @@ export class Stats implements Component, StatsService {
     return { minutes: take('minutes'), hours: take('hours'), day: take('day') };
   }
 
-  /** Records a peer's update. An undecodable one is ignored, because another release may use a different format. */
+  /** Records a peer's update. An undecodable one is ignored, because statistics are no reason to disconnect. */
   #handleUpdate(from: MemberId, bytes: Uint8Array): void {
     let update: StatsUpdate;
     try {

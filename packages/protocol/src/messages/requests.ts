@@ -123,7 +123,7 @@ const codeNumbers = Object.fromEntries(
 
 export interface ErrorBody extends Infer<typeof ErrorBody> {}
 export const ErrorBody = struct({
-  code: choice(codeNumbers),
+  code: choice(codeNumbers, 'INTERNAL'),
   message: string(wireLimits.maxErrorMessageBytes),
   outcome: choice<Outcome>({ 'not-applied': 0, unknown: 1 }),
   details: record<number | string>(wireLimits.maxErrorDetailsBytes, { allowsIntegers: true }),

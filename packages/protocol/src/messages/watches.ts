@@ -72,10 +72,14 @@ export const DeleteCause = choice({ delete: 0, lease: 1, release: 2 });
 
 /** A change to one key. `previous` is `null` if it did not exist, was not requested or has been compacted. */
 export type KeyEvent = Infer<typeof KeyEvent>;
-export const KeyEvent = union('event', [
-  variant('put', 1, { entry: KeyValue, previous: nullable(KeyValue) }),
-  variant('delete', 2, { key: Key, previous: nullable(KeyValue), cause: DeleteCause }),
-]);
+export const KeyEvent = union(
+  'event',
+  [
+    variant('put', 1, { entry: KeyValue, previous: nullable(KeyValue) }),
+    variant('delete', 2, { key: Key, previous: nullable(KeyValue), cause: DeleteCause }),
+  ],
+  { isOpen: true },
+);
 
 /** The changes of one revision, or a part of them, in the order they were applied. */
 export interface RevisionEvents extends Infer<typeof RevisionEvents> {}

@@ -29,7 +29,7 @@ export function refine<T>(inner: Schema<T>, rule: string, check: (value: T) => v
   };
 }
 
-/** An array of at most `max` elements. */
+/** An array of at most `max` elements. It leaves out the variants that an open `union` has skipped. */
 export function list<T>(inner: Schema<T>, max: number): Schema<readonly T[]> {
   return {
     shape: { kind: 'list', inner, max },
@@ -48,10 +48,14 @@ export function list<T>(inner: Schema<T>, max: number): Schema<readonly T[]> {
       const length = reader.array();
       if (length > max) throw tooLarge(length, 'elements', max);
       const values: T[] = [];
+      let i = 0;
       try {
-        while (values.length < length) values.push(inner.read(reader));
+        for (; i < length; i++) {
+          const value = inner.read(reader);
+          if (value !== undefined) values.push(value);
+        }
       } catch (error) {
-        throw prependPath(error, `[${values.length}]`);
+        throw prependPath(error, `[${i}]`);
       }
       return values;
     },
@@ -152,9 +156,12 @@ export class Struct<T = unknown> implements Schema<T> {
 
   /** Reads the rest of an array of `length` elements, after its header and tag. */
   readFields(reader: Reader, length: number): T {
-    if (length !== this.#length) throw new SchemaViolation(`expected ${this.#length} elements, got ${length}`);
+    const added = length - this.#length;
+    if (added < 0 || (added > 0 && !reader.isLenient))
+      throw new SchemaViolation(`expected ${this.#length} elements, got ${length}`);
     const value = this.#readUnrolled(reader) ?? this.#readEach(reader);
     for (let left = this.shape.reserved; left > 0; left--) reader.null('null in a reserved position');
+    if (added > 0) reader.skipValues(added);
     this.#check?.(value as never);
     return value;
   }
@@ -189,8 +196,15 @@ export class Struct<T = unknown> implements Schema<T> {
 
 type FieldSchemas<T> = { readonly [Name in keyof T]: Schema<T[Name]> };
 
-/** A tagged union of variants that share a discriminating property. `label` names it in error messages. */
-export function union<V extends Struct>(label: string, variants: readonly V[]): Schema<Infer<V>> {
+/**
+ * A tagged union of variants that share a discriminating property. `label` names it in error messages. If it `isOpen`,
+ * a lenient reader skips unknown variants. Such a union may only be the element of a `list`.
+ */
+export function union<V extends Struct>(
+  label: string,
+  variants: readonly V[],
+  { isOpen = false } = {},
+): Schema<Infer<V>> {
   const byName = new Map<unknown, V>();
   const byTag: (V | undefined)[] = [];
   const property = variants[0]?.shape.tag?.property ?? 'type';
@@ -216,7 +230,10 @@ export function union<V extends Struct>(label: string, variants: readonly V[]): 
       if (length === 0) throw new SchemaViolation(`missing ${label} tag`);
       const tag = reader.integer('a tag');
       const schema = byTag[tag];
-      if (schema === undefined) throw new SchemaViolation(`unknown ${label} tag ${tag}`);
+      if (schema === undefined) {
+        if (isOpen && reader.isLenient) return reader.skipValues(length - 1) as never;
+        throw new SchemaViolation(`unknown ${label} tag ${tag}`);
+      }
       try {
         return schema.readFields(reader, length) as Infer<V>;
       } catch (error) {

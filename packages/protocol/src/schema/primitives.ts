@@ -62,8 +62,11 @@ export function string(maxBytes: number): Schema<string> {
   };
 }
 
-/** An enumeration: a name in memory, a number on the wire. */
-export function choice<Name extends string>(numbers: Readonly<Record<Name, number>>): Schema<Name> {
+/** An enumeration: a name in memory, a number on the wire. A lenient reader reads any other number as `fallback`. */
+export function choice<Name extends string>(
+  numbers: Readonly<Record<Name, number>>,
+  fallback: NoInfer<Name> | 'unknown' = 'unknown',
+): Schema<Name> {
   const names = Object.keys(numbers) as Name[];
   const byNumber = new Map(names.map((name): [number, Name] => [numbers[name], name]));
   return {
@@ -75,8 +78,8 @@ export function choice<Name extends string>(numbers: Readonly<Record<Name, numbe
     read: (reader) => {
       const number = reader.integer();
       const name = byNumber.get(number);
-      if (name === undefined) throw notOneOf([...byNumber.keys()], number);
-      return name;
+      if (name === undefined && !reader.isLenient) throw notOneOf([...byNumber.keys()], number);
+      return (name ?? fallback) as Name;
     },
   };
 }

@@ -49,7 +49,14 @@ function isIntegerToken(token: number): boolean {
 export class Reader {
   #bytes: Uint8Array = noBytes;
   #offset = 0;
-  begin(bytes: Uint8Array): this {
+  /**
+   * Whether schemas pass over the fields, variants and enumeration values that a newer release has added. Clients read
+   * this way. Requests and log entries are read strictly, because a member must not carry out half of a command.
+   */
+  isLenient = false;
+
+  begin(bytes: Uint8Array, isLenient = false): this {
+    this.isLenient = isLenient;
     this.#bytes = asPlainBytes(bytes);
     this.#offset = 0;
     return this;
@@ -148,6 +155,18 @@ export class Reader {
     const start = this.#skip(length);
     check(length);
     return (length <= maxShortTextBytes ? this.#ascii(start) : null) ?? this.#utf8(start);
+  }
+
+  /** Consumes `count` values of any type. It does not recurse, so the input cannot overflow the stack. */
+  skipValues(count: number): void {
+    for (let left = count; left > 0; left--) {
+      const kind = describeToken(this.#peek());
+      if (kind === 'an array') left += this.array();
+      else if (kind === 'number') this.integer();
+      else if (kind === 'bytes') this.bytes();
+      else if (kind === 'string') this.text(() => {});
+      else if (!this.skipNull()) this.boolean();
+    }
   }
 
   /** Returns null if the bytes are not ASCII. */

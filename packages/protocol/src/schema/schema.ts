@@ -53,8 +53,8 @@ export function encodeToView<T>(schema: Schema<T>, value: T): Uint8Array {
 }
 
 /** Decodes one value that must span all of `input`. Binary fields are views of `input`. */
-export function decodeExact<T>(schema: Pick<Schema<T>, 'read'>, input: Uint8Array): T {
-  const value = schema.read(sharedReader.begin(input));
+export function decodeExact<T>(schema: Pick<Schema<T>, 'read'>, input: Uint8Array, isLenient = false): T {
+  const value = schema.read(sharedReader.begin(input, isLenient));
   sharedReader.finish();
   return value;
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Problem } from '@conclave/client/internal';
+import { type AlarmKind, alarmSeverities, type Problem } from '@conclave/client/internal';
 import type { MemberStatus } from '../../cluster/status.ts';
 import { assessCluster, assessHealth, computeLag } from './health.ts';
 
@@ -35,8 +35,8 @@ test("a member's health is its most severe condition", () => {
   }
 });
 
-function problem(kind: Problem['kind'], member: number | null): Problem {
-  return { kind, member, sinceMs: null, detail: '' };
+function problem(kind: AlarmKind, member: number | null): Problem {
+  return { kind, severity: alarmSeverities[kind], member, sinceMs: null, detail: '' };
 }
 
 test('a member is healthy only if the problems are known and none concerns it', () => {

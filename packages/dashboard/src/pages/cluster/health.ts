@@ -1,4 +1,4 @@
-import { alarmDescriptions, type Problem } from '@conclave/client/internal';
+import { describeAlarm, type Problem } from '@conclave/client/internal';
 import type { ClusterStatus, MemberStatus } from '../../cluster/status.ts';
 
 export interface Health {
@@ -6,8 +6,7 @@ export interface Health {
   readonly text: string;
 }
 
-export function toneOf({ kind }: Pick<Problem, 'kind'>): 'bad' | 'warn' {
-  const { severity } = alarmDescriptions[kind];
+export function toneOf({ severity }: Pick<Problem, 'severity'>): 'bad' | 'warn' {
   return severity === 'outage' || severity === 'critical' ? 'bad' : 'warn';
 }
 
@@ -53,7 +52,7 @@ export function assessHealth(
   const isDamaged = problems.some((problem) => problem.kind === 'dataLost' && problem.member === id);
   if (role === 'unreachable') return { tone: 'bad', text: isDamaged ? 'Waiting for repair' : 'Unreachable' };
   const worst = problems.find((problem) => (problem.member ?? id) === id);
-  if (worst !== undefined) return { tone: toneOf(worst), text: alarmDescriptions[worst.kind].title };
+  if (worst !== undefined) return { tone: toneOf(worst), text: describeAlarm(worst.kind).title };
   if (joining) return { tone: 'accent', text: 'Catching up' };
   if (membership === 'leaving') return { tone: 'accent', text: 'Leaving' };
   if (role === 'candidate') return { tone: 'warn', text: 'Campaigning' };

@@ -1,4 +1,4 @@
-import { type AlarmKind, alarmDescriptions, type Problem } from '@conclave/client/internal';
+import { describeAlarm, type Problem } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { connection } from '../../cluster/connection.ts';
 import { latestSamples } from '../../cluster/stats.ts';
@@ -37,17 +37,17 @@ export function Problems({ cluster }: { readonly cluster: ClusterStatus }): JSX.
 }
 
 interface ProblemGroupProps {
-  readonly kind: AlarmKind;
+  readonly kind: string;
   readonly group: readonly Problem[];
 }
 
 /** Shows all problems of one kind with their runbook. */
 function ProblemGroup({ group, kind }: ProblemGroupProps): JSX.Element {
-  const { effect, remedy, runbook, title } = alarmDescriptions[kind];
+  const { effect, remedy, runbook, title } = describeAlarm(kind);
   const page = Object.entries(runbooks).find(([path]) => path.endsWith(`/${runbook}.md`))?.[1];
   return (
     <section aria-label={title}>
-      <h3 class={toneOf({ kind })}>{title}</h3>
+      <h3 class={toneOf(group[0]!)}>{title}</h3>
       <dl class="facts">
         {group.map((problem) => (
           <Occurrence key={problem.member} {...problem} />
