@@ -308,7 +308,8 @@ test('a mistaken backup location or key is a usage error that repeats no secret'
     ['inspect s3://bucket/folder/', /is a folder/],
     ['inspect file --identity=AGE-SECRET-KEY-1HUNTER2', /must name a file/],
     ['inspect file --sha256=abc', /must be 64 hexadecimal digits/],
-    [`inspect file --identity=${import.meta.filename}`, /^line 1 of \S+ is not a private key from age-keygen$/],
+    ['inspect file --identity=missing.key', /^cannot read --identity/],
+    ['list missing-folder', /^the folder missing-folder does not exist$/],
   ] as const) {
     await assertUsageError(['snapshot', ...line.split(' ')], message);
     await assertUsageError(['snapshot', ...line.split(' ')], /^(?!.*HUNTER2)/);

@@ -2,13 +2,18 @@ import { createReadStream } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { openOutputFile } from '@conclave/trust/files';
+import { UsageError } from '../exit.ts';
 import type { BackupStore } from './store.ts';
 
 export function openDirectory(directory: string): BackupStore {
   const locate = (name: string): string => join(directory, name);
   return {
     locate,
-    list: async () => readdir(directory),
+    list: async () =>
+      readdir(directory).catch((error: NodeJS.ErrnoException) => {
+        if (error.code === 'ENOENT') throw new UsageError(`the folder ${directory} does not exist`);
+        throw error.code === 'ENOTDIR' ? new UsageError(`${directory} is not a folder`) : error;
+      }),
     read: (name) => createReadStream(locate(name)),
     async write(name, bytes) {
       await using file = await openOutputFile(locate(name));

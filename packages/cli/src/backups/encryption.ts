@@ -1,9 +1,11 @@
 // Backups are encrypted in the age format (age-encryption.org/v1). The library is loaded on demand.
 import { createReadStream } from 'node:fs';
-import { open, readFile, stat } from 'node:fs/promises';
+import { open, stat } from 'node:fs/promises';
 import { Readable } from 'node:stream';
+import { createDecrypter } from '@conclave/config/internal';
 import { StorageError } from '@conclave/storage';
 import { UsageError } from '../exit.ts';
+import { readIdentityFile } from '../identity-file.ts';
 import { formatError } from '../output.ts';
 
 const ageMagic = Buffer.from('age-encryption.org/');
@@ -28,17 +30,7 @@ export async function encryptTo(recipients: readonly string[]): Promise<Cipher> 
 
 /** Reads the private keys in `identityFile`. Errors of the result call the encrypted file `label`. */
 export async function decryptWith(identityFile: string, label: string): Promise<Cipher> {
-  // If the user passed the key itself, the error about a missing file would print it.
-  if (identityFile.includes('AGE-SECRET-KEY-')) throw new UsageError('--identity must name a file, but got a key');
-  const decrypter = new (await import('age-encryption')).Decrypter();
-  for (const [index, line] of (await readFile(identityFile, 'utf8')).split('\n').entries()) {
-    try {
-      if (!/^\s*(?:#|$)/.test(line)) decrypter.addIdentity(line.trim());
-    } catch {
-      // The library's message can contain the key.
-      throw new UsageError(`line ${index + 1} of ${identityFile} is not a private key from age-keygen`);
-    }
-  }
+  const decrypter = await createDecrypter(await readIdentityFile(identityFile));
   return async function* (path) {
     try {
       yield* await decrypter.decrypt(readStream(path));

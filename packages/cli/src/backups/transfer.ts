@@ -83,7 +83,7 @@ export async function withBackup<T>(
   if (decrypt === null) return await useUnencrypted(copy);
 
   if (!(await isEncrypted(copy)))
-    throw new StorageError('bad-snapshot', `${source} is not encrypted with age, but --identity was given`);
+    throw new UsageError(`${source} is not encrypted with age: if you expect that, leave out --identity`);
   const decrypted = join(scratch.path, 'decrypted');
   await writeFile(decrypted, reporting(decrypt(copy), 'decrypting', onProgress));
   await rm(copy);

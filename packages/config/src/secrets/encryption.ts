@@ -2,6 +2,7 @@
 import { ConclaveError } from '@conclave/client';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex } from '@noble/hashes/utils.js';
+import type { Decrypter } from 'age-encryption';
 
 /** The place of a secret. It is encrypted together with the value, so that ciphertext is useless anywhere else. */
 export interface SecretField {
@@ -56,9 +57,8 @@ export async function encryptSecret(
 }
 
 /** `identity` is the content of one or more key files from `age-keygen`. Any of its keys may match. */
-export async function createDecrypt(identity: string): Promise<Decrypt> {
-  const { Decrypter } = await import('age-encryption');
-  const decrypter = new Decrypter();
+export async function createDecrypter(identity: string): Promise<Decrypter> {
+  const decrypter = new (await import('age-encryption')).Decrypter();
   const lines = identity.split('\n').map((line) => line.replace(/#.*/s, '').trim());
   if (lines.join('') === '') throw invalid('the identity has no private key');
   for (const [index, line] of lines.entries()) {
@@ -68,6 +68,12 @@ export async function createDecrypt(identity: string): Promise<Decrypt> {
       throw invalid(`line ${index + 1} of the identity must be a private key of the form AGE-SECRET-KEY-1…`);
     }
   }
+  return decrypter;
+}
+
+/** Returns a function that decrypts secret fields with the keys in `identity`. */
+export async function createDecrypt(identity: string): Promise<Decrypt> {
+  const decrypter = await createDecrypter(identity);
   const open = async (encrypted: string): Promise<Partial<SecretField> & { readonly value?: unknown }> => {
     const file = Uint8Array.from(atob(encrypted.slice(encrypted.lastIndexOf(':') + 1)), (byte) => byte.charCodeAt(0));
     return { ...JSON.parse(await decrypter.decrypt(file, 'text')) };

@@ -66,8 +66,9 @@ test('one person cannot approve their own release with a token, another issuer o
   const rules = [{ claims: { groups: 'sre' }, roles: ['reviewer'] }];
   for (const name of ['okta', 'okta2'])
     await setIssuer(admin, { name, issuer: name, audience: 'conclave', keys, subjectClaim: 'email', rules });
-  const { stdout } = await config('policy limits --approval reviewer --people okta --allow-author ci');
-  assert.match(stdout, /a second person from okta with the role reviewer\nallowed author +ci/);
+  assert.match((await config('policy limits --approval reviewer --people otka')).stderr, /must name an issuer .* otka/);
+  const { stderr, stdout } = await config('policy limits --approval reviewer --people okta --allow-author ci');
+  assert.match(stdout, /a second person from okta with the role reviewer\nallowed author +ci/, stderr);
   const ann = await person('okta', '1', 'ann@acme.example');
   const others = [await withToken('ann'), await person('okta2', '2', 'ann'), await person('okta', undefined, 'robot')];
   for (const other of others) await assert.rejects(propose(other), /its author must sign in with okta/);

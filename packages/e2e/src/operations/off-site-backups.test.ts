@@ -201,12 +201,13 @@ test('backups go to a bucket, survive its faults, and restore a cluster that los
     const [suspect, key] = ['s3://acme/a b+c/suspect', '--identity=backup.key'];
     for (const [bytes, flags, message] of [
       [readFileSync(path(file)).subarray(0, -1), [key], /is damaged and cannot be decrypted/],
-      [plain, [key], /is not encrypted with age/],
       [plain.subarray(0, -1), [], /^conclave snapshot: s3:.*suspect is not a valid snapshot/],
     ] as const) {
       await upload(suspect, bytes);
       assert.match((await run(1, ['inspect', suspect, ...flags])).stderr, message);
     }
+    await upload(suspect, plain);
+    assert.match((await run(2, ['inspect', suspect, key])).stderr, /is not encrypted .* leave out --identity$/);
     // Only the hash gives a forgery away.
     await upload(suspect, age('--encrypt', `--recipient=${recipients[0]}`, 'plain'));
     await run(0, ['inspect', suspect, key]);

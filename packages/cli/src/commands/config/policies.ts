@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
+import { listIssuers, whoami } from '@conclave/client/admin';
 import { inspectConfig, type Policy, type Schema, updatePolicy } from '@conclave/config';
 import {
   configLimits,
@@ -9,7 +10,7 @@ import {
   secretPaths,
 } from '@conclave/config/internal';
 import { formatDuration } from '@conclave/server/units';
-import { reason } from '../../client.ts';
+import { reason, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { duration, given, integer, parsed, repeatable, text, toggle } from '../../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
@@ -84,6 +85,7 @@ export const policy: Command = command({
       if (stored === null) throw new NegativeResult(`${name} has no policy`);
       return report(flags, { name, policy: stored }, policyRows(stored));
     }
+    if (people !== undefined) await checkIssuer(flags, people);
     const result = await changePolicy(flags, name, (stored) => {
       const kept: Policy = { ...(clear ? cleared(stored) : stored), ...replaced };
       if (!changesRollout) return kept;
@@ -94,6 +96,15 @@ export const policy: Command = command({
     report(flags, { name, ...result }, policyRows(result.policy ?? {}));
   },
 });
+
+/** With a mistyped issuer, nobody could propose or approve. Only an admin may list the issuers. */
+async function checkIssuer(flags: DocumentFlags, issuer: string): Promise<void> {
+  await withClient(flags, async ({ call, client }) => {
+    if (!(await whoami(client, call)).allows('admin')) return;
+    if ((await listIssuers(client, call)).some(({ name }) => name === issuer)) return;
+    throw new UsageError(`--people must name an issuer from \`conclave issuer list\`, got ${issuer}`);
+  });
+}
 
 function cleared({ recipients, schema: kept }: Policy): Policy {
   return given({ schema: kept, recipients: secretPaths(kept).length > 0 ? recipients : undefined });

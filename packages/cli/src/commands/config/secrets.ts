@@ -27,7 +27,8 @@ import { type Command, command } from '../../command-line/command.ts';
 import { required, text } from '../../command-line/flag.ts';
 import { confirm, yes } from '../../confirm.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
-import { formatError, printError, report, warnOnce } from '../../output.ts';
+import { readIdentityFile } from '../../identity-file.ts';
+import { printError, report, warnOnce } from '../../output.ts';
 import { fileOf } from './directory.ts';
 import { type DocumentFlags, documentFlags, notFound, parseJson, withDocument } from './document.ts';
 import { documentsPrefix } from './listing.ts';
@@ -129,11 +130,7 @@ export function parseRecipient(label: string, recipient: string): string {
 
 /** Reads the value of `--identity`. */
 export async function readIdentity(file: string): Promise<Decrypt> {
-  if (file.includes('AGE-SECRET-KEY-')) throw new UsageError('--identity must name a file, but got a key');
-  const identity = await readFile(file, 'utf8').catch((error: unknown) => {
-    throw new UsageError(`cannot read --identity: ${formatError(error)}`);
-  });
-  return createDecrypt(identity);
+  return createDecrypt(await readIdentityFile(file));
 }
 
 interface Document {
