@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { exportData, inspectSnapshot, type RestoreOptions, restoreMember, verifyData } from '@conclave/server';
-import { readGoldenData, unpackFile } from '../compatibility/golden-directory.ts';
+import { FrozenRelease } from '../compatibility/frozen-release.ts';
 
 const revisionsPerIncarnation = 2 ** 40;
 const ids = [3, 1, 2];
@@ -18,7 +18,7 @@ interface RestoreFixture {
 
 function createFixture(temporary: string): RestoreFixture {
   const file = join(temporary, 'backup');
-  writeFileSync(file, unpackFile(readGoldenData(1).snapshot));
+  copyFileSync(new FrozenRelease('1.0.0-rc.1').backup, file);
   const directory = (name: string): string => join(temporary, name);
   const common = { file, cluster: 'orders', members, reserveBytes: 0 };
   return {

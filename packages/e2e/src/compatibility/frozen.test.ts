@@ -1,0 +1,150 @@
+// Every release must work with what earlier ones stored and sent. See docs/reference/stability.md.
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { listCronRuns, once } from '@conclave/client/jobs';
+import { createDecrypt, decryptSecrets } from '@conclave/config/internal';
+import { hashFiles } from '@conclave/harness/processes/fingerprint';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { WebhookReceiver } from '@conclave/harness/processes/webhook-receiver';
+import { negotiateVersion } from '@conclave/protocol';
+import { fromJson } from '@conclave/protocol/testing/golden.ts';
+import { exportData, verifyData } from '@conclave/server';
+import { codecs, toHex } from './frames.ts';
+import { approve, password } from './frozen-contents.ts';
+import { checksumFile, FrozenRelease, listFrozenReleases, readLines } from './frozen-release.ts';
+import { LoneMember, runJson } from './lone-member.ts';
+import { listPublicNames } from './public-names.ts';
+
+const releases = listFrozenReleases();
+
+/** Like `deepEqual`, except that objects in `actual` may have more fields, as a minor version allows. */
+function assertContains(actual: unknown, expected: unknown, label: string): void {
+  assert.deepEqual({ [label]: withoutNewFields(actual, expected) }, { [label]: expected });
+}
+
+function withoutNewFields(actual: unknown, model: unknown): unknown {
+  if (actual instanceof Uint8Array) return new Uint8Array(actual);
+  if (Array.isArray(actual)) return actual.map((item, i) => withoutNewFields(item, (model as unknown[] | null)?.[i]));
+  if (!isObject(actual) || !isObject(model)) return actual;
+  return Object.fromEntries(Object.keys(model).map((name) => [name, withoutNewFields(actual[name], model[name])]));
+}
+
+function isObject(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null;
+}
+
+test('no frozen file has changed', () => {
+  const checksums = releases.flatMap((release) => release.computeChecksums());
+  assert.deepEqual(checksums.toSorted(), readLines(checksumFile).toSorted());
+});
+
+for (const release of releases) {
+  const { expected, version } = release;
+  const { admin, reviewer } = expected.credentials;
+
+  test(`${version}: its data directory has the same digest, and inspecting it changes nothing`, async () => {
+    using directory = temporaryDirectory();
+    using scratch = temporaryDirectory();
+    release.copyData(directory.path);
+    const before = hashFiles(directory.path);
+    assertContains(await verifyData(directory.path), expected.verified, 'verified');
+    const { head } = await exportData(directory.path, join(scratch.path, 'export'));
+    assert.equal(toHex(head.digest), expected.digest);
+    assert.deepEqual(hashFiles(directory.path), before);
+  });
+
+  test(`${version}: a member starts on its data directory, and commands print the same JSON`, async () => {
+    using directory = temporaryDirectory();
+    release.copyData(directory.path);
+    await using member = await LoneMember.start(directory.path);
+    assertContains(await member.answer(admin, Object.keys(expected.started)), expected.started, 'answers');
+  });
+
+  test(`${version}: its locks, access rules, jobs, secrets, releases and webhooks carry on`, async () => {
+    using directory = temporaryDirectory();
+    release.copyData(directory.path);
+    await using receiver = await WebhookReceiver.start();
+    await using member = await LoneMember.start(directory.path, [receiver.webhook]);
+    await using client = await member.connect(admin);
+    await using approver = await member.connect(reviewer);
+
+    for (const name of ['checkpointed/lock', 'logged/lock']) assert.equal(await client.tryLock(name), null, name);
+    await using lock = await client.lock('new');
+    assert.ok(lock.fence > expected.verified.contents.revision, 'fences keep growing');
+    await assert.rejects(approver.put('key', ''), { code: 'PERMISSION_DENIED' });
+    await assert.rejects(client.put('config/limits', '5'), { code: 'POLICY_VIOLATION' });
+
+    assertContains(await once(client, 'migrate', () => 'again'), { ran: false, result: 'migrated' }, 'once');
+    assertContains((await listCronRuns(client, 'report'))[0], { state: 'done', result: 'reported' }, 'cron');
+
+    const decrypt = await createDecrypt(readFileSync(release.identityFile, 'utf8'));
+    const stored = (await client.get('config/db'))?.text() ?? '';
+    assert.deepEqual(JSON.parse(await decryptSecrets('config/db', stored, decrypt)), { password });
+
+    await approve(approver);
+    assert.equal((await client.get('config/limits'))?.text(), '4');
+    await receiver.next('release.completed');
+    const events = receiver.events.filter(({ type }) => !type.startsWith('alarm.'));
+    assert.ok(
+      events.every(({ data }) => data['reason'] === 'waits'),
+      'the webhook gets no earlier release again',
+    );
+    assert.ok(
+      events.every(({ type }) => type !== 'release.proposed'),
+      'nor the proposal that it had received',
+    );
+  });
+
+  test(`${version}: its plain and encrypted backups are intact, and a restore has the same contents`, async () => {
+    using directory = temporaryDirectory();
+    assertContains(await runJson(['snapshot', 'inspect', release.backup]), expected.backup, 'backup');
+    await using member = await LoneMember.restore(release, join(directory.path, 'restored'));
+    assertContains(await member.answer(admin, Object.keys(expected.restored)), expected.restored, 'answers');
+  });
+
+  test(`${version}: its client and peer frames decode to the same values`, () => {
+    for (const { hex, kind, name, value } of release.frames) {
+      const decoded = codecs[kind]?.decode(new Uint8Array(Buffer.from(hex, 'hex')));
+      assertContains(decoded, fromJson(value), `${kind}: ${name}`);
+    }
+  });
+
+  test(`${version}: its protocol version is still spoken, with requests of the same bytes`, () => {
+    const requests = release.frames.filter(({ kind }) =>
+      ['client-frames', 'operations', 'stats-queries'].includes(kind),
+    );
+    for (const { hex, kind, name, value } of requests)
+      assert.equal(toHex(codecs[kind]!.encode(fromJson(value) as never)), hex, `${kind}: ${name}`);
+    assert.equal(negotiateVersion(1, 1), 1);
+  });
+
+  test(`${version}: all of its public names still exist`, async () => {
+    using directory = temporaryDirectory();
+    await using member = await LoneMember.start(join(directory.path, 'member'));
+    const names = new Set(await listPublicNames(member.endpoint));
+    assert.deepEqual(
+      release.names.filter((name) => !names.has(name)),
+      [],
+    );
+  });
+}
+
+test('a directory of a newer level is rejected and left unmodified', async () => {
+  using directory = temporaryDirectory();
+  using scratch = temporaryDirectory();
+  new FrozenRelease('1.0.0-rc.1').copyData(directory.path);
+  const path = join(directory.path, 'member.json');
+  writeFileSync(path, readFileSync(path, 'utf8').replace('"level": 1', '"level": 99'));
+  const before = hashFiles(directory.path);
+  const expectedError = {
+    code: 'unknown-format',
+    message:
+      /is at level 99, but this release supports up to level \d+\. Run the release that wrote it, or a newer one/,
+  };
+  await assert.rejects(LoneMember.start(directory.path), expectedError);
+  await assert.rejects(verifyData(directory.path), expectedError);
+  await assert.rejects(exportData(directory.path, join(scratch.path, 'export')), expectedError);
+  assert.deepEqual(hashFiles(directory.path), before);
+});
