@@ -24,7 +24,7 @@ const uses = [
 const nextSteps = {
   Decide: ['limitations', 'operations/performance', 'reference/stability'],
   Build: ['guides/getting-started', 'guides/testing-your-code', 'etcd'],
-  Deploy: ['operations/production', 'operations/kubernetes', 'operations/running'],
+  Deploy: ['operations/production', 'operations/kubernetes', 'operations/docker'],
 };
 
 /** The parts of the repository that the landing page is made of. */

@@ -58,6 +58,12 @@ test('the sidebar follows docs/README.md and the READMEs that it lists', (t) => 
   ]);
 });
 
+test('the sidebar leads to the deployment files on the site, even if the repository has a URL', (t) => {
+  const files = { 'docs/README.md': '## Deploy\n[Files](../deploy)', 'deploy/compose.yaml': '' };
+  const pages = pagesOf(t, files, 'https://example.com/blob/1');
+  assert.deepEqual(sidebarsOf(pages)['/']?.[0]?.items, [{ text: 'Files', link: '/deploy/' }]);
+});
+
 test('contributors have a sidebar of their own', (t) => {
   const pages = pagesOf(t, {
     'docs/README.md': '[Internals](internals/README.md)\n## Start\n[Guide](a.md)',

@@ -6,12 +6,17 @@ import { landingPage, playgroundPage } from './front-pages.ts';
 import { type Outline, outlineOf } from './markdown.ts';
 
 /** Readers copy the files in these folders, so each gets a page and a download. Other files are source code. */
-const exampleFolders = /^(docs|deploy)\//;
+const exampleFolders = /^(docs|deploy|packages\/cli\/systemd)(\/|$)/;
 /** A folder's page lists only these files, which keeps a stray token or private key off the site. */
-const listedFile = /(\.(md|[cm]?[jt]sx?|json|ya?ml|html|css|sql|service|sh|tpl|go)|^Dockerfile)$/;
+const listedFile = /(\.(md|[cm]?[jt]sx?|json|ya?ml|html|css|sql|service|timer|sh|tpl|go)|^Dockerfile)$/;
 const unlisted = /^(\..*|node_modules|dist|bundle)$/;
 const pageByPath: Readonly<Record<string, string>> = { 'README.md': 'overview', 'docs/playground.md': 'playground' };
-const languageByExtension: Readonly<Record<string, string>> = { '': 'docker', '.service': 'ini', '.tpl': 'text' };
+const languageByExtension: Readonly<Record<string, string>> = {
+  '': 'docker',
+  '.service': 'ini',
+  '.timer': 'ini',
+  '.tpl': 'text',
+};
 
 export class Pages {
   /** Contents by path in VitePress's source folder. */

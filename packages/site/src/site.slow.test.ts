@@ -142,16 +142,20 @@ test('the site', { skip: requires('chromium') }, async (t) => {
     await page.waitForURL('**/SECURITY');
     await openFromSidebar('Deploy', 'Run on Kubernetes');
     await heading('Run on Kubernetes');
-    for (const file of ['helm/conclave/values.yaml', 'docker/compose.yaml', 'systemd/conclave.service']) {
-      await openFromSidebar('Deploy', 'Deployment files');
-      await page.getByRole('link', { name: file }).click();
+    for (const [from, name, file] of [
+      ['Deployment files', 'values.yaml', 'deploy/helm/conclave/values.yaml'],
+      ['Deployment files', 'compose.yaml', 'deploy/docker/compose.yaml'],
+      ['Deploy to production', 'the unit', 'packages/cli/systemd/conclave.service'],
+    ] as const) {
+      await openFromSidebar('Deploy', from);
+      await page.getByRole('link', { name }).first().click();
       await heading(basename(file));
       const [download] = await Promise.all([
         page.waitForEvent('download'),
         page.getByRole('link', { name: 'Download' }).click(),
       ]);
       assert.equal(download.suggestedFilename(), basename(file));
-      assert.equal(readFileSync(await download.path(), 'utf8'), readFileSync(join(root, 'deploy', file), 'utf8'));
+      assert.equal(readFileSync(await download.path(), 'utf8'), readFileSync(join(root, file), 'utf8'));
     }
   });
 

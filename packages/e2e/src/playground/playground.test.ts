@@ -19,7 +19,7 @@ after(() => directory[Symbol.dispose]());
 
 before(async () => {
   const html = `<!doctype html><html lang="en"><title>Playground</title>
-    <meta name="viewport" content="width=device-width"><meta name="color-scheme" content="light dark">
+    <meta name="viewport" content="width=device-width"><style>:root { color-scheme: light dark }</style>
     <main><h1>Playground</h1><div></div></main>
     <script type="module">
       import { mountPlayground } from ${JSON.stringify(join(root, 'packages/playground/src/index.ts'))};
