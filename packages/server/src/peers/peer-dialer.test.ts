@@ -241,6 +241,27 @@ test('DNS is asked again once the peer has left the address that it connected fr
   await once(resolver, 'lookup');
 });
 
+test('a peer that DNS leads to is not dialed at a source address, where a copy of it may run', {
+  timeout: 20_000,
+}, async (context) => {
+  const resolver = replaceDns(context, (answer) => answer(null, [{ address: '127.0.0.1', family: 4 }]));
+  const server = await listen();
+  const isReady = new Promise((resolve) => {
+    server.on('connection', (socket, { url }) => {
+      socket.once('message', () => {
+        socket.send(hello);
+        if (url === '/control') socket.once('message', resolve);
+      });
+    });
+  });
+  await using running = await startWithName(context, server);
+  await isReady;
+  // The probe for one connection would end before the next connection is admitted.
+  for (const _channel of channels) await connectAsPeer(running);
+  for (const socket of server.clients) socket.terminate();
+  await once(resolver, 'lookup');
+});
+
 test('a source address with another key, as behind NAT or a sidecar, is not dialed', {
   timeout: 20_000,
 }, async (context) => {

@@ -96,8 +96,9 @@ export class PeerDialer {
     const connections = this.#connections.get(peer);
     if (connections === undefined) return;
     for (const channel of channels) connections[channel].retryNow();
-    const { url } = connections.control;
-    if (url !== undefined) connections.locator.probe(url, source);
+    const { isReady, url } = connections.control;
+    // While the peer is reachable, another source address can only belong to a proxy or to a copy of the peer.
+    if (!isReady && url !== undefined) connections.locator.probe(url, source);
   }
 
   #createConnections(peer: MemberId): ConnectionsToPeer {
@@ -122,7 +123,7 @@ export class PeerDialer {
 
 function closeAll(connections: ConnectionsToPeer): void {
   for (const channel of channels) connections[channel].close();
-  connections.locator.close();
+  connections.locator.reset();
 }
 
 /** The outgoing WebSocket for one channel to one peer. It connects, handshakes, and reconnects with backoff. */
@@ -343,6 +344,7 @@ export class OutboundConnection {
     this.#member().acceptedBy(this.#peer);
     this.#attempts = 0;
     this.#failures.connected();
+    if (this.#location?.isSource === false) this.#locator.reset();
     const address = this.#transport?.remoteAddress;
     this.#log.info({ peer: this.#peer, channel: this.#channel, address }, 'connected to a peer');
   }

@@ -77,7 +77,9 @@ export class PeerLocator {
     if (this.#found?.location === location) this.#found = null;
   }
 
-  close(): void {
+  /** Returns to DNS, and abandons any probe. */
+  reset(): void {
+    this.#found = null;
     this.#probe?.socket.destroy();
   }
 }
