@@ -2,8 +2,17 @@ import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
-import { exportData, inspectSnapshot, type RestoreOptions, restoreMember, verifyData } from '@conclave/server';
+import { waitFor } from '@conclave/harness/processes/wait-for';
+import {
+  exportData,
+  inspectSnapshot,
+  type RestoreOptions,
+  restoreMember,
+  startMember,
+  verifyData,
+} from '@conclave/server';
 import { FrozenRelease } from '../compatibility/frozen-release.ts';
 
 const revisionsPerIncarnation = 2 ** 40;
@@ -84,6 +93,29 @@ test('a restore replaces a member only after all checks, keeps its data, and mov
   const second = await restore('member', { replace: true, incarnation: 9 });
   assert.equal((await verifyData(second.previousData ?? '')).clusterId, first.clusterId);
   assert.equal((await verifyData(directory('member'))).clusterId, second.clusterId);
+});
+
+test('a restore can be repeated until its cluster has run, and then needs a higher incarnation', async () => {
+  using temporary = temporaryDirectory();
+  const { directory, restore } = createFixture(temporary.path);
+  const alone = { id: 1, cluster: 'orders', members: members.filter(({ id }) => id === 1) };
+  const options = { ...alone, replace: true };
+  await restore('member', options);
+  await restore('member', options);
+  {
+    const addresses = { listen: '127.0.0.1:0', listenPeer: '127.0.0.1:0' };
+    await using running = await startMember({
+      ...alone,
+      ...addresses,
+      directory: directory('member'),
+      logLevel: 'silent',
+    });
+    const { member } = running;
+    const hasLed = (): boolean => member.raft.role === 'leader' && member.raft.applied === member.raft.lastIndex;
+    await waitFor(hasLed, waitTimeoutMs, () => 'no leader');
+  }
+  await assert.rejects(restore('member', options), /has already run as incarnation 2, .* pass --incarnation 3 /);
+  assert.equal((await restore('member', { ...options, incarnation: 3 })).incarnation, 3);
 });
 
 test('restoring a corrupt backup fails without initializing the directory', async () => {

@@ -19,6 +19,7 @@ import { foundingIdentity, initialConfiguration } from '../config/identity.ts';
 import { type MemberUrls, OptionError } from '../config/options.ts';
 import { type RunningMember, startMember } from '../start-member.ts';
 import { type OnProgress, readRecordsWithProgress } from './progress.ts';
+import { findUsedIncarnation } from './stopped-member.ts';
 
 export interface RestoreOptions {
   /** A file from `conclave snapshot save` or `conclave data export`. */
@@ -74,6 +75,7 @@ export async function restoreMember(options: RestoreOptions): Promise<RestoredMe
       `incarnation must be an integer from ${saved.incarnation + 1} to ${maxIncarnation}, got ${incarnation} (the snapshot has ${saved.incarnation})`,
     );
   }
+  if (options.replace === true) await assertUnusedIncarnation(directory, incarnation);
   const previousName = clusterName(head.clusterId);
   // Keeping the original ID lets running clients reconnect.
   const baseId = previousName === cluster ? originalClusterId(head.clusterId) : identity.clusterId;
@@ -106,6 +108,16 @@ export async function restoreMember(options: RestoreOptions): Promise<RestoredMe
 
 /** Each incarnation has 2^40 revisions, and all revisions must be safe integers. */
 const maxIncarnation = 4_096;
+
+/** Catches a restore that is repeated after its cluster has run, with the same backup or another one of that time. */
+async function assertUnusedIncarnation(directory: string, incarnation: number): Promise<void> {
+  const used = await findUsedIncarnation(directory);
+  if (used === null || used < incarnation) return;
+  throw new OptionError(
+    `${directory} has already run as incarnation ${used}, so incarnation ${incarnation} would issue its fences again. ` +
+      `To give up its writes, pass --incarnation ${used + 1} on every member`,
+  );
+}
 
 /** Returns the cluster ID suffix, which keeps members apart if they restored different states. */
 function restoreSuffix(...inputs: readonly unknown[]): string {

@@ -19,6 +19,7 @@ import {
   type WrittenSnapshot,
   writeSnapshotFile,
 } from '@conclave/storage';
+import { isRestored } from '../config/cluster-id.ts';
 import type { OnProgress } from './progress.ts';
 
 /** The range of a member's log. The most up-to-date log has the highest `lastTerm`, then the highest `last`. */
@@ -117,6 +118,22 @@ export async function exportData(
       await exported.release();
     }
   });
+}
+
+/**
+ * Returns the incarnation of a member whose cluster was restored and has elected a leader since. Returns `null` for any
+ * other directory, including one that is too damaged to tell.
+ */
+export async function findUsedIncarnation(directory: string): Promise<number | null> {
+  try {
+    if (!isRestored((await readIdentity(directory)).clusterId)) return null;
+    return await withStorageCopy(directory, { allowQuarantined: true }, undefined, async (storage) => {
+      const { base, tail } = storage.log.recovered;
+      return tail === base.index ? null : (await replay(storage, base.index)).machine.incarnation;
+    });
+  } catch {
+    return null;
+  }
 }
 
 function replayProgress(onProgress: OnProgress | undefined): (done: number, total: number) => void {
