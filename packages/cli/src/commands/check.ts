@@ -31,8 +31,8 @@ const slowWatchLagRevisions = 1_000;
 const pollMs = 1_000;
 /** Long enough for a member to restart and catch up. */
 const waitTimeoutMs = 600_000;
-/** These describe the last minutes, and last after their cause is gone. Waiting for them makes a restart no safer. */
-const lingeringAlarms: ReadonlySet<Problem['kind']> = new Set(['diskSlow', 'leaderChanges', 'massExpiry']);
+/** These last for minutes or days, and waiting for them makes a restart no safer. */
+const lingeringAlarms = new Set<Problem['kind']>(['diskSlow', 'leaderChanges', 'massExpiry', 'tokenExpiry']);
 
 const checkFlags = {
   wait: toggle('repeat the check until it finds no problem'),
@@ -51,7 +51,7 @@ export const check: Command = command({
     'Exits with 1 if it finds a problem. An alarm can outlast its cause by a few seconds.',
     '',
     'Use --wait between the restarts of members. It counts a member that is behind as a problem. A slow disk, frequent',
-    'elections and mass expiry are then only notes.',
+    'elections, mass expiry and expiring tokens are then only notes.',
   ],
   json: '{ok,findings:[{severity:"problem"|"note",message,remedy,runbook?}]}',
   flags: checkFlags,
