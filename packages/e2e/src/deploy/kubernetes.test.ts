@@ -74,7 +74,6 @@ test('the Kubernetes page leads from an empty cluster through every task', {
     });
     assert.deepEqual(await readFirstPods(reader, 'spec.containers[0].image'), [`conclave:${nextVersion}`]);
     await company.receiver.next('webhook.test');
-    await reader.run(`${conclave} config set limits 10`, `${conclave} config policy limits --approval admin`);
     await company.receiver.next('policy.changed');
   });
 
@@ -128,6 +127,8 @@ test('the Kubernetes page leads from an empty cluster through every task', {
     const variables = blocks('Back up to S3', 'ini').join();
     reader.save('s3.env', variables.replace('…', credentials.accessKey).replace('…', credentials.secretKey));
     assert.match(await reader.follow('Back up to S3'), /^s3:\/\/acme\/conclave\/\S+\.age: .* verified by a test/m);
+    const checkBackup = blocks('Check a backup').join();
+    assert.match(await reader.run('export NODE_EXTRA_CA_CERTS=company-ca.crt', checkBackup), /all verified/);
   });
 
   await step('the other pod repairs itself', async () => {

@@ -20,7 +20,8 @@ const withBases = (html) => html.replaceAll('href="/', `href="${withBase('/')}`)
         <p v-if="frontmatter.note" class="small" v-html="withBases(frontmatter.note)" />
         <Content class="vp-doc example" />
         <p class="small caption">
-          The guard makes a late write harmless. <a :href="withBase('/docs/guides/fencing')">How fencing works</a>
+          <a :href="withBase('/docs/guides/fencing')">The guard</a> makes a late write harmless.
+          <a :href="withBase('/overview#try-it')">Run this in three commands</a>
         </p>
       </div>
       <section aria-label="Playground">
