@@ -150,7 +150,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: conclave, instance: a, kind: writesRefused, about: '1' }
             exp_annotations:
-              summary: The cluster is rejecting writes because disk space is low
+              summary: The cluster is rejecting writes because disk space or memory is low
               runbook: docs/operations/runbooks/writes-refused.md
       - eval_time: 0m
         alertname: ConclaveDataLost

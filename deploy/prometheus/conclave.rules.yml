@@ -59,7 +59,7 @@ groups:
         expr: conclave_alarm{kind="writesRefused"} == 1
         labels: { severity: critical }
         annotations:
-          summary: The cluster is rejecting writes because disk space is low
+          summary: The cluster is rejecting writes because disk space or memory is low
           runbook: docs/operations/runbooks/writes-refused.md
 
       - alert: ConclaveDiskSlow

@@ -1,8 +1,17 @@
 // Everything that a member needs from its host. The same code runs in a process, in the simulator and in a browser.
 
 import type { MemberId, Prng } from '@conclave/core';
-import type { AlarmKind, ClientOperation, ErrorCode, Issuer, Permissions, ProtocolError } from '@conclave/protocol';
-import type { ReviewSubject, StateMachine } from '@conclave/state-machine';
+import type {
+  AlarmKind,
+  ClientOperation,
+  Command,
+  ErrorCode,
+  Issuer,
+  Operation,
+  Permissions,
+  ProtocolError,
+} from '@conclave/protocol';
+import type { QuotaGauge, ReviewSubject, StateMachine } from '@conclave/state-machine';
 import type { Roster, Storage } from '@conclave/storage';
 
 export interface Clock {
@@ -215,6 +224,19 @@ export interface LeaderDuty {
   stop(): void;
 }
 
+/** Bounds the memory of the replicated state. `MemoryGuard` implements it. */
+export interface MemoryPolicy {
+  /** Limit of the value cache, which is not part of the estimate. */
+  readonly cacheBytes: number;
+  gauge(machine: StateMachine): QuotaGauge;
+  /** Returns why all clients' puts are rejected, or `null`. */
+  shortage(machine: StateMachine): string | null;
+  /** Returns why the leader must not propose this command, or `null`. */
+  refusal(machine: StateMachine, command: Command): string | null;
+  /** Returns a command that frees memory, or `null`. The leader calls it once a second. */
+  upkeep(machine: StateMachine): Operation | null;
+}
+
 /** The member's storage. Do not cache `state`: installing a snapshot replaces it. */
 export type Store = Pick<
   Storage,
@@ -230,6 +252,8 @@ export interface Environment {
   readonly store: Store;
   /** If omitted, the member collects no samples and raises no alarms. */
   readonly host?: Host;
+  /** If omitted, the state can take any amount of memory. */
+  readonly memory?: MemoryPolicy;
   /** Receives each traced request when it completes. If omitted, clients send no trace context. */
   readonly traced?: (request: TracedRequest) => void;
   /**

@@ -33,6 +33,7 @@ export {
   type VerifiedJwt,
 } from './environment.ts';
 export type { ClientConnection } from './gateway/connection.ts';
+export { MemoryGuard } from './leader/memory-guard.ts';
 export { Member } from './member.ts';
 export type { Histogram, OpenRelease } from './meters.ts';
 export { endorsementMessage } from './peers/endorsements.ts';

@@ -75,7 +75,8 @@ export class Member {
   /** Loads the member from disk. Rejects if the log and the state are inconsistent. */
   static async open(settings: MemberSettings, environment: Environment, storeUuid: string): Promise<Member> {
     assertLevelSupported(environment.store.level, (settings.levels ?? supportedLevels).maxLevel);
-    return new Member(settings, environment, storeUuid, await recover(environment.store));
+    const recovered = await recover(environment.store, environment.memory?.cacheBytes);
+    return new Member(settings, environment, storeUuid, recovered);
   }
 
   private constructor(settings: MemberSettings, environment: Environment, storeUuid: string, recovered: Recovered) {
@@ -312,7 +313,7 @@ export class Member {
 
   /** Whether this member leads, and rejects writes that would grow the state. */
   get isOutOfSpace(): boolean {
-    return this.#leaderRole.current?.space.isOutOfSpace ?? false;
+    return (this.#leaderRole.current?.space.shortage ?? null) !== null;
   }
 
   /** Returns when this member would expire a lease, or `undefined` if it is not the leader or has no such lease. */

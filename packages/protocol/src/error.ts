@@ -74,7 +74,7 @@ export const errorDescriptions: Readonly<Record<ErrorCode, string>> = {
   NOT_LEADER: 'This member is not the leader and could not forward the request.',
   UNAVAILABLE: 'There is no leader or no quorum, or the member is starting or stopping.',
   OVERLOADED: 'Too many requests are queued.',
-  NO_SPACE: 'Disks are nearly full. Only reads, rollbacks and operations that free resources are accepted.',
+  NO_SPACE: 'Disks or memory are nearly full. Only reads, rollbacks and operations that free resources are accepted.',
   OUTCOME_UNKNOWN: 'The session ended, or the caller stopped waiting, before the response arrived.',
   DEADLINE_EXCEEDED: 'The call timed out.',
   PROTOCOL: 'The other side violated the protocol, and the connection was closed.',

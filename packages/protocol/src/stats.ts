@@ -256,7 +256,7 @@ export const alarmDescriptions: Readonly<Record<AlarmKind, AlarmDescription>> = 
   writesRefused: {
     title: 'Writes rejected',
     effect: 'Writes that add data fail with NO_SPACE. Reads, deletes, rollbacks and lock releases still work.',
-    remedy: 'Free or add space on the disks that are nearly full. Writes then resume automatically.',
+    remedy: 'Free or add disk space or memory. Writes then resume automatically.',
     runbook: 'writes-refused',
   },
   noLeader: {

@@ -1,6 +1,13 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type EnrollmentMethod, type Environment, Member, QuarantineError, refusePlaintext } from '@conclave/member';
+import {
+  type EnrollmentMethod,
+  type Environment,
+  Member,
+  MemoryGuard,
+  QuarantineError,
+  refusePlaintext,
+} from '@conclave/member';
 import { quarantineDirectory, StorageError } from '@conclave/storage';
 import type { Logger } from 'pino';
 import { bounds } from './bounds.ts';
@@ -8,7 +15,7 @@ import { clientLiveness } from './clients/client-listener.ts';
 import { ClientPorts } from './clients/client-ports.ts';
 import { certificateOptions, checkScheme, isExposed, requiredAccess } from './config/exposure.ts';
 import { type MemberIdentity, ownAddress, resolveIdentity } from './config/identity.ts';
-import { memoryBudget } from './config/memory-budget.ts';
+import { memoryBudget, stateCapacity } from './config/memory-budget.ts';
 import { listenAddresses, type MemberOptions } from './config/options.ts';
 import { parseAllowed } from './config/origin-policy.ts';
 import { readRejoinSecret } from './config/secret-file.ts';
@@ -162,6 +169,7 @@ async function run(
     },
     store: storage,
     host,
+    memory: new MemoryGuard(stateCapacity(options)),
     traced: createSpanRecorder(id, log),
     hash,
     signFence: createFenceSigner(key),

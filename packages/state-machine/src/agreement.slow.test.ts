@@ -140,6 +140,8 @@ test('replaying the log and loading a checkpoint give the same state, digest and
       assert.deepEqual(restarting.machine.digest(), steady.machine.digest());
       assert.deepEqual(finalRecords(restarting), finalRecords(steady));
       assert.deepEqual(restarting.machine.digest(), steady.machine.digest());
+      const [loaded, replayed] = [restarting.machine.memoryCounts.keys, steady.machine.memoryCounts.keys];
+      assert.deepEqual([loaded.liveBytes, loaded.totalBytes], [replayed.liveBytes, replayed.totalBytes]);
       assert.deepEqual(sortedDeadlines(restarting), sortedDeadlines(steady));
       assert.deepEqual(
         restarting.machine.deadlines().leases.map(({ lease, remainingMs }) => [lease, remainingMs]),

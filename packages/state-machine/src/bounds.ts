@@ -120,6 +120,8 @@ export class Shares {
   readonly responseRecords: FairShare = new FairShare(maxCachedResponses);
   /** Memory of lock requests, by client. A revoked hold is charged to the client that revoked it. */
   readonly lockBytes: FairShare = new FairShare(maxLockBytes);
+  /** Memory of leases and sessions, by client. Only the leader limits it, before it proposes a command. */
+  readonly leaseBytes: FairShare = new FairShare(Number.POSITIVE_INFINITY);
 }
 
 /** Placeholder for commands without a client. Members always set the client on commands that use a quota. */

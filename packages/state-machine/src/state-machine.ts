@@ -28,6 +28,7 @@ import { type ReviewSubject, reviewSubject } from './keys/review.ts';
 import type { Sweep } from './keys/sweeper.ts';
 import { describeHold, findRequest, type HoldDescription } from './locks/queries.ts';
 import { describeMembership, type Membership } from './members.ts';
+import type { MemoryCounts } from './memory.ts';
 import type { CheckpointToken, ValueSource } from './mvcc/block-store.ts';
 import { createCompactionCheck, oldestRead, runQuery, runQueryInSteps } from './query.ts';
 import type { QuotaGauge } from './quotas/gauge.ts';
@@ -144,6 +145,11 @@ export class StateMachine {
     for (const lease of leases.values()) if (isSession(lease)) sessions += 1;
     for (const { holders } of locks.valuesArray()) for (const { isDelayed } of holders) if (!isDelayed) holds += 1;
     return { keys: keys.count(allUserKeys), leases: leases.size - sessions, sessions, holds };
+  }
+
+  /** The input of `estimateMemory`. Do not keep it, because a snapshot replaces it. */
+  get memoryCounts(): MemoryCounts {
+    return this.#state;
   }
 
   get incarnation(): number {

@@ -56,7 +56,7 @@ export interface State {
 export function emptyState(source: ValueSource): State {
   const digest = new RunningDigest();
   const blocks = new BlockStore(source);
-  const keys = new VersionStore(blocks, digest);
+  const keys = new VersionStore(blocks, digest, source.cacheBytes);
   const tracker = new ChangeTracker(digest);
   return {
     level: new LevelRecord(),

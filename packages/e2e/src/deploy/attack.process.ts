@@ -1,5 +1,6 @@
 // Usage: attack.process.ts PORT ATTACK...
 // Runs the attacks one after another against the member on 127.0.0.1:PORT, and prints their counts.
+// ATTACK:full goes on until the member has no memory left for it.
 import { setTimeout as delay } from 'node:timers/promises';
 import { Attacker } from '@conclave/harness/attacks/attacker';
 import { fillStore } from '@conclave/harness/attacks/trial';
@@ -15,14 +16,16 @@ const [port = '', ...attacks] = process.argv.slice(2);
 const members = [{ clientPort: Number(port), peerPort: 0 }];
 await fillStore({ endpoints: [`ws://127.0.0.1:${port}`] });
 using attacker = await Attacker.start();
-for (const attack of attacks) {
+for (const [attack = '', until] of attacks.map((text) => text.split(':'))) {
+  const isDone = (label: string): boolean =>
+    until === 'full' ? label.endsWith('NO_SPACE') : !/connections|refused/.test(label);
   await attacker.during({ attack, members, localAddress: '127.0.0.1' }, async () => {
     await waitFor(
-      () => Object.keys(attacker.counts).some((label) => !/connections|refused/.test(label)),
+      () => Object.keys(attacker.counts).some(isDone),
       beginTimeoutMs,
-      () => `${attack} sent no request: ${JSON.stringify(attacker.counts)}`,
+      () => `${attack} did not get far enough: ${JSON.stringify(attacker.counts)}`,
     );
-    await delay(attackMs);
+    if (until !== 'full') await delay(attackMs);
   });
   console.log(attack, JSON.stringify(attacker.counts));
 }

@@ -28,6 +28,8 @@ const attacks = [
   'distinct-ranges',
   'large-writes',
 ];
+/** Sessions take the attacker's share of the state, floods add their garbage, and keys take the rest. */
+const stateAttacks = ['sessions:full', 'leases:full', 'large-writes', 'long-keys:full', 'unread-lists', 'large-writes'];
 
 const withLocalImage = (text: string): string => text.replaceAll(/ghcr\.io\/\S+/g, imageName);
 const blocksOf = (heading: string): string[] => shellBlocks('docker.md', heading).map(withLocalImage);
@@ -134,11 +136,17 @@ describe('the image', { skip: requires(...sandboxFacilities, 'podman', 'docker',
     assert.ok(heapBytes < 512 * mib, `V8 may grow its heap to ${heapBytes} bytes`);
 
     const program = [process.execPath, ...scriptArguments(join(import.meta.dirname, 'attack.process.ts'))];
-    const attacker = sandbox.spawn([...program, '7401', ...attacks]);
+    const attacker = sandbox.spawn([...program, '7401', ...attacks, ...stateAttacks]);
     const { code } = await attacker.waitForExit(attacks.length * startTimeoutMs);
     assert.equal(await inspect('conclave', 'State.Status', 'State.OOMKilled'), 'running false', attacker.output());
     assert.equal(code, 0, attacker.output());
-    await run('conclave put after attacks --timeout 2m');
+
+    // The state is still full after a restart. Inside the container, the operator is a different client.
+    await run('docker restart conclave');
+    await logged('conclave', 'member is running', 2);
+    await assert.rejects(run('conclave put after attacks'), /memory is low: the state takes/);
+    await run('conclave delete --prefix hostile/ --timeout 2m');
+    await run('docker exec conclave conclave put after attacks --timeout 2m');
   });
 
   test('the Compose cluster is secured, serves without any one member, and keeps its data', async () => {

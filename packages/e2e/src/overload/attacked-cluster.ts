@@ -28,6 +28,8 @@ export async function startTarget(): Promise<ProcessCluster> {
 export class AttackedCluster implements AsyncDisposable {
   #cluster: ProcessCluster | null = null;
   #attacker: Attacker | null = null;
+  /** The attacker has used up its share of the state's memory, so its next attack would be rejected at once. */
+  #hasUsedShare = false;
 
   /** Asserts that an ordinary client can connect and work during an attack, and that the members are unharmed. */
   async assertServesOthers(options: TrialOptions): Promise<void> {
@@ -35,6 +37,7 @@ export class AttackedCluster implements AsyncDisposable {
     this.#attacker ??= await Attacker.start();
     const visit = async () => OrdinaryClient.visit(cluster.endpoints, seconds);
     const { counts, elections, ended, peakBytes, result } = await attackDuring(cluster, this.#attacker, options, visit);
+    this.#hasUsedShare = Object.keys(counts).some((label) => label.endsWith('NO_SPACE'));
     assert.deepEqual({ failures: result.failures, elections, ended }, { failures: [], elections: 0, ended: [] });
     assert.ok(peakBytes < maxBytes, `a member took ${peakBytes} bytes, the limit is ${maxBytes}`);
     assert.ok((counts['connections'] ?? 0) > 0, `the attack did nothing: ${JSON.stringify(counts)}`);
@@ -48,7 +51,8 @@ export class AttackedCluster implements AsyncDisposable {
   /** Processes keep freed memory for a while, and one attack must not count against the next. */
   async #restedCluster(): Promise<ProcessCluster> {
     const used = this.#cluster;
-    if (used?.ids.every((id) => residentMemory(used.member(id).pid).bytes < maxRestingBytes)) return used;
+    const isRested = used?.ids.every((id) => residentMemory(used.member(id).pid).bytes < maxRestingBytes);
+    if (used !== null && isRested && !this.#hasUsedShare) return used;
     await used?.[Symbol.asyncDispose]();
     this.#cluster = await startTarget();
     return this.#cluster;

@@ -2,6 +2,7 @@ import type { Attack } from './attack.ts';
 import * as connections from './catalog/connections.ts';
 import * as grpc from './catalog/grpc.ts';
 import * as http from './catalog/http.ts';
+import { longKeys } from './catalog/keys.ts';
 import * as messages from './catalog/messages.ts';
 import * as reads from './catalog/reads.ts';
 import * as requests from './catalog/requests.ts';
@@ -15,6 +16,7 @@ export const transportAttacks: readonly Attack[] = attacksIn(http, connections, 
 /** Attacks that use the client protocol. */
 export const requestAttacks: readonly Attack[] = attacksIn(reads, watches, requests, tables, messages);
 
+/** The attacks during which other clients are served. `longKeys` is not one, because only a quota divides keys. */
 export const attacks: readonly Attack[] = [...transportAttacks, ...requestAttacks];
 
 function attacksIn(...modules: readonly object[]): Attack[] {
@@ -24,7 +26,7 @@ function attacksIn(...modules: readonly object[]): Attack[] {
 }
 
 export function findAttack(name: string): Attack {
-  const match = attacks.find((attack) => attack.name === name);
+  const match = [...attacks, longKeys].find((attack) => attack.name === name);
   if (match === undefined)
     throw new Error(`unknown attack ${name}, expected one of: ${attacks.map((attack) => attack.name).join(', ')}`);
   return match;

@@ -4,7 +4,7 @@ import { bounds } from '../settings.ts';
 import type { ClusterClock } from './cluster-clock.ts';
 import type { InternalProposer } from './internal-proposer.ts';
 
-/** Proposes history compaction when the retention policy calls for it. It does not wait for slow watchers. */
+/** Proposes history compaction when retention or memory calls for it. It does not wait for slow watchers. */
 export class Compactor {
   readonly #context: MemberContext;
   readonly #clusterClock: ClusterClock;
@@ -20,6 +20,8 @@ export class Compactor {
   /** The first check is immediate. Otherwise a series of short terms would never compact. */
   start(): void {
     this.#compactIfDue();
+    const upkeep = this.#context.memory?.upkeep(this.#context.machine) ?? null;
+    if (upkeep !== null) this.#proposer.proposeInternal(() => upkeep);
     this.#timer = this.#context.timers.after(bounds.housekeepingMs, () => this.start());
   }
 

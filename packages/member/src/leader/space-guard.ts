@@ -19,8 +19,10 @@ const maxReserveBytes = 33_554_432;
 /** Estimated disk space of an emergency write beyond its operation. */
 const writeOverheadBytes = 1_024;
 
+const diskShortage = 'disk space is low: only reads, rollbacks and writes that free space are accepted';
+
 /**
- * Rejects writes that would grow the state while the cluster is short of disk space.
+ * Rejects writes that would grow the state while the cluster is short of disk space, or the leader of memory.
  *
  * A leader that is low on space transfers leadership, so one such member does not make the cluster read-only. But once
  * any voter is low on space, writes require a majority that is known to have space. A member stops when its disk fills
@@ -47,12 +49,19 @@ export class SpaceGuard {
     this.#replication.disk.onMeasured = null;
   }
 
-  get isOutOfSpace(): boolean {
-    return this.#reserve !== null;
+  /** Why growing writes are rejected, or `null` if they are not. */
+  get shortage(): string | null {
+    const { machine, memory } = this.#context;
+    return this.#reserve === null ? (memory?.shortage(machine) ?? null) : diskShortage;
   }
 
-  /** Returns whether the command may be proposed. Its operation is decoded only when space is short. */
-  admit({ flow, operation, reason }: Command): boolean {
+  /** Returns why the command must not be proposed, or `null`. Its operation is decoded only when space is short. */
+  refusal(command: Command): string | null {
+    const { machine, memory } = this.#context;
+    return this.#fitsOnDisk(command) ? (memory?.refusal(machine, command) ?? null) : diskShortage;
+  }
+
+  #fitsOnDisk({ flow, operation, reason }: Command): boolean {
     if (this.#reserve === null) return true;
     const decoded = decodeKnown(operation);
     if (decoded === null) return false;
@@ -156,13 +165,13 @@ const grows: Readonly<Record<Exclude<Operation['type'], 'txn'>, boolean>> = {
 };
 
 /** A transaction counts as growing if either branch contains a put. */
-function growsState(operation: Operation): boolean {
+export function growsState(operation: Operation): boolean {
   if (operation.type !== 'txn') return grows[operation.type];
   return [...operation.then, ...operation.else].some(({ type }) => type === 'put');
 }
 
 /** Returns `null` for an operation that a member with a different release has forwarded. */
-function decodeKnown(operation: Uint8Array): Operation | null {
+export function decodeKnown(operation: Uint8Array): Operation | null {
   try {
     return decodeOperation(operation);
   } catch (error) {

@@ -13,8 +13,8 @@ export interface Recovered {
 }
 
 /** Loads the state machine and Raft's boot state from disk. Rejects if the log and the state are inconsistent. */
-export async function recover(store: Store): Promise<Recovered> {
-  const machine = await loadState(store);
+export async function recover(store: Store, cacheBytes?: number): Promise<Recovered> {
+  const machine = await loadState(store, cacheBytes);
   const applied = machine.applied.index as Index;
   const { recovered } = store.log;
   if (applied < recovered.base.index) {
@@ -28,8 +28,12 @@ export async function recover(store: Store): Promise<Recovered> {
  * Loads the last checkpoint. Values are read through `store.state`, which changes when a snapshot is installed. A
  * running member passes `timers`, so that it keeps responding to its peers.
  */
-export async function loadState(store: { readonly state: StateStore }, timers?: Timers): Promise<StateMachine> {
-  const values: ValueSource = { read: (key) => store.state.get(key) ?? undefined };
+export async function loadState(
+  store: { readonly state: StateStore },
+  cacheBytes?: number,
+  timers?: Timers,
+): Promise<StateMachine> {
+  const values: ValueSource = { read: (key) => store.state.get(key) ?? undefined, cacheBytes };
   const { checkpointed } = store.state;
   if (checkpointed === null) return new StateMachine({ values });
   const { digest, position } = checkpointed;

@@ -113,8 +113,7 @@ export class AlarmMonitor {
     const isLeaderless = nowMs - (this.#leaderlessSinceMs ?? nowMs) >= leaderlessElections * electionMs;
     this.#set('noLeader', id, isLeaderless ? this.#withDialFailures('no leader is known', peers) : null);
     this.#set('diskLow', id, disk.isLow ? `${mebibytes(disk.freeBytes)} MiB are free` : null);
-    const isOutOfSpace = leader?.space.isOutOfSpace ?? false;
-    this.#set('writesRefused', id, isOutOfSpace ? 'disks are low: only writes that free space are accepted' : null);
+    this.#set('writesRefused', id, leader?.space.shortage ?? null);
     this.#set('diskSlow', id, this.#slowSyncDetail);
     this.#set('diskDamaged', id, scrubber.damage);
     this.#set('stateDisputed', id, divergence.dispute);

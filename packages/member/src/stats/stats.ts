@@ -130,7 +130,8 @@ export class Stats implements Component, StatsService {
   }
 
   get quotas(): QuotaGauge[] {
-    return this.#sources.service.quotas.gauges();
+    const { machine, memory } = this.#context;
+    return this.#sources.service.quotas.gauges().concat(memory?.gauge(machine) ?? []);
   }
 
   get contents(): StateContents {

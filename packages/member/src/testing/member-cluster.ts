@@ -36,7 +36,7 @@ export interface World {
   readonly prng: (member: MemberId) => Prng;
 }
 
-type HookName = 'audit' | 'checkIssuer' | 'hash' | 'refusePlaintext' | 'review' | 'verifyJwt';
+type HookName = 'audit' | 'checkIssuer' | 'hash' | 'memory' | 'refusePlaintext' | 'review' | 'verifyJwt';
 type Hooks = Partial<Pick<Environment, HookName>> & {
   /** Called each time a member starts. */
   readonly releases?: (member: () => Member, log: Environment['log']) => LeaderDuty;
@@ -192,7 +192,8 @@ export class MemberCluster {
       this.logs.push({ by: id, fields, message });
     };
     const log = { info: () => {}, warn: record, error: record };
-    const { audit, checkIssuer, hash, refusePlaintext, releases, review, verifyJwt, ...shared } = this.#settings;
+    const { audit, checkIssuer, hash, memory, refusePlaintext, releases, review, verifyJwt, ...shared } =
+      this.#settings;
     const environment: Environment = {
       clock: this.world.clock,
       timers: this.world.timers,
@@ -214,6 +215,7 @@ export class MemberCluster {
       ...(audit && { audit }),
       ...(verifyJwt && { verifyJwt }),
       ...(checkIssuer && { checkIssuer }),
+      ...(memory && { memory }),
       ...(review && { review }),
       ...(refusePlaintext && { refusePlaintext }),
       ...(releases && { releases: releases(() => member, log) }),

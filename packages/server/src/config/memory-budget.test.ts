@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { memoryBudgets } from '@conclave/member';
-import { memoryBudget, memoryBudgetsMib } from './memory-budget.ts';
+import { memoryBudget, memoryBudgetsMib, stateCapacity } from './memory-budget.ts';
 
 const mib = 2 ** 20;
 const machineBytes = 4 * memoryBudgets.max;
@@ -33,6 +33,20 @@ test('every way of reporting no limit gives the default, or the memory of a smal
 test('this process gets a budget in the supported range', () => {
   const bytes = memoryBudget({});
   assert.ok(bytes >= memoryBudgets.min && bytes <= memoryBudgets.max, `${bytes}`);
+});
+
+test("the state's memory follows the container, the budget, the machine and the heap", () => {
+  for (const [memoryBudgetMib, containerMib, heapMib, expectedMib] of [
+    [undefined, 512, 352, 48],
+    [undefined, 2_048, 1_120, 624],
+    [undefined, 8_192, 8_000, 2_928],
+    [undefined, 0, 4_000, 2_400],
+    [1_024, 0, 4_000, 240],
+    [memoryBudgetsMib.max, 0, 16_000, 6_000],
+  ] as const) {
+    const memory = { machineBytes, containerBytes: containerMib * mib };
+    assert.equal(stateCapacity({ memoryBudgetMib }, memory, heapMib * mib), expectedMib * mib);
+  }
 });
 
 test("a configured budget replaces the container's limit", () => {

@@ -1,4 +1,5 @@
 import { totalmem } from 'node:os';
+import { getHeapStatistics } from 'node:v8';
 import { memoryBudgets } from '@conclave/member';
 import { type MemberOptions, OptionError } from './options.ts';
 
@@ -16,13 +17,32 @@ interface Memory {
   readonly containerBytes: number | undefined;
 }
 
+/** Memory for Node.js, LevelDB, the caches and their garbage, whatever the size of the state. */
+const baselineBytes = 384 * bytesPerMib;
+/** The state's share of the remaining memory. The pools and garbage take the rest. */
+const stateShare = 3 / 8;
+/** The state's share of V8's heap limit, which is half of a container's limit and at most about 4 GiB by default. */
+const stateHeapShare = 0.6;
+
+function measureMemory(): Memory {
+  return { machineBytes: totalmem(), containerBytes: process.constrainedMemory() };
+}
+
+/** Returns the bytes for the replicated state. Unlike the buffers, it can use memory beyond the largest budget. */
+export function stateCapacity(
+  { memoryBudgetMib = memoryBudgetsMib.max }: Pick<MemberOptions, 'memoryBudgetMib'>,
+  { containerBytes = 0, machineBytes }: Memory = measureMemory(),
+  heapBytes: number = getHeapStatistics().heap_size_limit,
+): number {
+  const availableBytes = containerBytes > 0 ? Math.min(containerBytes, machineBytes) : machineBytes;
+  const bytes = memoryBudgetMib < memoryBudgetsMib.max ? memoryBudgetMib * bytesPerMib : availableBytes;
+  return Math.min((Math.max(bytes, memoryBudgets.min) - baselineBytes) * stateShare, heapBytes * stateHeapShare);
+}
+
 /** Returns the memory budget in bytes. Throws OptionError if it is out of range, or the container is too small. */
 export function memoryBudget(
   { memoryBudgetMib }: Pick<MemberOptions, 'memoryBudgetMib'>,
-  { containerBytes = 0, machineBytes }: Memory = {
-    machineBytes: totalmem(),
-    containerBytes: process.constrainedMemory(),
-  },
+  { containerBytes = 0, machineBytes }: Memory = measureMemory(),
 ): number {
   const { max, min } = memoryBudgets;
   if (memoryBudgetMib === undefined) {

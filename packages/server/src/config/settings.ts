@@ -129,7 +129,7 @@ export const settingsSchema = z.strictObject({
   dashboardUrl: setting(dashboardUrl.optional(), 'URL', 'address of the dashboard, for the links in webhooks', {
     defaultHelp: 'from the client URL',
   }),
-  memoryBudget: setting(quantity(budgetProblem).optional(), 'SIZE', 'memory to size buffers and connections for', {
+  memoryBudget: setting(quantity(budgetProblem).optional(), 'SIZE', 'memory for buffers, connections and the state', {
     defaultHelp: "the container's limit",
   }),
   throttle: toggle('throttle clients that cause most of the load', true),

@@ -131,7 +131,7 @@ const metrics: Readonly<Record<string, Definition>> = {
   },
   conclave_quota_used: {
     type: 'gauge',
-    help: 'Usage by resource and name, for every prefix quota and for the principals closest to a limit.',
+    help: 'Usage by resource and name, for memory, every prefix quota and the principals closest to a limit.',
     read: ({ stats }) => stats.quotas.map(({ name, resource, used }) => ({ labels: { resource, name }, value: used })),
   },
   conclave_quota_limit: {

@@ -30,6 +30,8 @@ const digestFields = struct<Digest>({ count: uint, high: uint, low: uint });
 export interface ValueSource {
   /** Returns `undefined` if the record is missing. An exception stops the member. */
   read(recordKey: Uint8Array): Uint8Array | undefined;
+  /** Memory for values that were read or updated recently. The default and the maximum are 64 MiB. */
+  readonly cacheBytes?: number | undefined;
 }
 
 /** The place of a stored version, and its checksum. */

@@ -30,7 +30,10 @@ export class ValueCache {
 
   constructor(addresses: Column<Version, number>, maxBytes: number = maxCacheBytes) {
     this.#addresses = addresses;
-    this.#segments = new LRUCache({ maxSize: maxBytes, sizeCalculation: ({ length }) => length });
+    this.#segments = new LRUCache({
+      maxSize: Math.min(maxBytes, maxCacheBytes),
+      sizeCalculation: ({ length }) => length,
+    });
   }
 
   /** Returns a view of a segment, or `null` if the value is not cached. The bytes of a view never change. */

@@ -17,6 +17,7 @@ import type { KeyValue, LeaseId, Revision } from '@conclave/protocol';
 import type { RunningDigest } from '../encoding/digest.ts';
 import { fromLatin1, type Span } from '../encoding/key-bytes.ts';
 import { invariant } from '../errors.ts';
+import { itemBytes } from '../item-bytes.ts';
 import type { Steps } from '../steps.ts';
 import type { Block } from './block.ts';
 import type { BlockStore, Location } from './block-store.ts';
@@ -34,7 +35,7 @@ export class VersionStore {
   readonly #createRevision = this.#rows.float64();
   readonly #putCount = this.#rows.float64();
   readonly #lease = this.#rows.float64();
-  readonly #cache = new ValueCache(this.#rows.float64());
+  readonly #cacheAddress = this.#rows.float64();
   readonly #key = this.#rows.int32<KeyId>();
   readonly #kind = this.#rows.int32();
   readonly #valueBytes = this.#rows.int32();
@@ -54,14 +55,20 @@ export class VersionStore {
   /** Keys that are waiting for `finishLoading`. */
   #loadedKeys: KeyId[] = [];
   readonly #blocks: BlockStore;
+  readonly #cache: ValueCache;
   readonly #digest: RunningDigest;
 
   /** Complete from the compacted revision on. The sweep takes older versions from its front. */
   readonly timeline: RevisionTimeline = new RevisionTimeline((version) => this.revision(version));
 
+  /** Estimated memory of the existing keys with their current puts, and of the whole store. */
+  liveBytes = 0;
+  totalBytes = 0;
+
   /** The store keeps each key's current put in `digest`. Older versions are left out, so sweeping does not show. */
-  constructor(blocks: BlockStore, digest: RunningDigest) {
+  constructor(blocks: BlockStore, digest: RunningDigest, cacheBytes?: number) {
     this.#blocks = blocks;
+    this.#cache = new ValueCache(this.#cacheAddress, cacheBytes);
     this.#digest = digest;
   }
 
@@ -237,6 +244,7 @@ export class VersionStore {
     this.#blocks.remove(this.#locate(version), this.#keys.name(id).length + this.valueBytes(version));
     this.#shortcuts.removeOldest(id, version);
     this.#rows.free(version);
+    this.totalBytes -= next === null ? this.#bytesOfKey(id) : itemBytes.version;
     if (next !== null) return this.#previous.set(next, null);
     this.#ordered.remove(id);
     this.#keys.remove(id);
@@ -271,7 +279,15 @@ export class VersionStore {
       this.#digest.subtract({ high: this.#checksumHigh.get(replaced), low: this.#checksumLow.get(replaced) });
     }
     if (fields.kind === 'put') this.#digest.add(location);
+    this.totalBytes += this.previous(version) === null ? this.#bytesOfKey(id) : itemBytes.version;
+    if (fields.kind === 'put' && replaced === null) this.liveBytes += this.#bytesOfKey(id);
+    if (fields.kind !== 'put' && replaced !== null) this.liveBytes -= this.#bytesOfKey(id);
     return version;
+  }
+
+  /** Estimates the memory of a key with one version. */
+  #bytesOfKey(id: KeyId): number {
+    return itemBytes.key + this.#keys.name(id).length + itemBytes.version;
   }
 
   #setFields(version: Version, { createRevision, kind, lease, putCount, value }: VersionFields): void {

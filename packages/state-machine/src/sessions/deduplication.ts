@@ -4,6 +4,7 @@
 import { type Identity, limits, type Operation, ProtocolError, unnumbered } from '@conclave/protocol';
 import { maxCachedBytesPerSession } from '../bounds.ts';
 import { limitExceeded, type Response } from '../errors.ts';
+import { itemBytes } from '../item-bytes.ts';
 import type { LockRequest } from '../locks/lock.ts';
 import { requestState } from '../locks/queries.ts';
 import type { State } from '../state.ts';
@@ -15,6 +16,7 @@ import {
   type SizedResponse,
 } from './cached-response.ts';
 import { isSession, type SessionLease } from './lease.ts';
+import type { RingEntry } from './response-ring.ts';
 
 type SessionIdentity = Extract<Identity, { by: 'session' }>;
 
@@ -80,12 +82,16 @@ export function checkEpoch({ session }: SessionLease, { epoch, session: id }: Se
 /** Unacknowledged commands that every session may have, so that it always makes progress. */
 const guaranteedWindow = 16;
 
-/** Returns false if the command must wait, because its client has left too many responses unacknowledged. */
-export function hasRoomForResponse(state: State, identity: SessionIdentity, operation: Operation): boolean {
+export function isInGuaranteedWindow(identity: SessionIdentity, operation: Operation): boolean {
   const own = identity.sequence === unnumbered ? 0 : identity.sequence;
   // A cancel also caches a response for the sequence number that it cancels.
   const sequence = Math.max(own, operation.type === 'lockCancel' ? operation.sequence : 0);
-  if (sequence - identity.acknowledgedBelow < guaranteedWindow) return true;
+  return sequence - identity.acknowledgedBelow < guaranteedWindow;
+}
+
+/** Returns false if the command must wait, because its client has left too many responses unacknowledged. */
+export function hasRoomForResponse(state: State, identity: SessionIdentity, operation: Operation): boolean {
+  if (isInGuaranteedWindow(identity, operation)) return true;
   const lease = state.leases.get(identity.session);
   return lease === undefined || state.shares.responseRecords.hasRoom(lease.flow.client);
 }
@@ -95,7 +101,7 @@ export function cacheResponse(state: State, lease: SessionLease, sequence: numbe
   if (sequence === unnumbered || state.leases.get(lease.id) !== lease) return;
   const { flow, session } = lease;
   if (response.type === 'put' && response.previous === null) {
-    session.responses.set(sequence, response.revision);
+    addToRing(state, lease, sequence, response.revision);
     state.tracker.markDirty(lease);
     return;
   }
@@ -107,17 +113,25 @@ export function cacheResponse(state: State, lease: SessionLease, sequence: numbe
 
 /** Adds a new or loaded response to its session, and charges it to the client's shares. */
 export function addResponse(
-  { shares }: State,
-  { flow, id, session }: SessionLease,
+  state: State,
+  lease: SessionLease,
   sequence: number,
   { bytes, cached }: SizedResponse,
 ): ResponseRecord {
+  const { flow, id, session } = lease;
   const record: ResponseRecord = { table: 'responses', checksum: null, session: id, sequence, cached, bytes };
-  session.responses.set(sequence, record);
+  addToRing(state, lease, sequence, record);
   session.cachedBytes += bytes;
-  shares.responseRecords.take(flow.client);
-  if (bytes > 0) shares.responses.take(flow.client, bytes);
+  state.shares.responseRecords.take(flow.client);
+  if (bytes > 0) state.shares.responses.take(flow.client, bytes);
   return record;
+}
+
+function addToRing({ shares }: State, { flow, session }: SessionLease, sequence: number, entry: RingEntry): void {
+  const { capacity } = session.responses;
+  session.responses.set(sequence, entry);
+  const addedSlots = session.responses.capacity - capacity;
+  if (addedSlots > 0) shares.leaseBytes.take(flow.client, addedSlots * itemBytes.responseSlot);
 }
 
 /** Changes the response that a retry of the request's acquire gets, unless the client has acknowledged it. */

@@ -4,6 +4,7 @@
 import {
   type Command,
   decodeOperation,
+  FairShare,
   type Flow,
   FlowShare,
   type Identity,
@@ -22,6 +23,7 @@ import { boolean, flow as flowField, int32, latin1, struct, uint } from '../enco
 import { type Hash64, hashInto } from '../encoding/hash.ts';
 import { toLatin1 } from '../encoding/key-bytes.ts';
 import type { Response } from '../errors.ts';
+import { itemBytes } from '../item-bytes.ts';
 import { type CachedResponse, cachedResponse, prepareForKey, replayResponse } from './cached-response.ts';
 
 type KeyIdentity = Extract<Identity, { by: 'key' }>;
@@ -97,6 +99,8 @@ export class IdempotencyKeys {
   #start = 0;
   readonly #shared = new FlowShare(limits.maxIdempotencyKeys);
   readonly #reserved = new FlowShare(reservedIdempotencyKeys);
+  /** Estimated memory of the records, by client. */
+  readonly bytes: FairShare = new FairShare(Number.POSITIVE_INFINITY);
 
   get(key: string): IdempotencyRecord | undefined {
     return this.#byKey.get(key);
@@ -119,11 +123,13 @@ export class IdempotencyKeys {
     this.#byKey.set(record.key, record);
     this.#queue.push(record);
     this.#sharesOf(record).take(record.flow);
+    this.bytes.take(record.flow.client, bytesOf(record));
   }
 
   remove(record: IdempotencyRecord): void {
     this.#byKey.delete(record.key);
     this.#sharesOf(record).release(record.flow);
+    this.bytes.release(record.flow.client, bytesOf(record));
   }
 
   /** Removes and returns the oldest expired record, or returns `null`. */
@@ -146,6 +152,10 @@ export class IdempotencyKeys {
   #sharesOf({ isReserved }: IdempotencyRecord): FlowShare {
     return isReserved ? this.#reserved : this.#shared;
   }
+}
+
+function bytesOf({ cached, key }: IdempotencyRecord): number {
+  return itemBytes.response + key.length + (cached.form === 'bytes' ? cached.bytes.length : 0);
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { Flow, LeaseId } from '@conclave/protocol';
 import type { StoredRecord } from '../checkpoint/table.ts';
 import type { Hash64 } from '../encoding/hash.ts';
+import { itemBytes } from '../item-bytes.ts';
 import { SessionLocks } from '../locks/lock.ts';
 import type { Version } from '../mvcc/version.ts';
 import { ResponseRing } from './response-ring.ts';
@@ -70,6 +71,15 @@ export class Session extends SessionLocks {
     const revisions = this.responses.toArray().map((entry) => (typeof entry === 'number' ? entry : 0));
     return revisions.slice(0, revisions.findLastIndex((revision) => revision > 0) + 1);
   }
+}
+
+/** Estimates the memory of a lease or session, without its keys, locks and response records. */
+export function bytesOfLease({ session }: Lease): number {
+  if (session === null) return itemBytes.lease;
+  let bytes = 2 * itemBytes.lease + session.responses.capacity * itemBytes.responseSlot;
+  for (const [name, value] of Object.entries(session.metadata))
+    bytes += itemBytes.metadataField + 2 * (name.length + value.length);
+  return bytes;
 }
 
 /** A lease that is known to be a session. */

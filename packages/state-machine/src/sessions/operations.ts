@@ -30,7 +30,7 @@ import { publishedKey } from '../locks/lock.ts';
 import { checkOwnerQuota } from '../quotas/operations.ts';
 import type { State } from '../state.ts';
 import { type Steps, visitsPerStep } from '../steps.ts';
-import { isSession, Lease, Session } from './lease.ts';
+import { bytesOfLease, isSession, Lease, Session } from './lease.ts';
 
 const firstSequence = 1;
 /** Epoch of the connection that opens a session. */
@@ -135,6 +135,7 @@ function createLease(state: State, context: ApplyContext, ttlMs: number, session
 export function addLease({ leases, owned, secrets, shares }: State, lease: Lease): Lease {
   leases.set(lease.id, lease);
   shares.leases.take(lease.flow);
+  shares.leaseBytes.take(lease.flow.client, bytesOfLease(lease));
   owned.sessions.add(lease.owner, 1);
   if (isSession(lease)) secrets.set(toLatin1(lease.session.secretHash), lease);
   return lease;

@@ -27,6 +27,10 @@ export class ResponseRing {
     return this.#start;
   }
 
+  get capacity(): number {
+    return this.#slots.length;
+  }
+
   isInWindow(sequence: number): boolean {
     return sequence >= this.#start && sequence - this.#start < limits.maxSessionWindow;
   }

@@ -9,7 +9,7 @@ import { byGrantOrder, type LockRequest } from '../locks/lock.ts';
 import { checkDelayQuota } from '../locks/quotas.ts';
 import type { State } from '../state.ts';
 import { releaseResponses } from './deduplication.ts';
-import { isSession, type Lease, type SessionLease } from './lease.ts';
+import { bytesOfLease, isSession, type Lease, type SessionLease } from './lease.ts';
 
 /**
  * Ignores an expiry that was decided in another term. A deposed leader must not expire a lease that its successor
@@ -55,6 +55,7 @@ export function endLease(state: State, context: ApplyContext, lease: Lease, end:
   for (const version of versions) deleteKey(state, context, version, 'lease');
   state.leases.delete(lease.id);
   state.shares.leases.release(lease.flow);
+  state.shares.leaseBytes.release(lease.flow.client, bytesOfLease(lease));
   state.owned.sessions.add(lease.owner, -1);
   state.tracker.markDeleted(lease);
   context.changeDeadline({ type: 'leaseEnded', lease: lease.id });

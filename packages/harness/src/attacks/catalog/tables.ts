@@ -1,6 +1,6 @@
 // Attacks that fill the replicated tables that all clients share.
 import { randomBytes } from 'node:crypto';
-import { decodeResult, type Identity, type LockAcquire, limits, type Mutation, wireLimits } from '@conclave/protocol';
+import { decodeResult, type Identity, type LockAcquire, limits, type Put, wireLimits } from '@conclave/protocol';
 import type { Attack, Target } from '../attack.ts';
 import { RawConnection, type Request, useConnections, waitForClose } from '../raw-connection.ts';
 import { mutate } from './mutation.ts';
@@ -22,17 +22,20 @@ async function send(
 }
 
 /** Sends requests on 4 connections per member until a whole frame is rejected, then keeps the connections open. */
-async function fill(target: Target, label: string, requests: () => readonly Request[]): Promise<void> {
+export async function fill(target: Target, label: string, requests: () => readonly Request[]): Promise<void> {
   await useConnections(target, 4, async (connection) => {
     while (!connection.socket.destroyed && !(await send(target, connection, label, requests())));
   });
 }
 
-function buildFrame(request: (id: number) => Request, count: number = wireLimits.maxFrameMessages): readonly Request[] {
+export function buildFrame(
+  request: (id: number) => Request,
+  count: number = wireLimits.maxFrameMessages,
+): readonly Request[] {
   return Array.from({ length: count }, (_, index) => request(index + 1));
 }
 
-const smallPut: Mutation = {
+export const smallPut: Put = {
   type: 'put',
   key: Buffer.from('hostile'),
   value: Buffer.alloc(1),

@@ -49,7 +49,7 @@ export class SnapshotInstaller {
 
   install(snapshot: SnapshotMeta): void {
     const generation = ++this.#generation;
-    this.#loading = loadState(this.#context.store, this.#context.timers)
+    this.#loading = loadState(this.#context.store, this.#context.memory?.cacheBytes, this.#context.timers)
       .then((loaded) => {
         if (!this.#isStopped && generation === this.#generation) this.#switchTo(loaded, snapshot);
       })

@@ -24,7 +24,7 @@ function leaderPipeline(clock: Clock, wake: () => void, onSend?: (message: PeerM
     messenger: stubMessenger(onSend),
     admission: stub<Admission>({}),
   });
-  writes.leadershipChanged(leadership(1, { clock: { stamp: () => stamp }, space: { admit: () => true } }));
+  writes.leadershipChanged(leadership(1, { clock: { stamp: () => stamp }, space: { refusal: () => null } }));
   return writes;
 }
 

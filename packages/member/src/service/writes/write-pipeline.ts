@@ -38,7 +38,6 @@ interface WriteDependencies {
 }
 
 const errorMessages = {
-  NO_SPACE: 'disk space is low: only reads, rollbacks and writes that free space are accepted',
   OVERLOADED: 'the leader has too many uncommitted writes',
   DEADLINE_EXCEEDED: 'the write did not complete before its deadline',
   OUTCOME_UNKNOWN: 'contact with the leader was lost before it responded',
@@ -228,8 +227,9 @@ export class WritePipeline implements ProposalSource, CommitListener {
       this.#refuse(mutation, 'UNSUPPORTED_VERSION', refusal);
       return false;
     }
-    if (!leader.space.admit(intent)) {
-      this.#reject(mutation, 'NO_SPACE');
+    const shortage = leader.space.refusal(intent);
+    if (shortage !== null) {
+      this.#refuse(mutation, 'NO_SPACE', shortage);
       return false;
     }
     // The client treats a completed write as a keepalive, so the leader must extend the session too.
@@ -311,8 +311,8 @@ export class WritePipeline implements ProposalSource, CommitListener {
     if (mutation === null) return;
     mutation.unresolvedAttempts--;
     if (code === 'NOT_LEADER') this.#retry(mutation);
-    else if (code === 'UNSUPPORTED_VERSION') this.#refuse(mutation, code, message);
-    else this.#reject(mutation, code === 'NO_SPACE' || code === 'INTERNAL' ? code : 'OVERLOADED');
+    else if (code === 'UNSUPPORTED_VERSION' || code === 'NO_SPACE') this.#refuse(mutation, code, message);
+    else this.#reject(mutation, code === 'INTERNAL' ? code : 'OVERLOADED');
   }
 
   #takeForwarded(peer: MemberId, request: PeerRequestId): Mutation | null {
