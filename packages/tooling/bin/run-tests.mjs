@@ -27,7 +27,7 @@ const isSoak = Boolean(process.env.CONCLAVE_TEST_SOAK);
 
 /** Time limit for one test process, so that a hanging test fails the run. */
 const defaultFileSeconds = 5 * 60;
-const deployFileSeconds = 15 * 60;
+const deployFileSeconds = 25 * 60;
 /** If more files fail, the build is considered broken and nothing is retried. Exceeds one shared process. */
 const maxRetriedFiles = 24;
 /** Time budget for retries. A retry that has already started runs until its own timeout. */
@@ -64,8 +64,7 @@ const bundledRuns = await bundleTests(inSharedProcesses(matchedFiles, root, dire
 const runs = [...bundledRuns, ...explicitFiles.map(createSoloRun)];
 const deployRuns = runs.filter(isDeployRun);
 const otherRuns = inStartOrder(runs.filter((run) => !isDeployRun(run)));
-const firstOutcomes = await runTogether(otherRuns);
-for (const run of deployRuns) firstOutcomes.push(...(await runTogether([run])));
+const firstOutcomes = [...(await runTogether(otherRuns)), ...(await runTogether(deployRuns))];
 report(await retryFailed(firstOutcomes));
 
 function isSelected(path) {

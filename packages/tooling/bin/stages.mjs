@@ -1,6 +1,6 @@
 // Splits the tests into stages. `npm test` runs the fast one, and `npm run test:all` all three.
 
-/** These tests boot container runtimes and servers, so each gets the whole machine and more time. */
+/** These tests boot container runtimes and servers, so they get the machine to themselves, and more time. */
 const deployFolder = 'packages/e2e/src/deploy/';
 /** Every other test in these folders is slow. Elsewhere, a slow test is named `*.slow.test.ts`. */
 const slowFolders = ['packages/e2e/', 'packages/storage/testing/torture/'];

@@ -1,6 +1,6 @@
 // The image that deploy/docker/Dockerfile builds.
 import { execFileSync } from 'node:child_process';
-import { existsSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { root } from '@conclave/tooling/workspace';
@@ -19,20 +19,26 @@ const buildTimeoutMs = 10 * 60_000;
 export async function imageArchive(): Promise<string> {
   const archive = (process.env['CONCLAVE_TEST_IMAGE'] ??= join(temporaryDirectory().path, 'image.tar'));
   if (existsSync(archive)) return archive;
-  if (builtRelease !== undefined) {
-    execFileSync('skopeo', ['copy', `oci-archive:${builtRelease}/image.tar`, `docker-archive:${archive}:${imageName}`]);
-    return archive;
-  }
   await using sandbox = await Sandbox.start();
-  await configurePodman(sandbox);
-  await importBaseImage(sandbox);
+  const partial = `${archive}.partial`;
+  let create = `skopeo copy oci-archive:${builtRelease}/image.tar docker-archive:${partial}:${imageName}`;
+  if (builtRelease === undefined) {
+    await configurePodman(sandbox);
+    await importBaseImage(sandbox);
+    create = `podman build --format docker --network host ${mountRegistrySettings(sandbox)} \\
+        --file ${root}/deploy/docker/Dockerfile --tag ${imageName} ${root}
+      podman save --quiet ${imageName} >${partial}`;
+  }
+  // Tests run side by side. One creates the archive, and the others wait for it.
   await sandbox.run(
-    `podman build --format docker --network host ${mountRegistrySettings(sandbox)} \\
-      --file ${root}/deploy/docker/Dockerfile --tag ${imageName} ${root}
-    podman save --quiet ${imageName} >${archive}.partial`,
+    `exec 9>${archive}.lock
+    flock 9
+    [ ! -e ${archive} ] || exit 0
+    rm -f ${partial}
+    ${create}
+    mv ${partial} ${archive}`,
     { timeoutMs: buildTimeoutMs },
   );
-  renameSync(`${archive}.partial`, archive);
   return archive;
 }
 
