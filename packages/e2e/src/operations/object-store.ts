@@ -78,6 +78,7 @@ export async function startObjectStore(directory: string): Promise<ObjectStore> 
     fetch: async (url, init) => fetch(url.replace('s3://', `http://127.0.0.1:${ports[1]}/buckets/`), init),
     async list(folder) {
       const response = await store.fetch(`${folder}/`, { headers: { accept: 'application/json' } });
+      if (!response.ok) throw new Error(`listing ${folder} failed with ${response.status}:\n${weed.output()}`);
       const { Entries } = (await response.json()) as { Entries: { FullPath: string }[] };
       return Entries.map(({ FullPath }) => FullPath.replace('/buckets/', 's3://'));
     },

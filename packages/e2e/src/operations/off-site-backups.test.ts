@@ -302,6 +302,6 @@ test('a member, the help and an unencrypted backup load neither the AWS SDK nor 
   const options = { env: { ...env, ...cluster.environment }, cwd: cluster.directory.path };
   for (const line of ['help', 'snapshot schedule backups --once'])
     assert.equal((await runConclave(line.split(' '), options)).code, 0, line);
-  for (const line of [`snapshot list ${folder}`, 'snapshot inspect file --identity=key'])
+  for (const line of [`snapshot list ${folder}`, 'snapshot schedule backups --once --recipient=age1'])
     assert.match((await runConclave(line.split(' '), options)).stderr, /forbidden/, line);
 });
