@@ -1,4 +1,4 @@
-// What this release does with the additions of a later one. See docs/internals/protocol.md#versions.
+// Tests how this release treats the additions of a later one. See docs/internals/protocol.md#versions.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Packr } from 'msgpackr/pack';

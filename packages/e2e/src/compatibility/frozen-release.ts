@@ -19,7 +19,7 @@ export interface Credentials {
   readonly reviewer: string;
 }
 
-/** What the release itself found in its files. */
+/** The contents that the release itself read from its files. */
 export interface Expected {
   readonly credentials: Credentials;
   readonly verified: VerifiedData;

@@ -37,7 +37,7 @@ const [runMember = '', useMember = ''] = blocksOf('Run one member');
 const [startCompose = '', connectToCompose = ''] = blocksOf('Run three members with Compose');
 const [exportData = ''] = blocksOf("Use a stopped member's data");
 
-/** What the reader downloads comes from the working tree. */
+/** Replaces the downloads of the page with files from the working tree. */
 const substitutes = `
   conclave() { ${[process.execPath, ...conclaveArguments([])].join(' ')} "$@"; }
   npx() { conclave "\${@:2}"; }
