@@ -22,7 +22,7 @@ export { mayBeManaged, type ReviewSubject } from './keys/review.ts';
 export type { Sweep } from './keys/sweeper.ts';
 export { assertLevelSupported } from './level.ts';
 export type { Membership } from './members.ts';
-export { estimateClientMemory, estimateMemory, type MemoryUse } from './memory.ts';
+export { endsLockRequest, estimateClientMemory, estimateMemory, type MemoryCounts, type MemoryUse } from './memory.ts';
 export type { CheckpointToken, ValueSource } from './mvcc/block-store.ts';
 export type { QuotaGauge } from './quotas/gauge.ts';
 export { PrincipalCounter } from './quotas/principal-quotas.ts';

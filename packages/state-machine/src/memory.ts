@@ -1,6 +1,6 @@
 // Estimates the memory that the state takes. Unlike the size of the heap, the estimate includes no garbage, and falls
 // as soon as data is removed. It leaves out the tables that are small even when full, such as the access rules.
-import type { Command, FairShare } from '@conclave/protocol';
+import type { Command, FairShare, Operation } from '@conclave/protocol';
 import { unknownFlow } from './bounds.ts';
 import { itemBytes } from './item-bytes.ts';
 import type { State } from './state.ts';
@@ -24,6 +24,16 @@ export function estimateMemory(counts: MemoryCounts): MemoryUse {
 export function estimateClientMemory(counts: MemoryCounts, { flow, identity }: Command): number {
   const { client } = (identity.by === 'session' ? counts.leases.get(identity.session)?.flow : flow) ?? unknownFlow;
   return sumTables(counts, (table) => table.heldBy(client));
+}
+
+/** Returns whether a command ends a lock request of its session, which frees more memory than its response takes. */
+export function endsLockRequest({ leases }: MemoryCounts, { identity }: Command, operation: Operation): boolean {
+  if (identity.by !== 'session' || (operation.type !== 'lockRelease' && operation.type !== 'lockCancel')) return false;
+  const request = leases.get(identity.session)?.session?.requests.get(operation.sequence);
+  if (request === undefined) return false;
+  if (operation.type === 'lockCancel') return true;
+  // A release keeps the lock if its successor is not waiting.
+  return !request.isWaiting && request.fence === operation.fence && operation.successor === null;
 }
 
 function sumTables({ idempotencyKeys, shares }: MemoryCounts, read: (table: FairShare) => number): number {

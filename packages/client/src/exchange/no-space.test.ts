@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { MemoryGuard } from '@conclave/member';
 import { Harness, until } from '../../testing/harness.ts';
 import { ConclaveError } from '../error.ts';
 
@@ -80,4 +81,23 @@ test('a write whose response was lost and whose retry gets NO_SPACE has an unkno
   const error = await put;
   assert.ok(ConclaveError.is(error, 'NO_SPACE'), String(error));
   assert.equal(error.outcome, 'unknown');
+});
+
+test('a client that has used its share of memory can release locks while its acquires are retried', async (context) => {
+  const harness = await Harness.start(context, 1, undefined, { memory: new MemoryGuard(262_144) });
+  const { client } = await harness.client();
+  const held = await client.lock('held');
+  const canLock = async (name: string): Promise<boolean> =>
+    client.lock(name, { timeoutMs: onceMs }).then(
+      () => true,
+      () => false,
+    );
+  for (let index = 0; await canLock(`filler/${index}`); index++);
+
+  // These acquires have no deadline, so the session cannot acknowledge any later response.
+  const waiting = Array.from({ length: 20 }, async (_, index) => client.lock(`waiting/${index}`));
+  void Promise.allSettled(waiting);
+  await harness.sleep(1_000);
+  const released = held.release().then(() => true);
+  assert.equal(await Promise.race([released, harness.sleep(10_000)]), true);
 });

@@ -1,8 +1,10 @@
 import { type Command, fairShare, isEmergencyWrite, type Operation } from '@conclave/protocol';
 import {
+  endsLockRequest,
   estimateClientMemory,
   estimateMemory,
   isInGuaranteedWindow,
+  type MemoryCounts,
   type MemoryUse,
   type QuotaGauge,
   type StateMachine,
@@ -48,7 +50,7 @@ export class MemoryGuard implements MemoryPolicy {
     const use = estimateMemory(memoryCounts);
     // Until half of the capacity is used, no client can exceed its share.
     if (use.liveBytes + use.historyBytes < this.#capacityBytes / 2) return null;
-    const refusal = this.#decide(use, estimateClientMemory(memoryCounts, command), command);
+    const refusal = this.#decide(memoryCounts, use, command);
     if (refusal !== null) this.#hasRejected = true;
     return refusal;
   }
@@ -65,7 +67,8 @@ export class MemoryGuard implements MemoryPolicy {
     return isShort ? { type: 'retentionApply' } : null;
   }
 
-  #decide(use: MemoryUse, clientBytes: number, command: Command): string | null {
+  #decide(counts: MemoryCounts, use: MemoryUse, command: Command): string | null {
+    const clientBytes = estimateClientMemory(counts, command);
     const shortage = this.#describeShortage(use);
     const shareBytes = fairShare(this.#capacityBytes, use.liveBytes);
     if (shortage === null && clientBytes < shareBytes) return null;
@@ -75,7 +78,8 @@ export class MemoryGuard implements MemoryPolicy {
     const hasReserve = !isExhausted && use.liveBytes < this.#capacityBytes * emergencyShare;
     if (hasReserve && isEmergencyWrite(command.reason, operation)) return null;
     if (shortage !== null && growsState(operation) && !addsRecord.has(operation.type)) return shortage;
-    if (!growsClient(command, operation)) return null;
+    // Acquires that wait or are retried push a release out of the guaranteed window, and may depend on that release.
+    if (!growsClient(command, operation) || endsLockRequest(counts, command, operation)) return null;
     if (isExhausted) return shortage;
     if (clientBytes < shareBytes) return null;
     return describe("this client's sessions, leases, locks and results take", clientBytes, shareBytes, 'Release some');
