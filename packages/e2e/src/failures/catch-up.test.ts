@@ -2,14 +2,16 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from '@conclave/client';
-import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { defaultElectionMs, ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
+import { Pace } from '@conclave/harness/workers/pace';
 
 /** The total size exceeds core's `keptLogBytes`, so the stopped member needs a snapshot. */
-const writes = 20_000;
-const valueBytes = 4_096;
-const outstanding = 512;
+const writes = 3_000;
+const valueBytes = 16_384;
+const outstanding = 128;
 const keys = 500;
 
 test('a member behind the compacted log catches up from a snapshot under load and persists it', {
@@ -20,14 +22,20 @@ test('a member behind the compacted log catches up from a snapshot under load an
   const [lagging = 0] = await cluster.followers();
   await client.put('k/0', '0');
   await cluster.kill(lagging);
+  // The leader keeps the log for a follower until it has been silent for an election timeout.
+  await delay(defaultElectionMs);
   let next = 0;
+  const pace = new Pace(20);
   const write = async (until: () => boolean): Promise<void> => {
     while (!until()) {
       const n = next++;
       await client.put(`k/${n % keys}`, `${n}`.padEnd(valueBytes));
+      await pace.pause();
     }
   };
-  await Promise.all(Array.from({ length: outstanding }, async () => write(() => next >= writes)));
+  await pace.atFullSpeed(async () =>
+    Promise.all(Array.from({ length: outstanding }, async () => write(() => next >= writes))),
+  );
 
   const load = { isOver: false };
   const writing = write(() => load.isOver);

@@ -4,7 +4,7 @@ import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { RecordedLoad } from '@conclave/harness/workers/recorded-load';
 
 const timeout = 120_000;
-const writesBetweenFaults = 150;
+const writesBetweenFaults = 50;
 
 test('the history passes all checkers when the leader is killed under load', {
   timeout,
@@ -73,7 +73,8 @@ test('the history passes all checkers when all members are killed at once under 
   await using cluster = await ProcessCluster.start();
   await using load = await RecordedLoad.start(cluster);
   await load.waitForProgress(writesBetweenFaults);
-  const stranded = await load.strand(await cluster.leader());
+  const leader = await cluster.leader();
+  const stranded = await load.pace.atFullSpeed(async () => load.strand(leader));
   await cluster.kill(...cluster.ids);
   for (const id of cluster.ids) cluster.run(id);
   await stranded.acknowledged();

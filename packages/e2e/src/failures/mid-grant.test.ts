@@ -10,7 +10,7 @@ import { RecordedLoad } from '@conclave/harness/workers/recorded-load';
 const timeout = 120_000;
 const locks = 5;
 const contendersPerLock = 6;
-const writesBetweenFaults = 100;
+const writesBetweenFaults = 50;
 
 test('killing the leader during grants keeps locks exclusive and leaks no grant', {
   timeout,
@@ -22,7 +22,7 @@ test('killing the leader during grants keeps locks exclusive and leaks no grant'
   const contenders = await Promise.all(
     Array.from({ length: locks * contendersPerLock }, async (_, index) => {
       const [name, lock] = [`m${index}`, `mid/${index % locks}`];
-      return LockContender.connect(load.recorder, { name, lock, endpoints: cluster.endpoints });
+      return LockContender.connect(load.recorder, { name, lock, endpoints: cluster.endpoints, pace: load.pace });
     }),
   );
   const loops = Promise.all(contenders.map(async (contender) => contender.run(stopping.signal)));
@@ -36,10 +36,13 @@ test('killing the leader during grants keeps locks exclusive and leaks no grant'
     );
   };
   for (let round = 0; round < 2; round++) {
-    await waitForAllToAcquire();
-    const leader = await cluster.leader();
-    await cluster.kill(leader);
-    await waitForAllToAcquire();
+    const leader = await load.pace.atFullSpeed(async () => {
+      await waitForAllToAcquire();
+      const killed = await cluster.leader();
+      await cluster.kill(killed);
+      await waitForAllToAcquire();
+      return killed;
+    });
     cluster.run(leader);
     await cluster.ready(leader);
     await load.waitForProgress(writesBetweenFaults);

@@ -16,18 +16,19 @@ const timingFlags = ['--heartbeat-interval', '50ms', '--election-timeout', '500m
 
 /** A cluster that is restored from a backup of a `ProcessCluster`. Its member IDs are those after a replacement. */
 class RestoredCluster implements AsyncDisposable {
-  readonly ids = [1, 2, 4];
+  readonly ids: readonly number[];
   readonly #directory: string;
   readonly #ports: readonly number[];
   readonly #running: Child[] = [];
 
-  private constructor(directory: string, ports: readonly number[]) {
+  private constructor(directory: string, ids: readonly number[], ports: readonly number[]) {
+    this.ids = ids;
     this.#directory = directory;
     this.#ports = ports;
   }
 
-  static async create(directory: string): Promise<RestoredCluster> {
-    return new RestoredCluster(directory, await stablePorts(6));
+  static async create(directory: string, ids: readonly number[] = [1, 2, 4]): Promise<RestoredCluster> {
+    return new RestoredCluster(directory, ids, await stablePorts(2 * ids.length));
   }
 
   get endpoints(): string[] {
@@ -47,7 +48,7 @@ class RestoredCluster implements AsyncDisposable {
     const members = this.ids.map((member, i) => ({
       id: member,
       clientUrl: this.endpoints[i],
-      peerUrl: `ws://127.0.0.1:${this.#ports[i + 3]}`,
+      peerUrl: `ws://127.0.0.1:${this.#ports[i + this.ids.length]}`,
     }));
     writeFileSync(this.data(`${id}.json`), JSON.stringify({ id, cluster: 'test', members }));
     return ['--config', this.data(`${id}.json`), '--data', data];
@@ -320,7 +321,7 @@ test('if an entry stops every member, an export keeps all acknowledged writes wh
 }, async () => {
   const env = { NODE_OPTIONS: `--import data:text/javascript,${encodeURIComponent(bug).replaceAll("'", '%27')}` };
   await using cluster = await ProcessCluster.start({ members: 1, env });
-  await using target = await RestoredCluster.create(cluster.directory.path);
+  await using target = await RestoredCluster.create(cluster.directory.path, [1]);
   await using client = await cluster.connect();
   await client.put('before', 'opens the session');
   // These puts share a log entry, so the first one is acknowledged before the second fails.

@@ -12,11 +12,11 @@ import { waitFor } from '@conclave/harness/processes/wait-for';
 import { buildDashboard, saveScreenshot } from '../dashboard/harness.ts';
 
 /** The total size exceeds core's `keptLogBytes`, so a new member needs a snapshot. */
-const values = 72;
+const values = 44;
 const valueBytes = 1_000_000;
 const writers = 8;
 /** Makes the transfer slow enough to observe. */
-const slow = { bytesPerSecond: 8_000_000 };
+const slow = { bytesPerSecond: 4_000_000 };
 
 test('the dashboard and the CLI show the snapshot progress of a joining member', {
   timeout: 180_000,

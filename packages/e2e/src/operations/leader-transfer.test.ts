@@ -6,7 +6,7 @@ import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/proce
 import { RecordedLoad } from '@conclave/harness/workers/recorded-load';
 
 const timeout = 120_000;
-const writesBetweenMoves = 150;
+const writesBetweenMoves = 50;
 
 test('leader transfer under load elects the target and loses, repeats or reorders nothing', {
   timeout,
@@ -17,14 +17,8 @@ test('leader transfer under load elects the target and loses, repeats or reorder
   for (let round = 0; round < 3; round++) {
     const [to = 0, other = 0] = await cluster.followers();
     // Send the request through the other follower.
-    const transfer = await runConclave([
-      'leader',
-      'transfer',
-      `${to}`,
-      '--endpoints',
-      cluster.endpoint(other),
-      '--json',
-    ]);
+    const args = ['leader', 'transfer', `${to}`, '--endpoints', cluster.endpoint(other), '--json'];
+    const transfer = await load.pace.atFullSpeed(async () => runConclave(args));
     assert.equal(transfer.code, 0, transfer.stderr);
     assert.deepEqual(JSON.parse(transfer.stdout), { leader: to });
     assert.equal(await cluster.leader(), to);

@@ -5,12 +5,16 @@ import { type Client, connect } from '@conclave/client';
 import { conclave, runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
+import { Pace } from '@conclave/harness/workers/pace';
 
 const timeout = 180_000;
 const writers = 3;
+/** Each poll of `member list` starts a process. */
+const listPollMs = 1_000;
 
 /** Several writers and a lock holder, none of which may see an error during a membership change. */
 class Load implements AsyncDisposable {
+  readonly pace = new Pace(75);
   readonly #clients: Client[];
   readonly #stopping = new AbortController();
   readonly #written: number[] = [];
@@ -32,6 +36,7 @@ class Load implements AsyncDisposable {
     for (let index = 0; !this.#stopping.signal.aborted; index++) {
       await client.put(`w${writer}/${index}`, `${index}`);
       this.#written[writer] = index + 1;
+      await this.pace.pause();
     }
   }
 
@@ -56,7 +61,7 @@ class Load implements AsyncDisposable {
       waitTimeoutMs,
       () => `${this.#total} of ${target} writes\n${cluster.output()}`,
     );
-    await Promise.race([written, this.#loops]);
+    await this.pace.atFullSpeed(async () => Promise.race([written, this.#loops]));
     assert.ok(this.#total >= target);
   }
 
@@ -106,6 +111,7 @@ async function waitForVoters(cluster: ProcessCluster, ids: readonly number[]): P
     async () => JSON.stringify(await listVoters(cluster)) === JSON.stringify(ids),
     waitTimeoutMs,
     () => `not settled\n${cluster.output()}`,
+    listPollMs,
   );
 }
 
@@ -166,7 +172,7 @@ test('clients see no error while a cluster grows from one to five, replaces a me
   await load.waitForProgress(cluster);
   await cluster.discard(1);
   const leader = await cluster.leader();
-  await member(cluster, 'remove', `${leader}`, '--wait');
+  await load.pace.atFullSpeed(async () => member(cluster, 'remove', `${leader}`, '--wait'));
   await load.waitForProgress(cluster);
   // A graceful removal logs no warning.
   assert.doesNotMatch(cluster.output(), /"level":40.*left the cluster/);
@@ -214,7 +220,7 @@ test('a member that lost its disk is replaced at its address, with one command a
   await cluster.member(3).line(/was its disk wiped/, waitTimeoutMs);
   await cluster.kill(3);
   const isDown = async (): Promise<boolean> => /^3 .* unreachable /m.test(await member(cluster, 'list'));
-  await waitFor(isDown, waitTimeoutMs, () => cluster.output());
+  await waitFor(isDown, waitTimeoutMs, () => cluster.output(), listPollMs);
   // A refused replacement must not remove the old member.
   const mixedUp = `${cluster.urlsOf(3)[0]},${cluster.urlsOf(2)[1]}`;
   assert.match((await runConclave([...replace, mixedUp])).stderr, /is the address of member 2/);

@@ -9,12 +9,14 @@ import { requires } from '@conclave/harness/processes/requires';
 import { stablePorts } from '@conclave/harness/processes/stable-ports';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { waitFor } from '@conclave/harness/processes/wait-for';
+import { Pace } from '@conclave/harness/workers/pace';
 import { type FoundingOptions, type RunningMember, startMember } from '@conclave/server';
 import { shellBlocks } from './shell-blocks.ts';
 
 const ids = [1, 2, 3];
+const pace = new Pace(100);
 
-/** Holds a lock, and writes, reads and takes other locks without pause. Disposal fails if any of that failed. */
+/** Holds a lock, and writes, reads and takes other locks. Disposal fails if any of that failed. */
 async function startLoad(client: Client, name: string): Promise<AsyncDisposable> {
   const held = await client.lock(`payments/${name}`);
   const stop = new AbortController();
@@ -22,6 +24,7 @@ async function startLoad(client: Client, name: string): Promise<AsyncDisposable>
     for (let version = 1; !stop.signal.aborted; version++) {
       await client.withLock(key, async () => client.put(key, 'value'));
       assert.equal((await client.get(key))?.version, version);
+      await pace.pause();
     }
   };
   const results = Promise.allSettled([1, 2, 3, 4].map(async (worker) => work(`payments/${name}/${worker}`)));
@@ -54,7 +57,7 @@ test('docs/operations/securing-a-running-cluster.md fails no request and loses n
       void (await Promise.all([...running.values()].map(async (member) => member.stop()))),
   };
   const restart = async (id: number, scheme: string, options: Partial<FoundingOptions>): Promise<void> => {
-    await running.get(id)?.retire();
+    await pace.atFullSpeed(async () => running.get(id)?.retire());
     const members = endpoints(scheme).map((clientUrl, i) => ({
       id: i + 1,
       clientUrl,

@@ -4,6 +4,7 @@ import { after, before, test } from 'node:test';
 import { connect } from '@conclave/client';
 import { clusterHealth } from '@conclave/client/internal';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { Pace } from '@conclave/harness/workers/pace';
 
 let cluster: ProcessCluster;
 
@@ -37,13 +38,17 @@ for (const signal of ['SIGTERM', 'SIGINT'] as const) {
 test('no write fails during a rolling restart', async () => {
   await using client = await cluster.connect();
   const restarting = new AbortController();
+  const pace = new Pace(100);
   const writes = (async () => {
-    while (!restarting.signal.aborted) await client.put('k', 'v');
+    while (!restarting.signal.aborted) {
+      await client.put('k', 'v');
+      await pace.pause();
+    }
   })();
   for (const id of cluster.ids) {
     const process = cluster.member(id);
     process.signal('SIGTERM');
-    await process.waitForExit(waitTimeoutMs);
+    await pace.atFullSpeed(async () => process.waitForExit(waitTimeoutMs));
     cluster.run(id);
     await cluster.ready(id);
   }

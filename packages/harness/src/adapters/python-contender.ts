@@ -11,7 +11,7 @@ import type { HistoryRecorder } from '../history/recorder.ts';
 import { Child } from '../processes/child.ts';
 import { type ContenderOptions, FencedResource } from '../workers/lock-contender.ts';
 
-type Options = Required<Omit<ContenderOptions, 'ca' | 'pauseMs'>>;
+type Options = Required<Omit<ContenderOptions, 'ca' | 'pace'>>;
 
 const pollMs = 100;
 const environment = { PYTHONPATH: join(import.meta.dirname, '../../../../docs/examples'), no_proxy: '*' };

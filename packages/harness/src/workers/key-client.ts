@@ -1,8 +1,8 @@
 // A client that runs random operations on keys and records each call and its result.
-import { setTimeout as pause } from 'node:timers/promises';
 import { connect } from '@conclave/client';
 import type { HistoryRecorder, RecordedClient } from '../history/recorder.ts';
 import { type KeyStore, type Outcome, sdkStore } from './key-store.ts';
+import type { Pace } from './pace.ts';
 
 export const keyPrefix = 'k/';
 export const defaultKeys: readonly string[] = Array.from({ length: 8 }, (_, index) => `${keyPrefix}${index}`);
@@ -13,8 +13,7 @@ export interface KeyClientOptions {
   readonly timeoutMs: number;
   /** Returns the keys that the next call chooses from. Defaults to eight fixed keys. */
   readonly keys?: () => readonly string[];
-  /** Mean pause between calls, which keeps the history of a long run small. Defaults to 0. */
-  readonly pauseMs?: number;
+  readonly pace: Pace;
 }
 
 interface SdkOptions {
@@ -60,10 +59,9 @@ export class KeyClient {
 
   /** Runs until `stopping` aborts. The store's errors are recorded, not thrown. */
   async run(stopping: AbortSignal): Promise<void> {
-    const { pauseMs = 0 } = this.#options;
     while (!stopping.aborted) {
       await this.#step().catch(this.#store.isNotApplied);
-      if (pauseMs > 0) await pause(pauseMs * 2 * Math.random());
+      await this.#options.pace.pause();
     }
   }
 

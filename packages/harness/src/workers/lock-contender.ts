@@ -1,8 +1,8 @@
 // A client that repeatedly acquires a lock, uses a fenced resource and releases the lock, and records each step.
-import { setTimeout as pause } from 'node:timers/promises';
 import { type Client, ConclaveError, connect, type Session } from '@conclave/client';
 import type { HistoryRecorder } from '../history/recorder.ts';
 import { isNotApplied } from './key-store.ts';
+import type { Pace } from './pace.ts';
 
 const usesPerGrant = 3;
 
@@ -14,8 +14,8 @@ export interface ContenderOptions {
   readonly lock?: string;
   /** Session TTL. Defaults to 10 s. */
   readonly ttlMs?: number;
-  /** Mean pause after each release. Defaults to 0. */
-  readonly pauseMs?: number;
+  /** The contender pauses once while it holds the lock, and once after the release. */
+  readonly pace: Pace;
 }
 
 /** Rejects any fence lower than the highest one that it has accepted. */
@@ -46,19 +46,19 @@ export class LockContender {
   readonly name: string;
   readonly #lock: string;
   readonly #ttlMs: number;
-  readonly #pauseMs: number;
+  readonly #pace: Pace;
   readonly #resource: FencedResource;
   #sessions = 0;
   #holds = 0;
 
   private constructor(client: Client, recorder: HistoryRecorder, options: ContenderOptions) {
-    const { lock = 'lock', name, pauseMs = 0, ttlMs = 10_000 } = options;
+    const { lock = 'lock', name, pace, ttlMs = 10_000 } = options;
     this.#client = client;
     this.#recorder = recorder;
     this.name = name;
     this.#lock = lock;
     this.#ttlMs = ttlMs;
-    this.#pauseMs = pauseMs;
+    this.#pace = pace;
     this.#resource = FencedResource.of(recorder, lock);
   }
 
@@ -79,7 +79,7 @@ export class LockContender {
         await using session = await this.#client.session({ ttlMs: this.#ttlMs, timeoutMs: 60_000 });
         while (!stopping.aborted && !session.signal.aborted) {
           await this.#hold(owner, session, stopping);
-          if (this.#pauseMs > 0) await pause(this.#pauseMs * 2 * Math.random());
+          await this.#pace.pause();
         }
       } catch (error) {
         if (!ConclaveError.is(error)) throw error;
@@ -110,6 +110,7 @@ export class LockContender {
       this.#recorder.append({ op: 'lost', client: this.name, key, in: { owner, token }, call_ns });
       this.#recorder.append({ op: 'lapse', key, in: { owner, token }, call_ns, status: 'unknown' });
     });
+    await this.#pace.pause();
     for (let use = 0; use < usesPerGrant; use++) {
       this.#recorder.begin(this.name, 'use', `${key}'s resource`, { owner, token }).ok(this.#resource.use(token));
       // A round trip between uses keeps the lock held for a while.

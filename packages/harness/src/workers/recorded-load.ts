@@ -7,6 +7,7 @@ import { Proxy } from '../processes/proxy.ts';
 import { waitFor } from '../processes/wait-for.ts';
 import { KeyClient, keyPrefix } from './key-client.ts';
 import { LockContender } from './lock-contender.ts';
+import { Pace } from './pace.ts';
 import { RecordedWatch, recordFinalHistory } from './recorded-watch.ts';
 
 const shortTimeoutMs = 700;
@@ -15,6 +16,8 @@ const identities = ['session', 'idempotency-key'] as const;
 
 export class RecordedLoad implements AsyncDisposable {
   readonly recorder: HistoryRecorder = new HistoryRecorder();
+  /** The load runs at full speed only while a test waits for its progress. */
+  readonly pace: Pace = new Pace(150);
   readonly #cluster: ProcessCluster;
   readonly #stopping = new AbortController();
   readonly #keyClients: KeyClient[] = [];
@@ -151,10 +154,12 @@ export class RecordedLoad implements AsyncDisposable {
 
   /** Like `waitFor`, but rejects immediately if a client fails. */
   async #waitUntil(condition: () => boolean, describe: () => string): Promise<void> {
-    await Promise.race([
-      waitFor(condition, waitTimeoutMs, () => `${describe()}\n${this.#cluster.output()}`),
-      this.#loops.then(() => Promise.reject(new Error('the load stopped unexpectedly'))),
-    ]);
+    await this.pace.atFullSpeed(async () =>
+      Promise.race([
+        waitFor(condition, waitTimeoutMs, () => `${describe()}\n${this.#cluster.output()}`),
+        this.#loops.then(() => Promise.reject(new Error('the load stopped unexpectedly'))),
+      ]),
+    );
   }
 
   async #connect(): Promise<void> {
@@ -166,7 +171,7 @@ export class RecordedLoad implements AsyncDisposable {
       this.#watches.push(await RecordedWatch.start(this.recorder, `w${id}`, keyPrefix, [this.#endpoint(id)], ca));
     }
     for (const name of ['l1', 'l2'])
-      this.#contenders.push(await LockContender.connect(this.recorder, { name, endpoints, ca }));
+      this.#contenders.push(await LockContender.connect(this.recorder, { name, endpoints, ca, pace: this.pace }));
   }
 
   async #connectKeyClient(
@@ -176,7 +181,8 @@ export class RecordedLoad implements AsyncDisposable {
     timeoutMs: number,
   ): Promise<KeyClient> {
     const { ca } = this.#cluster;
-    return KeyClient.connect(this.recorder, { endpoints: [this.#endpoint(id)], ca, name, identity, timeoutMs });
+    const endpoints = [this.#endpoint(id)];
+    return KeyClient.connect(this.recorder, { endpoints, ca, name, identity, timeoutMs, pace: this.pace });
   }
 
   #proxy(id: number): Proxy {

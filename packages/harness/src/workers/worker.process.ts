@@ -6,7 +6,7 @@ import { HistoryRecorder } from '../history/recorder.ts';
 import { callerTag } from '../processes/callers.ts';
 import type { WorkerConfig } from './worker.ts';
 
-const pauseMs = 15;
+const pauseMs = 50;
 const nsPerMs = 1e6;
 
 const config = JSON.parse(process.argv[2] ?? '') as WorkerConfig;

@@ -9,6 +9,7 @@ import { exited, hasCommand, linesOf, start } from './processes.ts';
 import { SmallFileSystem } from './small-disk.ts';
 
 const skip = hasCommand('python3') ? false : 'simulating a power loss needs python3';
+const rounds = process.env['CONCLAVE_TEST_SOAK'] ? 5 : 3;
 const killNothing = async (): Promise<void> => undefined;
 
 test('a newly initialized member survives a power loss', { skip }, async (context) => {
@@ -25,7 +26,7 @@ test('durable jobs survive repeated power losses', { skip }, async (context) => 
   if (typeof disk === 'string') return context.skip(disk);
   const directory = join(disk.path, 'member');
   await initStorage({ directory, ...identity, reserveBytes: 0, configuration: founders });
-  for (let round = 1; round <= 5; round++) {
+  for (let round = 1; round <= rounds; round++) {
     const child = start('./writer.process.ts', [directory, '3000', '0']);
     context.after(() => child.kill('SIGKILL'));
     const lines: string[] = [];

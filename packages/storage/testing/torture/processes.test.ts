@@ -9,6 +9,7 @@ import { exited, hasCommand, linesOf, start } from './processes.ts';
 import { SmallFileSystem } from './small-disk.ts';
 
 const writer = './writer.process.ts';
+const killRounds = process.env['CONCLAVE_TEST_SOAK'] ? 4 : 2;
 const lacksStrace = hasCommand('strace') ? false : 'strace is not installed';
 
 /** Runs a writer until it exits or `enough` returns true. Returns its output lines. */
@@ -42,7 +43,7 @@ for (const size of [280, 150_000]) {
   test(`durable jobs of ${size} bytes survive repeated kill -9`, async (context) => {
     const directory = await newDirectory(context);
     let durable = 0;
-    for (let round = 1; round <= 4; round++) {
+    for (let round = 1; round <= killRounds; round++) {
       const lines = await runUntil(context, [directory, String(size), '0'], (seen) => seen.length > 40 * round);
       durable = Number(lines.at(-1));
       await assertHolds(directory, durable, size);

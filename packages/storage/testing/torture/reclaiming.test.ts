@@ -7,6 +7,7 @@ import { exited, linesOf, start } from './processes.ts';
 import { queueKey, queueValue, readHead } from './queue-records.ts';
 
 const queueLength = 32;
+const roundStep = process.env['CONCLAVE_TEST_SOAK'] ? 1 : 2;
 
 /** Returns whether the last process that opened the state began to reclaim space. */
 function hasReclaimed(directory: string): boolean {
@@ -16,7 +17,7 @@ function hasReclaimed(directory: string): boolean {
 
 test('kill -9 while space is reclaimed loses no record and brings none back', async (context) => {
   const directory = await newDirectory(context);
-  for (let round = 0; round < 12; round++) {
+  for (let round = 0; round < 12; round += roundStep) {
     const child = start('./reclaimer.process.ts', [directory, String(queueLength)]);
     context.after(() => child.kill('SIGKILL'));
     let durable = 0;

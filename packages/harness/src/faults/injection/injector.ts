@@ -15,6 +15,8 @@ type Heal = () => Promise<void>;
 
 /** A member replacement may have to wait for a restart, an election and a catch-up. */
 const roundTimeoutMs = 90_000;
+/** A check for recovery sends several requests to each member. */
+const recoveryPollMs = 100;
 
 export class Injector {
   readonly #system: System;
@@ -34,6 +36,7 @@ export class Injector {
     await this.#superviseUntil(
       async () => (await operator.reconcile()) && members.areAllReady(),
       'the cluster did not recover after all faults were healed',
+      recoveryPollMs,
     );
     members.endRound();
   }
@@ -69,11 +72,11 @@ export class Injector {
     return null;
   }
 
-  async #superviseUntil(condition: () => Promise<boolean>, problem: string): Promise<void> {
+  async #superviseUntil(condition: () => Promise<boolean>, problem: string, pollMs?: number): Promise<void> {
     const poll = async (): Promise<boolean> => {
       this.#system.members.supervise();
       return condition();
     };
-    await waitFor(poll, roundTimeoutMs, () => problem);
+    await waitFor(poll, roundTimeoutMs, () => problem, pollMs);
   }
 }

@@ -10,6 +10,7 @@ import { HistoryRecorder } from '../../history/recorder.ts';
 import { waitTimeoutMs } from '../../processes/process-cluster.ts';
 import { KeyClient, keyPrefix } from '../../workers/key-client.ts';
 import { LockContender } from '../../workers/lock-contender.ts';
+import { Pace } from '../../workers/pace.ts';
 import { recordFinalHistory } from '../../workers/recorded-watch.ts';
 import type { Workload, WorkloadContext } from '../workload.ts';
 import { listActiveKeys } from './mixed.ts';
@@ -23,14 +24,14 @@ const apis = [
 const timeoutsMs = [1_500, 8_000];
 /** With few keys, other writes often land between the steps of a nested transaction. */
 const activeKeys = 2;
-const pauseMs = 15;
+const pace = new Pace(15);
 const sharedLock = { lock: 'shared', ttlMs: 2_500 };
 
 export async function startAdapterWorkload(context: WorkloadContext): Promise<Workload> {
   const { clients: sets, cluster, directory, scope } = context;
   const recorder = new HistoryRecorder({ path: join(directory, 'history.jsonl') });
   const endpoints = cluster.advertisedEndpoints;
-  const load = { keys: () => listActiveKeys().slice(0, activeKeys), pauseMs };
+  const load = { keys: () => listActiveKeys().slice(0, activeKeys), pace };
   const sdkOptions = { ...load, name: 'sdk', endpoints, identity: 'session', timeoutMs: waitTimeoutMs } as const;
   const sdk = scope.use(await KeyClient.connect(recorder, sdkOptions));
   const keyClients = [sdk];
@@ -43,7 +44,7 @@ export async function startAdapterWorkload(context: WorkloadContext): Promise<Wo
     }
   }
   const contenders = [
-    scope.use(await LockContender.connect(recorder, { ...sharedLock, name: 'typescript', endpoints, pauseMs })),
+    scope.use(await LockContender.connect(recorder, { ...sharedLock, name: 'typescript', endpoints, pace })),
     new PythonContender(recorder, { ...sharedLock, name: 'python', endpoints }),
     ...['etcd-holder-1', 'etcd-holder-2'].map((name) => new EtcdContender(recorder, name, endpoints)),
   ];

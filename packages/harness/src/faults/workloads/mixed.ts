@@ -1,11 +1,11 @@
 // Keys, transactions, watches and locks at the same time, recorded in one history for all history checkers.
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, ConclaveError, connect } from '@conclave/client';
 import type { HistoryRecord } from '../../history/record.ts';
 import { HistoryRecorder } from '../../history/recorder.ts';
 import { KeyClient, keyPrefix } from '../../workers/key-client.ts';
 import { LockContender } from '../../workers/lock-contender.ts';
+import { Pace } from '../../workers/pace.ts';
 import { RecordedWatch, recordFinalHistory } from '../../workers/recorded-watch.ts';
 import type { Check } from '../checks.ts';
 import type { Workload, WorkloadContext } from '../workload.ts';
@@ -14,8 +14,8 @@ import type { Workload, WorkloadContext } from '../workload.ts';
 const shortTimeoutMs = 700;
 /** Longer than any fault, which produces retries. */
 const longTimeoutMs = 20_000;
-/** Mean pause between the calls of a client. It keeps five minutes of history at a few hundred thousand records. */
-const pauseMs = 15;
+/** Keeps five minutes of history at a few hundred thousand records. */
+const pace = new Pace(15);
 const lockTtlMs = 2_500;
 /** Clients move on to new keys at this interval, which keeps the linearizability search for each key small. */
 const keyLifetimeMs = 4_000;
@@ -89,7 +89,7 @@ async function connectClients(
         ...options,
         endpoints,
         keys: listActiveKeys,
-        pauseMs,
+        pace,
         preferLeader,
       });
       clients.keyClients.push(scope.use(client));
@@ -99,7 +99,7 @@ async function connectClients(
   }
   for (const lock of ['a', 'b']) {
     for (const name of [`${lock}1`, `${lock}2`]) {
-      const contender = await LockContender.connect(recorder, { name, endpoints, lock, ttlMs: lockTtlMs, pauseMs });
+      const contender = await LockContender.connect(recorder, { name, endpoints, lock, ttlMs: lockTtlMs, pace });
       clients.contenders.push(scope.use(contender));
     }
   }
@@ -132,7 +132,7 @@ class Counter {
         if (!ConclaveError.is(error)) throw error;
         if (error.outcome === 'unknown') this.#unknown++;
       }
-      await delay(pauseMs * 2 * Math.random());
+      await pace.pause();
     }
   }
 
