@@ -66,7 +66,15 @@ async function runTestProcess({ file, testFiles }, family, timeoutMs) {
   const memberExits = [];
   const filesOf = (test) => (testFiles.includes(test.file) ? [test.file] : testFiles);
 
-  for await (const { type, data } of run({ files: [file], timeout: timeoutMs })) {
+  // The `timeout` of `run()` limits the file on Node.js 20. On 24 it limits each test, and cannot stop a busy loop.
+  const deadline = new AbortController();
+  const timer = setTimeout(() => {
+    errors.unshift(`the test process timed out after ${timeoutMs}ms`);
+    killTestProcess(file, family);
+    deadline.abort();
+  }, timeoutMs);
+
+  for await (const { type, data } of run({ files: [file], signal: deadline.signal })) {
     if (type === 'test:stdout') process.stdout.write(data.message);
     else if (type === 'test:stderr' && data.message.startsWith(memberExitPrefix)) memberExits.push(data.message.trim());
     else if (type === 'test:stderr') {
@@ -76,9 +84,8 @@ async function runTestProcess({ file, testFiles }, family, timeoutMs) {
     else if (data.name === file) {
       // This event describes the process. Use `test:complete`, because `test:fail` is omitted if a test also failed.
       const error = type === 'test:complete' ? data.details.error : undefined;
-      if (error === undefined || isExitOfFailedTest(error)) continue;
+      if (error === undefined || isExitOfFailedTest(error) || deadline.signal.aborted) continue;
       errors.push(describeExit(error));
-      if (error.failureType === 'testTimeoutFailure') killTestProcess(file, family);
     } else if (type === 'test:enqueue' && data.nesting === 0) unfinished.push(data);
     else if (type === 'test:pass' || type === 'test:fail') {
       const index = unfinished.findIndex((test) => isSame(test, data));
@@ -89,6 +96,7 @@ async function runTestProcess({ file, testFiles }, family, timeoutMs) {
       outcomes.push(outcome);
     }
   }
+  clearTimeout(timer);
 
   const untested = testFiles.filter(
     (testFile) => !outcomes.some(({ files, result }) => result !== null && files.includes(testFile)),

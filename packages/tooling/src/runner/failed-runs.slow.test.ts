@@ -43,6 +43,8 @@ const holder = `
     setInterval(() => {}, 1000);\`]);
   const held = Number(await child.line(/^\\d+$/, 20_000));
 `;
+/** Blocks the event loop as `for (;;);` would, without using the CPU. */
+const busyLoop = 'for (;;) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);';
 
 interface NestedRun {
   readonly runner: Child;
@@ -138,7 +140,7 @@ test('a file that exceeds its time limit in a busy loop is killed with its child
     const directory = temporaryDirectory();
     ${holder}
     report([process.pid, child.pid, held], directory.path);
-    for (;;);`;
+    ${busyLoop}`;
   const run = await runTest(body, '--file-seconds', '8');
   assert.match(run.output, /timed out after 8000ms/);
   assert.match(run.output, /^0 passed, 1 failed, 0 skipped$/m);
@@ -165,7 +167,7 @@ test('killing the runner cleans up after the tests in progress', { timeout }, as
     const directory = temporaryDirectory();
     ${holder}
     report([process.pid, child.pid, held], directory.path);
-    for (;;);`;
+    ${busyLoop}`;
   const nested = startRun(folder.path, body);
   await using child = nested.runner;
   const resources = await waitFor(nested.resources, runTimeoutMs, () => child.output());

@@ -5,10 +5,10 @@ import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { Child } from '@conclave/harness/processes/child';
 import { readOutput } from '@conclave/harness/processes/conclave-program';
+import { scriptArguments } from '@conclave/harness/processes/script';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 
 const tooling = join(import.meta.dirname, '../..');
-const nodeFlags = process.execArgv.filter((flag) => !flag.startsWith('--test'));
 const runTimeoutMs = 90_000;
 const timeout = 120_000;
 
@@ -51,7 +51,7 @@ ${body}
     );
   }
   // node:test does not start a run inside a test process.
-  await using runner = new Child([...nodeFlags, join(workspace.path, 'packages/tooling/bin/run-tests.mjs')], {
+  await using runner = new Child(scriptArguments(join(workspace.path, 'packages/tooling/bin/run-tests.mjs')), {
     env: { NODE_TEST_CONTEXT: undefined, CONCLAVE_TEST_REQUIRE: undefined, CONCLAVE_TEST_SOAK: isSoak ? '1' : '' },
     cwd: workspace.path,
   });
