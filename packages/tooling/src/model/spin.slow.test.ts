@@ -1,9 +1,9 @@
 // Checks the model of P3 with Spin, and shows that it needs each of its rules.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { after, test } from 'node:test';
 import { promisify } from 'node:util';
 import { requires } from '@conclave/harness/processes/requires';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
@@ -28,21 +28,40 @@ const maxDepth = 1_000_000;
 const maxMemoryMiB = 1_500;
 const hashTableBits = 23;
 
-/** Generates, compiles and runs a verifier, and returns its report. */
-async function verify(flags: string): Promise<string> {
-  using directory = temporaryDirectory();
-  const options = { cwd: directory.path };
-  writeFileSync(join(directory.path, 'lock.pml'), modelText);
+const directory = temporaryDirectory();
+after(() => directory[Symbol.dispose]());
+
+/** Generates and compiles a verifier, and returns its folder. */
+async function compile(flags: string, gccFlags: readonly string[], text = modelText): Promise<string> {
+  const options = { cwd: mkdtempSync(join(directory.path, 'verifier-')) };
+  writeFileSync(join(options.cwd, 'lock.pml'), text);
   // -o3 keeps Spin from merging statements, which would hide the unreached ones.
   await run('spin', [...flags.split(' '), '-o3', '-a', 'lock.pml'], options);
-  const optimization = flags.startsWith(small) ? '-O0' : '-O2';
-  await run('gcc', [optimization, '-DSAFETY', '-DNOREDUCE', `-DMEMLIM=${maxMemoryMiB}`, '-opan', 'pan.c'], options);
-  return (await run('./pan', [`-m${maxDepth}`, `-w${hashTableBits}`], options)).stdout;
+  await run('gcc', [...gccFlags, '-DSAFETY', '-DNOREDUCE', `-DMEMLIM=${maxMemoryMiB}`, '-opan', 'pan.c'], options);
+  return options.cwd;
+}
+
+/** Runs a verifier, and returns its report. */
+async function verify(cwd: string, env: Readonly<Record<string, string>> = {}): Promise<string> {
+  return (await run('./pan', [`-m${maxDepth}`, `-w${hashTableBits}`], { cwd, env })).stdout;
+}
+
+/** Compiling takes longer than most searches, so one verifier per bounds learns at run time which rule to remove. */
+const verifiersByBounds = new Map<string, string>();
+const modelWithoutAnyRule = `#define WITHOUT c_expr { REMOVED }\n${modelText}`;
+/** Spin allows no function call in `c_expr`, so the compiler inserts it. */
+const removedRule = '-DREMOVED=atoi(getenv("WITHOUT"))';
+
+async function verifyWithout(rule: string | null, bounds: string): Promise<string> {
+  const verifier = verifiersByBounds.get(bounds) ?? (await compile(bounds, ['-O1', removedRule], modelWithoutAnyRule));
+  verifiersByBounds.set(bounds, verifier);
+  // Spin numbers the values of an mtype from the last to the first, starting at 1.
+  return verify(verifier, { WITHOUT: `${rule === null ? 0 : rules.length - rules.indexOf(rule)}` });
 }
 
 for (const bounds of [twoClients, anyRival, extended, small]) {
   test(`P3 holds in every state of the model with ${bounds}`, { skip }, async () => {
-    const report = await verify(bounds);
+    const report = await verify(await compile(bounds, [bounds === small ? '-O0' : '-O2']));
     assert.match(report, /errors: 0$/m, `Spin found a counterexample:\n${report}`);
     // Spin also reports no errors after a lossy search, or one that ran out of depth or memory.
     assert.match(report, /^Full statespace search/m);
@@ -55,9 +74,13 @@ for (const bounds of [twoClients, anyRival, extended, small]) {
   });
 }
 
+test('the verifier that removes rules finds nothing if it removes none', { skip }, async () => {
+  assert.match(await verifyWithout(null, small), /errors: 0$/m);
+});
+
 for (const rule of rules) {
   test(`without the rule ${rule}, the model violates P3`, { skip }, async () => {
-    const report = await verify(`${boundsByRule[rule] ?? small} -DWITHOUT=${rule}`);
+    const report = await verifyWithout(rule, boundsByRule[rule] ?? small);
     assert.match(report, /^pan:1: assertion violated/m);
   });
 }
