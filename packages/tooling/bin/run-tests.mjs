@@ -52,6 +52,8 @@ const directory = realpathSync(mkdtempSync(join(tmpdir(), 'conclave-tests-')));
 guardDirectory(directory);
 // The first deployment test that needs the container image builds it here for the others.
 process.env.CONCLAVE_TEST_IMAGE ??= join(directory, 'image.tar');
+// Likewise, the first test that packs the public packages leaves them here.
+process.env.CONCLAVE_TEST_PACKED = join(directory, 'packed');
 
 const started = performance.now();
 if (matchedFiles.some((file) => stageOfFile(file) !== 'fast'))

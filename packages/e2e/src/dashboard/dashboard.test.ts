@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { once as nextEvent } from 'node:events';
 import { after, before, test } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, connect } from '@conclave/client';
 import { grantLease, inspectLock, revokeLease, transferLeadership } from '@conclave/client/admin';
 import { cron, once } from '@conclave/client/jobs';
@@ -25,6 +26,8 @@ import {
 const skip = requires('chromium');
 const options = { skip, timeout: 180_000 };
 const waitTimeoutMs = 60_000;
+/** Reading the page is expensive, and its charts change once per second. */
+const pollMs = 250;
 
 /** The routes checked for accessibility. */
 const pages = {
@@ -38,7 +41,9 @@ const pages = {
   events: '#/events?prefix=config/',
   access: '#/access',
 } as const;
-const manyKeys = 100_000;
+/** The page reads 2,000 keys at a time. */
+const manyKeys = process.env['CONCLAVE_TEST_SOAK'] ? 100_000 : 10_000;
+const manyKeysShown = manyKeys.toLocaleString('en-US');
 
 let cluster: ProcessCluster;
 let client: Client;
@@ -149,7 +154,7 @@ test('Cluster: transfers leadership, adds a member and removes it', options, asy
   await added.waitFor({ state: 'detached' });
 });
 
-test('Keys: browses, scrolls and searches 100,000 keys', options, async () => {
+test(`Keys: browses, scrolls and searches ${manyKeysShown} keys`, options, async () => {
   const perTxn = 1_000;
   const txns = Array.from({ length: manyKeys / perTxn }, async (_, txn) => {
     const names = Array.from({ length: perTxn }, (_key, at) => `many/${String(txn * perTxn + at).padStart(6, '0')}`);
@@ -158,9 +163,9 @@ test('Keys: browses, scrolls and searches 100,000 keys', options, async () => {
   await Promise.all(txns);
   await open('#/keys');
   const folder = page.getByRole('link', { name: 'many/' });
-  await expectText(folder, '100,000');
+  await expectText(folder, manyKeysShown);
   await folder.click();
-  await expectText(page, '100,000 keys under many/');
+  await expectText(page, `${manyKeysShown} keys under many/`);
   const list = page.getByRole('list', { name: 'Keys and folders' });
   await expectText(list, '000000');
   assert.equal((await list.getByRole('listitem').count()) < 100, true, 'only visible rows are rendered');
@@ -170,9 +175,10 @@ test('Keys: browses, scrolls and searches 100,000 keys', options, async () => {
     (element as unknown as { scrollTop: number }).scrollTop = 30 * 2_000;
   });
   await expectText(list, '002005');
-  await page.getByLabel('Search keys').fill('99999');
-  await page.getByRole('link', { name: '099999' }).click();
-  await expectText(page.getByRole('region', { name: 'many/099999' }), 'Modified at');
+  const last = String(manyKeys - 1).padStart(6, '0');
+  await page.getByLabel('Search keys').fill(`${manyKeys - 1}`);
+  await page.getByRole('link', { name: last }).click();
+  await expectText(page.getByRole('region', { name: `many/${last}` }), 'Modified at');
 });
 
 test('Keys: edits a document, detects a conflict and restores an old revision', options, async () => {
@@ -451,7 +457,7 @@ test('the page fails over when its member is killed, and the chart shows a gap',
   // Write through the leader, so that its series has values before the gap.
   await using writer = await connect({ endpoints: [cluster.endpoint(leader)] });
   const load = (async () => {
-    while (!stopLoad.signal.aborted) await writer.put('ticks', 'x');
+    while (!stopLoad.signal.aborted) await Promise.all([writer.put('ticks', 'x'), delay(100)]);
   })();
   // Avoid an unhandled rejection. The promise is awaited below.
   load.catch(() => {});
@@ -464,6 +470,7 @@ test('the page fails over when its member is killed, and the chart shows a gap',
     async () => (await plotted()).filter(isNumber).length >= 3,
     waitTimeoutMs,
     () => "the leader's writes were not plotted",
+    pollMs,
   );
   // Leadership can move on a busy machine, and the assertions below need the killed member to be the leader.
   if ((await cluster.leader()) !== leader) await transferLeadership(writer, leader);
@@ -492,6 +499,7 @@ test('the page fails over when its member is killed, and the chart shows a gap',
     },
     waitTimeoutMs,
     () => 'the restarted member has no samples after a gap',
+    pollMs,
   );
   const gap = values.filter((value) => value === 'gap').length;
   assert.equal(gap >= 2, true, `a gap of ${gap} s`);

@@ -49,8 +49,11 @@ function latestMtime(source: string): number {
   return Math.max(...files.map((path) => statSync(join(source, path)).mtimeMs));
 }
 
-/** Saves a screenshot for manual review in a directory that git ignores. */
+/** With CONCLAVE_TEST_SCREENSHOTS set, saves a screenshot for manual review in a directory that git ignores. */
 export async function saveScreenshot(page: Page, name: string): Promise<void> {
+  // The checks that follow a screenshot expect that the page has been drawn.
+  await page.evaluate('new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn)))');
+  if (!process.env['CONCLAVE_TEST_SCREENSHOTS']) return;
   await page.screenshot({ path: join(folder, 'screenshots', `${name}.png`) });
 }
 
@@ -104,8 +107,10 @@ export async function checkAppearance(page: Page, name: string): Promise<void> {
 }
 
 async function violations(page: Page, rules: axe.RunOptions): Promise<string[]> {
+  // By default, axe also describes every element that passes, which is slow.
+  const options: axe.RunOptions = { ...rules, resultTypes: ['violations'] };
   return page.evaluate(async (given) => {
     const { violations: found } = await (globalThis as unknown as { axe: typeof axe }).axe.run(given);
     return found.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html.slice(0, 120)).join(', ')}`);
-  }, rules);
+  }, options);
 }

@@ -1,6 +1,6 @@
 // Packs the public packages, and installs them in a project outside the workspace.
 import { execFileSync } from 'node:child_process';
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root, workspacePackages } from '@conclave/tooling/workspace';
 
@@ -27,9 +27,25 @@ const peers = [
 
 /** Runs `npm run pack`. Returns the path of each tarball, by the package's name without its scope. */
 export function pack(folder: string): ReadonlyMap<string, string> {
-  if (builtRelease === undefined) run('npm', ['run', 'pack', '--', folder], root);
-  else cpSync(join(builtRelease, 'packed'), folder, { recursive: true });
+  const shared = process.env['CONCLAVE_TEST_PACKED'];
+  if (builtRelease !== undefined) cpSync(join(builtRelease, 'packed'), folder, { recursive: true });
+  else if (shared !== undefined) cpSync(packOnce(shared), folder, { recursive: true });
+  else run('npm', ['run', 'pack', '--', folder], root);
   return new Map(publicPackages.map((name) => [name, join(folder, `conclave-${name}-${version}.tgz`)]));
+}
+
+/** Fills the folder that the files of one test run share, unless another file has done so. Returns that folder. */
+function packOnce(shared: string): string {
+  if (existsSync(shared)) return shared;
+  const partial = `${shared}.${process.pid}`;
+  run('npm', ['run', 'pack', '--', partial], root);
+  try {
+    renameSync(partial, shared);
+  } catch (error) {
+    // Another file may have packed at the same time.
+    if (!existsSync(shared)) throw error;
+  }
+  return shared;
 }
 
 /** Creates the project in `folder`. Third-party dependencies come from the registry, as they do for users. */

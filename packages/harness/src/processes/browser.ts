@@ -5,6 +5,29 @@ import { programPath } from './requires.ts';
 
 const startTimeoutMs = 60_000;
 
+const disabledFeatures = [
+  // Chromium would spend CPU time on processes that no test needs, such as one for its address bar.
+  'InitialWebUI',
+  'PreloadTopChromeWebUI',
+  'SpareRendererForSitePerProcess',
+  'WebUIOmniboxAimPopup',
+  'WebUIOmniboxPopup',
+  // This list replaces the one of Playwright, so it repeats those entries.
+  'AimEnabled',
+  'AvoidCorsURLLoaderRestartOnRedirect',
+  'AvoidUnnecessaryBeforeUnloadCheckSync',
+  'DestroyProfileOnBrowserClose',
+  'HttpsFirstBalancedModeAutoEnable',
+  'HttpsUpgrades',
+  'LensOverlay',
+  'MediaRouter',
+  'NetworkTimeServiceQuerying',
+  'OptimizationHints',
+  'PaintHolding',
+  'PreconnectToSearch',
+  'ThirdPartyStoragePartitioning',
+];
+
 const flags = [
   '--headless',
   '--no-sandbox',
@@ -21,7 +44,7 @@ export async function openBrowser(profile: string, extraFlags: readonly string[]
   const executablePath = programPath('chromium') as string;
   return chromium.launchPersistentContext(profile, {
     executablePath,
-    args: [...flags, ...extraFlags],
+    args: [...flags, `--disable-features=${disabledFeatures.join()}`, ...extraFlags],
     timeout: startTimeoutMs,
   });
 }
