@@ -1,7 +1,7 @@
 #!/usr/bin/env node
-// Usage: npm run test:only -- [--slow | --deploy] [--file-seconds N] [PART | FILE]...
+// Usage: npm run test:only -- [--slow] [--deploy] [--file-seconds N] [PART | FILE]...
 //
-// Runs the fast tests, or those of another stage (see stages.mjs). With arguments, runs every test file whose path
+// Runs the fast tests, or those of the given stages (see stages.mjs). With arguments, runs every test file whose path
 // contains a PART, and each FILE given by absolute path. A file that timed out or needs a third-party program is
 // retried once, alone (see repeatable.mjs). If it then passes, it is listed as FLAKY and does not fail the run. The
 // last line is `N passed, N failed, N skipped`.
@@ -18,7 +18,7 @@ import { bundleCommand } from './bundled-command.mjs';
 import { bundleTests } from './bundled-tests.mjs';
 import { isRepeatable } from './repeatable.mjs';
 import { inSharedProcesses } from './shared-processes.mjs';
-import { stageOf } from './stages.mjs';
+import { onlyComputes, stageOf } from './stages.mjs';
 import { inStartOrder } from './start-order.mjs';
 import { printFailure, root, runTestProcesses } from './test-processes.mjs';
 
@@ -38,7 +38,7 @@ const { positionals, values } = parseArgs({
   allowPositionals: true,
   options: { slow: { type: 'boolean' }, deploy: { type: 'boolean' }, 'file-seconds': { type: 'string' } },
 });
-const selectedStage = ['slow', 'deploy'].find((stage) => values[stage]) ?? 'fast';
+const selectedStages = values.slow || values.deploy ? ['slow', 'deploy'].filter((stage) => values[stage]) : ['fast'];
 const parts = positionals.filter((argument) => !isAbsolute(argument));
 const explicitFiles = positionals.filter((argument) => isAbsolute(argument));
 const sources = readdirSync(join(root, 'packages')).flatMap((name) =>
@@ -65,12 +65,15 @@ const bundledRuns = await bundleTests(inSharedProcesses(matchedFiles, root, dire
 });
 const runs = [...bundledRuns, ...explicitFiles.map(createSoloRun)];
 const deployRuns = runs.filter(isDeployRun);
-const otherRuns = inStartOrder(runs.filter((run) => !isDeployRun(run)));
-const firstOutcomes = [...(await runTogether(otherRuns)), ...(await runTogether(deployRuns))];
+// The deployment tests wait for much of their time. Tests that only compute use that CPU time, and mind no delay.
+const lastRuns = deployRuns.length > 0 ? [...deployRuns, ...runs.filter(isComputingRun)] : [];
+const firstRuns = inStartOrder(runs.filter((run) => !lastRuns.includes(run)));
+const firstOutcomes = [...(await runTogether(firstRuns)), ...(await runTogether(lastRuns))];
 report(await retryFailed(firstOutcomes));
 
 function isSelected(path) {
-  return positionals.length === 0 ? stageOf(path) === selectedStage : parts.some((part) => path.includes(part));
+  if (positionals.length === 0) return selectedStages.includes(stageOf(path));
+  return parts.some((part) => path.includes(part));
 }
 
 function stageOfFile(file) {
@@ -79,6 +82,10 @@ function stageOfFile(file) {
 
 function isDeployRun({ testFiles }) {
   return stageOfFile(testFiles[0]) === 'deploy';
+}
+
+function isComputingRun({ testFiles }) {
+  return onlyComputes(relative(root, testFiles[0]));
 }
 
 async function runTogether(someRuns) {
