@@ -12,7 +12,7 @@ let client: Client;
 let endpoints: readonly string[] = [];
 
 before(async () => {
-  cluster = await ProcessCluster.start();
+  cluster = await ProcessCluster.start({ members: 1 });
   client = await cluster.connect();
   endpoints = ['--endpoints', cluster.endpoints.join(',')];
 });
@@ -56,6 +56,7 @@ test('config history, diff and rollback work across a member restart', {
   const { revision: second } = await client.put('config/limits', '{"perSecond":"many","x":1}', { reason: 'a mistake' });
   await cluster.kill(1);
   cluster.run(1);
+  await cluster.ready(1);
 
   assert.deepEqual(await json('diff', 'limits'), {
     name: 'limits',

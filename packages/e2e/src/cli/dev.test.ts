@@ -42,7 +42,6 @@ class Dev implements AsyncDisposable {
         readonly endpoints: string[];
       };
       assert.equal(event, 'ready');
-      assert.equal(endpoints.length, 3);
       return new Dev(child, endpoints);
     } catch (error) {
       await child[Symbol.asyncDispose]();
@@ -102,6 +101,7 @@ test('conclave dev prints one ready line, keeps its data, and leaves no process 
   const data = join(parent.path, 'with a space');
   {
     await using dev = await Dev.start(data);
+    assert.equal(dev.endpoints.length, 3);
     await write(dev);
     await assertAllowsOnlyLocalPages(dev);
     assert.ok(dev.child.runningPids.length > 3, 'the members must be among the tracked processes');
@@ -148,7 +148,7 @@ test('npm start keeps its data, and leaves no process after Ctrl-C or after TERM
     (dev) => process.kill(dev.child.pid, 'SIGKILL'),
   ];
   for (const [index, shutDown] of shutdowns.entries()) {
-    await using dev = await Dev.start(data, launch);
+    await using dev = await Dev.start(data, (flags) => launch([...flags, '--members', '1']));
     await (index === 0 ? write(dev) : assertDataKept(dev));
     shutDown(dev);
     await waitForAllToExit(dev.child);
@@ -176,7 +176,7 @@ test('a member stops cleanly if conclave dev is killed while the member starts',
   using data = temporaryDirectory();
   const untilOrphaned = "new Promise((go) => { process.once('disconnect', go); console.error('waiting'); })";
   const env = delayMember1(data.path, untilOrphaned);
-  await using dev = conclave(['dev', '--port', '0', '--data', data.path], { env });
+  await using dev = conclave(['dev', '--members', '1', '--port', '0', '--data', data.path], { env });
   await dev.line(/^waiting$/, waitTimeoutMs);
   process.kill(dev.pid, 'SIGKILL');
   await waitForAllToExit(dev);

@@ -10,7 +10,7 @@ const timeoutMs = 20_000;
 
 let cluster: ProcessCluster;
 before(async () => {
-  cluster = await ProcessCluster.start();
+  cluster = await ProcessCluster.start({ members: 1 });
 });
 after(async () => cluster[Symbol.asyncDispose]());
 

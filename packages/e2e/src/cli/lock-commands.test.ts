@@ -22,7 +22,7 @@ let client: Client;
 let endpoints: readonly string[] = [];
 
 before(async () => {
-  cluster = await ProcessCluster.start();
+  cluster = await ProcessCluster.start({ members: 1 });
   client = await cluster.connect();
   endpoints = ['--endpoints', cluster.endpoints.join(',')];
 });
@@ -298,9 +298,9 @@ test('a closed stderr does not change the exit code', {
 test('--max-wait 0 reports unavailability, not contention, if the cluster stops responding', {
   timeout,
 }, async () => {
-  await using proxied = await ProcessCluster.start({ proxied: 'everything' });
+  await using proxied = await ProcessCluster.start({ members: 2, proxied: 'everything' });
   await using watcher = await proxied.connect();
-  // Delayed responses leave time to pause the followers between opening the session and requesting the lock.
+  // Delayed responses leave time to pause the follower between opening the session and requesting the lock.
   for (const proxy of proxied.clientProxies.values()) proxy.set({ delayMs: 1_000 }, 'backward');
   const urls = proxied.advertisedEndpoints.join(',');
   await using trying = conclave(['lock', 'x', '--hold', '--max-wait=0', '--timeout', '12s', '--endpoints', urls]);
@@ -319,13 +319,18 @@ test('--max-wait 0 reports unavailability, not contention, if the cluster stops 
 });
 
 test('without a quorum, lock, lock --max-wait 0 and elect exit with 3 after --timeout', { timeout }, async () => {
-  using _paused = cluster.pause(...(await cluster.followers()));
+  await using pair = await ProcessCluster.start({ members: 2 });
+  using _paused = pair.pause(...(await pair.followers()));
+  const commands = [
+    ['lock', 'x', '--max-wait=0'],
+    ['lock', 'x'],
+    ['elect', 'x', 'v'],
+  ];
+  const results = await Promise.all(
+    commands.map(async (args) => runConclave([...args, '--hold', '--timeout', '1s'], { env: pair.environment })),
+  );
   assert.deepEqual(
-    await runForExitCodes(
-      ['lock', 'x', '--hold', '--max-wait=0', '--timeout', '1s'],
-      ['lock', 'x', '--hold', '--timeout', '1s'],
-      ['elect', 'x', 'v', '--hold', '--timeout', '1s'],
-    ),
+    results.map(({ code }) => code),
     [3, 3, 3],
   );
 });

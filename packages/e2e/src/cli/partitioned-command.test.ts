@@ -20,7 +20,7 @@ let cluster: ProcessCluster;
 let client: Client;
 before(async () => {
   directory = temporaryDirectory();
-  cluster = await ProcessCluster.start({ proxied: 'everything' });
+  cluster = await ProcessCluster.start({ members: 1, proxied: 'everything' });
   client = await connect({ endpoints: cluster.endpoints });
 });
 after(async () => {

@@ -167,7 +167,8 @@ describe('client certificates', { skip: requires('openssl') }, () => {
   });
 
   test('a handshake fits two RSA-4096 certificates, but not a long chain', async () => {
-    const key = pki.key('RSA', 'rsa_keygen_bits:4096');
+    // Four small primes are found much sooner than two large ones, and the certificates have the same size.
+    const key = pki.key('RSA', 'rsa_keygen_bits:4096', 'rsa_keygen_primes:4');
     const intermediate = pki.authority('large', authority, { key });
     const leaf = pki.client('/CN=app', intermediate, { key });
     for (const maxVersion of versions) {

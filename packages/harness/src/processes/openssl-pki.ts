@@ -58,8 +58,8 @@ export class OpensslPki {
   }
 
   /** Returns a new private key, such as `key('RSA', 'rsa_keygen_bits:2048')`. */
-  key(algorithm: string, option?: string): string {
-    return this.run(`genpkey -algorithm ${algorithm}${option === undefined ? '' : ` -pkeyopt ${option}`}`).toString();
+  key(algorithm: string, ...options: readonly string[]): string {
+    return this.run([`genpkey -algorithm ${algorithm}`, ...options].join(' -pkeyopt ')).toString();
   }
 
   /** Writes `files`, runs openssl next to them and returns its output. */
