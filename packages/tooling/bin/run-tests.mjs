@@ -65,7 +65,7 @@ const bundledRuns = await bundleTests(inSharedProcesses(matchedFiles, root, dire
 });
 const runs = [...bundledRuns, ...explicitFiles.map(createSoloRun)];
 const deployRuns = runs.filter(isDeployRun);
-// The deployment tests wait for much of their time. Tests that only compute use that CPU time, and mind no delay.
+// The deployment tests often leave a core idle, so they run together with the tests that do not depend on real time.
 const lastRuns = deployRuns.length > 0 ? [...deployRuns, ...runs.filter(isComputingRun)] : [];
 const firstRuns = inStartOrder(runs.filter((run) => !lastRuns.includes(run)));
 const firstOutcomes = [...(await runTogether(firstRuns)), ...(await runTogether(lastRuns))];

@@ -4,7 +4,7 @@
 const deployFolder = 'packages/e2e/src/deploy/';
 /** Every other test in these folders is slow. Elsewhere, a slow test is named `*.slow.test.ts`. */
 const slowFolders = ['packages/e2e/', 'packages/storage/testing/torture/'];
-/** The tests in these folders run in virtual time, or in none. */
+/** The tests in these folders do not depend on real time, so a busy machine only makes them slower. */
 const computingFolders = ['packages/sim/', 'packages/state-machine/', 'packages/tooling/src/model/'];
 
 /**

@@ -107,7 +107,7 @@ export async function checkAppearance(page: Page, name: string): Promise<void> {
 }
 
 async function violations(page: Page, rules: axe.RunOptions): Promise<string[]> {
-  // By default, axe also describes every element that passes, which is slow.
+  // Collect details only for violations. Collecting them for passed checks too is slow.
   const options: axe.RunOptions = { ...rules, resultTypes: ['violations'] };
   return page.evaluate(async (given) => {
     const { violations: found } = await (globalThis as unknown as { axe: typeof axe }).axe.run(given);
