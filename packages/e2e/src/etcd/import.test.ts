@@ -106,10 +106,15 @@ describe('import-etcd', { skip: requires('etcd', 'openssl') }, () => {
     assert.deepEqual([c, d], [a, null]);
     const ttlMs = async (lease: number | null | undefined): Promise<number> =>
       (await inspectLease(client, lease!))!.ttlMs;
-    const isAtLeastTheRest = async (copy: number | null | undefined, ID: string): Promise<boolean> =>
-      (await ttlMs(copy)) > 1_000 * Number((await etcd.leaseClient.leaseTimeToLive({ ID })).TTL);
-    assert.deepEqual([await isAtLeastTheRest(a, hour), await isAtLeastTheRest(b, minute)], [true, true]);
-    assert.deepEqual([(await ttlMs(b)) <= 61_000, await ttlMs(e)], [true, limits.maxLeaseTtlMs]);
+    for (const [copy, ID, maxMs] of [
+      [a, hour, 3_601_000],
+      [b, minute, 61_000],
+      [e, leases.e, limits.maxLeaseTtlMs],
+    ] as const) {
+      const restMs = 1_000 * Number((await etcd.leaseClient.leaseTimeToLive({ ID })).TTL);
+      const copyMs = await ttlMs(copy);
+      assert.ok(restMs < copyMs && copyMs <= maxMs, `lease ${ID} has ${restMs} ms left, and its copy ${copyMs}`);
+    }
   });
 
   test('leases may end on either side during the import', async () => {

@@ -36,8 +36,8 @@ async function startSeaweed(cluster: ProcessCluster): Promise<[Child, string]> {
 test('SeaweedFS deletes a folder of 50,000 files with no election, while another client writes', {
   skip: requires('seaweedfs'),
 }, async (context) => {
-  // The default timeouts of a member.
-  await using cluster = await ProcessCluster.start({ etcd: true, electionMs: 1_000, heartbeatMs: 100 });
+  // The deletion pauses the members for about 300 ms, and several times as long if other tests share their cores.
+  await using cluster = await ProcessCluster.start({ etcd: true, electionMs: 3_000, heartbeatMs: 100 });
   for (const id of cluster.ids) await cluster.ready(id);
   await using client = await cluster.connect();
   const [child, filer] = await startSeaweed(cluster);

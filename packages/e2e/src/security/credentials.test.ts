@@ -111,21 +111,22 @@ test('wrong-audience: a JWT that the trusted issuer signed for another service i
 test('revoked-token: every member closes the idle connections of a revoked token, and only those', async (context) => {
   const { id, token } = await createToken(admin, 'bo', { roles: ['viewer'] });
   await using bystander = await cluster.connect((await createToken(admin, 'bo')).token);
-  const reasons: (string | undefined)[] = [];
+  // Only the first reason counts, because a client may reconnect to a member that has yet to apply the revocation.
+  const reasons = new Map<string, string | undefined>();
   for (const endpoint of cluster.endpoints) {
-    const client = await connect({ endpoints: [endpoint], ca, credentials: token });
+    const client = await connect({ endpoints: [endpoint], ca, credentials: token, preferLeader: false });
     context.after(async () => client.close());
-    client.on('state', (_state, error) => reasons.push(error?.code));
+    client.on('state', (_state, error) => reasons.has(endpoint) || reasons.set(endpoint, error?.code));
   }
-  bystander.on('state', () => reasons.push('bystander'));
+  bystander.on('state', () => reasons.set('bystander', undefined));
   await revokeToken(admin, id);
   await waitFor(
-    () => reasons.length >= 3,
+    () => reasons.size >= 3,
     waitTimeoutMs,
-    () => `only ${reasons.length} connections were closed`,
+    () => `only ${reasons.size} connections were closed`,
   );
   await assert.rejects(cluster.connect(token), unauthenticated);
-  assert.deepEqual(reasons, ['UNAUTHENTICATED', 'UNAUTHENTICATED', 'UNAUTHENTICATED']);
+  assert.deepEqual([...reasons.values()], ['UNAUTHENTICATED', 'UNAUTHENTICATED', 'UNAUTHENTICATED']);
 });
 
 test('leaked-secrets: logs, metrics, backups and data directories contain no credentials', async () => {
