@@ -1,5 +1,5 @@
 // Runs etcd's Go client against three systems in turn: etcd, Conclave's etcd API, and the floor. The floor is a bare
-// gRPC server on node:http2, so it shows the best result that this client and this transport allow on this machine.
+// gRPC server on node:http2, so it shows what this client and this transport cost on this machine.
 
 import { cpus } from 'node:os';
 import { join } from 'node:path';
