@@ -154,8 +154,10 @@ test('the Kubernetes page leads from an empty cluster through every task', {
   });
 
   await step('two of three pods lose their volumes, and do not found an empty cluster', async () => {
-    await reader.run(`${kubectl} delete pvc data-conclave-{1,2} --wait=false`, `${kubectl} delete pod conclave-{1,2}`);
-    for (const pod of ['conclave-1', 'conclave-2']) {
+    const pods = ['conclave-1', 'conclave-2'];
+    // One command per pod: `kubectl delete` can hang on several pods of a StatefulSet (Kubernetes issue 135562).
+    await Promise.all(pods.map((pod) => reader.run(loseVolume.replaceAll('conclave-2', pod))));
+    for (const pod of pods) {
       await reader.waitForOutput(`${kubectl} logs ${pod}`, /needs a repair|cannot found a cluster/);
     }
   });
