@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ConclaveError } from '@conclave/client';
 import { transferLeadership } from '@conclave/client/admin';
-import { runConclave } from '@conclave/harness/processes/conclave-program';
+import { type CommandResult, runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
 
@@ -67,38 +67,51 @@ test('status and check report the real leader even if their only endpoint is par
   timeout: 90_000,
 }, async () => {
   await using cluster = await ProcessCluster.start({ proxied: 'peers' });
-  const [isolated = 0, other = 0] = await cluster.followers();
-  const leader = await cluster.leader();
+  const [isolated = 0] = await cluster.followers();
   const cut = { forward: { cut: true }, backward: { cut: true } };
   cluster.peerProxies.get(isolated)?.cut();
-  for (const id of [leader, other]) cluster.peerProxies.get(id)?.setFor(`${isolated}`, cut);
+  for (const id of cluster.ids) cluster.peerProxies.get(id)?.setFor(`${isolated}`, cut);
   await using client = await cluster.connect();
   const endpoints = ['--endpoints', cluster.endpoint(isolated)];
-  const reported = await waitFor(
-    async () => {
-      const { stdout } = await runConclave(['status', '--json', ...endpoints]);
-      const status = JSON.parse(stdout) as Status;
-      return status.views.find(({ member }) => member === isolated)?.leader === null ? status : null;
-    },
-    20_000,
-    () => cluster.output(),
-  );
-  assert.equal(reported.leader, leader);
-  assert.deepEqual(
-    reported.views.map((view) => [view.member, view.leader]),
-    cluster.ids.map((id) => [id, id === isolated ? null : leader]),
-  );
-  const plain = await runConclave(['status', ...endpoints]);
-  assert.match(plain.stdout, new RegExp(`leader ${leader}$`, 'm'));
-  assert.match(plain.stdout, new RegExp(`^member ${isolated} .* has no leader: it is partitioned`, 'm'));
-  const { code, stdout } = await runConclave(['check', '--json', ...endpoints]);
-  const { findings } = JSON.parse(stdout) as Report;
-  assert.equal(code, 1);
-  assert.deepEqual(
-    findings.filter(({ runbook }) => runbook === 'no-leader'),
-    [],
-  );
-  assert.match(findings.map(({ message }) => message).join('\n'), new RegExp(`Member ${isolated} .* has no leader`));
+  /** Repeats the command until its report passes, because a brief stall of either other member causes an election. */
+  const expectReport = async (
+    args: string[],
+    verify: (result: CommandResult, leader: number) => void,
+  ): Promise<void> => {
+    let failure: unknown;
+    const passes = async (): Promise<boolean> => {
+      const result = await runConclave([...args, ...endpoints]);
+      try {
+        verify(result, await cluster.leader(isolated));
+        return true;
+      } catch (error) {
+        failure = error;
+        return false;
+      }
+    };
+    await waitFor(passes, 20_000, () => `${String(failure)}\n${cluster.output()}`);
+  };
+  await expectReport(['status', '--json'], ({ stdout }, leader) => {
+    const status = JSON.parse(stdout) as Status;
+    assert.equal(status.leader, leader);
+    assert.deepEqual(
+      status.views.map((view) => [view.member, view.leader]),
+      cluster.ids.map((id) => [id, id === isolated ? null : leader]),
+    );
+  });
+  await expectReport(['status'], ({ stdout }, leader) => {
+    assert.match(stdout, new RegExp(`leader ${leader}$`, 'm'));
+    assert.match(stdout, new RegExp(`^member ${isolated} .* has no leader: it is partitioned`, 'm'));
+  });
+  await expectReport(['check', '--json'], ({ code, stdout }) => {
+    const { findings } = JSON.parse(stdout) as Report;
+    assert.equal(code, 1);
+    assert.deepEqual(
+      findings.filter(({ runbook }) => runbook === 'no-leader'),
+      [],
+    );
+    assert.match(findings.map(({ message }) => message).join('\n'), new RegExp(`Member ${isolated} .* has no leader`));
+  });
   assert.equal((await client.put('k', 'v')).ok, true);
 });
 
