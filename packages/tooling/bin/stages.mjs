@@ -4,16 +4,8 @@
 const deployFolder = 'packages/e2e/src/deploy/';
 /** Every other test in these folders is slow. Elsewhere, a slow test is named `*.slow.test.ts`. */
 const slowFolders = ['packages/e2e/', 'packages/storage/testing/torture/'];
-/** The tests under these paths compute, build or install. A busy machine only makes them slower. */
-const computingPaths = [
-  'packages/e2e/src/packaging/package-managers',
-  'packages/e2e/src/release/',
-  'packages/harness/src/history/',
-  'packages/sim/',
-  'packages/site/',
-  'packages/state-machine/',
-  'packages/tooling/src/model/',
-];
+/** The tests in these folders do not depend on real time, so a busy machine only makes them slower. */
+const computingFolders = ['packages/sim/', 'packages/state-machine/', 'packages/tooling/src/model/'];
 
 /**
  * @param {string} path Path of a test file, relative to the repository root.
@@ -26,5 +18,5 @@ export function stageOf(path) {
 
 /** @param {string} path Path of a test file, relative to the repository root. */
 export function onlyComputes(path) {
-  return computingPaths.some((prefix) => path.startsWith(prefix));
+  return computingFolders.some((folder) => path.startsWith(folder));
 }
