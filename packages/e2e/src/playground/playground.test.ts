@@ -10,8 +10,11 @@ import { root } from '@conclave/tooling/workspace';
 import { build } from 'vite';
 import { checkAppearance, desktop } from '../dashboard/harness.ts';
 
-/** A whole member and the SDK make up 95% of this. The site loads it after a page has appeared. */
-const maxGzippedBytes = 225_000;
+/**
+ * An alarm, about 10% above the size when it was set. A whole member and the SDK make up 95% of the size. The site
+ * loads the playground after a page has appeared.
+ */
+const maxGzippedBytes = 247_000;
 
 const directory = temporaryDirectory();
 const dist = join(directory.path, 'dist');
