@@ -25,17 +25,7 @@ class Dev implements AsyncDisposable {
   }
 
   static async start(data: string, launch: (flags: readonly string[]) => Child = launchDev): Promise<Dev> {
-    const child = launch([
-      '--json',
-      '--port',
-      '0',
-      '--data',
-      data,
-      '--heartbeat-interval',
-      '50ms',
-      '--election-timeout',
-      '500ms',
-    ]);
+    const child = launch(['--json', '--port', '0', '--data', data]);
     try {
       const { endpoints, event } = JSON.parse(await child.line(/"event"/, waitTimeoutMs)) as {
         readonly event: string;

@@ -8,15 +8,15 @@ import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/proce
 import { waitFor } from '@conclave/harness/processes/wait-for';
 import { isNotApplied } from '@conclave/harness/workers/key-store';
 
-const timeout = 60_000;
+const timeout = 180_000;
 /** Well above the duration of an election, so the session survives a leader change. */
-const ttlMs = 4_000;
+const ttlMs = 6_000;
 const reads = 64;
 
 test('a deposed leader that resumes serves no stale read and expires no live lease, even if reelected (etcd#15247)', {
   timeout,
 }, async () => {
-  await using cluster = await ProcessCluster.start({ heartbeatMs: 40, electionMs: 400 });
+  await using cluster = await ProcessCluster.start();
   const old = await cluster.leader();
   const [follower = 0] = await cluster.followers();
   const recorder = new HistoryRecorder();

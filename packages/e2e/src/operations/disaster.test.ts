@@ -12,7 +12,7 @@ import { stablePorts } from '@conclave/harness/processes/stable-ports';
 import { waitFor } from '@conclave/harness/processes/wait-for';
 
 const timeout = 120_000;
-const timingFlags = ['--heartbeat-interval', '50ms', '--election-timeout', '500ms', '--log-level', 'warn'];
+const logFlags = ['--log-level', 'warn'];
 
 /** A cluster that is restored from a backup of a `ProcessCluster`. Its member IDs are those after a replacement. */
 class RestoredCluster implements AsyncDisposable {
@@ -57,7 +57,7 @@ class RestoredCluster implements AsyncDisposable {
   async restoreAndStart(env: Readonly<Record<string, string>> = {}): Promise<void> {
     for (const id of this.ids) {
       assert.match(await succeed('snapshot', 'restore', this.file, ...this.flags(id)), /~[0-9a-f]{8}, incarnation 2/);
-      this.#running.push(conclave(['server', ...this.flags(id), ...timingFlags], { env }));
+      this.#running.push(conclave(['server', ...this.flags(id), ...logFlags], { env }));
     }
   }
 
@@ -194,7 +194,7 @@ test('after two of three members are lost, data and clients move from the surviv
 
   // A member of the old cluster does not link to the new one, even with the new cluster's configuration.
   const elsewhere = ['--listen', '127.0.0.1:0', '--listen-peer', '127.0.0.1:0'];
-  await using started = conclave(['server', ...target.flags(Math.min(leader, 2), old), ...elsewhere, ...timingFlags]);
+  await using started = conclave(['server', ...target.flags(Math.min(leader, 2), old), ...elsewhere, ...logFlags]);
   await started.line(/has a different key than before|belongs to another cluster/, waitTimeoutMs);
 });
 

@@ -11,7 +11,6 @@ import { superviseUntilHealthy } from './supervisor.ts';
 
 const selection = process.env['CONCLAVE_TEST_DAMAGE'];
 const sample = ['state/N.ldb from another member', 'member.json from another member'];
-const timing = selection === undefined ? {} : { electionMs: 1_000, heartbeatMs: 100 };
 const writes = 50;
 
 const all = documentedDamage();
@@ -25,7 +24,7 @@ assert.ok(selected.length >= (selection === undefined ? sample.length : 1), 'the
 for (const damage of selected) {
   const role = all.indexOf(damage) % 2 === 0 ? 'leader' : 'follower';
   test(`a restart repairs a ${role} with ${describeDamage(damage)}`, { timeout: 180_000 }, async (context) => {
-    await using cluster = await ProcessCluster.start({ tls: true, ...timing });
+    await using cluster = await ProcessCluster.start({ tls: true });
     await using load = await RecordedLoad.start(cluster);
     const copies = await restartAll(cluster, load, damage);
     const leader = await cluster.leader();

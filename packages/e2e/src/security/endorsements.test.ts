@@ -47,8 +47,7 @@ async function add(role: 'learner' | 'voter'): Promise<number> {
 async function start(id: number): Promise<RunningMember> {
   const token = tokens.get(id);
   const origin = token === undefined ? { id, cluster: 'links', members: [{ id, ...addressOf(id) }] } : { join: token };
-  const options = { electionMs: 300, heartbeatMs: 30, logLevel: 'silent' } as const;
-  const started = await startMember({ ...options, ...origin, directory: join(directory.path, `${id}`) });
+  const started = await startMember({ ...origin, directory: join(directory.path, `${id}`), logLevel: 'silent' });
   running.push(started);
   await until(() => started.member.keys.has(id as MemberId));
   return started;

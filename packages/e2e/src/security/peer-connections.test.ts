@@ -34,9 +34,8 @@ async function start(
   name: string,
   options: Pick<FoundingOptions, 'id'> & Partial<FoundingOptions>,
 ): Promise<RunningMember> {
-  const timing = { electionMs: 300, heartbeatMs: 30 };
   const common = { cluster: 'connections', members, foundingSecret, listen: '127.0.0.1:0', log: { write: () => {} } };
-  const member = await startMember({ ...common, ...timing, directory: join(directory.path, name), ...options });
+  const member = await startMember({ ...common, directory: join(directory.path, name), ...options });
   running.push(member);
   return member;
 }

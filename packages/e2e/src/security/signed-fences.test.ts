@@ -28,7 +28,7 @@ const audience = 'orders-db';
 const directory = temporaryDirectory();
 const [clientUrl = '', peerUrl = '', ...spare] = (await stablePorts(4)).map((port) => `ws://127.0.0.1:${port}`);
 const keysUrl = `${clientUrl.replace('ws:', 'http:')}/v1/fence-keys`;
-const runOptions = { electionMs: 300, heartbeatMs: 30, logLevel: 'silent' } as const;
+const runOptions = { logLevel: 'silent' } as const;
 let running: RunningMember;
 let admin: Client;
 let client: Client;

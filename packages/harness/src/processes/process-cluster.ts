@@ -60,7 +60,8 @@ export interface MemberAddress {
   readonly clientProxy?: Proxy;
 }
 
-export const defaultElectionMs = 500;
+/** The product's default. With less, a busy machine causes elections that a test does not expect. */
+export const defaultElectionMs = 1_000;
 
 /** Default timeout for waits in tests. Far longer than an election takes on a loaded machine. */
 export const waitTimeoutMs = 30_000;
@@ -91,7 +92,7 @@ export class ProcessCluster implements AsyncDisposable {
       electionMs = defaultElectionMs,
       env = {},
       etcd = false,
-      heartbeatMs = 50,
+      heartbeatMs = 100,
       launch,
       logLevel = 'warn',
       maxOpenFiles,
