@@ -195,7 +195,7 @@ test('the Kubernetes page leads from an empty cluster through every task', {
 
   await step('the API server accepts every option, the longest names, and a new chart version', async () => {
     const namespace = '1'.repeat(63);
-    const everyOption = join(import.meta.dirname, '../kubernetes/every-option.yaml');
+    const everyOption = join(import.meta.dirname, '../chart/every-option.yaml');
     const release = `${'r'.repeat(53)} --namespace ${namespace} --values ${everyOption}`;
     await reader.run(
       `kubectl create namespace ${namespace}`,

@@ -1,0 +1,59 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { programPath, requires } from '@conclave/harness/processes/requires';
+import { waitFor } from '@conclave/harness/processes/wait-for';
+import { root } from '@conclave/tooling/workspace';
+import { type SingleMember, startSingleMember } from '../http/single-member.ts';
+
+let member: SingleMember;
+let firstMetrics: string;
+
+before(async () => {
+  member = await startSingleMember();
+  firstMetrics = await fetchMetrics();
+  await member.ready();
+});
+after(async () => member[Symbol.asyncDispose]());
+
+test('a member knows the size of its state as soon as it has started', () => {
+  assert.match(firstMetrics, /^conclave_state_size_bytes [1-9]/m);
+});
+
+test('metrics report writes, syncs, leadership and free disk space', async () => {
+  const read = async (name: string): Promise<number> =>
+    Number(new RegExp(`^${name} (\\S+)$`, 'm').exec(await fetchMetrics())?.[1]);
+  const earlier = await read('conclave_write_duration_seconds_count');
+  const put = { method: 'PUT', headers: { 'content-type': 'application/json' }, body: '{"value":"counted"}' };
+  for (let i = 0; i < 5; i++) await (await fetch(`${member.origin}/v1/keys/counted`, put)).text();
+  assert.equal(await read('conclave_write_duration_seconds_count'), earlier + 5);
+  assert.equal(await read('conclave_write_duration_seconds_bucket{le="[+]Inf"}'), earlier + 5);
+  assert.equal((await read('conclave_log_sync_duration_seconds_count')) > 5, true);
+  assert.equal(await read('conclave_is_leader'), 1);
+  // Free space is measured in the background, so it may not be known yet.
+  await waitFor(
+    async () => (await read('conclave_disk_free_bytes')) > 0 || null,
+    5_000,
+    () => 'conclave_disk_free_bytes is missing or zero',
+  );
+});
+
+test('the metrics pass promtool', { skip: requires('promtool') }, async () => {
+  const checked = spawnSync(programPath('promtool') ?? '', ['check', 'metrics'], {
+    input: await fetchMetrics(),
+    encoding: 'utf8',
+  });
+  assert.deepEqual([checked.status, `${checked.stdout}${checked.stderr}`], [0, '']);
+});
+
+test('docs/reference/metrics.md lists every metric with its type and help text', async () => {
+  const metrics = [...(await fetchMetrics()).matchAll(/^# HELP (conclave_\w+) (.+)\n# TYPE \S+ (\w+)$/gm)];
+  const rows = metrics.map(([, name, help, type]) => `| \`${name}\` | ${type} | ${help} |`);
+  const document = readFileSync(join(root, 'docs/reference/metrics.md'), 'utf8');
+  assert.deepEqual(
+    document.split('\n').filter((line) => line.startsWith('| `conclave_')),
+    rows,
+  );
+});
