@@ -43,7 +43,7 @@ jobs:
       - run: npm test
 
   all:
-    name: All tests
+    name: Slow tests
     runs-on: ubuntu-latest
     timeout-minutes: 90
     # The tests install Debian packages, mount small disks and run containers.
@@ -56,6 +56,8 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # The history decides which of the rotating suites run.
+          fetch-depth: 0
       - run: git config --global --add safe.directory "$PWD"
       - uses: mamba-org/setup-micromamba@v2
         with:
@@ -79,3 +81,5 @@ jobs:
           for pid in "${pids[@]}"; do echo "$pid" >job/cgroup.procs; done
           sed -E 's/\w+/+&/g' cgroup.controllers >cgroup.subtree_control
       - run: .ci/run
+        env:
+          CONCLAVE_TEST_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}

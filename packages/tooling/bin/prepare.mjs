@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// Usage: prepare.mjs [build] [check] [site]
+// Usage: prepare.mjs [build] [check | check-changed] [site]
 //
 // The first step of the root npm scripts: installs dependencies if needed, then runs the given steps. It has no
 // dependencies because it runs before the install. All output goes to stderr, which leaves stdout to the command that
@@ -9,21 +9,20 @@ import '../../cli/bin/check-node.js';
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
+import { PassedBefore } from './passed-before.mjs';
+import { repositoryFiles, root } from './repository.mjs';
 
-const root = join(dirname(fileURLToPath(import.meta.url)), '../../..');
 const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+
+/** A change to more files than this is checked in full. */
+const maxPartialFiles = 200;
 
 const steps = {
   // turbo needs pnpm on the PATH, which `pnpm exec` provides.
   build: () => pnpm('exec', 'turbo', 'run', 'build', '--output-logs=errors-only'),
-  check: () => {
-    exec('tsc', '-b');
-    exec('oxlint', '--type-aware', '--deny-warnings');
-    exec('biome', 'ci', '--colors=off', '--max-diagnostics=8', '.');
-    exec('knip', '--no-config-hints');
-  },
+  check: () => check({ skipsUnchanged: false }),
+  'check-changed': () => check({ skipsUnchanged: true }),
   site: () => pnpm('--dir=packages/site/vitepress', 'install', '--frozen-lockfile', '--reporter=append-only'),
 };
 
@@ -50,6 +49,23 @@ function install() {
   if (existsSync(stamp) && readFileSync(stamp, 'utf8') === hash) return;
   pnpm('install', '--frozen-lockfile', '--reporter=append-only');
   writeFileSync(stamp, hash);
+}
+
+/** A repeat may check only the files that have changed, and then leaves out the search for dead code. */
+function check({ skipsUnchanged }) {
+  const files = repositoryFiles() ?? [];
+  const passedBefore = new PassedBefore('checks', files);
+  const changed = files.filter((file) => !passedBefore.has(file, [file]));
+  const isPartial = skipsUnchanged && changed.length <= maxPartialFiles && changed.length < files.length;
+  const paths = isPartial ? changed : ['.'];
+  exec('tsc', '-b');
+  if (paths.length > 0) {
+    exec('oxlint', '--type-aware', '--deny-warnings', '--no-error-on-unmatched-pattern', ...paths);
+    exec('biome', 'ci', '--colors=off', '--max-diagnostics=8', '--no-errors-on-unmatched', ...paths);
+  }
+  if (isPartial) console.error('Only changed files were linted. "npm run check" lints all, and also finds dead code.');
+  else exec('knip', '--no-config-hints');
+  passedBefore.save(changed.map((file) => ({ item: file, inputs: [file], hasPassed: true })));
 }
 
 function manifests() {

@@ -1,50 +1,58 @@
 #!/usr/bin/env node
-// Usage: npm run test:only -- [--slow] [--deploy] [--file-seconds N] [PART | FILE]...
+// Usage: npm run test:only -- [--slow] [--deploy] [--changed | --rotate] [--file-seconds N] [PART | FILE]...
 //
-// Runs the fast tests, or those of the given stages (see stages.mjs). With arguments, runs every test file whose path
-// contains a PART, and each FILE given by absolute path. A file that timed out or needs a third-party program is
-// retried once, alone (see repeatable.mjs). If it then passes, it is listed as FLAKY and does not fail the run. The
-// last line is `N passed, N failed, N skipped`.
+// Runs the fast tests, or those of the given stages (see runner/stages.mjs). With arguments, runs every test file whose
+// path contains a PART, and each FILE given by absolute path. The last line is `N passed, N failed, N skipped`.
 //
-// The run fails if a test fails, a file has no tests, a test leaves a process running, or Node.js prints a warning.
-// With CONCLAVE_TEST_REQUIRE=all, which CI sets, a skipped test also fails the run. CONCLAVE_TEST_SOAK=1 makes the
-// tests that sweep seeds or random cases run their long version, and a FLAKY test then fails the run too.
+//   --changed   Leaves out each file that has already passed with the same inputs (see runner/changed-files.mjs).
+//   --rotate    Leaves out the suites that have neither changed nor have their turn (see runner/rotation.mjs).
+//
+// The run fails if a test fails, a file has no tests, a test leaves a process running, or Node.js prints a warning. A
+// file that timed out or could not start a third-party program is retried once (see runner/retries.mjs). If it then
+// passes, it is listed as FLAKY and does not fail the run.
+//
+// With CONCLAVE_TEST_REQUIRE=all, which CI sets, a skipped test also fails the run. CONCLAVE_TEST_SOAK=1 leaves nothing
+// out, makes the tests that sweep seeds or random cases run their long version, and fails the run on a FLAKY test.
 import { mkdtempSync, readdirSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { isAbsolute, join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import { guard, guardDirectory } from '@conclave/harness/processes/guardian';
 import { bundleCommand } from './bundled-command.mjs';
-import { bundleTests } from './bundled-tests.mjs';
-import { isRepeatable } from './repeatable.mjs';
-import { inSharedProcesses } from './shared-processes.mjs';
-import { onlyComputes, stageOf } from './stages.mjs';
-import { inStartOrder } from './start-order.mjs';
-import { printFailure, root, runTestProcesses } from './test-processes.mjs';
+import { root } from './repository.mjs';
+import { bundleTests } from './runner/bundled-tests.mjs';
+import { selectChanged } from './runner/changed-files.mjs';
+import { retryFailed } from './runner/retries.mjs';
+import { selectInRotation } from './runner/rotation.mjs';
+import { inSharedProcesses } from './runner/shared-processes.mjs';
+import { stageOf, timeLimitSecondsOf } from './runner/stages.mjs';
+import { inPhases } from './runner/start-order.mjs';
+import { runTestProcesses } from './runner/test-processes.mjs';
+
+/**
+ * @typedef {object} Selection
+ * @property {string[]} paths The test files to run, relative to the root.
+ * @property {string[]} notes Lines that say what was left out.
+ * @property {(passed: (path: string) => boolean) => void} [remember] Receives the results.
+ */
 
 const requireAll = process.env.CONCLAVE_TEST_REQUIRE === 'all';
 const isSoak = Boolean(process.env.CONCLAVE_TEST_SOAK);
+/** A run of the fast tests lists only this many of its processes. */
+const fastProcessesShown = 5;
 
-/** Time limit for one test process, so that a hanging test fails the run. */
-const defaultFileSeconds = 5 * 60;
-const deployFileSeconds = 25 * 60;
-/** If more files fail, the build is considered broken and nothing is retried. Exceeds one shared process. */
-const maxRetriedFiles = 24;
-/** Time budget for retries. A retry that has already started runs until its own timeout. */
-const maxRetryMs = 10 * 60_000;
-const slowFilesShown = 10;
-
+const flag = { type: 'boolean' };
 const { positionals, values } = parseArgs({
   allowPositionals: true,
-  options: { slow: { type: 'boolean' }, deploy: { type: 'boolean' }, 'file-seconds': { type: 'string' } },
+  options: { slow: flag, deploy: flag, changed: flag, rotate: flag, 'file-seconds': { type: 'string' } },
 });
 const selectedStages = values.slow || values.deploy ? ['slow', 'deploy'].filter((stage) => values[stage]) : ['fast'];
 const parts = positionals.filter((argument) => !isAbsolute(argument));
 const explicitFiles = positionals.filter((argument) => isAbsolute(argument));
 const sources = readdirSync(join(root, 'packages')).flatMap((name) =>
-  ['src', 'testing'].flatMap((folder) => listFiles(join(root, 'packages', name, folder))),
+  ['src', 'testing'].flatMap((folder) => listFiles(join('packages', name, folder))),
 );
-const matchedFiles = sources.filter((file) => file.endsWith('.test.ts') && isSelected(relative(root, file)));
+const matchedPaths = sources.filter((path) => path.endsWith('.test.ts') && isMatched(path));
 
 /** The test processes and all their descendants. They are killed when this process ends, even by kill -9. */
 const { family } = guard();
@@ -56,103 +64,48 @@ process.env.CONCLAVE_TEST_IMAGE ??= join(directory, 'image.tar');
 process.env.CONCLAVE_TEST_PACKED = join(directory, 'packed');
 
 const started = performance.now();
-if (matchedFiles.some((file) => stageOfFile(file) !== 'fast'))
-  process.env.CONCLAVE_TEST_PROGRAM = await bundleCommand(root);
-const bundledRuns = await bundleTests(inSharedProcesses(matchedFiles, root, directory), {
-  programs: sources.filter((file) => file.endsWith('.process.ts')),
+const selection = select(matchedPaths);
+const hasSlowTests = selection.paths.some((path) => stageOf(path) !== 'fast');
+if (hasSlowTests) process.env.CONCLAVE_TEST_PROGRAM = await bundleCommand(root);
+const bundledRuns = await bundleTests(inSharedProcesses(selection.paths.map(absolute), root, directory), {
+  programs: sources.filter((path) => path.endsWith('.process.ts')).map(absolute),
   root,
   folder: join(directory, 'bundles'),
 });
-const runs = [...bundledRuns, ...explicitFiles.map(createSoloRun)];
-const deployRuns = runs.filter(isDeployRun);
-// The deployment tests often leave a core idle, so they run together with the tests that do not depend on real time.
-const lastRuns = deployRuns.length > 0 ? [...deployRuns, ...runs.filter(isComputingRun)] : [];
-const firstRuns = inStartOrder(runs.filter((run) => !lastRuns.includes(run)));
-const firstOutcomes = [...(await runTogether(firstRuns)), ...(await runTogether(lastRuns))];
-report(await retryFailed(firstOutcomes));
+/** @type {import('./runner/test-processes.mjs').Usage[]} */
+const usages = [];
+const firstOutcomes = [];
+for (const phase of inPhases([...bundledRuns, ...explicitFiles.map(createSoloRun)]))
+  firstOutcomes.push(...(await runTogether(phase)));
+const results = await retryFailed(firstOutcomes, (file) => runTogether([createSoloRun(file)]));
+selection.remember?.((path) => hasPassed(absolute(path)));
+report(results);
 
-function isSelected(path) {
+function isMatched(path) {
   if (positionals.length === 0) return selectedStages.includes(stageOf(path));
   return parts.some((part) => path.includes(part));
 }
 
-function stageOfFile(file) {
-  return stageOf(relative(root, file));
+/** @returns {Selection} */
+function select(paths) {
+  if (values.changed && !isSoak) return selectChanged(paths);
+  if (values.rotate && !isSoak) return selectInRotation(paths);
+  return { paths, notes: [] };
 }
 
-function isDeployRun({ testFiles }) {
-  return stageOfFile(testFiles[0]) === 'deploy';
-}
-
-function isComputingRun({ testFiles }) {
-  return onlyComputes(relative(root, testFiles[0]));
-}
-
-async function runTogether(someRuns) {
-  const seconds = values['file-seconds'] ?? (someRuns.some(isDeployRun) ? deployFileSeconds : defaultFileSeconds);
-  return runTestProcesses(someRuns, { family, timeoutMs: Number(seconds) * 1_000 });
+async function runTogether(runs) {
+  const secondsOf = ({ testFiles }) => values['file-seconds'] ?? timeLimitSecondsOf(relative(root, testFiles[0]));
+  const timeoutMsOf = (run) => Number(secondsOf(run)) * 1_000;
+  return runTestProcesses(runs, { family, timeoutMsOf, onUsage: (usage) => usages.push(usage) });
 }
 
 function createSoloRun(file) {
   return { file, testFiles: [file] };
 }
 
-/**
- * Retries each failed file once, alone and from source, if all its failures are repeatable. The new outcomes replace
- * the first ones, so no test is counted twice.
- *
- * @param {Outcome[]} outcomes
- * @returns {Promise<{ outcomes: Outcome[], flaky: Outcome[] }>} `flaky` has the failures that did not occur again.
- */
-async function retryFailed(outcomes) {
-  const failures = outcomes.filter(isFailure);
-  for (const exit of new Set(failures.flatMap(({ memberExits = [] }) => memberExits))) console.log(exit);
-  const final = new Set(failures.filter((failure) => !isRepeatable(failure)).flatMap(({ files }) => files));
-  const failed = new Set(failures.flatMap(({ files }) => files));
-  const retried = await retryEach([...failed].filter((file) => !final.has(file)));
-  const wasRetried = ({ files }) => files.every((file) => retried.has(file));
-  const latest = [...outcomes.filter((outcome) => !wasRetried(outcome)), ...[...retried.values()].flat()];
-  const flaky = [];
-  for (const failure of failures.filter(wasRetried)) {
-    const retryOutcomes = failure.files.flatMap((file) => retried.get(file));
-    if (retryOutcomes.some(isFailure)) continue;
-    if (
-      failure.test === null ||
-      retryOutcomes.some(({ result, test }) => result === 'passed' && test === failure.test)
-    ) {
-      flaky.push(failure);
-    } else {
-      printFailure({ ...failure, detail: 'failed, and was skipped or missing when its file was repeated' });
-      latest.push(failure);
-    }
-  }
-  return { outcomes: latest, flaky };
-}
-
-/** Returns the new outcomes by file. Omits files that were not retried because a limit was reached. */
-async function retryEach(files) {
-  const retried = new Map();
-  if (files.length > maxRetriedFiles) {
-    console.log(`${files.length} files failed. None is repeated, because that is more than ${maxRetriedFiles}.`);
-    return retried;
-  }
-  const deadline = performance.now() + maxRetryMs;
-  for (const file of files) {
-    if (performance.now() > deadline) {
-      const remaining = files.length - retried.size;
-      console.log(
-        `${remaining} failed files are not repeated, because the others took ${maxRetryMs / 60_000} minutes.`,
-      );
-      break;
-    }
-    console.log(`Repeating ${relative(root, file)} alone.`);
-    retried.set(file, await runTogether([createSoloRun(file)]));
-  }
-  return retried;
-}
-
-function isFailure({ result }) {
-  return result === 'failed';
+/** A file that needed a retry or skipped a test has not proven everything, so it runs again next time. */
+function hasPassed(file) {
+  return !firstOutcomes.some(({ files, result }) => files.includes(file) && ['failed', 'skipped'].includes(result));
 }
 
 function report({ flaky, outcomes }) {
@@ -160,30 +113,38 @@ function report({ flaky, outcomes }) {
   const [passed, failed, skipped] = ['passed', 'failed', 'skipped'].map(count);
   for (const { files, reason, result, test } of outcomes)
     if (result === 'skipped') console.log(`SKIP ${relative(root, files[0])}: ${test}: ${reason}`);
-  if (runs.length > slowFilesShown || deployRuns.length > 1) printSlowest(outcomes);
-  console.log(
-    `${matchedFiles.length + explicitFiles.length} files in ${((performance.now() - started) / 1000).toFixed(1)} s`,
-  );
-  for (const { files, test } of flaky) {
-    const others = files.length > 1 ? ` (or ${files.length - 1} others in its process)` : '';
-    console.log(`FLAKY: ${relative(root, files[0])}${others}, ${test ?? 'test process'}`);
-  }
-  if (passed === 0) console.error('no test passed, which is a failure');
+  if (usages.length > 1) printUsages();
+  for (const note of selection.notes) console.log(note);
+  const fileCount = selection.paths.length + explicitFiles.length;
+  console.log(`${fileCount} files in ${((performance.now() - started) / 1000).toFixed(1)} s`);
+  for (const { files, test } of flaky) console.log(`FLAKY: ${describeFiles(files)}, ${test ?? 'test process'}`);
+  const isAllLeftOut = fileCount === 0 && matchedPaths.length > 0;
+  const isEmpty = passed === 0 && !isAllLeftOut;
+  if (isEmpty) console.error('no test passed, which is a failure');
   console.log(`${passed} passed, ${failed} failed, ${skipped} skipped`);
-  const hasFailed = passed === 0 || failed > 0 || (requireAll && skipped > 0) || (isSoak && flaky.length > 0);
+  const hasFailed = isEmpty || failed > 0 || (requireAll && skipped > 0) || (isSoak && flaky.length > 0);
   process.exitCode = hasFailed ? 1 : 0;
 }
 
-function printSlowest(outcomes) {
-  const spentMs = new Map();
-  for (const { files, ms } of outcomes) spentMs.set(files[0], (spentMs.get(files[0]) ?? 0) + ms);
-  const slowest = [...spentMs].toSorted(([, a], [, b]) => b - a).slice(0, slowFilesShown);
-  for (const [file, ms] of slowest) console.log(`${(ms / 1000).toFixed(1).padStart(7)} s  ${relative(root, file)}`);
+function printUsages() {
+  const seconds = (ms) => (ms === null ? '?' : (ms / 1000).toFixed(1)).padStart(7);
+  const slowestFirst = usages.toSorted((a, b) => b.wallMs - a.wallMs);
+  console.log(' wall s  CPU s');
+  for (const { cpuMs, files, wallMs } of hasSlowTests ? slowestFirst : slowestFirst.slice(0, fastProcessesShown))
+    console.log(`${seconds(wallMs)}${seconds(cpuMs)}  ${describeFiles(files)}`);
+}
+
+function describeFiles([first, ...others]) {
+  return relative(root, first) + (others.length > 0 ? ` (${others.length + 1} files share its process)` : '');
+}
+
+function absolute(path) {
+  return join(root, path);
 }
 
 function listFiles(folder) {
   try {
-    return readdirSync(folder, { recursive: true })
+    return readdirSync(absolute(folder), { recursive: true })
       .map((name) => join(folder, name))
       .toSorted();
   } catch (error) {

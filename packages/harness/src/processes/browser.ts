@@ -2,6 +2,7 @@
 import { type BrowserContext, chromium, type Page } from 'playwright-core';
 import { Child } from './child.ts';
 import { programPath } from './requires.ts';
+import { startThirdParty } from './third-party.ts';
 
 const startTimeoutMs = 60_000;
 
@@ -42,11 +43,12 @@ const flags = [
 /** Opens a browser that keeps its profile in the directory `profile`. */
 export async function openBrowser(profile: string, extraFlags: readonly string[] = []): Promise<BrowserContext> {
   const executablePath = programPath('chromium') as string;
-  return chromium.launchPersistentContext(profile, {
+  const launching = chromium.launchPersistentContext(profile, {
     executablePath,
     args: [...flags, `--disable-features=${disabledFeatures.join()}`, ...extraFlags],
     timeout: startTimeoutMs,
   });
+  return startThirdParty('chromium', launching);
 }
 
 /**
@@ -57,7 +59,7 @@ export async function openFreezableBrowser(profile: string): Promise<AsyncDispos
   const extraFlags = ['--remote-debugging-port=0', `--user-data-dir=${profile}`, '--disable-dev-shm-usage'];
   const child = new Child([...flags, ...extraFlags], { program: programPath('chromium') as string });
   try {
-    const line = await child.line(/^DevTools listening on ws:/, startTimeoutMs);
+    const line = await startThirdParty('chromium', child.line(/^DevTools listening on ws:/, startTimeoutMs));
     const endpoint = line.slice(line.indexOf('ws:'));
     const browser = await chromium.connectOverCDP(endpoint, { noDefaults: true, timeout: startTimeoutMs });
     const [context] = browser.contexts();

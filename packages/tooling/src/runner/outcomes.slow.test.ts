@@ -37,7 +37,7 @@ test('all results of a file reach a slow reader', {
     process.execPath,
     ...nodeFlags,
     '--import',
-    join(bin, 'end-of-file.mjs'),
+    join(bin, 'runner/end-of-file.mjs'),
     writeEndlessFile(folder.path),
   ];
   // The reader simulates a busy runner: it starts after the pipe has filled up.

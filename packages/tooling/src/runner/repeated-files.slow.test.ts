@@ -1,14 +1,12 @@
 // The runner retries a file that timed out once, alone. Each test here starts the runner in its own small workspace.
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
-import { Child } from '@conclave/harness/processes/child';
 import { readOutput } from '@conclave/harness/processes/conclave-program';
-import { scriptArguments } from '@conclave/harness/processes/script';
-import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
+import { NestedWorkspace } from './nested-workspace.ts';
 
-const tooling = join(import.meta.dirname, '../..');
+const processes = join(import.meta.dirname, '../../../harness/src/processes');
 const runTimeoutMs = 90_000;
 const timeout = 120_000;
 
@@ -28,33 +26,23 @@ interface Run {
  * retried, `timeOutIf(condition, what)` fails as a timeout does, and `test`, `assert` and `spawn` are imported.
  */
 async function runFiles(files: Readonly<Record<string, string>>, { isSoak = false } = {}): Promise<Run> {
-  using workspace = temporaryDirectory();
+  using workspace = new NestedWorkspace();
   const log = join(workspace.path, 'loaded');
-  cpSync(join(tooling, 'bin'), join(workspace.path, 'packages/tooling/bin'), { recursive: true });
-  symlinkSync(join(tooling, 'node_modules'), join(workspace.path, 'packages/tooling/node_modules'));
-  writeFileSync(join(workspace.path, 'package.json'), '{ "type": "module" }');
-  symlinkSync(join(tooling, '../../node_modules'), join(workspace.path, 'node_modules'));
   for (const [path, body] of Object.entries(files)) {
-    const file = join(workspace.path, path);
-    mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(
-      file,
-      `import assert from 'node:assert/strict';
+    workspace.write({
+      [path]: `import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { appendFileSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 appendFileSync(${JSON.stringify(log)}, ${JSON.stringify(`${path}\n`)});
 const isFirst = readFileSync(${JSON.stringify(log)}, 'utf8').split(${JSON.stringify(path)}).length === 2;
-const timeOutIf = (isLate, what) => assert.ok(!isLate, what + ' timed out')
+const timeOutIf = (isLate, what) => { if (isLate) throw new Error(what + ' timed out'); };
 ${body}
 `,
-    );
+    });
   }
-  // node:test does not start a run inside a test process.
-  await using runner = new Child(scriptArguments(join(workspace.path, 'packages/tooling/bin/run-tests.mjs')), {
-    env: { NODE_TEST_CONTEXT: undefined, CONCLAVE_TEST_REQUIRE: undefined, CONCLAVE_TEST_SOAK: isSoak ? '1' : '' },
-    cwd: workspace.path,
-  });
+  const env = { CONCLAVE_TEST_SOAK: isSoak ? '1' : '' };
+  await using runner = workspace.start('packages/tooling/bin/run-tests.mjs', [], env);
   const { code } = await runner.waitForExit(runTimeoutMs);
   return {
     code,
@@ -87,8 +75,7 @@ test('a flaky test fails a soak run, and therefore a release', { timeout }, asyn
   assert.equal(code, 1);
 });
 
-test('a broken promise fails the run even if it would not occur again', { timeout }, async () => {
-  const processes = join(tooling, '../harness/src/processes');
+test('a wrong result fails the run even if it would not occur again', { timeout }, async () => {
   const thirdParty = `import { requires } from '${processes}/requires.ts';\nconst skip = requires('npm');`;
   const files = {
     [`${separate}/history.test.ts`]: `${thirdParty}
@@ -106,14 +93,25 @@ test('waits for a member that has crashed', async () => {
   timeOutIf(isFirst, 'it');
 });`,
     [`${separate}/assertion.test.ts`]: `test('reads a wrong value', () => assert.equal(isFirst, false));`,
-    [`${separate}/program.test.ts`]: `${thirdParty}\ntest('is let down', { skip }, () => assert.equal(isFirst, false));`,
+    [`${separate}/program.test.ts`]: `${thirdParty}\ntest('is accepted', { skip }, () => assert.equal(isFirst, false));`,
+    [`${separate}/wording.test.ts`]: `test('gets the wrong error', () => assert.ok(!isFirst, 'the write timed out'));`,
   };
   const { code, lines, loaded } = await runFiles(files);
   assert.match(lines.join('\n'), /history\.test\.ts: loses a write\n.*HistoryViolation/);
   assert.ok(lines.includes('A member has failed: fatal'), lines.join('\n'));
-  assert.deepEqual(loaded.slice(4), [`${separate}/program.test.ts`]);
-  assert.equal(lines.at(-1), '1 passed, 4 failed, 0 skipped');
+  assert.deepEqual(loaded.toSorted(), Object.keys(files).toSorted());
+  assert.equal(lines.at(-1), '0 passed, 6 failed, 0 skipped');
   assert.equal(code, 1);
+});
+
+test('a file is retried if a third-party program did not start', { timeout }, async () => {
+  const { code, lines } = await runFiles({
+    [`${separate}/a.test.ts`]: `
+import { startThirdParty } from '${processes}/third-party.ts';
+test('needs a server', async () => isFirst && startThirdParty('postgres', Promise.reject(new Error('no memory'))));`,
+  });
+  assert.equal(lines.at(-2), 'FLAKY: packages/cli/src/a.test.ts, needs a server');
+  assert.equal(code, 0);
 });
 
 test('a file that fails twice fails the run, and both failures are printed but only one is counted', {
@@ -151,7 +149,7 @@ test('a bundled test knows its source file, its failure points there, and it is 
     [`${separate}/a.test.ts`]: `
 test('location', () => {
   assert.match(import.meta.filename, /src.a.test.ts$/);
-  assert.equal(process.argv[1], import.meta.filename, 'it is bundled, and timed out');
+  timeOutIf(process.argv[1] !== import.meta.filename, 'it is bundled, and');
 });`,
   });
   assert.match(lines.join('\n'), /it is bundled[^]*\/cli\/src\/a\.test\.ts:11:/);

@@ -1,8 +1,17 @@
 // Orders the test processes so that a run neither ends with one long process nor runs all heavy tests at once.
-import { dirname } from 'node:path';
+import { dirname, relative } from 'node:path';
+import { root } from '../repository.mjs';
+import { loadOf } from './stages.mjs';
+
+/**
+ * The loads that run together. A flood would cause elections in the clusters of other tests. The deployment tests often
+ * leave a core idle, which the computations use.
+ */
+const phases = [['ordinary', 'build'], ['flood'], ['deployment', 'computation']];
 
 /** Parts of the paths of files that take much longer than the others. The runner prints candidates after each run. */
 const longFiles = [
+  'e2e/src/deploy/',
   'overload/requests',
   'overload/transport',
   'faults/runner',
@@ -16,12 +25,23 @@ const longFiles = [
 ];
 
 /**
- * Returns the long runs and the shared ones first. The others follow with each folder spread over the whole order,
- * because neighbors tend to need the same resource.
+ * Returns the runs of each phase in start order. A phase must end before the next one begins.
  *
  * @param {readonly import('./test-processes.mjs').TestRun[]} runs
  */
-export function inStartOrder(runs) {
+export function inPhases(runs) {
+  return phases.map((loads) => inStartOrder(runs.filter((run) => loads.includes(loadOfRun(run)))));
+}
+
+function loadOfRun({ testFiles }) {
+  return loadOf(relative(root, testFiles[0]));
+}
+
+/**
+ * Returns the long runs and the shared ones first. The others follow with each folder spread over the whole order,
+ * because neighbors tend to need the same resource.
+ */
+function inStartOrder(runs) {
   const position = (run) => {
     if (run.testFiles.some((file) => longFiles.some((part) => file.includes(part)))) return -2;
     if (run.testFiles.length > 1) return -1;

@@ -1,8 +1,7 @@
 // Runs test files in child processes, prints each failure as it happens, and returns the outcome of each test.
-import { dirname, join, relative } from 'node:path';
+import { relative } from 'node:path';
 import { run } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
 import { memberExitPrefix } from '@conclave/harness/processes/child';
 import {
@@ -12,6 +11,8 @@ import {
   killFamily,
   killIfRunning,
 } from '@conclave/harness/processes/family';
+import { root } from '../repository.mjs';
+import { parseCpuTime } from './cpu-time.mjs';
 import { mapOnSpareCpu } from './spare-cpu.mjs';
 
 /**
@@ -26,10 +27,12 @@ import { mapOnSpareCpu } from './spare-cpu.mjs';
  * @property {string} [reason] Why the test was skipped.
  * @property {string} [detail] Why the test failed.
  * @property {string[]} [memberExits] The members that exited by themselves in the process of a failed test.
- * @property {number} ms Duration of a top-level test. Zero for a subtest, because its parent includes it.
+ *
+ * @typedef {object} Usage The cost of one test process.
+ * @property {string[]} files
+ * @property {number} wallMs
+ * @property {number | null} cpuMs Includes its children. `null` if the process did not report it.
  */
-
-export const root = join(dirname(fileURLToPath(import.meta.url)), '../../..');
 
 /** Time that processes started by a test have to exit after the last test process. */
 const lingerMs = 5_000;
@@ -49,15 +52,17 @@ for (const preload of ['expected-warnings.mjs', 'preload.mjs'])
  * leaves running is killed and counts as a failure.
  *
  * @param {readonly TestRun[]} runs
- * @param {{ family: string, timeoutMs: number }} options
+ * @param {{ family: string, timeoutMsOf: (run: TestRun) => number, onUsage: (usage: Usage) => void }} options
  * @returns {Promise<Outcome[]>}
  */
-export async function runTestProcesses(runs, { family, timeoutMs }) {
-  const outcomes = await mapOnSpareCpu(runs, async (next) => runTestProcess(next, family, timeoutMs));
+export async function runTestProcesses(runs, { family, onUsage, timeoutMsOf }) {
+  const outcomes = await mapOnSpareCpu(runs, async (next) => runTestProcess(next, family, timeoutMsOf(next), onUsage));
   return [...outcomes.flat(), ...(await killLeakedProcesses(runs, family))];
 }
 
-async function runTestProcess({ file, testFiles }, family, timeoutMs) {
+async function runTestProcess({ file, testFiles }, family, timeoutMs, onUsage) {
+  const startedMs = performance.now();
+  let cpuMs = null;
   const outcomes = [];
   /** Top-level tests that have no outcome yet. */
   const unfinished = [];
@@ -77,6 +82,7 @@ async function runTestProcess({ file, testFiles }, family, timeoutMs) {
   for await (const { type, data } of run({ files: [file], signal: deadline.signal })) {
     if (type === 'test:stdout') process.stdout.write(data.message);
     else if (type === 'test:stderr' && data.message.startsWith(memberExitPrefix)) memberExits.push(data.message.trim());
+    else if (type === 'test:stderr' && parseCpuTime(data.message) !== null) cpuMs = parseCpuTime(data.message);
     else if (type === 'test:stderr') {
       process.stderr.write(data.message);
       errors.push(...(data.message.match(nodeWarning) ?? []));
@@ -90,13 +96,13 @@ async function runTestProcess({ file, testFiles }, family, timeoutMs) {
     else if (type === 'test:pass' || type === 'test:fail') {
       const index = unfinished.findIndex((test) => isSame(test, data));
       if (index >= 0) unfinished.splice(index, 1);
-      const ms = data.nesting === 0 ? data.details.duration_ms : 0;
-      const outcome = { files: filesOf(data), test: data.name, ms, memberExits, ...resultOf(type, data) };
+      const outcome = { files: filesOf(data), test: data.name, memberExits, ...resultOf(type, data) };
       if (outcome.result === 'failed') printFailure(outcome);
       outcomes.push(outcome);
     }
   }
   clearTimeout(timer);
+  onUsage({ files: testFiles, wallMs: performance.now() - startedMs, cpuMs });
 
   const untested = testFiles.filter(
     (testFile) => !outcomes.some(({ files, result }) => result !== null && files.includes(testFile)),
@@ -127,7 +133,7 @@ function resultOf(type, { details, skip }) {
 
 /** Prints and returns a failure of the process as a whole. */
 function fail(files, detail) {
-  const outcome = { files, test: null, result: 'failed', detail, ms: 0 };
+  const outcome = { files, test: null, result: 'failed', detail };
   printFailure(outcome);
   return outcome;
 }

@@ -1,0 +1,42 @@
+// Sorts the test files into stages, and by the load that they put on the machine. Paths are relative to the root.
+
+/** These tests boot container runtimes and servers. */
+const deployFolder = 'packages/e2e/src/deploy/';
+/** Every other test in these folders is slow. Elsewhere, a slow test is named `*.slow.test.ts`. */
+const slowFolders = ['packages/e2e/', 'packages/storage/testing/torture/'];
+
+const loads = {
+  deployment: /^packages\/e2e\/src\/deploy\//,
+  /** Does not depend on real time, so a busy machine only makes it slower. */
+  computation: /^packages\/(sim|state-machine|tooling\/src\/model)\//,
+  /** Installs packages or runs compilers. */
+  build: /^packages\/(e2e\/src\/(packaging|release)|site)\//,
+  /** Takes all the CPU time that it can get, on purpose. */
+  flood: /^packages\/e2e\/src\/(overload\/|security\/(exhaustion|fuzz)\.|config\/hostile\.)/,
+};
+
+/**
+ * `npm test` runs the fast stage, and `npm run test:all` all three.
+ *
+ * @returns {'fast' | 'slow' | 'deploy'}
+ */
+export function stageOf(path) {
+  if (path.startsWith(deployFolder)) return 'deploy';
+  return path.endsWith('.slow.test.ts') || slowFolders.some((folder) => path.startsWith(folder)) ? 'slow' : 'fast';
+}
+
+/** @returns {keyof typeof loads | 'ordinary'} */
+export function loadOf(path) {
+  if (stageOf(path) === 'fast') return 'ordinary';
+  return Object.keys(loads).find((load) => loads[load].test(path)) ?? 'ordinary';
+}
+
+/** Returns whether the file yields the CPU to clusters, which would otherwise miss their heartbeats. */
+export function hasLowPriority(path) {
+  return ['computation', 'build'].includes(loadOf(path));
+}
+
+/** Returns the time after which a test process counts as hanging. */
+export function timeLimitSecondsOf(path) {
+  return (stageOf(path) === 'deploy' || hasLowPriority(path) ? 25 : 5) * 60;
+}
