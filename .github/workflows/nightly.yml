@@ -1,4 +1,4 @@
-# Runs seeds that the simulator has never run. See "The simulator" in docs/internals/testing.md.
+# Runs seeds that the simulator has never run. See packages/sim/README.md.
 name: Nightly
 
 on:

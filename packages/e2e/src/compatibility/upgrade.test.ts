@@ -1,4 +1,4 @@
-// Upgrades between two real builds. See "Upgrades" in docs/internals/testing.md.
+// Upgrades between two real builds. See "Upgrades" in packages/e2e/README.md.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

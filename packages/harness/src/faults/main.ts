@@ -1,4 +1,4 @@
-// Entry point of `npm run faults`. See docs/internals/testing.md#fault-injection.
+// Entry point of `npm run faults`. See packages/harness/README.md#fault-injection.
 import { formatCommand, formatHelp, parseOptions, type RunOptions } from './options.ts';
 import { formatReport, listFailures } from './report.ts';
 import { runFaults } from './runner.ts';

@@ -1,5 +1,5 @@
 // Sends generated requests to a real cluster, and checks that none of them harms it.
-// See docs/internals/testing.md#the-fuzzer.
+// See packages/harness/README.md#the-fuzzer.
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';

@@ -1,4 +1,4 @@
-// Entry point of `npm run fuzz`. See docs/internals/testing.md#the-fuzzer.
+// Entry point of `npm run fuzz`. See packages/harness/README.md#the-fuzzer.
 import { parseArgs } from 'node:util';
 import { parseInteger, readCommitSeed } from '../faults/options.ts';
 import { fuzz, maxSeed } from './fuzzer.ts';
