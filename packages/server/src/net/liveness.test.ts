@@ -6,6 +6,8 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { setImmediate as endOfTurn } from 'node:timers/promises';
+import { until } from '@conclave/member/testing/until.ts';
 import { subprotocol } from '@conclave/protocol';
 import { pino } from 'pino';
 import { WebSocket, WebSocketServer } from 'ws';
@@ -65,88 +67,102 @@ test('a silent client is dropped, but not one that responds to pings or sends a 
   }
 });
 
-/** A monitored WebSocket whose outgoing data is limited to `bytesPerSecond`. Responses are not delayed. */
+/**
+ * A monitored WebSocket whose outgoing data is limited to `bytesPerSecond`. Responses are not delayed. The sockets are
+ * real, but time passes only in `runUntil`.
+ */
 class SlowLink {
-  bytesPerSecond = Number.POSITIVE_INFINITY;
+  bytesPerSecond = 0;
   readonly near: WebSocket;
-  readonly far: WebSocket;
   readonly watch: LivenessMonitor;
   /** Pings sent by the near end. Tests reset this. */
   pings = 0;
+  pongs = 0;
+  /** Messages that have reached the far end. */
+  messages = 0;
+  hasFailed = false;
+  readonly #context: TestContext;
+  readonly #sockets: LinkSockets;
+  /** Data that the proxy has not yet passed to the far end. */
+  #queued = Buffer.alloc(0);
 
   static async open(context: TestContext): Promise<SlowLink> {
-    const watch = new LivenessMonitor(liveness);
-    const sockets = new WebSocketServer({ port: 0, host: '127.0.0.1' });
-    await once(sockets, 'listening');
-    const proxy = createServer();
-    proxy.listen(0, '127.0.0.1');
-    await once(proxy, 'listening');
-    const { port } = proxy.address() as AddressInfo;
-    const far = new WebSocket(`ws://127.0.0.1:${port}`);
+    const server = new WebSocketServer({ port: 0, host: '127.0.0.1' });
+    await once(server, 'listening');
+    const proxy = createServer({ noDelay: true });
+    await once(proxy.listen(0, '127.0.0.1'), 'listening');
+    const far = new WebSocket(`ws://127.0.0.1:${(proxy.address() as AddressInfo).port}`);
     const [out] = (await once(proxy, 'connection')) as [Socket];
-    const back = connect((sockets.address() as AddressInfo).port, '127.0.0.1');
-    const accepted = once(sockets, 'connection') as Promise<[WebSocket, IncomingMessage]>;
-    out.pipe(back);
-    const slow = { link: null as SlowLink | null };
-    let lastMs = performance.now();
-    const drip = setInterval(() => {
-      const elapsedMs = performance.now() - lastMs;
-      lastMs += elapsedMs;
-      const due = Math.floor(((slow.link?.bytesPerSecond ?? Number.POSITIVE_INFINITY) * elapsedMs) / 1_000);
-      const bytes = back.read(Math.min(due, back.readableLength)) as Buffer | null;
-      if (bytes !== null) out.write(bytes);
-    }, 5);
-    back.once('close', () => out.destroy());
+    const back = connect({ port: (server.address() as AddressInfo).port, host: '127.0.0.1', noDelay: true });
     context.after(() => {
-      clearInterval(drip);
-      watch.close();
-      for (const socket of [far, ...sockets.clients]) socket.terminate();
+      for (const socket of [far, ...server.clients]) socket.terminate();
       for (const socket of [out, back]) socket.destroy();
-      sockets.close();
+      server.close();
       proxy.close();
     });
-    const [near, { socket }] = await accepted;
-    slow.link = new SlowLink(near, far, watch);
-    if (far.readyState !== far.OPEN) await once(far, 'open');
-    watch.watch(near, socket);
-    return slow.link;
+    out.pipe(back);
+    back.once('data', (handshake: Buffer) => out.write(handshake));
+    const [[near, { socket: nearEnd }], [{ socket: farEnd }]] = (await Promise.all([
+      once(server, 'connection'),
+      once(far, 'upgrade'),
+    ])) as [[WebSocket, IncomingMessage], [IncomingMessage]];
+    return new SlowLink(context, near, far, { nearEnd, back, out, farEnd });
   }
 
-  private constructor(near: WebSocket, far: WebSocket, watch: LivenessMonitor) {
-    this.watch = watch;
-    this.near = near;
-    this.far = far;
+  private constructor(context: TestContext, near: WebSocket, far: WebSocket, sockets: LinkSockets) {
+    this.#context = context;
+    this.#sockets = sockets;
+    this.near = near.on('pong', () => this.pongs++).on('error', () => (this.hasFailed = true));
+    far.on('message', () => this.messages++);
+    sockets.back.on('data', (data: Buffer) => (this.#queued = Buffer.concat([this.#queued, data])));
     const ping = near.ping.bind(near);
     near.ping = (data: Buffer) => {
       this.pings++;
       ping(data);
     };
+    context.mock.timers.enable({ apis: ['setInterval'] });
+    this.watch = new LivenessMonitor(liveness);
+    context.after(() => this.watch.close());
+    this.watch.watch(near, sockets.nearEnd);
+  }
+
+  /** Runs one check after another. Before each, the link delivers one interval's data and the responses to it. */
+  async runUntil(condition: () => boolean): Promise<void> {
+    const { back, farEnd, nearEnd, out } = this.#sockets;
+    while (!condition()) {
+      assert.ok(!this.hasFailed, `terminated after ${this.pings} pings`);
+      await until(() => back.bytesRead === nearEnd.bytesWritten);
+      const dueBytes = (this.bytesPerSecond * liveness.pingIntervalMs) / 1_000;
+      out.write(this.#queued.subarray(0, dueBytes));
+      this.#queued = this.#queued.subarray(dueBytes);
+      await until(() => farEnd.bytesRead === out.bytesWritten && nearEnd.bytesRead === farEnd.bytesWritten);
+      if (condition()) return;
+      this.#context.mock.timers.tick(liveness.pingIntervalMs);
+      await endOfTurn();
+    }
   }
 }
 
-test('a slow link survives while data is in flight, and then has the normal timeout', {
-  timeout: 20_000,
-}, async (context) => {
+/** The TCP sockets from the near end through the proxy to the far end. */
+type LinkSockets = Readonly<Record<'nearEnd' | 'back' | 'out' | 'farEnd', Socket>>;
+
+test('a slow link survives while data is in flight, and then has the normal timeout', async (context) => {
   const link = await SlowLink.open(context);
   link.bytesPerSecond = 200_000;
   link.near.send(Buffer.alloc(393_216));
-  await once(link.far, 'message');
+  await link.runUntil(() => link.messages === 1);
   assert.ok(link.pings > 10, `only ${link.pings} pings: the transfer should outlast the normal timeout`);
   assert.equal(link.near.readyState, WebSocket.OPEN);
-  await once(link.near, 'pong');
+  await link.runUntil(() => link.pongs > 0);
   link.bytesPerSecond = 0;
   link.pings = 0;
-  await once(link.near, 'error');
+  await link.runUntil(() => link.hasFailed);
   assert.ok(link.pings < 10, `terminated after ${link.pings} pings with nothing in flight`);
 });
 
-test('a stalled bulk transfer is detected once its next ping is overdue', {
-  timeout: 20_000,
-}, async (context) => {
+test('a stalled bulk transfer is detected once its next ping is overdue', async (context) => {
   const link = await SlowLink.open(context);
   link.bytesPerSecond = 200_000;
-  let pongs = 0;
-  link.near.on('pong', () => pongs++);
   const pieces = 60;
   const sendBulk = (): void => {
     for (let piece = 0; piece < pieces; piece++) {
@@ -154,33 +170,23 @@ test('a stalled bulk transfer is detected once its next ping is overdue', {
       link.watch.sent(link.near);
     }
   };
-  const taken = new Promise<void>((resolve) => {
-    let received = 0;
-    link.far.on('message', () => {
-      if (++received === pieces) resolve();
-    });
-  });
   sendBulk();
-  await taken;
+  await link.runUntil(() => link.messages === pieces);
   assert.equal(link.near.readyState, WebSocket.OPEN, 'a slow link stays open');
   // Wait for all pongs, because a leftover ping would shorten the timeout by itself.
-  do await once(link.near, 'pong');
-  while (pongs < link.pings);
+  await link.runUntil(() => link.pongs === link.pings);
   link.bytesPerSecond = 0;
   sendBulk();
   link.pings = 0;
-  await once(link.near, 'error');
+  await link.runUntil(() => link.hasFailed);
   // Two normal checks, plus the time for about three pieces. Waiting for all pieces would take 60.
   assert.ok(link.pings <= 6, `dead after ${link.pings} pings`);
 });
 
-test('a stalled link is terminated once its data would have arrived at the minimum rate', {
-  timeout: 20_000,
-}, async (context) => {
+test('a stalled link is terminated once its data would have arrived at the minimum rate', async (context) => {
   const link = await SlowLink.open(context);
-  link.bytesPerSecond = 0;
   link.near.send(Buffer.alloc(131_072));
-  await once(link.near, 'error');
+  await link.runUntil(() => link.hasFailed);
   // One second at the minimum rate, plus the two normal checks.
   assert.ok(link.pings >= 20 && link.pings < 30, `dead after ${link.pings} pings`);
 });
