@@ -197,7 +197,7 @@ test('a join token never replaces a directory with data, or joins a cluster of a
 
 test('a join token does not replace a sole member, which has data without having met a peer', async () => {
   const options = { ...founder('127.0.0.1', [1]), listen: '127.0.0.1:0', listenPeer: '127.0.0.1:0' };
-  const running = await startMember({ ...options, electionMs: 60, heartbeatMs: 20, logLevel: 'silent' });
+  const running = await startMember({ ...options, logLevel: 'silent' });
   while (running.member.keys.size === 0) await sleep(5);
   await running.stop();
   const token = tokenFor(running.member.status.clusterId, 2, 1);
@@ -206,13 +206,7 @@ test('a join token does not replace a sole member, which has data without having
 
 test('a member whose key file is missing, damaged or exchanged does not run', { timeout: 60_000 }, async () => {
   const addresses = { listen: '127.0.0.1:0', listenPeer: '127.0.0.1:0' };
-  const options = {
-    ...founder('127.0.0.1', [1]),
-    ...addresses,
-    electionMs: 60,
-    heartbeatMs: 20,
-    logLevel: 'silent',
-  } as const;
+  const options = { ...founder('127.0.0.1', [1]), ...addresses, logLevel: 'silent' } as const;
   const running = await startMember(options);
   while (running.member.keys.size === 0) await sleep(5);
   await running.stop();

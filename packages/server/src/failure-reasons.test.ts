@@ -32,7 +32,7 @@ async function start(name: string, id: number, peerHosts: readonly string[], opt
   const lines: string[] = [];
   const written = new EventEmitter();
   const log = { write: (line: string) => void written.emit('line', lines.push(line)) };
-  const settings = { cluster: name, id, members, listen: `${host}:0`, listenPeer: `${host}:0`, electionMs: 500 };
+  const settings = { cluster: name, id, members, listen: `${host}:0`, listenPeer: `${host}:0` };
   const running = await startMember({ directory: join(directory, `${name}${id}`), ...settings, log, ...options });
   started.push(running);
   const logged = async (pattern: RegExp): Promise<void> => {

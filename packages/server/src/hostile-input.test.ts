@@ -37,8 +37,6 @@ function optionsFor(path: string, more: Partial<MemberOptions> = {}): MemberOpti
     members: [{ id: 1, clientUrl: 'ws://127.0.0.1:7401', peerUrl: 'ws://127.0.0.1:7501' }],
     listen: '127.0.0.1:0',
     listenPeer: '127.0.0.1:0',
-    electionMs: 100,
-    heartbeatMs: 20,
     logLevel: 'silent',
     ...more,
   };
