@@ -5,15 +5,16 @@ import { acquire, lock, session } from '../../testing/operations.ts';
 
 const holds = 4_000;
 
-/** Returns the time to look up a missing hold many times, in a session whose sequence numbers are `step` apart. */
+/** Returns the CPU time to look up a missing hold many times, in a session whose sequence numbers are `step` apart. */
 function lookupMs(step: number): number {
   const member = withSessions(1);
   for (let i = 1; i <= holds; i++) member.do(acquire(lock(`${i}`)), session(1, i * step, i * step));
   const missing = { session: 1, sequence: (holds + 1) * step, fence: 1 };
   const times = Array.from({ length: 5 }, () => {
-    const startedMs = performance.now();
+    const started = process.cpuUsage();
     for (let i = 0; i < 10_000; i++) assert.equal(member.machine.isHeld(missing), false);
-    return performance.now() - startedMs;
+    const { system, user } = process.cpuUsage(started);
+    return (system + user) / 1_000;
   });
   return Math.min(...times);
 }
