@@ -6,7 +6,7 @@ import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
-import { until } from './harness.ts';
+import { until } from '@conclave/member/testing/until.ts';
 import { serveCluster } from './serve.ts';
 
 const packageDirectory = join(import.meta.dirname, '..');

@@ -1,40 +1,27 @@
 import type { TestContext } from 'node:test';
-import type { MemberCluster } from '@conclave/member/testing';
-import { Timeline } from '@conclave/member/testing';
-import { startMembers } from '@conclave/member/testing/cluster.ts';
+import { type ClusterSettings, startMembers, type VirtualCluster } from '@conclave/member/testing/cluster.ts';
 import type { Client } from '../src/client.ts';
 import { type ConnectOptions, createClient } from '../src/connect.ts';
-import { realEnvironment as host } from '../src/real-environment.ts';
 import { TestNetwork } from './network.ts';
-
-/** Ends a stuck test. An hour of virtual time takes a few seconds. */
-const limitMs = 3_600_000;
 
 /** A cluster in virtual time whose clients each have their own network. Stops when the test ends. */
 export class Harness {
-  readonly cluster: MemberCluster;
+  readonly cluster: VirtualCluster;
   readonly #clients: Client[] = [];
-  readonly #timeline: Timeline;
 
   static async start(
     context: TestContext,
     members = 3,
     urls?: readonly string[],
-    settings?: Parameters<typeof startMembers>[2],
+    settings?: ClusterSettings,
   ): Promise<Harness> {
-    const fail = (error: Error): void => {
-      throw error;
-    };
-    const timeline = new Timeline({ host, seed: 1, time: 'virtual', tick: null, limitMs, wallMs: Date.now(), fail });
-    const cluster = await startMembers(members, urls, settings, timeline.world());
-    const harness = new Harness(cluster, timeline);
+    const harness = new Harness(await startMembers(members, urls, settings));
     context.after(() => harness.#stop());
     await until(() => harness.cluster.leader !== null);
     return harness;
   }
 
-  private constructor(cluster: MemberCluster, timeline: Timeline) {
-    this.#timeline = timeline;
+  private constructor(cluster: VirtualCluster) {
     this.cluster = cluster;
   }
 
@@ -46,7 +33,7 @@ export class Harness {
   }
 
   async sleep(ms: number): Promise<void> {
-    await this.#timeline.sleep(ms);
+    await this.cluster.sleep(ms);
   }
 
   /** Waits until all members have applied the same entries. */
@@ -59,7 +46,6 @@ export class Harness {
   async #stop(): Promise<void> {
     await Promise.all(this.#clients.map((client) => client.close()));
     await this.cluster.stop();
-    this.#timeline.end();
   }
 }
 

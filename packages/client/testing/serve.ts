@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import type { MemberCluster } from '@conclave/member/testing';
-import { startMembers } from '@conclave/member/testing/cluster.ts';
+import { startMembersInRealTime } from '@conclave/member/testing/cluster.ts';
 import { subprotocol } from '@conclave/protocol';
 import { type WebSocket, WebSocketServer } from 'ws';
 
@@ -12,7 +12,7 @@ export async function serveCluster(): Promise<{ readonly cluster: MemberCluster;
   });
   await Promise.all(servers.map((server) => once(server, 'listening')));
   const urls = servers.map((server) => `ws://127.0.0.1:${(server.address() as AddressInfo).port}`);
-  const cluster = await startMembers(3, urls);
+  const cluster = await startMembersInRealTime(3, urls);
   servers.forEach((server, i) => {
     server.on('connection', (socket) => attach(cluster, i + 1, socket));
   });

@@ -2,6 +2,7 @@
 import { type ClientHttp2Session, type ClientHttp2Stream, connect, type OutgoingHttpHeaders } from 'node:http2';
 import { Duplex } from 'node:stream';
 import { after } from 'node:test';
+import { startMembersInRealTime } from '@conclave/member/testing/cluster.ts';
 import { SecureMembers } from '@conclave/member/testing/secure-members.ts';
 import { until } from '@conclave/member/testing/until.ts';
 import { EtcdApi } from '../src/etcd-api.ts';
@@ -25,7 +26,8 @@ interface EtcdMember {
 
 /** Starts a member that stops after the tests of the file. */
 export async function startEtcd(access: 'open' | 'enforced' = 'open'): Promise<EtcdMember> {
-  const cluster = await SecureMembers.start(1, { access });
+  // Node's HTTP/2 takes many event loop turns for a large message, which would be minutes of virtual time.
+  const cluster = await SecureMembers.start(1, { access }, startMembersInRealTime);
   const log = { info: ignore, warn: ignore, error: ignore };
   const api = new EtcdApi(cluster.member(), log, { pingIntervalMs: never, silenceMs: never });
   const sockets: Duplex[] = [];

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { Channel, Member, MemberId } from '@conclave/member';
 import { decodeEvents, limits, type Operation } from '@conclave/protocol';
-import { realTime, startMembers } from '../testing/cluster.ts';
+import { startMembers } from '../testing/cluster.ts';
 import { bytes, get, put, RawClient } from '../testing/raw-client.ts';
 import { until } from '../testing/until.ts';
 import { decodePeerFrame } from './peers/codec.ts';
@@ -86,13 +86,12 @@ test('a stopping member fails pending keepalives before it says goodbye', async 
     );
     assert.ok(last[0]?.type === 'error' && last[0].id === 99 && last[0].error.code === 'UNAVAILABLE');
     await cluster.restart(id);
-    while (cluster.leader === null) await new Promise((resolve) => setImmediate(resolve));
+    await until(() => cluster.leader !== null);
   }
 });
 
 test('only the loss of the control channel makes a follower suspect its leader', async (context) => {
-  // A long election timeout avoids spurious elections on a busy machine.
-  const cluster = await startMembers(3, undefined, { electionMs: 2_000, heartbeatMs: 200 });
+  const cluster = await startMembers();
   context.after(() => cluster.stop());
   const turn = async (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
   while (!cluster.ids.every((id) => (cluster.member(id)?.status.leader ?? null) !== null)) await turn();
@@ -114,15 +113,16 @@ test('only the loss of the control channel makes a follower suspect its leader',
 
 for (const hasClient of [false, true]) {
   test(`a follower that starts ${hasClient ? 'with' : 'without'} a client tells its leader so`, async (context) => {
+    const cluster = await startMembers();
+    context.after(() => cluster.stop());
     let reports: boolean[] = [];
-    const carry: typeof realTime.carry = (path, deliver, frame) => {
+    const { carry } = cluster.world;
+    context.mock.method(cluster.world, 'carry', (...[path, deliver, frame]: Parameters<typeof carry>) => {
       const [from, to] = path.split('>').map(Number) as [MemberId, MemberId];
       for (const sent of from === 1 ? decodePeerFrame(frame, from, to) : [])
         if (sent.type === 'raft' && sent.message.type === 'heartbeatResponse') reports.push(sent.message.hasWaiters);
-      realTime.carry(path, deliver, frame);
-    };
-    const cluster = await startMembers(3, undefined, {}, { ...realTime, carry });
-    context.after(() => cluster.stop());
+      carry(path, deliver, frame);
+    });
     await cluster.kill(1);
     await until(() => cluster.leader !== null);
     reports = [];

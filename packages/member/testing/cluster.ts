@@ -1,10 +1,15 @@
-import { clientUrls, MemberCluster, type World } from '@conclave/member/testing';
+import assert from 'node:assert/strict';
+import {
+  clientUrls,
+  MemberCluster,
+  type MemberClusterOptions,
+  Random,
+  Timeline,
+  type World,
+} from '@conclave/member/testing';
+import { runningTimelines } from './until.ts';
 
-const heartbeatMs = 30;
-/** Long enough to avoid spurious elections on a busy machine. */
-const electionMs = 300;
-
-export const realTime: World = {
+const realTime: World = {
   clock: { nowMs: () => performance.now(), wallMs: () => Date.now() },
   timers: {
     after: (delayMs, run) => {
@@ -14,23 +19,82 @@ export const realTime: World = {
     soon: (run) => setImmediate(run),
   },
   carry: (_, deliver) => setImmediate(deliver),
-  prng: (member) => {
-    let seed: number = member;
-    return { next: () => (seed = (seed * 16807) % 2147483647) / 2147483647 };
-  },
+  prng: (member) => new Random(member),
 };
 
-/** Settings of all members. */
-type MemberSettings = Partial<Omit<ConstructorParameters<typeof MemberCluster>[1], 'urls'>>;
+/** Wall-clock time at which every virtual cluster starts, so that timestamps are the same in each run. */
+export const startWallMs: number = Date.UTC(2026, 0, 1);
+/** Ends a stuck test. An hour of virtual time takes a few seconds. */
+const limitMs = 3_600_000;
 
-/** Starts members in this process, with short timeouts. They run in real time unless `world` says otherwise. */
+/** Settings of all members. */
+export type ClusterSettings = Partial<Omit<MemberClusterOptions, 'urls'>>;
+
+/** Members in seeded, virtual time, which passes until the cluster stops. Every run of a test is the same. */
+export class VirtualCluster extends MemberCluster {
+  readonly timeline: Timeline;
+  readonly #time: { skippedMs: number; readonly pausedTurns: (() => void)[] };
+
+  constructor(urls: readonly string[], settings: ClusterSettings = {}) {
+    const time = { skippedMs: 0, pausedTurns: [] as (() => void)[] };
+    const soon = (turn: () => void): void =>
+      void setImmediate(() => (runningTimelines.has(timeline) ? turn() : time.pausedTurns.push(turn)));
+    const timeline: Timeline = new Timeline({
+      host: { clock: realTime.clock, timers: { ...realTime.timers, soon } },
+      seed: 1,
+      time: 'virtual',
+      tick: null,
+      limitMs,
+      wallMs: startWallMs,
+      fail: assert.ifError,
+    });
+    const world = timeline.world();
+    const clock = { ...world.clock, nowMs: () => timeline.nowMs + time.skippedMs };
+    super({ ...world, clock }, { urls, heartbeatMs: 30, electionMs: 300, ...settings });
+    this.timeline = timeline;
+    this.#time = time;
+    runningTimelines.add(timeline);
+  }
+
+  async sleep(ms: number): Promise<void> {
+    await this.timeline.sleep(ms);
+  }
+
+  /** Advances the members' monotonic clock without running their timers. */
+  skip(ms: number): void {
+    this.#time.skippedMs += ms;
+  }
+
+  override async start(): Promise<void> {
+    runningTimelines.add(this.timeline);
+    for (const turn of this.#time.pausedTurns.splice(0)) setImmediate(turn);
+    await super.start();
+  }
+
+  override async stop(): Promise<void> {
+    await super.stop();
+    runningTimelines.delete(this.timeline);
+  }
+}
+
+/** Starts members in this process, in virtual time. */
 export async function startMembers(
   count = 3,
   urls: readonly string[] = clientUrls(count),
-  options: MemberSettings = {},
-  world: World = realTime,
+  settings: ClusterSettings = {},
+): Promise<VirtualCluster> {
+  const cluster = new VirtualCluster(urls, settings);
+  await cluster.start();
+  return cluster;
+}
+
+/** Starts members for real I/O or a measurement. They have the product's timeouts, because machines stall. */
+export async function startMembersInRealTime(
+  count = 3,
+  urls: readonly string[] = clientUrls(count),
+  settings: ClusterSettings = {},
 ): Promise<MemberCluster> {
-  const cluster = new MemberCluster(world, { urls, heartbeatMs, electionMs, ...options });
+  const cluster = new MemberCluster(realTime, { urls, heartbeatMs: 100, electionMs: 1_000, ...settings });
   await cluster.start();
   return cluster;
 }

@@ -5,7 +5,7 @@ import { StateMachine } from '@conclave/state-machine';
 import { command } from '@conclave/state-machine/testing/member.ts';
 import { ExpiryAlarm } from '../src/leader/expiry-alarm.ts';
 import { Lessor } from '../src/leader/lessor.ts';
-import { startMembers } from './cluster.ts';
+import { startMembersInRealTime } from './cluster.ts';
 import { RawClient } from './raw-client.ts';
 import { stubContext } from './stubs.ts';
 
@@ -80,7 +80,7 @@ function vary(same: Uint8Array, operation: Operation, index: number): Uint8Array
 }
 
 async function throughFollower(): Promise<void> {
-  const cluster = await startMembers();
+  const cluster = await startMembersInRealTime();
   while (cluster.leader === null) await new Promise((resolve) => setTimeout(resolve, 10));
   const follower = cluster.ids.find((id) => id !== cluster.leader) ?? 1;
   const member = cluster.member(follower);

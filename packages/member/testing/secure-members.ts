@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { createHash, randomUUID } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import type { Applicant, AuditEvent, Member } from '@conclave/member';
 import type { MemberCluster } from '@conclave/member/testing';
 import type { ClientMessage, Grant, KeyRange, Permission, RuleChange, WatchCreate } from '@conclave/protocol';
-import { startMembers } from './cluster.ts';
+import { type ClusterSettings, startMembers, type startMembersInRealTime } from './cluster.ts';
 import { bytes, RawClient } from './raw-client.ts';
 import { until } from './until.ts';
 
@@ -56,14 +56,18 @@ export class SecureMembers {
   readonly audit: readonly AuditEvent[];
   #users = 0;
 
-  static async start(size: number, options: Parameters<typeof startMembers>[2] = {}): Promise<SecureMembers> {
+  static async start(
+    size: number,
+    options: ClusterSettings = {},
+    start: typeof startMembersInRealTime = startMembers,
+  ): Promise<SecureMembers> {
     const audit: AuditEvent[] = [];
     const defaults = {
       access: 'enforced',
       hash: sha256,
       audit: (event: AuditEvent) => void audit.push(event),
     } as const;
-    const members = await startMembers(size, undefined, { ...defaults, ...options });
+    const members = await start(size, undefined, { ...defaults, ...options });
     await until(() => members.ids.every((id) => members.member(id)?.status.hasQuorum === true));
     return new SecureMembers(members, audit);
   }
@@ -92,7 +96,7 @@ export class SecureMembers {
   /** Creates a principal with these grants and built-in roles, and connects it to member 1. */
   async user(...rights: readonly (Grant | string)[]): Promise<User> {
     const name = `user-${++this.#users}`;
-    const token = randomUUID();
+    const token = `secret-${this.#users}`;
     await this.change(
       { type: 'roleSet', role: { name, grants: rights.filter((right) => typeof right !== 'string') } },
       {

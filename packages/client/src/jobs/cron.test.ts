@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { startWallMs } from '@conclave/member/testing/cluster.ts';
 import { Harness, until } from '../../testing/harness.ts';
 import type { Client } from '../client.ts';
 import {
@@ -21,7 +22,7 @@ const hourMs = 3_600_000;
 
 /** Returns an hourly schedule whose next firing is half an hour away, so that none occurs during the test. */
 function hourly(): { readonly schedule: string; readonly last: Date } {
-  const at = new Date();
+  const at = new Date(startWallMs);
   const minute = (at.getUTCMinutes() + 30) % 60;
   const schedule = `${minute} * * * *`;
   const latest = parseSchedule(schedule, 'UTC').latest(at);
@@ -279,7 +280,7 @@ test('an exception in a listener fails neither the job nor close', async (contex
 test('a firing recorded far in the future is reported, and repairCron repairs it', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client, network } = await harness.client();
-  const ahead = new Date(Date.now() + 365 * 24 * hourMs);
+  const ahead = new Date(startWallMs + 365 * 24 * hourMs);
   const started = { by: 'one ahead', fence: 1, attempt: 1, startedAt: ahead, firing: ahead };
   await client.put(
     'jobs/cron/job',
@@ -307,7 +308,7 @@ test('a firing recorded far in the future is reported, and repairCron repairs it
   await until(() => firings.length > 0);
   await handle.close();
   assert.equal(errors.length, 1);
-  assert.ok((firings[0]?.getTime() ?? 0) < Date.now() + hourMs);
+  assert.ok((firings[0]?.getTime() ?? 0) < startWallMs + hourMs);
 });
 
 test('inspectCron and listCronRuns show a job without registering it, and follow a new schedule', async (context) => {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { type Issuer, ProtocolError } from '@conclave/protocol';
+import { startWallMs } from '../../testing/cluster.ts';
 import { bytes, get, put, someSecret } from '../../testing/raw-client.ts';
 import { grant, handshakeOf, outcomeOf, SecureMembers, scope, sha256, watch } from '../../testing/secure-members.ts';
 import type { VerifiedJwt } from '../environment.ts';
@@ -26,7 +27,7 @@ const issuer: Issuer = {
 
 /** A stand-in for a JWT: a dot and the claims. */
 function jwt(claims: VerifiedJwt['claims'] = {}): string {
-  return `.${JSON.stringify({ sub: 'job', team: 'core', exp: Date.now() / 1_000 + 3_600, ...claims })}`;
+  return `.${JSON.stringify({ sub: 'job', team: 'core', exp: startWallMs / 1_000 + 3_600, ...claims })}`;
 }
 
 async function verifyJwt(text: string, [first]: readonly Issuer[]): Promise<VerifiedJwt> {
@@ -35,7 +36,7 @@ async function verifyJwt(text: string, [first]: readonly Issuer[]): Promise<Veri
 }
 
 async function start(t: TestContext, access: 'open' | 'insecure' | 'enforced' = 'enforced'): Promise<SecureMembers> {
-  const cluster = await SecureMembers.start(1, { access, verifyJwt, electionMs: 50, heartbeatMs: 5 });
+  const cluster = await SecureMembers.start(1, { access, verifyJwt });
   t.after(async () => cluster.members.stop());
   return cluster;
 }
@@ -110,7 +111,7 @@ test('the principal replaces the claimed author, and audit events carry the addr
 test('a connection closes when its token expires, unless it has renewed its credentials', async (t) => {
   const cluster = await start(t);
   const { name, token } = await cluster.user();
-  const expiresAtMs = Date.now() + 3_600_000;
+  const expiresAtMs = startWallMs + 3_600_000;
   await cluster.change({
     type: 'tokenAdd',
     id: 'short',
@@ -178,7 +179,7 @@ test('the client ID is the subject only if the JWT has no sub', async (t) => {
 test('a member tries the keys of only a few issuers at once', async (t) => {
   const finishers: (() => void)[] = [];
   const checkIssuer = async (): Promise<void> => new Promise((resolve) => finishers.push(resolve));
-  const cluster = await SecureMembers.start(1, { checkIssuer, electionMs: 50, heartbeatMs: 5 });
+  const cluster = await SecureMembers.start(1, { checkIssuer });
   t.after(async () => cluster.members.stop());
   const admin = cluster.admin();
   const check = async (): Promise<string> => outcomeOf(admin, (id) => ({ type: 'issuerCheck', id, issuer }));

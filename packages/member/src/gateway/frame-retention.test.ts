@@ -7,14 +7,16 @@ import { type ClientMessage, decodeClientOperation, encodeClientFrame, encodeOpe
 import { startMembers } from '../../testing/cluster.ts';
 import { bytes, get, put, RawClient } from '../../testing/raw-client.ts';
 import { stub } from '../../testing/stubs.ts';
+import { until } from '../../testing/until.ts';
 import { ReadJob, type ReadServices } from '../service/reads/read-job.ts';
 import type { Request } from '../service/request.ts';
+import { bounds } from '../settings.ts';
 
 setFlagsFromString('--expose-gc');
 const collect = runInNewContext('gc') as () => void;
 
-/** Frames are released by the second sweep, which can take long on a busy machine. */
-const timeoutMs = 30_000;
+/** Covers the second sweep, which releases the frames. */
+const releaseMs = 3 * bounds.sweepMs;
 
 const request = { id: 2, deadlineMs: 60_000 } as const;
 
@@ -62,16 +64,13 @@ test('a small waiting request does not keep the large frame it arrived in alive'
   const client = new RawClient(cluster.member(1) as Member);
   await client.wait('welcome');
   for (const id of [2, 3]) await cluster.kill(id);
-  while (cluster.member(1)?.raft.leader !== null) await new Promise((resolve) => setTimeout(resolve, 10));
+  await until(() => cluster.member(1)?.raft.leader === null);
   const frames = new Map(Object.entries(waiting).map(([what, message]) => [what, sendInLargeFrame(client, message)]));
   // The decoder keeps a reference to the last frame, so send one more.
   client.send({ type: 'statusRequest', id: 3 });
   const kept = (): string[] => [...frames].filter(([, frame]) => frame.deref() !== undefined).map(([what]) => what);
-  const giveUpMs = performance.now() + timeoutMs;
-  while (kept().length > 0 && performance.now() < giveUpMs) {
-    await new Promise((resolve) => setTimeout(resolve, 10));
-    collect();
-  }
+  await cluster.sleep(releaseMs);
+  collect();
   assert.deepEqual(kept(), []);
   const responses = client.received.filter((result) => 'id' in result && result.id === request.id);
   assert.deepEqual(responses, [], 'the write and the read still wait');

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { LevelRange, Result } from '@conclave/protocol';
-import { realTime } from '../../testing/cluster.ts';
+import { VirtualCluster } from '../../testing/cluster.ts';
 import { put, RawClient } from '../../testing/raw-client.ts';
-import { clientUrlOf, clientUrls, MemberCluster, peerUrlOf, Timeline } from '../testing/index.ts';
+import { clientUrlOf, clientUrls, peerUrlOf } from '../testing/index.ts';
 
 const older: LevelRange = { minLevel: 1, maxLevel: 1 };
 const newer: LevelRange = { minLevel: 1, maxLevel: 2 };
@@ -13,35 +13,16 @@ const settleMs = 4_000;
 const dayMs = 86_400_000;
 
 class Fixture {
-  readonly cluster: MemberCluster;
-  /** Added to the members' monotonic clock. */
-  skippedMs = 0;
-  readonly #timeline = new Timeline({
-    host: realTime,
-    seed: 1,
-    time: 'virtual',
-    limitMs: 600_000,
-    tick: null,
-    wallMs: 0,
-    fail: assert.ifError,
-  });
+  readonly cluster: VirtualCluster;
 
   private constructor(count: number) {
-    const world = this.#timeline.world();
-    const clock = { ...world.clock, nowMs: () => world.clock.nowMs() + this.skippedMs };
-    this.cluster = new MemberCluster(
-      { ...world, clock },
-      { urls: clientUrls(count), heartbeatMs: 200, electionMs: 800 },
-    );
+    this.cluster = new VirtualCluster(clientUrls(count), { heartbeatMs: 200, electionMs: 800 });
   }
 
   /** Founds a cluster with these releases. A founder with `null` is not started. */
   static async found(context: TestContext, ...releases: (LevelRange | null)[]): Promise<Fixture> {
     const fixture = new Fixture(releases.length);
-    context.after(async () => {
-      await fixture.cluster.stop();
-      fixture.#timeline.end();
-    });
+    context.after(() => fixture.cluster.stop());
     for (const [index, release] of releases.entries()) if (release !== null) await fixture.#start(index + 1, release);
     await fixture.settle();
     return fixture;
@@ -52,7 +33,7 @@ class Fixture {
   }
 
   async settle(): Promise<void> {
-    await this.#timeline.sleep(settleMs);
+    await this.cluster.sleep(settleMs);
   }
 
   async install(release: LevelRange, ...ids: number[]): Promise<void> {
@@ -146,7 +127,7 @@ test('an alarm reminds of an upgrade that was not finalized within seven days', 
   const fixture = await Fixture.found(context, older);
   await fixture.install(newer, 1);
   const alarmsAfter = async (days: number): Promise<string[]> => {
-    fixture.skippedMs += days * dayMs;
+    fixture.cluster.skip(days * dayMs);
     await fixture.settle();
     return fixture.cluster.member(1)!.stats.alarms.map(({ detail, kind }) => `${kind}: ${detail}`);
   };

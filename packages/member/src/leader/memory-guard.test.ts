@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { encodeOperation, limits, type Operation } from '@conclave/protocol';
-import { realTime, startMembers } from '../../testing/cluster.ts';
+import { startMembers } from '../../testing/cluster.ts';
 import { bytes, get, put, RawClient } from '../../testing/raw-client.ts';
 import { until } from '../../testing/until.ts';
 import type { Member } from '../member.ts';
@@ -10,7 +10,6 @@ import { MemoryGuard } from './memory-guard.ts';
 const capacityBytes = 262_144;
 /** Far more than it takes to fill the state. */
 const maxWrites = 2_000;
-const speedup = 5;
 
 const stateIsFull = /NO_SPACE memory is low: the state takes 0\.2 MiB, and the limit is 0\.2 MiB\. Delete keys/;
 const shareIsFull = /NO_SPACE memory is low: this client's sessions, leases, locks and results take/;
@@ -24,27 +23,14 @@ function longKey(index: number): Operation {
   return put(`long/${index}`.padEnd(limits.maxKeyBytes), '');
 }
 
-/** Starts a cluster whose clock runs fast, so that the leader's upkeep comes soon. */
 async function setUp(context: TestContext, count = 1) {
-  let skippedMs = 0;
-  const { clock, timers } = realTime;
-  const cluster = await startMembers(
-    count,
-    undefined,
-    { memory: new MemoryGuard(capacityBytes), electionMs: 5_000, heartbeatMs: 250 },
-    {
-      ...realTime,
-      clock: { ...clock, nowMs: () => clock.nowMs() * speedup + skippedMs },
-      timers: { ...timers, after: (delayMs, run) => timers.after(delayMs / speedup, run) },
-    },
-  );
+  const cluster = await startMembers(count, undefined, { memory: new MemoryGuard(capacityBytes) });
   context.after(() => cluster.stop());
   await until(() => cluster.leader !== null);
   const leader = (): Member => cluster.member(cluster.leader!)!;
   return {
     cluster,
     leader,
-    skip: (ms: number) => (skippedMs += ms),
     connect: (address: string, member = leader()) => new RawClient(member, { address }),
   };
 }
@@ -124,12 +110,12 @@ test('history that fills the memory is compacted, long before its retention ends
 });
 
 test('idempotency keys expire even if every write is rejected', async (context) => {
-  const { connect, skip } = await setUp(context);
+  const { cluster, connect } = await setUp(context);
   const client = connect('10.0.0.1');
   await assert.rejects(
     repeat(async () => client.call(put('k', 'v'))),
     shareIsFull,
   );
-  skip(limits.idempotencyTtlMs);
+  cluster.skip(limits.idempotencyTtlMs);
   await until(async () => succeeds(connect('10.0.0.1').call(put('k', 'v'))));
 });

@@ -1,15 +1,14 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { Member } from '@conclave/member';
-import type { MemberCluster } from '@conclave/member/testing';
-import type { Operation, Result, TxnOperation } from '@conclave/protocol';
-import { startMembers } from '../../testing/cluster.ts';
+import type { Operation, TxnOperation } from '@conclave/protocol';
+import { startMembers, type VirtualCluster } from '../../testing/cluster.ts';
 import { bytes, get, put, RawClient } from '../../testing/raw-client.ts';
+import { until } from '../../testing/until.ts';
 
 /** Starts a cluster, and connects one client to each member. */
-async function setUp(context: TestContext, count = 3): Promise<{ cluster: MemberCluster; clients: RawClient[] }> {
-  // These tests check which member leads, so a busy machine must not cause elections.
-  const cluster = await startMembers(count, undefined, { electionMs: 500, heartbeatMs: 50 });
+async function setUp(context: TestContext, count = 3): Promise<{ cluster: VirtualCluster; clients: RawClient[] }> {
+  const cluster = await startMembers(count);
   context.after(() => cluster.stop());
   const clients = cluster.ids.map((id) => new RawClient(cluster.member(id) as Member));
   for (const client of clients) await client.wait('welcome');
@@ -21,35 +20,18 @@ function isNoSpaceError(error: unknown): boolean {
   return error instanceof Error && error.message.startsWith('NO_SPACE disk space is low');
 }
 
-/** Far more attempts than members need to measure their disks and exchange reports. */
-const maxAttempts = 1_000;
-
-async function pause(): Promise<void> {
-  await new Promise((resolve) => setTimeout(resolve, 10));
-}
-
 /** Writes until the cluster responds with `NO_SPACE`. */
 async function untilOutOfSpace(client: RawClient): Promise<void> {
-  for (let attempt = 0; attempt < maxAttempts; attempt++) {
-    try {
-      await client.call(put('until', 'refused'));
-      await pause();
-    } catch (error) {
-      assert.ok(isNoSpaceError(error), String(error));
-      return;
-    }
-  }
-  assert.fail('nothing was refused');
+  await until(async () => !(await isAccepted(client)));
 }
 
-async function untilAccepted(client: RawClient, operation: Operation): Promise<Result> {
-  for (;;) {
-    try {
-      return await client.call(operation);
-    } catch (error) {
-      assert.ok(isNoSpaceError(error), String(error));
-      await pause();
-    }
+async function isAccepted(client: RawClient): Promise<boolean> {
+  try {
+    assert.equal((await client.call(put('k', 'v'))).type, 'put');
+    return true;
+  } catch (error) {
+    assert.ok(isNoSpaceError(error), String(error));
+    return false;
   }
 }
 
@@ -66,7 +48,7 @@ test('a leader that is low on disk space transfers leadership, and no write is r
   let writes = 0;
   while (cluster.leader === low || cluster.leader === null) {
     await clients[writes % clients.length]?.call(put('k', `${writes++}`));
-    await pause();
+    await cluster.sleep(10);
   }
   assert.ok(cluster.logs.some(({ by, message }) => by === low && message.startsWith('the disk is low: transferring')));
   const next = cluster.leader;
@@ -75,12 +57,12 @@ test('a leader that is low on disk space transfers leadership, and no write is r
     const { members = [] } = cluster.member(id)?.status ?? {};
     return members.every(({ diskLow, id: member }) => diskLow === (member === low));
   };
-  while (!cluster.ids.every(isKnown)) await pause();
+  await until(() => cluster.ids.every(isKnown));
   // One follower that is low on disk space causes neither rejections nor another transfer.
-  const untilMs = performance.now() + 1_500;
-  while (performance.now() < untilMs) {
+  const untilMs = cluster.timeline.nowMs + 1_500;
+  while (cluster.timeline.nowMs < untilMs) {
     await clients[0]?.call(put('k', 'still'));
-    await pause();
+    await cluster.sleep(10);
   }
   assert.equal(cluster.leader, next);
 });
@@ -122,7 +104,7 @@ test('while no majority has space, only operations that grow the state are rejec
   assert.equal((await first.call(add)).type, 'memberAdd');
 
   for (const id of cluster.ids) cluster.setDiskLow(id, false);
-  for (const client of clients) assert.equal((await untilAccepted(client, put('k', 'v'))).type, 'put');
+  for (const client of clients) await until(async () => isAccepted(client));
 });
 
 test('with one of three voters down, writes are rejected only if another is low on disk space', async (context) => {
@@ -134,16 +116,16 @@ test('with one of three voters down, writes are rejected only if another is low 
   await client.wait('welcome');
   const isReportedDown = (): boolean =>
     cluster.member(leader)?.status.members.some(({ id, diskLow }) => id === down && diskLow === null) ?? false;
-  while (!isReportedDown()) await pause();
-  const untilMs = performance.now() + 1_500;
-  while (performance.now() < untilMs) {
+  await until(isReportedDown);
+  const untilMs = cluster.timeline.nowMs + 1_500;
+  while (cluster.timeline.nowMs < untilMs) {
     await client.call(put('k', 'one is down'));
-    await pause();
+    await cluster.sleep(10);
   }
   cluster.setDiskLow(low, true);
   await untilOutOfSpace(client);
   cluster.setDiskLow(low, false);
-  assert.equal((await untilAccepted(client, put('k', 'v'))).type, 'put');
+  await until(async () => isAccepted(client));
 });
 
 test('a single member rejects writes that grow the state while it is low on disk space', async (context) => {
@@ -154,5 +136,5 @@ test('a single member rejects writes that grow the state while it is low on disk
   assert.equal((await client.call(remove('before'))).type, 'delete');
   await assert.rejects(client.call(put('k', 'v')), isNoSpaceError);
   cluster.setDiskLow(1, false);
-  assert.equal((await untilAccepted(client, put('k', 'v'))).type, 'put');
+  await until(async () => isAccepted(client));
 });

@@ -2,17 +2,16 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { MemberId } from '@conclave/core';
 import type { Member } from '@conclave/member';
-import type { MemberCluster } from '@conclave/member/testing';
 import type { MembershipState, Mutation, Operation } from '@conclave/protocol';
-import { startMembers } from '../../testing/cluster.ts';
-import { bytes, RawClient } from '../../testing/raw-client.ts';
+import { startMembers, type VirtualCluster } from '../../testing/cluster.ts';
+import { bytes, RawClient, someSecret } from '../../testing/raw-client.ts';
 import { until } from '../../testing/until.ts';
 import { fingerprint } from '../testing/fingerprint.ts';
 import { clientUrlOf, peerUrlOf } from '../testing/member-cluster.ts';
 
 /** A cluster with a background writer and operations that change its membership. */
 class Fixture {
-  readonly cluster: MemberCluster;
+  readonly cluster: VirtualCluster;
   readonly #stopping = new AbortController();
   #acknowledged: string[] = [];
   #loop: Promise<void> = Promise.resolve();
@@ -28,7 +27,7 @@ class Fixture {
     return fixture;
   }
 
-  private constructor(cluster: MemberCluster) {
+  private constructor(cluster: VirtualCluster) {
     this.cluster = cluster;
   }
 
@@ -80,19 +79,24 @@ class Fixture {
       const member = this.cluster.member(leader);
       if (member === undefined || member.removed !== null) continue;
       const client = new RawClient(member);
-      const removed = until(() => this.cluster.member(leader) !== member || member.removed !== null).then(() => null);
+      let isOver = false;
+      const isGone = (): boolean => this.cluster.member(leader) !== member || member.removed !== null;
+      const removed = until(() => isOver || isGone()).then(() => null);
       try {
         const result = await Promise.race([client.call(operation), removed]);
         if (result !== null) return result;
       } catch (error) {
         if (!/UNAVAILABLE|OUTCOME_UNKNOWN|not recorded yet/.test(String(error))) throw error;
+        await this.cluster.sleep(1);
+      } finally {
+        isOver = true;
       }
     }
   }
 
   /** Registers a new member and starts it. */
   async add(role: 'voter' | 'learner' = 'voter'): Promise<number> {
-    const secret = crypto.getRandomValues(new Uint8Array(16));
+    const secret = someSecret();
     const joinSecretHash = fingerprint(secret);
     const id = Math.max(...this.cluster.ids) + 1;
     const addresses = { clientUrl: clientUrlOf(id), peerUrl: peerUrlOf(id) };
@@ -171,7 +175,7 @@ test('the next leader completes a membership change if the leader is killed part
       const { voters, votersOutgoing } = (fixture.cluster.member(leader) as Member).raft.configuration;
       return votersOutgoing.length > 0 || voters.includes(next as MemberId);
     };
-    if (step === 'joint') await until(hasPromotionStarted);
+    if (step === 'joint') while (!hasPromotionStarted()) await fixture.cluster.timeline.nextEvent();
     await fixture.cluster.kill(leader);
     await fixture.cluster.restart(leader);
     await fixture.waitForConfiguration([...before, next]);
@@ -255,7 +259,7 @@ test('a leader transfers leadership before it is removed', async (context) => {
     while (member.removed === null) {
       const { configuration, role } = member.raft;
       if (configuration.votersOutgoing.length > 0) roles.push(role);
-      await new Promise((resolve) => setImmediate(resolve));
+      await fixture.cluster.timeline.nextEvent();
     }
   };
   await Promise.all([observe(), fixture.setRole(removed, 'removed')]);

@@ -11,8 +11,7 @@ import type { PeerMessage } from '../peers/messages.ts';
 import { LeaderTransfers } from './leader-transfers.ts';
 
 async function startCluster(context: TestContext): Promise<MemberCluster> {
-  // A long election timeout avoids spurious elections on a busy machine.
-  const cluster = await startMembers(3, undefined, { electionMs: 1_000, heartbeatMs: 50 });
+  const cluster = await startMembers();
   context.after(() => cluster.stop());
   await until(() => cluster.leader !== null);
   return cluster;

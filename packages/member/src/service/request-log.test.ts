@@ -19,7 +19,7 @@ test('slow and rejected requests are logged with their IDs, but without keys or 
   const operation = encodeOperation(get('secret'));
   const read = { type: 'query', id: 99, consistency: 'local', minRevision: revision + 1, deadlineMs: null } as const;
   client.send({ ...read, operation });
-  await new Promise((resolve) => setTimeout(resolve, bounds.slowRequestMs + 10));
+  await cluster.sleep(bounds.slowRequestMs + 10);
   resume();
   await write;
   await client.response('result', 99);
@@ -55,7 +55,6 @@ test('a write, a watch and a connection over a quota are logged with the reason'
   await assert.rejects(client.call(put('a', '')), /LIMIT_EXCEEDED/);
   await outcomeOf(client, watch(scope('a')));
   await cluster.connect({ credentials: token }).wait('goodbye');
-  // A busy machine adds other warnings, such as for a slow request.
   assert.deepEqual(
     cluster.members.logs.flatMap(({ fields }) => (fields['code'] === 'LIMIT_EXCEEDED' ? fields['reason'] : [])),
     [

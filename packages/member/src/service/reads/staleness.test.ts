@@ -8,8 +8,6 @@ import { until } from '../../../testing/until.ts';
 interface LocalRead {
   readonly value: string;
   readonly stalenessMs: number;
-  /** A lower bound for the time of the read. */
-  readonly sentMs: number;
 }
 
 let nextId = 1_000;
@@ -17,12 +15,11 @@ let nextId = 1_000;
 async function readLocally(client: RawClient): Promise<LocalRead> {
   const id = nextId++;
   const operation = encodeOperation(get('k'));
-  const sentMs = performance.now();
   client.send({ type: 'query', id, consistency: 'local', minRevision: 0, deadlineMs: null, operation });
   const { result, stalenessMs } = await client.wait('result', (message) => message.id === id);
   const read = decodeResult(result);
   assert.ok(read.type === 'range' && stalenessMs !== null);
-  return { value: new TextDecoder().decode(read.entries[0]?.value ?? undefined), stalenessMs, sentMs };
+  return { value: new TextDecoder().decode(read.entries[0]?.value ?? undefined), stalenessMs };
 }
 
 test('the staleness bound holds on a follower that receives heartbeats while its disk is stalled', async (context) => {
@@ -44,15 +41,17 @@ test('the staleness bound holds on a follower that receives heartbeats while its
 
   const resume = cluster.stallDisk(follower);
   await writer.call(put('k', 'new'));
-  const overwrittenMs = performance.now();
+  const overwrittenMs = cluster.timeline.nowMs;
+  let sentMs = overwrittenMs;
   let last = await readLocally(reader);
   while (last.stalenessMs < 200) {
     if (last.value === 'old') {
-      const sinceMs = last.sentMs - overwrittenMs;
+      const sinceMs = sentMs - overwrittenMs;
       assert.ok(last.stalenessMs >= sinceMs, `${last.stalenessMs} ms, of a value overwritten ${sinceMs} ms ago`);
     }
+    await cluster.sleep(5);
+    sentMs = cluster.timeline.nowMs;
     last = await readLocally(reader);
-    await new Promise((resolve) => setTimeout(resolve, 5));
   }
   assert.equal(last.value, 'old');
   resume();

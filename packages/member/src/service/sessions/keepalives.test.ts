@@ -159,8 +159,7 @@ test('keepalives fail if no leader confirms them or the member stops', () => {
 });
 
 test('a keepalive through any member reports a lost hold once the revocation is acknowledged', async (context) => {
-  // A long election timeout avoids spurious elections on a busy machine.
-  const cluster = await startMembers(3, undefined, { electionMs: 1_000, heartbeatMs: 50 });
+  const cluster = await startMembers();
   context.after(() => cluster.stop());
   const clients: RawClient[] = [];
   for (const id of cluster.ids) {
@@ -200,8 +199,7 @@ test('a keepalive through any member reports a lost hold once the revocation is 
     const name = { kind: 'lock', name: bytes('b') } as const;
     await operator.call({ type: 'lockRevoke', name, fence: b.fence, holder: null, now: true });
     const lost = await call(101, [...refs, { ...b, sequence: 99 }, { ...b, session: 999 }]);
-    // On a busy machine the member may lag, and report the holds as unknown.
-    if (lost !== null) assert.deepEqual(lost, [1, 3, 4]);
+    assert.deepEqual(lost, [1, 3, 4]);
     await holder.call({ type: 'sessionClose', session }, { session, sequence: 4 });
   }
 });

@@ -6,8 +6,7 @@ import { startMembers } from '../../../testing/cluster.ts';
 import { get, put, RawClient, someSecret } from '../../../testing/raw-client.ts';
 
 async function setUp(context: TestContext): Promise<MemberCluster> {
-  // A long election timeout avoids spurious elections on a busy machine.
-  const cluster = await startMembers(3, undefined, { electionMs: 1_000, heartbeatMs: 50 });
+  const cluster = await startMembers();
   context.after(() => cluster.stop());
   return cluster;
 }
