@@ -46,7 +46,9 @@ test('connect fails if no member is reachable, and leaves no timer running', asy
   const { timersRunning } = network;
   const endpoints = harness.cluster.endpoints;
   await assert.rejects(createClient(network.environment, { endpoints, timeoutMs: 50 }), { code: 'DEADLINE_EXCEEDED' });
-  const signal = AbortSignal.timeout(20);
+  const timeout = new AbortController();
+  const { signal } = timeout;
+  harness.cluster.timeline.after(20, () => timeout.abort(new DOMException('too late', 'TimeoutError')));
   await assert.rejects(createClient(network.environment, { timeoutMs: Number.POSITIVE_INFINITY, endpoints, signal }), {
     code: 'CANCELLED',
   });

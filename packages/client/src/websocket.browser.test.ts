@@ -2,22 +2,21 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
+import { until } from '@conclave/member/testing/until.ts';
 import { WebSocket as NodeWebSocket, WebSocketServer } from 'ws';
-import { until } from '../testing/harness.ts';
-import { TestNetwork } from '../testing/network.ts';
 import { serveCluster } from '../testing/serve.ts';
 import { createClient } from './connect.ts';
+import { realEnvironment } from './real-environment.ts';
 import { openStandardSocket } from './websocket.browser.ts';
 
 test('the client works over a WHATWG WebSocket, and an invalid URL is reported', async (context) => {
   const { cluster, ...served } = await serveCluster();
   context.after(() => served.stop());
   await until(() => cluster.leader !== null);
-  const { environment } = new TestNetwork(cluster);
   // ws implements the WHATWG interface, but its types differ.
   const Standard = NodeWebSocket as never;
   const client = await createClient(
-    { ...environment, openSocket: (url, events) => openStandardSocket(Standard, url, events) },
+    { ...realEnvironment, openSocket: (url, events) => openStandardSocket(Standard, url, events) },
     { endpoints: cluster.endpoints },
   );
   await client.put('k', 'v');

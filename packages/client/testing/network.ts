@@ -1,4 +1,5 @@
-import type { MemberCluster } from '@conclave/member/testing';
+import type { Random } from '@conclave/member/testing';
+import type { VirtualCluster } from '@conclave/member/testing/cluster.ts';
 import {
   type ClientMessage,
   decodeMemberFrame,
@@ -35,7 +36,8 @@ interface Filters {
 
 /** Sockets to the members of a cluster in this process. Frames travel in later turns of the event loop, in order. */
 export class TestNetwork {
-  readonly #cluster: MemberCluster;
+  readonly #cluster: VirtualCluster;
+  readonly #random: Random;
   readonly connections: TestConnection[] = [];
   readonly errors: unknown[] = [];
   readonly warnings: string[] = [];
@@ -52,8 +54,9 @@ export class TestNetwork {
   wallSkippedMs = 0;
   timersRunning = 0;
 
-  constructor(cluster: MemberCluster) {
+  constructor(cluster: VirtualCluster) {
     this.#cluster = cluster;
+    this.#random = cluster.timeline.random.fork('client');
   }
 
   get current(): TestConnection | undefined {
@@ -85,7 +88,7 @@ export class TestNetwork {
       soon: (run) => this.#soon(run),
     },
     // Use a tenth of the normal backoff, because tests cut connections far more often than networks do.
-    random: { fraction: () => Math.random() / 10, bytes: (length) => crypto.getRandomValues(new Uint8Array(length)) },
+    random: { fraction: () => this.#random.next() / 10, bytes: (length) => this.#random.source().bytes(length) },
     openSocket: (url, events) => this.#open(url, events),
     report: (error) => this.errors.push(error),
     warn: (message) => this.warnings.push(message),

@@ -2,10 +2,13 @@ import type { Client } from '@conclave/client';
 import type { Alarm } from '@conclave/client/internal';
 import { configKeys } from '@conclave/config/internal';
 import type { Member } from '@conclave/member';
+import { Random } from '@conclave/member/testing';
 import type { Subscription } from '../src/webhooks/backlog.ts';
 import type { Message, Reply, Webhook } from '../src/webhooks/delivery.ts';
 import { Notifier } from '../src/webhooks/notifier.ts';
 import type { ConfigCluster } from './cluster.ts';
+
+const random = new Random(1).source();
 
 export interface Received {
   readonly id: string;
@@ -105,7 +108,7 @@ export class Notifiers implements Disposable {
     const notifier = new Notifier(this.#receivers, {
       clock: { nowMs: () => clock.nowMs(), wallMs: () => clock.wallMs() + this.aheadMs },
       timers,
-      random: { fraction: () => 0.5, bytes: (length) => crypto.getRandomValues(new Uint8Array(length)) },
+      random: { fraction: () => 0.5, bytes: random.bytes },
       log: { info: () => {}, warn: () => {}, error: () => {} },
       member,
       clusterName: 'orders',

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { integerBetween } from '@conclave/core';
 import type { Applicant, Member } from '@conclave/member';
+import { Random } from '@conclave/member/testing';
 import {
   type ClientMessage,
   decodeMemberFrame,
@@ -35,8 +35,10 @@ export function get(key: string): Operation {
   };
 }
 
+const random = new Random(1).source();
+
 export function someSecret(): Uint8Array {
-  return Uint8Array.from({ length: 16 }, () => integerBetween({ next: Math.random }, 0, 256));
+  return random.bytes(16);
 }
 
 /** A client that uses the wire protocol directly, without the SDK. */
@@ -138,7 +140,7 @@ export class RawClient {
     } else {
       const by =
         identity === 'none'
-          ? ({ by: 'key', key: bytes(`${Math.random()}`) } as const)
+          ? ({ by: 'key', key: someSecret() } as const)
           : ({ by: 'session', acknowledgedBelow: 1, epoch: 0, ...identity } as const);
       this.send({ type: 'mutate', id, identity: by, reason: null, deadlineMs: null, operation: encoded });
     }

@@ -6,6 +6,7 @@ import { Meters } from '../src/meters.ts';
 import type { PeerMessage } from '../src/peers/messages.ts';
 import type { PeerMessenger } from '../src/peers/messenger.ts';
 import type { RaftDriver } from '../src/replication/raft-driver.ts';
+import { Random } from '../src/testing/random.ts';
 import { defaultTuning } from '../src/tuning.ts';
 
 type DeepPartial<T> = T extends (...args: never[]) => unknown ? T : { [Key in keyof T]?: DeepPartial<T[Key]> };
@@ -26,7 +27,7 @@ export function stubContext(overrides: DeepPartial<MemberContext> = {}): MemberC
     clock: { nowMs: () => 0, wallMs: () => 0 },
     timers: { after: () => ignore, soon: ignore },
     log: { info: ignore, warn: ignore, error: ignore },
-    prng: { next: Math.random },
+    prng: new Random(1),
     meters: new Meters(),
     levels: supportedLevels,
     ...overrides,
