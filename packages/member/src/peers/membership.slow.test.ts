@@ -38,6 +38,8 @@ class Fixture {
         const key = `k${i}`;
         await this.call({ type: 'put', key: bytes(key), value: bytes(key), lease: null, returnPrevious: false });
         this.#acknowledged.push(key);
+        // Without a pause, each second of virtual time would hold thousands of writes.
+        await this.cluster.sleep(5);
       }
     };
     this.#loop = write();
@@ -90,6 +92,7 @@ class Fixture {
         await this.cluster.sleep(1);
       } finally {
         isOver = true;
+        client.close();
       }
     }
   }
