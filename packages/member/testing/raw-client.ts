@@ -166,11 +166,14 @@ export class RawClient {
     type: T,
     id: number,
   ): Promise<Extract<MemberMessage, { type: T }>> {
-    const succeeded = this.wait<MemberMessage['type']>(type, (message) => 'id' in message && message.id === id);
-    const failed = this.wait('error', (message) => message.id === id);
-    const result = await Promise.race([succeeded, failed]);
-    if (result.type === 'error') throw new Error(`${result.error.code} ${result.error.message}`);
-    return result as Extract<MemberMessage, { type: T }>;
+    for (;;) {
+      const found = this.received.find(
+        (message) => (message.type === type || message.type === 'error') && 'id' in message && message.id === id,
+      );
+      if (found?.type === 'error') throw new Error(`${found.error.code} ${found.error.message}`);
+      if (found !== undefined) return found as Extract<MemberMessage, { type: T }>;
+      await new Promise<void>((resolve) => this.#wake.push(resolve));
+    }
   }
 
   async openSession(ttlMs: number, secret: Uint8Array = someSecret()): Promise<number> {
