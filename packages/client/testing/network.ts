@@ -1,4 +1,4 @@
-import type { Random } from '@conclave/member/testing';
+import type { Random } from '@conclave/member/in-memory';
 import type { VirtualCluster } from '@conclave/member/testing/cluster.ts';
 import {
   type ClientMessage,

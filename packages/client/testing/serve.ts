@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
-import type { MemberCluster } from '@conclave/member/testing';
+import type { MemberCluster } from '@conclave/member/in-memory';
 import { startMembersInRealTime } from '@conclave/member/testing/cluster.ts';
 import { subprotocol } from '@conclave/protocol';
 import { type WebSocket, WebSocketServer } from 'ws';

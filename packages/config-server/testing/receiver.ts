@@ -2,7 +2,7 @@ import type { Client } from '@conclave/client';
 import type { Alarm } from '@conclave/client/internal';
 import { configKeys } from '@conclave/config/internal';
 import type { Member } from '@conclave/member';
-import { Random } from '@conclave/member/testing';
+import { Random } from '@conclave/member/in-memory';
 import type { Subscription } from '../src/webhooks/backlog.ts';
 import type { Message, Reply, Webhook } from '../src/webhooks/delivery.ts';
 import { Notifier } from '../src/webhooks/notifier.ts';

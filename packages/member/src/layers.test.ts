@@ -25,7 +25,7 @@ const layers = [
   'stats',
   'member.ts',
   'index.ts',
-  'testing',
+  'in-memory',
 ];
 
 function layerOf(path: string): number {

@@ -6,7 +6,7 @@ import {
   Random,
   Timeline,
   type World,
-} from '@conclave/member/testing';
+} from '@conclave/member/in-memory';
 import { runningTimelines } from './until.ts';
 
 const realTime: World = {

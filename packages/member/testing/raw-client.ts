@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Applicant, Member } from '@conclave/member';
-import { Random } from '@conclave/member/testing';
+import { Random } from '@conclave/member/in-memory';
 import {
   type ClientMessage,
   decodeMemberFrame,

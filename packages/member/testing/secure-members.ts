@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import type { Applicant, AuditEvent, Member } from '@conclave/member';
-import type { MemberCluster } from '@conclave/member/testing';
+import type { MemberCluster } from '@conclave/member/in-memory';
 import type { ClientMessage, Grant, KeyRange, Permission, RuleChange, WatchCreate } from '@conclave/protocol';
 import { type ClusterSettings, startMembers, type startMembersInRealTime } from './cluster.ts';
 import { bytes, RawClient } from './raw-client.ts';

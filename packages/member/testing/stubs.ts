@@ -2,11 +2,11 @@ import { supportedLevels } from '@conclave/protocol';
 import { type Admission, createAdmission } from '../src/admission/admission.ts';
 import { memoryBudgets } from '../src/admission/limits.ts';
 import type { Leadership, LocalLeader, MemberContext } from '../src/component.ts';
+import { Random } from '../src/in-memory/random.ts';
 import { Meters } from '../src/meters.ts';
 import type { PeerMessage } from '../src/peers/messages.ts';
 import type { PeerMessenger } from '../src/peers/messenger.ts';
 import type { RaftDriver } from '../src/replication/raft-driver.ts';
-import { Random } from '../src/testing/random.ts';
 import { defaultTuning } from '../src/tuning.ts';
 
 type DeepPartial<T> = T extends (...args: never[]) => unknown ? T : { [Key in keyof T]?: DeepPartial<T[Key]> };

@@ -1,4 +1,4 @@
-import type { Timeline } from '@conclave/member/testing';
+import type { Timeline } from '@conclave/member/in-memory';
 
 /** Taken before a test can mock the timers. */
 const { setTimeout } = globalThis;

@@ -1,5 +1,5 @@
 import type { Environment } from '../src/environment.ts';
-import type { VirtualScheduler } from '../src/testing/scheduler.ts';
+import type { VirtualScheduler } from '../src/in-memory/scheduler.ts';
 
 /** Returns a clock and timers that follow the scheduler. Computing takes no time. */
 export function virtualTime(scheduler: VirtualScheduler): Pick<Environment, 'clock' | 'timers'> {

@@ -1,4 +1,4 @@
-import type { Random, VirtualScheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/in-memory';
 import { agreedLeader, type Cluster, catchUpMs, currentMembers, currentVoters, isSettled } from './cluster.ts';
 import type { Host } from './host.ts';
 import type { Settings } from './swarm.ts';

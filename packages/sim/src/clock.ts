@@ -1,4 +1,4 @@
-import type { VirtualScheduler } from '@conclave/member/testing';
+import type { VirtualScheduler } from '@conclave/member/in-memory';
 
 /** A member's monotonic clock, with an arbitrary origin and a drifting rate. */
 export class Clock {

@@ -9,7 +9,7 @@ import {
   membersOf,
 } from '@conclave/core';
 import { createDiskImage } from '@conclave/core/testing/disk-image.ts';
-import type { Random, VirtualScheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/in-memory';
 import { Clock } from './clock.ts';
 import { Host } from './host.ts';
 import { Network } from './network.ts';

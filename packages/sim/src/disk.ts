@@ -1,7 +1,7 @@
 import type { Input } from '@conclave/core';
 import type { Checkpoint } from '@conclave/core/testing/disk-image.ts';
 import type { Driver } from '@conclave/core/testing/driver.ts';
-import type { Random, VirtualScheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/in-memory';
 import type { DiskSettings } from './swarm.ts';
 
 /**

@@ -13,7 +13,7 @@ import type {
 } from '@conclave/core';
 import type { DiskImage } from '@conclave/core/testing/disk-image.ts';
 import { Driver } from '@conclave/core/testing/driver.ts';
-import type { Random, ScheduledEvent, VirtualScheduler } from '@conclave/member/testing';
+import type { Random, ScheduledEvent, VirtualScheduler } from '@conclave/member/in-memory';
 import type { Clock } from './clock.ts';
 import { DiskScheduler } from './disk.ts';
 import type { Observers } from './observer.ts';

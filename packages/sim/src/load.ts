@@ -1,4 +1,4 @@
-import type { Random, VirtualScheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/in-memory';
 import type { Host } from './host.ts';
 import type { Observers } from './observer.ts';
 import type { LoadSettings } from './swarm.ts';

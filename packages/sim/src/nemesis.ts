@@ -1,5 +1,5 @@
 import type { Message } from '@conclave/core';
-import type { Random, VirtualScheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/in-memory';
 import type { Observer } from './observer.ts';
 import { repeat } from './repeat.ts';
 import type { FaultSettings } from './swarm.ts';

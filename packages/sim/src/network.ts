@@ -1,5 +1,5 @@
 import type { Message } from '@conclave/core';
-import type { Random, VirtualScheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/in-memory';
 import type { NetworkSettings } from './swarm.ts';
 
 /** Directed links that delay, reorder, lose and duplicate messages, and shorten appends. */

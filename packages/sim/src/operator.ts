@@ -1,6 +1,6 @@
 import type { Configuration, ConfigurationChange, MemberId, Output } from '@conclave/core';
 import type { Driver } from '@conclave/core/testing/driver.ts';
-import type { Random, VirtualScheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/in-memory';
 import type { Host } from './host.ts';
 import type { Observer } from './observer.ts';
 import { repeat } from './repeat.ts';

@@ -1,4 +1,4 @@
-import type { Random } from '@conclave/member/testing';
+import type { Random } from '@conclave/member/in-memory';
 
 interface Timing {
   /** The scheduler, or a process whose pauses delay the action. */

@@ -1,4 +1,4 @@
-import { Random, VirtualScheduler } from '@conclave/member/testing';
+import { Random, VirtualScheduler } from '@conclave/member/in-memory';
 import { describeHosts, surviveLastingPartition } from './availability.ts';
 import {
   agreedLeader,

@@ -1,5 +1,5 @@
 import type { MemberId, SnapshotSend, Term } from '@conclave/core';
-import type { Random, VirtualScheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/in-memory';
 import type { Host } from './host.ts';
 import type { SnapshotSettings } from './swarm.ts';
 import { assertInvariant } from './violation.ts';

@@ -1,4 +1,4 @@
-import { Random } from '@conclave/member/testing';
+import { Random } from '@conclave/member/in-memory';
 
 /**
  * The parameters of a run, derived from its seed. Each run enables a random subset of the faults, because a fault that

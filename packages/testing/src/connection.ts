@@ -1,6 +1,6 @@
 import type { Socket, SocketEvents } from '@conclave/client/internal';
 import type { ClientConnection, ClientSocket, Member } from '@conclave/member';
-import type { Path, Timeline, VirtualProcess } from '@conclave/member/testing';
+import type { Path, Timeline, VirtualProcess } from '@conclave/member/in-memory';
 
 /** An in-memory connection between a test process and a member. */
 export class MemorySocket implements Socket {

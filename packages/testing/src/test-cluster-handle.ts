@@ -3,7 +3,7 @@ import { array, callback, check, integer, milliseconds, realEnvironment } from '
 import { Controller, review } from '@conclave/config-server';
 import { validate } from '@conclave/config-server/validate';
 import { type Environment, refusePlaintext } from '@conclave/member';
-import { clientUrls, MemberCluster, Timeline } from '@conclave/member/testing';
+import { clientUrls, MemberCluster, Timeline } from '@conclave/member/in-memory';
 import { sha256 } from '@noble/hashes/sha2.js';
 import type { Side, TestCluster, TestClusterOptions } from './test-cluster.ts';
 import type { TestProcess } from './test-process.ts';

@@ -1,6 +1,6 @@
 import type { Client, ConnectOptions } from '@conclave/client';
 import { check, createClient, type Environment, milliseconds, realEnvironment } from '@conclave/client/internal';
-import { type MemberCluster, type Timeline, VirtualProcess } from '@conclave/member/testing';
+import { type MemberCluster, type Timeline, VirtualProcess } from '@conclave/member/in-memory';
 import { MemorySocket } from './connection.ts';
 import type { TestProcess } from './test-process.ts';
 

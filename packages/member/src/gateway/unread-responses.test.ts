@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MemberCluster } from '@conclave/member/testing';
+import type { MemberCluster } from '@conclave/member/in-memory';
 import { type ClientMessage, encodeOperation, limits, type Operation } from '@conclave/protocol';
 import { startMembers } from '../../testing/cluster.ts';
 import { bytes, get, put, RawClient } from '../../testing/raw-client.ts';

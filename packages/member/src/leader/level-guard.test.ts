@@ -4,7 +4,7 @@ import { type TestContext, test } from 'node:test';
 import type { LevelRange, Result } from '@conclave/protocol';
 import { VirtualCluster } from '../../testing/cluster.ts';
 import { put, RawClient } from '../../testing/raw-client.ts';
-import { clientUrlOf, clientUrls, peerUrlOf } from '../testing/index.ts';
+import { clientUrlOf, clientUrls, peerUrlOf } from '../in-memory/index.ts';
 
 const older: LevelRange = { minLevel: 1, maxLevel: 1 };
 const newer: LevelRange = { minLevel: 1, maxLevel: 2 };

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { MemberId } from '@conclave/core';
 import { type Endorsement, limits } from '@conclave/protocol';
 import { stubContext } from '../../testing/stubs.ts';
-import { fakeSignatures } from '../testing/fake-signatures.ts';
+import { fakeSignatures } from '../in-memory/fake-signatures.ts';
 import { endorse, verifyChain } from './endorsements.ts';
 
 /** Returns the chain of member `last` in a cluster where each member has enrolled the next. */

@@ -2,10 +2,17 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MemberId } from '@conclave/core';
 import type { EnrollmentMethod, Member } from '@conclave/member';
-import { clientUrlOf, clientUrls, MemberCluster, peerUrlOf, Random, VirtualScheduler } from '@conclave/member/testing';
+import {
+  clientUrlOf,
+  clientUrls,
+  MemberCluster,
+  peerUrlOf,
+  Random,
+  VirtualScheduler,
+} from '@conclave/member/in-memory';
 import { limits } from '@conclave/protocol';
 import { RawClient } from '../../testing/raw-client.ts';
-import { fingerprint } from '../testing/fingerprint.ts';
+import { fingerprint } from '../in-memory/fingerprint.ts';
 import { decodeHello } from './handshake.ts';
 
 const joinSecret = new Uint8Array(16).fill(4);

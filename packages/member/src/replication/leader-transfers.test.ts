@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { Input } from '@conclave/core';
 import type { Member, MemberId } from '@conclave/member';
-import type { MemberCluster } from '@conclave/member/testing';
+import type { MemberCluster } from '@conclave/member/in-memory';
 import { startMembers } from '../../testing/cluster.ts';
 import { put, RawClient } from '../../testing/raw-client.ts';
 import { idleDriver, leadership, stubContext, stubMessenger } from '../../testing/stubs.ts';

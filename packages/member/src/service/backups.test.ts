@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { Member } from '@conclave/member';
-import type { MemberCluster } from '@conclave/member/testing';
+import type { MemberCluster } from '@conclave/member/in-memory';
 import { wireLimits } from '@conclave/protocol';
 import type { StateMachine } from '@conclave/state-machine';
 import type { SnapshotExport } from '@conclave/storage';

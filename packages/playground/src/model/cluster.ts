@@ -1,6 +1,6 @@
 import { realEnvironment } from '@conclave/client/internal';
 import type { MemberId, Role } from '@conclave/core';
-import { clientUrls, decodePeerFrame, MemberCluster, type Packet, Timeline } from '@conclave/member/testing';
+import { clientUrls, decodePeerFrame, MemberCluster, type Packet, Timeline } from '@conclave/member/in-memory';
 import { TestProcessHandle } from '@conclave/testing/src/test-process-handle.ts';
 import { DemoApplication } from './application.ts';
 import type { Control } from './control.ts';

@@ -1,6 +1,6 @@
 import type { CallOptions, Client, ConclaveErrorCode, Entry } from '@conclave/client';
 import { ConclaveError } from '@conclave/client/internal';
-import type { Random } from '@conclave/member/testing';
+import type { Random } from '@conclave/member/in-memory';
 import type { Outcome } from '@conclave/protocol';
 import { Violation } from '../violation.ts';
 import type { ClientProcess } from './client-process.ts';

@@ -6,7 +6,7 @@ import {
   type Socket,
   type SocketEvents,
 } from '@conclave/client/internal';
-import { type Random, VirtualProcess, type VirtualScheduler } from '@conclave/member/testing';
+import { type Random, VirtualProcess, type VirtualScheduler } from '@conclave/member/in-memory';
 import type { Clock } from '../clock.ts';
 import { repeat } from '../repeat.ts';
 import { Violation } from '../violation.ts';

@@ -1,6 +1,6 @@
 import type { Socket, SocketEvents } from '@conclave/client/internal';
 import type { ClientConnection, ClientSocket, Member } from '@conclave/member';
-import type { Random, VirtualProcess, VirtualScheduler } from '@conclave/member/testing';
+import type { Random, VirtualProcess, VirtualScheduler } from '@conclave/member/in-memory';
 import type { Trace } from '../trace.ts';
 import { assertInvariant } from '../violation.ts';
 import { tap, type WireObserver } from './access/wiretap.ts';

@@ -1,5 +1,5 @@
 import type { Timers } from '@conclave/member';
-import type { Random, VirtualScheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/in-memory';
 
 export interface DelaySettings {
   /** Fraction of the sites that are ever late in this run. */

@@ -1,7 +1,7 @@
 import { demoteMember } from '@conclave/client/admin';
 import { ConclaveError } from '@conclave/client/internal';
 import { membersOf } from '@conclave/core';
-import type { Random, VirtualScheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/in-memory';
 import { assertInvariant } from '../violation.ts';
 import type { ClientProcess } from './client-process.ts';
 import type { MemberHost } from './host.ts';

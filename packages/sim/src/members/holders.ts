@@ -1,6 +1,6 @@
 import type { Candidate, ConclaveErrorCode, Held, HoldOptions, Leadership, Lock, SingleLock } from '@conclave/client';
 import { perform } from '@conclave/client/internal';
-import type { Random } from '@conclave/member/testing';
+import type { Random } from '@conclave/member/in-memory';
 import type { LockRequestId } from '@conclave/protocol';
 import { type Calls, expectedError } from './calls.ts';
 import type { ClientProcess } from './client-process.ts';

@@ -9,7 +9,7 @@ import {
   QuarantineError,
   UnsupportedLevelError,
 } from '@conclave/member';
-import { fakeSignatures, type Random, type ScheduledEvent, type VirtualScheduler } from '@conclave/member/testing';
+import { fakeSignatures, type Random, type ScheduledEvent, type VirtualScheduler } from '@conclave/member/in-memory';
 import { misapplyNextWrite } from '@conclave/member/testing/misapply.ts';
 import { type LevelRange, supportedLevels } from '@conclave/protocol';
 import type { Checkpoint, Roster } from '@conclave/storage';

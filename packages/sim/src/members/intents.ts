@@ -1,5 +1,5 @@
 import type { Client, HoldOptions, Leadership, Lock, LockChoice, LockMode, SingleLock } from '@conclave/client';
-import type { Random } from '@conclave/member/testing';
+import type { Random } from '@conclave/member/in-memory';
 import type { ClientSettings } from './settings.ts';
 
 /** A lock, set of locks, permit or leadership that an application intends to acquire. */

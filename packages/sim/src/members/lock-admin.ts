@@ -1,6 +1,6 @@
 import type { Client } from '@conclave/client';
 import { inspectLock, revokeLease, revokeLock } from '@conclave/client/admin';
-import type { Random } from '@conclave/member/testing';
+import type { Random } from '@conclave/member/in-memory';
 import type { LockKind } from '@conclave/protocol';
 import type { Calls } from './calls.ts';
 import type { ClientProcess } from './client-process.ts';

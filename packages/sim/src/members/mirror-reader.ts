@@ -1,5 +1,5 @@
 import type { Mirror, MirrorChange, Selector } from '@conclave/client';
-import type { Random } from '@conclave/member/testing';
+import type { Random } from '@conclave/member/in-memory';
 import { itemsOf } from './calls.ts';
 import type { ClientProcess } from './client-process.ts';
 import type { WatchChecker } from './invariants/watches.ts';

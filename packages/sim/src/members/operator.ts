@@ -3,7 +3,7 @@ import type { Client } from '@conclave/client';
 import { transferLeadership } from '@conclave/client/admin';
 import { ConclaveError, perform } from '@conclave/client/internal';
 import { type Configuration, isJoint, type MemberId, membersOf } from '@conclave/core';
-import type { Random, VirtualScheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/in-memory';
 import type { ClientMutation } from '@conclave/protocol';
 import { repeat } from '../repeat.ts';
 import { Violation } from '../violation.ts';

@@ -10,7 +10,7 @@ import {
   type PeerTransport,
   type Verdict,
 } from '@conclave/member';
-import type { Random, VirtualScheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/in-memory';
 import { repeat } from '../repeat.ts';
 import type { Trace } from '../trace.ts';
 import { Violation } from '../violation.ts';

@@ -1,4 +1,4 @@
-import type { Random } from '@conclave/member/testing';
+import type { Random } from '@conclave/member/in-memory';
 import type { ClientProcess } from './client-process.ts';
 import type { WatchChecker } from './invariants/watches.ts';
 import { MirrorReader } from './mirror-reader.ts';

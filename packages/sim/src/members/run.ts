@@ -1,6 +1,6 @@
 import { type Configuration, configurationOf, emptyConfiguration, type MemberId } from '@conclave/core';
 import type { EnrollmentMethod, MemberAddress } from '@conclave/member';
-import { Random, VirtualProcess, VirtualScheduler } from '@conclave/member/testing';
+import { Random, VirtualProcess, VirtualScheduler } from '@conclave/member/in-memory';
 import { Clock } from '../clock.ts';
 import { sumCounts } from '../counts.ts';
 import { Nemesis } from '../nemesis.ts';

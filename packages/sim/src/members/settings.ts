@@ -5,7 +5,7 @@ import {
   memoryBudgets,
   type Tuning,
 } from '@conclave/member';
-import { Random } from '@conclave/member/testing';
+import { Random } from '@conclave/member/in-memory';
 import type { AccessMode } from '@conclave/protocol';
 import { type DiskSettings, type FaultSettings, leaderFaults } from '../swarm.ts';
 import type { DelaySettings } from './delays.ts';

@@ -1,5 +1,5 @@
 import { emptyConfiguration, membersOf } from '@conclave/core';
-import type { VirtualScheduler } from '@conclave/member/testing';
+import type { VirtualScheduler } from '@conclave/member/in-memory';
 import { assertInvariant } from '../violation.ts';
 import type { Checkers } from './checkers.ts';
 import type { ClientProcess } from './client-process.ts';

@@ -1,4 +1,4 @@
-import { Random } from '@conclave/member/testing';
+import { Random } from '@conclave/member/in-memory';
 import { Violation } from '../violation.ts';
 import type { MemberRunReport } from './report.ts';
 import { MemberRun } from './run.ts';

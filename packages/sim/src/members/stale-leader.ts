@@ -1,4 +1,4 @@
-import type { Random, VirtualScheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/in-memory';
 import { repeat } from '../repeat.ts';
 import type { ClientProcess } from './client-process.ts';
 import type { MemberHost } from './host.ts';

@@ -1,5 +1,5 @@
 import { defaultTuning, type Tuning } from '@conclave/member';
-import type { Random } from '@conclave/member/testing';
+import type { Random } from '@conclave/member/in-memory';
 
 /** Shrinks a random subset of a member's limits to extreme values, as in swarm testing. Some runs shrink none. */
 export function randomTuning(random: Random): Tuning {

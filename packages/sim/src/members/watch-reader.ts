@@ -1,6 +1,6 @@
 import type { Selector, WatchBatch } from '@conclave/client';
 import { ConclaveError } from '@conclave/client/internal';
-import type { Random } from '@conclave/member/testing';
+import type { Random } from '@conclave/member/in-memory';
 import { electionKey } from '@conclave/protocol';
 import { itemsOf } from './calls.ts';
 import type { ClientProcess } from './client-process.ts';

@@ -1,7 +1,7 @@
 import type { Client } from '@conclave/client';
 import { perform } from '@conclave/client/internal';
 import { EntryKind } from '@conclave/core';
-import type { Random, VirtualScheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/in-memory';
 import { repeat } from '../repeat.ts';
 import type { AdapterSimulation } from './adapters/simulation.ts';
 import { type CallSpec, type Calls, expectedError, itemsOf } from './calls.ts';

@@ -47,9 +47,9 @@ const mayImport: Readonly<Record<string, readonly string[] | typeof everything>>
   bench: everything,
 };
 
-/** Additional packages that the testing entry points may import. */
+/** Additional packages that the in-memory cluster may import. */
 const entryMayImport: Readonly<Record<string, readonly string[]>> = {
-  'packages/member/src/testing/': ['storage'],
+  'packages/member/src/in-memory/': ['storage'],
 };
 
 /** Packages that run unchanged in a browser. */

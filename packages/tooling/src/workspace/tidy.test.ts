@@ -54,7 +54,7 @@ test('every lint suppression has a reason, and every TODO has an issue number', 
 test('only the entry point of a package is named index.ts', () => {
   const barrels = files
     .filter(
-      (file) => file.path.endsWith('/index.ts') && !/^packages\/[^/]+\/src(\/testing)?\/index\.ts$/.test(file.path),
+      (file) => file.path.endsWith('/index.ts') && !/^packages\/[^/]+\/src(\/in-memory)?\/index\.ts$/.test(file.path),
     )
     .map((file) => file.path);
   assert.deepEqual(barrels, []);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { Member } from '@conclave/member';
-import type { MemberCluster } from '@conclave/member/testing';
+import type { MemberCluster } from '@conclave/member/in-memory';
 import { decodeStatsResult, encodeStatsQuery, type SnapshotDelivery } from '@conclave/protocol';
 import { startMembers } from '../../../testing/cluster.ts';
 import { get, put, RawClient } from '../../../testing/raw-client.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { Member, MemberId } from '@conclave/member';
-import type { MemberCluster } from '@conclave/member/testing';
+import type { MemberCluster } from '@conclave/member/in-memory';
 import { startMembers } from '../../../testing/cluster.ts';
 import { get, put, RawClient, someSecret } from '../../../testing/raw-client.ts';
 

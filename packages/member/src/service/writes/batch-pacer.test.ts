@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Index } from '@conclave/core';
 import { stubContext } from '../../../testing/stubs.ts';
 import { virtualTime } from '../../../testing/virtual-time.ts';
-import { VirtualScheduler } from '../../testing/scheduler.ts';
+import { VirtualScheduler } from '../../in-memory/scheduler.ts';
 import { defaultTuning } from '../../tuning.ts';
 import { BatchPacer } from './batch-pacer.ts';
 

@@ -4,8 +4,8 @@ import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { get, put, RawClient } from '../../../testing/raw-client.ts';
 import { virtualTime } from '../../../testing/virtual-time.ts';
+import { clientUrls, MemberCluster, Random, VirtualScheduler } from '../../in-memory/index.ts';
 import type { Member } from '../../member.ts';
-import { clientUrls, MemberCluster, Random, VirtualScheduler } from '../../testing/index.ts';
 import { defaultTuning } from '../../tuning.ts';
 
 const syncMs = 1;

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { Random, VirtualProcess } from '@conclave/member/testing';
+import type { Random, VirtualProcess } from '@conclave/member/in-memory';
 import type { Grant, KeyRange, Permission, RuleChange } from '@conclave/protocol';
 import type { SocketWorld } from '../client-socket.ts';
 import type { MemberHost } from '../host.ts';

@@ -1,5 +1,5 @@
 import { defaultTuning } from '@conclave/member';
-import { Random } from '@conclave/member/testing';
+import { Random } from '@conclave/member/in-memory';
 import { type MemberRunSettings, memberSettingsFor } from '../settings.ts';
 
 /** Returns the settings of a whole-member run in which the access rules change. */

@@ -1,4 +1,4 @@
-import type { Random, VirtualProcess, VirtualScheduler } from '@conclave/member/testing';
+import type { Random, VirtualProcess, VirtualScheduler } from '@conclave/member/in-memory';
 import { type Counts, sumCounts } from '../../counts.ts';
 import type { ClientAccess, ClientProcess } from '../client-process.ts';
 import type { SocketWorld } from '../client-socket.ts';

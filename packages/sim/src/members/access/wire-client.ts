@@ -1,4 +1,4 @@
-import type { VirtualProcess } from '@conclave/member/testing';
+import type { VirtualProcess } from '@conclave/member/in-memory';
 import {
   type ClientMessage,
   type ClientMutation,

@@ -1,5 +1,5 @@
 import type { Member } from '@conclave/member';
-import type { Random } from '@conclave/member/testing';
+import type { Random } from '@conclave/member/in-memory';
 import { Violation } from '../../violation.ts';
 import type { Attempt, Calls } from '../calls.ts';
 import type { ClientProcess } from '../client-process.ts';

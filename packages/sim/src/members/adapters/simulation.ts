@@ -1,4 +1,4 @@
-import type { Random } from '@conclave/member/testing';
+import type { Random } from '@conclave/member/in-memory';
 import type { CallSpec } from '../calls.ts';
 import type { ClientProcess } from '../client-process.ts';
 import type { CallResult } from '../observer.ts';

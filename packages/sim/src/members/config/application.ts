@@ -1,6 +1,6 @@
 import { ConclaveError, type ConfigCache, type Rollout, type StandardSchema } from '@conclave/client';
 import { instance } from '@conclave/config';
-import type { Random, VirtualScheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/in-memory';
 import { repeat } from '../../repeat.ts';
 import { assertInvariant } from '../../violation.ts';
 import { expectedError } from '../calls.ts';

@@ -1,6 +1,6 @@
 import type { TxnStep } from '@conclave/client';
 import type { ReleaseRecord } from '@conclave/config/internal';
-import type { Random } from '@conclave/member/testing';
+import type { Random } from '@conclave/member/in-memory';
 import { type ConfigHistory, documentKey, namesOf, releaseKey } from './history.ts';
 import { editors } from './principals.ts';
 import type { Values } from './values.ts';

@@ -1,7 +1,7 @@
 import { Controller, type ControllerOptions, type Problem, review, type Validation } from '@conclave/config-server';
 import { validate } from '@conclave/config-server/validate';
 import { type Environment, refusePlaintext } from '@conclave/member';
-import type { Random } from '@conclave/member/testing';
+import type { Random } from '@conclave/member/in-memory';
 import { ProtocolError } from '@conclave/protocol';
 import { textOf } from '../oracle.ts';
 import type { ConfigSettings } from '../settings.ts';

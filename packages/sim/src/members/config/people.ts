@@ -2,7 +2,7 @@ import type { Client, ConclaveErrorCode, TxnStep, WriteOptions } from '@conclave
 import { perform } from '@conclave/client/internal';
 import { approveRelease, deleteConfig, inspectRelease, type Policy, setConfigs, updatePolicy } from '@conclave/config';
 import { undoRelease } from '@conclave/config/internal';
-import type { Random } from '@conclave/member/testing';
+import type { Random } from '@conclave/member/in-memory';
 import { Violation } from '../../violation.ts';
 import { setRoles } from '../access/rules-admin.ts';
 import { expectedError } from '../calls.ts';

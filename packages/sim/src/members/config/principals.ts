@@ -1,4 +1,4 @@
-import type { Random, VirtualProcess } from '@conclave/member/testing';
+import type { Random, VirtualProcess } from '@conclave/member/in-memory';
 import type { Grant, RuleChange } from '@conclave/protocol';
 import type { AccessHistory } from '../access/history.ts';
 import { addToken, root, setRoles } from '../access/rules-admin.ts';

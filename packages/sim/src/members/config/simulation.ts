@@ -1,4 +1,4 @@
-import type { Random, VirtualProcess, VirtualScheduler } from '@conclave/member/testing';
+import type { Random, VirtualProcess, VirtualScheduler } from '@conclave/member/in-memory';
 import { AccessHistory } from '../access/history.ts';
 import { root } from '../access/rules-admin.ts';
 import type { ClientAccess, ClientProcess } from '../client-process.ts';

@@ -1,6 +1,6 @@
 // The values and schemas of the workload. They are so simple that the invariants need no validator.
 import type { Schema } from '@conclave/config';
-import type { Random } from '@conclave/member/testing';
+import type { Random } from '@conclave/member/in-memory';
 
 /** Only a series of exits ends a release, so they are more frequent. */
 const harms = ['rejected', 'unhealthy', 'throws', 'crashes', 'hangs', 'exits', 'exits', 'exits'] as const;

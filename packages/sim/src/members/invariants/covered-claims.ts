@@ -1,5 +1,5 @@
 import { EntryKind } from '@conclave/core';
-import type { VirtualScheduler } from '@conclave/member/testing';
+import type { VirtualScheduler } from '@conclave/member/in-memory';
 import { assertInvariant } from '../../violation.ts';
 import type { MemberHost } from '../host.ts';
 import type { LockHistory } from '../lock-history.ts';

@@ -1,5 +1,5 @@
 import type { Member } from '@conclave/member';
-import type { VirtualScheduler } from '@conclave/member/testing';
+import type { VirtualScheduler } from '@conclave/member/in-memory';
 import type { ClientMessage, MemberMessage } from '@conclave/protocol';
 import { assertInvariant } from '../../violation.ts';
 import { type AccessHistory, sessionsUsedBy } from '../access/history.ts';

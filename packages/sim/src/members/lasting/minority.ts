@@ -1,4 +1,4 @@
-import type { Random } from '@conclave/member/testing';
+import type { Random } from '@conclave/member/in-memory';
 import type { MemberHost } from '../host.ts';
 import type { PeerNetwork } from '../peer-network.ts';
 import type { LastingFault, LastingSettings } from './settings.ts';

@@ -1,5 +1,5 @@
+import type { Random } from '@conclave/member/in-memory';
 import { bounds } from '@conclave/member/src/settings.ts';
-import type { Random } from '@conclave/member/testing';
 import { assertInvariant } from '../../violation.ts';
 import type { MemberHost } from '../host.ts';
 import { describeHost } from '../report.ts';

@@ -1,4 +1,4 @@
-import type { Random } from '@conclave/member/testing';
+import type { Random } from '@conclave/member/in-memory';
 
 /**
  * - `isolated`: the member can reach neither its peers nor any client.

@@ -1,6 +1,6 @@
 import { createHash, createHmac } from 'node:crypto';
 import { DamagedMember, type DamagedMemberSettings } from '@conclave/member';
-import type { Random, VirtualScheduler } from '@conclave/member/testing';
+import type { Random, VirtualScheduler } from '@conclave/member/in-memory';
 import type { Damage, RepairMarker, RepairStore, Roster } from '@conclave/storage';
 import type { MemberHost } from '../host.ts';
 import type { Microtasks } from '../microtasks.ts';

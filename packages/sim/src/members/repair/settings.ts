@@ -1,4 +1,4 @@
-import { Random } from '@conclave/member/testing';
+import { Random } from '@conclave/member/in-memory';
 import { type MemberRunSettings, memberSettingsFor } from '../settings.ts';
 
 /** Returns the settings of a whole-member run in which disks are damaged, wiped and copied. */

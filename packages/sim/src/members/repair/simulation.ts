@@ -1,6 +1,6 @@
 import type { MemberId } from '@conclave/core';
 import { PeerRefusedError } from '@conclave/member';
-import { decodeRepairAnswer, type Random } from '@conclave/member/testing';
+import { decodeRepairAnswer, type Random } from '@conclave/member/in-memory';
 import { repeat } from '../../repeat.ts';
 import type { MemberHost } from '../host.ts';
 import type { Joiner } from '../joiner.ts';
