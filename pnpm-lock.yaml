@@ -320,28 +320,16 @@ importers:
       vega-lite:
         specifier: 'catalog:'
         version: 6.4.3(vega@6.4.0)
-      ws:
-        specifier: 'catalog:'
-        version: 8.23.0
-      zod:
-        specifier: 'catalog:'
-        version: 4.6.7
     devDependencies:
       '@conclave/core':
         specifier: workspace:*
         version: link:../core
-      '@conclave/member':
-        specifier: workspace:*
-        version: link:../member
       '@conclave/testing':
         specifier: workspace:*
         version: link:../testing
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
-      '@types/ws':
-        specifier: 'catalog:'
-        version: 8.18.2
       typescript:
         specifier: 'catalog:'
         version: 7.1.2

@@ -3,19 +3,14 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { formatCompaction, measureCompaction } from './benchmarks/compaction.ts';
 import { formatContention, measureContention } from './benchmarks/contend.ts';
-import { formatDistance, measureDistance } from './benchmarks/distance.ts';
 import { formatFanOutScaling, measureFanOutScaling } from './benchmarks/fan-out.ts';
 import { formatFleet, measureFleet } from './benchmarks/fleet.ts';
 import { formatHostile, measureHostile } from './benchmarks/hostile.ts';
-import { formatLayers, measureLayers } from './benchmarks/layers.ts';
-import { formatMoves, measureMoves } from './benchmarks/moves.ts';
 import { formatPutCost, measurePutCost } from './benchmarks/put-cost.ts';
 import { formatRestart, measureRestart } from './benchmarks/restart.ts';
 import { formatRollout, measureRollout } from './benchmarks/rollout.ts';
 import { formatScaling, measureScaling } from './benchmarks/scaling.ts';
-import { formatSecurity, measureSecurity } from './benchmarks/security.ts';
 import { formatSoak, measureSoak } from './benchmarks/soak.ts';
-import { formatStartup, measureStartup } from './benchmarks/startup.ts';
 import { canSave, drawCharts, saveReport } from './charts.ts';
 import { formatEtcdApi, measureEtcdApi } from './etcd/etcd-api.ts';
 import { compareWithEtcd, formatComparison } from './etcd/side-by-side.ts';
@@ -23,19 +18,14 @@ import { CannotRunError } from './harness/machine.ts';
 
 const usage = `usage: npm run bench -- compaction [--keys N] [--seconds N] [--directory DIR] [--json]
        npm run bench -- contend [--clients N] [--seconds N] [--directory DIR] [--json]
-       npm run bench -- layers [--clients N] [--directory DIR] [--json]
        npm run bench -- soak [--minutes N] [--rate PUTS] [--directory DIR] [--json] [--save]
        npm run bench -- fleet [--clients N] [--ttl-ms MS] [--directory DIR] [--json] [--save]
        npm run bench -- scaling [--seconds N] [--directory DIR] [--json]
-       npm run bench -- distance [--seconds N] [--directory DIR] [--json]
        npm run bench -- restart [--keys N] [--directory DIR] [--json]
        npm run bench -- fan-out [--seconds N] [--directory DIR] [--json]
-       npm run bench -- security [--seconds N] [--directory DIR] [--json]
-       npm run bench -- moves [--connections N] [--directory DIR] [--json]
        npm run bench -- hostile [--only TEXT,...] [--same-address] [--seconds N] [--directory DIR] [--json]
        npm run bench -- rollout [--connections N] [--sessions N] [--rounds N] [--ttl-ms MS] [--directory DIR] [--json]
        npm run bench -- put-cost --baseline DIR [--rounds N] [--seconds N] [--json]
-       npm run bench -- startup [--rounds N] [--directory DIR] [--json]
        npm run bench -- etcd-api [--quick] [--only TEXT] [--etcd PATH] [--directory DIR] [--json]
        npm run bench:etcd -- [--quick] [--only TEXT] [--etcd PATH] [--directory DIR] [--json] [--save]
        npm run bench -- charts`;
@@ -89,18 +79,9 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
     const rate = parseInteger('rate', values.rate, 5, 100_000);
     return toOutcome(await measureSoak({ directory, progress, minutes, rate }), formatSoak);
   },
-  layers: async ({ clients: flagValue = '128', directory }) => {
-    const clients = parseInteger('clients', flagValue, 1, 1_000);
-    const report = await measureLayers({ directory, progress, clients });
-    return { report, text: formatLayers(report), isMet: true };
-  },
   scaling: async ({ directory, seconds: flagValue }) => {
     const seconds = parseSeconds(flagValue ?? '3');
     return toOutcome(await measureScaling({ directory, progress, seconds }), formatScaling);
-  },
-  distance: async ({ directory, seconds: flagValue }) => {
-    const seconds = parseSeconds(flagValue ?? '2');
-    return toOutcome(await measureDistance({ directory, progress, seconds }), formatDistance);
   },
   restart: async (values) => {
     const { directory } = values;
@@ -110,16 +91,6 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
   'fan-out': async ({ directory, seconds: flagValue }) => {
     const seconds = parseSeconds(flagValue ?? '4');
     return toOutcome(await measureFanOutScaling({ directory, progress, seconds }), formatFanOutScaling);
-  },
-  security: async (values) => {
-    const { directory } = values;
-    const seconds = parseSeconds(values.seconds ?? '2.5');
-    return toOutcome(await measureSecurity({ directory, progress, seconds }), formatSecurity);
-  },
-  moves: async (values) => {
-    const { directory } = values;
-    const connections = parseInteger('connections', values.connections ?? '200', 1, 10_000);
-    return toOutcome(await measureMoves({ directory, progress, connections }), formatMoves);
   },
   hostile: async ({ directory, only, 'same-address': sameAddress, seconds: flagValue }) => {
     const seconds = parseSeconds(flagValue ?? '5');
@@ -139,10 +110,6 @@ const commands: Readonly<Record<string, (values: Flags['values']) => Promise<Out
     const rounds = parseInteger('rounds', values.rounds, 2, 1_000);
     const seconds = parseSeconds(values.seconds ?? '4');
     return toOutcome(await measurePutCost({ baseline, progress, rounds, seconds }), formatPutCost);
-  },
-  startup: async ({ directory, rounds: flagValue }) => {
-    const rounds = parseInteger('rounds', flagValue, 1, 1_000);
-    return toOutcome(await measureStartup({ directory, rounds }), formatStartup);
   },
   'etcd-api': async ({ directory, etcd, only, quick }) =>
     toOutcome(await measureEtcdApi({ directory, progress, quick, only, etcd }), formatEtcdApi),

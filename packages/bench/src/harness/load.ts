@@ -4,9 +4,6 @@ import { type LoadReport, runLoad } from './load-generator.ts';
 import { trackUsage, type Usage } from './process-usage.ts';
 import { sum } from './statistics.ts';
 
-/** A running cluster, leader first. */
-export type LoadTarget = Pick<DevCluster, 'endpoints' | 'pids' | 'clients'>;
-
 /** The result of one run, in a form common to Conclave and etcd. */
 export interface RunResult {
   readonly perSecond: number;
@@ -44,7 +41,7 @@ export const prefilledKeys = { prefix: 'bench/', keep: true, filled: true } as c
 
 /** Runs a workload through the SDK in this process and records the members' resource usage. */
 export async function loadConclave(
-  cluster: LoadTarget,
+  cluster: DevCluster,
   task: Task & Partial<typeof prefilledKeys>,
   onMeasuredTime: (edge: 'begin' | 'end') => void = () => {},
 ): Promise<ConclaveRunResult> {
@@ -85,7 +82,7 @@ export async function warmUp(cluster: DevCluster): Promise<void> {
 }
 
 /** Writes every key once. */
-export async function fillKeys(cluster: LoadTarget, { keys, valueBytes }: RunSize): Promise<void> {
+export async function fillKeys(cluster: DevCluster, { keys, valueBytes }: RunSize): Promise<void> {
   const shortest = { outstanding: 64, seconds: 0.01, warmupSeconds: 0 };
   const keyOptions = { ...prefilledKeys, filled: false };
   await runLoad({
