@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Client, ConclaveError } from '@conclave/client';
+import { type AlarmKind, alarmDescriptions } from '@conclave/client/internal';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { requires } from '@conclave/harness/processes/requires';
@@ -12,8 +13,9 @@ const timeout = 120_000;
 /** Below the watermark of 256 MiB, and far more than this test writes. */
 const remainingBytes = 100 * 1024 * 1024;
 const members = 3;
+const diskAlarms: readonly AlarmKind[] = ['diskLow', 'writesRefused'];
 
-test('members that are low on disk space accept deletes but no puts until space is freed', {
+test('members that are low on disk space raise alarms, and accept deletes but no puts until space is freed', {
   timeout,
   skip: requires('linux', 'root'),
 }, async (context) => {
@@ -31,9 +33,13 @@ test('members that are low on disk space accept deletes but no puts until space 
   const next = await cluster.leader(low);
   await client.put('k', 'while one disk is low');
 
-  for (const [id, disk] of byMember) if (id !== low) disk.fillExcept(remainingBytes);
-  const rejection = await waitForNoSpace(client);
-  assert.match(rejection.message, /disk space is low/);
+  // Writes need a majority with space, even if the leader has some.
+  for (const [id, disk] of byMember) if (id !== low && id !== next) disk.fillExcept(remainingBytes);
+  await waitForAlarms(cluster, diskAlarms);
+  assert.match((await waitForNoSpace(client)).message, /disk space is low/);
+
+  byMember.get(next)?.fillExcept(remainingBytes);
+  await cluster.member(next).line(/the disk is low: free up space/, waitTimeoutMs);
   for (const id of cluster.ids) {
     const flags = ['--endpoints', cluster.endpoint(id), '--timeout', '1s'];
     const put = await runConclave(['put', 'k', 'v', ...flags]);
@@ -41,16 +47,24 @@ test('members that are low on disk space accept deletes but no puts until space 
     assert.match(put.stderr, /disk space is low/);
     assert.equal((await runConclave(['get', 'k', ...flags])).code, 0);
   }
-  const { stdout } = await runConclave(['status', '--endpoints', cluster.endpoint(next)]);
-  for (const id of cluster.ids) assert.match(stdout, new RegExp(`member ${id}: disk low`));
+  let status = '';
+  await waitFor(
+    async () => {
+      status = (await runConclave(['status', '--endpoints', cluster.endpoint(next)])).stdout;
+      return cluster.ids.every((id) => status.includes(`member ${id}: disk low`));
+    },
+    waitTimeoutMs,
+    () => status,
+  );
   assert.equal((await client.delete('k')).ok, true);
-  assert.ok(cluster.member(next).output().includes('the disk is low: free up space'), cluster.output());
 
   const waiting = client.put('k', 'after');
   for (const disk of byMember.values()) disk.free();
   await waiting;
   assert.equal((await client.get('k'))?.text(), 'after');
+  await waitForAlarms(cluster, []);
   for (const { child, id } of cluster.processes) assert.equal(child.end, undefined, `member ${id}\n${child.output()}`);
+  assert.equal(cluster.processes.length, members, 'a member was restarted');
 });
 
 async function waitForNoSpace(client: Client): Promise<ConclaveError> {
@@ -69,4 +83,35 @@ async function waitForNoSpace(client: Client): Promise<ConclaveError> {
     waitTimeoutMs,
     () => 'no write failed with NO_SPACE and the outcome not-applied',
   );
+}
+
+/** Waits until `check`, `status` and /metrics all show exactly these disk alarms. */
+async function waitForAlarms(cluster: ProcessCluster, kinds: readonly AlarmKind[]): Promise<void> {
+  for (const readAlarms of [readCheckAlarms, readStatusAlarms, readMetricAlarms]) {
+    let seen: readonly AlarmKind[] = [];
+    await waitFor(
+      async () => (seen = await readAlarms(cluster)).join() === kinds.join(),
+      waitTimeoutMs,
+      () => `${readAlarms.name} returned [${seen.join()}], expected [${kinds.join()}]\n${cluster.output()}`,
+    );
+  }
+}
+
+async function readCheckAlarms(cluster: ProcessCluster): Promise<AlarmKind[]> {
+  const { stdout } = await runConclave(['check'], { env: cluster.environment });
+  return diskAlarms.filter((kind) => stdout.includes(alarmDescriptions[kind].title));
+}
+
+async function readStatusAlarms(cluster: ProcessCluster): Promise<AlarmKind[]> {
+  const { stdout } = await runConclave(['status'], { env: cluster.environment });
+  return diskAlarms.filter((kind) => stdout.includes(`${kind} on member`));
+}
+
+async function readMetricAlarms(cluster: ProcessCluster): Promise<AlarmKind[]> {
+  const pages = cluster.endpoints.map(async (endpoint) => {
+    const response = await fetch(`${endpoint.replace('ws:', 'http:')}/metrics`);
+    return response.text();
+  });
+  const text = (await Promise.all(pages)).join('\n');
+  return diskAlarms.filter((kind) => text.includes(`conclave_alarm{kind="${kind}"`));
 }

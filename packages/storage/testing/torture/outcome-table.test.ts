@@ -31,8 +31,8 @@ test('damage to each file has the outcome listed in docs/internals/durability.md
 });
 
 test('every fault listed in docs/internals/durability.md names an existing test', () => {
-  const elsewhere = ['old-copy', 'copied-directory'].map((name) => `../../../e2e/src/failures/${name}.test.ts`);
-  const tests = [...readdirSync(import.meta.dirname).filter((name) => name.endsWith('.test.ts')), ...elsewhere]
+  const elsewhere = '../../../e2e/src/failures/copied-directory.test.ts';
+  const tests = [...readdirSync(import.meta.dirname).filter((name) => name.endsWith('.test.ts')), elsewhere]
     .map((name) => readFileSync(join(import.meta.dirname, name), 'utf8'))
     .join('\n');
   const events = [...readDocument().matchAll(/^\| .* \| \*(.+)\* \|$/gm)].map(([, name]) => name!);

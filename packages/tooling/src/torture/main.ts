@@ -14,7 +14,6 @@ const files = [
   ...readdirSync(join(root, testDirectory))
     .filter((name) => name.endsWith('.test.ts'))
     .map((name) => join(root, testDirectory, name)),
-  join(root, 'packages/e2e/src/failures/old-copy.test.ts'),
   join(root, 'packages/e2e/src/failures/copied-directory.test.ts'),
 ];
 
