@@ -3,6 +3,8 @@
 // the latencies.
 import assert from 'node:assert/strict';
 import { Attacker } from '@conclave/harness/attacks/attacker';
+import { findAttack } from '@conclave/harness/attacks/catalog';
+import { expectEvidence } from '@conclave/harness/attacks/evidence';
 import { OrdinaryClient } from '@conclave/harness/attacks/ordinary-client';
 import { residentMemory } from '@conclave/harness/attacks/resident-memory';
 import { attackDuring, fillStore, type TrialOptions } from '@conclave/harness/attacks/trial';
@@ -31,16 +33,19 @@ export class AttackedCluster implements AsyncDisposable {
   /** The attacker has used up its share of the state's memory, so its next attack would be rejected at once. */
   #hasUsedShare = false;
 
-  /** Asserts that an ordinary client can connect and work during an attack, and that the members are unharmed. */
+  /** Asserts that an attack reaches its target, that others are then served, and that no member is harmed. */
   async assertServesOthers(options: TrialOptions): Promise<void> {
     const cluster = await this.#restedCluster();
     this.#attacker ??= await Attacker.start();
-    const visit = async () => OrdinaryClient.visit(cluster.endpoints, seconds);
+    const waitForEvidence = await expectEvidence(cluster, this.#attacker, findAttack(options.attack));
+    const visit = async () => {
+      await waitForEvidence();
+      return OrdinaryClient.visit(cluster.endpoints, seconds);
+    };
     const { counts, elections, ended, peakBytes, result } = await attackDuring(cluster, this.#attacker, options, visit);
     this.#hasUsedShare = Object.keys(counts).some((label) => label.endsWith('NO_SPACE'));
     assert.deepEqual({ failures: result.failures, elections, ended }, { failures: [], elections: 0, ended: [] });
     assert.ok(peakBytes < maxBytes, `a member took ${peakBytes} bytes, the limit is ${maxBytes}`);
-    assert.ok((counts['connections'] ?? 0) > 0, `the attack did nothing: ${JSON.stringify(counts)}`);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -16,15 +16,27 @@ export interface Target {
   readonly signal: AbortSignal;
   /** Open connections of the attack, which are closed when it is over. */
   readonly sockets: Set<Socket>;
-  /** Increments a counter, such as requests sent. Tests use the counters to verify that the attack ran. */
+  /** Increments a counter, such as requests sent or responses received. */
   readonly count: (label: string, by?: number) => void;
 }
+
+/** An effect that only a working attack has. A slow machine may delay it, but must not hide it. */
+export type Evidence =
+  /** A series in `/metrics` of any member, with its labels. */
+  | { readonly gauge: string; readonly reaches: number }
+  | { readonly counter: string; readonly risesBy: number }
+  /** A line in a member's log. */
+  | { readonly logged: RegExp }
+  /** The label under which the attack counts a response. `times` defaults to 1. */
+  | { readonly received: string; readonly times?: number };
 
 /** One denial-of-service attack. */
 export interface Attack {
   readonly name: string;
   /** Completes the sentence "A client …". */
   readonly summary: string;
+  /** Proof that the attack reaches the code that it aims at. */
+  readonly evidence: readonly [Evidence, ...Evidence[]];
   /** Attacks until `target.signal` aborts. Rejected connections and requests are counted, not thrown. */
   readonly run: (target: Target) => Promise<void>;
 }

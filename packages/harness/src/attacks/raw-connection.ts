@@ -117,10 +117,12 @@ export async function useConnections(
 /** A handwritten WebSocket client, because neither the SDK nor a library would send the traffic that attacks need. */
 export class RawConnection {
   readonly socket: Socket;
+  readonly #target: Target;
   #received: Buffer = Buffer.alloc(0);
   #onMessage: (message: MemberMessage) => void = () => {};
 
-  private constructor(socket: Socket) {
+  private constructor(target: Target, socket: Socket) {
+    this.#target = target;
     this.socket = socket;
   }
 
@@ -133,8 +135,9 @@ export class RawConnection {
       connection.socket.once('close', () => resolve(false));
     });
     connection.socket.write(encodeFrame(hello));
-    if (await welcomed) return connection;
-    target.count('handshakes refused');
+    const isWelcome = await welcomed;
+    target.count(isWelcome ? 'welcomed connections' : 'handshakes refused');
+    if (isWelcome) return connection;
     connection.socket.destroy();
     return null;
   }
@@ -145,7 +148,7 @@ export class RawConnection {
     if (tcp === null) return null;
     const isPeerPort = target.members.some(({ peerPort }) => peerPort === port);
     const socket = isPeerPort ? connectTls({ socket: tcp, rejectUnauthorized: false }).on('error', () => {}) : tcp;
-    const connection = new RawConnection(socket);
+    const connection = new RawConnection(target, socket);
     const upgraded = connection.#waitForUpgrade();
     socket.write(upgradeRequest(port, subprotocol));
     if (await upgraded) return connection;
@@ -178,6 +181,16 @@ export class RawConnection {
   /** Sends the same bytes as fast as the member reads them, until the connection closes. */
   async flood(bytes: Uint8Array, onSent: () => void): Promise<void> {
     while (await write(this.socket, bytes)) onSent();
+  }
+
+  /** Reads until a message of this type or any response arrives. Counts that message by its type, and calls `next`. */
+  expect(type: MemberMessage['type'], next: 'discard' | 'stopReading'): void {
+    this.#onMessage = (message) => {
+      if (message.type !== type && !('id' in message)) return;
+      this.#target.count(message.type);
+      this.#onMessage = () => {};
+      this[next]();
+    };
   }
 
   /** Discards incoming data without parsing it. */

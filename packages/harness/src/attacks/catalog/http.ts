@@ -1,4 +1,5 @@
 // Attacks on the HTTP side of the client port, which any script can reach.
+import type { Socket } from 'node:net';
 import type { Attack, MemberPorts, Target } from '../attack.ts';
 import { dial, pause, waitForClose, write } from '../raw-connection.ts';
 
@@ -9,7 +10,18 @@ function get(path: string, { clientPort }: MemberPorts): string {
 /** Time in which a member can read a burst of requests before the client disconnects. */
 const burstMs = 100;
 
-/** Repeatedly sends a burst of requests to each member and disconnects without reading the responses. */
+/** Counts the status line of the first response, and then stops reading. Also resolves if the connection closes. */
+async function countFirstStatus(target: Target, socket: Socket): Promise<void> {
+  await new Promise<void>((resolve) => {
+    socket.once('close', resolve).once('data', (chunk: Buffer) => {
+      socket.pause();
+      target.count(chunk.toString('latin1', 0, chunk.indexOf('\r\n')));
+      resolve();
+    });
+  });
+}
+
+/** Repeatedly sends a burst of requests to each member, and disconnects once the responses have begun. */
 async function pipeline(target: Target, path: string, requests: number): Promise<void> {
   await Promise.all(
     target.members.map(async (member) => {
@@ -18,7 +30,7 @@ async function pipeline(target: Target, path: string, requests: number): Promise
         const socket = await dial(target, member.clientPort);
         socket?.write(burst);
         target.count('requests', socket === null ? 0 : requests);
-        await pause(target, burstMs);
+        await Promise.all([pause(target, burstMs), socket === null ? null : countFirstStatus(target, socket)]);
         socket?.destroy();
       }
     }),
@@ -28,26 +40,30 @@ async function pipeline(target: Target, path: string, requests: number): Promise
 export const pipelinedLists: Attack = {
   name: 'pipelined-lists',
   summary: 'sends 200 pipelined GET /v1/keys?prefix= and disconnects, repeatedly',
+  evidence: [{ received: 'HTTP/1.1 200 OK' }],
   run: async (target) => pipeline(target, '/v1/keys?prefix=', 200),
 };
 
+/** A member closes a connection with this much pending input before it serves any of the requests. */
 export const manyPipelinedLists: Attack = {
   name: 'many-pipelined-lists',
   summary: 'sends 5,000 pipelined GET /v1/keys?prefix= and disconnects, repeatedly',
+  evidence: [{ logged: /sends requests without reading responses/ }],
   run: async (target) => pipeline(target, '/v1/keys?prefix=', 5_000),
 };
 
 export const pipelinedMetrics: Attack = {
   name: 'pipelined-metrics',
-  summary: 'sends 5,000 pipelined GET /metrics and disconnects, repeatedly',
-  run: async (target) => pipeline(target, '/metrics', 5_000),
+  summary: 'sends 1,000 pipelined GET /metrics and disconnects, repeatedly',
+  evidence: [{ received: 'HTTP/1.1 200 OK' }],
+  run: async (target) => pipeline(target, '/metrics', 1_000),
 };
 
 /** Keeps `connections` TCP connections to the client port of each member open, and calls `use` with each new one. */
 async function keepOpen(
   target: Target,
   connections: number,
-  use: (socket: NonNullable<Awaited<ReturnType<typeof dial>>>, member: MemberPorts) => Promise<void>,
+  use: (socket: Socket, member: MemberPorts) => Promise<void>,
 ): Promise<void> {
   const runConnection = async (member: MemberPorts): Promise<void> => {
     while (!target.signal.aborted) {
@@ -64,6 +80,7 @@ async function keepOpen(
 export const unreadHttpResponses: Attack = {
   name: 'unread-http-answers',
   summary: 'requests 200 lists on each of 30 HTTP connections to each member and reads nothing',
+  evidence: [{ gauge: 'conclave_pool_used_ratio{pool="output"}', reaches: 0.1 }],
   run: async (target) =>
     keepOpen(target, 30, async (socket, member) => {
       socket.pause();
@@ -76,6 +93,7 @@ export const unreadHttpResponses: Attack = {
 export const halfSentHeaders: Attack = {
   name: 'half-sent-headers',
   summary: 'sends one header line a second, but never a complete request, on 500 connections to each member',
+  evidence: [{ gauge: 'process_open_fds', reaches: 400 }],
   run: async (target) =>
     keepOpen(target, 500, async (socket, member) => {
       socket.resume().write(get('/livez', member).slice(0, -2));
@@ -92,6 +110,7 @@ const partialBody = Buffer.alloc(bodyBytes - 1, ' ');
 export const halfSentBodies: Attack = {
   name: 'half-sent-bodies',
   summary: 'sends all but the last byte of a body of 1.4 MB on each of 200 HTTP connections to each member',
+  evidence: [{ gauge: 'conclave_pool_used_ratio{pool="uploads"}', reaches: 0.25 }],
   run: async (target) =>
     keepOpen(target, 200, async (socket, { clientPort }) => {
       const head = [

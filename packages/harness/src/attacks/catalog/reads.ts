@@ -29,6 +29,7 @@ function queries(count: number, operation: Operation): Buffer {
 export const unreadLists: Attack = {
   name: 'unread-lists',
   summary: 'requests 200 lists on each of 30 connections to each member and reads nothing',
+  evidence: [{ gauge: 'conclave_pool_used_ratio{pool="output"}', reaches: 0.1 }],
   run: async (target) => {
     const frame = queries(200, allKeys);
     await useConnections(target, 30, (connection) => {
@@ -42,6 +43,7 @@ export const unreadLists: Attack = {
 export const countFlood: Attack = {
   name: 'counts',
   summary: 'requests the number of all keys as fast as possible on 8 connections to each member',
+  evidence: [{ counter: 'conclave_read_duration_seconds_count', risesBy: 1_024 }],
   run: async (target) => {
     const frame = queries(wireLimits.maxFrameMessages, { ...allKeys, countOnly: true });
     await useConnections(target, 8, async (connection) => {
@@ -53,7 +55,8 @@ export const countFlood: Attack = {
 
 export const unreadStatus: Attack = {
   name: 'unread-status',
-  summary: 'requests the status as fast as possible on 10 connections to each member and reads nothing',
+  summary: 'requests the status as fast as possible on 10 connections to each member and stops reading',
+  evidence: [{ received: 'status' }],
   run: async (target) => {
     const requests = Array.from(
       { length: wireLimits.maxFrameMessages },
@@ -61,7 +64,7 @@ export const unreadStatus: Attack = {
     );
     const frame = encodeFrame(...requests);
     await useConnections(target, 10, async (connection) => {
-      connection.stopReading();
+      connection.expect('status', 'stopReading');
       await connection.flood(frame, () => target.count('requests', requests.length));
     });
   },
@@ -70,6 +73,7 @@ export const unreadStatus: Attack = {
 export const parallelBackups: Attack = {
   name: 'parallel-backups',
   summary: 'begins a backup on each of 50 connections to each member and reads nothing',
+  evidence: [{ counter: 'conclave_requests_refused_total{code="OVERLOADED"}', risesBy: 10 }],
   run: async (target) =>
     useConnections(target, 50, (connection) => {
       connection.stopReading();

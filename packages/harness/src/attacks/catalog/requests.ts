@@ -1,14 +1,19 @@
 // Requests sent as fast as members read them.
-import { limits, type Mutation, wireLimits } from '@conclave/protocol';
+import { limits, type MemberMessage, type Mutation, wireLimits } from '@conclave/protocol';
 import type { Attack, Target } from '../attack.ts';
 import { encodeFrame, type Request, useConnections } from '../raw-connection.ts';
 import { mutate } from './mutation.ts';
 
-/** Repeatedly sends one frame of requests and discards the responses. */
-async function flood(target: Target, connections: number, requests: readonly Request[]): Promise<void> {
+/** Repeatedly sends one frame of requests and discards all responses but the first. */
+async function flood(
+  target: Target,
+  connections: number,
+  requests: readonly Request[],
+  expected: MemberMessage['type'] = 'result',
+): Promise<void> {
   const frame = encodeFrame(...requests);
   await useConnections(target, connections, async (connection) => {
-    connection.discard();
+    connection.expect(expected, 'discard');
     await connection.flood(frame, () => target.count('requests', requests.length));
   });
 }
@@ -25,18 +30,21 @@ function buildPut(valueBytes: number): Mutation {
 export const smallWrites: Attack = {
   name: 'small-writes',
   summary: 'sends frames of 1,024 small writes as fast as possible on 20 connections to each member',
+  evidence: [{ received: 'result' }],
   run: async (target) => flood(target, 20, repeatMutation(wireLimits.maxFrameMessages, buildPut(1))),
 };
 
 export const largeWrites: Attack = {
   name: 'large-writes',
   summary: 'writes values of 1.5 MiB as fast as possible on 8 connections to each member',
+  evidence: [{ received: 'result' }],
   run: async (target) => flood(target, 8, repeatMutation(1, buildPut(limits.maxValueBytes))),
 };
 
 export const expensiveTransactions: Attack = {
   name: 'expensive-transactions',
   summary: 'sends transactions that count all keys 1,000 times each, on 2 connections to each member',
+  evidence: [{ received: 'result' }],
   run: async (target) => {
     const count = {
       type: 'range',
@@ -66,17 +74,19 @@ const unknownLeases = Array.from({ length: wireLimits.maxLeasesPerKeepalive }, (
 export const keepaliveFlood: Attack = {
   name: 'keepalives',
   summary: 'renews 200,000 unknown leases with each frame of 2 MB, on 4 connections to each member',
+  evidence: [{ received: 'keepaliveResponse' }],
   run: async (target) => {
     const requests = Array.from(
       { length: 200 },
       (_, index): Request => ({ type: 'keepalive', id: index + 1, leases: unknownLeases, holds: [] }),
     );
-    await flood(target, 4, requests);
+    await flood(target, 4, requests, 'keepaliveResponse');
   },
 };
 
 export const leaseTimes: Attack = {
   name: 'lease-times',
   summary: 'requests the remaining time of 1,024 leases as fast as possible on 8 connections to each member',
-  run: async (target) => flood(target, 8, [{ type: 'leaseTimes', id: 1, leases: unknownLeases }]),
+  evidence: [{ received: 'leaseTimesResponse' }],
+  run: async (target) => flood(target, 8, [{ type: 'leaseTimes', id: 1, leases: unknownLeases }], 'leaseTimesResponse'),
 };

@@ -46,6 +46,7 @@ export const smallPut: Put = {
 export const idempotencyKeys: Attack = {
   name: 'idempotency-keys',
   summary: 'writes with a new idempotency key each time until the cluster refuses it',
+  evidence: [{ received: 'writes', times: 1_024 }],
   run: async (target) => {
     await fill(target, 'writes', () => buildFrame((id) => mutate(id, { by: 'key', key: randomBytes(16) }, smallPut)));
   },
@@ -55,6 +56,7 @@ export const idempotencyKeys: Attack = {
 export const keysOfShortConnections: Attack = {
   name: 'keys-of-short-connections',
   summary: 'writes once with a new idempotency key on each of many short connections',
+  evidence: [{ received: 'writes', times: 100 }],
   run: async (target) =>
     useConnections(target, 20, async (connection) => {
       await send(target, connection, 'writes', [mutate(1, { by: 'key', key: randomBytes(16) }, smallPut)]);
@@ -65,6 +67,7 @@ export const keysOfShortConnections: Attack = {
 export const leases: Attack = {
   name: 'leases',
   summary: 'grants leases until the cluster refuses them',
+  evidence: [{ gauge: 'conclave_leases', reaches: 1_024 }],
   run: async (target) => {
     const grant = { type: 'leaseGrant', ttlMs: limits.maxLeaseTtlMs } as const;
     await fill(target, 'leases', () => buildFrame((id) => mutate(id, { by: 'none' }, grant)));
@@ -79,6 +82,7 @@ function sessionOpen(id: number, metadata: Readonly<Record<string, string>> = {}
 export const sessions: Attack = {
   name: 'sessions',
   summary: 'opens sessions with 1 kB of metadata each until the cluster refuses them',
+  evidence: [{ gauge: 'conclave_sessions', reaches: 256 }],
   run: async (target) => {
     const metadata = { host: 'x'.repeat(1_000) };
     await useConnections(target, 4, async (connection) => {
@@ -131,11 +135,13 @@ async function waitForLocks(target: Target, sessionCount: number, nameOf: (seque
 export const lockRequests: Attack = {
   name: 'lock-requests',
   summary: 'waits for locks that it holds itself, with 26 sessions, until the cluster refuses more requests',
+  evidence: [{ received: 'lock requests', times: 1_024 }],
   run: async (target) => waitForLocks(target, 26, (sequence) => `hostile/${sequence % 16}`),
 };
 
 export const crowdedLock: Attack = {
   name: 'crowded-lock',
   summary: 'fills the queue of a lock that others want',
+  evidence: [{ received: 'lock requests refused: LIMIT_EXCEEDED' }],
   run: async (target) => waitForLocks(target, 4, () => 'crowded'),
 };

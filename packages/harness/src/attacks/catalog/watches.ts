@@ -36,6 +36,7 @@ function allWatches(optionsOf: (watch: number) => Pick<WatchCreate, 'selectors' 
 export const unreadWatches: Attack = {
   name: 'unread-watches',
   summary: 'creates 4,096 watches on each of 10 connections to each member, writes what they select, and reads nothing',
+  evidence: [{ counter: 'conclave_watch_events_sent_total', risesBy: 1_024 }],
   run: async (target) => {
     const range = { key: busyPrefix, end: Buffer.from('hostile-watch0') };
     const frames = allWatches(() => ({ selectors: [range], from: { at: 'now' } }));
@@ -61,6 +62,7 @@ export const unreadWatches: Attack = {
 export const distinctRanges: Attack = {
   name: 'distinct-ranges',
   summary: 'creates 4,096 watches of 64 different ranges each on each of 4 connections to each member',
+  evidence: [{ gauge: 'conclave_pool_used_ratio{pool="watches"}', reaches: 0.25 }],
   run: async (target) => {
     const frames = allWatches((watch) => ({
       selectors: Array.from({ length: wireLimits.maxSelectorsPerWatch }, (_, index) => ({
@@ -81,6 +83,7 @@ export const watchChurn: Attack = {
   name: 'watch-churn',
   summary:
     'creates and cancels watches that begin with a snapshot as fast as possible, on 4 connections to each member',
+  evidence: [{ received: 'watchCreated' }],
   run: async (target) => {
     const messages = Array.from({ length: wireLimits.maxFrameMessages / 2 }, (_, index): ClientMessage[] => [
       buildWatch(index + 1, { selectors: [allUserKeys], from: { at: 'snapshot' } }),
@@ -88,7 +91,7 @@ export const watchChurn: Attack = {
     ]);
     const frame = encodeFrame(...messages.flat());
     await useConnections(target, 4, async (connection) => {
-      connection.discard();
+      connection.expect('watchCreated', 'discard');
       await connection.flood(frame, () => target.count('watches', messages.length));
     });
   },
@@ -97,6 +100,7 @@ export const watchChurn: Attack = {
 export const historyReplays: Attack = {
   name: 'history-replays',
   summary: 'creates 4,096 watches that begin at early revisions on each of 4 connections to each member',
+  evidence: [{ counter: 'conclave_watch_events_sent_total', risesBy: 1_024 }],
   run: async (target) => {
     const frames = allWatches((id) => ({
       selectors: [allUserKeys],
@@ -112,12 +116,13 @@ export const historyReplays: Attack = {
 export const progressRequests: Attack = {
   name: 'progress-requests',
   summary: 'requests the progress of 4,096 watches as fast as possible on 4 connections to each member',
+  evidence: [{ received: 'watchProgress' }],
   run: async (target) => {
     const frames = allWatches(() => ({ selectors: [{ key: busyPrefix, end: null }], from: { at: 'now' } }));
     const watches = Array.from({ length: wireLimits.maxWatchesPerConnection }, (_, index) => index + 1);
     const request = encodeFrame({ type: 'progressRequest', watches, revision: 0 });
     await useConnections(target, 4, async (connection) => {
-      connection.discard();
+      connection.expect('watchProgress', 'discard');
       for (const frame of frames) await write(connection.socket, frame);
       await connection.flood(request, () => target.count('requests'));
     });

@@ -15,6 +15,7 @@ function controlFrames(opcode: number): Buffer {
 export const unreadPongs: Attack = {
   name: 'unread-pongs',
   summary: 'sends WebSocket pings as fast as possible on 4 connections to each member and reads no pong',
+  evidence: [{ logged: /pings or pongs per second/ }],
   run: async (target) => {
     const pings = controlFrames(opcodes.ping);
     await useConnections(target, 4, async (connection) => {
@@ -31,6 +32,7 @@ export const unreadPongs: Attack = {
 export const tinyFragments: Attack = {
   name: 'tiny-fragments',
   summary: 'sends a message in fragments of one byte, with 64 KiB of unsolicited pongs after each',
+  evidence: [{ logged: /pings or pongs per second/ }],
   run: async (target) => {
     const first = webSocketFrame(Buffer.alloc(1), opcodes.binary, false);
     const next = webSocketFrame(Buffer.alloc(1), opcodes.continuation, false);
