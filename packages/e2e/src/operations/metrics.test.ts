@@ -18,6 +18,10 @@ before(async () => {
 });
 after(async () => member[Symbol.asyncDispose]());
 
+async function fetchMetrics(): Promise<string> {
+  return (await fetch(`${member.origin}/metrics`)).text();
+}
+
 test('a member knows the size of its state as soon as it has started', () => {
   assert.match(firstMetrics, /^conclave_state_size_bytes [1-9]/m);
 });

@@ -46,6 +46,8 @@ async function bundle({ folder, isCommand, isExternal, patched }, entries, optio
     onLog: (level, { code, id, message }) => {
       // Rolldown warns about every directive such as 'use client', although it keeps those of an entry point.
       if (code === 'MODULE_LEVEL_DIRECTIVE' && entries.includes(id)) return;
+      // It also warns if plugins are slow, which only means that the machine is busy.
+      if (code === 'PLUGIN_TIMINGS') return;
       if (level === 'warn') throw new Error(message);
     },
     ...options,

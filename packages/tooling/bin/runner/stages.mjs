@@ -6,7 +6,6 @@ const deployFolder = 'packages/e2e/src/deploy/';
 const slowFolders = ['packages/e2e/', 'packages/storage/testing/torture/'];
 
 const loads = {
-  deployment: /^packages\/e2e\/src\/deploy\//,
   /** Does not depend on real time, so a busy machine only makes it slower. */
   computation: /^packages\/(sim|state-machine|tooling\/src\/model)\//,
   /** Installs packages or runs compilers. */
@@ -38,5 +37,5 @@ export function hasLowPriority(path) {
 
 /** Returns the time after which a test process counts as hanging. */
 export function timeLimitSecondsOf(path) {
-  return (stageOf(path) === 'deploy' || hasLowPriority(path) ? 25 : 5) * 60;
+  return (stageOf(path) !== 'deploy' && loadOf(path) === 'ordinary' ? 5 : 25) * 60;
 }

@@ -3,17 +3,22 @@ import { dirname, relative } from 'node:path';
 import { root } from '../repository.mjs';
 import { loadOf } from './stages.mjs';
 
-/**
- * The loads that run together. A flood would cause elections in the clusters of other tests. The deployment tests often
- * leave a core idle, which the computations use.
- */
-const phases = [['ordinary', 'build'], ['flood'], ['deployment', 'computation']];
+/** The loads that run together. A flood would cause elections in the clusters of other tests. */
+const phases = [
+  ['ordinary', 'build'],
+  ['flood', 'computation'],
+];
 
-/** Parts of the paths of files that take much longer than the others. The runner prints candidates after each run. */
+/** Parts of the paths of files that take much longer than the others, in start order. Each run prints candidates. */
 const longFiles = [
   'e2e/src/deploy/',
   'overload/requests',
   'overload/transport',
+  'repair/crashes',
+  'site/src/site',
+  'packaging/package-managers',
+  'release/rehearsal',
+  'tooling/src/model/spin',
   'faults/runner',
   'operations/membership',
   'cli/lock-commands',
@@ -43,7 +48,8 @@ function loadOfRun({ testFiles }) {
  */
 function inStartOrder(runs) {
   const position = (run) => {
-    if (run.testFiles.some((file) => longFiles.some((part) => file.includes(part)))) return -2;
+    const rank = longFiles.findIndex((part) => run.testFiles.some((file) => file.includes(part)));
+    if (rank >= 0) return rank - longFiles.length - 1;
     if (run.testFiles.length > 1) return -1;
     const neighbors = runs.filter(({ file }) => dirname(file) === dirname(run.file));
     return neighbors.indexOf(run) / neighbors.length;

@@ -1,5 +1,134 @@
+// The slow tests that CI runs in rotation (see rotation.mjs). A test that is not listed here always runs, as the
+// simulator and the tests of P1 to P7 with real processes must. Keep the turns about equally long: a run prints the CPU
+// time of each file.
+
 export const turns = 3;
+
+/** These pin the libraries and the third-party programs. */
 export const commonInputs = ['pnpm-lock.yaml', '.ci/run'];
+
+const e2e = (...prefixes) => prefixes.map((prefix) => `packages/e2e/src/${prefix}`);
+const docs = (...pages) => pages.map((page) => `docs/${page}.md`);
+const sources = (...packages) => packages.map((name) => `packages/${name}/src/`);
+const publicPackages = ['cli', 'client', 'config', 'openfeature', 'react', 'testing'];
+const sandbox = e2e('deploy/sandbox', 'deploy/debian-root');
+
+/** @type {import('./suites.d.mts').Suite[]} */
 export const suites = [
-  { name: 'dashboard', turn: 0, tests: ['packages/e2e/src/dashboard/'], inputs: ['packages/dashboard/'] },
+  {
+    name: 'Docker',
+    turn: 0,
+    tests: e2e('deploy/docker.', 'deploy/sandbox.'),
+    inputs: ['deploy/docker/', '.dockerignore', ...sandbox, ...e2e('deploy/attack.'), ...docs('operations/docker')],
+  },
+  {
+    name: 'packaging',
+    turn: 0,
+    tests: e2e('packaging/'),
+    inputs: [
+      ...publicPackages.map((name) => `packages/${name}/package.json`),
+      ...['consumer-tools', 'react-tools', 'runtimes'].map((folder) => `packages/e2e/${folder}/`),
+      'packages/tooling/bin/bundle',
+      'packages/tooling/bin/pack.mjs',
+      ...sources('react'),
+      ...docs('guides/getting-started', 'guides/nextjs', 'guides/react', 'guides/runtimes', 'guides/servers'),
+    ],
+  },
+  { name: 'the command line', turn: 0, tests: e2e('cli/'), inputs: ['packages/cli/'] },
+  {
+    name: 'proxies',
+    turn: 0,
+    tests: e2e('http/proxies.'),
+    inputs: ['packages/server/src/http/', ...docs('operations/proxies')],
+  },
+  { name: 'the model of the lock', turn: 0, tests: ['packages/tooling/src/model/'], inputs: ['packages/sim/model/'] },
+  {
+    name: 'Kubernetes',
+    turn: 1,
+    tests: e2e('deploy/kubernetes.', 'chart/'),
+    inputs: [
+      ...['docker/Dockerfile', 'helm/', 'kubernetes/'].map((path) => `deploy/${path}`),
+      ...sandbox,
+      ...e2e('deploy/kubernetes/', 'deploy/shop.'),
+      ...docs('operations/kubernetes'),
+    ],
+  },
+  {
+    name: 'managed configuration',
+    turn: 1,
+    tests: [...e2e('config/'), 'packages/config-server/'],
+    inputs: [
+      'packages/cli/src/commands/config/',
+      ...sources('config', 'openfeature'),
+      ...docs('guides/flags', 'guides/releases', 'guides/render', 'guides/secrets'),
+    ],
+  },
+  {
+    name: 'the site',
+    turn: 1,
+    tests: ['packages/site/', 'packages/playground/', ...e2e('playground/')],
+    inputs: ['README.md'],
+  },
+  {
+    name: 'the test tools',
+    turn: 1,
+    tests: [
+      'packages/tooling/src/runner/',
+      'packages/harness/src/history/',
+      'packages/harness/src/processes/',
+      'packages/bench/',
+    ],
+    inputs: ['packages/tooling/bin/'],
+  },
+  {
+    name: 'systemd',
+    turn: 2,
+    tests: e2e('deploy/systemd.'),
+    inputs: [
+      'packages/cli/systemd/',
+      'packages/cli/src/commands/service/',
+      ...sandbox,
+      ...e2e('deploy/machines.'),
+      ...docs('operations/disaster', 'operations/production', 'operations/upgrading'),
+    ],
+  },
+  {
+    name: 'the dashboard',
+    turn: 2,
+    tests: e2e('dashboard/', 'sign-in/', 'security/dashboard.', 'examples/page.'),
+    inputs: [
+      'packages/dashboard/',
+      'packages/cli/src/commands/login/',
+      'docs/examples/page/',
+      ...sources('sign-in'),
+      ...docs('operations/sign-in'),
+    ],
+  },
+  {
+    name: 'programs that use etcd',
+    turn: 2,
+    tests: [
+      'client-certificates',
+      'etcdctl',
+      'import',
+      'kubernetes',
+      'patroni',
+      'python-client',
+      'seaweedfs',
+      'traefik',
+    ].flatMap((name) => e2e(`etcd/${name}.`)),
+    inputs: [...sources('etcd'), ...docs('etcd')],
+  },
+  {
+    name: 'backups to S3',
+    turn: 2,
+    tests: e2e('operations/off-site-backups.'),
+    inputs: ['packages/cli/src/backups/', ...docs('operations/off-site-backups')],
+  },
+  {
+    name: 'the release',
+    turn: 2,
+    tests: e2e('release/'),
+    inputs: ['.github/', 'packages/tooling/bin/release', 'packages/e2e/release-tools/'],
+  },
 ];
