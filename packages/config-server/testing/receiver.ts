@@ -108,7 +108,7 @@ export class Notifiers implements Disposable {
     const notifier = new Notifier(this.#receivers, {
       clock: { nowMs: () => clock.nowMs(), wallMs: () => clock.wallMs() + this.aheadMs },
       timers,
-      random: { fraction: () => 0.5, bytes: random.bytes },
+      random: { fraction: () => 0.5, bytes: (length) => random.bytes(length) },
       log: { info: () => {}, warn: () => {}, error: () => {} },
       member,
       clusterName: 'orders',

@@ -53,8 +53,8 @@ test('a change reruns exactly the tests that reach the file, however indirectly'
     'packages/core/testing/worker.ts': `export const program = new URL('worker.process.ts', ${meta}.url);`,
     'packages/core/testing/worker.process.ts': "await import('./steps.ts');",
     'packages/core/testing/steps.ts': '',
-    'packages/core/src/reads.test.ts': testFile('reads', `const pages = new URL('../../../docs', ${meta}.url);`),
-    'docs/first.md': '',
+    'packages/core/src/reads.test.ts': testFile('reads', `const pages = new URL('../../../pages', ${meta}.url);`),
+    'pages/first.md': '',
   });
   const all = ['imports', 'reads', 'starts'];
   assert.deepEqual(await runAfter(workspace, {}), all);
@@ -62,7 +62,7 @@ test('a change reruns exactly the tests that reach the file, however indirectly'
   const limits = { 'packages/protocol/src/limits.ts': 'export const limit = 2;' };
   assert.deepEqual(await runAfter(workspace, limits), ['imports']);
   assert.deepEqual(await runAfter(workspace, { 'packages/core/testing/steps.ts': '// Changed.' }), ['starts']);
-  assert.deepEqual(await runAfter(workspace, { 'docs/second.md': '' }), ['reads']);
+  assert.deepEqual(await runAfter(workspace, { 'pages/second.md': '' }), ['reads']);
   assert.deepEqual(await runAfter(workspace, { 'pnpm-lock.yaml': '' }), all);
 });
 

@@ -17,7 +17,7 @@ function createWorkspace(): { workspace: NestedWorkspace; first: string } {
     name,
     turn,
     tests: [`${folder}/${name}.test.ts`],
-    inputs: [`docs/${name}.md`],
+    inputs: [`pages/${name}.md`],
   }));
   const files = {
     'packages/tooling/bin/runner/suites.mjs': `export const turns = 3, commonInputs = ['pnpm-lock.yaml'];
@@ -53,7 +53,7 @@ test('three commits in a row run every suite once, and each run lists what it le
 
 test('a suite runs out of turn for four hours after its page or its own helper has changed', options, async () => {
   using workspace = createWorkspace().workspace;
-  workspace.commit({ 'docs/c.md': '' }, atHour(5));
+  workspace.commit({ 'pages/c.md': '' }, atHour(5));
   workspace.commit({ [`${folder}/browser.ts`]: '' }, atHour(8));
   assert.deepEqual((await select(workspace)).names, all);
   workspace.commit({}, atHour(10));

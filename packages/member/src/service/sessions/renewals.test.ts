@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import type { MemberId } from '@conclave/core';
 import { leadership, stubContext } from '../../../testing/stubs.ts';
 import type { Timers } from '../../environment.ts';
+import { Random } from '../../in-memory/random.ts';
 import { decodePeerFrame, encodePeerFrames } from '../../peers/codec.ts';
 import type { Packed, PeerMessage } from '../../peers/messages.ts';
 import { PeerMessenger } from '../../peers/messenger.ts';
@@ -17,7 +18,8 @@ interface Follower {
   readonly results: unknown[];
 }
 
-function startFollower(): Follower {
+/** Each process of a member has its own `seed`. */
+function startFollower(seed = 1): Follower {
   const soon: (() => void)[] = [];
   const timers: Timers = { after: () => () => {}, soon: (run) => void soon.push(run) };
   const sent: Packed<'renew'>[] = [];
@@ -29,7 +31,13 @@ function startFollower(): Follower {
     bufferedBytes: () => 0,
     setPeers: () => {},
   };
-  const context = stubContext({ timers, transport, settings: { id: member }, machine: { level: 1 } });
+  const context = stubContext({
+    timers,
+    transport,
+    prng: new Random(seed),
+    settings: { id: member },
+    machine: { level: 1 },
+  });
   const messenger = new PeerMessenger(context);
   const renewals = new Renewals(context, messenger);
   const receive = (message: PeerMessage): void => {
@@ -48,7 +56,7 @@ function startFollower(): Follower {
 test('a response to a previous process of the member confirms no renewal after a restart', () => {
   const before = startFollower();
   const { request } = before.renew(7);
-  const after = startFollower();
+  const after = startFollower(2);
   const { request: own } = after.renew(8);
   after.receive({ type: 'renewed', request, ttlsMs: [1_000] });
   assert.deepEqual(after.results, []);
