@@ -13,7 +13,8 @@ on:
         required: true
 
 concurrency:
-  group: test-${{ github.workflow }}-${{ github.ref }}
+  # Each push gets its own run, because a later one would not test the suites whose inputs it changed.
+  group: test-${{ github.workflow }}-${{ github.event.pull_request.number || github.sha }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 permissions:

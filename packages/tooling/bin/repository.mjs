@@ -1,6 +1,6 @@
 // Asks Git about the repository. prepare.mjs imports this before the install, so it has no dependencies.
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
 export const root = join(import.meta.dirname, '../../..');
@@ -18,5 +18,5 @@ export function git(...args) {
 /** Returns the paths of all files that Git does not ignore, relative to the root. `null` without Git. */
 export function repositoryFiles() {
   const paths = git('ls-files', '--cached', '--others', '--exclude-standard');
-  return paths?.filter((path) => !path.endsWith('/') && existsSync(join(root, path))).toSorted() ?? null;
+  return paths?.filter((path) => statSync(join(root, path), { throwIfNoEntry: false })?.isFile()).toSorted() ?? null;
 }

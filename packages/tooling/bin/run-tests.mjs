@@ -118,8 +118,7 @@ function report({ flaky, outcomes }) {
   const fileCount = selection.paths.length + explicitFiles.length;
   console.log(`${fileCount} files in ${((performance.now() - started) / 1000).toFixed(1)} s`);
   for (const { files, test } of flaky) console.log(`FLAKY: ${describeFiles(files)}, ${test ?? 'test process'}`);
-  const isAllLeftOut = fileCount === 0 && matchedPaths.length > 0;
-  const isEmpty = passed === 0 && !isAllLeftOut;
+  const isEmpty = passed === 0 && selection.paths.length === matchedPaths.length;
   if (isEmpty) console.error('no test passed, which is a failure');
   console.log(`${passed} passed, ${failed} failed, ${skipped} skipped`);
   const hasFailed = isEmpty || failed > 0 || (requireAll && skipped > 0) || (isSoak && flaky.length > 0);

@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 
-const folder = new URL('./', import.meta.url);
+/** The README cites tests from all of it. */
+const sources = new URL('../', import.meta.url);
+const folder = new URL('paper/', sources);
 
 interface Rule {
   readonly section: string;

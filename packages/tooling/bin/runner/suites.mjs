@@ -31,7 +31,10 @@ export const suites = [
       'packages/tooling/bin/bundle',
       'packages/tooling/bin/pack.mjs',
       ...sources('react'),
-      ...docs('guides/getting-started', 'guides/nextjs', 'guides/react', 'guides/runtimes', 'guides/servers'),
+      // The pages whose samples it compiles.
+      'docs/guides/',
+      'README.md',
+      ...docs('operations/production', 'operations/security', 'reference/sdk'),
     ],
   },
   { name: 'the command line', turn: 0, tests: e2e('cli/'), inputs: ['packages/cli/'] },
@@ -47,7 +50,7 @@ export const suites = [
     turn: 1,
     tests: e2e('deploy/kubernetes.', 'chart/'),
     inputs: [
-      ...['docker/Dockerfile', 'helm/', 'kubernetes/'].map((path) => `deploy/${path}`),
+      ...['docker/Dockerfile', 'helm/', 'kubernetes/', 'prometheus/'].map((path) => `deploy/${path}`),
       ...sandbox,
       ...e2e('deploy/kubernetes/', 'deploy/shop.'),
       ...docs('operations/kubernetes'),
@@ -67,7 +70,7 @@ export const suites = [
     name: 'the site',
     turn: 1,
     tests: ['packages/site/', 'packages/playground/', ...e2e('playground/')],
-    inputs: ['README.md'],
+    inputs: ['README.md', 'docs/'],
   },
   {
     name: 'the test tools',
@@ -101,7 +104,7 @@ export const suites = [
       'packages/cli/src/commands/login/',
       'docs/examples/page/',
       ...sources('sign-in'),
-      ...docs('operations/sign-in'),
+      ...docs('operations/proxies', 'operations/sign-in'),
     ],
   },
   {
@@ -129,6 +132,11 @@ export const suites = [
     name: 'the release',
     turn: 2,
     tests: e2e('release/'),
-    inputs: ['.github/', 'packages/tooling/bin/release', 'packages/e2e/release-tools/'],
+    inputs: [
+      '.github/',
+      'packages/tooling/bin/release',
+      'packages/e2e/release-tools/',
+      ...docs('guides/getting-started'),
+    ],
   },
 ];

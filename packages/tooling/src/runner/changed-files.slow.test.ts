@@ -13,7 +13,9 @@ const options = { timeout: 240_000, skip: requires('git') };
 
 /** Returns a test file that prints its name when it runs. */
 function testFile(name: string, imports = '', body = ''): string {
-  return `import { test } from 'node:test';\n${imports}\ntest('${name}', () => { console.log('ran ${name}'); ${body} });`;
+  return `import { test } from 'node:test';
+${imports}
+test('${name}', () => { console.log('ran ${name}'); ${body} });`;
 }
 
 /** The package `core` has the tests, and can import the package `protocol`. */

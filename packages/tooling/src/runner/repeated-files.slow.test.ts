@@ -93,7 +93,8 @@ test('waits for a member that has crashed', async () => {
   timeOutIf(isFirst, 'it');
 });`,
     [`${separate}/assertion.test.ts`]: `test('reads a wrong value', () => assert.equal(isFirst, false));`,
-    [`${separate}/program.test.ts`]: `${thirdParty}\ntest('is accepted', { skip }, () => assert.equal(isFirst, false));`,
+    [`${separate}/program.test.ts`]: `${thirdParty}
+test('is accepted', { skip }, () => assert.equal(isFirst, false));`,
     [`${separate}/wording.test.ts`]: `test('gets the wrong error', () => assert.ok(!isFirst, 'the write timed out'));`,
   };
   const { code, lines, loaded } = await runFiles(files);

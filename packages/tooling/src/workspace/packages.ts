@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 
 export const root: string = join(import.meta.dirname, '../../../..');
 
@@ -46,7 +46,7 @@ export function workspacePackages(): WorkspacePackage[] {
 function sourceFiles(folder: string): SourceFile[] {
   if (!existsSync(join(root, folder))) return [];
   return readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
-    .filter((name) => /\.tsx?$/.test(name))
+    .filter((name) => /\.tsx?$/.test(name) && !basename(name).startsWith('.'))
     .map((name) => {
       const text = readFileSync(join(root, folder, name), 'utf8');
       const isTest = folder.endsWith('/testing') || /\.test\.tsx?$/.test(name);

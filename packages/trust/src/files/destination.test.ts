@@ -4,6 +4,7 @@ import { chmod, lchown, link, mkdir, mkdtemp, readdir, readFile, rm, stat, symli
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { transformSync } from 'esbuild';
 import { makeDirectory } from './destination.ts';
 import { appendToFile, writeOutputFile } from './output-file.ts';
 
@@ -64,7 +65,8 @@ test("root's links are followed in a user namespace, where root has no user ID",
   const namespace = ['--reuid', `${other}`, 'unshare', '--map-current-user'];
   if (spawnSync('setpriv', [...namespace, 'true']).status !== 0) return context.skip('needs user namespaces');
   // The other user may not be able to read the repository.
-  const module = await readFile(join(import.meta.dirname, '../../dist/files/destination.js'), 'utf8');
+  const source = await readFile(join(import.meta.dirname, 'destination.ts'), 'utf8');
+  const module = transformSync(source, { loader: 'ts', target: 'node20' }).code;
   const input = `${module}\nconsole.log((await resolveDestination('/dev/stdout')).descriptor);`;
   const node = [process.execPath, '--input-type=module'];
   assert.equal(execFileSync('setpriv', [...namespace, ...node], { input, cwd: '/', encoding: 'utf8' }), '1\n');
