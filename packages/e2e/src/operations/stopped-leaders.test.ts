@@ -13,25 +13,32 @@ before(async () => {
 });
 after(async () => cluster?.[Symbol.asyncDispose]());
 
+/** Stops the leader under load and restarts it. Returns the reason that its successor gives for its election. */
+async function stopLeader(signal: NodeJS.Signals): Promise<string | undefined> {
+  const stopped = await cluster.leader();
+  await using client = await cluster.connect();
+  await using lock = await client.lock('kept');
+  const process = cluster.member(stopped);
+  const running = new AbortController();
+  const end = process.waitForExit(waitTimeoutMs).finally(() => running.abort());
+  process.signal(signal);
+  while (!running.signal.aborted) await client.txn({ if: [lock.guard()], then: [{ put: 'k', value: signal }] });
+  await end;
+  const next = await cluster.leader(stopped);
+  // Only the new leader itself knows why it was elected.
+  await using witness = await connect({ endpoints: [cluster.endpoint(next)], preferLeader: false });
+  const { terms } = await clusterHealth(witness);
+  assert.equal(lock.signal.aborted, false);
+  cluster.run(stopped);
+  await cluster.ready(stopped);
+  return terms.findLast(({ leader }) => leader === next)?.cause;
+}
+
 for (const signal of ['SIGTERM', 'SIGINT'] as const) {
   test(`a leader transfers leadership on ${signal} without failing a write or losing a lock`, async () => {
-    const stopped = await cluster.leader();
-    await using client = await cluster.connect();
-    await using lock = await client.lock('kept');
-    const process = cluster.member(stopped);
-    const running = new AbortController();
-    const end = process.waitForExit(waitTimeoutMs).finally(() => running.abort());
-    process.signal(signal);
-    while (!running.signal.aborted) await client.txn({ if: [lock.guard()], then: [{ put: 'k', value: signal }] });
-    await end;
-    const next = await cluster.leader(stopped);
-    // Only the new leader itself knows why it was elected.
-    await using witness = await connect({ endpoints: [cluster.endpoint(next)], preferLeader: false });
-    const { terms } = await clusterHealth(witness);
-    assert.equal(terms.findLast(({ leader }) => leader === next)?.cause, 'shutdown', JSON.stringify(terms));
-    assert.equal(lock.signal.aborted, false);
-    cluster.run(stopped);
-    await cluster.ready(stopped);
+    const cause = await stopLeader(signal);
+    // Other tests can stall the disk for over a second. The leader then rightly resigns before it handles the signal.
+    assert.equal(cause === 'diskStalled' ? await stopLeader(signal) : cause, 'shutdown');
   });
 }
 
