@@ -9,9 +9,14 @@ import { root } from '../repository.mjs';
 const location = /^.*import\.meta\.(dirname|filename|url|resolve\('\.).*/gm;
 const stringLiteral = /(?<=')[\w./-]+(?=')/g;
 
+/** A member loads the etcd adapter only with the option `etcd`. Other tests of members do not depend on it. */
+const optional = { importer: 'packages/server/src/start-member.ts', folder: 'packages/etcd/', option: /etcd/i };
+
 export class Dependencies {
   #imported = new Map();
   #located = new Map();
+  /** The tests and helpers that name the option. */
+  #withOption = new Set();
 
   /** @param {readonly string[]} files All files of the repository. */
   constructor(files) {
@@ -19,6 +24,8 @@ export class Dependencies {
     for (const { files: modules, name } of workspacePackages()) {
       for (const module of modules) {
         this.#imported.set(module.path, importedBy(module));
+        if ((module.isTest || name === 'harness') && optional.option.test(module.text))
+          this.#withOption.add(module.path);
         // A path to a folder stands for everything in it, and a computed path for the module's whole package.
         const named = locationsIn(module).map((paths) => paths.flatMap(filesAt));
         const located = named.flatMap((found) => (found.length > 0 ? found : filesAt(`packages/${name}`)));
@@ -34,11 +41,15 @@ export class Dependencies {
 
   /** Returns all files that can change the outcome of a test file. */
   inputsOf(testFile) {
-    return reachable([testFile], (file) => {
+    const usedBy = (file) => {
       // Another test may be in a folder that this one reads, but it does not run.
       const canRun = this.#imported.has(file) && (file === testFile || !file.endsWith('.test.ts'));
       return canRun ? [...this.#imported.get(file), ...this.#located.get(file)] : [];
-    });
+    };
+    const withoutOptional = reachable([testFile], (file) =>
+      usedBy(file).filter((used) => file !== optional.importer || !used.startsWith(optional.folder)),
+    );
+    return withoutOptional.some((file) => this.#withOption.has(file)) ? reachable([testFile], usedBy) : withoutOptional;
   }
 }
 

@@ -68,6 +68,19 @@ test('a change reruns exactly the tests that reach the file, however indirectly'
   assert.deepEqual(await runAfter(workspace, { 'pnpm-lock.yaml': '' }), all);
 });
 
+test('a change to the etcd adapter reruns only the tests that turn it on', options, async () => {
+  const member = "import '../../server/src/start-member.ts';";
+  using workspace = createWorkspace({
+    'packages/server/package.json': '{ "type": "module" }',
+    'packages/server/src/start-member.ts': "export const load = () => import('../../etcd/src/index.ts');",
+    'packages/etcd/src/index.ts': '',
+    'packages/core/src/on.test.ts': testFile('on', member, 'const options = { etcd: true };'),
+    'packages/core/src/off.test.ts': testFile('off', member),
+  });
+  assert.deepEqual(await runAfter(workspace, {}), ['off', 'on']);
+  assert.deepEqual(await runAfter(workspace, { 'packages/etcd/src/index.ts': '// Changed.' }), ['on']);
+});
+
 test('a file runs again if it failed, skipped a test, or was edited while it ran', options, async () => {
   const edit = "process.getBuiltinModule('node:fs').appendFileSync('packages/core/src/edited.ts', ';');";
   const edited = { 'packages/core/src/edited.ts': '' };
