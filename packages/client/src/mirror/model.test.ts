@@ -37,6 +37,8 @@ class FaultInjector {
       await perform(this.#writer, { type: 'compact', revision, keepExtended: false });
     } else {
       this.mayHaveGaps = true;
+      // Restored members all start from one state. A client forgets its revision, and would accept a lagging member.
+      await this.#harness.settled();
       const [present = 1] = this.#network.incarnations.values();
       for (const id of this.#harness.cluster.ids) this.#network.incarnations.set(id, present + 1);
       this.#network.current?.cut();
