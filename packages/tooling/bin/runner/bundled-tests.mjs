@@ -34,7 +34,7 @@ export async function bundleTests(runs, { programs, root, folder }) {
     sourcemap: true,
     sourcesContent: false,
     define: { 'import.meta': 'originalImportMeta' },
-    plugins: [keepDependencies, keepImportMeta],
+    plugins: [...(process.env.CONCLAVE_TEST_SOAK ? [] : [fixPropertySeed]), keepDependencies, keepImportMeta],
     logLevel: 'error',
   });
   // The runner would report the process of esbuild as a leak.
@@ -42,6 +42,21 @@ export async function bundleTests(runs, { programs, root, folder }) {
   process.env.CONCLAVE_TEST_BUNDLES = folder;
   return runs.map((run) => (bundled.includes(run) ? { ...run, file: join(folder, `${run.file}.mjs`) } : run));
 }
+
+/** Makes fast-check try the same cases in every run, so that a rare old bug cannot fail an unrelated change. */
+const fixPropertySeed = {
+  name: 'fix-property-seed',
+  setup(bundler) {
+    const namespace = 'fixed-seed';
+    bundler.onResolve({ filter: /^fast-check$/, namespace: 'file' }, ({ pluginData, resolveDir }) =>
+      pluginData === 'resolving' ? undefined : { path: resolveDir, namespace },
+    );
+    bundler.onLoad({ filter: /^/, namespace }, ({ path }) => ({
+      contents: `export * from 'fast-check'; import * as fc from 'fast-check'; fc.configureGlobal({ seed: 1 });`,
+      resolveDir: path,
+    }));
+  },
+};
 
 /** Leaves third-party packages and CommonJS files in place, because they can load files from their own folder. */
 const keepDependencies = {
