@@ -132,6 +132,7 @@ tests:
       - { series: 'conclave_alarm{job="conclave",instance="a",kind="dataLost",about="3"}', values: '1x10' }
       - { series: 'conclave_alarm{job="conclave",instance="a",kind="memberRepaired",about="4"}', values: '1x10' }
       - { series: 'conclave_alarm{job="conclave",instance="a",kind="diskDamaged",about="3"}', values: '1x10' }
+      - { series: 'conclave_alarm{job="conclave",instance="a",kind="memoryHigh",about="2"}', values: '1x10' }
       - { series: 'conclave_alarm{job="conclave",instance="a",kind="diverged",about="3"}', values: '1x10' }
       - { series: 'conclave_alarm{job="conclave",instance="a",kind="stateDisputed",about="3"}', values: '1x10' }
       - { series: 'conclave_alarm{job="conclave",instance="a",kind="massExpiry",about=""}', values: '1x10' }
@@ -173,6 +174,13 @@ tests:
             exp_annotations:
               summary: Member 3 has a damaged file and could not start again
               runbook: docs/operations/runbooks/data-lost.md
+      - eval_time: 1m
+        alertname: ConclaveMemoryHigh
+        exp_alerts:
+          - exp_labels: { severity: critical, job: conclave, instance: a, kind: memoryHigh, about: '2' }
+            exp_annotations:
+              summary: The memory of member 2 is nearly full
+              runbook: docs/operations/runbooks/memory-high.md
       - eval_time: 0m
         alertname: ConclaveDiverged
         exp_alerts:

@@ -172,6 +172,14 @@ groups:
           summary: Member {{ $labels.about }} has a damaged file and could not start again
           runbook: docs/operations/runbooks/data-lost.md
 
+      - alert: ConclaveMemoryHigh
+        expr: conclave_alarm{kind="memoryHigh"} == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The memory of member {{ $labels.about }} is nearly full
+          runbook: docs/operations/runbooks/memory-high.md
+
       - alert: ConclaveDiverged
         expr: conclave_alarm{kind="diverged"} == 1
         labels: { severity: critical }

@@ -361,7 +361,7 @@ test('without its permissions, an instance serves the stable value, says so once
   const config = await cluster.follow(client, { id: 'web' });
   await cluster.sleep(30_000);
   assert.equal(config.value, 1);
-  assert.match(errors.join('\n'), /^.*lacks the permission keys read on "conclave\/[^\n]*$/);
+  assert.match(errors.join('\n'), /^.*web lacks the permission to write any key[^\n]*$/);
   await setRole(cluster.admin, 'web', ['keys read,write con*']);
   await cluster.until(async () => (await listInstances(cluster.admin, 'limits')).length === 1);
 });

@@ -1,17 +1,8 @@
 // Everything that a member needs from its host. The same code runs in a process, in the simulator and in a browser.
 
 import type { MemberId, Prng } from '@conclave/core';
-import type {
-  AlarmKind,
-  ClientOperation,
-  Command,
-  ErrorCode,
-  Issuer,
-  Operation,
-  Permissions,
-  ProtocolError,
-} from '@conclave/protocol';
-import type { QuotaGauge, ReviewSubject, StateMachine } from '@conclave/state-machine';
+import type { AlarmKind, ErrorCode, Issuer, Permissions, ProtocolError } from '@conclave/protocol';
+import type { ReviewSubject } from '@conclave/state-machine';
 import type { Roster, Storage } from '@conclave/storage';
 
 export interface Clock {
@@ -44,6 +35,14 @@ export interface Host {
   readonly alarms?: ReadonlyMap<AlarmKind, () => string | null>;
   /** Reads the member's key file. Resolves with a description of its damage, or `null`. */
   checkKeyFile?(): Promise<string | null>;
+}
+
+/** Measures the process's memory as a share of what it may take. At 1 the process dies. */
+export interface HostMemory {
+  /** Returns the share that is in use, including garbage. Called ten times a second. */
+  usedShare(): number;
+  /** Collects garbage without a long pause, and resolves with the share that is still in use. */
+  collect(): Promise<number>;
 }
 
 export interface ProcessUsage {
@@ -224,19 +223,6 @@ export interface LeaderDuty {
   stop(): void;
 }
 
-/** Bounds the memory of the replicated state. `MemoryGuard` implements it. */
-export interface MemoryPolicy {
-  /** Limit of the value cache, which is not part of the estimate. */
-  readonly cacheBytes: number;
-  gauge(machine: StateMachine): QuotaGauge;
-  /** Returns why all clients' puts are rejected, or `null`. */
-  shortage(machine: StateMachine): string | null;
-  /** Returns why the leader must not propose this command, or `null`. */
-  refusal(machine: StateMachine, command: Command): string | null;
-  /** Returns a command that frees memory, or `null`. The leader calls it once a second. */
-  upkeep(machine: StateMachine): Operation | null;
-}
-
 /** The member's storage. Do not cache `state`: installing a snapshot replaces it. */
 export type Store = Pick<
   Storage,
@@ -252,8 +238,8 @@ export interface Environment {
   readonly store: Store;
   /** If omitted, the member collects no samples and raises no alarms. */
   readonly host?: Host;
-  /** If omitted, the state can take any amount of memory. */
-  readonly memory?: MemoryPolicy;
+  /** If omitted, nothing corrects a wrong estimate of the state's memory. */
+  readonly memory?: HostMemory;
   /** Receives each traced request when it completes. If omitted, clients send no trace context. */
   readonly traced?: (request: TracedRequest) => void;
   /**
@@ -268,8 +254,6 @@ export interface Environment {
    * verdict. If this function is omitted, policies cannot be stored.
    */
   readonly review?: (request: ReviewRequest) => Promise<ProtocolError | null>;
-  /** Runs before a write enters the log, and throws if it would reveal a secret. Pass it together with `review`. */
-  readonly refusePlaintext?: (keys: Pick<StateMachine, 'storedValue'>, operation: ClientOperation) => void;
   /** Advances configuration releases. It is woken only if there are any. */
   readonly releases?: LeaderDuty;
   /** Sends events to webhooks. */

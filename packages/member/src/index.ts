@@ -20,6 +20,7 @@ export {
   type Environment,
   type FenceClaims,
   type Host,
+  type HostMemory,
   type LeaderDuty,
   type Logger,
   type PeerConnection,
@@ -33,7 +34,6 @@ export {
   type VerifiedJwt,
 } from './environment.ts';
 export type { ClientConnection } from './gateway/connection.ts';
-export { MemoryGuard } from './leader/memory-guard.ts';
 export { Member } from './member.ts';
 export type { Histogram, OpenRelease } from './meters.ts';
 export { endorsementMessage } from './peers/endorsements.ts';
@@ -43,6 +43,7 @@ export { EnrollmentPendingError, PeerRefusedError, type Verdict } from './peers/
 export { PeerProtocolError } from './peers/wire.ts';
 export { QuarantineError } from './quarantine-error.ts';
 export { DamagedMember, type DamagedMemberSettings } from './repair/damaged-member.ts';
+export { StateTooLargeError } from './replication/boot.ts';
 export { TransferError } from './replication/leader-transfers.ts';
 export {
   contentsOf,
@@ -62,7 +63,6 @@ export { entryOverheadBytes, sizeOfEntries, sizeOfEntry, sizeOfResult } from './
 export type { RequestService } from './service/request-service.ts';
 export type { ClientTransport, ServiceClient } from './service/service-client.ts';
 export type { JoinedSession } from './service/sessions/joined-sessions.ts';
-export { refusePlaintext } from './service/writes/plaintext-check.ts';
 export {
   bounds as memberBounds,
   type EnrollmentMethod,

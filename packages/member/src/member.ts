@@ -23,7 +23,7 @@ import type { PeerHello } from './peers/handshake.ts';
 import { Peers } from './peers/peers.ts';
 import { PeerRefusedError, type Verdict } from './peers/refusal.ts';
 import { type RepairCall, Repairs } from './repair/repairs.ts';
-import { type Recovered, recover } from './replication/boot.ts';
+import { loadOptions, type Recovered, recover } from './replication/boot.ts';
 import { Replication } from './replication/replication.ts';
 import { installingSnapshot } from './replication/snapshot/installer.ts';
 import { RequestService } from './service/request-service.ts';
@@ -72,10 +72,10 @@ export class Member {
   readonly #components: Component[];
   #isStopped = false;
 
-  /** Loads the member from disk. Rejects if the log and the state are inconsistent. */
+  /** Loads the member from disk. Rejects if the log and the state are inconsistent, or with `StateTooLargeError`. */
   static async open(settings: MemberSettings, environment: Environment, storeUuid: string): Promise<Member> {
     assertLevelSupported(environment.store.level, (settings.levels ?? supportedLevels).maxLevel);
-    const recovered = await recover(environment.store, environment.memory?.cacheBytes);
+    const recovered = await recover(environment.store, loadOptions(settings, environment));
     return new Member(settings, environment, storeUuid, recovered);
   }
 

@@ -46,6 +46,8 @@ export interface MemberSettings {
   readonly throttle?: boolean;
   /** Memory from which the limits of the pools follow (`admission/limits.ts`). */
   readonly memoryBudgetBytes?: number;
+  /** Memory for the replicated state, by its estimate. Default: `bounds.defaultStateCapacityBytes`. */
+  readonly stateCapacityBytes?: number;
   /** Overrides `defaultTuning`. No flag sets it. */
   readonly tuning?: Partial<Tuning>;
   /** Overrides `supportedLevels`, so that a simulation can mix releases. No flag sets it. */
@@ -71,6 +73,13 @@ export const bounds = {
   sweptPerWritten: 3,
   /** Interval for measuring free disk space, reporting it and the log's progress to peers, and checking retention. */
   housekeepingMs: 1_000,
+
+  // Memory
+
+  /** About what a member gets from the default budget. */
+  defaultStateCapacityBytes: 671_088_640,
+  /** Interval for measuring the memory of the process. */
+  memorySampleMs: 100,
 
   // Divergence
 

@@ -1,6 +1,6 @@
 // Measures the time and memory that many leases take. Run it from the repository root:
 //   node --import tsx --conditions=conclave-source --expose-gc packages/member/testing/measure.ts [leases]
-import { encodeOperation, type Operation } from '@conclave/protocol';
+import { encodeMetadata, encodeOperation, type Operation } from '@conclave/protocol';
 import { StateMachine } from '@conclave/state-machine';
 import { command } from '@conclave/state-machine/testing/member.ts';
 import { ExpiryAlarm } from '../src/leader/expiry-alarm.ts';
@@ -117,5 +117,8 @@ async function throughFollower(): Promise<void> {
 
 onOneMember({ type: 'leaseGrant', ttlMs: 60_000 }, 'leases');
 onOneMember({ type: 'leaseGrant', ttlMs: longTtlMs }, 'long leases');
-onOneMember({ type: 'sessionOpen', ttlMs: 15_000, secretHash: new Uint8Array(32), metadata: {} }, 'sessions');
+onOneMember(
+  { type: 'sessionOpen', ttlMs: 15_000, secretHash: new Uint8Array(32), metadata: encodeMetadata({}) },
+  'sessions',
+);
 await throughFollower();

@@ -57,6 +57,7 @@ const others: { [Type in Exclude<PeerMessage['type'], 'raft'>]: Omit<Packed<Type
     release: '1.0.0',
     maxLevel: 1,
     diskLow: false,
+    capacityBytes: 15,
     connections: 14,
     isStopping: true,
     digests: [{ index, digest: 'ab'.repeat(12) }],

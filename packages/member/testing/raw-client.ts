@@ -6,6 +6,7 @@ import {
   decodeMemberFrame,
   decodeResult,
   encodeClientFrame,
+  encodeMetadata,
   encodeOperation,
   isReadOnly,
   type MemberMessage,
@@ -178,7 +179,7 @@ export class RawClient {
 
   async openSession(ttlMs: number, secret: Uint8Array = someSecret()): Promise<number> {
     const id = this.#nextId++;
-    this.send({ type: 'sessionOpen', id, ttlMs, secret, metadata: {} });
+    this.send({ type: 'sessionOpen', id, ttlMs, secret, metadata: encodeMetadata({}) });
     const result = decodeResult((await this.response('result', id)).result);
     assert.equal(result.type, 'sessionOpen');
     return result.type === 'sessionOpen' ? result.session : 0;

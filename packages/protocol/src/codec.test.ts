@@ -6,10 +6,12 @@ import {
   decodeClientOperation,
   decodeEntryPayload,
   decodeEvents,
+  decodeMetadata,
   decodeOperation,
   decodeResult,
   encodeEntryPayload,
   encodeEvents,
+  encodeMetadata,
   encodeOperation,
   encodeResult,
 } from './codec.ts';
@@ -131,7 +133,7 @@ test('a client cannot send internal operations', () => {
     { type: 'leaseExpire', lease: 1, term: 1 },
     { type: 'leaseCheckpoint', term: 1, leases: [] },
     { type: 'lockDelayEnd', session: 1, sequence: 1, term: 1 },
-    { type: 'sessionOpen', ttlMs: 15_000, secretHash: new Uint8Array(32), metadata: {} },
+    { type: 'sessionOpen', ttlMs: 15_000, secretHash: new Uint8Array(32), metadata: encodeMetadata({}) },
   ];
   for (const operation of internal) {
     assert.throws(() => decodeClientOperation(encodeOperation(operation)), /is proposed by members only/);
@@ -182,18 +184,18 @@ test('an operation over a limit is rejected with the field and the limit', () =>
   );
   const name = { kind: 'lock', name: new Uint8Array(1_025) } as const;
   assertRejected({ type: 'lock', name }, 'TOO_LARGE', /lock\.name\.name: 1025 bytes, the limit is 1024/);
-  const metadata = { host: 'x'.repeat(1_021) };
   const secretHash = new Uint8Array(32);
   assertRejected(
-    { type: 'sessionOpen', ttlMs: 300_001, secretHash, metadata: {} },
+    { type: 'sessionOpen', ttlMs: 300_001, secretHash, metadata: encodeMetadata({}) },
     'INVALID_ARGUMENT',
     /sessionOpen\.ttlMs: must be at most 300000, got 300001/,
   );
-  assertRejected(
-    { type: 'sessionOpen', ttlMs: 1_000, secretHash, metadata },
-    'TOO_LARGE',
-    /metadata: 1025 bytes of UTF-8/,
-  );
+  assert.throws(() => encodeMetadata({ host: 'x'.repeat(1_021) }), {
+    code: 'TOO_LARGE',
+    message: /1025 bytes of UTF-8/,
+  });
+  const fields = Object.fromEntries(Array.from({ length: 65 }, (_, i) => [`${i}`, '']));
+  assert.throws(() => encodeMetadata(fields), { code: 'TOO_LARGE', message: /65 fields, the limit is 64/ });
 });
 
 test('reserved keys can be read, but not written or deleted', () => {
@@ -279,12 +281,8 @@ test('a transaction is rejected if its values together exceed the size limit', (
 });
 
 test('a string with a lone surrogate is rejected, not altered', () => {
-  const secretHash = new Uint8Array(32);
-  assertRejected(
-    { type: 'sessionOpen', ttlMs: 1_000, secretHash, metadata: { host: '\ud800' } },
-    'INVALID_ARGUMENT',
-    /sessionOpen\.metadata: must not contain a lone surrogate/,
-  );
+  const message = /metadata: must not contain a lone surrogate/;
+  assert.throws(() => encodeMetadata({ host: '\ud800' }), { code: 'INVALID_ARGUMENT', message });
 });
 
 test('a string with a leading byte order mark is rejected', () => {
@@ -297,11 +295,9 @@ test('a string with a leading byte order mark is rejected', () => {
 
 test('__proto__ in metadata does not change the prototype', () => {
   const metadata = Object.fromEntries([['__proto__', 'x']]) as Record<string, string>;
-  const open: Operation = { type: 'sessionOpen', ttlMs: 1_000, secretHash: new Uint8Array(32), metadata };
-  const decoded = decodeOperation(encodeOperation(open));
-  assert.ok(decoded.type === 'sessionOpen');
-  assert.deepEqual(Object.entries(decoded.metadata), [['__proto__', 'x']]);
-  assert.equal(Object.getPrototypeOf(decoded.metadata), Object.prototype);
+  const decoded = decodeMetadata(encodeMetadata(metadata));
+  assert.deepEqual(Object.entries(decoded), [['__proto__', 'x']]);
+  assert.equal(Object.getPrototypeOf(decoded), Object.prototype);
 });
 
 test('a command from a newer version is distinguished from a malformed one', () => {

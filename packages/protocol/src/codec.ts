@@ -20,6 +20,7 @@ import { list } from './schema/composites.ts';
 import { decodeExact, decodePrefix, encodeToView, type Schema } from './schema/schema.ts';
 import { messageSlabs, SlabAllocator } from './schema/slab.ts';
 import { SchemaViolation } from './schema/violation.ts';
+import { metadata, metadataFields, type SessionMetadata } from './session-metadata.ts';
 
 const snapshotEntries = list(KeyValue, limits.maxRangeEntries);
 
@@ -94,6 +95,17 @@ export function encodeEntries(entries: readonly KeyValue[]): Uint8Array {
 
 export function decodeEntries(input: Uint8Array): readonly KeyValue[] {
   return decode(snapshotEntries, input, 'PROTOCOL', 'entries');
+}
+
+/** @throws INVALID_ARGUMENT or TOO_LARGE */
+export function encodeMetadata(labels: SessionMetadata): Uint8Array {
+  const encoded = new Uint8Array(encode(metadataFields, labels, 'INVALID_ARGUMENT', 'metadata'));
+  return decode(metadata, encoded, 'INVALID_ARGUMENT', 'metadata');
+}
+
+/** A member must not keep the result. */
+export function decodeMetadata(input: Uint8Array): SessionMetadata {
+  return decode(metadataFields, input, 'INTERNAL', 'metadata');
 }
 
 /** Encodes a command for the leader. It has the same limits as in a log entry. */

@@ -2,7 +2,7 @@
 
 import { limits, wireLimits } from './limits.ts';
 import { nullable } from './schema/composites.ts';
-import { bytes, integer, record, string } from './schema/primitives.ts';
+import { bytes, integer, string } from './schema/primitives.ts';
 import type { Infer } from './schema/schema.ts';
 
 /** The cluster's logical clock. It starts at 1, and each mutation that changes keys or grants a lock adds one. */
@@ -35,7 +35,6 @@ export const valueBytes = bytes(0, limits.maxRaisedValueBytes);
 export const principal = string(limits.maxPrincipalBytes);
 export const author = nullable(principal);
 export const reason = nullable(string(limits.maxReasonBytes));
-export const metadata = record(limits.maxSessionMetadataBytes);
 /** Page size of a list query. 0 requests as many entries as fit in one result. */
 export const pageLimit = integer(0, limits.maxListEntries);
 export const shortString = string(wireLimits.maxNameBytes);

@@ -10,6 +10,7 @@ export {
   decodeEntries,
   decodeEntryPayload,
   decodeEvents,
+  decodeMetadata,
   decodeOperation,
   decodeResult,
   encodeApplicationOperation,
@@ -17,6 +18,7 @@ export {
   encodeEntries,
   encodeEntryPayload,
   encodeEvents,
+  encodeMetadata,
   encodeOperation,
   encodeResult,
   requestedLevel,
@@ -65,7 +67,7 @@ export { findRepeatedField } from './repeated-field.ts';
 export type { Review } from './review.ts';
 export { truncateUtf8, utf8Length } from './schema/utf8.ts';
 export * from './secret-fields.ts';
-export * from './session-metadata.ts';
+export { maxMetadataFields, processName, type SessionMetadata } from './session-metadata.ts';
 export type * from './stats.ts';
 export { alarmDescriptions, alarmSeverities, describeAlarm, statsLimits, statsSpans } from './stats.ts';
 export * from './stats-codec.ts';

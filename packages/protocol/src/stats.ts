@@ -106,6 +106,7 @@ export const alarmSeverities = {
   dataLost: 'critical',
   diverged: 'critical',
   diskDamaged: 'critical',
+  memoryHigh: 'critical',
   diskLow: 'warning',
   massExpiry: 'warning',
   clockSkew: 'warning',
@@ -258,6 +259,12 @@ export const alarmDescriptions: Readonly<Record<AlarmKind, AlarmDescription>> = 
     effect: 'Writes that add data fail with NO_SPACE. Reads, deletes, rollbacks and lock releases still work.',
     remedy: 'Free or add disk space or memory. Writes then resume automatically.',
     runbook: 'writes-refused',
+  },
+  memoryHigh: {
+    title: 'Memory nearly full',
+    effect: 'The member has lowered its limit for the state. If it votes, writes that add data fail with NO_SPACE.',
+    remedy: 'Stop the client that is growing the state or flooding the member, or give the members more memory.',
+    runbook: 'memory-high',
   },
   noLeader: {
     title: 'No leader',

@@ -1,6 +1,7 @@
 // Generators of valid values for property tests, derived from the schemas. Only schemas with a custom validation rule
 // need handwritten generators.
 import * as fc from 'fast-check';
+import { encodeMetadata } from '../src/codec.ts';
 import { EntryPayload } from '../src/command.ts';
 import { ClientMessage, MemberMessage } from '../src/messages/message.ts';
 import { RevisionEvents } from '../src/messages/watches.ts';
@@ -10,6 +11,7 @@ import { LockAcquire, LockAcquireResult, type LockClaim, LockConvert, Proclaim }
 import { Operation, Result } from '../src/operations/operation.ts';
 import { Txn, type TxnOperation } from '../src/operations/txn.ts';
 import type { Schema, Shape } from '../src/schema/schema.ts';
+import { metadata, metadataFields } from '../src/session-metadata.ts';
 
 /**
  * Generators for the schemas that have a rule. They do not call the rule, so a rule that is too strict fails a test.
@@ -97,6 +99,7 @@ function repairClaim(claim: LockClaim): LockClaim {
 }
 
 constrain(KeyRange, ({ end, key }) => ({ key: end === null && key.length === 0 ? Uint8Array.of(1) : key, end }));
+constrained.set(metadata, valuesOf(metadataFields).map(encodeMetadata));
 constrained.set(MemberUrl, fc.constantFrom('ws://127.0.0.1:7401', 'wss://m-1.example.org:443/', 'ws://[::1]:65535'));
 constrained.set(
   Put.shape.fields['key'],

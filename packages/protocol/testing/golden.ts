@@ -1,5 +1,6 @@
 // Golden files pair values with their encodings. They catch accidental wire changes and serve as test vectors for
-// clients in other languages. In the files, `{"$hex": "6b"}` and `{"$utf8": "k"}` represent bytes.
+// clients in other languages. In the files, `{"$hex": "6b"}` and `{"$utf8": "k"}` represent bytes, and
+// `{"$metadata": {…}}` the encoded labels of a session.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
@@ -11,6 +12,7 @@ import {
   encodeEntries,
   encodeEntryPayload,
   encodeEvents,
+  encodeMetadata,
   encodeOperation,
   encodeResult,
 } from '../src/codec.ts';
@@ -65,6 +67,7 @@ export function fromJson(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(fromJson);
   if (value === null || typeof value !== 'object') return value;
   if ('$hex' in value) return new Uint8Array(Buffer.from(value.$hex as string, 'hex'));
+  if ('$metadata' in value) return encodeMetadata(value.$metadata as Record<string, string>);
   if ('$utf8' in value) return new Uint8Array(Buffer.from(value.$utf8 as string));
   return Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, fromJson(inner)]));
 }

@@ -1,13 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  type EnrollmentMethod,
-  type Environment,
-  Member,
-  MemoryGuard,
-  QuarantineError,
-  refusePlaintext,
-} from '@conclave/member';
+import { type EnrollmentMethod, type Environment, Member, QuarantineError, StateTooLargeError } from '@conclave/member';
 import { quarantineDirectory, StorageError } from '@conclave/storage';
 import type { Logger } from 'pino';
 import { bounds } from './bounds.ts';
@@ -15,8 +8,8 @@ import { clientLiveness } from './clients/client-listener.ts';
 import { ClientPorts } from './clients/client-ports.ts';
 import { certificateOptions, checkScheme, isExposed, requiredAccess } from './config/exposure.ts';
 import { type MemberIdentity, ownAddress, resolveIdentity } from './config/identity.ts';
-import { memoryBudget, stateCapacity } from './config/memory-budget.ts';
-import { listenAddresses, type MemberOptions } from './config/options.ts';
+import { describeNeededMemory, memoryBudget, memoryLimits, stateCapacity } from './config/memory-budget.ts';
+import { listenAddresses, type MemberOptions, OptionError } from './config/options.ts';
 import { parseAllowed } from './config/origin-policy.ts';
 import { readRejoinSecret } from './config/secret-file.ts';
 import { type DataDirectory, openDataDirectory } from './data-directory.ts';
@@ -38,6 +31,7 @@ import { clock, timers } from './system-time.ts';
 import { AuditLog } from './telemetry/audit-log.ts';
 import { HostProcess } from './telemetry/host-process.ts';
 import { createLogger } from './telemetry/logger.ts';
+import { ProcessMemory } from './telemetry/process-memory.ts';
 import { createSpanRecorder } from './telemetry/traces.ts';
 import { checkCertificateFiles } from './tls/certificate-files.ts';
 import { describeMissingTlsFixes } from './tls/node-version.ts';
@@ -93,6 +87,8 @@ async function start(options: MemberOptions): Promise<RunningMember> {
     return await run(options, identity, data, { dashboard, limits, log, memoryBudgetBytes });
   } catch (error) {
     await storage.close();
+    if (error instanceof StateTooLargeError)
+      throw new OptionError(describeNeededMemory(memoryLimits(options), error.factor));
     throw error;
   }
 }
@@ -169,7 +165,7 @@ async function run(
     },
     store: storage,
     host,
-    memory: new MemoryGuard(stateCapacity(options)),
+    memory: new ProcessMemory(memoryLimits(options)),
     traced: createSpanRecorder(id, log),
     hash,
     signFence: createFenceSigner(key),
@@ -179,7 +175,6 @@ async function run(
     verifyJwt: async (jwt, issuers, client) => jwts.verify(jwt, issuers, client),
     checkIssuer: async (issuer, stored) => jwts.checkIssuer(issuer, stored),
     review: async (request) => managedConfig.review(request),
-    refusePlaintext,
     releases: managedConfig,
     notifier: { wake: () => notifier?.wake(), stop: () => notifier?.stop() },
     saveRoster: (roster) => rosterWriter.save(roster),
@@ -199,6 +194,7 @@ async function run(
     electionMs: options.electionMs ?? 1_000,
     heartbeatMs: options.heartbeatMs ?? 100,
     memoryBudgetBytes,
+    stateCapacityBytes: stateCapacity(memoryLimits(options)),
     throttle: options.throttle ?? true,
     access: requiredAccess(options, ownAddress(identity).clientUrl),
     pid: process.pid,

@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import {
   decodeEntryPayload,
   decodeOperation,
+  encodeMetadata,
   type Identity,
   type LockDescription,
   type LockName,
@@ -289,7 +290,7 @@ function compareLists(member: MachineMember, model: Model): void {
     ttlMs,
     isSession: session !== null,
     owner: null,
-    metadata: session?.metadata ?? {},
+    metadata: session?.metadata ?? encodeMetadata({}),
     keys: model.entries.filter(({ lease }) => lease === id).length,
     holds: model.requests.filter((request) => request.session === id && request.fence > 0 && request.delayMs === 0)
       .length,

@@ -41,12 +41,6 @@ export const smallResponseBytes = 256;
 /** Response cache budget per session. Beyond it, only a command's revision is cached. */
 export const maxCachedBytesPerSession = 1_048_576;
 
-/** Response cache budget for all sessions, shared fairly among clients. */
-export const maxCachedBytes = 268_435_456;
-
-/** Cached responses of all sessions, whatever their size. Members check this before they propose a command. */
-const maxCachedResponses = 1_048_576;
-
 /** Lock requests of one session that can wait at a time. */
 export const maxWaitingRequestsPerSession = 4_096;
 
@@ -55,9 +49,6 @@ const maxDelayedHolds = 100_000;
 
 /** Locks whose ended holds are retained. */
 export const maxPastLocks = 2_048;
-
-/** Estimated memory of all lock requests. One client's share holds about half a million locks with short names. */
-const maxLockBytes = 1_073_741_824;
 
 /** Largest response that is cached in full for an idempotency key. */
 export const maxIdempotentResponseBytes = 4_096;
@@ -115,13 +106,8 @@ export class Shares {
   readonly waiting: FlowShare = new FlowShare(limits.maxWaitingRequests);
   /** Revoked holds with a running lock delay, charged to the client that revoked them. */
   readonly delayed: FlowShare = new FlowShare(maxDelayedHolds);
-  /** Bytes of cached responses, by client. */
-  readonly responses: FairShare = new FairShare(maxCachedBytes);
-  readonly responseRecords: FairShare = new FairShare(maxCachedResponses);
-  /** Memory of lock requests, by client. A revoked hold is charged to the client that revoked it. */
-  readonly lockBytes: FairShare = new FairShare(maxLockBytes);
-  /** Memory of leases and sessions, by client. Only the leader limits it, before it proposes a command. */
-  readonly leaseBytes: FairShare = new FairShare(Number.POSITIVE_INFINITY);
+  /** Estimated memory of everything but keys. Only the leader limits it, before it proposes a command. */
+  readonly memory: FairShare = new FairShare(Number.POSITIVE_INFINITY);
 }
 
 /** Placeholder for commands without a client. Members always set the client on commands that use a quota. */

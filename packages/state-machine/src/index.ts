@@ -2,6 +2,7 @@ export type { AccessRules } from './access/rules.ts';
 export { validateIssuer } from './access/validation.ts';
 export type { Applied } from './apply.ts';
 export type { DeadlineChange, Notification, SessionEnd } from './apply-context.ts';
+export { maxCachedResponseBytes } from './bounds.ts';
 export { type LoadOptions, StateLoader, type StateRecord } from './checkpoint/load.ts';
 export type { Digest } from './encoding/digest.ts';
 export { fromLatin1, toLatin1 } from './encoding/key-bytes.ts';
@@ -22,12 +23,18 @@ export { mayBeManaged, type ReviewSubject } from './keys/review.ts';
 export type { Sweep } from './keys/sweeper.ts';
 export { assertLevelSupported } from './level.ts';
 export type { Membership } from './members.ts';
-export { endsLockRequest, estimateClientMemory, estimateMemory, type MemoryCounts, type MemoryUse } from './memory.ts';
+export {
+  estimateKeyMemory,
+  estimateMemory,
+  estimateResponseMemory,
+  findPayer,
+  type MemoryCounts,
+  type MemoryUse,
+} from './memory.ts';
 export type { CheckpointToken, ValueSource } from './mvcc/block-store.ts';
 export type { QuotaGauge } from './quotas/gauge.ts';
 export { PrincipalCounter } from './quotas/principal-quotas.ts';
 export type { Repair } from './repair.ts';
-export { isInGuaranteedWindow } from './sessions/deduplication.ts';
 export {
   type AppliedPosition,
   type Checkpoint,

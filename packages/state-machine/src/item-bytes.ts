@@ -1,13 +1,16 @@
 /**
- * The memory of one item of the state, apart from its name and value: measured on Node.js 24, and rounded up. These
- * numbers never affect the result of an entry, so a release can change them.
+ * The memory of one item of the state, apart from the bytes of its names and values. `npm run amplify` compares these
+ * numbers with measurements. They never affect the result of an entry, so a release can change them.
  */
 export const itemBytes = {
   key: 128,
   version: 128,
   /** Includes the leader's timer. A session takes twice as much. */
   lease: 768,
-  metadataField: 128,
+  /** A lock and one claim on it. */
+  claim: 1_024,
+  /** One element of a request's `heldLocks`, and the link back from that hold. */
+  heldLock: 64,
   responseSlot: 8,
   /** A cached response of a session, or an idempotency key. */
   response: 512,

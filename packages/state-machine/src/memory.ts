@@ -1,12 +1,13 @@
 // Estimates the memory that the state takes. Unlike the size of the heap, the estimate includes no garbage, and falls
 // as soon as data is removed. It leaves out the tables that are small even when full, such as the access rules.
-import type { Command, FairShare, Operation } from '@conclave/protocol';
-import { unknownFlow } from './bounds.ts';
+import { type Command, type Operation, unnumbered } from '@conclave/protocol';
+import { maxCachedResponseBytes, maxIdempotentResponseBytes, unknownFlow } from './bounds.ts';
 import { itemBytes } from './item-bytes.ts';
+import { prepaidResponses } from './sessions/lease.ts';
 import type { State } from './state.ts';
 
 /** The parts of the state that the estimate reads. */
-export type MemoryCounts = Pick<State, 'idempotencyKeys' | 'keys' | 'leases' | 'shares'>;
+export type MemoryCounts = Pick<State, 'keys' | 'leases' | 'shares'>;
 
 export interface MemoryUse {
   /** Memory of everything that compaction cannot free. */
@@ -15,28 +16,50 @@ export interface MemoryUse {
   readonly historyBytes: number;
 }
 
-export function estimateMemory(counts: MemoryCounts): MemoryUse {
-  const { liveBytes, totalBytes } = counts.keys;
-  return { liveBytes: liveBytes + sumTables(counts, ({ taken }) => taken), historyBytes: totalBytes - liveBytes };
+export function estimateMemory({ keys, shares }: MemoryCounts): MemoryUse {
+  return { liveBytes: keys.liveBytes + shares.memory.taken, historyBytes: keys.totalBytes - keys.liveBytes };
 }
 
-/** Estimates the memory of the leases, sessions, locks and cached responses of the client that pays for a command. */
-export function estimateClientMemory(counts: MemoryCounts, { flow, identity }: Command): number {
+/** Returns the client that pays for a command, and the memory of its leases, sessions, locks and cached responses. */
+export function findPayer(counts: MemoryCounts, { flow, identity }: Command): { client: string; bytes: number } {
   const { client } = (identity.by === 'session' ? counts.leases.get(identity.session)?.flow : flow) ?? unknownFlow;
-  return sumTables(counts, (table) => table.heldBy(client));
+  return { client, bytes: counts.shares.memory.heldBy(client) };
 }
 
-/** Returns whether a command ends a lock request of its session, which frees more memory than its response takes. */
-export function endsLockRequest({ leases }: MemoryCounts, { identity }: Command, operation: Operation): boolean {
-  if (identity.by !== 'session' || (operation.type !== 'lockRelease' && operation.type !== 'lockCancel')) return false;
-  const request = leases.get(identity.session)?.session?.requests.get(operation.sequence);
-  if (request === undefined) return false;
-  if (operation.type === 'lockCancel') return true;
-  // A release keeps the lock if its successor is not waiting.
-  return !request.isWaiting && request.fence === operation.fence && operation.successor === null;
+/** The results of this many steps without keys or values fit into `smallResponseBytes`. */
+const maxSmallSteps = 8;
+
+/** Returns the most memory that the cached responses of a command can add to what its session has prepaid. */
+export function estimateResponseMemory(counts: MemoryCounts, { identity }: Command, operation: Operation): number {
+  if (identity.by === 'none') return 0;
+  const steps = stepsOf(operation);
+  const isLarge = steps.length > maxSmallSteps || steps.some(returnsEntries);
+  if (identity.by === 'key')
+    return itemBytes.response + identity.key.length + (isLarge ? maxIdempotentResponseBytes : 0);
+
+  const session = counts.leases.get(identity.session)?.session ?? null;
+  if (session === null) return 0;
+  let bytes = isLarge ? maxCachedResponseBytes : 0;
+  const start = Math.max(identity.acknowledgedBelow, session.acknowledgedBelow);
+  // A cancel that overtakes its acquire also caches a response for that.
+  for (const sequence of [identity.sequence, operation.type === 'lockCancel' ? operation.sequence : unnumbered]) {
+    const isPaid = sequence < start + prepaidResponses || session.responses.get(sequence) !== undefined;
+    if (sequence !== unnumbered && !isPaid)
+      bytes += itemBytes.response + 2 * (sequence - start) * itemBytes.responseSlot;
+  }
+  return bytes;
 }
 
-function sumTables({ idempotencyKeys, shares }: MemoryCounts, read: (table: FairShare) => number): number {
-  const responseBytes = read(shares.responseRecords) * itemBytes.response + read(shares.responses);
-  return read(shares.leaseBytes) + read(shares.lockBytes) + read(idempotencyKeys.bytes) + responseBytes;
+/** Returns the most memory that the puts of an operation can add. */
+export function estimateKeyMemory(operation: Operation): number {
+  const puts = stepsOf(operation).filter((step) => step.type === 'put');
+  return puts.reduce((sum, { key }) => sum + itemBytes.key + itemBytes.version + key.length, 0);
+}
+
+function stepsOf(operation: Operation): readonly Operation[] {
+  return operation.type === 'txn' ? [...operation.then, ...operation.else] : [operation];
+}
+
+function returnsEntries(step: Operation): boolean {
+  return step.type === 'range' || ('returnPrevious' in step && step.returnPrevious);
 }

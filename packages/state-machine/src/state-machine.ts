@@ -1,7 +1,6 @@
 import {
   type ClusterResource,
   type HoldRef,
-  type Identity,
   type KeyRange,
   type LeaseDescription,
   type LeaseId,
@@ -36,7 +35,6 @@ import type { PrincipalQuotas } from './quotas/principal-quotas.ts';
 import { describeRepair, type Repair } from './repair.ts';
 import { estimateDeletions, estimateResponseBytes } from './response-size.ts';
 import { reincarnate } from './restore.ts';
-import { hasRoomForResponse } from './sessions/deduplication.ts';
 import { isSession } from './sessions/lease.ts';
 import { queryLease } from './sessions/operations.ts';
 import { emptyState, type State } from './state.ts';
@@ -349,11 +347,6 @@ export class StateMachine {
 
   describeLease(lease: LeaseId): LeaseDescription | null {
     return queryLease(this.#state, { type: 'lease', lease }).lease;
-  }
-
-  /** Returns false if the command must wait, because its client has left too many responses unacknowledged. */
-  hasRoomForResponse(identity: Identity, operation: Operation): boolean {
-    return identity.by !== 'session' || hasRoomForResponse(this.#state, identity, operation);
   }
 
   /** Returns the first lock of a waiting or granted request, or `null` if there is no such request. */

@@ -58,6 +58,7 @@ export function emptyState(source: ValueSource): State {
   const blocks = new BlockStore(source);
   const keys = new VersionStore(blocks, digest, source.cacheBytes);
   const tracker = new ChangeTracker(digest);
+  const shares = new Shares();
   return {
     level: new LevelRecord(),
     counters: new Counters(),
@@ -70,12 +71,12 @@ export function emptyState(source: ValueSource): State {
     locks: sortedMap(),
     delayed: new Map(),
     past: new PastLocks(),
-    idempotencyKeys: new IdempotencyKeys(),
+    idempotencyKeys: new IdempotencyKeys(shares.memory),
     cluster: new ClusterRecord(),
     rules: new RulesRecord(),
     members: new Map(),
     repair: new RepairRecord(),
-    shares: new Shares(),
+    shares,
     prefixQuotas: new PrefixQuotas(keys, tracker),
     principalQuotas: new PrincipalQuotas(),
     clusterQuotas: new ClusterQuotas(),

@@ -25,7 +25,7 @@ export interface ModelSession {
   readonly secret: string;
   acknowledgedBelow: number;
   epoch: number;
-  readonly metadata: Readonly<Record<string, string>>;
+  readonly metadata: Uint8Array;
   readonly responses: Map<number, ModelResponse>;
 }
 

@@ -1,20 +1,21 @@
 // Operation builders with defaults, for tests.
-import type {
-  Compact,
-  Delete,
-  KeyRange,
-  LeaseExpire,
-  LockAcquire,
-  LockClaim,
-  LockName,
-  LockRelease,
-  LockRequestId,
-  Proclaim,
-  Put,
-  Range,
-  SessionAttach,
-  SessionOpen,
-  Txn,
+import {
+  type Compact,
+  type Delete,
+  encodeMetadata,
+  type KeyRange,
+  type LeaseExpire,
+  type LockAcquire,
+  type LockClaim,
+  type LockName,
+  type LockRelease,
+  type LockRequestId,
+  type Proclaim,
+  type Put,
+  type Range,
+  type SessionAttach,
+  type SessionOpen,
+  type Txn,
 } from '@conclave/protocol';
 import { bytes } from './plain.ts';
 
@@ -56,7 +57,12 @@ export function txn(then: Txn['then'], more: Partial<Txn> = {}): Txn {
 
 /** Each session needs a different `secret`. */
 export function sessionOpen(secret = 1, ttlMs = 10_000): SessionOpen {
-  return { type: 'sessionOpen', ttlMs, secretHash: new Uint8Array(32).fill(secret), metadata: { name: 'test' } };
+  return {
+    type: 'sessionOpen',
+    ttlMs,
+    secretHash: new Uint8Array(32).fill(secret),
+    metadata: encodeMetadata({ name: 'test' }),
+  };
 }
 
 /** `secret` must match the one passed to `sessionOpen`. */

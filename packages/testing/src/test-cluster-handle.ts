@@ -2,7 +2,7 @@ import type { Client, ConnectOptions } from '@conclave/client';
 import { array, callback, check, integer, milliseconds, realEnvironment } from '@conclave/client/internal';
 import { Controller, review } from '@conclave/config-server';
 import { validate } from '@conclave/config-server/validate';
-import { type Environment, refusePlaintext } from '@conclave/member';
+import type { Environment } from '@conclave/member';
 import { clientUrls, MemberCluster, Timeline } from '@conclave/member/in-memory';
 import { sha256 } from '@noble/hashes/sha2.js';
 import type { Side, TestCluster, TestClusterOptions } from './test-cluster.ts';
@@ -41,7 +41,6 @@ export class TestClusterHandle implements TestCluster {
       electionMs,
       hash: sha256,
       review: reviewWrite,
-      refusePlaintext,
       releases: (member, log) => new Controller({ clock: world.clock, timers: world.timers, random, log, member }),
     });
   }

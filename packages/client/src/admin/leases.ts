@@ -1,4 +1,5 @@
 import {
+  decodeMetadata,
   type LeaseDescription,
   type LeaseKeysResult,
   type LeaseListResult,
@@ -190,5 +191,5 @@ export async function* listLeaseKeys(
 }
 
 function toLeaseInfo({ holds, isSession, keys, lease, metadata, owner, ttlMs }: LeaseDescription): LeaseInfo {
-  return { id: lease, ttlMs, isSession, owner, metadata, keys, holds };
+  return { id: lease, ttlMs, isSession, owner, metadata: decodeMetadata(metadata), keys, holds };
 }

@@ -87,8 +87,11 @@ test('a member counts quota rejections, and reports prefixes and the principals 
   await assert.rejects(client.lock('a'), overQuota);
   const { meters, quotas } = harness.cluster.member(1)?.stats ?? assert.fail('member 1 is not running');
   assert.deepEqual(meters.quotaRejections, { keys: 1, bytes: 0, connections: 0, watches: 1, sessions: 1, waiters: 0 });
-  assert.deepEqual(quotas, [
-    { resource: 'keys', name: 'a/', used: 1, limit: 1 },
-    { resource: 'connections', name: 'app', used: 1, limit: 2 },
-  ]);
+  assert.deepEqual(
+    quotas.filter(({ resource }) => resource !== 'memory'),
+    [
+      { resource: 'keys', name: 'a/', used: 1, limit: 1 },
+      { resource: 'connections', name: 'app', used: 1, limit: 2 },
+    ],
+  );
 });

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MemoryGuard } from '@conclave/member';
 import { Harness, until } from '../../testing/harness.ts';
 import { ConclaveError } from '../error.ts';
 
@@ -84,7 +83,7 @@ test('a write whose response was lost and whose retry gets NO_SPACE has an unkno
 });
 
 test('a client that has used its share of memory can release locks while its acquires are retried', async (context) => {
-  const harness = await Harness.start(context, 1, undefined, { memory: new MemoryGuard(262_144) });
+  const harness = await Harness.start(context, 1, undefined, { stateCapacityBytes: 262_144 });
   const { client } = await harness.client();
   const held = await client.lock('held');
   const canLock = async (name: string): Promise<boolean> =>

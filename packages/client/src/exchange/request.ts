@@ -31,6 +31,8 @@ export interface Reply<R> {
  */
 export interface SequenceSlot {
   sequence: number | null;
+  /** Whether the mutation is harmless to repeat, and gets no number. */
+  readonly isUnnumbered?: boolean;
   /** Called before the mutation is sent, and therefore before any server notification can refer to the number. */
   assigned?(sequence: number): void;
 }

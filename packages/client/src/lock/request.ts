@@ -271,8 +271,15 @@ async function cleanUp<M extends ClientMutation>(
   label: string,
 ): Promise<ResultOf<M['type']> | null> {
   const retryWhile = (): boolean => !session.liveness.hasEnded;
+  // Without a sequence number, the cluster stores no response, so it accepts the mutation even if memory is full.
+  const slot = { sequence: null, isUnnumbered: true };
+  const options = { label, deadline: noDeadline, retryWhile };
   try {
-    const { result } = await session.mutate(encode(mutation), { label, deadline: noDeadline, retryWhile });
+    const { result } = await session.mutate(
+      encode(mutation),
+      options,
+      mutation.type === 'lockConvert' ? undefined : slot,
+    );
     return result;
   } catch {
     return null;

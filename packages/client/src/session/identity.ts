@@ -1,4 +1,12 @@
-import { type Identity, limits, type SessionClaim, type SessionEndCause, wireLimits } from '@conclave/protocol';
+import {
+  encodeMetadata,
+  type Identity,
+  limits,
+  type SessionClaim,
+  type SessionEndCause,
+  unnumbered,
+  wireLimits,
+} from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
 import { createDeferred, type Deadline, noDeadline } from '../call.ts';
 import type { Environment } from '../environment.ts';
@@ -116,7 +124,7 @@ export class SessionIdentity implements MutationSession {
     const { clock, random } = this.#environment;
     const options = this.#controlOptions({ ...noDeadline, signal: this.#opening.signal });
     this.#secret = random.bytes(wireLimits.sessionSecretBytes);
-    const fields = { ttlMs: this.ttl.requestedMs, secret: this.#secret, metadata: this.metadata };
+    const fields = { ttlMs: this.ttl.requestedMs, secret: this.#secret, metadata: encodeMetadata(this.metadata) };
     const opened = await this.#exchange.control('sessionOpen', fields, options);
     const { session: id, ttlMs } = opened.result;
     const disconnects = this.#disconnects;
@@ -163,6 +171,9 @@ export class SessionIdentity implements MutationSession {
       this.liveness.lease.confirm(reply.sentMs);
       return reply;
     } catch (error) {
+      // A reader gets no session. Without one, the member names the permission that this mutation lacks.
+      if (this.#id === 0 && ConclaveError.is(error, 'PERMISSION_DENIED'))
+        return await this.#exchange.mutate(mutation, options);
       if (!ConclaveError.is(error, 'SESSION_EXPIRED') || error.outcome === 'not-applied') throw error;
       throw new ConclaveError('OUTCOME_UNKNOWN', error.message, { outcome: 'unknown', cause: error });
     } finally {
@@ -178,12 +189,13 @@ export class SessionIdentity implements MutationSession {
   }
 
   identify(slot: SequenceSlot): Identity {
-    if (slot.sequence === null) {
+    if (slot.sequence === null && slot.isUnnumbered !== true) {
       slot.sequence = this.ledger.take();
       slot.assigned?.(slot.sequence);
     }
     const { acknowledgedBelow } = this.ledger;
-    return { by: 'session', session: this.#id, sequence: slot.sequence, acknowledgedBelow, epoch: this.#epoch };
+    const sequence = slot.sequence ?? unnumbered;
+    return { by: 'session', session: this.#id, sequence, acknowledgedBelow, epoch: this.#epoch };
   }
 
   /** Starts a new epoch and returns the claim that attaches the session to a connection. `null` if it is not open. */
@@ -290,7 +302,7 @@ export class SessionIdentity implements MutationSession {
     const mutation = encode({ type: 'sessionClose', session: this.#id });
     const options = { label: 'session.close', deadline: noDeadline, retryWhile: () => this.#mayExistInCluster };
     try {
-      await this.#exchange.mutate(mutation, options, this, { sequence: this.ledger.take() });
+      await this.#exchange.mutate(mutation, options, this, { sequence: null, isUnnumbered: true });
     } catch {
       // The session has already expired, or the client is closed and the session will expire.
     }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ErrorBody } from '@conclave/protocol';
+import { type ErrorBody, encodeMetadata } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
 import { getCore } from '../client-handle.ts';
 import { ConclaveError } from '../error.ts';
@@ -69,7 +69,7 @@ test('a session survives reconnects, and closing it deletes its keys', async (co
   }
   assert.equal((await client.get('mine'))?.lease, session.id);
   const described = await perform(client, { type: 'lease', lease: session.id });
-  assert.deepEqual(described.lease?.metadata, { app: 'test' });
+  assert.deepEqual(described.lease?.metadata, encodeMetadata({ app: 'test' }));
   await session.close();
   assert.equal(session.state, 'closed');
   assert.equal(session.signal.aborted, true);

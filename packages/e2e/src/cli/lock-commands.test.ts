@@ -1,4 +1,5 @@
 // The `session`, `lease` and `lock` commands against a real cluster.
+
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Client, ConclaveError } from '@conclave/client';
@@ -13,6 +14,7 @@ import {
 } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
+import { decodeMetadata } from '@conclave/protocol';
 
 const timeout = 60_000;
 const noDefaults = { host: '', pid: '', program: '' };
@@ -307,7 +309,7 @@ test('--max-wait 0 reports unavailability, not contention, if the cluster stops 
   await waitFor(
     async () => {
       const { leases } = await perform(watcher, { type: 'leases', after: 0, limit: 0 });
-      return leases.some(({ metadata }) => metadata['program'] === 'conclave lock');
+      return leases.some(({ metadata }) => decodeMetadata(metadata)['program'] === 'conclave lock');
     },
     waitTimeoutMs,
     () => trying.output(),

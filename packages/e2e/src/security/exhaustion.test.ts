@@ -4,12 +4,13 @@ import { after, type TestContext, test } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { WatchFilter } from '@conclave/member/src/watch/watch-filter.ts';
-import { bytes, someSecret } from '@conclave/member/testing/raw-client.ts';
-import { grant, outcomeOf, SecureMembers, scope } from '@conclave/member/testing/secure-members.ts';
+import { bytes } from '@conclave/member/testing/raw-client.ts';
+import { grant, SecureMembers, scope } from '@conclave/member/testing/secure-members.ts';
 import { WatchWorld } from '@conclave/member/testing/watching.ts';
-import { type ClientMessage, type Compare, encodeOperation, FairShare, limits } from '@conclave/protocol';
+import { type ClientMessage, type Compare, encodeMetadata, encodeOperation, limits } from '@conclave/protocol';
+import { estimateMemory } from '@conclave/state-machine';
 import { MachineMember } from '@conclave/state-machine/testing/member.ts';
-import { acquire, between, named, txn, write } from './access-requests.ts';
+import { acquire, between, txn, write } from './access-requests.ts';
 
 setFlagsFromString('--expose-gc');
 const collect = runInNewContext('gc') as () => void;
@@ -73,16 +74,18 @@ test('slow-compares: a transaction that compares much counts as large, although 
   assert.equal(world.state.machine.estimateResponseBytes(txn({ compares })), limits.maxRangeBytes);
 });
 
-test('unlistable-sessions: metadata cannot make the list of sessions too large for an admin to read', async () => {
-  const { client } = await cluster.user();
-  for (const [fields, outcome] of [
-    [64, 'result'],
-    [65, 'TOO_LARGE'],
-  ] as const) {
-    const metadata = Object.fromEntries(times(fields, (i) => [`${i}`, '']));
-    const open = (id: number) => ({ type: 'sessionOpen', id, ttlMs: 60_000, secret: someSecret(), metadata }) as const;
-    assert.equal(await outcomeOf(client, open), outcome);
-  }
+test('numeric-metadata: a session takes no more memory than it is charged, whatever its labels are called', async () => {
+  const metadata = encodeMetadata({ 1000: '', 1530: '', 3320: '' });
+  const member = new MachineMember();
+  collect();
+  const before = process.memoryUsage().heapUsed;
+  for (let i = 0; i < 2_000; i++)
+    member.do({ type: 'sessionOpen', ttlMs: 60_000, secretHash: bytes(`${i}`.padEnd(32)), metadata });
+  member.checkpoint();
+  collect();
+  const usedBytes = process.memoryUsage().heapUsed - before;
+  const { liveBytes } = estimateMemory(member.machine.memoryCounts);
+  assert.ok(usedBytes < liveBytes, `the sessions take ${usedBytes} bytes, and are charged ${liveBytes}`);
 });
 
 test('long-keys: matching long keys against many watches is spread over several turns', (context) => {
@@ -110,86 +113,34 @@ test('silent-watches: watches that discard every event cannot hold up the log', 
   for (let id = 1; id <= 500; id++) assert.deepEqual(client.transcript(id), ['66: -a']);
 });
 
-/** Shrinks each client's share of the table with `limit` slots, because filling the real one takes minutes. */
-function shrinkShare(context: TestContext, limit: number, share: number): void {
-  context.mock.getter(FairShare.prototype, 'share', function (this: FairShare) {
-    return this.limit === limit ? share : this.limit;
-  });
-}
-
-test('unacknowledged-responses: a principal without grants cannot fill the response cache', async (context) => {
-  shrinkShare(context, 2 ** 20, 100);
-  const [{ client }, { client: other }] = [await cluster.user(), await cluster.user()];
-  const [session, second] = [await client.openSession(60_000), await client.openSession(60_000)];
-  const cancel = (sequence: number) => ({ type: 'lockCancel', sequence }) as const;
-  for (let sequence = 1; sequence <= 50; sequence++) await client.call(cancel(500 + sequence), { session, sequence });
-  await assert.rejects(client.call(cancel(1), { session, sequence: 51 }), /OVERLOADED/);
-  await assert.rejects(client.call(cancel(500), { session: second, sequence: 1 }), /OVERLOADED/);
-  await other.call(cancel(500), { session: await other.openSession(60_000), sequence: 1 });
-  await client.call({ type: 'sessionClose', session }, { session: second, sequence: 1 });
-  await client.call(cancel(500), { session: second, sequence: 2 });
+test('a principal that may only read gets no session, lease or idempotency key', async () => {
+  const { client, name } = await cluster.user(grant('keys read', 'a'), 'viewer');
+  const denied = new RegExp(`PERMISSION_DENIED ${name} lacks the permission to write any key or hold any lock`);
+  await assert.rejects(client.openSession(60_000), denied);
+  await assert.rejects(client.call({ type: 'leaseGrant', ttlMs: 60_000 }), denied);
+  await assert.rejects(client.call({ type: 'lockCancel', sequence: 1 }), denied);
 });
 
-test('hoarded-locks: locks count against a share of memory until they are free', async (context) => {
-  shrinkShare(context, 2 ** 30, 100_000);
-  const { client: first, token } = await cluster.user(grant('locks hold', 'a/'));
-  const locks = (group: number) => acquire('lock', ...times(64, (i) => `a/${group}/${i}`));
-  const session = await first.openSession(60_000);
-  await first.call(locks(1), { session, sequence: 1 });
-  await assert.rejects(first.call(locks(2), { session, sequence: 2 }), /LIMIT_EXCEEDED/);
-  await first.call({ type: 'lockCancel', sequence: 1 }, { session, sequence: 3 });
-  const hold = await first.call(locks(2), { session, sequence: 4 });
-  await first.call({ type: 'leaseRevoke', lease: session });
-
-  const client = cluster.connect({ credentials: token });
-  const next = await client.openSession(60_000);
-  await assert.rejects(client.call(locks(3), { session: next, sequence: 1 }), /LIMIT_EXCEEDED/);
-  const fence = hold.type === 'lockAcquire' && hold.state === 'held' ? hold.fence : 0;
-  await cluster.admin().call({ type: 'lockRevoke', name: named('lock', 'a/2/0'), fence, holder: null, now: true });
-  await client.call(locks(3), { session: next, sequence: 2 });
-});
-
-test('abandoned-locks: expired holds count as memory until their lock delay ends, also after a restart', (context) => {
-  const { mock } = context.mock.method(FairShare.prototype, 'take');
-  const lockBytes = (): number =>
-    mock.calls.map((call) => call.this as FairShare).findLast(({ limit }) => limit === 2 ** 30)?.taken ?? 0;
+test('abandoned-locks: expired holds are charged until their lock delay ends, also after a restart', () => {
   const member = new MachineMember();
-  member.do({ type: 'sessionOpen', ttlMs: 1_000, secretHash: new Uint8Array(32), metadata: {} });
+  const chargedBytes = (): number => member.machine.memoryCounts.shares.memory.heldBy('@eve');
+  const open = {
+    type: 'sessionOpen',
+    ttlMs: 1_000,
+    secretHash: new Uint8Array(32),
+    metadata: encodeMetadata({}),
+  } as const;
+  member.do(open, { flow: { client: '@eve', connection: 1 } });
+  const sessionBytes = chargedBytes();
   const identity = { by: 'session', session: 1, sequence: 1, acknowledgedBelow: 1, epoch: 0 } as const;
   member.do({ ...acquire('lock', 'a', 'b'), lockDelayMs: 60_000 }, { identity });
-  const heldBytes = lockBytes();
-  assert.notEqual(heldBytes, 0);
+  const lockBytes = chargedBytes() - sessionBytes;
+  assert.notEqual(lockBytes, 0);
   member.do({ type: 'leaseExpire', lease: 1, term: 1 });
-  assert.equal(lockBytes(), heldBytes);
-  member.checkpoint();
-  mock.resetCalls();
-  member.restart();
-  assert.equal(lockBytes(), heldBytes);
-  member.do({ type: 'lockDelayEnd', session: 1, sequence: 1, term: 1 });
-  assert.equal(lockBytes(), 0);
-});
-
-test("abandoned-locks: expired holds stay in their own client's share, also after a restart", (context) => {
-  shrinkShare(context, 2 ** 30, 100_000);
-  const member = new MachineMember();
-  let session = 0;
-  const takeLocks = (host: string): string | undefined => {
-    const secretHash = new Uint8Array(32).fill(++session);
-    member.do(
-      { type: 'sessionOpen', ttlMs: 1_000, secretHash, metadata: {} },
-      { flow: { client: host, connection: session } },
-    );
-    const identity = { by: 'session', session, sequence: 1, acknowledgedBelow: 1, epoch: 0 } as const;
-    const locks = acquire('lock', ...times(64, (i) => `${session}/${i}`));
-    const { response } = member.do({ ...locks, lockDelayMs: 60_000 }, { identity });
-    return response?.type === 'error' ? response.code : response?.type;
-  };
-  assert.equal(takeLocks('@eve'), 'lockAcquire');
-  member.do({ type: 'leaseExpire', lease: 1, term: 1 });
-  assert.equal(takeLocks('@eve'), 'LIMIT_EXCEEDED');
+  assert.equal(chargedBytes(), lockBytes);
   member.checkpoint();
   member.restart();
-  assert.deepEqual([takeLocks('@eve'), takeLocks('@ana')], ['LIMIT_EXCEEDED', 'lockAcquire']);
+  assert.equal(chargedBytes(), lockBytes);
   member.do({ type: 'lockDelayEnd', session: 1, sequence: 1, term: 1 });
-  assert.equal(takeLocks('@eve'), 'lockAcquire');
+  assert.equal(chargedBytes(), 0);
 });

@@ -15,6 +15,7 @@ import {
 import {
   type ClientMessage,
   type ClientOperation,
+  encodeMetadata,
   encodeOperation,
   encodeStatsQuery,
   type Grant,
@@ -50,6 +51,7 @@ const roles: Readonly<Record<RoleName, readonly (Grant | string)[]>> = {
 };
 
 const everyone = Object.keys(roles) as RoleName[];
+const changers = everyone.filter((role) => !/ read$|^viewer$|^no grants$/.test(role));
 const adminOnly: RoleName[] = [];
 const staff: RoleName[] = ['operator', 'viewer'];
 const readers: RoleName[] = ['keys read', 'keys read,write'];
@@ -125,7 +127,7 @@ const operations: Cases<ClientOperation> = {
     [['keys read,write'], () => txn({ then: [write(inside)], else: [read(inside)] })],
     [adminOnly, () => txn({ then: [write(inside), write(outside)] })],
   ],
-  leaseGrant: [[everyone, () => ({ ttlMs: 60_000 })]],
+  leaseGrant: [[changers, () => ({ ttlMs: 60_000 })]],
   leaseRevoke: byOwner(revokers, (lease) => ({ lease })),
   sessionClose: byOwner(revokers, (session) => ({ session })),
   lease: byOwner(inspectors, (lease) => ({ lease })),
@@ -215,7 +217,7 @@ const messages: Cases<Exclude<ClientMessage, { type: CoveredSeparately }>> = {
   ping: [[everyone, ({ id }) => ({ id })]],
   accessRequest: [[everyone, ({ id }) => ({ id })]],
   authenticate: [[everyone, ({ id, token }) => ({ id, credentials: token })]],
-  sessionOpen: [[everyone, ({ id }) => ({ id, ttlMs: 60_000, secret: someSecret(), metadata: {} })]],
+  sessionOpen: [[changers, ({ id }) => ({ id, ttlMs: 60_000, secret: someSecret(), metadata: encodeMetadata({}) })]],
   sessionResume: [[everyone, ({ id }) => ({ id, sessions: [] })]],
   keepalive: [
     ...byOwner(revokers, (lease, id) => ({ id, leases: [lease], holds: [] })),
@@ -252,8 +254,18 @@ function byOwner<Request>(others: RoleName[], build: (lease: number, id: number)
 
 const cluster = await SecureMembers.start(1);
 after(async () => cluster.members.stop());
-const stranger = await cluster.user();
+const stranger = await cluster.user(grant('keys write', 'other/'));
 const users = await Promise.all(everyone.map(async (role) => cluster.user(...roles[role])));
+
+/** A reader cannot create a lease, but may own one from before it lost a grant. */
+async function grantOwnLease(user: User): Promise<number> {
+  const role = everyone[users.indexOf(user)]!;
+  if (changers.includes(role)) return grantLease(user.client);
+  await cluster.setGrants(user, grant('keys write'));
+  const lease = await grantLease(user.client);
+  await cluster.setGrants(user, ...roles[role].filter((right) => typeof right !== 'string'));
+  return lease;
+}
 
 async function assertAllowed(
   expected: readonly RoleName[],
@@ -273,8 +285,9 @@ for (const [type, cases] of Object.entries<Case<object>[]>({ ...operations, ...m
   for (const [i, [allowed, build]] of cases.entries()) {
     const names = allowed === everyone ? 'every role' : ['admin', ...allowed].join('; ');
     test(`${type}, case ${i + 1}, is allowed for exactly: ${names}`, async () => {
-      await assertAllowed(allowed, async ({ client, token }) => {
-        const [own, foreign] = await Promise.all([grantLease(client), grantLease(stranger.client)]);
+      await assertAllowed(allowed, async (user) => {
+        const { client, token } = user;
+        const [own, foreign] = await Promise.all([grantOwnLease(user), grantLease(stranger.client)]);
         const outcome = await outcomeOf(client, (id) => {
           const request = { ...build({ id, token, own, foreign }), type };
           return type in operations ? wrap(request as ClientOperation, id) : (request as ClientMessage);

@@ -1,4 +1,4 @@
-import type { AuditRecord } from '@conclave/protocol';
+import { type AuditRecord, decodeMetadata } from '@conclave/protocol';
 import type { Notification } from '@conclave/state-machine';
 import type { MemberContext } from '../component.ts';
 import type { AuditEvent } from '../environment.ts';
@@ -25,7 +25,10 @@ export class Auditor {
   /** Logs which process lost a lock by force. The audit record has only the lock and the fence. */
   revoked({ author, fence, session }: Extract<Notification, { type: 'revoked' }>): void {
     const { metadata, owner: principal } = this.#context.machine.describeLease(session) ?? {};
-    this.#context.log.info({ session, principal, metadata, fence, by: author }, 'revoked a lock');
+    this.#context.log.info(
+      { session, principal, metadata: metadata && decodeMetadata(metadata), fence, by: author },
+      'revoked a lock',
+    );
   }
 
   record(auditEvent: AuditEvent): void {

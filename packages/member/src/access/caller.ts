@@ -9,6 +9,7 @@ import {
   type LeaseId,
   type LockName,
   missingForOperation,
+  missingToAddState,
   Permissions,
   ProtocolError,
   type Requester,
@@ -164,7 +165,7 @@ export class Caller {
     if (operation.type === 'rulesSet' && startsEnforcement(operation)) {
       return missingForOperation(this.#granted, operation);
     }
-    return this.check(missingForOperation, operation, operation.type);
+    return this.check(identity?.by === 'key' ? missingWithKey : missingForOperation, operation, operation.type);
   }
 
   /** Checks a read again when its response is ready. Returns `null` if it is still allowed. */
@@ -205,6 +206,11 @@ export class Caller {
     const { principal, tokenId } = this.#subject;
     this.#services.auditor.record({ event, principal, tokenId, address: this.#address, request, details });
   }
+}
+
+/** An idempotency key is stored even if its operation changes nothing. */
+function missingWithKey(sender: Requester, operation: ClientOperation): Grant | null {
+  return missingForOperation(sender, operation) ?? missingToAddState(sender);
 }
 
 function hasExpired({ expiresAtMs }: Subject, wallMs: number): boolean {

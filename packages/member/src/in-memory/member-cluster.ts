@@ -10,7 +10,7 @@ import {
 import type { LevelRange } from '@conclave/protocol';
 import { initMemoryStorage, MemoryDisk, openMemoryStorage, type PendingWrite } from '@conclave/storage/memory';
 import { unpack } from 'msgpackr/unpack';
-import type { Clock, Environment, LeaderDuty, PeerRoute, Timers } from '../environment.ts';
+import type { Clock, Environment, HostMemory, LeaderDuty, PeerRoute, Timers } from '../environment.ts';
 import { Member } from '../member.ts';
 import { decodeHello } from '../peers/handshake.ts';
 import { EnrollmentPendingError, PeerRefusedError } from '../peers/refusal.ts';
@@ -36,15 +36,16 @@ export interface World {
   readonly prng: (member: MemberId) => Prng;
 }
 
-type HookName = 'audit' | 'checkIssuer' | 'hash' | 'memory' | 'refusePlaintext' | 'review' | 'verifyJwt';
+type HookName = 'audit' | 'checkIssuer' | 'hash' | 'review' | 'verifyJwt';
 type Hooks = Partial<Pick<Environment, HookName>> & {
   /** Called each time a member starts. */
   readonly releases?: (member: () => Member, log: Environment['log']) => LeaderDuty;
+  readonly memoryOf?: (member: number) => HostMemory;
 };
 
 /** Settings of all members. */
 export interface MemberClusterOptions
-  extends Pick<MemberSettings, 'electionMs' | 'heartbeatMs' | 'tuning' | 'access'>,
+  extends Pick<MemberSettings, 'electionMs' | 'heartbeatMs' | 'tuning' | 'access' | 'stateCapacityBytes'>,
     Hooks {
   /** One client URL per member. */
   readonly urls: readonly string[];
@@ -192,8 +193,7 @@ export class MemberCluster {
       this.logs.push({ by: id, fields, message });
     };
     const log = { info: () => {}, warn: record, error: record };
-    const { audit, checkIssuer, hash, memory, refusePlaintext, releases, review, verifyJwt, ...shared } =
-      this.#settings;
+    const { audit, checkIssuer, hash, memoryOf, releases, review, verifyJwt, ...shared } = this.#settings;
     const environment: Environment = {
       clock: this.world.clock,
       timers: this.world.timers,
@@ -215,9 +215,8 @@ export class MemberCluster {
       ...(audit && { audit }),
       ...(verifyJwt && { verifyJwt }),
       ...(checkIssuer && { checkIssuer }),
-      ...(memory && { memory }),
+      ...(memoryOf && { memory: memoryOf(id) }),
       ...(review && { review }),
-      ...(refusePlaintext && { refusePlaintext }),
       ...(releases && { releases: releases(() => member, log) }),
       signFence: async (claims) => encodeURIComponent(JSON.stringify(claims)),
       ...fakeSignatures(key),

@@ -45,10 +45,12 @@ test('history is compacted on the disks of all members, even if a slow watcher s
   assert.equal(ended.error?.code, 'COMPACTED');
 });
 
+const ampleMemory = { upkeep: () => null };
+
 test('a leader proposes a due compaction even if its term is shorter than the check interval', () => {
   const context = stubContext({ machine: { isRetentionDue: () => true } });
   const proposed: unknown[] = [];
-  const compactor = new Compactor(context, new ClusterClock(context.clock, 0), {
+  const compactor = new Compactor(context, new ClusterClock(context.clock, 0), ampleMemory, {
     proposeInternal: (build) => proposed.push(build()),
   });
   compactor.start();
@@ -65,7 +67,9 @@ test('under constant load, the leader proposes a compaction at every check', () 
   const stub = stubContext({ machine: { isRetentionDue: () => true } });
   const context = { ...stub, timers: { ...stub.timers, after } };
   let proposals = 0;
-  new Compactor(context, new ClusterClock(context.clock, 0), { proposeInternal: () => proposals++ }).start();
+  new Compactor(context, new ClusterClock(context.clock, 0), ampleMemory, {
+    proposeInternal: () => proposals++,
+  }).start();
   due.shift()?.();
   assert.equal(proposals, 2);
 });

@@ -93,7 +93,7 @@ class Leader implements LocalLeader {
     this.space = new SpaceGuard(context, replication);
     this.levelGuard = levelGuard;
     this.reconciler = new MembershipReconciler(context, replication, proposer, keys);
-    this.#compactor = new Compactor(context, this.clock, proposer);
+    this.#compactor = new Compactor(context, this.clock, this.space.memory, proposer);
   }
 
   /**

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Prng } from '@conclave/core';
-import type { LeaseId } from '@conclave/protocol';
+import { encodeMetadata, type LeaseId } from '@conclave/protocol';
 import { LeaseCluster } from '../../testing/lease-cluster.ts';
 import { defaultTuning } from '../tuning.ts';
 
@@ -134,7 +134,7 @@ test('an abandoned lease of an hour expires on time although every term is stabl
 test('a long session that is kept alive never expires, however often the leader changes', () => {
   for (const [seed, termMs] of [25_000, 70_000, 200_000].entries()) {
     const cluster = startCluster(seed);
-    cluster.mutate({ type: 'sessionOpen', ttlMs, secretHash, metadata: {} }, { by: 'none' }, () => {});
+    cluster.mutate({ type: 'sessionOpen', ttlMs, secretHash, metadata: encodeMetadata({}) }, { by: 'none' }, () => {});
     cluster.runFor(1_000);
     const client = new Client(cluster, 1, ttlMs, 0);
     client.keepAlive();
@@ -191,7 +191,11 @@ function idleSession(idleMs: number): { readonly cluster: LeaseCluster; readonly
   const cluster = new LeaseCluster({ heartbeatMs: 50, pace: fastSchedule, delayMs: 1, prng: prngOf(1) });
   cluster.elect();
   cluster.runFor(20);
-  cluster.mutate({ type: 'sessionOpen', ttlMs: shortTtlMs, secretHash, metadata: {} }, { by: 'none' }, () => {});
+  cluster.mutate(
+    { type: 'sessionOpen', ttlMs: shortTtlMs, secretHash, metadata: encodeMetadata({}) },
+    { by: 'none' },
+    () => {},
+  );
   cluster.runFor(idleMs);
   return { cluster, client: new Client(cluster, 1, shortTtlMs, 0) };
 }
@@ -271,7 +275,7 @@ test('no session expires before its client considers it lost, under random renew
         type: 'sessionOpen',
         ttlMs: shortTtlMs,
         secretHash: new Uint8Array(32).fill(n),
-        metadata: {},
+        metadata: encodeMetadata({}),
       } as const;
       cluster.mutate(open, { by: 'none' }, () => {
         clients.push(new Client(cluster, n, shortTtlMs, sentMs));

@@ -1,4 +1,4 @@
-import { type LeaseId, type LockRequestId, limits } from '@conclave/protocol';
+import { decodeMetadata, type LeaseId, type LockRequestId, limits } from '@conclave/protocol';
 import type { DeadlineChange } from '@conclave/state-machine';
 import type { MemberContext, TtlCallback } from '../component.ts';
 import type { Cancel } from '../environment.ts';
@@ -266,8 +266,12 @@ export class Lessor {
 
   #proposeExpiry(lease: LeaseId): void {
     // The expiry deletes the metadata, so only this line can tell afterward which process lost its locks.
-    const { holds = 0, metadata, owner: principal } = this.#context.machine.describeLease(lease) ?? {};
-    if (holds > 0) this.#context.log.info({ session: lease, principal, metadata, holds }, 'expiring a lock holder');
+    const holder = this.#context.machine.describeLease(lease);
+    if (holder !== null && holder.holds > 0) {
+      const { holds, metadata, owner: principal } = holder;
+      const fields = { session: lease, principal, metadata: decodeMetadata(metadata), holds };
+      this.#context.log.info(fields, 'expiring a lock holder');
+    }
     this.#expiring.set(lease, []);
     this.#alarm.record(1, this.#ttlsMs.size, this.#context.clock.nowMs());
     this.#proposer.proposeInternal(() => {

@@ -1,17 +1,19 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { encodeOperation, limits, type Operation } from '@conclave/protocol';
-import { startMembers } from '../../testing/cluster.ts';
+import { encodeOperation, limits, type Operation, unnumbered } from '@conclave/protocol';
+import { type ClusterSettings, startMembers } from '../../testing/cluster.ts';
 import { bytes, get, put, RawClient } from '../../testing/raw-client.ts';
 import { until } from '../../testing/until.ts';
+import type { HostMemory } from '../environment.ts';
 import type { Member } from '../member.ts';
-import { MemoryGuard } from './memory-guard.ts';
+import { StateTooLargeError } from '../replication/boot.ts';
 
 const capacityBytes = 262_144;
 /** Far more than it takes to fill the state. */
 const maxWrites = 2_000;
 
-const stateIsFull = /NO_SPACE memory is low: the state takes 0\.2 MiB, and the limit is 0\.2 MiB\. Delete keys/;
+const stateIsFull =
+  /NO_SPACE memory is low: the state takes 0\.2 MiB, and the limit on member \d is 0\.2 MiB\. Delete keys/;
 const shareIsFull = /NO_SPACE memory is low: this client's sessions, leases, locks and results take/;
 const grant: Operation = { type: 'leaseGrant', ttlMs: limits.maxLeaseTtlMs };
 
@@ -19,12 +21,17 @@ function remove(key: string, end: string, returnPrevious = false): Operation {
   return { type: 'delete', range: { key: bytes(key), end: bytes(end) }, returnPrevious };
 }
 
+function acquire(name: string): Operation {
+  const claims = [{ mode: 'exclusive', name: { kind: 'lock', name: bytes(name) } }] as const;
+  return { type: 'lockAcquire', claims, wait: true, value: null, lockDelayMs: 0, heldLocks: [], priority: 0 };
+}
+
 function longKey(index: number): Operation {
   return put(`long/${index}`.padEnd(limits.maxKeyBytes), '');
 }
 
-async function setUp(context: TestContext, count = 1) {
-  const cluster = await startMembers(count, undefined, { memory: new MemoryGuard(capacityBytes) });
+async function setUp(context: TestContext, count = 1, settings: ClusterSettings = {}) {
+  const cluster = await startMembers(count, undefined, { stateCapacityBytes: capacityBytes, ...settings });
   context.after(() => cluster.stop());
   await until(() => cluster.leader !== null);
   const leader = (): Member => cluster.member(cluster.leader!)!;
@@ -35,9 +42,19 @@ async function setUp(context: TestContext, count = 1) {
   };
 }
 
-/** Writes without an idempotency key, so that nothing counts toward the client's share. */
-async function write(client: RawClient, operation: Operation, reason: string | null = null): Promise<void> {
-  const rest = { identity: { by: 'none' }, reason, deadlineMs: null, operation: encodeOperation(operation) } as const;
+/** Writes without an idempotency key. Without a session too, nothing counts toward the client's share. */
+async function write(
+  client: RawClient,
+  operation: Operation,
+  reason: string | null = null,
+  session = 0,
+  sequence = 0,
+): Promise<void> {
+  const identity =
+    session === 0
+      ? ({ by: 'none' } as const)
+      : ({ by: 'session', session, sequence, acknowledgedBelow: 1, epoch: 0 } as const);
+  const rest = { identity, reason, deadlineMs: null, operation: encodeOperation(operation) } as const;
   const response = await client.request((id) => ({ type: 'mutate', id, ...rest }));
   if (response.type === 'error') throw new Error(`${response.error.code} ${response.error.message}`);
 }
@@ -67,11 +84,9 @@ test('keys that fill the memory stop puts, but not locks or rollbacks, and one d
     'the metrics show it',
   );
 
-  const claims = [{ mode: 'exclusive', name: { kind: 'lock', name: bytes('deploy') } }] as const;
-  const rest = { wait: true, value: null, lockDelayMs: 0, heldLocks: [], priority: 0 };
   const operator = connect('10.0.0.2');
   const session = await operator.openSession(limits.maxTtlMs);
-  await operator.call({ type: 'lockAcquire', claims, ...rest }, { session, sequence: 1 });
+  await operator.call(acquire('deploy'), { session, sequence: 1 });
   await write(operator, put('config/app', '{}'), 'rollback');
   await operator.call(remove('long/', 'long0'));
   await operator.call(put('after', ''));
@@ -86,9 +101,6 @@ test('a client that fills the tables gets half of the memory, and can still free
     shareIsFull,
   );
   await assert.rejects(greedy.openSession(limits.maxTtlMs), shareIsFull);
-  // Deletes take memory too, if their stored results are large or many.
-  await assert.rejects(greedy.call(remove('a', 'b', true)), shareIsFull);
-  await assert.rejects(greedy.call(remove('a', 'b'), { session, sequence: limits.maxSessionWindow }), shareIsFull);
   await greedy.call(remove('a', 'b'), { session, sequence: 1 });
 
   const other = connect('10.0.0.2');
@@ -118,4 +130,137 @@ test('idempotency keys expire even if every write is rejected', async (context) 
   );
   cluster.skip(limits.idempotencyTtlMs);
   await until(async () => succeeds(connect('10.0.0.1').call(put('k', 'v'))));
+});
+
+type Flood = (client: RawClient, session: number, sequence: number) => Promise<unknown>;
+const manyDeletes: Operation = {
+  type: 'txn',
+  compares: [],
+  then: Array.from({ length: 100 }, (_, i) => ({
+    type: 'delete',
+    range: { key: bytes(`${i}`), end: null },
+    returnPrevious: false,
+  })),
+  else: [],
+};
+const waysOut: Readonly<Record<string, Flood>> = {
+  cancels: async (client, session, sequence) =>
+    client.call({ type: 'lockCancel', sequence: sequence + 500 }, { session, sequence }),
+  'cancels without a number': async (client, session, sequence) =>
+    client.call({ type: 'lockCancel', sequence }, { session, sequence: unnumbered }),
+  'releases at the end of the window': async (client, session, sequence) =>
+    client.call(
+      { type: 'lockRelease', sequence: 1, fence: 1, successor: null },
+      { session, sequence: 1_000 + sequence },
+    ),
+  'transactions of deletes': async (client, session, sequence) => client.call(manyDeletes, { session, sequence }),
+  'deletes with idempotency keys': async (client) => client.call(remove('a', 'b')),
+  'emergency writes': async (client, session, sequence) =>
+    write(client, put(`config/${session}/${sequence}`, ''), 'rollback', session, sequence + 100),
+};
+
+for (const [name, flood] of Object.entries(waysOut)) {
+  test(`a client that has used its share cannot stop the others with ${name}`, async (context) => {
+    const { connect } = await setUp(context, 1, { stateCapacityBytes: 8 * capacityBytes });
+    const greedy = connect('10.0.0.1');
+    const sessions: number[] = [];
+    const open = async (): Promise<number> => sessions.push(await greedy.openSession(limits.maxTtlMs));
+    for (let count = 0; count < 200; count++) await open();
+    await assert.rejects(
+      repeat(async () => write(greedy, grant)),
+      shareIsFull,
+    );
+    for (const session of sessions)
+      for (let sequence = 1; sequence <= 16; sequence++) await succeeds(flood(greedy, session, sequence));
+
+    const other = connect('10.0.0.2');
+    await other.openSession(limits.maxTtlMs);
+    await other.call(put('k', 'v'));
+  });
+}
+
+test('a full cluster serves reads, renewals, releases and the commands that make room', async (context) => {
+  const { connect } = await setUp(context);
+  const holder = connect('10.0.0.1');
+  const session = await holder.openSession(limits.maxTtlMs);
+  await holder.call(acquire('deploy'), { session, sequence: 1 });
+  await assert.rejects(
+    repeat(async (index) => write(holder, longKey(index))),
+    stateIsFull,
+  );
+  // Each newcomer gets a share of what is left, until nothing is.
+  await assert.rejects(
+    repeat(async (index) => connect(`10.1.${index >> 8}.${index & 255}`).openSession(limits.maxTtlMs)),
+    /the state takes/,
+  );
+
+  await holder.call(get('k'));
+  const renewed = await holder.request((id) => ({ type: 'keepalive', id, leases: [session], holds: [] }));
+  assert.equal(renewed.type, 'keepaliveResponse');
+  await holder.call({ type: 'lockCancel', sequence: 1 }, { session, sequence: unnumbered });
+  await holder.call(remove('long/1', 'long/2'), { session, sequence: 2 });
+  await connect('10.0.0.2').call(remove('long/', 'long0'));
+  await until(async () => succeeds(write(holder, put('after', ''))));
+});
+
+test("one client's emergency writes leave room for the rollback of another", async (context) => {
+  const { connect } = await setUp(context, 1, { stateCapacityBytes: 8 * capacityBytes });
+  const greedy = connect('10.0.0.1');
+  await assert.rejects(
+    repeat(async (index) => write(greedy, longKey(index))),
+    /the state takes/,
+  );
+  await assert.rejects(
+    repeat(async (index) => write(greedy, put(`config/${index}`, ''), 'rollback')),
+    /the state takes/,
+  );
+  await write(connect('10.0.0.2'), put('config/app', '{}'), 'rollback');
+});
+
+/** Stands for processes in which the state of `member` takes `factor()` times its estimate. */
+function withRealMemory(limitBytes: number, factor: (id: number) => number) {
+  const estimates = new Map<number, () => number>();
+  const shareOf = (id: number): number => ((estimates.get(id)?.() ?? 0) * factor(id)) / limitBytes;
+  const memoryOf = (id: number): HostMemory => ({ usedShare: () => shareOf(id), collect: async () => shareOf(id) });
+  const attach = (id: number, { stats }: Member): unknown => estimates.set(id, () => stats.quotas.at(-1)?.used ?? 0);
+  return { attach, memoryOf, shareOf };
+}
+
+test('a follower whose real memory is twenty times the estimate stops the largest client first', async (context) => {
+  let [wrongId, factor] = [0, 20];
+  const { attach, memoryOf, shareOf } = withRealMemory(16 * capacityBytes, (id) => (id === wrongId ? factor : 1));
+  const { cluster, connect } = await setUp(context, 3, { stateCapacityBytes: 3 * capacityBytes, memoryOf });
+  for (const id of cluster.ids) attach(id, cluster.member(id)!);
+  wrongId = cluster.ids.find((id) => id !== cluster.leader)!;
+  const hasAlarm = (): boolean => cluster.member(wrongId)!.stats.alarms.some(({ kind }) => kind === 'memoryHigh');
+
+  const greedy = connect('10.0.0.1');
+  const grantSlowly = async (): Promise<void> => {
+    await write(greedy, grant);
+    await new Promise<void>((resolve) => void cluster.world.timers.after(50, resolve));
+  };
+  await assert.rejects(repeat(grantSlowly), new RegExp(`${shareIsFull.source}.* on member ${wrongId} `));
+  assert.ok(shareOf(wrongId) < 0.75, `member ${wrongId} uses ${shareOf(wrongId)} of its memory`);
+  await until(hasAlarm);
+  const other = connect('10.0.0.2');
+  await other.call(acquire('deploy'), { session: await other.openSession(limits.maxTtlMs), sequence: 1 });
+
+  factor = 1;
+  await until(async () => !hasAlarm() && succeeds(write(greedy, grant)));
+});
+
+test('a member whose stored state does not fit says how much memory it needs, and starts with it', async (context) => {
+  let share = 0;
+  const memoryOf = (): HostMemory => ({ usedShare: () => share, collect: async () => share });
+  const { cluster, connect } = await setUp(context, 1, { memoryOf });
+  await connect('10.0.0.1').call(put('k', 'v'));
+  await until(() => cluster.countStoredVersions(1) > 0);
+  await cluster.kill(1);
+  share = 0.95;
+  await assert.rejects(cluster.restart(1), (error) => error instanceof StateTooLargeError && error.factor > 1);
+  await cluster.kill(1);
+  share = 0.5;
+  await cluster.restart(1);
+  await until(() => cluster.leader !== null);
+  await connect('10.0.0.1').call(get('k'));
 });

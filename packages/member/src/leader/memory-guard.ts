@@ -1,116 +1,146 @@
-import { type Command, fairShare, isEmergencyWrite, type Operation } from '@conclave/protocol';
+import { type MemberId, votersOf } from '@conclave/core';
+import { type Command, FairShare, fairShare, isEmergencyWrite, limits, type Operation } from '@conclave/protocol';
 import {
-  endsLockRequest,
-  estimateClientMemory,
+  estimateKeyMemory,
   estimateMemory,
-  isInGuaranteedWindow,
-  type MemoryCounts,
+  estimateResponseMemory,
+  findPayer,
   type MemoryUse,
-  type QuotaGauge,
-  type StateMachine,
 } from '@conclave/state-machine';
-import type { MemoryPolicy } from '../environment.ts';
-import { decodeKnown, growsState } from './space-guard.ts';
+import type { MemberContext } from '../component.ts';
+import type { MemberReports } from '../replication/member-reports.ts';
+import { putShare } from '../replication/memory-monitor.ts';
+import { decodeKnown, growsState } from './growth.ts';
 
-/** Shares of the capacity at which the live state stops puts, and then emergency writes. */
-const putShare = 0.8;
-const emergencyShare = 0.9;
-/** The value cache comes on top of the capacity. This share makes it smaller on members with less than 1 GiB. */
-const cacheShare = 1 / 3;
+/** Puts also stop at this share of the capacity with history included, which leaves the rest for sessions and locks. */
+const historyShare = 0.9;
+/** The reserve for emergency writes, and for the responses to deletes that nobody has paid for. */
+const reserveShare = 0.1;
+const minReserveBytes = 131_072;
 /** Shorter history is compacted only if nothing else helps, because a compaction's audit record adds a revision. */
 const minHalvedRevisions = 100;
-
-/**
- * Keeps the replicated state within the memory that a member has for it (docs/internals/overload.md#the-state).
- *
- * The host creates the guard, so that a member in a browser does not include this code.
- */
-export class MemoryGuard implements MemoryPolicy {
-  readonly cacheBytes: number;
-  readonly #capacityBytes: number;
-  readonly #limitBytes: number;
-  /** Whether a command was rejected since the last `upkeep`. */
-  #hasRejected = false;
-
-  constructor(capacityBytes: number) {
-    this.cacheBytes = Math.floor(capacityBytes * cacheShare);
-    this.#capacityBytes = capacityBytes;
-    this.#limitBytes = Math.floor(capacityBytes * putShare);
-  }
-
-  gauge({ memoryCounts }: StateMachine): QuotaGauge {
-    return { resource: 'memory', name: 'state', used: estimateMemory(memoryCounts).liveBytes, limit: this.#limitBytes };
-  }
-
-  shortage({ memoryCounts }: StateMachine): string | null {
-    return this.#describeShortage(estimateMemory(memoryCounts));
-  }
-
-  refusal({ memoryCounts }: StateMachine, command: Command): string | null {
-    const use = estimateMemory(memoryCounts);
-    // Until half of the capacity is used, no client can exceed its share.
-    if (use.liveBytes + use.historyBytes < this.#capacityBytes / 2) return null;
-    const refusal = this.#decide(memoryCounts, use, command);
-    if (refusal !== null) this.#hasRejected = true;
-    return refusal;
-  }
-
-  upkeep({ compacted, memoryCounts, revision }: StateMachine): Operation | null {
-    const use = estimateMemory(memoryCounts);
-    const freeBytes = this.#freeBytes(use);
-    const isShort = this.#hasRejected || use.liveBytes >= this.#limitBytes;
-    this.#hasRejected = false;
-    if (freeBytes <= 0) return { type: 'compact', revision, keepExtended: true };
-    if (use.historyBytes > freeBytes && revision - compacted >= minHalvedRevisions)
-      return { type: 'compact', revision: Math.floor((compacted + revision) / 2), keepExtended: true };
-    // Only a log entry evicts expired idempotency keys, and clients that are rejected add none.
-    return isShort ? { type: 'retentionApply' } : null;
-  }
-
-  #decide(counts: MemoryCounts, use: MemoryUse, command: Command): string | null {
-    const clientBytes = estimateClientMemory(counts, command);
-    const shortage = this.#describeShortage(use);
-    const shareBytes = fairShare(this.#capacityBytes, use.liveBytes);
-    if (shortage === null && clientBytes < shareBytes) return null;
-    const operation = decodeKnown(command.operation);
-    if (operation === null) return shortage;
-    const isExhausted = this.#freeBytes(use) <= 0;
-    const hasReserve = !isExhausted && use.liveBytes < this.#capacityBytes * emergencyShare;
-    if (hasReserve && isEmergencyWrite(command.reason, operation)) return null;
-    if (shortage !== null && growsState(operation) && !addsRecord.has(operation.type)) return shortage;
-    // Acquires that wait or are retried push a release out of the guaranteed window, and may depend on that release.
-    if (!growsClient(command, operation) || endsLockRequest(counts, command, operation)) return null;
-    if (isExhausted) return shortage;
-    if (clientBytes < shareBytes) return null;
-    return describe("this client's sessions, leases, locks and results take", clientBytes, shareBytes, 'Release some');
-  }
-
-  #describeShortage(use: MemoryUse): string | null {
-    const { historyBytes, liveBytes } = use;
-    if (liveBytes >= this.#limitBytes)
-      return describe('the state takes', liveBytes, this.#limitBytes, 'Delete keys, revoke leases');
-    if (this.#freeBytes(use) > 0) return null;
-    return describe('the state and its history take', liveBytes + historyBytes, this.#capacityBytes, 'Compact');
-  }
-
-  #freeBytes({ historyBytes, liveBytes }: MemoryUse): number {
-    return this.#capacityBytes - liveBytes - historyBytes;
-  }
-}
 
 /** The growing operations that add a record for their client instead of a key. */
 const addsRecord: ReadonlySet<Operation['type']> = new Set(['leaseGrant', 'sessionOpen', 'lockAcquire']);
 
-/** Returns whether a command can add to its client's memory. The small response of a delete or release is exempt. */
-function growsClient({ identity }: Command, operation: Operation): boolean {
-  if (addsRecord.has(operation.type)) return true;
-  if (identity.by === 'none') return false;
-  if (identity.by === 'key' ? growsState(operation) : !isInGuaranteedWindow(identity, operation)) return true;
-  const steps = operation.type === 'txn' ? [...operation.then, ...operation.else] : [operation];
-  return steps.some((step) => step.type === 'range' || ('returnPrevious' in step && step.returnPrevious));
-}
+/** Keeps the replicated state within the memory that every voter has for it (docs/internals/overload.md#the-state). */
+export class MemoryGuard {
+  readonly #context: MemberContext;
+  readonly #reports: MemberReports;
+  /** The voter with the least memory for the state, and that memory. */
+  #smallest: MemberId;
+  #capacityBytes = 0;
+  /** What each client has taken from the reserve, and since when. */
+  #reserve = new FairShare(Number.POSITIVE_INFINITY);
+  #reserveSinceMs: number;
+  /** Whether a command was rejected since the last `upkeep`. */
+  #hasRejected = false;
 
-function describe(subject: string, usedBytes: number, limitBytes: number, remedy: string): string {
-  const [used, limit] = [usedBytes, limitBytes].map((bytes) => `${(bytes / 1_048_576).toFixed(1)} MiB`);
-  return `memory is low: ${subject} ${used}, and the limit is ${limit}. ${remedy}, or give the members more memory`;
+  constructor(context: MemberContext, reports: MemberReports) {
+    this.#context = context;
+    this.#reports = reports;
+    this.#smallest = context.settings.id;
+    this.#reserveSinceMs = context.clock.nowMs();
+    this.#updateCapacity();
+    reports.onReport = () => this.#updateCapacity();
+  }
+
+  stop(): void {
+    this.#reports.onReport = null;
+  }
+
+  #updateCapacity(): void {
+    const { raft, settings } = this.#context;
+    this.#capacityBytes = Number.POSITIVE_INFINITY;
+    for (const id of [settings.id, ...votersOf(raft.status().configuration)]) {
+      const capacityBytes = this.#reports.get(id)?.capacityBytes ?? Number.POSITIVE_INFINITY;
+      if (capacityBytes < this.#capacityBytes) [this.#smallest, this.#capacityBytes] = [id, capacityBytes];
+    }
+  }
+
+  /** Why all clients' puts are rejected, or `null` if they are not. */
+  get shortage(): string | null {
+    return this.#describeShortage(estimateMemory(this.#context.machine.memoryCounts));
+  }
+
+  /** Returns why the command must not be proposed, or `null`. */
+  refusal(command: Command): string | null {
+    const use = estimateMemory(this.#context.machine.memoryCounts);
+    // Until half of the capacity is used, no client can exceed its share.
+    if (use.liveBytes + use.historyBytes < this.#capacityBytes / 2) return null;
+    const refusal = this.#decide(use, command);
+    if (refusal !== null) this.#hasRejected = true;
+    return refusal;
+  }
+
+  /** Returns a command that frees memory, or `null`. Call it once a second. */
+  upkeep(): Operation | null {
+    const { compacted, memoryCounts, revision } = this.#context.machine;
+    const use = estimateMemory(memoryCounts);
+    const isShort = this.#describeShortage(use) !== null;
+    if (!isShort) this.#renewReserve();
+    const hasRejected = this.#hasRejected;
+    this.#hasRejected = false;
+    const freeBytes = this.#capacityBytes * historyShare - use.liveBytes - use.historyBytes;
+    if (freeBytes <= 0 && revision - compacted > 1) return { type: 'compact', revision, keepExtended: true };
+    if (use.historyBytes > freeBytes && revision - compacted >= minHalvedRevisions)
+      return { type: 'compact', revision: Math.floor((compacted + revision) / 2), keepExtended: true };
+    // Only a log entry evicts expired idempotency keys, and clients that are rejected add none.
+    return isShort || hasRejected ? { type: 'retentionApply' } : null;
+  }
+
+  #decide(use: MemoryUse, command: Command): string | null {
+    const counts = this.#context.machine.memoryCounts;
+    const payer = findPayer(counts, command);
+    const shortage = this.#describeShortage(use);
+    const shareBytes = fairShare(this.#capacityBytes, use.liveBytes);
+    const isWithinShare = payer.bytes < shareBytes;
+    if (shortage === null && isWithinShare) return null;
+
+    const operation = decodeKnown(command.operation);
+    if (operation === null) return shortage;
+    const isExhausted = use.liveBytes + use.historyBytes >= this.#capacityBytes;
+    const addsKeys = growsState(operation) && !addsRecord.has(operation.type);
+    const isStoppedForAll = addsKeys ? shortage !== null : isExhausted;
+    const responseBytes = estimateResponseMemory(counts, command, operation);
+    // Keys belong to no client, so a put needs a share only for its response.
+    if (!isStoppedForAll && (isWithinShare || (addsKeys && responseBytes === 0))) return null;
+
+    const isWayOut = addsKeys ? !isExhausted && isEmergencyWrite(command.reason, operation) : !growsState(operation);
+    if (isWayOut && this.#takeFromReserve(payer.client, responseBytes + estimateKeyMemory(operation))) return null;
+    if (isStoppedForAll) return shortage;
+    const subject = "this client's sessions, leases, locks and results take";
+    return this.#describe(subject, payer.bytes, shareBytes, 'Release some');
+  }
+
+  #takeFromReserve(client: string, bytes: number): boolean {
+    if (bytes === 0) return true;
+    const limit = Math.max(minReserveBytes, this.#capacityBytes * reserveShare);
+    const heldBytes = this.#reserve.heldBy(client);
+    const roomBytes = heldBytes === 0 ? limit - this.#reserve.taken : fairShare(limit, this.#reserve.taken) - heldBytes;
+    if (bytes <= roomBytes) this.#reserve.take(client, bytes);
+    return bytes <= roomBytes;
+  }
+
+  /** By now the responses that the reserve has paid for have expired, or the state has room for them. */
+  #renewReserve(): void {
+    const nowMs = this.#context.clock.nowMs();
+    if (nowMs - this.#reserveSinceMs < limits.idempotencyTtlMs) return;
+    this.#reserve = new FairShare(Number.POSITIVE_INFINITY);
+    this.#reserveSinceMs = nowMs;
+  }
+
+  #describeShortage({ historyBytes, liveBytes }: MemoryUse): string | null {
+    const [liveLimit, totalLimit] = [this.#capacityBytes * putShare, this.#capacityBytes * historyShare];
+    if (liveBytes >= liveLimit)
+      return this.#describe('the state takes', liveBytes, liveLimit, 'Delete keys, revoke leases');
+    if (liveBytes + historyBytes < totalLimit) return null;
+    return this.#describe('the state and its history take', liveBytes + historyBytes, totalLimit, 'Compact');
+  }
+
+  #describe(subject: string, usedBytes: number, limitBytes: number, remedy: string): string {
+    const [used, limit] = [usedBytes, limitBytes].map((bytes) => `${(bytes / 1_048_576).toFixed(1)} MiB`);
+    const facts = `${subject} ${used}, and the limit on member ${this.#smallest} is ${limit}`;
+    return `memory is low: ${facts}. ${remedy}, or give the members more memory`;
+  }
 }

@@ -1,17 +1,11 @@
 import { type MemberId, votersOf } from '@conclave/core';
-import {
-  type Command,
-  decodeOperation,
-  FlowShare,
-  isEmergencyWrite,
-  noConnection,
-  type Operation,
-  ProtocolError,
-} from '@conclave/protocol';
+import { type Command, FlowShare, isEmergencyWrite, noConnection } from '@conclave/protocol';
 import { asError, type MemberContext } from '../component.ts';
 import { chooseSuccessor } from '../replication/leader-transfers.ts';
 import type { Replication } from '../replication/replication.ts';
 import { bounds } from '../settings.ts';
+import { decodeKnown, growsState } from './growth.ts';
+import { MemoryGuard } from './memory-guard.ts';
 
 /** Emergency writes may take a quarter of the leader's free space during one shortage, within these bounds. */
 const minReserveBytes = 1_048_576;
@@ -22,13 +16,14 @@ const writeOverheadBytes = 1_024;
 const diskShortage = 'disk space is low: only reads, rollbacks and writes that free space are accepted';
 
 /**
- * Rejects writes that would grow the state while the cluster is short of disk space, or the leader of memory.
+ * Rejects writes that would grow the state while the cluster is short of disk space or memory.
  *
  * A leader that is low on space transfers leadership, so one such member does not make the cluster read-only. But once
  * any voter is low on space, writes require a majority that is known to have space. A member stops when its disk fills
  * up, and losing the quorum would stop reads too. If no voter is known to be low, missing reports do not block writes.
  */
 export class SpaceGuard {
+  readonly memory: MemoryGuard;
   readonly #context: MemberContext;
   readonly #replication: Replication;
   /** Bytes that emergency writes have taken since space became short. `null` while there is space. */
@@ -38,6 +33,7 @@ export class SpaceGuard {
   constructor(context: MemberContext, replication: Replication) {
     this.#context = context;
     this.#replication = replication;
+    this.memory = new MemoryGuard(context, replication.reports);
     this.#update();
     replication.disk.onMeasured = () => {
       this.#update();
@@ -47,18 +43,17 @@ export class SpaceGuard {
 
   stop(): void {
     this.#replication.disk.onMeasured = null;
+    this.memory.stop();
   }
 
   /** Why growing writes are rejected, or `null` if they are not. */
   get shortage(): string | null {
-    const { machine, memory } = this.#context;
-    return this.#reserve === null ? (memory?.shortage(machine) ?? null) : diskShortage;
+    return this.#reserve === null ? this.memory.shortage : diskShortage;
   }
 
   /** Returns why the command must not be proposed, or `null`. Its operation is decoded only when space is short. */
   refusal(command: Command): string | null {
-    const { machine, memory } = this.#context;
-    return this.#fitsOnDisk(command) ? (memory?.refusal(machine, command) ?? null) : diskShortage;
+    return this.#fitsOnDisk(command) ? this.memory.refusal(command) : diskShortage;
   }
 
   #fitsOnDisk({ flow, operation, reason }: Command): boolean {
@@ -112,70 +107,5 @@ export class SpaceGuard {
     this.#replication.transfers.begin(to, 'diskLow').catch((error: unknown) => {
       log.warn({ reason: asError(error).message }, 'the disk is low, and the leadership transfer failed');
     });
-  }
-}
-
-/**
- * Whether an operation counts as growing the state. Deletions and releases free more than their log entry takes.
- * Membership changes are exempt, so that a member with a full disk can be replaced.
- */
-const grows: Readonly<Record<Exclude<Operation['type'], 'txn'>, boolean>> = {
-  put: true,
-  leaseGrant: true,
-  sessionOpen: true,
-  lockAcquire: true,
-  proclaim: true,
-  delete: false,
-  leaseRevoke: false,
-  sessionClose: false,
-  sessionExtend: false,
-  sessionAttach: false,
-  lockRelease: false,
-  lockRevoke: false,
-  lockCancel: false,
-  lockConvert: false,
-  compact: false,
-  memberAdd: false,
-  memberUpdate: false,
-  memberRole: false,
-  clusterSet: false,
-  rulesSet: false,
-  rules: false,
-  quotaSet: false,
-  quotas: false,
-  retentionSet: false,
-  retentionApply: false,
-  leaseExpire: false,
-  leaseCheckpoint: false,
-  lockDelayEnd: false,
-  memberSeed: false,
-  memberEnroll: false,
-  memberRepair: false,
-  memberRepairClose: false,
-  clusterLevel: false,
-  range: false,
-  history: false,
-  lease: false,
-  leaseKeys: false,
-  leases: false,
-  lock: false,
-  locks: false,
-  lockRequest: false,
-  members: false,
-};
-
-/** A transaction counts as growing if either branch contains a put. */
-export function growsState(operation: Operation): boolean {
-  if (operation.type !== 'txn') return grows[operation.type];
-  return [...operation.then, ...operation.else].some(({ type }) => type === 'put');
-}
-
-/** Returns `null` for an operation that a member with a different release has forwarded. */
-export function decodeKnown(operation: Uint8Array): Operation | null {
-  try {
-    return decodeOperation(operation);
-  } catch (error) {
-    if (error instanceof ProtocolError) return null;
-    throw error;
   }
 }

@@ -143,6 +143,7 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
     release: word,
     maxLevel: number,
     diskLow: fc.boolean(),
+    capacityBytes: number,
     connections: number,
     isStopping: fc.boolean(),
     digests: fc.array(fc.record({ index: number, digest: fc.stringMatching(/^[0-9a-f]{24}$/) }), { maxLength: 8 }),

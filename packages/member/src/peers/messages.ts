@@ -103,6 +103,8 @@ export const packedMessages = {
     maxLevel: integer,
     /** Free space is below the low-space watermark. */
     diskLow: boolean,
+    /** The largest state that the sender has memory for, by the estimate. */
+    capacityBytes: integer,
     /** Open connections of the client protocol. */
     connections: integer,
     /** The sender is about to stop. */

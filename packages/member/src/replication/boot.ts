@@ -1,8 +1,10 @@
 import type { BootState, Entry, Index } from '@conclave/core';
 import { DamagedStateError, StateLoader, StateMachine, type ValueSource } from '@conclave/state-machine';
 import type { LogStore, StateStore } from '@conclave/storage';
-import type { Store, Timers } from '../environment.ts';
+import type { Environment, HostMemory, Store, Timers } from '../environment.ts';
+import type { MemberSettings } from '../settings.ts';
 import { decodeDigest } from './checkpointer.ts';
+import { configuredCapacity, memoryShares } from './memory-monitor.ts';
 
 /** Batch size for reading the log during recovery. */
 export const logReadBytes = 8_388_608;
@@ -12,9 +14,37 @@ export interface Recovered {
   readonly boot: BootState;
 }
 
+/** The stored state does not fit into the memory of the process. */
+export class StateTooLargeError extends Error {
+  override readonly name = 'StateTooLargeError';
+  /** The memory that the process needs to run with the state, as a multiple of what it has. */
+  readonly factor: number;
+
+  constructor(factor: number) {
+    super(`the state needs about ${factor.toFixed(1)} times the memory that this member has`);
+    this.factor = factor;
+  }
+}
+
+interface LoadOptions {
+  /** Limit of the value cache. */
+  readonly cacheBytes?: number;
+  /** Makes a state that does not fit fail with `StateTooLargeError`, before it kills the process. */
+  readonly memory?: HostMemory | undefined;
+  /** A running member passes its timers, so that it keeps responding to its peers. */
+  readonly timers?: Timers;
+}
+
+/** The value cache comes on top of the capacity. This share makes it smaller on members with less than 1 GiB. */
+const cacheShare = 1 / 3;
+
+export function loadOptions(settings: MemberSettings, { memory }: Pick<Environment, 'memory'>): LoadOptions {
+  return { cacheBytes: Math.floor(configuredCapacity(settings) * cacheShare), memory };
+}
+
 /** Loads the state machine and Raft's boot state from disk. Rejects if the log and the state are inconsistent. */
-export async function recover(store: Store, cacheBytes?: number): Promise<Recovered> {
-  const machine = await loadState(store, cacheBytes);
+export async function recover(store: Store, options: LoadOptions): Promise<Recovered> {
+  const machine = await loadState(store, options);
   const applied = machine.applied.index as Index;
   const { recovered } = store.log;
   if (applied < recovered.base.index) {
@@ -24,21 +54,24 @@ export async function recover(store: Store, cacheBytes?: number): Promise<Recove
   return { machine, boot: { ...recovered, applied, entries } };
 }
 
-/**
- * Loads the last checkpoint. Values are read through `store.state`, which changes when a snapshot is installed. A
- * running member passes `timers`, so that it keeps responding to its peers.
- */
+/** Loads the last checkpoint. Values are read through `store.state`, which changes when a snapshot is installed. */
 export async function loadState(
   store: { readonly state: StateStore },
-  cacheBytes?: number,
-  timers?: Timers,
+  { cacheBytes, memory, timers }: LoadOptions = {},
 ): Promise<StateMachine> {
   const values: ValueSource = { read: (key) => store.state.get(key) ?? undefined, cacheBytes };
   const { checkpointed } = store.state;
   if (checkpointed === null) return new StateMachine({ values });
   const { digest, position } = checkpointed;
   const loader = new StateLoader({ values, applied: position, digest: decodeDigest(digest) });
-  for await (const batch of store.state.scan()) loader.add(batch);
+  const { high, max, step } = memoryShares;
+  const emptyShare = memory?.usedShare() ?? 0;
+  for await (const batch of store.state.scan()) {
+    loader.add(batch);
+    if (memory === undefined || memory.usedShare() < max + step) continue;
+    const share = await memory.collect();
+    if (share >= max) throw new StateTooLargeError((emptyShare + (share - emptyShare) / loader.progress) / high);
+  }
   if (timers === undefined) return loader.finish();
   const steps = loader.finishInSteps();
   for (;;) {

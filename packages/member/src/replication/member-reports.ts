@@ -6,17 +6,21 @@ import type { Peers } from '../peers/peers.ts';
 import { bounds } from '../settings.ts';
 import type { DiskMonitor } from './disk-monitor.ts';
 import type { DigestSamples } from './divergence/digest-samples.ts';
+import type { MemoryMonitor } from './memory-monitor.ts';
 
 /** A member counts as unreachable once it has missed this many reports. */
 const maxMissedReports = 3;
 
-/** Exchanges log progress, disk state, load, release and digests with all peers, once a second. */
+/** Exchanges log progress, disk and memory state, load, release and digests with all peers, once a second. */
 export class MemberReports {
   /** This member's client connections. `Placement` keeps it up to date. */
   connections = 0;
+  /** Called when any member, including this one, has reported. */
+  onReport: (() => void) | null = null;
   readonly #context: MemberContext;
   readonly #peers: Peers;
   readonly #disk: DiskMonitor;
+  readonly #memory: MemoryMonitor;
   readonly #digests: DigestSamples;
   readonly #received = new Map<MemberId, { readonly report: Packed<'report'>; readonly atMs: number }>();
   /** This member's commit index at its last two reports, the older one first. */
@@ -24,12 +28,17 @@ export class MemberReports {
   #isStopping = false;
   #timer: Cancel | null = null;
 
-  constructor(context: MemberContext, peers: Peers, disk: DiskMonitor, digests: DigestSamples) {
+  constructor(context: MemberContext, peers: Peers, disk: DiskMonitor, memory: MemoryMonitor, digests: DigestSamples) {
     this.#context = context;
     this.#peers = peers;
     this.#disk = disk;
+    this.#memory = memory;
     this.#digests = digests;
-    peers.messenger.on('report', (peer, report) => this.#received.set(peer, { report, atMs: context.clock.nowMs() }));
+    memory.onChange = () => this.#broadcast(this.local);
+    peers.messenger.on('report', (peer, report) => {
+      this.#received.set(peer, { report, atMs: context.clock.nowMs() });
+      this.onReport?.();
+    });
   }
 
   start(): void {
@@ -38,7 +47,7 @@ export class MemberReports {
     this.#digests.take();
     const report = this.local;
     this.#commits = [this.#commits[1], report.commit];
-    this.#peers.broadcast(report);
+    this.#broadcast(report);
     this.#timer = this.#context.timers.after(bounds.housekeepingMs, () => this.start());
   }
 
@@ -49,7 +58,12 @@ export class MemberReports {
   /** Tells all peers at once that this member is about to stop. */
   announceStop(): void {
     this.#isStopping = true;
-    this.#peers.broadcast(this.local);
+    this.#broadcast(this.local);
+  }
+
+  #broadcast(report: Packed<'report'>): void {
+    this.#peers.broadcast(report);
+    this.onReport?.();
   }
 
   forget(peer: MemberId): void {
@@ -69,6 +83,7 @@ export class MemberReports {
       release: host?.version ?? '',
       maxLevel: levels.maxLevel,
       diskLow: this.#disk.isLow,
+      capacityBytes: this.#memory.capacityBytes,
       connections: this.connections,
       isStopping: this.#isStopping,
       digests: this.#digests.recent,

@@ -24,6 +24,7 @@ import { DigestSamples } from './divergence/digest-samples.ts';
 import { DivergenceDetector } from './divergence/divergence-detector.ts';
 import { LeaderTransfers } from './leader-transfers.ts';
 import { MemberReports } from './member-reports.ts';
+import { MemoryMonitor } from './memory-monitor.ts';
 import { Persister } from './persister.ts';
 import { RaftDriver, type TurnHandler } from './raft-driver.ts';
 import { ReadBarrier } from './read-barrier.ts';
@@ -59,6 +60,7 @@ export class Replication implements Component, TurnHandler {
   readonly checkpointer: Checkpointer;
   readonly transfers: LeaderTransfers;
   readonly disk: DiskMonitor;
+  readonly memory: MemoryMonitor;
   readonly reports: MemberReports;
   readonly divergence: DivergenceDetector;
   readonly scrubber: Scrubber;
@@ -86,7 +88,8 @@ export class Replication implements Component, TurnHandler {
     this.barrier = new ReadBarrier(context, driver);
     this.disk = new DiskMonitor(context);
     this.checkpointer = new Checkpointer(context, driver, this.disk);
-    this.reports = new MemberReports(context, peers, this.disk, digests);
+    this.memory = new MemoryMonitor(context);
+    this.reports = new MemberReports(context, peers, this.disk, this.memory, digests);
     this.divergence = new DivergenceDetector(context, peers, digests, this.reports);
     this.scrubber = new Scrubber(context, peers.membership, this.reports);
     this.transfers = new LeaderTransfers(context, driver, messenger);
@@ -107,6 +110,7 @@ export class Replication implements Component, TurnHandler {
     this.divergence.start();
     this.scrubber.start();
     this.disk.start();
+    this.memory.start();
     this.#saveRoster(this.#context.machine.membership());
   }
 
@@ -254,6 +258,7 @@ export class Replication implements Component, TurnHandler {
 
   stop(): void {
     void this.disk.stop();
+    this.memory.stop();
     this.reports.stop();
     this.divergence.stop();
     this.scrubber.stop();

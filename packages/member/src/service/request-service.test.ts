@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { encodeOperation, type Operation, type ProtocolError, type Put } from '@conclave/protocol';
+import { encodeMetadata, encodeOperation, type Operation, type ProtocolError, type Put } from '@conclave/protocol';
 import { DamagedStateError, StateMachine } from '@conclave/state-machine';
 import { exhaustQuota } from '../../testing/event-loop.ts';
 import { bytes, get, put, someSecret } from '../../testing/raw-client.ts';
@@ -208,7 +208,7 @@ test('a client whose unsent output overdraws the pool is evicted, and the others
 test('the sessions of a throttled address are renewed, and can be resumed on a new connection', async () => {
   const world = await World.start();
   const [flooding, secret] = [new DirectClient(world.member), someSecret()];
-  const opening = flooding.send({ type: 'sessionOpen', id: 1, ttlMs: 10_000, secret, metadata: {} });
+  const opening = flooding.send({ type: 'sessionOpen', id: 1, ttlMs: 10_000, secret, metadata: encodeMetadata({}) });
   await world.advance(50);
   assert.ok(opening[0]?.type === 'result' && opening[0].result.type === 'sessionOpen');
   const { session } = opening[0].result;

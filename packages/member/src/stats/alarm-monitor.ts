@@ -107,12 +107,13 @@ export class AlarmMonitor {
 
   #checkSelf(peers: readonly MemberId[], nowMs: number): void {
     const { electionMs, id } = this.#context.settings;
-    const { disk, divergence, scrubber } = this.#sources.replication;
+    const { disk, divergence, memory, scrubber } = this.#sources.replication;
     const { current: leader, expiryAlarm } = this.#sources.leaderRole;
     this.#leaderlessSinceMs = this.#context.raft.status().leader === null ? (this.#leaderlessSinceMs ?? nowMs) : null;
     const isLeaderless = nowMs - (this.#leaderlessSinceMs ?? nowMs) >= leaderlessElections * electionMs;
     this.#set('noLeader', id, isLeaderless ? this.#withDialFailures('no leader is known', peers) : null);
     this.#set('diskLow', id, disk.isLow ? `${mebibytes(disk.freeBytes)} MiB are free` : null);
+    this.#set('memoryHigh', id, memory.problem);
     this.#set('writesRefused', id, leader?.space.shortage ?? null);
     this.#set('diskSlow', id, this.#slowSyncDetail);
     this.#set('diskDamaged', id, scrubber.damage);

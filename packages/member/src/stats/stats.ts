@@ -14,7 +14,7 @@ import {
   statsLimits,
   statsSpans,
 } from '@conclave/protocol';
-import type { QuotaGauge } from '@conclave/state-machine';
+import { estimateMemory, type QuotaGauge } from '@conclave/state-machine';
 import type { Admission } from '../admission/admission.ts';
 import type { Task } from '../admission/scheduler.ts';
 import type { Component, Leadership, MemberContext } from '../component.ts';
@@ -23,6 +23,7 @@ import type { LeaderRole } from '../leader/leader.ts';
 import type { Meters } from '../meters.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { Repairs } from '../repair/repairs.ts';
+import { putShare } from '../replication/memory-monitor.ts';
 import type { Replication } from '../replication/replication.ts';
 import { contentsOf, type StateContents } from '../replication/restore.ts';
 import type { StatsService } from '../service/admin-requests.ts';
@@ -130,8 +131,14 @@ export class Stats implements Component, StatsService {
   }
 
   get quotas(): QuotaGauge[] {
-    const { machine, memory } = this.#context;
-    return this.#sources.service.quotas.gauges().concat(memory?.gauge(machine) ?? []);
+    const { historyBytes, liveBytes } = estimateMemory(this.#context.machine.memoryCounts);
+    const { capacityBytes } = this.#sources.replication.memory;
+    return this.#sources.service.quotas
+      .gauges()
+      .concat(
+        { resource: 'memory', name: 'state', used: liveBytes, limit: Math.floor(capacityBytes * putShare) },
+        { resource: 'memory', name: 'state and history', used: liveBytes + historyBytes, limit: capacityBytes },
+      );
   }
 
   get contents(): StateContents {

@@ -49,11 +49,14 @@ const unbounded = new Uint8Array(0);
 export class Permissions {
   readonly grants: readonly Grant[];
   readonly isAdmin: boolean;
+  /** Whether any grant allows more than reading. */
+  readonly mayChange: boolean;
   readonly #intervals = new Map<Permission, Interval[]>();
 
   constructor(grants: readonly Grant[]) {
     this.grants = grants;
     this.isAdmin = grants.some(({ permission }) => permission === 'admin');
+    this.mayChange = grants.some(({ permission }) => !permission.endsWith(' read'));
     const sorted = grants.toSorted((a, b) => compareBytes(a.range?.key ?? unbounded, b.range?.key ?? unbounded));
     for (const { permission, range } of sorted) {
       this.#append(permission, toInterval(range));
@@ -109,8 +112,13 @@ function toInterval(range: KeyRange | null): Interval {
   return { key: range.key, end: range.end ?? Uint8Array.of(...range.key, 0) };
 }
 
+/** Stands for any one grant that allows more than reading, where a request lacks them all. */
+export const anyChange: Grant = { permission: 'keys write', range: null };
+
 /** Describes a grant for messages and logs, for example `keys write on the prefix "payments/"`. */
-export function describeGrant({ permission, range }: Grant): string {
+export function describeGrant(grant: Grant): string {
+  if (grant === anyChange) return 'to write any key or hold any lock';
+  const { permission, range } = grant;
   if (range === null) return permission;
   const { end, key } = range;
   if (end === null) return `${permission} on "${printable(key)}"`;

@@ -8,7 +8,7 @@ import type { LockKind, LockName } from '../operations/locks.ts';
 import type { ClientOperation } from '../operations/operation.ts';
 import type { Grant, Permission } from '../operations/rules.ts';
 import type { Compare, TxnOperation } from '../operations/txn.ts';
-import type { Permissions } from './permissions.ts';
+import { anyChange, type Permissions } from './permissions.ts';
 
 /** The sender of a request. */
 export interface Requester {
@@ -49,7 +49,7 @@ const operations: Table<ClientOperation> = {
   // Both branches count, so the decision does not depend on the state in which the transaction is applied.
   txn: (sender, txn) => each(sender, txn.compares, compare) ?? branch(sender, txn.then) ?? branch(sender, txn.else),
 
-  leaseGrant: nothing,
+  leaseGrant: missingToAddState,
   leaseRevoke: (sender, { lease }) => controlLease(sender, lease),
   sessionClose: (sender, { session }) => controlLease(sender, session),
   lease: (sender, { lease }) => inspectLease(sender, lease),
@@ -96,8 +96,8 @@ const messages: Table<ClientMessage> = {
   mutate: nothing,
   query: nothing,
 
+  sessionOpen: missingToAddState,
   // The state machine compares the session's owner with the principal.
-  sessionOpen: nothing,
   sessionResume: nothing,
   keepalive: (sender, { holds, leases }) => each(sender, leases, controlLease) ?? each(sender, holds, inspectSession),
   leaseTimes: (sender, { leases }) => each(sender, leases, inspectLease),
@@ -130,6 +130,11 @@ export function missingForMessage(sender: Requester, message: ClientMessage): Gr
 /** Returns the first grant that the sender lacks to start or continue a watch, or `null` if it is allowed. */
 export function missingForWatch(sender: Requester, { selectors }: Pick<WatchCreate, 'selectors'>): Grant | null {
   return each(sender, selectors, (_, { end, key }) => read(sender, key, end));
+}
+
+/** Sessions, leases and idempotency keys take memory on every member, so a sender that may only read gets none. */
+export function missingToAddState({ permissions }: Requester): Grant | null {
+  return permissions.mayChange ? null : anyChange;
 }
 
 function each<T>(sender: Requester, items: readonly T[], row: Row<T>): Grant | null {

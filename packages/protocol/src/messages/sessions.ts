@@ -1,21 +1,11 @@
 // Opening, resuming and renewing sessions, and the notifications that a session receives.
-import {
-  author,
-  delayMs,
-  Fence,
-  LeaseId,
-  leaseTtlMs,
-  metadata,
-  reason,
-  requestId,
-  sequence,
-  ttlMs,
-} from '../fields.ts';
+import { author, delayMs, Fence, LeaseId, leaseTtlMs, reason, requestId, sequence, ttlMs } from '../fields.ts';
 import { wireLimits } from '../limits.ts';
 import { LeaseRemaining, SessionTtl } from '../operations/leases.ts';
 import { list, nullable, struct, variant } from '../schema/composites.ts';
 import { boolean, bytes, choice, integer } from '../schema/primitives.ts';
 import type { Infer } from '../schema/schema.ts';
+import { metadata } from '../session-metadata.ts';
 
 const secret = bytes(wireLimits.sessionSecretBytes, wireLimits.sessionSecretBytes);
 const leaseIds = list(LeaseId, wireLimits.maxLeasesPerKeepalive);

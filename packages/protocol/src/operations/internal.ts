@@ -1,10 +1,11 @@
 // The operations that only members propose. They have their own file so that browser bundles can leave it out.
 
-import { LeaseId, memberId, metadata, sequence, term, ttlMs } from '../fields.ts';
+import { LeaseId, memberId, sequence, term, ttlMs } from '../fields.ts';
 import { limits } from '../limits.ts';
 import { list, nullable, struct, variant } from '../schema/composites.ts';
 import { bytes, integer, string } from '../schema/primitives.ts';
 import type { Infer } from '../schema/schema.ts';
+import { metadata } from '../session-metadata.ts';
 import { MemberUrl } from './addresses.ts';
 import { DesiredRole, memberKey, memberName } from './cluster.ts';
 import { LeaseRemaining } from './leases.ts';

@@ -1,10 +1,11 @@
 // Leases and sessions. A session is a lease that also has a secret, metadata, locks and a response cache.
 
-import { author, count, LeaseId, leaseTtlMs, metadata, pageLimit, Revision, ttlMs } from '../fields.ts';
+import { author, count, LeaseId, leaseTtlMs, pageLimit, Revision, ttlMs } from '../fields.ts';
 import { limits } from '../limits.ts';
 import { list, nullable, struct, variant } from '../schema/composites.ts';
 import { boolean, integer } from '../schema/primitives.ts';
 import type { Infer } from '../schema/schema.ts';
+import { metadata } from '../session-metadata.ts';
 import { Key } from './keys.ts';
 
 /** Creates a lease. */

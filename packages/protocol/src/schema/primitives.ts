@@ -91,11 +91,16 @@ function notOneOf(allowed: readonly (string | number)[], actual: string | number
 /** Bytes that an integer counts toward the size of a record. */
 export const recordIntegerBytes = 8;
 
+export interface RecordSchema<V> extends Schema<Readonly<Record<string, V>>> {
+  /** Like `read`, but builds no object. With numeric names, V8 can allocate 40 KB for one of three fields. */
+  readEntries(reader: Reader): ReadonlyMap<string, V>;
+}
+
 /** A dictionary, encoded as `[name, value, name, value, …]`. Names and values together take at most `maxBytes`. */
 export function record<V extends string | number = string>(
   maxBytes: number,
   { allowsIntegers = false } = {},
-): Schema<Readonly<Record<string, V>>> {
+): RecordSchema<V> {
   const measureValue = (value: V): number => {
     const isInteger = allowsIntegers && typeof value === 'number' && Number.isSafeInteger(value) && value >= 0;
     return isInteger ? recordIntegerBytes : measureString(value);
@@ -105,6 +110,22 @@ export function record<V extends string | number = string>(
     if (!allowsIntegers || !reader.isInteger) return readString(reader, charge);
     charge(recordIntegerBytes);
     return nonNegative.read(reader);
+  };
+  const readEntries = (reader: Reader): Map<string, V> => {
+    const elements = reader.array();
+    if (elements % 2 !== 0) throw new SchemaViolation('the last name has no value');
+    const entries = new Map<string, V>();
+    let total = 0;
+    const charge = (length: number): void => {
+      total += length;
+      if (total > maxBytes) throw tooLarge(total, 'bytes of UTF-8', maxBytes);
+    };
+    for (let left = elements; left > 0; left -= 2) {
+      const name = readString(reader, charge);
+      if (entries.has(name)) throw new SchemaViolation(`duplicate name "${name}"`);
+      entries.set(name, readValue(reader, charge) as V);
+    }
+    return entries;
   };
   return {
     shape: { kind: 'record', maxBytes, allowsIntegers },
@@ -119,23 +140,9 @@ export function record<V extends string | number = string>(
         else writer.text(value);
       }
     },
-    read: (reader) => {
-      const elements = reader.array();
-      if (elements % 2 !== 0) throw new SchemaViolation('the last name has no value');
-      const entries = new Map<string, V>();
-      let total = 0;
-      const charge = (length: number): void => {
-        total += length;
-        if (total > maxBytes) throw tooLarge(total, 'bytes of UTF-8', maxBytes);
-      };
-      for (let left = elements; left > 0; left -= 2) {
-        const name = readString(reader, charge);
-        if (entries.has(name)) throw new SchemaViolation(`duplicate name "${name}"`);
-        entries.set(name, readValue(reader, charge) as V);
-      }
-      // `fromEntries` defines own properties, so the name `__proto__` cannot change the prototype.
-      return Object.fromEntries(entries);
-    },
+    // `fromEntries` defines own properties, so the name `__proto__` cannot change the prototype.
+    read: (reader) => Object.fromEntries(readEntries(reader)),
+    readEntries,
   };
 }
 

@@ -71,6 +71,11 @@ export class Reader {
     this.#offset = offset;
   }
 
+  /** Returns a view of the input that was read after an earlier `offset`. */
+  since(offset: number): Uint8Array {
+    return this.#bytes.subarray(offset, this.#offset);
+  }
+
   get isAtEnd(): boolean {
     return this.#offset === this.#bytes.length;
   }

@@ -67,6 +67,13 @@ export class Writer {
     this.#length += length;
   }
 
+  /** Appends a value that is already encoded. */
+  encoded(value: Uint8Array): void {
+    this.#reserve(value.length);
+    this.#bytes.set(value, this.#length);
+    this.#length += value.length;
+  }
+
   /** `value` must not contain lone surrogates. */
   text(value: string): void {
     const length = utf8Length(value);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { memoryBudgets } from '@conclave/member';
-import { memoryBudget, memoryBudgetsMib, stateCapacity } from './memory-budget.ts';
+import { memoryBudget, memoryBudgetsMib, memoryLimits, stateCapacity } from './memory-budget.ts';
 
 const mib = 2 ** 20;
 const machineBytes = 4 * memoryBudgets.max;
@@ -45,8 +45,17 @@ test("the state's memory follows the container, the budget, the machine and the 
     [memoryBudgetsMib.max, 0, 16_000, 6_000],
   ] as const) {
     const memory = { machineBytes, containerBytes: containerMib * mib };
-    assert.equal(stateCapacity({ memoryBudgetMib }, memory, heapMib * mib), expectedMib * mib);
+    const heap = { limitBytes: heapMib * mib, nodeOptions: `--max-old-space-size=${heapMib}` };
+    assert.equal(stateCapacity(memoryLimits({ memoryBudgetMib }, memory, heap)), expectedMib * mib);
   }
+});
+
+test("the heap's limit leaves out the young generation, which V8 includes", () => {
+  const heapMib = (containerMib: number, nodeOptions: string): number =>
+    memoryLimits({}, { machineBytes, containerBytes: containerMib * mib }, { limitBytes: 448 * mib, nodeOptions })
+      .heapBytes / mib;
+  assert.equal(heapMib(512, ''), 256);
+  assert.equal(heapMib(0, '--max-old-space-size=4000 --max_old_space_size=300'), 300);
 });
 
 test("a configured budget replaces the container's limit", () => {

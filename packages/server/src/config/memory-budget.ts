@@ -28,15 +28,56 @@ function measureMemory(): Memory {
   return { machineBytes: totalmem(), containerBytes: process.constrainedMemory() };
 }
 
-/** Returns the bytes for the replicated state. Unlike the buffers, it can use memory beyond the largest budget. */
-export function stateCapacity(
+/** The limit that V8 reports for its heap, and the flags of Node.js. */
+interface Heap {
+  readonly limitBytes: number;
+  readonly nodeOptions: string;
+}
+
+function describeHeap(): Heap {
+  const nodeOptions = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ');
+  return { limitBytes: getHeapStatistics().heap_size_limit, nodeOptions };
+}
+
+/** The two limits at which a member's process dies. */
+export interface MemoryLimits {
+  /** All memory of the process. Unlike the budget for buffers, it can exceed 4 GiB. */
+  readonly processBytes: number;
+  /** The old generation of V8's heap. */
+  readonly heapBytes: number;
+}
+
+export function memoryLimits(
   { memoryBudgetMib = memoryBudgetsMib.max }: Pick<MemberOptions, 'memoryBudgetMib'>,
   { containerBytes = 0, machineBytes }: Memory = measureMemory(),
-  heapBytes: number = getHeapStatistics().heap_size_limit,
-): number {
+  { limitBytes, nodeOptions }: Heap = describeHeap(),
+): MemoryLimits {
   const availableBytes = containerBytes > 0 ? Math.min(containerBytes, machineBytes) : machineBytes;
   const bytes = memoryBudgetMib < memoryBudgetsMib.max ? memoryBudgetMib * bytesPerMib : availableBytes;
-  return Math.min((Math.max(bytes, memoryBudgets.min) - baselineBytes) * stateShare, heapBytes * stateHeapShare);
+  // The limit that V8 reports includes the young generation, which is 43% of it in the smallest container.
+  const flagMib = [...nodeOptions.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1];
+  const oldBytes = flagMib === undefined ? availableBytes / 2 : Number(flagMib) * bytesPerMib;
+  return {
+    processBytes: Math.max(bytes, memoryBudgets.min),
+    heapBytes: Math.min(oldBytes, limitBytes),
+  };
+}
+
+/** Returns the bytes for the replicated state, by its estimate. */
+export function stateCapacity({ heapBytes, processBytes }: MemoryLimits): number {
+  return Math.min((processBytes - baselineBytes) * stateShare, heapBytes * stateHeapShare);
+}
+
+/** Advises a member whose state needs `factor` times its present memory. */
+export function describeNeededMemory({ heapBytes, processBytes }: MemoryLimits, factor: number): string {
+  const toMib = (bytes: number): number => Math.ceil(bytes / bytesPerMib / 128) * 128;
+  // The heap is the smaller limit for most states, and V8 gives it half of a container.
+  const heapMib = toMib(Math.min(heapBytes, processBytes / 2) * factor);
+  return (
+    `the stored state does not fit into this member's ${Math.floor(processBytes / bytesPerMib)} MiB of memory, with a ` +
+    `heap of ${Math.floor(heapBytes / bytesPerMib)} MiB. It needs about ${2 * heapMib} MiB, with a heap of ${heapMib} MiB. ` +
+    'Nothing is lost: raise the memory limit, and --memory-budget or --max-old-space-size if they are set'
+  );
 }
 
 /** Returns the memory budget in bytes. Throws OptionError if it is out of range, or the container is too small. */

@@ -1,5 +1,13 @@
 import type { JoinedSession } from '@conclave/member';
-import { type LeaseId, limits, type Mutate, ProtocolError, unnumbered, wireLimits } from '@conclave/protocol';
+import {
+  encodeMetadata,
+  type LeaseId,
+  limits,
+  type Mutate,
+  ProtocolError,
+  unnumbered,
+  wireLimits,
+} from '@conclave/protocol';
 import * as z from 'zod';
 import type { HttpContext } from './context.ts';
 import { integer, refusal, sequence, text } from './fields.ts';
@@ -9,7 +17,7 @@ const path = '/v1/session';
 const ttlMs = integer(limits.minTtlMs, limits.maxTtlMs);
 const maxHolds = 128;
 
-/** Acquires of one session that can overtake each other. The cluster always has room for this many responses. */
+/** Acquires of one session that can overtake each other. */
 const sequenceWindow = 16;
 
 /** The secret is in a header because proxies log URLs. The session's ID is public, and proves nothing. */
@@ -56,7 +64,8 @@ const open = route({
   responses: { 200: z.object({ id: integer(1), secret: z.string(), ttlMs }).describe('The session is open.') },
   async handle({ body, http, respond }) {
     const secret = Buffer.from(http.randomBytes(wireLimits.sessionSecretBytes));
-    const { result } = await http.control('sessionOpen', { secret, ...body, ttlMs: body.ttlMs ?? null });
+    const metadata = encodeMetadata(body.metadata);
+    const { result } = await http.control('sessionOpen', { secret, metadata, ttlMs: body.ttlMs ?? null });
     if (result.type !== 'sessionOpen') throw new ProtocolError('INTERNAL', `sessionOpen returned ${result.type}`);
     return respond(200, { id: result.session, secret: secret.toString('hex'), ttlMs: result.ttlMs });
   },

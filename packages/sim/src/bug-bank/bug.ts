@@ -21,6 +21,7 @@ export type Precondition =
   | 'writes that race with expiries'
   | 'lost revocations'
   | 'state mutations'
+  | 'full memory'
   | 'upgrades'
   /** Whole members only: a leader loses its peer links but keeps serving clients for a long election timeout. */
   | 'severed leaders';

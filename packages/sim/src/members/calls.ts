@@ -24,6 +24,7 @@ const expectedCodes: ReadonlySet<ConclaveErrorCode> = new Set<ConclaveErrorCode>
   'COMPACTED',
   'DEADLINE_EXCEEDED',
   'LOCK_LOST',
+  'NO_SPACE',
   'OUTCOME_UNKNOWN',
   'RESPONSE_FORGOTTEN',
   'SESSION_EXPIRED',

@@ -3,6 +3,7 @@ import type { Configuration, MemberId } from '@conclave/core';
 import {
   type Cancel,
   type Environment,
+  type HostMemory,
   Member,
   type MemberSettings,
   type PeerTransport,
@@ -333,8 +334,20 @@ export class MemberHost {
     for (const action of turn) if (incarnation === this.#incarnation) action();
   };
 
+  /** Each process is full at another size, so that a follower can be the first. */
+  #memory(fullAtBytes: number): HostMemory {
+    const limitBytes = fullAtBytes * this.#random.fork('memory').between(1, 2);
+    const usedShare = (): number => {
+      // The member continues in a promise after each sample.
+      this.#world.microtasks.touch();
+      const gauge = this.#member?.stats.quotas.find(({ name }) => name === 'state and history');
+      return this.#isReliable ? 0 : (gauge?.used ?? 0) / limitBytes;
+    };
+    return { usedShare, collect: async () => usedShare() };
+  }
+
   #environment(store: Environment['store']): Environment {
-    const { print, scheduler, trace, transport } = this.#world;
+    const { print, scheduler, settings, trace, transport } = this.#world;
     const incarnation = this.#incarnation;
     const logAt = (level: string) => (fields: Readonly<Record<string, unknown>>, message: string) => {
       if (message === 'saved the member table') this.#unenrolled = fields['unenrolled'] as MemberId[];
@@ -358,6 +371,7 @@ export class MemberHost {
       log: { info: logAt('info'), warn: logAt('warn'), error: logAt('error') },
       transport: transport(this.id),
       store,
+      ...(settings.fullAtBytes !== null && { memory: this.#memory(settings.fullAtBytes) }),
       hash: (bytes) => createHash('sha256').update(bytes).digest(),
       saveRoster: (roster) => {
         if (incarnation === this.#incarnation) this.roster = roster;

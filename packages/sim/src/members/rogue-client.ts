@@ -5,6 +5,7 @@ import {
   decodeMemberFrame,
   decodeResult,
   encodeClientFrame,
+  encodeMetadata,
   encodeOperation,
   type LockName,
   type MemberMessage,
@@ -215,7 +216,7 @@ export class RogueClient {
       id: this.#nextId++,
       ttlMs,
       secret: this.#secret,
-      metadata: {},
+      metadata: encodeMetadata({}),
     });
   }
 

@@ -19,6 +19,7 @@ import { Holders } from './holders.ts';
 import { MemberHost } from './host.ts';
 import { CoveredClaims } from './invariants/covered-claims.ts';
 import { ReversibleUpgrades } from './invariants/reversible-upgrades.ts';
+import { WaysOut } from './invariants/ways-out.ts';
 import { type Joiner, joinSettings } from './joiner.ts';
 import { surviveLastingFaults } from './lasting/phase.ts';
 import { LockAdmin } from './lock-admin.ts';
@@ -50,6 +51,7 @@ export class MemberRun {
   readonly #network: PeerNetwork;
   readonly #delays: Delays;
   readonly #rareStates: RareStates;
+  readonly #waysOut = new WaysOut();
   readonly #hosts: MemberHost[] = [];
   readonly #hostRandom: Random;
   readonly #print: ((line: string) => void) | null;
@@ -266,7 +268,7 @@ export class MemberRun {
     return new ClientProcess(name, ttlMs ?? random.pick(clients.ttlsMs), clock, random, {
       scheduler: this.#scheduler,
       microtasks: this.#microtasks,
-      sockets: this.#socketWorld(random),
+      sockets: this.#socketWorld(random, this.#settings.fullAtBytes === null ? undefined : [this.#waysOut]),
       hosts: this.#hosts,
       access,
       breakEveryMs: clientBreakEveryMs,
@@ -299,9 +301,9 @@ export class MemberRun {
     return client;
   };
 
-  #socketWorld(random: Random): SocketWorld {
+  #socketWorld(random: Random, observers: SocketWorld['observers'] = this.#access?.observers): SocketWorld {
     const { meanDelayMs, minDelayMs } = this.#settings;
-    const shared = { scheduler: this.#scheduler, trace: this.#trace, observers: this.#access?.observers };
+    const shared = { scheduler: this.#scheduler, trace: this.#trace, observers };
     return { ...shared, random: random.fork('socket'), minDelayMs, meanDelayMs };
   }
 
@@ -452,7 +454,7 @@ export class MemberRun {
       operator: { ...this.#operator.counts, ...this.#upgrades.counts },
       disk: sumCounts(this.#hosts),
       delays: this.#delays.counts,
-      rare: this.#rareStates.counts,
+      rare: { ...this.#rareStates.counts, ...this.#waysOut.counts },
       rogues: { ...this.#rogueCounts },
       adapters: this.#adapters.counts,
       access: this.#access?.counts ?? {},

@@ -27,6 +27,11 @@ export interface MemberRunSettings {
   /** The other limits of all members. */
   readonly tuning: Tuning;
   readonly memoryBudgetBytes: number;
+  /**
+   * While faults are injected, a member's real memory is full at a state of about this size, which is far below its
+   * capacity. `null` if memory is ample.
+   */
+  readonly fullAtBytes: number | null;
   readonly delays: DelaySettings;
   /** Maximum delay before a member's next event loop turn. */
   readonly maxTurnMs: number;
@@ -181,6 +186,9 @@ export interface RepairSettings {
 
 export const rejoinSecret: Uint8Array = new Uint8Array(32).fill(2);
 
+/** Enough for the last phases of a run, in which every write must succeed. */
+const tinyCapacityBytes = 524_288;
+
 /** Keeps any two clocks within the SDK's safety margin of 1% of the TTL. */
 const maxClockDrift = 0.004;
 
@@ -216,6 +224,8 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
     // The promises about lasting faults assume the limits of production.
     tuning: lasting === null ? { ...randomTuning(rare), ...(defaultTtl !== null && { defaultTtl }) } : defaultTuning,
     memoryBudgetBytes: lasting === null && rare.chance(0.3) ? tinyBudgetBytes : memoryBudgets.default,
+    fullAtBytes:
+      lasting === null ? new Random(seed).fork('memory').pick([24_000, 96_000, ...Array(10).fill(null)]) : null,
     delays: {
       siteShare: isFaultFree ? 0 : rare.pick([0, 0.25, 0.25, 1]),
       everyMs: rare.pick([300, 3_000]),
@@ -293,6 +303,7 @@ export function settingsOfEachMember(
     electionMs,
     heartbeatMs,
     memoryBudgetBytes,
+    ...(settings.fullAtBytes !== null && { stateCapacityBytes: tinyCapacityBytes }),
     tuning,
     rejoinSecret,
     pid: null,

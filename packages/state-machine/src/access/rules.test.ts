@@ -1,6 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type AuditRecord, type AuditSubject, auditKey, type Grant, limits, type RuleChange } from '@conclave/protocol';
+import {
+  type AuditRecord,
+  type AuditSubject,
+  auditKey,
+  encodeMetadata,
+  type Grant,
+  limits,
+  type RuleChange,
+} from '@conclave/protocol';
 import { type Header, MachineMember } from '../../testing/member.ts';
 import { put } from '../../testing/operations.ts';
 import { bytes, hex } from '../../testing/plain.ts';
@@ -118,7 +126,12 @@ test('only a change that takes something away rejects the commands in flight, an
   }
 });
 
-const open = { type: 'sessionOpen', ttlMs: 5_000, secretHash: new Uint8Array(32), metadata: {} } as const;
+const open = {
+  type: 'sessionOpen',
+  ttlMs: 5_000,
+  secretHash: new Uint8Array(32),
+  metadata: encodeMetadata({}),
+} as const;
 
 test("under enforcement, only the leader's own commands need no principal", () => {
   const member = start();

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { supportedLevels } from '@conclave/protocol';
+import { encodeMetadata, supportedLevels } from '@conclave/protocol';
 import { command, MachineMember } from '../../testing/member.ts';
 import {
   acquire,
@@ -118,12 +118,10 @@ test('loading names a record that has a valid checksum but does not fit', () => 
 test('session metadata keeps any name across a restart (msgpackr#159)', () => {
   const member = new MachineMember();
   const metadata = JSON.parse('{"b":"1","__proto__":"2","7":"3"}') as Record<string, string>;
-  member.do({ ...sessionOpen(), metadata });
-  const before = JSON.stringify(member.machine.query({ type: 'lease', lease: 1 }));
+  member.do({ ...sessionOpen(), metadata: encodeMetadata(metadata) });
   member.checkpoint();
   member.restart();
-  assert.match(before, /"__proto__":"2"/);
-  assert.equal(JSON.stringify(member.machine.query({ type: 'lease', lease: 1 })), before);
+  assert.deepEqual(member.machine.describeLease(1)?.metadata, encodeMetadata(metadata));
 });
 
 test('an entry of a later version stops the member', () => {

@@ -19,7 +19,7 @@ import { checkElectionValue } from './election.ts';
 import { canGrantImmediately, convert, grant, grantWaiting, stopUpgrading } from './grant.ts';
 import { type Claim, inGrantOrder, Lock, LockRequest, lockKey, requestEventBytes, requestWeight } from './lock.ts';
 import { requestState } from './queries.ts';
-import { addWaiter, checkLockMemory, checkLockQuota, checkWaiterQuota, takeLockMemory } from './quotas.ts';
+import { addWaiter, checkLockQuota, checkWaiterQuota, setHeldLocks, takeLockMemory } from './quotas.ts';
 
 export function lockAcquire(state: State, context: ApplyContext, operation: LockAcquire): LockAcquireResult {
   const session = requireSession(context, 'lockAcquire');
@@ -29,7 +29,6 @@ export function lockAcquire(state: State, context: ApplyContext, operation: Lock
   if (!isImmediate && !operation.wait) return acquireResult(context, { state: 'refused' });
   if (!isImmediate) checkWaiterQuota(state, session);
   checkLeaseCapacity(session, requestWeight(request.claims), requestEventBytes(request.claims));
-  checkLockMemory(state, session.flow, request);
   if (!isImmediate) enqueue(state, session, request);
   registerRequest(state, session, request);
   if (!isImmediate) {
@@ -178,7 +177,7 @@ function checkImmediateUpgrade({ counters }: State, { keptBy, lock }: LockReques
 
 /** Registers a pending upgrade, or throws DEADLOCK and changes nothing. */
 function beginUpgrading(
-  { counters }: State,
+  state: State,
   { session }: SessionLease,
   hold: LockRequest,
   lock: Lock,
@@ -193,14 +192,18 @@ function beginUpgrading(
   lock.upgrading = hold;
   for (const other of held) other.keptBy.add(hold);
   // Queued readers now conflict with this hold, so also search from the requests that list it in `heldLocks`.
-  const cycle = findDeadlock(counters, [hold, ...inGrantOrder(hold.keptBy)]);
+  const cycle = findDeadlock(state.counters, [hold, ...inGrantOrder(hold.keptBy)]);
   if (cycle !== null) {
     hold.isUpgrading = false;
     lock.upgrading = null;
     for (const other of held) other.keptBy.delete(hold);
     throw deadlockError(cycle);
   }
-  hold.heldLocks = held.map(({ sequence }) => sequence);
+  setHeldLocks(
+    state,
+    hold,
+    held.map(({ sequence }) => sequence),
+  );
 }
 
 function requireSingleLock({ claims }: LockRequest): Claim {

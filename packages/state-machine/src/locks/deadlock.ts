@@ -7,9 +7,10 @@
 // Sessions are not nodes, because one session can serve many independent tasks. A request needs all its blockers to
 // finish, so every cycle is a real deadlock. That is not true for semaphores, where any holder can free permits, so
 // semaphore claims have no edges.
-import { ProtocolError, printable, processName } from '@conclave/protocol';
+import { decodeMetadata, ProtocolError, printable, processName } from '@conclave/protocol';
 import { deadlockBudgetMs, deadlockStepsPerMs, maxDeadlockSteps, minDeadlockSteps } from '../bounds.ts';
 import type { Counters } from '../counters.ts';
+import { fromLatin1 } from '../encoding/key-bytes.ts';
 import { invariant } from '../errors.ts';
 import { type Claim, inGrantOrder, type Lock, type LockRequest, requestName } from './lock.ts';
 
@@ -134,7 +135,8 @@ export function deadlockError(waits: readonly Wait[]): ProtocolError {
   const links = waits.slice(0, maxShownLinks).map(({ lock: { name }, request }) => {
     // The requester may have no permission to learn the names of these locks.
     if (request.session?.owner !== principal) return 'a request of another principal';
-    const client = processName(request.session?.session.metadata)?.replaceAll(/[^ !#-~]/g, '?');
+    const labels = request.session === null ? {} : decodeMetadata(fromLatin1(request.session.session.metadata));
+    const client = processName(labels)?.replaceAll(/[^ !#-~]/g, '?');
     const where = client === undefined ? '' : ` on "${client}"`;
     return `${name.kind} "${printable(name.name)}" (${requestName(request.owner, request.sequence)}${where})`;
   });

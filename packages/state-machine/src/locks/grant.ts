@@ -21,7 +21,7 @@ import {
   vacate,
 } from './lock.ts';
 import { recordPastHold } from './past-holds.ts';
-import { releaseLockMemory, removeWaiter, takeLockMemory } from './quotas.ts';
+import { releaseLockMemory, removeWaiter, setHeldLocks, takeLockMemory } from './quotas.ts';
 
 /** Returns whether a new request would be first in all its queues and is compatible with the holders. */
 export function canGrantImmediately({ claims, priority }: LockRequest): boolean {
@@ -94,7 +94,7 @@ export function stopUpgrading(state: State, hold: LockRequest): void {
   hold.isUpgrading = false;
   removeWaiter(state, sessionOf(hold));
   unlinkHeldLocks(hold);
-  hold.heldLocks = [];
+  setHeldLocks(state, hold, []);
   state.tracker.markDirty(hold);
 }
 

@@ -7,7 +7,6 @@ import {
   type LockClaim,
   type LockKind,
   type LockName,
-  type SessionMetadata,
 } from '@conclave/protocol';
 import { electionWeight, lockWeight, maxElectionValueBytes, overheadBytes } from '../bounds.ts';
 import type { StoredRecord } from '../checkpoint/table.ts';
@@ -88,7 +87,7 @@ export class LockRequest implements StoredRecord {
   delayMs = 0;
   /** The client that revoked the hold and is charged for the delay. `null` without a delay or after expiry. */
   endedBy: Flow | null = null;
-  /** The client whose share of lock memory this request uses: the session's, even after expiry, or the revoker's. */
+  /** The client whose share of memory this request uses: the session's, even after expiry, or the revoker's. */
   chargedClient: string;
 
   constructor(request: Omit<LockRequest, keyof StoredRecord | Progress | 'keptBy' | 'lock'>) {
@@ -128,7 +127,7 @@ export interface Requester {
   readonly ttlMs: number;
   readonly flow: Flow;
   readonly owner: string | null;
-  readonly session: SessionLocks & { readonly metadata: SessionMetadata };
+  readonly session: SessionLocks & { readonly metadata: string };
 }
 
 /** The waiting and granted lock requests of one session. */

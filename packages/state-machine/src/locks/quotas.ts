@@ -3,6 +3,7 @@ import { type Flow, FlowShare, limits } from '@conclave/protocol';
 import type { ApplyContext } from '../apply-context.ts';
 import { checkShare, maxWaitingRequestsPerSession } from '../bounds.ts';
 import { limitExceeded } from '../errors.ts';
+import { itemBytes } from '../item-bytes.ts';
 import { checkOwnerQuota } from '../quotas/operations.ts';
 import type { State } from '../state.ts';
 import type { Lock, LockRequest, Requester } from './lock.ts';
@@ -33,27 +34,26 @@ export function checkDelayQuota({ shares }: State, { flow }: ApplyContext): void
   checkShare(shares.delayed, flow, 'revoked holds that are waiting for their lock delay');
 }
 
-/** Estimated memory of a lock and one claim on it. Its name is stored both as bytes and as a string. */
-const claimBytes = 1_024;
-
-function memoryOf({ claims, value }: LockRequest): number {
-  let bytes = value?.length ?? 0;
-  for (const { lock } of claims) bytes += claimBytes + 2 * lock.key.length;
+/** A lock's name is kept both as bytes and as a string. */
+function memoryOf({ claims, heldLocks, value }: LockRequest): number {
+  let bytes = (value?.length ?? 0) + heldLocks.length * itemBytes.heldLock;
+  for (const { lock } of claims) bytes += itemBytes.claim + 2 * lock.key.length;
   return bytes;
 }
 
-/** Throws LIMIT_EXCEEDED if the client's lock requests would take more than their share of memory. */
-export function checkLockMemory({ shares: { lockBytes } }: State, { client }: Flow, request: LockRequest): void {
-  if (lockBytes.hasRoom(client, memoryOf(request))) return;
-  throw limitExceeded(`client ${client} has used up its share of the bytes for locks`, lockBytes.limit);
-}
-
 export function takeLockMemory({ shares }: State, request: LockRequest): void {
-  shares.lockBytes.take(request.chargedClient, memoryOf(request));
+  shares.memory.take(request.chargedClient, memoryOf(request));
 }
 
 export function releaseLockMemory({ shares }: State, request: LockRequest): void {
-  shares.lockBytes.release(request.chargedClient, memoryOf(request));
+  shares.memory.release(request.chargedClient, memoryOf(request));
+}
+
+/** Replaces the `heldLocks` of a registered request, which count toward its memory. */
+export function setHeldLocks(state: State, request: LockRequest, heldLocks: readonly number[]): void {
+  releaseLockMemory(state, request);
+  request.heldLocks = heldLocks;
+  takeLockMemory(state, request);
 }
 
 /** Below this many requests, no client can exceed its share of a lock, so per-client counting is skipped. */

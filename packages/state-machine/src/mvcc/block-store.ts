@@ -152,6 +152,11 @@ export class BlockStore {
     this.#storedDigest = decodeRecord(key, digestFields, record).row;
   }
 
+  /** The number of versions in the checkpoint that is being loaded. It is 0 until the record with it has arrived. */
+  get storedVersions(): number {
+    return this.#storedDigest.count;
+  }
+
   finishLoading(): void {
     const [actual, expected] = [this.#digest.value, this.#storedDigest];
     if (isSameDigest(actual, expected)) return;

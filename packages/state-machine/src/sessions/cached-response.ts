@@ -60,6 +60,8 @@ export interface ResponseRecord extends StoredRecord {
   cached: CachedResponse;
   /** Size charged against `maxCachedBytesPerSession`. */
   readonly bytes: number;
+  /** Memory that is charged to the session's client. It is not stored. */
+  readonly memoryBytes: number;
 }
 
 export interface SizedResponse {

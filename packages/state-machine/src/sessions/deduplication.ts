@@ -15,7 +15,7 @@ import {
   replayResponse,
   type SizedResponse,
 } from './cached-response.ts';
-import { isSession, type SessionLease } from './lease.ts';
+import { isSession, prepaidResponses, type SessionLease } from './lease.ts';
 import type { RingEntry } from './response-ring.ts';
 
 type SessionIdentity = Extract<Identity, { by: 'session' }>;
@@ -62,7 +62,7 @@ export function findDuplicate(state: State, lease: SessionLease, identity: Sessi
 
 /** Throws INVALID_ARGUMENT if the operation needs deduplication, but its command has none. */
 export function checkNumbered(sequence: number, { type }: Operation): void {
-  if (sequence !== unnumbered || type === 'lockCancel' || type === 'sessionClose') return;
+  if (sequence !== unnumbered || type === 'lockRelease' || type === 'lockCancel' || type === 'sessionClose') return;
   throw new ProtocolError('INVALID_ARGUMENT', `${type} needs a sequence number below ${unnumbered}`);
 }
 
@@ -79,39 +79,20 @@ export function checkEpoch({ session }: SessionLease, { epoch, session: id }: Se
   );
 }
 
-/** Unacknowledged commands that every session may have, so that it always makes progress. */
-const guaranteedWindow = 16;
-
-export function isInGuaranteedWindow(identity: SessionIdentity, operation: Operation): boolean {
-  const own = identity.sequence === unnumbered ? 0 : identity.sequence;
-  // A cancel also caches a response for the sequence number that it cancels.
-  const sequence = Math.max(own, operation.type === 'lockCancel' ? operation.sequence : 0);
-  return sequence - identity.acknowledgedBelow < guaranteedWindow;
-}
-
-/** Returns false if the command must wait, because its client has left too many responses unacknowledged. */
-export function hasRoomForResponse(state: State, identity: SessionIdentity, operation: Operation): boolean {
-  if (isInGuaranteedWindow(identity, operation)) return true;
-  const lease = state.leases.get(identity.session);
-  return lease === undefined || state.shares.responseRecords.hasRoom(lease.flow.client);
-}
-
 /** Caches the response, unless the command is unnumbered or ended its own session. */
 export function cacheResponse(state: State, lease: SessionLease, sequence: number, response: Response): void {
   if (sequence === unnumbered || state.leases.get(lease.id) !== lease) return;
-  const { flow, session } = lease;
   if (response.type === 'put' && response.previous === null) {
     addToRing(state, lease, sequence, response.revision);
     state.tracker.markDirty(lease);
     return;
   }
-  const { responses } = state.shares;
-  const budgetBytes = Math.min(maxCachedBytesPerSession - session.cachedBytes, responses.roomFor(flow.client));
+  const budgetBytes = maxCachedBytesPerSession - lease.session.cachedBytes;
   const sized = prepareForSession(response, state.counters.revision, budgetBytes);
   state.tracker.markDirty(addResponse(state, lease, sequence, sized));
 }
 
-/** Adds a new or loaded response to its session, and charges it to the client's shares. */
+/** Adds a new or loaded response to its session, and charges it to the client. */
 export function addResponse(
   state: State,
   lease: SessionLease,
@@ -119,11 +100,20 @@ export function addResponse(
   { bytes, cached }: SizedResponse,
 ): ResponseRecord {
   const { flow, id, session } = lease;
-  const record: ResponseRecord = { table: 'responses', checksum: null, session: id, sequence, cached, bytes };
+  const isPrepaid = sequence < session.acknowledgedBelow + prepaidResponses;
+  const memoryBytes = bytes + (isPrepaid ? 0 : itemBytes.response);
+  const record: ResponseRecord = {
+    table: 'responses',
+    checksum: null,
+    session: id,
+    sequence,
+    cached,
+    bytes,
+    memoryBytes,
+  };
   addToRing(state, lease, sequence, record);
   session.cachedBytes += bytes;
-  state.shares.responseRecords.take(flow.client);
-  if (bytes > 0) state.shares.responses.take(flow.client, bytes);
+  if (memoryBytes > 0) state.shares.memory.take(flow.client, memoryBytes);
   return record;
 }
 
@@ -131,7 +121,7 @@ function addToRing({ shares }: State, { flow, session }: SessionLease, sequence:
   const { capacity } = session.responses;
   session.responses.set(sequence, entry);
   const addedSlots = session.responses.capacity - capacity;
-  if (addedSlots > 0) shares.leaseBytes.take(flow.client, addedSlots * itemBytes.responseSlot);
+  if (addedSlots > 0) shares.memory.take(flow.client, addedSlots * itemBytes.responseSlot);
 }
 
 /** Changes the response that a retry of the request's acquire gets, unless the client has acknowledged it. */
@@ -158,7 +148,6 @@ export function releaseResponses(state: State, lease: SessionLease): void {
 
 function releaseResponse(state: State, { flow, session }: SessionLease, record: ResponseRecord): void {
   session.cachedBytes -= record.bytes;
-  state.shares.responseRecords.release(flow.client);
-  if (record.bytes > 0) state.shares.responses.release(flow.client, record.bytes);
+  if (record.memoryBytes > 0) state.shares.memory.release(flow.client, record.memoryBytes);
   state.tracker.markDeleted(record);
 }

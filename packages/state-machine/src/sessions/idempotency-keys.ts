@@ -4,7 +4,7 @@
 import {
   type Command,
   decodeOperation,
-  FairShare,
+  type FairShare,
   type Flow,
   FlowShare,
   type Identity,
@@ -99,8 +99,12 @@ export class IdempotencyKeys {
   #start = 0;
   readonly #shared = new FlowShare(limits.maxIdempotencyKeys);
   readonly #reserved = new FlowShare(reservedIdempotencyKeys);
-  /** Estimated memory of the records, by client. */
-  readonly bytes: FairShare = new FairShare(Number.POSITIVE_INFINITY);
+  readonly #memory: FairShare;
+
+  /** Each record is charged to its client in `memory`. */
+  constructor(memory: FairShare) {
+    this.#memory = memory;
+  }
 
   get(key: string): IdempotencyRecord | undefined {
     return this.#byKey.get(key);
@@ -123,13 +127,13 @@ export class IdempotencyKeys {
     this.#byKey.set(record.key, record);
     this.#queue.push(record);
     this.#sharesOf(record).take(record.flow);
-    this.bytes.take(record.flow.client, bytesOf(record));
+    this.#memory.take(record.flow.client, bytesOf(record));
   }
 
   remove(record: IdempotencyRecord): void {
     this.#byKey.delete(record.key);
     this.#sharesOf(record).release(record.flow);
-    this.bytes.release(record.flow.client, bytesOf(record));
+    this.#memory.release(record.flow.client, bytesOf(record));
   }
 
   /** Removes and returns the oldest expired record, or returns `null`. */
@@ -154,8 +158,8 @@ export class IdempotencyKeys {
   }
 }
 
-function bytesOf({ cached, key }: IdempotencyRecord): number {
-  return itemBytes.response + key.length + (cached.form === 'bytes' ? cached.bytes.length : 0);
+function bytesOf({ cached, flow, key }: IdempotencyRecord): number {
+  return itemBytes.response + key.length + flow.client.length + (cached.form === 'bytes' ? cached.bytes.length : 0);
 }
 
 /**

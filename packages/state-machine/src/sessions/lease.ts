@@ -42,18 +42,14 @@ export class Lease implements StoredRecord {
 
 export class Session extends SessionLocks {
   readonly secretHash: Uint8Array;
-  readonly metadata: Readonly<Record<string, string>>;
+  /** The encoded labels, with one character per byte. */
+  readonly metadata: string;
   /** Epoch of the last resumption, initially 0. New commands with an older epoch are rejected. */
   epoch: number;
   readonly responses: ResponseRing;
   cachedBytes = 0;
 
-  constructor(
-    secretHash: Uint8Array,
-    metadata: Readonly<Record<string, string>>,
-    acknowledgedBelow: number,
-    epoch: number,
-  ) {
+  constructor(secretHash: Uint8Array, metadata: string, acknowledgedBelow: number, epoch: number) {
     super();
     this.secretHash = secretHash;
     this.metadata = metadata;
@@ -73,13 +69,19 @@ export class Session extends SessionLocks {
   }
 }
 
-/** Estimates the memory of a lease or session, without its keys, locks and response records. */
-export function bytesOfLease({ session }: Lease): number {
-  if (session === null) return itemBytes.lease;
-  let bytes = 2 * itemBytes.lease + session.responses.capacity * itemBytes.responseSlot;
-  for (const [name, value] of Object.entries(session.metadata))
-    bytes += itemBytes.metadataField + 2 * (name.length + value.length);
-  return bytes;
+/**
+ * A session pays in advance for the responses to its first so many unacknowledged commands. It can therefore always
+ * delete, even if its client or the cluster has no memory left.
+ */
+export const prepaidResponses = 4;
+
+/** Estimates the memory of a lease or session, without its keys, its locks and the responses that are not prepaid. */
+export function bytesOfLease({ flow, session }: Lease): number {
+  // The owner's name is about as long as the client's.
+  const bytes = itemBytes.lease + 2 * flow.client.length;
+  if (session === null) return bytes;
+  const responseBytes = prepaidResponses * itemBytes.response + session.responses.capacity * itemBytes.responseSlot;
+  return bytes + itemBytes.lease + session.metadata.length + responseBytes;
 }
 
 /** A lease that is known to be a session. */

@@ -1,5 +1,6 @@
 // Creating, resuming and querying sessions and leases. `session-expiry.ts` ends them.
 import {
+  encodeMetadata,
   type LeaseCheckpoint,
   type LeaseDescription,
   type LeaseGrant,
@@ -11,7 +12,6 @@ import {
   type LeaseQuery,
   type LeaseQueryResult,
   limits,
-  maxMetadataFields,
   type SessionAttach,
   type SessionAttachResult,
   type SessionExtend,
@@ -25,7 +25,6 @@ import { checkOwner, isForeign } from '../access/checks.ts';
 import { type ApplyContext, requireSession } from '../apply-context.ts';
 import { checkShare, overheadBytes } from '../bounds.ts';
 import { fromLatin1, toLatin1 } from '../encoding/key-bytes.ts';
-import { tooLarge } from '../errors.ts';
 import { publishedKey } from '../locks/lock.ts';
 import { checkOwnerQuota } from '../quotas/operations.ts';
 import type { State } from '../state.ts';
@@ -35,6 +34,7 @@ import { bytesOfLease, isSession, Lease, Session } from './lease.ts';
 const firstSequence = 1;
 /** Epoch of the connection that opens a session. */
 const firstEpoch = 0;
+const noMetadata = encodeMetadata({});
 
 export function leaseGrant(state: State, context: ApplyContext, { ttlMs }: LeaseGrant): LeaseGrantResult {
   const lease = createLease(state, context, ttlMs, null);
@@ -54,9 +54,7 @@ export function sessionOpen(state: State, context: ApplyContext, operation: Sess
 }
 
 function createSession(state: State, context: ApplyContext, operation: SessionOpen): Lease {
-  const fields = Object.keys(operation.metadata).length;
-  if (fields > maxMetadataFields) throw tooLarge(`has ${fields} fields of metadata`, maxMetadataFields);
-  const session = new Session(operation.secretHash.slice(), operation.metadata, firstSequence, firstEpoch);
+  const session = new Session(operation.secretHash.slice(), toLatin1(operation.metadata), firstSequence, firstEpoch);
   return createLease(state, context, operation.ttlMs, session);
 }
 
@@ -135,7 +133,7 @@ function createLease(state: State, context: ApplyContext, ttlMs: number, session
 export function addLease({ leases, owned, secrets, shares }: State, lease: Lease): Lease {
   leases.set(lease.id, lease);
   shares.leases.take(lease.flow);
-  shares.leaseBytes.take(lease.flow.client, bytesOfLease(lease));
+  shares.memory.take(lease.flow.client, bytesOfLease(lease));
   owned.sessions.add(lease.owner, 1);
   if (isSession(lease)) secrets.set(toLatin1(lease.session.secretHash), lease);
   return lease;
@@ -199,7 +197,7 @@ function describeLease({ id, ttlMs, session, keys, owner }: Lease): LeaseDescrip
     lease: id,
     ttlMs,
     isSession: session !== null,
-    metadata: session === null ? {} : session.metadata,
+    metadata: session === null ? noMetadata : fromLatin1(session.metadata),
     keys: keys.size + electionKeys,
     holds,
     owner,

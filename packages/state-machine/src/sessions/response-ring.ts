@@ -13,7 +13,7 @@ export type RingEntry = Revision | ResponseRecord;
  * capacity, which is a power of two and grows up to `limits.maxSessionWindow`.
  */
 export class ResponseRing {
-  #slots: (RingEntry | undefined)[] = [undefined];
+  #slots: (RingEntry | undefined)[] = [undefined, undefined, undefined, undefined];
   #start: number;
   /** Distance from `start` to just past the highest cached sequence number. */
   #length = 0;

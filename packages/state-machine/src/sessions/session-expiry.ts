@@ -55,7 +55,7 @@ export function endLease(state: State, context: ApplyContext, lease: Lease, end:
   for (const version of versions) deleteKey(state, context, version, 'lease');
   state.leases.delete(lease.id);
   state.shares.leases.release(lease.flow);
-  state.shares.leaseBytes.release(lease.flow.client, bytesOfLease(lease));
+  state.shares.memory.release(lease.flow.client, bytesOfLease(lease));
   state.owned.sessions.add(lease.owner, -1);
   state.tracker.markDeleted(lease);
   context.changeDeadline({ type: 'leaseEnded', lease: lease.id });

@@ -16,7 +16,7 @@ import {
   txn,
 } from '../../testing/operations.ts';
 import { bytes, hex } from '../../testing/plain.ts';
-import { maxCachedBytes, maxCachedBytesPerSession, maxCachedResponseBytes } from '../bounds.ts';
+import { maxCachedBytesPerSession, maxCachedResponseBytes } from '../bounds.ts';
 import type { Response } from '../errors.ts';
 import { prepareForSession } from './cached-response.ts';
 
@@ -191,30 +191,6 @@ test('the response cache of one session is bounded', () => {
   assert.equal(codeOf(member.do(read, session(1, count + 2)).response), 'RESPONSE_FORGOTTEN');
   member.do(read, session(1, count + 3, 3));
   assert.equal(codeOf(member.do(read, session(1, count + 3)).response), 'txn');
-});
-
-test('one client cannot use more than its share of the response cache', () => {
-  const member = new MachineMember();
-  const flood = { flow: { client: '10.0.0.1', connection: 1 } };
-  member.do(put('a', 'x'.repeat(60_000)));
-  const read = txn([range(everything)]);
-  const perSession = Math.floor(maxCachedBytesPerSession / 60_000);
-  let cachedBytes = 0;
-  for (let id = 1; ; id++) {
-    member.do(sessionOpen(id), flood);
-    for (let sequence = 1; sequence <= perSession; sequence++) member.do(read, session(id, sequence));
-    if (codeOf(member.do(read, session(id, perSession)).response) === 'RESPONSE_FORGOTTEN') break;
-    cachedBytes += perSession * 60_000;
-  }
-  assert.ok(cachedBytes > maxCachedBytes * 0.4 && cachedBytes <= maxCachedBytes / 2, `${cachedBytes} bytes`);
-  member.do(sessionOpen(250), { flow: { client: '10.0.0.2', connection: 1 } });
-  const other = member.machine.counts.sessions;
-  member.do(read, session(other, 1));
-  assert.equal(codeOf(member.do(read, session(other, 1)).response), 'txn');
-  // Ending a session frees its share.
-  member.do({ type: 'leaseRevoke', lease: 1 });
-  member.do(read, session(2, perSession + 1, 2));
-  assert.equal(codeOf(member.do(read, session(2, perSession + 1, 2)).response), 'txn');
 });
 
 test('cluster time never goes back', () => {

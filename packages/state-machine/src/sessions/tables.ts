@@ -1,5 +1,5 @@
 import { defineTable, type Table } from '../checkpoint/table.ts';
-import { bytes, converted, flow, list, nullable, struct, text, uint } from '../encoding/fields.ts';
+import { bytes, converted, flow, latin1, list, nullable, struct, text, uint } from '../encoding/fields.ts';
 import { checkIntact } from '../errors.ts';
 import { attachToLease } from '../keys/write.ts';
 import type { State } from '../state.ts';
@@ -8,14 +8,8 @@ import { addResponse } from './deduplication.ts';
 import { isSession, Lease, Session } from './lease.ts';
 import { addLease } from './operations.ts';
 
-const metadata = converted(
-  list(struct({ name: text, value: text })),
-  (values: Session['metadata']) => Object.entries(values).map(([name, value]) => ({ name, value })),
-  (pairs) => Object.fromEntries(pairs.map(({ name, value }) => [name, value])),
-);
-
 const session = converted(
-  struct({ secretHash: bytes, metadata, epoch: uint, acknowledgedBelow: uint, putRevisions: list(uint) }),
+  struct({ secretHash: bytes, metadata: latin1, epoch: uint, acknowledgedBelow: uint, putRevisions: list(uint) }),
   (stored: Session) => stored,
   (row) => {
     const loaded = new Session(row.secretHash, row.metadata, row.acknowledgedBelow, row.epoch);

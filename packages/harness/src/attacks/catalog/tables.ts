@@ -1,6 +1,14 @@
 // Attacks that fill the replicated tables that all clients share.
 import { randomBytes } from 'node:crypto';
-import { decodeResult, type Identity, type LockAcquire, limits, type Put, wireLimits } from '@conclave/protocol';
+import {
+  decodeResult,
+  encodeMetadata,
+  type Identity,
+  type LockAcquire,
+  limits,
+  type Put,
+  wireLimits,
+} from '@conclave/protocol';
 import type { Attack, Target } from '../attack.ts';
 import { RawConnection, type Request, useConnections, waitForClose } from '../raw-connection.ts';
 import { mutate } from './mutation.ts';
@@ -76,7 +84,7 @@ export const leases: Attack = {
 
 function sessionOpen(id: number, metadata: Readonly<Record<string, string>> = {}): Request {
   const secret = randomBytes(wireLimits.sessionSecretBytes);
-  return { type: 'sessionOpen', id, ttlMs: limits.maxTtlMs, secret, metadata };
+  return { type: 'sessionOpen', id, ttlMs: limits.maxTtlMs, secret, metadata: encodeMetadata(metadata) };
 }
 
 export const sessions: Attack = {

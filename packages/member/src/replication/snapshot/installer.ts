@@ -2,7 +2,7 @@ import type { SnapshotMeta } from '@conclave/core';
 import type { StateMachine } from '@conclave/state-machine';
 import type { MemberContext } from '../../component.ts';
 import type { Applier } from '../applier.ts';
-import { loadState } from '../boot.ts';
+import { loadOptions, loadState } from '../boot.ts';
 import type { Checkpointer } from '../checkpointer.ts';
 import type { RaftInbox } from '../raft-driver.ts';
 
@@ -49,7 +49,8 @@ export class SnapshotInstaller {
 
   install(snapshot: SnapshotMeta): void {
     const generation = ++this.#generation;
-    this.#loading = loadState(this.#context.store, this.#context.memory?.cacheBytes, this.#context.timers)
+    const { settings, store, timers } = this.#context;
+    this.#loading = loadState(store, { ...loadOptions(settings, this.#context), timers })
       .then((loaded) => {
         if (!this.#isStopped && generation === this.#generation) this.#switchTo(loaded, snapshot);
       })

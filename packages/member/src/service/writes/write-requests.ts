@@ -5,12 +5,14 @@ import {
   type Mutate,
   ProtocolError,
 } from '@conclave/protocol';
+import { maxCachedResponseBytes } from '@conclave/state-machine';
 import type { Policy } from '../../access/policy.ts';
 import { stepsOf, stepsPerDeletion, writeCostMs } from '../../admission/cost.ts';
 import type { MemberContext } from '../../component.ts';
 import type { Job } from '../job.ts';
 import type { Request } from '../request.ts';
 import { type Intent, Mutation, type MutationResult } from './mutation.ts';
+import { refusePlaintext } from './plaintext-check.ts';
 import type { WritePipeline } from './write-pipeline.ts';
 
 /** The part of a command that depends on the call. The client supplies the rest. */
@@ -36,9 +38,7 @@ export class WriteRequests {
     if (decoded.type === 'rulesSet') this.#policy.assertModeAllowed(decoded);
     assertMutationEnabled(decoded.type, machine.level);
     if (identity.by === 'session') client.sessions.assertAttached(identity);
-    if (!machine.hasRoomForResponse(identity, decoded))
-      throw new ProtocolError('OVERLOADED', "the client's sessions have too many unacknowledged responses");
-    this.#context.refusePlaintext?.(machine, decoded);
+    refusePlaintext(machine, decoded);
     // A session's commands count against the client that opened it.
     const write = { identity, reason, flow: identity.by === 'session' ? null : client.flow, operation };
     const steps = stepsOf(decoded) + stepsPerDeletion * machine.estimateDeletions(decoded);
@@ -72,9 +72,11 @@ export class WriteRequests {
     const mutation = new Mutation(intent, { from: 'client', client, caller, request, respond }, request.deadlineMs);
     mutation.trace = request.trace;
     this.#pipeline.limitDeadline(mutation);
+    // The leader checks memory before the writes in flight are applied, so their window must bound what they store.
+    const cachedBytes = identity.by === 'none' ? 0 : Math.min(responseBytes, maxCachedResponseBytes);
     return {
       request,
-      writeCostMs: writeCostMs(operation.length, steps),
+      writeCostMs: writeCostMs(operation.length + cachedBytes, steps),
       estimateResponseBytes: () => responseBytes,
       execute: () => this.#pipeline.submit(mutation),
       onSweep: () => mutation.onSweep(),

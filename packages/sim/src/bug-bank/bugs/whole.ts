@@ -217,6 +217,19 @@ const planted: readonly Bug[] = [
     ],
   },
   {
+    name: 'full-cluster-rejects-release',
+    what: 'a cluster without memory rejects the release of a lock',
+    seenIn: 'the rule that the way out is always open',
+    onlyWith: 'full memory',
+    edits: [
+      {
+        file: 'member/src/leader/growth.ts',
+        find: '  lockRelease: false,\n',
+        replace: '  lockRelease: true,\n',
+      },
+    ],
+  },
+  {
     name: 'progress-to-unsynced-watch',
     what: 'an unsynced watch is notified that it is up to date',
     seenIn: 'etcd #15220, progress notifications of unsynced watchers',

@@ -2,6 +2,7 @@ import {
   auditKey,
   type ClientMutation,
   electionKey,
+  encodeMetadata,
   encodeOperation,
   type KeyRange,
   type Put,
@@ -156,7 +157,7 @@ export class Intruder {
       return client.send((id) => ({ type: 'sessionResume', id, sessions: [claim] }));
     }
     client.send(
-      (id) => ({ type: 'sessionOpen', id, ttlMs: intruderTtlMs, secret, metadata: {} }),
+      (id) => ({ type: 'sessionOpen', id, ttlMs: intruderTtlMs, secret, metadata: encodeMetadata({}) }),
       (result) => {
         if (result.type === 'sessionOpen') session.id = result.session;
         users.set(client, 0);

@@ -10,6 +10,7 @@ export function rulesSettingsFor(seed: number, members: number | null, faultPhas
   const { batchHold, batchLinger, maxLeasesPerSecond, raft } = defaultTuning;
   return {
     ...settings,
+    fullAtBytes: null,
     lasting: null,
     mutatesState: false,
     clients: { ...settings.clients, adapterShare: 0 },

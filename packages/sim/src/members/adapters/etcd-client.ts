@@ -24,7 +24,7 @@ interface Response extends Readonly<Record<'ID' | 'TTL' | 'deleted' | 'compact_r
 
 const allKeys = { key: Buffer.from(keyPrefix), range_end: Buffer.of(keyPrefix.charCodeAt(0) + 1) };
 const unknownOutcome = /request timed out|deadline exceeded/;
-const refusal = /no leader|server stopped|too many requests|(?:key|lease) not found|session is expired/;
+const refusal = /no leader|server stopped|too many requests|(?:key|lease) not found|session is expired|space exceeded/;
 /** The values of `Compare.target` and `Event.type`. */
 const [compareMod, eventDelete] = [2, 1];
 /** clientv3 sends the keepalives that are due, and reopens a broken stream, at this interval. */

@@ -21,7 +21,7 @@ type Body = Entry &
 /** `sentMs` is the time at which the attempt that got this response was sent. */
 type Response = Body & { readonly sentMs: number; readonly mayBeApplied: boolean };
 
-const expectedStatuses: ReadonlySet<number> = new Set([200, 404, 410, 412, 423, 503, 504]);
+const expectedStatuses: ReadonlySet<number> = new Set([200, 404, 410, 412, 423, 503, 504, 507]);
 const expectedRefusal = /RESPONSE_FORGOTTEN|must not start with a byte order mark/;
 const noResponse: HttpResponse = { status: 504, body: Buffer.from('{"outcome":"unknown"}') };
 const retryMs = 50;

@@ -1,6 +1,6 @@
 import { Controller, type ControllerOptions, type Problem, review, type Validation } from '@conclave/config-server';
 import { validate } from '@conclave/config-server/validate';
-import { type Environment, refusePlaintext } from '@conclave/member';
+import type { Environment } from '@conclave/member';
 import type { Random } from '@conclave/member/in-memory';
 import { ProtocolError } from '@conclave/protocol';
 import { textOf } from '../oracle.ts';
@@ -15,7 +15,7 @@ export function configHooks(
   { killedValidationShare, meanValidationMs }: ConfigSettings,
   random: Random,
   host: Omit<ControllerOptions, 'random'>,
-): Required<Pick<Environment, 'review' | 'refusePlaintext' | 'releases'>> {
+): Required<Pick<Environment, 'review' | 'releases'>> {
   const validateSlowly = async (validation: Validation): Promise<Problem | null> => {
     // The result is ready before the timer fires, so a run does not depend on what earlier runs have cached.
     const result = validateOnce(validation);
@@ -27,7 +27,6 @@ export function configHooks(
   };
   return {
     review: async (request) => review(request, validateSlowly),
-    refusePlaintext,
     releases: new Controller({ ...host, random: random.source() }),
   };
 }

@@ -8,6 +8,7 @@ export function configSettingsFor(seed: number, members: number | null, faultPha
   const { clients, faults, operator, rogues } = settings;
   return {
     ...settings,
+    fullAtBytes: null,
     lasting: null,
     mutatesState: false,
     // Heartbeats and lease checkpoints would otherwise be most of a run's events.

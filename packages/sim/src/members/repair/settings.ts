@@ -8,6 +8,7 @@ export function repairSettingsFor(seed: number, members: number | null, faultPha
   const { clients, operator, rogues, tuning } = settings;
   return {
     ...settings,
+    fullAtBytes: null,
     lasting: null,
     mutatesState: false,
     // A repair takes seconds, which heartbeats and load would make expensive.
