@@ -43,7 +43,6 @@ catalog:
   etcd3: 1.1.2
   fast-check: 4.10.2
   github-slugger: 2.0.0
-  https-proxy-agent: 9.1.0
   jose: 6.3.0
   knip: 6.44.2
   linkedom: 0.18.15

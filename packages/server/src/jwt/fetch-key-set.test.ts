@@ -46,6 +46,7 @@ const proxyPort = await listen(
   createProxy().on('connect', ({ headers, url }, socket) => {
     socket.on('error', () => {});
     if (url === 'silent.invalid:443') return;
+    if (url === 'endless.invalid:443') return void socket.write('\r\n'.repeat(1_000_000));
     const forgery = forgeries.get(url ?? '');
     if (forgery !== undefined) return void socket.end(forgery);
     if (headers['proxy-authorization'] !== `Basic ${btoa('ana:p@ss')}`)
@@ -89,6 +90,7 @@ test('keys arrive through discovery and redirects, compressed, and with a byte o
   for (const url of [
     discoveryUrl('https://idp/', urlFor({ location: '/keys' })),
     urlFor({ gzip: '' }),
+    urlFor({ pad: '262144' }),
     urlFor({ body: `\ufeff${json}` }),
   ]) {
     assert.deepEqual(await fetchFrom(url), keySet);
@@ -135,6 +137,27 @@ test('a fetch ends if the provider or the proxy stalls', async () => {
   await Promise.all(
     urls.map(async (url) => assert.rejects(fetchFrom(url, {}, 500), /no complete response within 500 ms/)),
   );
+});
+
+test('the limit counts every byte of the connection, whichever layer it belongs to', async () => {
+  const tooMuch = { message: /the server sent more than 327680 bytes$/ };
+  const chunked = 'HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n';
+  for (const parts of [
+    ['HTTP/1.1 103 \r\n\r\n'.repeat(30_000)],
+    [chunked, '1\r\n \r\n'.repeat(100_000)],
+    [chunked, `1;${'x'.repeat(1_000)}\r\n \r\n`.repeat(1_000)],
+  ]) {
+    const hostile = await listen(createServer(certificate, ({ socket }) => socket.write(parts.join(''))));
+    await assert.rejects(fetchFrom(`https://127.0.0.1:${hostile}`), tooMuch);
+  }
+  // Only the TLS records exceed the limit, with 22 bytes around each byte of the body.
+  const tinyRecords = createServer(certificate, ({ socket }) => {
+    const next = (error?: Error | null): void => void (error || socket.write(' ', next));
+    socket.write('HTTP/1.1 200 OK\r\n\r\n', next);
+  });
+  await assert.rejects(fetchFrom(`https://127.0.0.1:${await listen(tinyRecords)}`), tooMuch);
+  setProxy('ana:p%40ss');
+  await assert.rejects(fetchFrom('https://endless.invalid'), tooMuch);
 });
 
 test('the bearer file must hold a JWT, which goes only to the server of the key URL', async () => {

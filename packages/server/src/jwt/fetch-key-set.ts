@@ -1,12 +1,12 @@
 import { readFile, stat } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
-import { get, type RequestOptions } from 'node:https';
-import { TLSSocket } from 'node:tls';
+import type { ConnectionOptions } from 'node:tls';
 import { gunzipSync } from 'node:zlib';
 import { quote } from '@conclave/member';
 import { type Issuer, wireLimits } from '@conclave/protocol';
 import { trustOptions } from '@conclave/trust';
-import { connectionOptions, proxyFor } from './proxy.ts';
+import { sendRequest } from '../net/outbound-request.ts';
+import { proxyFor } from '../net/proxy.ts';
 
 /** Time for all requests of one fetch. A lost DNS packet alone costs five seconds. */
 const fetchTimeoutMs = 10_000;
@@ -36,8 +36,8 @@ export async function fetchKeySet(
     };
     const proxy = proxyFor(url, process.env);
     try {
-      const response = await request(url, proxy, { headers, signal, ...trust });
-      const step = await readStep(response, url, issuer).finally(() => response.destroy());
+      const request = { url, proxy, headers, trust, maxBodyBytes: maxDocumentBytes, signal };
+      const step = await sendRequest(request, async (response) => readStep(response, request.url, issuer));
       if ('document' in step) return step.document;
       url = step.next;
     } catch (error) {
@@ -49,16 +49,8 @@ export async function fetchKeySet(
   throw new Error(`GET ${first.href}: no key set after ${maxRequests} requests, because of redirects`);
 }
 
-async function request(url: URL, proxy: URL | null, options: RequestOptions): Promise<IncomingMessage> {
-  return new Promise((resolve, reject) => {
-    get(url, { ...options, ...connectionOptions(url, proxy, options.signal) }, resolve).on('error', reject);
-  });
-}
-
 async function readStep(response: IncomingMessage, url: URL, expectedIssuer: string): Promise<Step> {
-  const { headers, socket, statusCode = 0 } = response;
-  // If a proxy refuses the tunnel, the agent passes its response off as the provider's. It could supply forged keys.
-  if (!(socket instanceof TLSSocket)) throw new Error(`the proxy sent HTTP status ${statusCode} instead of a tunnel`);
+  const { headers, statusCode = 0 } = response;
   if (redirectStatuses.has(statusCode)) return { next: parseUrl(headers.location, url) };
   if (statusCode !== 200) throw new Error(`expected HTTP status 200, got ${statusCode}`);
   const document = await readJson(response);
@@ -92,7 +84,7 @@ async function readJson(response: IncomingMessage): Promise<unknown> {
   }
 }
 
-function parseCa(ca: string): RequestOptions {
+function parseCa(ca: string): ConnectionOptions {
   try {
     return trustOptions(ca);
   } catch (error) {

@@ -97,3 +97,13 @@ test('each secret in the file signs, and credentials in the URL become a header'
   assert.match(String(requests[0]?.headers['webhook-signature']), /^v1,\S{44} v1,\S{44}$/);
   assert.equal(requests[0]?.headers.authorization, `Basic ${btoa('ann:p@ss')}`);
 });
+
+test('a receiver that sends endless interim responses is cut off', async (context) => {
+  const webhook = await serve(context, ({ socket }) => socket.write('HTTP/1.1 102 \r\n\r\n'.repeat(10_000)));
+  await assert.rejects(post(webhook, message), { message: 'the server sent more than 65536 bytes' });
+});
+
+test('the status counts, however long the body is', async (context) => {
+  const webhook = await serve(context, (_request, response) => response.end('x'.repeat(1_000_000)));
+  assert.equal((await post(webhook, message)).problem, null);
+});

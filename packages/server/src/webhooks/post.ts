@@ -1,13 +1,12 @@
 // One request to a webhook. Its URL is a credential, so no error quotes any part of it.
 import { createHash, createHmac } from 'node:crypto';
 import { readFile, stat } from 'node:fs/promises';
-import { type IncomingMessage, type RequestOptions, request as requestHttp } from 'node:http';
-import { request as requestHttps } from 'node:https';
-import { TLSSocket } from 'node:tls';
+import type { IncomingMessage } from 'node:http';
 import type { Message, Reply } from '@conclave/config-server';
 import { isLoopback } from '../config/options.ts';
 import type { WebhookSettings } from '../config/settings.ts';
-import { connectionOptions, proxyFor } from '../jwt/proxy.ts';
+import { OutboundError, sendRequest } from '../net/outbound-request.ts';
+import { proxyFor } from '../net/proxy.ts';
 
 const requestTimeoutMs = 10_000;
 const maxFileBytes = 8_192;
@@ -29,22 +28,17 @@ export async function post(
   const abort = (): void => attempt.abort();
   const timer = setTimeout(abort, timeoutMs);
   cancel?.addEventListener('abort', abort);
+  const { signal } = attempt;
   try {
-    const { signal } = attempt;
-    const options = { headers: headersOf(message, keys), signal, ...connectionOptions(url, proxy, signal) };
-    const response = await send(url, options, message.body).catch((error: unknown) => {
-      const reason = signal.aborted ? `no response within ${timeoutMs} ms` : `the request failed: ${codeOf(error)}`;
-      throw new Error(proxy === null ? reason : `${reason}, through the proxy ${proxy.host}`);
-    });
-    // If a proxy refuses the tunnel, the agent passes its response off as the receiver's.
-    if (proxy !== null && !(response.socket instanceof TLSSocket))
-      throw new Error(`the proxy ${proxy.host} sent HTTP status ${response.statusCode} instead of a tunnel`);
-    return await toReply(response);
+    const headers = headersOf(message, keys);
+    return await sendRequest({ url, proxy, headers, body: message.body, maxBodyBytes: 0, signal }, toReply);
+  } catch (error) {
+    const reason = signal.aborted ? `no response within ${timeoutMs} ms` : describe(error);
+    // oxlint-disable-next-line preserve-caught-error -- the cause can name the host
+    throw new Error(proxy === null ? reason : `${reason}, through the proxy ${proxy.host}`);
   } finally {
     clearTimeout(timer);
     cancel?.removeEventListener('abort', abort);
-    // Closes the connection, however long the body is.
-    abort();
   }
 }
 
@@ -62,16 +56,6 @@ function headersOf({ body, id: name }: Message, keys: readonly Buffer[]): Record
   };
 }
 
-async function send(url: URL, options: RequestOptions, body: string): Promise<IncomingMessage> {
-  return new Promise((resolve, reject) => {
-    const request = (url.protocol === 'https:' ? requestHttps : requestHttp)(url, { ...options, method: 'POST' });
-    request.on('response', resolve).on('error', reject);
-    // After status 101, Node.js closes the request without a response or an error.
-    request.on('close', () => reject(Object.assign(new Error('closed'), { code: 'ECONNRESET' })));
-    request.end(body);
-  });
-}
-
 /** A redirect is a failure. Slack answers a wrong URL with one, and its target would answer with status 200. */
 async function toReply(response: IncomingMessage): Promise<Reply> {
   const { headers, statusCode: status = 0 } = response;
@@ -87,6 +71,10 @@ async function readErrorCode(response: IncomingMessage): Promise<string | null> 
     .next()
     .catch(() => null);
   return /^[a-z_]{1,48}$/.exec(String(first?.value ?? ''))?.[0] ?? null;
+}
+
+function describe(error: unknown): string {
+  return error instanceof OutboundError ? error.message : `the request failed: ${codeOf(error)}`;
 }
 
 /** The message of a network error names the host, which is the secret part of some URLs. */

@@ -26,5 +26,4 @@ export const missingNotices = {
   '@cfworker/json-schema': mit('2020 Jeremy Danyow'),
   etcd3: `The .proto files of this package are part of etcd.\n${apache('The etcd Authors')}`,
   imurmurhash: mit('2013 Gary Court, Jens Taylor'),
-  'proxy-agent-negotiate': mit('Nathan Rajlich'),
 };

@@ -1,18 +1,4 @@
-import type { RequestOptions } from 'node:https';
 import { BlockList, isIP } from 'node:net';
-import { checkServerIdentity } from '@conclave/trust';
-import { HttpsProxyAgent } from 'https-proxy-agent';
-
-/** Returns the options for a request on a connection of its own, which is a tunnel if there is a proxy. */
-export function connectionOptions(url: URL, proxy: URL | null, signal: AbortSignal | undefined): RequestOptions {
-  const host = url.hostname.replace(/^\[|\]$/g, '');
-  return {
-    // Without the signal, a proxy that never responds would keep the request and its socket forever.
-    agent: proxy !== null && new HttpsProxyAgent(proxy, { signal }),
-    // The agent does not pass an IP address on to TLS, which would then expect the proxy's name in the certificate.
-    checkServerIdentity: (_name, certificate) => checkServerIdentity(host, certificate),
-  };
-}
 
 /** Returns the proxy for an HTTPS URL, or `null` to connect directly. Reads the variables as curl and Go do. */
 export function proxyFor(url: URL, environment: NodeJS.ProcessEnv): URL | null {
