@@ -7,11 +7,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { after, afterEach, test } from 'node:test';
-import { admissionLimits } from '@conclave/member';
+import { AsyncClient, admissionLimits, RequestScope } from '@conclave/member';
 import { until } from '@conclave/member/testing/until.ts';
-import { limits, ProtocolError } from '@conclave/protocol';
+import { limits, ProtocolError, type Put } from '@conclave/protocol';
 import { memoryBudgetsMib } from '../config/memory-budget.ts';
 import { startMember } from '../start-member.ts';
+import { prefixRange } from './prefix-range.ts';
 
 const directory = await mkdtemp(join(tmpdir(), 'conclave-http-'));
 const running = await startMember({
@@ -143,4 +144,53 @@ test('a client that does not read its response is disconnected when the output p
   await until(() => service.counts.connections === 0);
   hog.close();
   assert.equal(socket?.destroyed, true);
+});
+
+/** Deletes 4 MB of keys that take 24 MB in JSON, and returns a request for the events of that revision. */
+async function deleteManyKeys(prefix: string): Promise<string> {
+  const scope = new RequestScope(new AsyncClient(running.member, { flow: other, ended: () => {} }));
+  const { client } = scope;
+  await new Promise<void>((done) =>
+    service.authenticate(client, { credentials: null, author: 'test', clusterId: null }, done),
+  );
+  for (let batch = 0; batch < 10; batch++) {
+    const keys = Array.from({ length: 100 }, (_, i) => Buffer.from(`${prefix}${batch}/${i}`.padEnd(4_000, '\x01')));
+    const then = keys.map(
+      (key): Put => ({ type: 'put', key, value: Buffer.alloc(0), lease: null, returnPrevious: false }),
+    );
+    await scope.mutate({ type: 'txn', compares: [], then, else: [] });
+  }
+  const { revision } = await scope.mutate({
+    type: 'delete',
+    range: prefixRange(Buffer.from(prefix)),
+    returnPrevious: false,
+  });
+  client.close();
+  return `GET /v1/watch?prefix=${prefix}&after=${revision - 1} HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n`;
+}
+
+test('an event stream renders a large revision only as fast as its client reads', async (context) => {
+  const request = await deleteManyKeys('large/');
+  const writes = context.mock.method(ServerResponse.prototype, 'write');
+  let received = '';
+  for await (const chunk of send(request)) {
+    received += String(chunk);
+    if (/"reason":null}\nid: \d+\n\n/.test(received.slice(-chunk.length - 50))) break;
+  }
+  const largest = Math.max(...writes.mock.calls.map((call) => (call.arguments[0] as Buffer).length));
+  assert.ok(largest < 7_000_000, `a write had ${largest} bytes`);
+  assert.equal(JSON.parse(/event: change\ndata: (.*)/.exec(received)![1]!).changes.length, 1_000);
+});
+
+test('an event stream that fails in the middle of an event does not complete it', async (context) => {
+  const request = await deleteManyKeys('failed/');
+  // oxlint-disable-next-line typescript/unbound-method -- it is applied to the response
+  const { write } = ServerResponse.prototype;
+  context.mock.method(ServerResponse.prototype, 'write', function (this: ServerResponse, ...args: [Buffer, never]) {
+    if (args[0].includes('event: change')) service.redirectClients('go elsewhere');
+    return write.apply(this, args);
+  });
+  const received = await text(send(request));
+  const event = received.slice(received.indexOf('event: change\ndata: {"revision"'));
+  assert.equal(event.split('\n').length, 2);
 });

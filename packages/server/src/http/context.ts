@@ -9,7 +9,6 @@ import {
 } from '@conclave/member';
 import { limits, noConnection, ProtocolError } from '@conclave/protocol';
 import { bearerCredentials } from './bearer.ts';
-import { renderChanges } from './changes.ts';
 import type { HttpExchange, HttpResponse } from './exchange.ts';
 
 /** The member that the API serves. */
@@ -41,7 +40,8 @@ export class HttpContext extends RequestScope {
     };
     // In the replicated shares, all requests of one HTTP client count as one connection.
     const flow = { client: clientIdentity(address), connection: noConnection };
-    super(new AsyncClient(member, { address, flow, transcodeEvents: renderChanges, ended }));
+    // An event stream needs whole parts, but renders each one only when its client has read the previous one.
+    super(new AsyncClient(member, { address, flow, transcodeEvents: () => {}, ended }));
     this.exchange = exchange;
     this.randomBytes = randomBytes;
     signal.addEventListener('abort', () => {

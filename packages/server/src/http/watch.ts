@@ -116,14 +116,23 @@ function startOf(after: number | undefined, current: number, wantsSnapshot: bool
   throw new ProtocolError('FUTURE_REVISION', `revision ${after} is ahead of the current revision ${current}`);
 }
 
-/** Sends the notices of a watch as server-sent events. One event holds a whole revision, which is its ID. */
+/** One write takes further notices until it has this much text. */
+const writeCharacters = 65_536;
+
+/**
+ * Sends the notices of a watch as server-sent events. One event holds a whole revision, which is its ID. A large one
+ * takes several writes.
+ */
 class EventStream {
   readonly #http: HttpContext;
   /** Notices that were not sent yet. The credit of the watch bounds them. */
   readonly #notices: WatchNotice[] = [];
   #noticeBytes = 0;
+  /** The number of changes of the first notice that have been rendered. */
+  #renderedChanges = 0;
   #wake: () => void = () => {};
-  readonly #parts: string[] = [];
+  /** Whether the rendered text ends in the middle of an event. */
+  #isInEvent = false;
   /** The revision of the snapshot that is being sent, or `null`. */
   #snapshot: number | null = null;
   #failure: ProtocolError | null = null;
@@ -140,15 +149,15 @@ class EventStream {
     // The response gives the client an ID to resume from, even if no key ever changes.
     http.requestProgress();
     let hasResponded = false;
+    let hasSentHalfEvent = false;
     try {
       while (this.#failure === null) {
         if (this.#notices.length === 0) await http.unlessEnded<void>((resolve) => (this.#wake = resolve));
-        const [notices, bytes] = [this.#notices.splice(0), this.#noticeBytes];
-        this.#noticeBytes = 0;
-        const chunk = await http.inTurn(bytes, () => http.encode(notices.map((each) => this.#render(each)).join('')));
+        const { bytes, chunk } = await http.inTurn(this.#noticeBytes, () => this.#renderNext());
         if (chunk.length > 0) {
           await http.unlessEnded<void>((done) => {
             hasResponded = true;
+            hasSentHalfEvent = this.#isInEvent;
             http.exchange.sendEvents(chunk, done);
           });
         }
@@ -158,27 +167,40 @@ class EventStream {
       throw this.#failure;
     } catch (error) {
       if (!(error instanceof ProtocolError) || !hasResponded) throw error;
+      // Another event would complete this one. A client discards an incomplete event at the end of the stream.
+      if (hasSentHalfEvent) return { events: '' };
       const { code, message, outcome } = error;
       return { events: this.#event('failure', null, { error: code, message, outcome }) };
     }
   }
 
   #receive(notice: WatchNotice): void {
-    const bytes = 'bytes' in notice ? notice.bytes.length : 'entries' in notice ? notice.entries.length : 0;
     this.#notices.push(notice);
-    this.#noticeBytes += bytes;
-    this.#http.client.output.add(bytes);
+    this.#noticeBytes += sizeOf(notice);
+    this.#http.client.output.add(sizeOf(notice));
     this.#wake();
+  }
+
+  /** Returns the next write, and the size of the notices that it completes. */
+  #renderNext(): { readonly chunk: Buffer; readonly bytes: number } {
+    let [rendered, bytes] = ['', 0];
+    while (this.#notices.length > 0 && rendered.length < writeCharacters) {
+      rendered += this.#render(this.#notices[0]!);
+      if (this.#renderedChanges === 0) bytes += sizeOf(this.#notices.shift()!);
+    }
+    this.#noticeBytes -= bytes;
+    return { chunk: this.#http.encode(rendered), bytes };
   }
 
   #render(notice: WatchNotice): string {
     switch (notice.type) {
       case 'watchEvents': {
-        const { author, reason, revision: id, text: part } = renderChanges(notice.bytes);
-        this.#parts.push(part);
-        if (notice.more) return '';
-        const origin = JSON.stringify({ author, reason }).slice(1, -1);
-        return this.#frame('change', id, `{"revision":${id},"changes":[${this.#parts.splice(0).join()}],${origin}}`);
+        const { author, next, reason, revision: id, text: part } = renderChanges(notice.bytes, this.#renderedChanges);
+        const start = this.#isInEvent ? ',' : `${eventStart('change')}{"revision":${id},"changes":[`;
+        this.#renderedChanges = next;
+        this.#isInEvent = notice.more || next > 0;
+        if (this.#isInEvent) return start + part;
+        return `${start}${part}],${JSON.stringify({ author, reason }).slice(1)}${eventEnd(id)}`;
       }
       case 'watchProgress':
         if (this.#http.member.service.cluster.leaderId !== null)
@@ -215,11 +237,19 @@ class EventStream {
     id: number | '' | null,
     data: z.input<(typeof events)[Name]>,
   ): string {
-    return this.#frame(name, id, JSON.stringify(data));
+    return eventStart(name) + JSON.stringify(data) + eventEnd(id);
   }
+}
 
-  #frame(name: keyof typeof events, id: number | '' | null, json: string): string {
-    // The ID comes last, for clients that record it without waiting for the end of the event.
-    return `event: ${name}\ndata: ${json}\n${id === null ? '' : `id: ${id}\n`}\n`;
-  }
+function eventStart(name: keyof typeof events): string {
+  return `event: ${name}\ndata: `;
+}
+
+/** The ID comes last, for clients that record it without waiting for the end of the event. */
+function eventEnd(id: number | '' | null): string {
+  return `\n${id === null ? '' : `id: ${id}\n`}\n`;
+}
+
+function sizeOf(notice: WatchNotice): number {
+  return 'bytes' in notice ? notice.bytes.length : 'entries' in notice ? notice.entries.length : 0;
 }
