@@ -65,6 +65,8 @@ export {
 export { checkClient, getCore, type Unwrapped, unwrap } from './client-handle.ts';
 export type { ValidDocument, Versions } from './config/cache.ts';
 export { documentKey, formatIssues, readDocument, standardSchema } from './config/document.ts';
+export { findShapeProblem } from './config/document-shape.ts';
+export { booleanOperators, expandFlags, otherOperators } from './config/flagd-limits.ts';
 export { spellOutVersions } from './config/flagd-versions.ts';
 export type { Cause, RolloutGuest, RolloutHost } from './config/rollout.ts';
 export { createClient } from './connect.ts';

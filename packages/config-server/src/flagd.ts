@@ -1,6 +1,6 @@
 // The schema `flagd`. flagd's strict parser checks the shape of a flags document, but not whether its names refer to
 // anything. It would accept rules that fail for every user, or only for those whom they match.
-import { spellOutVersions } from '@conclave/client/internal';
+import { booleanOperators, expandFlags, otherOperators, spellOutVersions } from '@conclave/client/internal';
 import { MemoryStorage } from '@openfeature/flagd-core';
 import { isObject, pointerTo } from './json.ts';
 import type { Problem } from './review.ts';
@@ -13,12 +13,7 @@ interface Place {
   readonly path: string;
 }
 
-const words = (text: string): ReadonlySet<string> => new Set(text.split(' '));
-const flagFields = words('state variants defaultVariant targeting metadata description');
-const booleanOperators = words('== === != !== < <= > >= ! !! in all some none starts_with ends_with sem_ver');
-const otherOperators = words(
-  '$ref var missing missing_some if and or + - * / % min max map filter reduce merge cat substr fractional',
-);
+const flagFields = new Set(['state', 'variants', 'defaultVariant', 'targeting', 'metadata', 'description']);
 
 const maxTotalWeight = 2 ** 31 - 1;
 
@@ -38,6 +33,7 @@ export function validateFlags(value: unknown): Problem | null {
   try {
     for (const evaluator of children(evaluators)) checkEvaluator(evaluator);
     for (const flag of children(field(document, 'flags'))) checkFlag(flag, evaluators);
+    checkCost(value);
     // The parser copies evaluators into the flags, and would report their problems at paths that do not exist.
     parseStrictly({ flags: {}, $evaluators: evaluators.value });
     parseStrictly(value);
@@ -45,6 +41,14 @@ export function validateFlags(value: unknown): Problem | null {
   } catch (error) {
     if (!(error instanceof FlagError)) throw error;
     return { in: 'value', rule: 'schema', path: error.path, message: error.message };
+  }
+}
+
+function checkCost(document: unknown): void {
+  try {
+    expandFlags(document);
+  } catch (error) {
+    throw new FlagError({ path: '' }, (error as Error).message);
   }
 }
 

@@ -1,5 +1,6 @@
 // Runs schemas, which may be hostile. A member calls this only in a child process (`validator.ts`).
 import { validate as evaluate, type Schema } from '@cfworker/json-schema';
+import { findShapeProblem } from '@conclave/client/internal';
 import { explain } from './explain.ts';
 import { validateFlags } from './flagd.ts';
 import { parseStrictJson } from './json.ts';
@@ -20,6 +21,8 @@ export async function validate(validation: Validation): Promise<Problem | null> 
   } catch (error) {
     return notJson((error as Error).message);
   }
+  const shapeProblem = findShapeProblem(json);
+  if (shapeProblem !== null) return notJson(shapeProblem);
   const secretProblem = checkSecrets(validation);
   if (schema === null) return secretProblem;
   if (hasInfinity(json)) return notJson(`has a number beyond ±${Number.MAX_VALUE}`);

@@ -1,5 +1,5 @@
 import type { StandardSchema } from '@conclave/client';
-import { spellOutVersions } from '@conclave/client/internal';
+import { expandFlags, spellOutVersions } from '@conclave/client/internal';
 import { FlagdCore, MemoryStorage } from '@openfeature/flagd-core';
 import { correctOperators } from './operators.ts';
 
@@ -7,7 +7,8 @@ const ignore = (): void => {};
 const silent = { debug: ignore, info: ignore, warn: ignore, error: ignore };
 
 /** Loads a flags document into an evaluator of its own, so a document that is refused leaves the current one intact. */
-export function loadFlags(document: unknown): FlagdCore {
+export function loadFlags(stored: unknown): FlagdCore {
+  const document = expand(stored);
   // Rules are interpreted. Compiling them would run text from the cluster as code, and need `unsafe-eval` in a page.
   const storage = new MemoryStorage(silent, { disableDynamicCodeGeneration: true });
   try {
@@ -22,6 +23,15 @@ export function loadFlags(document: unknown): FlagdCore {
   }
   for (const flag of storage.getFlags().values()) correctOperators(flag);
   return new FlagdCore(storage);
+}
+
+/** The parser's own way to insert evaluators has no bound. */
+function expand(document: unknown): unknown {
+  try {
+    return expandFlags(document);
+  } catch (error) {
+    throw new Error(`not a valid flags document: it ${(error as Error).message}`, { cause: error });
+  }
 }
 
 /** Returns a context as a flagd server would receive it, with each `Date` as ISO text. Rules only know JSON. */

@@ -43,6 +43,9 @@ const iterating = ['all', 'some', 'none', 'filter', 'map', 'reduce'];
 /** flagd's own operators throw unless their context has a logger, and inside `some` or `all` it is a list item. */
 const logging = { [Symbol.for('flagd.logger')]: { debug: (): void => {} } };
 
+/** V8 can take quadratic time to search for a longer substring. */
+const maxSubstringLength = 250;
+
 const encoder = new TextEncoder();
 
 /** flagd-core has no way to replace an operator, so this relies on private fields of the version that we pin. */
@@ -56,7 +59,7 @@ export function correctOperators(flag: FeatureFlag): void {
   for (const [name, operator] of Object.entries(comparisons)) engine.addMethod(name, operator);
   // Unlike null, NaN is neither less nor greater than any number.
   for (const name of throwing) wrap(name, (original) => neverThrowing(original, Number.NaN));
-  wrap('in', (original) => neverThrowing(original, false));
+  wrap('in', (original) => neverThrowing(onlyShortSubstrings(original), false));
   for (const name of iterating) wrap(name, (original) => ({ method: onlyForLists(original, engine), lazy: true }));
   for (const name of ['starts_with', 'ends_with', 'sem_ver'])
     wrap(name, (original) => (operands) => original(operands, logging));
@@ -68,6 +71,11 @@ function onlyForLists(original: Operator, engine: Engine): Operator {
     const isList = Array.isArray(engine.run(list, context, { above }));
     return original([isList ? list : null, ...rest], context, above, engine);
   };
+}
+
+function onlyShortSubstrings(original: Operator): Operator {
+  return ([part, whole], context) =>
+    typeof whole === 'string' && String(part).length > maxSubstringLength ? false : original([part, whole], context);
 }
 
 function neverThrowing(original: Operator, fallback: unknown): Operator {

@@ -1,5 +1,6 @@
 import { check, type Rule } from '../argument.ts';
 import { parseJson, toExactText } from '../text.ts';
+import { findShapeProblem } from './document-shape.ts';
 import type { SchemaIssue, Validates } from './standard-schema.ts';
 
 /** A validated document, or its validation issues. */
@@ -20,6 +21,9 @@ export interface Shape<T> {
   readonly documents: readonly DocumentSpec[];
   readonly assemble: (values: readonly unknown[]) => T;
 }
+
+/** A schema can report an issue for every value of a document. */
+const maxIssues = 100;
 
 const nonEmptyText: Rule = {
   expected: 'a string that is not empty',
@@ -47,8 +51,12 @@ export async function readDocument(content: string | Uint8Array | null, { schema
   const text = typeof content === 'string' ? content : toExactText(content);
   if (text === null) return { issues: [{ message: 'the document is not valid UTF-8' }] };
   try {
-    const result = await schema['~standard'].validate(parseJson(text));
-    return result.issues === undefined ? { text, value: result.value, issues: null } : { issues: result.issues };
+    const json = parseJson(text);
+    const problem = findShapeProblem(json);
+    if (problem !== null) return { issues: [{ message: `the document ${problem}` }] };
+    const result = await schema['~standard'].validate(json);
+    if (result.issues !== undefined) return { issues: result.issues.slice(0, maxIssues) };
+    return { text, value: result.value, issues: null };
   } catch (error) {
     return { issues: [{ message: error instanceof Error ? error.message : 'validation failed' }] };
   }
