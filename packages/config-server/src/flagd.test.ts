@@ -95,11 +95,18 @@ for (const [name, [document, path, message]] of Object.entries(refused)) {
 }
 
 test('flagd works in the child process, which cannot generate code', async () => {
-  const validator = new Validator();
+  const validator = new Validator(512 * 2 ** 20);
   after(() => validator.stop());
   const inChild = async (value: Uint8Array | null): Promise<Problem | null> =>
     validator.validate({ schema: 'flagd', value }, { client: 'test', isWanted: () => true });
   assert.equal(await inChild(null), null);
   assert.equal(await inChild(bytesOf(withRule({ if: [isStaff, 'on'] }))), null);
   assert.equal((await inChild(bytesOf(withFlag({ defaultVariant: 'x' }))))?.path, `${flag}/defaultVariant`);
+});
+
+test('a value that applications would refuse for its cost is refused', async () => {
+  const doubling = { reduce: [[1], { cat: [{ var: 'accumulator' }, { var: 'accumulator' }] }, 'x'] };
+  assert.match((await check(withRule(doubling)))?.message ?? '', /has a flag sale with "cat" inside "reduce"/);
+  const problem = await validate({ schema: null, value: bytesOf(Array.from({ length: 50_000 }, () => [])) });
+  assert.equal(problem?.message, 'has more than 50000 objects and arrays');
 });

@@ -15,7 +15,9 @@ export const validatorLimits = {
   startupMs: 30_000,
   /** The process exits after this long without work. */
   idleMs: 60_000,
-  heapMib: 256,
+  /** The heap's share of the member's memory budget, and its largest size. */
+  heapShare: 0.125,
+  maxHeapMib: 256,
 } as const;
 
 interface Job {
@@ -34,11 +36,17 @@ interface Job {
 export class Validator {
   /** The member's pool of reviews bounds it. */
   readonly #queue = new FairQueue<Job>();
+  readonly #heapMib: number;
   #child: ChildProcess | null = null;
   #isBusy = false;
   /** How long the child has worked in the current turn. */
   #spentMs = 0;
   #idleTimer: NodeJS.Timeout | undefined;
+
+  constructor(memoryBudgetBytes: number) {
+    const { heapShare, maxHeapMib } = validatorLimits;
+    this.#heapMib = Math.min(maxHeapMib, Math.floor((memoryBudgetBytes * heapShare) / 2 ** 20));
+  }
 
   /** Implements `Validate`. */
   async validate(
@@ -73,10 +81,10 @@ export class Validator {
   }
 
   async #run({ isWanted, validation }: Job): Promise<Problem | null> {
-    const { heapMib, startupMs, validationMs } = validatorLimits;
+    const { startupMs, validationMs } = validatorLimits;
     if (!isWanted()) throw new ProtocolError('UNAVAILABLE', 'the request has ended');
     if (this.#child?.connected !== true) {
-      this.#child = spawnChild();
+      this.#child = spawnChild(this.#heapMib);
       const started = await this.#nextAnswer(this.#child, startupMs);
       if (typeof started === 'string')
         throw new ProtocolError('UNAVAILABLE', `the validator did not start: ${started}`);
@@ -89,7 +97,7 @@ export class Validator {
     // V8 aborts when its heap is full. Any other end is not the schema's fault.
     if (answer !== 'timeout' && answer !== 'SIGABRT')
       throw new ProtocolError('UNAVAILABLE', `the validator stopped: ${answer}`);
-    const limit = answer === 'timeout' ? `${validationMs} ms` : `${heapMib} MiB`;
+    const limit = answer === 'timeout' ? `${validationMs} ms` : `${this.#heapMib} MiB`;
     throw new ProtocolError('LIMIT_EXCEEDED', `checking the value against its schema takes more than ${limit}`);
   }
 
@@ -118,7 +126,7 @@ export class Validator {
   }
 }
 
-function spawnChild(): ChildProcess {
+function spawnChild(heapMib: number): ChildProcess {
   const extension = extname(import.meta.url);
   const [program, ...args] = [
     // V8 aborts when its heap is full, so each hostile write would leave a core dump. Node.js cannot set that limit.
@@ -126,7 +134,9 @@ function spawnChild(): ChildProcess {
     process.execPath,
     // In this repository, members also run from TypeScript.
     ...(extension === '.ts' ? ['--import', import.meta.resolve('tsx'), '--conditions=conclave-source'] : []),
-    `--max-old-space-size=${validatorLimits.heapMib}`,
+    `--max-old-space-size=${heapMib}`,
+    // The young generation is not part of that limit. It takes three times this size.
+    '--max-semi-space-size=4',
     '--disallow-code-generation-from-strings',
     fileURLToPath(new URL(`validator-child${extension}`, import.meta.url)),
   ] as const;

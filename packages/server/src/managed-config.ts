@@ -8,6 +8,7 @@ interface Dependencies {
   readonly timers: Timers;
   readonly log: Logger;
   readonly member: () => Member;
+  readonly memoryBudgetBytes: number;
 }
 
 interface Loaded {
@@ -69,7 +70,8 @@ async function load(dependencies: Dependencies): Promise<Loaded> {
   const { Controller, ReleaseCensus, review } = await import('@conclave/config-server');
   const { Validator } = await import('@conclave/config-server/validator');
   // A rollback must not wait for the slow schemas of other writes.
-  const [ordinary, emergency] = [new Validator(), new Validator()];
+  const { memoryBudgetBytes } = dependencies;
+  const [ordinary, emergency] = [new Validator(memoryBudgetBytes), new Validator(memoryBudgetBytes)];
   const createCensus = () => new ReleaseCensus(dependencies.member().stats);
   return {
     review: async (request) => {

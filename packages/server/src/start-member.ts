@@ -152,7 +152,7 @@ async function run(
   await host.measureSizes();
   host.alarms.set('auditLog', () => auditLog?.problem ?? null);
   const rosterWriter = new RosterWriter(options.directory, identity.roster, log);
-  const managedConfig = new ManagedConfig({ clock, timers, log, member: () => member });
+  const managedConfig = new ManagedConfig({ clock, timers, log, member: () => member, memoryBudgetBytes });
   const environment: Environment = {
     clock,
     timers,
