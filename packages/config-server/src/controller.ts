@@ -8,7 +8,6 @@ import {
   isOpen,
   type ReleaseChange,
   readFleet,
-  readReleased,
   readStored,
   rolledBack,
   toReason,
@@ -105,11 +104,13 @@ export class Controller implements LeaderDuty {
       const key = record.slice(configKeys.release.length);
       if (active.has(key)) continue;
       try {
-        const first = this.#idle.get(key) === modRevision ? null : await readStored(client, key, options);
+        const first = this.#idle.get(key) === modRevision ? null : await readWithoutSchema(client, key, options);
         if (first === null || !canAdvance(first)) idle.set(key, modRevision);
         else {
-          for (const document of first.release?.documents ?? []) active.add(document);
-          await this.#advance(client, await readReleased(client, first, options), options);
+          const [keys, at] = [first.release?.documents ?? [], { ...options, revision: first.revision }];
+          for (const document of keys) active.add(document);
+          const documents = keys.map(async (other) => (other === key ? first : readWithoutSchema(client, other, at)));
+          await this.#advance(client, await Promise.all(documents), options);
         }
       } catch (error) {
         options.signal?.throwIfAborted();
@@ -129,7 +130,8 @@ export class Controller implements LeaderDuty {
       const observed: Observed[] = [];
       for (const { key, release: record } of documents) {
         if (release.state === 'proposed') await deleteReports(client, key, options);
-        const fleet = policy?.rollout ? await readFleet(client, key, id, { ...options, revision }) : noInstances;
+        const steps = policy?.rollout?.steps;
+        const fleet = steps ? await readFleet(client, key, id, { ...options, revision }, steps) : noInstances;
         this.#keysRead += fleet.live.size + fleet.reports.size;
         const sinceDepartureMs = this.#sinceDepartureMs(key, id, fleet);
         observed.push({ key, step: record?.step, started: id, began: revisions.release, fleet, sinceDepartureMs });
@@ -185,6 +187,13 @@ export class Controller implements LeaderDuty {
       'cannot advance configuration releases, and will try again',
     );
   }
+}
+
+/** A parsed schema can take 40 times as much memory as its text. */
+async function readWithoutSchema(...read: Parameters<typeof readStored>): Promise<StoredDocument> {
+  const stored = await readStored(...read);
+  const { schema: _, ...settings } = stored.policy ?? {};
+  return { ...stored, policy: stored.policy && settings };
 }
 
 function canAdvance({ policy, release }: StoredDocument): boolean {

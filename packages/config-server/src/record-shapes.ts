@@ -114,7 +114,13 @@ export function parsePolicy(key: string, bytes: Uint8Array): Policy {
     if (policy[field] !== undefined && policy[needed] === undefined)
       throw violation('record', key, `the policy of ${key} sets "${field}", which requires "${needed}"`, `/${field}`);
   }
-  return policy;
+  const { schema: _, ...settings } = policy;
+  // A review keeps up to 64 policies while it waits, and a parsed schema can take 40 times as much as its text.
+  return Object.defineProperty(settings, 'schema', { get: schemaReader(bytes) });
+}
+
+function schemaReader(bytes: Uint8Array): () => Policy['schema'] {
+  return () => (parseJson(bytes) as Policy).schema;
 }
 
 /** Throws POLICY_VIOLATION unless `bytes` is a release record. */

@@ -126,10 +126,19 @@ async function checkValue(
   const isNew = policy.isWritten || (document.isWritten && !wasAccepted);
   if (policy.after === null || !(isNew || transition === 'propose')) return;
   const value = transition === 'propose' ? bytesOf(release.after?.text ?? '') : document.after;
-  const { recipients, schema = null } = policy.after;
+  const rules = policy.after;
+  const { recipients } = rules;
   // A rollback may bring back secrets for earlier recipients.
   const previous = recipients && (isEmergency || transition === 'undo' ? value : storedValue(bytesOf(key)));
-  const problem = await validate({ schema, value, recipients, previous: previous ?? null });
+  const problem = await validate({
+    // The schema stays unparsed while the validation waits for its turn.
+    get schema() {
+      return rules.schema ?? null;
+    },
+    value,
+    recipients,
+    previous: previous ?? null,
+  });
   if (problem === null) return;
   const { message, path, rule } = problem;
   if (problem.in === 'schema') throw violation('record', key, `the schema of ${key} ${message}`, `/schema${path}`);

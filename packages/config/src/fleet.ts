@@ -59,8 +59,17 @@ export async function listInstances(client: Client, name: string, options: CallO
   return [...live.values()];
 }
 
-/** Throws LIMIT_EXCEEDED if the document has too many instance keys. */
-export async function readFleet(root: Client, key: string, release: number, options: ReadAt): Promise<Fleet> {
+/**
+ * Throws LIMIT_EXCEEDED if the document has too many instance keys. If `steps` is given, instances keep only the labels
+ * that it names, because labels take ten times as much memory as their text.
+ */
+export async function readFleet(
+  root: Client,
+  key: string,
+  release: number,
+  options: ReadAt,
+  steps?: readonly string[],
+): Promise<Fleet> {
   const { maxInstanceBytes, maxInstanceKeys } = configLimits;
   const [liveKeys, reportKeys] = [livePrefix(key), reportsPrefix(key, release)];
   const fleet = { live: new Map<string, LiveInstance>(), reports: new Map<string, Report>() };
@@ -76,7 +85,7 @@ export async function readFleet(root: Client, key: string, release: number, opti
       if (prefix === reportKeys) fleet.reports.set(id, parseReport(entry));
       else {
         const instance = parseLive(id, entry);
-        if (instance !== null) fleet.live.set(id, instance);
+        if (instance !== null) fleet.live.set(id, steps === undefined ? instance : withLabels(instance, steps));
       }
     }
   }
@@ -89,6 +98,7 @@ export async function readFleet(root: Client, key: string, release: number, opti
 function parseLive(id: string, entry: Entry): LiveInstance | null {
   const { bucket, error, labels } = fieldsOf(entry);
   if (entry.lease === null || !Number.isInteger(bucket) || typeof labels !== 'object' || labels === null) return null;
+  if (Array.isArray(labels)) return null;
   const presence = { bucket, labels } as Presence;
   const isValid = presence.bucket >= 0 && presence.bucket <= configLimits.maxBucket;
   if (!isValid || Object.values(labels).some((value) => typeof value !== 'string')) return null;
@@ -99,6 +109,13 @@ function parseLive(id: string, entry: Entry): LiveInstance | null {
     ...presence,
     ...(typeof error === 'string' && { error }),
   };
+}
+
+function withLabels(instance: LiveInstance, steps: readonly string[]): LiveInstance {
+  const { labels } = instance;
+  const names = Object.keys(labels).filter((name) => steps.includes(`${name}=${labels[name]}`));
+  // Any other way to copy `{"1000":"a"}` takes 12 KB.
+  return { ...instance, labels: JSON.parse(JSON.stringify(labels, names)) as Presence['labels'] };
 }
 
 export function parseReport(entry: Entry): Report {
@@ -112,7 +129,7 @@ export function parseReport(entry: Entry): Report {
 
 function fieldsOf(entry: Entry): Readonly<Record<string, unknown>> {
   try {
-    return entry.value.length > maxValueBytes ? {} : { ...(entry.json() as object) };
+    return entry.value.length > maxValueBytes ? {} : ((entry.json() ?? {}) as Record<string, unknown>);
   } catch {
     return {};
   }

@@ -157,7 +157,8 @@ export interface TracedRequest {
 export interface VerifiedJwt {
   /** The `name` of the issuer record that it was verified against. */
   readonly issuer: string;
-  readonly claims: Readonly<Record<string, unknown>>;
+  /** The claims as JSON text. They last as long as a connection, and take up to 40 times as much once parsed. */
+  readonly payload: string;
 }
 
 /** A security-relevant event. It contains no value, secret or hash. */

@@ -30,13 +30,27 @@ export function* fromJson(
   body: Buffer,
   maxFields: number = maxRequestFields,
 ): Generator<Uint8Array, void> {
+  const ends = findEnds(body, maxFields);
+  // A stream can pause here for long, so it keeps nothing but the body and the positions.
+  for (let i = 0; i <= ends.length; i++) {
+    const request = toBinary(type, body.subarray(ends[i - 1], ends[i]), ends.length === 0);
+    if (request !== null) yield request;
+  }
+}
+
+function findEnds(body: Buffer, maxFields: number): Uint32Array {
   const ends = scanJson(body, maxFields, maxJsonDepth);
   if (ends === 'items') throw tooManyFields(maxFields);
   if (ends === 'depth') throw malformed(`JSON may have at most ${maxJsonDepth} levels`);
-  const texts = [0, ...ends].map((start, i) => body.toString('utf8', start, ends[i])).filter((text) => text.trim());
+  return Uint32Array.from(ends);
+}
+
+/** Returns `null` for the white space after the last request. */
+function toBinary(type: MessageType, json: Buffer, isWholeBody: boolean): Uint8Array | null {
+  const text = json.toString();
+  if (text.trim() === '') return isWholeBody ? type.encode({}) : null;
   try {
-    for (const text of texts.length === 0 ? ['{}'] : texts)
-      yield type.encode(readMessage(type.definition, JSON.parse(text.replaceAll(longId, '$1"$2"'))));
+    return type.encode(readMessage(type.definition, JSON.parse(text.replaceAll(longId, '$1"$2"'))));
   } catch (error) {
     throw error instanceof SyntaxError ? malformed(`invalid JSON: ${error.message}`) : error;
   }

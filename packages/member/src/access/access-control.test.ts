@@ -26,13 +26,13 @@ const issuer: Issuer = {
 };
 
 /** A stand-in for a JWT: a dot and the claims. */
-function jwt(claims: VerifiedJwt['claims'] = {}): string {
+function jwt(claims: object = {}): string {
   return `.${JSON.stringify({ sub: 'job', team: 'core', exp: startWallMs / 1_000 + 3_600, ...claims })}`;
 }
 
 async function verifyJwt(text: string, [first]: readonly Issuer[]): Promise<VerifiedJwt> {
   if (first === undefined) throw new ProtocolError('UNAUTHENTICATED', 'unknown issuer');
-  return { issuer: first.name, claims: JSON.parse(text.slice(1)) as VerifiedJwt['claims'] };
+  return { issuer: first.name, payload: JSON.stringify(JSON.parse(text.slice(1))) };
 }
 
 async function start(t: TestContext, access: 'open' | 'insecure' | 'enforced' = 'enforced'): Promise<SecureMembers> {

@@ -101,10 +101,10 @@ export class AccessControl implements CallerServices {
     const { machine, verifyJwt } = this.context;
     if (verifyJwt === undefined) throw unauthenticated('this member does not accept JWTs');
     const { issuers, listing } = machine.rules;
-    const { claims, issuer: name } = await verifyJwt(jwt, listing.issuers, client);
+    const { issuer: name, payload } = await verifyJwt(jwt, listing.issuers, client);
     const issuer = issuers.get(name);
     if (issuer === undefined) throw new Error(`verifyJwt returned the unknown issuer ${name}`);
-    return { kind: 'jwt', issuer, claims };
+    return { kind: 'jwt', issuer, payload };
   }
 
   /** A JWT is untrusted input, so an unexpected error must neither stop the member nor reach the client. */

@@ -1,8 +1,7 @@
 import type { ClaimRule, Issuer } from '@conclave/protocol';
-import type { VerifiedJwt } from '../environment.ts';
 import { quote } from './credentials-error.ts';
 
-type Claims = VerifiedJwt['claims'];
+export type Claims = Readonly<Record<string, unknown>>;
 
 /** OAuth 2.0 writes scopes as one string with spaces (RFC 8693 §4.2). Entra ID and Okta call the claim `scp`. */
 const scopeClaim = /^\/?(?:scope|scp)$/;

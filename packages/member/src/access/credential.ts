@@ -1,7 +1,7 @@
 import { type Access, type Issuer, limits, ProtocolError, utf8Length } from '@conclave/protocol';
 import type { AccessRules } from '@conclave/state-machine';
 import type { VerifiedJwt } from '../environment.ts';
-import { describeMismatches, readClaim, rolesForClaims } from './claims.ts';
+import { type Claims, describeMismatches, readClaim, rolesForClaims } from './claims.ts';
 import { CredentialsError, quote } from './credentials-error.ts';
 
 /** A TLS client certificate that a trusted CA has signed. */
@@ -17,7 +17,7 @@ export type Credential =
   | { readonly kind: 'token'; readonly hash: Uint8Array }
   | ({ readonly kind: 'certificate' } & ClientCertificate)
   /** `issuer` is the record that the JWT was verified against. */
-  | { readonly kind: 'jwt'; readonly issuer: Issuer; readonly claims: VerifiedJwt['claims'] };
+  | { readonly kind: 'jwt'; readonly issuer: Issuer; readonly payload: VerifiedJwt['payload'] };
 
 /** The holder of a credential. */
 export type Subject = Pick<Access, 'expiresAtMs' | 'principal' | 'roles' | 'sub' | 'tokenId'>;
@@ -50,17 +50,13 @@ export function identify(credential: Credential, rules: AccessRules): Subject | 
       return { ...anonymous, principal, expiresAtMs: credential.expiresAtMs, roles };
     }
     case 'jwt':
-      return identifyWorkload(credential.issuer, credential.claims, rules);
+      return identifyWorkload(credential.issuer, JSON.parse(credential.payload) as Claims, rules);
   }
 }
 
 const verifiedFields = ['issuer', 'audience', 'keys', 'keysUrl', 'ca', 'subjectClaim'] as const;
 
-function identifyWorkload(
-  verifier: Issuer,
-  claims: VerifiedJwt['claims'],
-  rules: AccessRules,
-): Subject | ProtocolError {
+function identifyWorkload(verifier: Issuer, claims: Claims, rules: AccessRules): Subject | ProtocolError {
   const issuer = rules.issuers.get(verifier.name);
   if (issuer === undefined) return unauthenticated('the issuer of the JWT has been removed');
   if (verifiedFields.some((field) => issuer[field] !== verifier[field])) {
@@ -87,7 +83,7 @@ function identifyWorkload(
 }
 
 /** Returns the part of a JWT's principal that follows the issuer's name. */
-function readSubject({ subjectClaim }: Issuer, claims: VerifiedJwt['claims']): string | ProtocolError {
+function readSubject({ subjectClaim }: Issuer, claims: Claims): string | ProtocolError {
   // Some providers, such as Duende IdentityServer, give a `sub` only to people. RFC 9068 §2.2 uses the client's ID.
   const { client_id: clientId, email_verified: isVerified, sub = clientId } = claims;
   const subject = subjectClaim === null ? sub : readClaim(claims, subjectClaim);

@@ -66,7 +66,7 @@ test('all common asymmetric algorithms are accepted, and no others', async () =>
   };
   world.published = keySet(pairs);
   for (const [alg, pair] of Object.entries(pairs)) {
-    assert.deepEqual(await verify(sign({}, pair, { alg })), { issuer: 'idp', claims });
+    assert.deepEqual(await verify(sign({}, pair, { alg })), { issuer: 'idp', payload: JSON.stringify(claims) });
   }
   const keys = JSON.stringify({ keys: [{ ...rsa.publicKey.export({ format: 'jwk' }), alg: 'PS256' }] });
   await assert.rejects(verify(sign({}, rsa, { alg: 'RS256' }), [{ ...issuer, keys, keysUrl: null }]), untrusted);
@@ -213,4 +213,12 @@ test('jwt-flood: another client overtakes a flood of forged JWTs, and only the f
   assert.notEqual(refusals.UNAVAILABLE, 0);
   await verify(valid, [issuer], 'eve');
   assert.deepEqual([pools.jwts.used, pools.signatures.used], [0, 0]);
+});
+
+test('a key ID that is an object is refused, and so is a key set with too many keys', async () => {
+  const { verify, world } = setUp();
+  await assert.rejects(verify(sign({}, first, { kid: [[], []] })), { message: /key ID must be a string/ });
+  assert.equal(world.fetches, 0);
+  world.published = keySet(Object.fromEntries(Array.from({ length: 257 }, (_, i) => [`key ${i}`, first])));
+  await assert.rejects(verify(sign()), { reason: /the key set has 257 keys, the limit is 256/ });
 });

@@ -1,7 +1,7 @@
 import type { KeyObject } from 'node:crypto';
 import { type Admission, CredentialsError, quote, type VerifiedJwt } from '@conclave/member';
 import { type Issuer, noConnection, ProtocolError } from '@conclave/protocol';
-import { decodeJwt, decodeProtectedHeader, errors, type JWTPayload, jwtVerify } from 'jose';
+import { base64url, decodeJwt, decodeProtectedHeader, errors, type JWTPayload, jwtVerify } from 'jose';
 import { haveSameKeys, IssuerKeys, type KeysEnvironment, loadKeySet } from './issuer-keys.ts';
 import { algorithms, selectKeys } from './key-set.ts';
 
@@ -32,12 +32,8 @@ export class JwtVerifier {
 
   /** Rejects with UNAUTHENTICATED, or with UNAVAILABLE if the JWT cannot be checked right now. */
   async verify(jwt: string, issuers: readonly Issuer[], client: string): Promise<VerifiedJwt> {
-    const fields = decodeUnverified(jwt);
-    const { alg, kid } = fields;
-    if (!algorithms.includes(alg)) {
-      throw refusal(`the JWT's algorithm must be one of ${algorithms.join(', ')}, got ${quote(alg)}`);
-    }
-    const candidates = selectIssuers(issuers, fields).map((issuer) => this.#keysOf(issuer, issuers));
+    const { alg, kid, selected } = selectFor(jwt, issuers);
+    const candidates = selected.map((issuer) => this.#keysOf(issuer, issuers));
     const tried = new Set<KeyObject>();
     // If no cached key fits, the provider may have added one, or replaced one and kept its ID.
     for (const lookUp of ['get', 'reload'] as const) {
@@ -45,8 +41,8 @@ export class JwtVerifier {
         for (const key of selectKeys(await candidate[lookUp](), alg, kid)) {
           if (tried.has(key)) continue;
           tried.add(key);
-          const claims = await this.#checkInTurn(client, jwt, key);
-          if (claims !== null) return { issuer: candidate.issuer.name, claims };
+          if (await this.#checkInTurn(client, jwt, key))
+            return { issuer: candidate.issuer.name, payload: payloadOf(jwt) };
         }
       }
     }
@@ -69,7 +65,7 @@ export class JwtVerifier {
   }
 
   /** Rejects with UNAVAILABLE if the client has used up its share of the waiting checks. */
-  async #checkInTurn(client: string, jwt: string, key: KeyObject): Promise<VerifiedJwt['claims'] | null> {
+  async #checkInTurn(client: string, jwt: string, key: KeyObject): Promise<boolean> {
     const { jwts, signatures } = this.#pools();
     const flow = { client, connection: noConnection };
     const [waiting, running] = [jwts.open(flow), signatures.open(flow)];
@@ -93,22 +89,40 @@ export class JwtVerifier {
     return keys;
   }
 
-  /** Returns the claims, or `null` if this key did not sign the JWT. */
-  async #check(jwt: string, key: KeyObject): Promise<JWTPayload | null> {
+  /** Returns whether this key signed the JWT. */
+  async #check(jwt: string, key: KeyObject): Promise<boolean> {
     const now = new Date(this.#environment.clock.wallMs());
     let claims: JWTPayload;
     try {
       const times = { currentDate: now, clockTolerance: clockToleranceSeconds };
       claims = (await jwtVerify(jwt, key, { algorithms, requiredClaims: ['exp'], ...times })).payload;
     } catch (error) {
-      if (error instanceof errors.JWSSignatureVerificationFailed) return null;
+      if (error instanceof errors.JWSSignatureVerificationFailed) return false;
       throw error instanceof errors.JOSEError ? describeInvalid(error, now) : error;
     }
     const seconds = secondsUntil(claims.exp, now);
     if (seconds <= 0) throw expired(claims, now);
-    if (seconds <= maxLifetimeSeconds + clockToleranceSeconds) return claims;
+    if (seconds <= maxLifetimeSeconds + clockToleranceSeconds) return true;
     throw refusal(`the JWT must expire within ${maxLifetimeSeconds} seconds, got ${seconds}`);
   }
+}
+
+/** Returns no part of the JWT whose shape its sender chooses, because the result waits for keys and for its turn. */
+function selectFor(
+  jwt: string,
+  issuers: readonly Issuer[],
+): { alg: string; kid: unknown; selected: readonly Issuer[] } {
+  const fields = decodeUnverified(jwt);
+  const { alg, kid } = fields;
+  if (!algorithms.includes(alg)) {
+    throw refusal(`the JWT's algorithm must be one of ${algorithms.join(', ')}, got ${quote(alg)}`);
+  }
+  if (kid instanceof Object) throw refusal(`the JWT's key ID must be a string, got ${quote(kid)}`);
+  return { alg, kid, selected: selectIssuers(issuers, fields) };
+}
+
+function payloadOf(jwt: string): string {
+  return new TextDecoder().decode(base64url.decode(jwt.split('.')[1]!));
 }
 
 /** Keys and key URLs in the header are ignored. */

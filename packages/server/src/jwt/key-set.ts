@@ -1,5 +1,6 @@
 // Parses a JSON Web Key Set (RFC 7517) and selects the keys for a JWT.
 import { createPublicKey, type JsonWebKey, type KeyObject } from 'node:crypto';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 
 const rsaAlgorithms = ['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512'];
 /** Only asymmetric algorithms, so that a public key can never serve as an HMAC secret (RFC 8725 §2.1). */
@@ -16,6 +17,7 @@ export const algorithms: string[] = [...algorithmsByKeyType.values()].flat();
 const minRsaBits = 2_048;
 /** Keys to try for one JWT. Several can match if key IDs are missing or repeated. */
 const maxCandidates = 16;
+const maxKeys = 256;
 
 export interface SigningKey {
   readonly id: unknown;
@@ -30,10 +32,16 @@ export interface KeySet {
 }
 
 /** Skips the keys that cannot verify a signature (RFC 7517 §5). Throws if the document is not a key set. */
-export function parseKeySet(document: unknown): KeySet {
+export async function parseKeySet(document: unknown): Promise<KeySet> {
   const jwks = (document as { readonly keys?: unknown } | null)?.keys;
   if (!Array.isArray(jwks)) throw new Error('expected a JSON Web Key Set or a discovery document with a jwks_uri');
-  const parsed = jwks.map((jwk: JsonWebKey | null) => parseKey(withoutUnsetFields(jwk ?? {})));
+  if (jwks.length > maxKeys) throw new Error(`the key set has ${jwks.length} keys, the limit is ${maxKeys}`);
+  const parsed: (SigningKey | string)[] = [];
+  for (const jwk of jwks as unknown[]) {
+    // Importing a P-521 key takes 3 ms.
+    if (parsed.length > 0) await yieldToEventLoop();
+    parsed.push(parseKey(jwk instanceof Object ? withoutUnsetFields(jwk as JsonWebKey) : {}));
+  }
   const keys = parsed.filter((key) => typeof key !== 'string');
   if (keys.length > 0) return { keys, problem: null };
   const reasons = new Set(parsed.filter((key) => typeof key === 'string'));
@@ -50,6 +58,7 @@ function withoutUnsetFields(jwk: JsonWebKey): JsonWebKey {
 function parseKey(jwk: JsonWebKey): SigningKey | string {
   const { alg, key_ops: operations, kid: id, use = 'sig' } = jwk;
   if (jwk.d !== undefined) return 'a key is private';
+  if (id instanceof Object) return 'a key is malformed';
   // SPIFFE trust bundles mark their JWT keys as `jwt-svid`.
   const isForSignatures = use === 'sig' || use === 'jwt-svid';
   if (!isForSignatures || (Array.isArray(operations) && !operations.includes('verify'))) {
