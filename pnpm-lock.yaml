@@ -559,6 +559,9 @@ importers:
       '@arethetypeswrong/core':
         specifier: 'catalog:'
         version: 0.18.5
+      '@conclave/cli':
+        specifier: workspace:*
+        version: link:../cli
       '@conclave/client':
         specifier: workspace:*
         version: link:../client

@@ -9,6 +9,9 @@ import { configuredCapacity, memoryShares } from './memory-monitor.ts';
 /** Batch size for reading the log during recovery. */
 export const logReadBytes = 8_388_608;
 
+/** Records to load between two measurements of memory. One can take 200 KB. */
+const recordsPerCheck = 32;
+
 export interface Recovered {
   readonly machine: StateMachine;
   readonly boot: BootState;
@@ -67,10 +70,12 @@ export async function loadState(
   const { high, max, step } = memoryShares;
   const emptyShare = memory?.usedShare() ?? 0;
   for await (const batch of store.state.scan()) {
-    loader.add(batch);
-    if (memory === undefined || memory.usedShare() < max + step) continue;
-    const share = await memory.collect();
-    if (share >= max) throw new StateTooLargeError((emptyShare + (share - emptyShare) / loader.progress) / high);
+    for (let start = 0; start < batch.length; start += recordsPerCheck) {
+      loader.add(batch.slice(start, start + recordsPerCheck));
+      if (memory === undefined || memory.usedShare() < max + step) continue;
+      const share = await memory.collect();
+      if (share >= max) throw new StateTooLargeError((emptyShare + (share - emptyShare) / loader.progress) / high);
+    }
   }
   if (timers === undefined) return loader.finish();
   const steps = loader.finishInSteps();

@@ -10,7 +10,7 @@ export const memoryShares = {
   /** The state may not grow at all. */
   critical: 0.75,
   /** A member stops loading a state. V8 gives up soon after. */
-  max: 0.85,
+  max: 0.8,
   /** While memory is high, this much garbage or growth causes another collection. */
   step: 0.05,
 } as const;

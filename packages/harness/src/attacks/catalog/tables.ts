@@ -102,10 +102,10 @@ export const sessions: Attack = {
   },
 };
 
-function acquire(name: string): LockAcquire {
+function acquire(names: readonly string[]): LockAcquire {
   return {
     type: 'lockAcquire',
-    claims: [{ mode: 'exclusive', name: { kind: 'lock', name: Buffer.from(name) } }],
+    claims: names.map((name) => ({ mode: 'exclusive', name: { kind: 'lock', name: Buffer.from(name) } })),
     wait: true,
     value: null,
     lockDelayMs: 0,
@@ -114,8 +114,13 @@ function acquire(name: string): LockAcquire {
   };
 }
 
-/** Requests locks with `sessionCount` sessions until the cluster rejects a whole frame. */
-async function waitForLocks(target: Target, sessionCount: number, nameOf: (sequence: number) => string): Promise<void> {
+/** Requests locks with `sessionCount` sessions, `count` in each frame, until the cluster rejects a whole frame. */
+async function waitForLocks(
+  target: Target,
+  sessionCount: number,
+  namesOf: (sequence: number, session: number) => string[],
+  count: number = limits.maxSessionWindow,
+): Promise<void> {
   const runConnection = async (port: number): Promise<void> => {
     const connection = await RawConnection.open(target, port);
     const [response] = (await connection?.request([sessionOpen(1)])) ?? [];
@@ -126,12 +131,12 @@ async function waitForLocks(target: Target, sessionCount: number, nameOf: (seque
     let acknowledgedBelow = 1;
     const next = (): readonly Request[] => {
       const first = acknowledgedBelow;
-      acknowledgedBelow += limits.maxSessionWindow;
+      acknowledgedBelow += count;
       return buildFrame((id) => {
         const sequence = first + id - 1;
         const identity: Identity = { by: 'session', session, sequence, acknowledgedBelow: first, epoch: 0 };
-        return mutate(id, identity, acquire(nameOf(sequence)));
-      }, limits.maxSessionWindow);
+        return mutate(id, identity, acquire(namesOf(sequence, session)));
+      }, count);
     };
     while (!connection.socket.destroyed && !(await send(target, connection, 'lock requests', next())));
     await waitForClose(connection.socket);
@@ -144,12 +149,23 @@ export const lockRequests: Attack = {
   name: 'lock-requests',
   summary: 'waits for locks that it holds itself, with 26 sessions, until the cluster refuses more requests',
   evidence: [{ received: 'lock requests', times: 1_024 }],
-  run: async (target) => waitForLocks(target, 26, (sequence) => `hostile/${sequence % 16}`),
+  run: async (target) => waitForLocks(target, 26, (sequence) => [`hostile/${sequence % 16}`]),
+};
+
+export const hoardedLocks: Attack = {
+  name: 'hoarded-locks',
+  summary: 'takes 64 free locks with each request, with 90 sessions, until the cluster refuses more',
+  evidence: [{ received: 'lock requests refused: NO_SPACE' }],
+  run: async (target) => {
+    const namesOf = (sequence: number, session: number): string[] =>
+      Array.from({ length: limits.maxLockClaims }, (_, claim) => `hostile/${session}/${sequence}/${claim}`);
+    await waitForLocks(target, 90, namesOf, 8);
+  },
 };
 
 export const crowdedLock: Attack = {
   name: 'crowded-lock',
   summary: 'fills the queue of a lock that others want',
   evidence: [{ received: 'lock requests refused: LIMIT_EXCEEDED' }],
-  run: async (target) => waitForLocks(target, 4, () => 'crowded'),
+  run: async (target) => waitForLocks(target, 4, () => ['crowded']),
 };

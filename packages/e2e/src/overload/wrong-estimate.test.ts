@@ -1,0 +1,50 @@
+// The measurement of a member's real memory, which backs the estimate (docs/internals/overload.md#the-backstop).
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { connect } from '@conclave/client';
+import { Attacker } from '@conclave/harness/attacks/attacker';
+import { attackDuring } from '@conclave/harness/attacks/trial';
+import { Child } from '@conclave/harness/processes/child';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { requires } from '@conclave/harness/processes/requires';
+import { scriptArguments } from '@conclave/harness/processes/script';
+import { waitFor } from '@conclave/harness/processes/wait-for';
+
+const program = scriptArguments(join(import.meta.dirname, 'underestimating-member.process.ts'));
+const timeoutMs = 300_000;
+
+test('with an estimate that is twenty times too low, no member dies, and a small one says what it needs', {
+  skip: requires('linux'),
+  timeout: 2 * timeoutMs,
+}, async () => {
+  // V8 chooses 256 MiB in the smallest container. Half of that fills sooner.
+  let heapMib = process.env['CONCLAVE_TEST_SOAK'] ? 256 : 128;
+  const launch = (args: readonly string[]): Child =>
+    new Child([`--max-old-space-size=${heapMib}`, ...program, ...args, '--memory-budget=512MiB']);
+  await using cluster = await ProcessCluster.start({ electionMs: 3_000, launch });
+  using attacker = await Attacker.start();
+  await using bystander = await connect({ endpoints: cluster.endpoints });
+  const lock = await bystander.lock('kept');
+
+  const { elections, ended } = await attackDuring(cluster, attacker, { attack: 'hoarded-locks' }, async () => {
+    const isOver = (): boolean =>
+      'lock requests refused: NO_SPACE' in attacker.counts || cluster.ids.some((id) => cluster.member(id).end);
+    await waitFor(isOver, timeoutMs, () => `the attack was not stopped: ${JSON.stringify(attacker.counts)}`);
+    await cluster.member(await cluster.leader()).line(/"alarm":"memoryHigh"/, waitTimeoutMs);
+    await bystander.get('kept');
+  });
+  assert.deepEqual({ elections, ended, isLost: lock.signal.aborted }, { elections: 0, ended: [], isLost: false });
+  await lock.release();
+
+  const leader = await cluster.leader();
+  const follower = cluster.ids.find((id) => id !== leader)!;
+  await cluster.kill(follower);
+  heapMib = 64;
+  const small = cluster.run(follower);
+  assert.equal((await small.waitForExit(timeoutMs)).code, 2, small.output());
+  const advice = await small.line(/does not fit into this member's 512 MiB of memory, with a heap of 64 MiB/, 0);
+  heapMib = Number(/It needs about \d+ MiB, with a heap of (\d+) MiB/.exec(advice)?.[1]);
+  cluster.run(follower);
+  await cluster.ready(follower);
+});
