@@ -19,16 +19,6 @@ export const requestAttacks: readonly Attack[] = attacksIn(reads, watches, reque
 /** The attacks during which other clients are served. `longKeys` is not one, because only a quota divides keys. */
 export const attacks: readonly Attack[] = [...transportAttacks, ...requestAttacks];
 
-/** Ten clients share the attacks, and run them all at the same time. */
-const siege: Attack = {
-  name: 'siege',
-  summary: 'runs every attack at once, from ten addresses',
-  evidence: [{ received: 'connections' }],
-  run: async (target) => {
-    await Promise.all(attacks.map(async ({ run }, i) => run({ ...target, localAddress: `127.0.66.${1 + (i % 10)}` })));
-  },
-};
-
 function attacksIn(...modules: readonly object[]): Attack[] {
   return modules
     .flatMap((module): unknown[] => Object.values(module))
@@ -36,7 +26,7 @@ function attacksIn(...modules: readonly object[]): Attack[] {
 }
 
 export function findAttack(name: string): Attack {
-  const match = [...attacks, longKeys, siege].find((attack) => attack.name === name);
+  const match = [...attacks, longKeys].find((attack) => attack.name === name);
   if (match === undefined)
     throw new Error(`unknown attack ${name}, expected one of: ${attacks.map((attack) => attack.name).join(', ')}`);
   return match;

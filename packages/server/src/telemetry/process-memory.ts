@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { getHeapSpaceStatistics } from 'node:v8';
 import { measureMemory } from 'node:vm';
@@ -20,7 +21,7 @@ export class ProcessMemory implements HostMemory {
   usedShare(): number {
     const oldSpaces = getHeapSpaceStatistics().filter(({ space_name: name }) => !name.startsWith('new_'));
     const heapBytes = oldSpaces.reduce((sum, { space_used_size: bytes }) => sum + bytes, 0);
-    const allBytes = heapBytes + process.memoryUsage().arrayBuffers;
+    const allBytes = heapBytes + process.memoryUsage().arrayBuffers + measureChildren();
     return Math.max(heapBytes / this.#limits.heapBytes, allBytes / (this.#limits.processBytes - nativeBytes));
   }
 
@@ -30,6 +31,18 @@ export class ProcessMemory implements HostMemory {
     await delay(sweepMs);
     return Math.min(share, this.usedShare());
   }
+}
+
+/** Returns the private memory of the schema validators, which share the container. Only Linux has containers. */
+function measureChildren(): number {
+  let bytes = 0;
+  try {
+    for (const [pid] of readFileSync(`/proc/self/task/${process.pid}/children`, 'utf8').matchAll(/\d+/g))
+      bytes += 1_024 * Number(/^RssAnon:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0);
+  } catch {
+    // There is no /proc, or a child has just exited.
+  }
+  return bytes;
 }
 
 /** Unlike `gc()`, which would stop a member with a large heap for seconds, this marks the heap in small steps. */
