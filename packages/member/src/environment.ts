@@ -41,7 +41,7 @@ export interface Host {
 export interface HostMemory {
   /** Returns the share that is in use, including garbage. Called ten times a second. */
   usedShare(): number;
-  /** Collects garbage without a long pause, and resolves with the share that is still in use. */
+  /** Collects garbage, and resolves with the share that is still in use. */
   collect(): Promise<number>;
 }
 

@@ -116,6 +116,7 @@ export class Member {
     const repairs = new Repairs(context, peers, replication, service.writes);
     this.stats = new Stats(context, { ...parts, service, leaderRole, repairs });
     peers.messenger.on('usage', (peer, report) => admission.throttle.receive(peer, report));
+    replication.memory.onPressure = (isHigh) => admission.setPressure(isHigh);
     replication.attach(service.writes, gateway.flusher);
 
     // The leader precedes the service, so a lease has its deadline before the client learns that it was granted.

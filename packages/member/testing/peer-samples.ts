@@ -58,6 +58,7 @@ const others: { [Type in Exclude<PeerMessage['type'], 'raft'>]: Omit<Packed<Type
     maxLevel: 1,
     diskLow: false,
     capacityBytes: 15,
+    loweredCapacityBytes: 5,
     connections: 14,
     isStopping: true,
     digests: [{ index, digest: 'ab'.repeat(12) }],

@@ -202,6 +202,7 @@ export class Exchange implements LinkListener {
         return { type: 'mutate', id, identity, reason: reason ?? null, deadlineMs, operation };
       },
       hasSequence: slot.sequence !== null,
+      isUnnumbered: slot.isUnnumbered === true,
       session,
       retryWhile,
     });

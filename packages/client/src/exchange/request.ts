@@ -64,6 +64,7 @@ export interface RequestSpec {
   readonly isHistorical?: boolean;
   /** Whether the mutation reuses the sequence number of an earlier request. */
   readonly hasSequence?: boolean;
+  readonly isUnnumbered?: boolean;
   readonly session?: MutationSession | undefined;
   readonly retryWhile?: (() => boolean) | undefined;
   /** A queue that waits for this request. */

@@ -271,7 +271,7 @@ async function cleanUp<M extends ClientMutation>(
   label: string,
 ): Promise<ResultOf<M['type']> | null> {
   const retryWhile = (): boolean => !session.liveness.hasEnded;
-  // Without a sequence number, the cluster stores no response, so it accepts the mutation even if memory is full.
+  // Without a sequence number, a release stores no response, so the cluster accepts it even if memory is full.
   const slot = { sequence: null, isUnnumbered: true };
   const options = { label, deadline: noDeadline, retryWhile };
   try {

@@ -85,7 +85,10 @@ export class SessionIdentity implements MutationSession {
       leaseStarted: (lease) => owner.leaseStarted(lease),
       expired: () => this.#handleLocalExpiry(),
     });
-    this.queue = new RequestQueue((request) => this.#isAttached && (request.isResend || this.ledger.makeRoom()));
+    this.queue = new RequestQueue(
+      (request) =>
+        this.#isAttached && (request.isResend || request.spec.isUnnumbered === true || this.ledger.makeRoom()),
+    );
     exchange.addQueue(this.queue);
   }
 

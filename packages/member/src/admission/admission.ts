@@ -1,5 +1,5 @@
 import { defaultTuning } from '../tuning.ts';
-import { type PoolName, poolLimits } from './limits.ts';
+import { admissionLimits, type PoolName, poolLimits } from './limits.ts';
 import { Pool } from './pool.ts';
 import { Scheduler } from './scheduler.ts';
 import { Throttle, type ThrottleOptions } from './throttle.ts';
@@ -11,14 +11,21 @@ export interface Admission {
   /** A resource that clients compete for is one of these. To add one, extend the table in `limits.ts`. */
   readonly pools: Readonly<Record<PoolName, Pool>>;
   readonly throttle: Throttle;
+  /** Shrinks the pools of memory while the process is short of it, or returns them to their size. */
+  setPressure(isHigh: boolean): void;
 }
 
 export function createAdmission(options: ThrottleOptions, budgetBytes: number, tuning = defaultTuning): Admission {
   const { clock, timers } = options;
   const throttle = new Throttle(options);
-  const pools = Object.entries(poolLimits(budgetBytes, tuning)).map(([name, limits]) => [
+  const entries = Object.entries(poolLimits(budgetBytes, tuning)).map(([name, limits]) => [
     name,
     new Pool(timers, limits),
   ]);
-  return { scheduler: new Scheduler(clock, timers, throttle), pools: Object.fromEntries(pools), throttle };
+  const pools: Admission['pools'] = Object.fromEntries(entries);
+  const setPressure = (isHigh: boolean): void => {
+    const limits = poolLimits(isHigh ? budgetBytes * admissionLimits.pressureShare : budgetBytes, tuning);
+    for (const name of Object.keys(pools) as PoolName[]) pools[name].resize(limits[name].total);
+  };
+  return { scheduler: new Scheduler(clock, timers, throttle), pools, throttle, setPressure };
 }

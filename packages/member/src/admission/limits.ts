@@ -39,6 +39,8 @@ export const admissionLimits = {
    * would keep the writes of other clients out of the log.
    */
   maxWriteUs: 60_000,
+  /** The share of their size that the pools of memory keep while the measured memory is high. */
+  pressureShare: 0.25,
   /** Least that a review takes from its pool, so that at most 256 wait. */
   minReviewBytes: 65_536,
 } as const;

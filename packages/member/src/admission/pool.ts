@@ -33,7 +33,7 @@ const overdraft = { pool: 1 + reservedFraction, client: 1 - reservedFraction / 2
  * amount until only a quarter is free, which is left for other clients. See docs/internals/overload.md.
  */
 export class Pool {
-  readonly limits: Required<PoolLimits>;
+  #limits: Required<PoolLimits>;
   readonly #timers: Pick<Timers, 'soon'>;
   readonly #holdings = new Map<string, Holding>();
   /** The accounts that wait for room, longest first. */
@@ -42,8 +42,18 @@ export class Pool {
   #isScheduled = false;
 
   constructor(timers: Pick<Timers, 'soon'>, limits: PoolLimits) {
-    this.limits = { perAccount: Number.POSITIVE_INFINITY, guaranteed: 0, isStrict: false, ...limits };
+    this.#limits = { perAccount: Number.POSITIVE_INFINITY, guaranteed: 0, isStrict: false, ...limits };
     this.#timers = timers;
+  }
+
+  get limits(): Required<PoolLimits> {
+    return this.#limits;
+  }
+
+  /** Changes the total. If the pool is then overdrawn, it evicts accounts. */
+  resize(total: number): void {
+    this.#limits = { ...this.#limits, total };
+    this.schedule();
   }
 
   get used(): number {

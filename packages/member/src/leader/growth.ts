@@ -4,7 +4,7 @@ import { decodeOperation, type Operation, ProtocolError } from '@conclave/protoc
  * Whether an operation counts as growing the state. Deletions and releases free more than their log entry takes.
  * Membership changes are exempt, so that a member with a full disk can be replaced.
  */
-const grows: Readonly<Record<Exclude<Operation['type'], 'txn'>, boolean>> = {
+const grows: Readonly<Record<Exclude<Operation['type'], 'txn' | 'lockConvert'>, boolean>> = {
   put: true,
   leaseGrant: true,
   sessionOpen: true,
@@ -18,7 +18,6 @@ const grows: Readonly<Record<Exclude<Operation['type'], 'txn'>, boolean>> = {
   lockRelease: false,
   lockRevoke: false,
   lockCancel: false,
-  lockConvert: false,
   compact: false,
   memberAdd: false,
   memberUpdate: false,
@@ -51,6 +50,8 @@ const grows: Readonly<Record<Exclude<Operation['type'], 'txn'>, boolean>> = {
 
 /** A transaction counts as growing if either branch contains a put. */
 export function growsState(operation: Operation): boolean {
+  // A waiting upgrade keeps its list of held locks.
+  if (operation.type === 'lockConvert') return operation.heldLocks.length > 0;
   if (operation.type !== 'txn') return grows[operation.type];
   return [...operation.then, ...operation.else].some(({ type }) => type === 'put');
 }

@@ -161,11 +161,11 @@ const waysOut: Readonly<Record<string, Flood>> = {
 
 for (const [name, flood] of Object.entries(waysOut)) {
   test(`a client that has used its share cannot stop the others with ${name}`, async (context) => {
-    const { connect } = await setUp(context, 1, { stateCapacityBytes: 8 * capacityBytes });
+    const { connect } = await setUp(context, 1, { stateCapacityBytes: 4 * capacityBytes });
     const greedy = connect('10.0.0.1');
     const sessions: number[] = [];
     const open = async (): Promise<number> => sessions.push(await greedy.openSession(limits.maxTtlMs));
-    for (let count = 0; count < 200; count++) await open();
+    for (let count = 0; count < 60; count++) await open();
     await assert.rejects(
       repeat(async () => write(greedy, grant)),
       shareIsFull,
@@ -263,4 +263,76 @@ test('a member whose stored state does not fit says how much memory it needs, an
   await cluster.restart(1);
   await until(() => cluster.leader !== null);
   await connect('10.0.0.1').call(get('k'));
+});
+
+test('upgrades that list held locks count as growth', async (context) => {
+  const greedy = (await setUp(context)).connect('10.0.0.1');
+  const session = await greedy.openSession(limits.maxTtlMs);
+  await assert.rejects(
+    repeat(async () => write(greedy, grant)),
+    shareIsFull,
+  );
+  const upgrade = { type: 'lockConvert', sequence: 1, mode: 'exclusive', wait: true, heldLocks: [2] } as const;
+  await assert.rejects(greedy.call(upgrade, { session, sequence: 3 }), shareIsFull);
+});
+
+test('history that the leader cannot compact leaves room for the sessions of others', async (context) => {
+  const { connect } = await setUp(context);
+  const greedy = connect('10.0.0.1');
+  const churn = async (index: number): Promise<void> => {
+    await write(greedy, put(`config/${index}`.padEnd(1_000), ''));
+    await write(greedy, remove('config/', 'config0'));
+  };
+  await assert.rejects(repeat(churn), /the state and its history take/);
+  await assert.rejects(
+    repeat(async () => write(greedy, grant)),
+    shareIsFull,
+  );
+  await connect('10.0.0.2').openSession(limits.maxTtlMs);
+});
+
+test('the reserve gets back the results that expire, but not those that stay', async (context) => {
+  const { cluster, connect } = await setUp(context);
+  const [greedy, operator] = [connect('10.0.0.1'), connect('10.0.0.2')];
+  const session = await greedy.openSession(limits.maxTtlMs);
+  await assert.rejects(
+    repeat(async () => write(greedy, grant)),
+    shareIsFull,
+  );
+  await assert.rejects(
+    repeat(async (index) => write(operator, longKey(index))),
+    stateIsFull,
+  );
+  let sequence = 4;
+  const cancel = async (): Promise<unknown> =>
+    greedy.call({ type: 'lockCancel', sequence: ++sequence }, { session, sequence: unnumbered });
+  await assert.rejects(repeat(cancel), /NO_SPACE/);
+  await assert.rejects(
+    repeat(async () => operator.call(remove('a', 'b'))),
+    /NO_SPACE/,
+  );
+
+  for (let waitedMs = 0; waitedMs < 2 * limits.idempotencyTtlMs; waitedMs += 100_000) {
+    cluster.skip(100_000);
+    await greedy.call(remove('a', 'b'), { session, sequence: 1 });
+  }
+  await until(async () => succeeds(operator.call(remove('a', 'b'))));
+  await assert.rejects(repeat(cancel), /NO_SPACE/);
+  assert.ok(sequence < 150, `the client has stored ${sequence} results`);
+});
+
+test('high memory that a small state cannot explain shrinks the buffers, and stops no lock', async (context) => {
+  let share = 0;
+  const memoryOf = (): HostMemory => ({ usedShare: () => share, collect: async () => share });
+  const { connect, leader } = await setUp(context, 1, { stateCapacityBytes: 64 * capacityBytes, memoryOf });
+  const client = connect('10.0.0.1');
+  for (const value of ['a', 'b', 'c']) await client.call(put('k', value));
+  const { total } = leader().admission.pools.output.limits;
+  share = 0.9;
+  await until(() => leader().stats.alarms.some(({ kind }) => kind === 'memoryHigh'));
+  assert.equal(leader().admission.pools.output.limits.total, total / 4);
+  await client.call(acquire('deploy'), { session: await client.openSession(limits.maxTtlMs), sequence: 1 });
+  await client.call({ ...get('k'), revision: 2 } as Operation);
+  share = 0;
+  await until(() => leader().admission.pools.output.limits.total === total);
 });

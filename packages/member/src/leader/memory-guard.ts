@@ -1,5 +1,5 @@
 import { type MemberId, votersOf } from '@conclave/core';
-import { type Command, FairShare, fairShare, isEmergencyWrite, limits, type Operation } from '@conclave/protocol';
+import { type Command, fairShare, isEmergencyWrite, type Operation } from '@conclave/protocol';
 import {
   estimateKeyMemory,
   estimateMemory,
@@ -11,6 +11,7 @@ import type { MemberContext } from '../component.ts';
 import type { MemberReports } from '../replication/member-reports.ts';
 import { putShare } from '../replication/memory-monitor.ts';
 import { decodeKnown, growsState } from './growth.ts';
+import { MemoryReserve } from './memory-reserve.ts';
 
 /** Puts also stop at this share of the capacity with history included, which leaves the rest for sessions and locks. */
 const historyShare = 0.9;
@@ -21,7 +22,7 @@ const minReserveBytes = 131_072;
 const minHalvedRevisions = 100;
 
 /** The growing operations that add a record for their client instead of a key. */
-const addsRecord: ReadonlySet<Operation['type']> = new Set(['leaseGrant', 'sessionOpen', 'lockAcquire']);
+const addsRecord: ReadonlySet<Operation['type']> = new Set(['leaseGrant', 'sessionOpen', 'lockAcquire', 'lockConvert']);
 
 /** Keeps the replicated state within the memory that every voter has for it (docs/internals/overload.md#the-state). */
 export class MemoryGuard {
@@ -30,9 +31,9 @@ export class MemoryGuard {
   /** The voter with the least memory for the state, and that memory. */
   #smallest: MemberId;
   #capacityBytes = 0;
-  /** What each client has taken from the reserve, and since when. */
-  #reserve = new FairShare(Number.POSITIVE_INFINITY);
-  #reserveSinceMs: number;
+  /** The configured capacity in each member's last report. It still holds while that member restarts. */
+  readonly #configured = new Map<MemberId, number>();
+  readonly #reserve = new MemoryReserve();
   /** Whether a command was rejected since the last `upkeep`. */
   #hasRejected = false;
 
@@ -40,7 +41,6 @@ export class MemoryGuard {
     this.#context = context;
     this.#reports = reports;
     this.#smallest = context.settings.id;
-    this.#reserveSinceMs = context.clock.nowMs();
     this.#updateCapacity();
     reports.onReport = () => this.#updateCapacity();
   }
@@ -53,7 +53,9 @@ export class MemoryGuard {
     const { raft, settings } = this.#context;
     this.#capacityBytes = Number.POSITIVE_INFINITY;
     for (const id of [settings.id, ...votersOf(raft.status().configuration)]) {
-      const capacityBytes = this.#reports.get(id)?.capacityBytes ?? Number.POSITIVE_INFINITY;
+      const report = this.#reports.get(id);
+      if (report !== null) this.#configured.set(id, report.capacityBytes);
+      const capacityBytes = report?.loweredCapacityBytes ?? this.#configured.get(id) ?? Number.POSITIVE_INFINITY;
       if (capacityBytes < this.#capacityBytes) [this.#smallest, this.#capacityBytes] = [id, capacityBytes];
     }
   }
@@ -78,7 +80,10 @@ export class MemoryGuard {
     const { compacted, memoryCounts, revision } = this.#context.machine;
     const use = estimateMemory(memoryCounts);
     const isShort = this.#describeShortage(use) !== null;
-    if (!isShort) this.#renewReserve();
+    this.#reserve.settle((client) => {
+      const bytes = memoryCounts.shares.memory.heldBy(client);
+      return isShort || bytes >= this.#shareBytes(use, false) ? bytes : null;
+    });
     const hasRejected = this.#hasRejected;
     this.#hasRejected = false;
     const freeBytes = this.#capacityBytes * historyShare - use.liveBytes - use.historyBytes;
@@ -93,7 +98,7 @@ export class MemoryGuard {
     const counts = this.#context.machine.memoryCounts;
     const payer = findPayer(counts, command);
     const shortage = this.#describeShortage(use);
-    const shareBytes = fairShare(this.#capacityBytes, use.liveBytes);
+    const shareBytes = this.#shareBytes(use, shortage !== null);
     const isWithinShare = payer.bytes < shareBytes;
     if (shortage === null && isWithinShare) return null;
 
@@ -107,27 +112,17 @@ export class MemoryGuard {
     if (!isStoppedForAll && (isWithinShare || (addsKeys && responseBytes === 0))) return null;
 
     const isWayOut = addsKeys ? !isExhausted && isEmergencyWrite(command.reason, operation) : !growsState(operation);
-    if (isWayOut && this.#takeFromReserve(payer.client, responseBytes + estimateKeyMemory(operation))) return null;
+    const needed = { responseBytes, keyBytes: estimateKeyMemory(operation) };
+    const reserveBytes = Math.max(minReserveBytes, this.#capacityBytes * reserveShare);
+    if (isWayOut && this.#reserve.take(payer, needed, reserveBytes)) return null;
     if (isStoppedForAll) return shortage;
     const subject = "this client's sessions, leases, locks and results take";
     return this.#describe(subject, payer.bytes, shareBytes, 'Release some');
   }
 
-  #takeFromReserve(client: string, bytes: number): boolean {
-    if (bytes === 0) return true;
-    const limit = Math.max(minReserveBytes, this.#capacityBytes * reserveShare);
-    const heldBytes = this.#reserve.heldBy(client);
-    const roomBytes = heldBytes === 0 ? limit - this.#reserve.taken : fairShare(limit, this.#reserve.taken) - heldBytes;
-    if (bytes <= roomBytes) this.#reserve.take(client, bytes);
-    return bytes <= roomBytes;
-  }
-
-  /** By now the responses that the reserve has paid for have expired, or the state has room for them. */
-  #renewReserve(): void {
-    const nowMs = this.#context.clock.nowMs();
-    if (nowMs - this.#reserveSinceMs < limits.idempotencyTtlMs) return;
-    this.#reserve = new FairShare(Number.POSITIVE_INFINITY);
-    this.#reserveSinceMs = nowMs;
+  /** History that is within its bounds takes nothing from the shares, because compaction gives way to them. */
+  #shareBytes({ historyBytes, liveBytes }: MemoryUse, isShort: boolean): number {
+    return fairShare(this.#capacityBytes, isShort ? liveBytes + historyBytes : liveBytes);
   }
 
   #describeShortage({ historyBytes, liveBytes }: MemoryUse): string | null {

@@ -144,6 +144,7 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
     maxLevel: number,
     diskLow: fc.boolean(),
     capacityBytes: number,
+    loweredCapacityBytes: fc.option(number),
     connections: number,
     isStopping: fc.boolean(),
     digests: fc.array(fc.record({ index: number, digest: fc.stringMatching(/^[0-9a-f]{24}$/) }), { maxLength: 8 }),

@@ -105,6 +105,8 @@ export const packedMessages = {
     diskLow: boolean,
     /** The largest state that the sender has memory for, by the estimate. */
     capacityBytes: integer,
+    /** Replaces `capacityBytes` while the sender's measured memory is high. */
+    loweredCapacityBytes: nullable(integer),
     /** Open connections of the client protocol. */
     connections: integer,
     /** The sender is about to stop. */

@@ -24,7 +24,7 @@ export class StateTooLargeError extends Error {
   readonly factor: number;
 
   constructor(factor: number) {
-    super(`the state needs about ${factor.toFixed(1)} times the memory that this member has`);
+    super("the state does not fit into this member's memory. After a snapshot, a restart frees the old state");
     this.factor = factor;
   }
 }

@@ -6,7 +6,7 @@ import type { Peers } from '../peers/peers.ts';
 import { bounds } from '../settings.ts';
 import type { DiskMonitor } from './disk-monitor.ts';
 import type { DigestSamples } from './divergence/digest-samples.ts';
-import type { MemoryMonitor } from './memory-monitor.ts';
+import { configuredCapacity, type MemoryMonitor } from './memory-monitor.ts';
 
 /** A member counts as unreachable once it has missed this many reports. */
 const maxMissedReports = 3;
@@ -83,7 +83,8 @@ export class MemberReports {
       release: host?.version ?? '',
       maxLevel: levels.maxLevel,
       diskLow: this.#disk.isLow,
-      capacityBytes: this.#memory.capacityBytes,
+      capacityBytes: configuredCapacity(settings),
+      loweredCapacityBytes: this.#memory.loweredCapacityBytes,
       connections: this.connections,
       isStopping: this.#isStopping,
       digests: this.#digests.recent,

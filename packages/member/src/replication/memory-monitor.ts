@@ -5,7 +5,7 @@ import { bounds, type MemberSettings } from '../settings.ts';
 
 /** Shares of the process's memory that are still in use after a garbage collection. */
 export const memoryShares = {
-  /** The state may grow only a little further, and not for its largest client. */
+  /** Buffers shrink. The state may grow only a little further, and not for its largest client. */
   high: 0.65,
   /** The state may not grow at all. */
   critical: 0.75,
@@ -22,44 +22,58 @@ const collectionPause = 10;
 export const putShare = 0.8;
 /** The share of the configured capacity by which the state may still grow once memory is high. */
 const slackShare = 1 / 32;
+/** A state below this share of the configured capacity cannot be what fills the memory, and is never limited. */
+const minCapacityShare = 1 / 16;
+
+/** Buffers stay small for this long after memory was high, so that a flood does not fill them again at once. */
+const pressureMs = 30_000;
 
 export function configuredCapacity({ stateCapacityBytes }: MemberSettings): number {
   return Math.floor(stateCapacityBytes ?? bounds.defaultStateCapacityBytes);
 }
 
+/** A lowered capacity, and the measurement that it follows from. */
+interface Limit {
+  readonly capacityBytes: number;
+  readonly liveShare: number;
+}
+
 /**
  * Checks the estimate of the state against the real memory of the process (docs/internals/overload.md#the-backstop).
  *
- * If that stays high, the monitor lowers this member's capacity to about the present estimate, however wrong it is.
- * Members report their capacity, and the leader's `MemoryGuard` keeps the state within the smallest.
+ * If that is high, the member first shrinks its buffers. If it stays high, the monitor lowers this member's capacity to
+ * about the present estimate, however wrong that is. The leader's `MemoryGuard` keeps the state within it.
  */
 export class MemoryMonitor {
-  /** Called when `capacityBytes` has changed. */
+  /** Called when `loweredCapacityBytes` has changed. */
   onChange: (() => void) | null = null;
+  /** Called when the buffers must shrink, and when they may grow again. */
+  onPressure: ((isHigh: boolean) => void) | null = null;
   readonly #context: MemberContext;
-  #capacityBytes: number;
-  #level: 'normal' | 'high' | 'critical' = 'normal';
+  readonly #isReplacingState: () => boolean;
+  #limit: Limit | null = null;
   /** The result of the last collection. */
   #liveShare = 0;
   #nextCollectionMs = 0;
+  #pressureUntilMs: number | null = null;
   #timer: Cancel | null = null;
   #isStopped = false;
 
-  constructor(context: MemberContext) {
+  constructor(context: MemberContext, isReplacingState: () => boolean) {
     this.#context = context;
-    this.#capacityBytes = configuredCapacity(context.settings);
+    this.#isReplacingState = isReplacingState;
   }
 
-  /** The largest state that this member has memory for, by the estimate. */
-  get capacityBytes(): number {
-    return this.#capacityBytes;
+  /** The largest state that this member has memory for at present, or `null` if the configured capacity holds. */
+  get loweredCapacityBytes(): number | null {
+    return this.#limit?.capacityBytes ?? null;
   }
 
   /** The detail of the alarm, or `null` if memory is not high. */
   get problem(): string | null {
-    if (this.#level === 'normal') return null;
-    const estimateMib = Math.round(this.#estimateBytes / 1_048_576);
-    return `${Math.round(this.#liveShare * 100)}% of its memory is in use, and the state's estimate is ${estimateMib} MiB`;
+    if (this.#limit === null) return null;
+    const [percent, estimateMib] = [this.#liveShare * 100, this.#estimateBytes / 1_048_576].map(Math.round);
+    return `${percent}% of its memory is in use, and the estimate of the state is ${estimateMib} MiB`;
   }
 
   start(): void {
@@ -79,29 +93,50 @@ export class MemoryMonitor {
     const { clock } = this.#context;
     const { high, step } = memoryShares;
     const [usedShare, startedMs] = [memory.usedShare(), clock.nowMs()];
+    // While a snapshot loads, the estimate describes only the old state, and the loader watches the memory itself.
+    if (this.#isReplacingState()) return this.#measured(0);
     if (usedShare < high) return this.#measured(Math.min(usedShare, this.#liveShare));
     if (usedShare < this.#liveShare + step && startedMs < this.#nextCollectionMs) return;
     const liveShare = await memory.collect();
-    this.#nextCollectionMs = clock.nowMs() + collectionPause * (clock.nowMs() - startedMs);
-    if (!this.#isStopped) this.#measured(liveShare);
+    if (this.#isStopped) return;
+    this.#measured(liveShare);
+    const isUnconfirmed = liveShare >= high && this.#limit === null;
+    this.#nextCollectionMs = isUnconfirmed ? 0 : clock.nowMs() + collectionPause * (clock.nowMs() - startedMs);
   }
 
   #measured(liveShare: number): void {
-    const { critical, high } = memoryShares;
-    // One collection can count the buffers of a passing burst, so it takes two to call memory high.
-    const staysHigh = Math.min(liveShare, this.#liveShare) >= high;
-    const level = liveShare >= critical ? 'critical' : staysHigh ? 'high' : 'normal';
-    const before = this.#capacityBytes;
+    this.#updatePressure(liveShare >= memoryShares.high);
+    // One collection can count the buffers of a passing burst, so it takes two to limit the state.
+    const staysHigh = Math.min(liveShare, this.#liveShare) >= memoryShares.high;
+    const before = this.#limit;
+    this.#liveShare = liveShare;
+    if (!staysHigh) this.#limit = null;
+    else if (before === null || this.#isOutdated(before))
+      this.#limit = { capacityBytes: this.#affordableBytes, liveShare };
+    if (this.#limit !== before) this.onChange?.();
+  }
+
+  #updatePressure(isHigh: boolean): void {
+    const nowMs = this.#context.clock.nowMs();
+    const hadPressure = this.#pressureUntilMs !== null;
+    if (isHigh) this.#pressureUntilMs = nowMs + pressureMs;
+    else if (nowMs >= (this.#pressureUntilMs ?? 0)) this.#pressureUntilMs = null;
+    if (hadPressure !== (this.#pressureUntilMs !== null)) this.onPressure?.(!hadPressure);
+  }
+
+  /** A limit must not follow the estimate down, or deleting would never make room. */
+  #isOutdated({ capacityBytes, liveShare }: Limit): boolean {
+    const { critical, step } = memoryShares;
+    if (this.#liveShare >= critical) return liveShare < critical || this.#liveShare >= liveShare + step;
+    // The state exceeds the capacity if this member was behind the leader when it chose the limit.
+    return liveShare >= critical || this.#estimateBytes > capacityBytes;
+  }
+
+  get #affordableBytes(): number {
     const configured = configuredCapacity(this.#context.settings);
-    if (level === 'normal') this.#capacityBytes = configured;
-    else if (level === 'critical') this.#capacityBytes = Math.min(before, this.#estimateBytes);
-    else if (this.#level !== 'high')
-      this.#capacityBytes = Math.min(
-        configured,
-        Math.floor((this.#estimateBytes + configured * slackShare) / putShare),
-      );
-    [this.#level, this.#liveShare] = [level, liveShare];
-    if (this.#capacityBytes !== before) this.onChange?.();
+    const estimate = this.#estimateBytes;
+    const bytes = this.#liveShare >= memoryShares.critical ? estimate : (estimate + configured * slackShare) / putShare;
+    return Math.floor(Math.min(configured, Math.max(bytes, configured * minCapacityShare)));
   }
 
   get #estimateBytes(): number {

@@ -88,7 +88,7 @@ export class Replication implements Component, TurnHandler {
     this.barrier = new ReadBarrier(context, driver);
     this.disk = new DiskMonitor(context);
     this.checkpointer = new Checkpointer(context, driver, this.disk);
-    this.memory = new MemoryMonitor(context);
+    this.memory = new MemoryMonitor(context, () => this.isWaitingForState);
     this.reports = new MemberReports(context, peers, this.disk, this.memory, digests);
     this.divergence = new DivergenceDetector(context, peers, digests, this.reports);
     this.scrubber = new Scrubber(context, peers.membership, this.reports);

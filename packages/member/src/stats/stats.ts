@@ -23,7 +23,7 @@ import type { LeaderRole } from '../leader/leader.ts';
 import type { Meters } from '../meters.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { Repairs } from '../repair/repairs.ts';
-import { putShare } from '../replication/memory-monitor.ts';
+import { configuredCapacity, putShare } from '../replication/memory-monitor.ts';
 import type { Replication } from '../replication/replication.ts';
 import { contentsOf, type StateContents } from '../replication/restore.ts';
 import type { StatsService } from '../service/admin-requests.ts';
@@ -132,7 +132,8 @@ export class Stats implements Component, StatsService {
 
   get quotas(): QuotaGauge[] {
     const { historyBytes, liveBytes } = estimateMemory(this.#context.machine.memoryCounts);
-    const { capacityBytes } = this.#sources.replication.memory;
+    const capacityBytes =
+      this.#sources.replication.memory.loweredCapacityBytes ?? configuredCapacity(this.#context.settings);
     return this.#sources.service.quotas
       .gauges()
       .concat(

@@ -14,7 +14,7 @@ const encodedOperation = bytes(1, limits.maxRaisedOperationBytes);
 
 /**
  * The `sequence` of a session's mutation that is not deduplicated. Only `lockRelease`, `lockCancel` and `sessionClose`
- * may use it, because applying them twice is harmless. They then store no response, so a full cluster accepts them.
+ * may use it, because applying them twice is harmless. A full cluster accepts them, because it stores no response.
  */
 export const unnumbered: number = 0x1f_ffff_ffff_ffff;
 

@@ -56,7 +56,10 @@ export function memoryLimits(
   const bytes = memoryBudgetMib < memoryBudgetsMib.max ? memoryBudgetMib * bytesPerMib : availableBytes;
   // The limit that V8 reports includes the young generation, which is 43% of it in the smallest container.
   const flagMib = [...nodeOptions.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1];
-  const oldBytes = flagMib === undefined ? availableBytes / 2 : Number(flagMib) * bytesPerMib;
+  const defaultBytes = /--max[-_](?:heap[-_]size|old[-_]space[-_]size[-_]percentage)/.test(nodeOptions)
+    ? limitBytes
+    : availableBytes / 2;
+  const oldBytes = flagMib === undefined ? defaultBytes : Number(flagMib) * bytesPerMib;
   return {
     processBytes: Math.max(bytes, memoryBudgets.min),
     heapBytes: Math.min(oldBytes, limitBytes),

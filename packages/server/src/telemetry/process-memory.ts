@@ -45,7 +45,10 @@ function measureChildren(): number {
   return bytes;
 }
 
-/** Unlike `gc()`, which would stop a member with a large heap for seconds, this marks the heap in small steps. */
+/**
+ * Marks the heap in small steps, where `gc()` would stop a member with a large heap for seconds. Only if V8 has already
+ * begun to mark it does this finish that work in one step.
+ */
 async function collectIncrementally(): Promise<void> {
   // The function has been experimental since Node.js 13, and its warning would be a line without JSON in the log.
   const { emitWarning } = process;

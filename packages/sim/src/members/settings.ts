@@ -225,7 +225,7 @@ export function memberSettingsFor(seed: number, members: number | null, faultPha
     tuning: lasting === null ? { ...randomTuning(rare), ...(defaultTtl !== null && { defaultTtl }) } : defaultTuning,
     memoryBudgetBytes: lasting === null && rare.chance(0.3) ? tinyBudgetBytes : memoryBudgets.default,
     fullAtBytes:
-      lasting === null ? new Random(seed).fork('memory').pick([24_000, 96_000, ...Array(10).fill(null)]) : null,
+      lasting === null ? new Random(seed).fork('memory').pick([32_000, 96_000, ...Array(10).fill(null)]) : null,
     delays: {
       siteShare: isFaultFree ? 0 : rare.pick([0, 0.25, 0.25, 1]),
       everyMs: rare.pick([300, 3_000]),
