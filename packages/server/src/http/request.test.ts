@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { encodeMetadata } from '@conclave/protocol';
 import { keyRoutes } from './keys.ts';
 import { parseBody, parseHeaders, parseQuery, percentDecode, toBytes } from './request.ts';
+import { sessionRoutes } from './sessions.ts';
 
 const list = keyRoutes.find(({ operationId }) => operationId === 'listKeys')!;
 const put = keyRoutes.find(({ operationId }) => operationId === 'putKey')!;
@@ -93,4 +95,11 @@ test('a body with very many values is refused without being parsed, but a string
     assert.throws(() => body(json), { message: /more than 256 values/ });
   }
   assert.equal(parse.mock.callCount(), 0);
+});
+
+test('a pending request keeps the metadata of a session as bytes', () => {
+  const open = sessionRoutes.find(({ operationId }) => operationId === 'openSession')!;
+  const parse = (json: string): unknown => parseBody(open.body!, Buffer.from(json));
+  assert.deepEqual(parse('{"metadata":{"1000":"a"}}'), { metadata: encodeMetadata({ 1000: 'a' }) });
+  assert.deepEqual(parse('{}'), { metadata: encodeMetadata({}) });
 });

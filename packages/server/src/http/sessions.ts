@@ -59,13 +59,21 @@ const open = route({
   summary: 'Open a session',
   body: z.object({
     ttlMs: ttlMs.optional().describe('Default: 15,000, or 60,000 in a large fleet. The response has the TTL.'),
-    metadata: z.record(text, text, 'an object of strings').default({}).describe('Labels that operators see.'),
+    // The body lives as long as the request, and an object with numeric names can take 40 KB.
+    metadata: z
+      .record(text, text, 'an object of strings')
+      .default({})
+      .describe('Labels that operators see.')
+      .transform((labels) => encodeMetadata(labels)),
   }),
   responses: { 200: z.object({ id: integer(1), secret: z.string(), ttlMs }).describe('The session is open.') },
   async handle({ body, http, respond }) {
     const secret = Buffer.from(http.randomBytes(wireLimits.sessionSecretBytes));
-    const metadata = encodeMetadata(body.metadata);
-    const { result } = await http.control('sessionOpen', { secret, metadata, ttlMs: body.ttlMs ?? null });
+    const { result } = await http.control('sessionOpen', {
+      secret,
+      metadata: body.metadata,
+      ttlMs: body.ttlMs ?? null,
+    });
     if (result.type !== 'sessionOpen') throw new ProtocolError('INTERNAL', `sessionOpen returned ${result.type}`);
     return respond(200, { id: result.session, secret: secret.toString('hex'), ttlMs: result.ttlMs });
   },
