@@ -701,6 +701,9 @@ importers:
       '@conclave/etcd':
         specifier: workspace:*
         version: link:../etcd
+      '@conclave/member':
+        specifier: workspace:*
+        version: link:../member
       '@conclave/protocol':
         specifier: workspace:*
         version: link:../protocol

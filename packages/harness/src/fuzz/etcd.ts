@@ -79,27 +79,29 @@ function toJson(values: FuzzValues, message: Message): string {
   return values.jsonObject(fields);
 }
 
-function generateCall(values: FuzzValues): { method: Method; messages: Message[]; metadata: Header[] } {
+function generateCall(values: FuzzValues, method: Method): { messages: Message[]; metadata: Header[] } {
   const { random } = values;
-  const method = random.pick(methods);
   const message = (): Message => generate(values, method.request.definition);
   const messages =
     method.streamsRequests || values.breaks('a stream of requests') ? values.list('requests', message) : [message()];
   const metadata: Header[] = random.chance(0.2) ? [['hasleader', 'true']] : [];
   if (random.chance(0.2))
     metadata.push(['grpc-timeout', `${values.integer('timeoutMs')}${random.pick(['H', 'S', 'm', 'm', 'n'])}`]);
-  return { method, messages, metadata };
+  return { messages, metadata };
 }
 
-export function generateGrpcRequest(values: FuzzValues): HttpRequest & { readonly call: Method } {
-  const { messages, metadata, method } = generateCall(values);
+export function generateGrpcRequest(
+  values: FuzzValues,
+  method: Method = values.random.pick(methods),
+): HttpRequest & { readonly call: Method } {
+  const { messages, metadata } = generateCall(values, method);
   const body = values.corrupt('body', Buffer.concat(messages.map((message) => grpcMessage(toProtobuf(message)))));
   const headers: Header[] = [['content-type', 'application/grpc'], ...metadata];
   return { operation: `gRPC ${method.path}`, method: 'POST', path: method.path, headers, body, call: method };
 }
 
-export function generateGatewayRequest(values: FuzzValues): HttpRequest {
-  const { messages, metadata, method } = generateCall(values);
+export function generateGatewayRequest(values: FuzzValues, method: Method = values.random.pick(methods)): HttpRequest {
+  const { messages, metadata } = generateCall(values, method);
   const path = values.random.pick(method.jsonPaths);
   const body = values.corrupt('body', Buffer.from(messages.map((message) => toJson(values, message)).join('\n')));
   return { operation: `JSON ${method.path}`, method: 'POST', path, headers: metadata, body };

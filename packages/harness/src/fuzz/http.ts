@@ -56,7 +56,8 @@ function generate(values: FuzzValues, schema: JsonSchema, name: string): string 
     const fields = Object.entries(properties)
       .filter(([field]) => required.includes(field) || values.isPresent())
       .map(([field, inner]) => [field, generate(values, inner, field)] as const);
-    const others = rest ? values.list(name, () => [values.text(name), generate(values, rest, name)] as const) : [];
+    const other = (inner: JsonSchema) => [values.fieldName(name), generate(values, inner, name)] as const;
+    const others = rest ? values.list(name, () => other(rest)) : [];
     return values.jsonObject([...fields, ...others]);
   }
   if (type !== 'string') throw new Error(`cannot generate ${name} from the schema ${JSON.stringify(schema)}`);
@@ -67,11 +68,15 @@ function generate(values: FuzzValues, schema: JsonSchema, name: string): string 
 
 export async function readApi({ ca, members }: FuzzedCluster): Promise<Api> {
   const [response] = await once(get(`https://127.0.0.1:${members[0]?.port}/v1/openapi.json`, { ca }), 'response');
-  const { paths } = (await json(response)) as { paths: Paths };
-  const operations = Object.entries(paths).flatMap(([template, methods]) =>
+  const operations = parseApi(await json(response));
+  return weighted(operations, (each) => each.parameters.length + Object.keys(bodyOf(each)?.properties ?? {}).length);
+}
+
+/** Returns the operations of an OpenAPI document. */
+export function parseApi(document: unknown): Api {
+  return Object.entries((document as { paths: Paths }).paths).flatMap(([template, methods]) =>
     Object.entries(methods).map(([method, operation]) => ({ ...operation, template, method: method.toUpperCase() })),
   );
-  return weighted(operations, (each) => each.parameters.length + Object.keys(bodyOf(each)?.properties ?? {}).length);
 }
 
 function bodyOf({ requestBody }: ApiOperation): JsonSchema | undefined {

@@ -12,18 +12,21 @@ import type { SentRequest } from './journal.ts';
 import { type FuzzValues, weighted } from './values.ts';
 import { type Visit, within } from './visit.ts';
 
-type Variant = Schema & { readonly shape: StructShape };
+export type Variant = Schema & { readonly shape: StructShape };
 /** Plausible values that a schema cannot supply, by `FIELD` or `VARIANT.FIELD`. */
-type Presets = Readonly<Record<string, () => unknown>>;
+export type Presets = Readonly<Record<string, () => unknown>>;
 
-const nameOf = ({ shape }: Variant): string => shape.tag?.name ?? '';
-const variantsOf = ({ shape }: Schema): readonly Variant[] => (shape.kind === 'union' ? shape.variants : []);
+export const nameOf = ({ shape }: Variant): string => shape.tag?.name ?? '';
+export const variantsOf = ({ shape }: Schema): readonly Variant[] => (shape.kind === 'union' ? shape.variants : []);
 
 /** An admin can cause an election or end the quorum with these. */
 const disruptive = new Set(['transferLeadership', 'memberAdd', 'memberUpdate', 'memberRole']);
-const allowedIn = (union: Schema): Variant[] => variantsOf(union).filter((variant) => !disruptive.has(nameOf(variant)));
-const messages = new Map(variantsOf(ClientMessage).map((variant) => [nameOf(variant), variant]));
-const controls = allowedIn(ClientMessage).filter(
+export const allowedIn = (union: Schema): Variant[] =>
+  variantsOf(union).filter((variant) => !disruptive.has(nameOf(variant)));
+export const messages: ReadonlyMap<string, Variant> = new Map(
+  variantsOf(ClientMessage).map((variant) => [nameOf(variant), variant]),
+);
+export const controls: readonly Variant[] = allowedIn(ClientMessage).filter(
   (message) => nameOf(message) !== 'hello' && !('operation' in message.shape.fields),
 );
 const operations = weighted(allowedIn(Operation), ({ shape }) => Object.keys(shape.fields).length);
@@ -31,10 +34,10 @@ const [, sessionIdentity = Identity] = variantsOf(Identity);
 const maxRetriedBytes = 1_024;
 const requestsPerFrame = 32;
 /** MessagePack's type for an array with a length of 16 bits. */
-const array16 = 0xdc;
+export const array16 = 0xdc;
 
 /** Returns the MessagePack structure of a value. */
-function generate(values: FuzzValues, { shape }: Schema, name: string, presets: Presets): unknown {
+export function generate(values: FuzzValues, { shape }: Schema, name: string, presets: Presets): unknown {
   const { random } = values;
   if (values.breaks(`${name} has another type`)) return random.pick([null, true, -1, 0.5, 'a', [], {}, new Date(0)]);
   switch (shape.kind) {
@@ -47,7 +50,7 @@ function generate(values: FuzzValues, { shape }: Schema, name: string, presets: 
     case 'string':
       return values.text(name, shape.maxBytes);
     case 'record':
-      return values.list(name, () => [values.text(name), values.text(name, shape.maxBytes)]).flat();
+      return values.list(name, () => [values.fieldName(name), values.text(name, shape.maxBytes)]).flat();
     case 'choice':
       return random.pick(Object.values(shape.numbers));
     case 'nullable':
@@ -85,7 +88,7 @@ function encode(values: FuzzValues, union: Schema, variant: Schema, presets: Pre
   return encode(values, union, variant, presets, attempts - 1);
 }
 
-function isValid(schema: Schema, bytes: Uint8Array): boolean {
+export function isValid(schema: Schema, bytes: Uint8Array): boolean {
   try {
     decodeExact(schema, bytes);
     return true;

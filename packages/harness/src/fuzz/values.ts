@@ -128,6 +128,11 @@ export class FuzzValues {
     return this.isExtreme() ? this.#note(name, this.#distort(plausible, maxBytes)) : plausible;
   }
 
+  /** Returns the name of a field in the record `name`, whose fields the client chooses. */
+  fieldName(name: string): string {
+    return this.text(name);
+  }
+
   bytes(name: string, min = 0, max?: number): Buffer {
     if (min === max && !this.isExtreme()) return Buffer.alloc(min, `${this.random.next()}`);
     return this.corrupt(name, Buffer.from(this.text(name, max)));

@@ -11,7 +11,7 @@ const loads = {
   /** Installs packages or runs compilers. */
   build: /^packages\/(e2e\/src\/(packaging|release)|site)\//,
   /** Takes all the CPU time that it can get, on purpose. */
-  flood: /^packages\/e2e\/src\/(overload\/|security\/(exhaustion|fuzz)\.)/,
+  flood: /^packages\/e2e\/src\/(overload\/|security\/(amplification|exhaustion|fuzz)\.)/,
 };
 
 /**

@@ -1,0 +1,84 @@
+// Measures what a shape costs a member that has room, and compares the memory with the member's charge.
+import { connectionsWithin, memoryBudgets } from '@conclave/member/src/admission/limits.ts';
+import { Attacker, sample } from './attacker.ts';
+import type { MeasuredMember } from './measured-member.ts';
+import type { Shape } from './operations.ts';
+
+export const maxBytesPerChargedByte = 1.5;
+/** Each round counts as charged at least this much, which covers bytecode and other noise. */
+const noiseBytes = 131_072;
+/** Room for the tables that the estimate leaves out, such as the past holds. */
+const maxUnchargedBytes = 8 * 2 ** 20;
+const minRounds = 3;
+const maxRounds = 7;
+/** The first round has about this many bytes of requests, where each of their values counts as `valueBytes` more. */
+const roundBytes = 2 * 2 ** 20;
+const valueBytes = 512;
+const maxRoundLengths = { native: 256, grpc: 64, http: 64 };
+/** No pool counts an open connection. The member limits their number instead. */
+const connectionBytes = memoryBudgets.min / connectionsWithin(memoryBudgets.min);
+
+export interface Costs {
+  /** Retained bytes per charged byte. */
+  readonly memory: number;
+  /** Microseconds per request, and per KiB of a larger one. */
+  readonly cpu: number;
+  /** Milliseconds of the longest turn of the event loop. */
+  readonly step: number;
+  /** Bytes per request. */
+  readonly output: number;
+}
+
+export interface CostResult {
+  readonly costs: Costs;
+  /** Describes growth that stayed above the limit in all rounds, or `null`. */
+  readonly problem: string | null;
+  /** Whether the state has become so large that the guard could refuse the next shape. */
+  readonly isMemberFull: boolean;
+}
+
+/** Returns the number of requests in the first round. */
+export function roundLength(shape: Shape, outputBytes = 0): number {
+  const { bytes, transport, values } = sample(shape);
+  const length = Math.ceil(roundBytes / (bytes + outputBytes + values.count * valueBytes));
+  return Math.max(4, Math.min(length, maxRoundLengths[transport]));
+}
+
+/** Sends rounds of requests, each twice as long as the last, until one takes no more memory than it should. */
+export async function probeCosts(member: MeasuredMember, shape: Shape): Promise<CostResult> {
+  using attacker = new Attacker(member, 'root');
+  const measure = async () => {
+    const { capacityBytes, retainedBytes, totalBytes } = await member.measure();
+    const chargedBytes = totalBytes + attacker.connections * connectionBytes;
+    return { retainedBytes, chargedBytes, outputBytes: attacker.outputBytes, isFull: totalBytes > capacityBytes / 3 };
+  };
+  const { batchLength, bytes } = sample(shape);
+  const warmUp = Math.min(batchLength, Math.ceil(roundLength(shape) / 4));
+  const isAccepted = (await attacker.repeat(shape, warmUp)) === 0;
+  let before = await measure();
+  let length = roundLength(shape, before.outputBytes / warmUp);
+  let costs: Costs | null = null;
+  let problem: string | null = null;
+  for (let [round, excessBytes] = [1, 0]; ; round++, length *= 2) {
+    let refused = 0;
+    const { cpuUs, longestUs } = await member.time(async () => (refused = await attacker.repeat(shape, length)));
+    // Growth that only a limit has ended counts too.
+    if (costs !== null && round > minRounds && isAccepted && refused > length / 2)
+      return { costs, problem, isMemberFull: true };
+    const after = await measure();
+    const retained = after.retainedBytes - before.retainedBytes;
+    const charged = Math.max(0, after.chargedBytes - before.chargedBytes);
+    costs = {
+      memory: retained / Math.max(charged, noiseBytes),
+      cpu: cpuUs / length / Math.max(1, bytes / 1_024),
+      step: longestUs / 1_000,
+      output: (after.outputBytes - before.outputBytes) / length,
+    };
+    if (costs.memory <= maxBytesPerChargedByte) return { costs, problem: null, isMemberFull: after.isFull };
+    problem = `each request retains ${Math.round(retained / length)} bytes and is charged ${Math.round(charged / length)}`;
+    excessBytes += retained - maxBytesPerChargedByte * charged;
+    if (round === maxRounds || (round >= minRounds && (after.isFull || excessBytes > maxUnchargedBytes)))
+      return { costs, problem, isMemberFull: true };
+    before = after;
+  }
+}
