@@ -77,6 +77,7 @@ export const suites = [
     turn: 1,
     tests: [
       'packages/tooling/src/runner/',
+      'packages/harness/src/amplify/',
       'packages/harness/src/history/',
       'packages/harness/src/processes/',
       'packages/bench/',
