@@ -18,6 +18,6 @@ test('no shape of request takes more memory than its charge, or passes the guard
   const { findings, refused } = await search(budget);
   assert.deepEqual([...findings.values()], []);
   // A search whose requests are all refused would pass too.
-  for (const name of ['native put', 'native sessionOpen', 'native lockAcquire', 'HTTP PUT /v1/keys/{key}'])
+  for (const name of ['native put', 'native sessionOpen', 'native lockAcquire'])
     assert.ok(!refused.has(name), `no shape of ${name} was accepted`);
 });

@@ -35,7 +35,7 @@ export interface SearchResult {
 
 /** Most combinations of fields are invalid, so a probe tries this many shapes locally, and so many at the member. */
 const maxDraws = 300;
-const maxTrials = 12;
+const maxTrials = 24;
 const maxCandidates = 32;
 /** Many operations fit through the same hole, and each finding takes a new member. */
 const maxGuardFindings = 2;
