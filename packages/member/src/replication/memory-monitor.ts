@@ -80,7 +80,10 @@ export class MemoryMonitor {
     const { memory } = this.#context;
     if (memory === undefined || this.#isStopped) return;
     this.#timer = this.#context.timers.after(bounds.memorySampleMs, () => {
-      this.#sample(memory).then(() => this.start(), this.#context.events.failed);
+      this.#sample(memory).then(
+        () => this.start(),
+        (error: unknown) => this.#context.events.failed(error),
+      );
     });
   }
 

@@ -51,6 +51,7 @@ function measureChildren(): number {
  */
 async function collectIncrementally(): Promise<void> {
   // The function has been experimental since Node.js 13, and its warning would be a line without JSON in the log.
+  // oxlint-disable-next-line typescript/unbound-method -- it is only put back
   const { emitWarning } = process;
   process.emitWarning = () => {};
   const measured = measureMemory({ execution: 'eager' });
