@@ -13,7 +13,8 @@ import { temporaryDirectory } from '@conclave/harness/processes/temporary-direct
 import { root } from '@conclave/tooling/workspace';
 
 const base = '/conclave/';
-const buildTimeoutMs = 280_000;
+/** The build runs at a low priority, so beside other tests it takes several times as long as alone. */
+const buildTimeoutMs = 1_200_000;
 const desktop = { width: 1_280, height: 800 };
 const phone = { width: 390, height: 844 };
 const vueLookalike = 'A Promise<T> of {{ name }} or {{{ for { id }';

@@ -44,7 +44,8 @@ export class AttackedCluster implements AsyncDisposable {
     };
     const { counts, elections, ended, peakBytes, result } = await attackDuring(cluster, this.#attacker, options, visit);
     this.#hasUsedShare = Object.keys(counts).some((label) => label.endsWith('NO_SPACE'));
-    assert.deepEqual({ failures: result.failures, elections, ended }, { failures: [], elections: 0, ended: [] });
+    assert.deepEqual({ failures: result.failures, ended }, { failures: [], ended: [] });
+    assert.equal(elections, 0, `there were ${elections} elections:\n${cluster.output()}`);
     assert.ok(peakBytes < maxBytes, `a member took ${peakBytes} bytes, the limit is ${maxBytes}`);
   }
 
