@@ -3,7 +3,7 @@ import type { Policy } from '@conclave/config';
 import { configKeys, policyKey, type ReleaseRecord, releaseKey } from '@conclave/config/internal';
 import type { ReviewRequest } from '@conclave/member';
 import { type KeyValue, limits, type Put, printable } from '@conclave/protocol';
-import { parsePolicy, parseRelease } from './record-shapes.ts';
+import { parsePolicyLazily, parseRelease } from './record-shapes.ts';
 import { violation } from './violation.ts';
 
 /** One key. A missing value is `null`. */
@@ -64,7 +64,7 @@ export async function changesOf(
   const describe = (key: string): DocumentChanges => ({
     key,
     document: change(key, (bytes) => bytes),
-    policy: change(policyKey(key), (bytes) => parsePolicy(key, bytes)),
+    policy: change(policyKey(key), (bytes) => parsePolicyLazily(key, bytes)),
     release: change(releaseKey(key), (bytes) => parseRelease(key, bytes)),
   });
   const documents = new Map<string, DocumentChanges>();

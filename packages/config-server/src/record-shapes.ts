@@ -114,8 +114,15 @@ export function parsePolicy(key: string, bytes: Uint8Array): Policy {
     if (policy[field] !== undefined && policy[needed] === undefined)
       throw violation('record', key, `the policy of ${key} sets "${field}", which requires "${needed}"`, `/${field}`);
   }
-  const { schema: _, ...settings } = policy;
-  // A review keeps up to 64 policies while it waits, and a parsed schema can take 40 times as much as its text.
+  return policy;
+}
+
+/**
+ * Like `parsePolicy`, but parses the schema anew on each access, and leaves it out of copies. A review keeps up to 64
+ * policies while it waits, and a parsed schema can take 40 times as much memory as its text.
+ */
+export function parsePolicyLazily(key: string, bytes: Uint8Array): Policy {
+  const { schema: _, ...settings } = parsePolicy(key, bytes);
   return Object.defineProperty(settings, 'schema', { get: schemaReader(bytes) });
 }
 

@@ -6,7 +6,7 @@ import { runInNewContext } from 'node:vm';
 import { grantLease } from '@conclave/client/admin';
 import { livePrefix, readFleet } from '@conclave/config/internal';
 import { ConfigCluster } from '../testing/cluster.ts';
-import { parsePolicy } from './record-shapes.ts';
+import { parsePolicyLazily } from './record-shapes.ts';
 
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
@@ -19,9 +19,9 @@ function heapBytes(): number {
 test('the policies of a waiting review take less memory than their text', () => {
   const schema = { enum: Array.from({ length: 4_900 }, () => ({ 34: 0 })) };
   const bytes = new TextEncoder().encode(JSON.stringify({ schema }));
-  parsePolicy('config/a', bytes);
+  parsePolicyLazily('config/a', bytes);
   const before = heapBytes();
-  const policies = Array.from({ length: 32 }, () => parsePolicy('config/a', bytes));
+  const policies = Array.from({ length: 32 }, () => parsePolicyLazily('config/a', bytes));
   const retained = heapBytes() - before;
   assert.ok(retained < policies.length * bytes.length, `the policies take ${retained} bytes`);
   assert.deepEqual(policies[0]?.schema, schema);
