@@ -130,7 +130,7 @@ test('a new token, grant or lease works at once on a member that has not applied
 });
 
 test('rules-after-restart: access rules and owners survive a snapshot and a restart', async () => {
-  const [kept, revoked] = [await cluster.user(grant('keys read')), await cluster.user('admin')];
+  const [kept, revoked] = [await cluster.user(grant('keys write')), await cluster.user('admin')];
   const [own, foreign] = [await grantLease(kept.client), await grantLease(cluster.admin())];
   const lagging = cluster.members.leader === 3 ? 2 : 3;
   const connected = cluster.connect({ credentials: revoked.token }, lagging);
