@@ -33,6 +33,19 @@ test('a leader steps down after an election timeout without a quorum (CheckQuoru
   assert.equal(member.leader, null);
 });
 
+test('a leader that was paused reads its responses before it blames its peers or its disk', () => {
+  const member = leaderOf();
+  member.propose(1);
+  member.advance(2 * heartbeatMs);
+  member.now += 3 * electionMs;
+  member.step({ type: 'tick' });
+  assert.equal(member.role, 'leader');
+  ackHeartbeat(member, 2);
+  member.persist();
+  member.advance(heartbeatMs);
+  assert.equal(member.role, 'leader');
+});
+
 test('heartbeat responses, acknowledgements and rejections all count for CheckQuorum (thesis §6.2)', () => {
   const member = leaderOf({ options: { maxAppendBytes: 1 } });
   const term = member.term as Term;

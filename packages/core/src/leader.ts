@@ -7,12 +7,18 @@ import { advanceCommit } from './replication.ts';
 import { resendTimeoutNow, resign } from './transfer.ts';
 import { EntryKind, type Index, type MemberId, type Proposal } from './types.ts';
 
+/** A write gets another election timeout for each 512 KiB that wait to be applied, and at most five in all. */
+const backlogBytesPerTimeout = 524_288;
+const maxStallTimeouts = 5;
+
 export function becomeLeader(raft: Raft): void {
   changeRole(raft, 'leader', raft.options.id);
   trackMembers(raft, (raft.log.lastIndex + 1) as Index);
   raft.lease.begin();
   // Entries from earlier terms commit only through an entry of this term (Raft §5.4.2), so append one right away.
   raft.termStart = appendAsLeader(raft, EntryKind.Noop, new Uint8Array(0));
+  raft.lastRoundAt = raft.now;
+  raft.unansweredRounds = 0;
   raft.heartbeatDeadline = raft.now + raft.options.heartbeatMs;
   heartbeat(raft);
 }
@@ -39,10 +45,14 @@ function checkProposal(raft: Raft, bytes: number): 'not-leader' | 'transferring'
   return unappliedBytes + bytes > maxUnappliedBytes || unappliedEntries >= maxUnappliedEntries ? 'overloaded' : null;
 }
 
-/** Sends heartbeats, or steps down after an election timeout without a quorum (CheckQuorum, thesis §6.2). */
+/**
+ * Sends heartbeats, or steps down if a quorum has ignored an election timeout's worth of them (CheckQuorum, thesis
+ * §6.2). It counts rounds and not time, because after a pause this timer fires before the responses have been read.
+ */
 export function heartbeatTimeout(raft: Raft): void {
   const lastContact = reachedByQuorum(raft.configuration, (member) => lastContactWith(raft, member));
-  if (raft.now - lastContact > raft.options.electionMs) {
+  raft.unansweredRounds = lastContact >= raft.lastRoundAt ? 0 : raft.unansweredRounds + 1;
+  if (raft.unansweredRounds * raft.options.heartbeatMs >= raft.options.electionMs) {
     changeRole(raft, 'follower', null);
     return;
   }
@@ -50,6 +60,7 @@ export function heartbeatTimeout(raft: Raft): void {
     resign(raft);
     return;
   }
+  raft.lastRoundAt = raft.now;
   raft.heartbeatDeadline = raft.now + raft.options.heartbeatMs;
   heartbeat(raft);
   resendTimeoutNow(raft);
@@ -58,10 +69,14 @@ export function heartbeatTimeout(raft: Raft): void {
 /**
  * Returns whether a write has been in flight for over an election timeout. Such a leader applies nothing, yet its
  * heartbeats prevent the election of a healthy one (hashicorp/raft #503, #614; consul #3552).
+ *
+ * A backlog extends the timeout, because a flood slows down a healthy disk, and would do the same to the next leader.
+ * The write must have been overdue at the last round, so that a pause of this process is not blamed on the disk.
  */
 function isDiskStalled(raft: Raft): boolean {
   const since = raft.durability.waitingSince;
-  return since !== null && raft.now - since > raft.options.electionMs;
+  const timeouts = Math.min(1 + Math.floor(raft.log.unappliedBytes / backlogBytesPerTimeout), maxStallTimeouts);
+  return since !== null && raft.lastRoundAt - since >= timeouts * raft.options.electionMs;
 }
 
 /**

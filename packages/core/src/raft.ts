@@ -68,6 +68,9 @@ export class Raft {
   /** Leader only: the replication progress of each peer. */
   readonly progress: Map<MemberId, Progress> = new Map();
   heartbeatDeadline: Millis = Number.POSITIVE_INFINITY;
+  /** Leader only: when it sent its last periodic heartbeats, and how many such rounds in a row a quorum has ignored. */
+  lastRoundAt: Millis = 0;
+  unansweredRounds = 0;
   /** Leader only: when entries that are held back for a peer are due. */
   appendDeadline: Millis = Number.POSITIVE_INFINITY;
   /** The next LoadToken or SnapshotToken. */

@@ -50,6 +50,21 @@ test('a leader with a slow disk stays leader while each write finishes within an
   assert.ok(member.node.status().diskBehindMs >= electionMs / 2);
 });
 
+test('a backlog gives the disk another election timeout for each 512 KiB, and five at most', () => {
+  for (const [bytes, timeouts] of [
+    [600_000, 2],
+    [9_000_000, 5],
+  ] as const) {
+    const member = new RaftMember();
+    member.becomeLeader();
+    member.step({ type: 'propose', proposals: [{ id: 1, data: new Uint8Array(bytes) }] });
+    advanceWithHeartbeats(member, timeouts * electionMs);
+    assert.equal(member.role, 'leader');
+    advanceWithHeartbeats(member, heartbeatMs);
+    assert.equal(member.role, 'follower');
+  }
+});
+
 test('proposals beyond maxUnappliedEntries are rejected', () => {
   const member = new RaftMember({ options: { maxUnappliedEntries: 3 } });
   member.becomeLeader();

@@ -33,8 +33,8 @@ export const electionBugs: readonly Bug[] = [
     edits: [
       {
         file: 'core/src/leader.ts',
-        find: 'if (raft.now - lastContact > raft.options.electionMs) {',
-        replace: 'if (raft.now - lastContact === Number.POSITIVE_INFINITY) {',
+        find: 'if (raft.unansweredRounds * raft.options.heartbeatMs >= raft.options.electionMs) {',
+        replace: 'if (raft.unansweredRounds < 0) {',
       },
     ],
   },
