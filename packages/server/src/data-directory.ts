@@ -14,7 +14,11 @@ export interface DataDirectory {
 }
 
 /** Opens a member's directory, creating it on first start. Rejects with OptionError or StorageError. */
-export async function openDataDirectory(directory: string, identity: MemberIdentity): Promise<DataDirectory> {
+export async function openDataDirectory(
+  directory: string,
+  identity: MemberIdentity,
+  bufferScale = 1,
+): Promise<DataDirectory> {
   const { clusterId, id: memberId, members, origin, roster } = identity;
   const isFounder = origin instanceof Founding;
   const hasJoined = roster?.joinSecret === null;
@@ -23,7 +27,7 @@ export async function openDataDirectory(directory: string, identity: MemberIdent
     if (isFounder) origin.assertPossible(clusterId, configuration.voters);
     await initStorage({ directory, clusterId, memberId, configuration, allowOtherFiles: roster !== undefined });
   }
-  const storage = await openStorage({ directory, clusterId, memberId });
+  const storage = await openStorage({ directory, clusterId, memberId, bufferScale });
   try {
     if (!hasParticipated(storage)) {
       if (isFounder) origin.assertPossible(clusterId, storage.log.recovered.configuration.voters);

@@ -8,7 +8,13 @@ import { clientLiveness } from './clients/client-listener.ts';
 import { ClientPorts } from './clients/client-ports.ts';
 import { certificateOptions, checkScheme, isExposed, requiredAccess } from './config/exposure.ts';
 import { type MemberIdentity, ownAddress, resolveIdentity } from './config/identity.ts';
-import { describeNeededMemory, memoryBudget, memoryLimits, stateCapacity } from './config/memory-budget.ts';
+import {
+  describeNeededMemory,
+  memoryBudget,
+  memoryLimits,
+  stateCapacity,
+  storageBufferScale,
+} from './config/memory-budget.ts';
 import { listenAddresses, type MemberOptions, OptionError } from './config/options.ts';
 import { parseAllowed } from './config/origin-policy.ts';
 import { readRejoinSecret } from './config/secret-file.ts';
@@ -81,7 +87,7 @@ async function start(options: MemberOptions): Promise<RunningMember> {
   }
   if (isExposed(options, ownAddress(identity).clientUrl)) warnAboutExposure(options, log);
   const dashboard = options.dashboard === undefined ? null : await readWebFiles(options.dashboard);
-  const data = await openDataDirectory(options.directory, identity);
+  const data = await openDataDirectory(options.directory, identity, storageBufferScale(memoryBudgetBytes));
   const { storage } = data;
   try {
     return await run(options, identity, data, { dashboard, limits, log, memoryBudgetBytes });

@@ -6,13 +6,13 @@ import { type PortAdmission, portAdmission } from '../src/net/flow.ts';
 const { clearTimeout, setTimeout } = globalThis;
 
 /** Returns the admission control of a client port with the smallest memory budget. No client is ever throttled. */
-export function clientAdmission(): PortAdmission {
+export function clientAdmission(soon = (action: () => void): void => void setImmediate(action)): PortAdmission {
   const timers = {
     after: (delayMs: number, action: () => void) => {
       const timer = setTimeout(action, delayMs);
       return () => clearTimeout(timer);
     },
-    soon: (action: () => void) => void setImmediate(action),
+    soon,
   };
   const options = {
     clock: { nowMs: () => performance.now(), wallMs: () => Date.now() },

@@ -39,6 +39,8 @@ export interface OpenOptions extends Identity {
   readonly reserveBytes?: number;
   /** Below this much free space `space().low` is true. 256 MiB by default. */
   readonly lowSpaceBytes?: number;
+  /** Shrinks LevelDB's write buffers, which take up to 96 MiB with the default of 1. */
+  readonly bufferScale?: number;
   /** A monotonic clock in milliseconds. */
   readonly now?: () => number;
   /** Opens a quarantined directory and reports the quarantine in `notes`. Only for offline tools, which never vote. */
@@ -55,7 +57,7 @@ const openSlackBytes = 8 * 1024 * 1024;
  */
 export async function openStorage(options: OpenOptions): Promise<Storage> {
   assertIdentity(options);
-  const layout = layoutOf(resolve(options.directory));
+  const layout = layoutOf(resolve(options.directory), options.bufferScale);
   const errorPrefix = `Opening ${layout.directory} failed`;
   const { member, quarantine } = await identify(layout, options).catch((error: unknown) => {
     throw asStorageError(error, errorPrefix);

@@ -75,6 +75,15 @@ export class FairQueue<Item> {
     for (const queue of this.#sources.values()) yield* queue;
   }
 
+  /** Removes one item, if `source` has it. */
+  delete(source: Source, item: Item): void {
+    const queue = this.#sources.get(source) ?? [];
+    const index = queue.indexOf(item);
+    if (index === -1) return;
+    this.#subtract(queue.splice(index, 1));
+    if (queue.length === 0) this.#sources.delete(source);
+  }
+
   removeSource(source: Source): Item[] {
     const items = this.#sources.get(source) ?? [];
     this.#sources.delete(source);

@@ -45,6 +45,17 @@ test('a task runs inline until the turn has no time left, and continues in the n
   assert.deepEqual([long.doneMs, late.doneMs], [3 * turnMs, stepMs]);
 });
 
+test('a canceled task leaves the queue, even if its client has another name by then', () => {
+  const world = new AdmissionWorld();
+  const flow = { ...world.flow('an address') };
+  const [canceled, other] = [new Work(world, flow, 'connect', stepMs), new Work(world, flow, 'connect', stepMs)];
+  for (const { task } of [canceled, other]) task.wake();
+  flow.client = 'a principal';
+  canceled.task.cancel();
+  world.settle();
+  assert.deepEqual([canceled.doneMs, other.doneMs], [0, stepMs]);
+});
+
 test('a turn ends on time, and serves a small task ahead of the backlogs of the same client', () => {
   const world = new AdmissionWorld();
   const floods = Array.from({ length: 24 }, () => flood(world, 'a'));

@@ -108,7 +108,9 @@ export class Scheduler {
 
   /** @internal */
   enqueue(task: Task, name: ClassName): void {
-    this.#classes.get(name)?.tasks.add(task.flow.client, task);
+    task.queue = (this.#classes.get(name) as WorkClass).tasks;
+    task.queuedFor = task.flow.client;
+    task.queue.add(task.queuedFor, task);
     this.#schedule();
   }
 
@@ -148,7 +150,7 @@ export class Scheduler {
       const next = this.#nextClass(nowMs);
       const task = next?.tasks.takeOne(this.#heldClient(next)) ?? null;
       if (next === null || task === null) return this.#retryHeld();
-      task.isQueued = false;
+      task.queue = null;
       const tookMs = this.#run(task, quantumMs);
       this.#virtualMs = next.servedMs;
       // The measured time can include a pause of this process, which must not starve the class.
@@ -169,7 +171,7 @@ export class Scheduler {
     while (this.#usedMs < budgetMs) {
       const task = tasks.takeOne(null);
       if (task === null) return;
-      task.isQueued = false;
+      task.queue = null;
       this.#run(task, quantumMs);
     }
   }
@@ -201,13 +203,15 @@ export class Scheduler {
   }
 }
 
-/** The resumable work of one kind for one connection. It is queued at most once, and needs no cleanup. */
+/** The resumable work of one kind for one connection. It is queued at most once. */
 export class Task {
   readonly flow: Flow;
   /** A change takes effect when the task is next queued. */
   kind: TaskKind;
+  /** @internal Where it waits, and for which client. Authentication can rename that of its flow meanwhile. */
+  queue: FairQueue<Task> | null = null;
   /** @internal */
-  isQueued = false;
+  queuedFor = '';
   readonly #scheduler: Scheduler;
   readonly #step: Step;
   #isRunning = false;
@@ -224,17 +228,25 @@ export class Task {
   /** Like `wake`, but runs the task within this call if the turn has time and the client is not throttled. */
   run(backlogBytes: number): void {
     this.#backlogBytes = backlogBytes;
-    if (this.isQueued || this.#isRunning || !this.#scheduler.runInline(this)) this.wake();
+    if (this.queue !== null || this.#isRunning || !this.#scheduler.runInline(this)) this.wake();
   }
 
   /** Queues the task. `backlogBytes` is about how much it has to read or produce. */
   wake(backlogBytes: number = this.#backlogBytes): void {
     this.#backlogBytes = backlogBytes;
-    if (this.isQueued) return;
-    this.isQueued = true;
+    if (this.queue !== null) return;
     const { flow, kind } = this;
     const isInteractive = isThrottledKind(kind) && backlogBytes <= smallBytes && this.#scheduler.throttle.spares(flow);
     this.#scheduler.enqueue(this, isInteractive ? 'interactive' : kind);
+  }
+
+  /**
+   * Takes the task out of the queue. Call this when its connection closes: a client can open connections faster than
+   * it gets turns, and a waiting task keeps their input in memory, where no pool counts it any more.
+   */
+  cancel(): void {
+    this.queue?.delete(this.queuedFor, this);
+    this.queue = null;
   }
 
   /** @internal Runs steps while `hasTime` returns true, and queues the task again if work is left. */

@@ -119,6 +119,7 @@ export class Inbox {
   /** Drops all messages that were not handled. */
   close(): void {
     this.#isClosed = true;
+    this.#task.cancel();
     this.#frames.length = 0;
     this.#reader = null;
     this.#blocked = null;

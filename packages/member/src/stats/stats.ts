@@ -74,6 +74,7 @@ export class Stats implements Component, StatsService {
   readonly #sender: Task;
   /** The latest update, and the subscribers that have not received it yet. */
   #outgoing: { readonly update: Uint8Array; readonly to: ServiceClient[] } = { update: new Uint8Array(), to: [] };
+  #contents: StateContents | null = null;
   #timer: Cancel | null = null;
   #leaderId: MemberId | null = null;
 
@@ -142,8 +143,11 @@ export class Stats implements Component, StatsService {
       );
   }
 
+  /** Counting visits every lease and lock, so it is done once for each applied entry. */
   get contents(): StateContents {
-    return contentsOf(this.#context.machine);
+    const { machine } = this.#context;
+    if (this.#contents?.applied !== machine.applied.index) this.#contents = contentsOf(machine);
+    return this.#contents;
   }
 
   get disk(): Pick<MemberSample, 'freeBytes' | 'logBytes' | 'stateBytes'> {

@@ -128,6 +128,7 @@ export class SocketReader {
     // ws would parse all remaining input at once. Without a size, `read` returns only one chunk in Node.js 26.
     this.#transport.removeAllListeners('data').read(this.#transport.readableLength);
     clearTimeout(this.#uploadTimeout);
+    this.#task.cancel();
     this.#input.close();
     this.#uploads.close();
   }

@@ -71,6 +71,11 @@ export function stateCapacity({ heapBytes, processBytes }: MemoryLimits): number
   return Math.min((processBytes - baselineBytes) * stateShare, heapBytes * stateHeapShare);
 }
 
+/** Returns the scale of the storage's write buffers: a quarter with the smallest budget, and 1 from 1.25 GiB on. */
+export function storageBufferScale(budgetBytes: number): number {
+  return Math.min(1, (budgetBytes - 256 * bytesPerMib) / (1_024 * bytesPerMib));
+}
+
 /** Advises a member whose state needs `factor` times its present memory. */
 export function describeNeededMemory({ heapBytes, processBytes }: MemoryLimits, factor: number): string {
   const toMib = (bytes: number): number => Math.ceil(bytes / bytesPerMib / 128) * 128;

@@ -109,6 +109,7 @@ export class GrpcStream extends Duplex implements GrpcSocket {
 
   /** Ending thousands of streams takes long, so the listeners of `closing` do that in the client's turn. */
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
+    this.#task.cancel();
     this.#input.close();
     this.#transport.destroy();
     const finish = (): false => {

@@ -126,11 +126,14 @@ export class HttpPort {
   ): void {
     const relayed = new RelayedStream(connection, this.#admission, stream, headers, rawHeaders) as Duplex as Socket;
     // A few bytes open a stream, so one piece of input can hold hundreds.
-    void this.#admission.scheduler.inTurn(flowOf(connection), 0, () => {
-      if (relayed.destroyed) return;
+    const start = this.#admission.scheduler.task(flowOf(connection), 'requests', () => {
+      if (relayed.destroyed) return false;
       this.#add(relayed);
       this.#parse(relayed, () => this.connections.establish(connection) && this.connections.establish(relayed));
+      return false;
     });
+    relayed.once('close', () => start.cancel());
+    start.wake(0);
   }
 
   #accept(socket: Socket): void {

@@ -131,6 +131,7 @@ export class HttpStream extends Duplex {
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
     clearTimeout(this.#timeout);
+    this.#parsing.cancel();
     this.#input.close();
     if (!this.#isDetached) this.transport.destroy();
     done(error);
@@ -138,7 +139,7 @@ export class HttpStream extends Duplex {
 
   readonly #onData = (chunk: Buffer): void => {
     if (this.writableEnded) return;
-    this.#received = Buffer.concat([this.#received, chunk]);
+    this.#received = this.#received.length === 0 ? chunk : Buffer.concat([this.#received, chunk]);
     if (this.#received.length >= bounds.maxUnreservedBytes) {
       // A large body gets backpressure. This much pipelining means that the client is not reading its responses.
       if (this.#isBusy) return void this.destroy(new Error('the client sends requests without reading responses'));

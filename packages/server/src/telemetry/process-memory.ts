@@ -5,10 +5,13 @@ import { measureMemory } from 'node:vm';
 import type { HostMemory } from '@conclave/member';
 import type { MemoryLimits } from '../config/memory-budget.ts';
 
-/** Memory of Node.js itself, its young generation and LevelDB, which no statistic covers. */
-const nativeBytes = 128 * 2 ** 20;
+/** Memory of Node.js itself, its young generation, its sockets and LevelDB under load, which no statistic covers. */
+const nativeBytes = 192 * 2 ** 20;
 /** Time that V8 gets after a collection to free dead buffers, which it does in the background. */
 const sweepMs = 20;
+/** Under a flood of buffers, V8 starts a collection sooner than this. */
+const ownCollectionMs = 2_000;
+const pollMs = 50;
 
 /** Measures this process against both limits that can end it: that of V8's heap, and that of its container. */
 export class ProcessMemory implements HostMemory {
@@ -19,18 +22,42 @@ export class ProcessMemory implements HostMemory {
   }
 
   usedShare(): number {
-    const oldSpaces = getHeapSpaceStatistics().filter(({ space_name: name }) => !name.startsWith('new_'));
-    const heapBytes = oldSpaces.reduce((sum, { space_used_size: bytes }) => sum + bytes, 0);
-    const allBytes = heapBytes + process.memoryUsage().arrayBuffers + measureChildren();
-    return Math.max(heapBytes / this.#limits.heapBytes, allBytes / (this.#limits.processBytes - nativeBytes));
+    const { heap, all } = this.#measure();
+    return Math.max(heap, all);
   }
 
   async collect(): Promise<number> {
-    await collectIncrementally();
+    // A full heap is urgent. With full buffers, V8 is often marking, and a request would make that one long pause.
+    const { heap, all } = this.#measure();
+    if (heap >= all || !(await collectsByItself())) await collectIncrementally();
     const share = this.usedShare();
     await delay(sweepMs);
     return Math.min(share, this.usedShare());
   }
+
+  /** Returns the used shares of the heap, and of all memory. */
+  #measure(): { readonly heap: number; readonly all: number } {
+    const heapBytes = measureOldGeneration();
+    const allBytes = heapBytes + process.memoryUsage().arrayBuffers + measureChildren();
+    return { heap: heapBytes / this.#limits.heapBytes, all: allBytes / (this.#limits.processBytes - nativeBytes) };
+  }
+}
+
+function measureOldGeneration(): number {
+  const oldSpaces = getHeapSpaceStatistics().filter(({ space_name: name }) => !name.startsWith('new_'));
+  return oldSpaces.reduce((sum, { space_used_size: bytes }) => sum + bytes, 0);
+}
+
+/** Waits for V8 to finish a full collection, which is the only way for the old generation to shrink. */
+async function collectsByItself(): Promise<boolean> {
+  let bytes = measureOldGeneration();
+  for (let waitedMs = 0; waitedMs < ownCollectionMs; waitedMs += pollMs) {
+    await delay(pollMs);
+    const before = bytes;
+    bytes = measureOldGeneration();
+    if (bytes < before) return true;
+  }
+  return false;
 }
 
 /** Returns the private memory of the schema validators, which share the container. Only Linux has containers. */

@@ -84,6 +84,7 @@ export class RecordStream extends Duplex {
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
+    this.#task.cancel();
     this.#input.close();
     this.#socket.destroy();
     done(error);

@@ -1,7 +1,7 @@
 import { constants } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { createSecureContext, type SecureContext, TLSSocket, type TlsOptions } from 'node:tls';
-import type { Account } from '@conclave/member';
+import type { Account, Task } from '@conclave/member';
 import { bounds } from '../bounds.ts';
 import { flowOf, type PortAdmission, shareFlow } from '../net/flow.ts';
 import { describeNetworkError } from '../net/network-error.ts';
@@ -86,10 +86,12 @@ export class TlsAcceptor {
     const onTimeout = (): void => fail(`no TLS handshake within ${bounds.handshakeTimeoutMs} ms`);
     let timeout = setTimeout(onTimeout, bounds.handshakeTimeoutMs);
     let turn: Account | null = null;
+    let start: Task | null = null;
     const cleanUp = (): void => {
       socket.off('close', cleanUp).off('error', onEnd);
       clearTimeout(timeout);
       turn?.close();
+      start?.cancel();
     };
     const finish = (transport: Socket): void => {
       isSettled = true;
@@ -128,11 +130,9 @@ export class TlsAcceptor {
       else if (turn === null && recordEnd(received, 0) !== null) {
         clearTimeout(timeout);
         const remainingMs = Math.max(1, deadlineMs - performance.now());
-        const start = admission.scheduler.task(flowOf(socket), admission.connectKind, () =>
-          startHandshake(remainingMs),
-        );
+        start = admission.scheduler.task(flowOf(socket), admission.connectKind, () => startHandshake(remainingMs));
         turn = admission.handshakes.open(start.flow);
-        void turn.acquire(1).then(() => start.wake());
+        void turn.acquire(1).then(() => start?.wake());
       }
     };
     // Reading continues during the wait, so that a client that gave up does not use a turn.

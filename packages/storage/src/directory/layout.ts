@@ -26,6 +26,8 @@ export interface Layout {
   readonly anchor: string;
   readonly reserve: string;
   readonly log: LevelOptions;
+  /** See `OpenOptions`. */
+  readonly bufferScale: number;
 }
 
 export const keyFileName = 'identity.key';
@@ -38,19 +40,20 @@ export function isStateName(name: string): boolean {
 }
 
 /** Locates a state database. Initialization creates generation 0, and each received snapshot creates the next. */
-export function stateDatabase({ directory }: Layout, generation: number): LevelOptions {
+export function stateDatabase({ bufferScale, directory }: Layout, generation: number): LevelOptions {
   const name = generation === 0 ? 'state' : `state-${generation}`;
   return {
     directory: join(directory, name),
     name,
-    writeBufferBytes: stateWriteBufferBytes,
+    writeBufferBytes: stateWriteBufferBytes * bufferScale,
     cacheBytes: stateBlockCacheBytes,
   };
 }
 
-export function layoutOf(directory: string): Layout {
+export function layoutOf(directory: string, bufferScale = 1): Layout {
   return {
     directory,
+    bufferScale,
     memberFile: join(directory, 'member.json'),
     initializing: join(directory, 'member.json.initializing'),
     restoring: join(directory, 'member.json.restoring'),
@@ -68,7 +71,7 @@ export function layoutOf(directory: string): Layout {
     log: {
       directory: join(directory, 'log'),
       name: 'log',
-      writeBufferBytes: logWriteBufferBytes,
+      writeBufferBytes: logWriteBufferBytes * bufferScale,
       cacheBytes: logBlockCacheBytes,
     },
   };
