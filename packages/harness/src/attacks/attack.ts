@@ -12,6 +12,8 @@ export interface Target {
   readonly members: readonly MemberPorts[];
   /** Source address of all connections of the attack. Members tell clients apart by it. */
   readonly localAddress: string;
+  /** The access token that the attack presents, or `null` for none. */
+  readonly token: string | null;
   /** Aborts when the attack is over. */
   readonly signal: AbortSignal;
   /** Open connections of the attack, which are closed when it is over. */

@@ -1,4 +1,4 @@
-// Runs attacks for its parent, one at a time. A separate process keeps them off the ordinary client's event loop.
+// Runs attacks for its parent. A separate process keeps them off the ordinary client's event loop.
 import { setMaxListeners } from 'node:events';
 import type { Socket } from 'node:net';
 import { setPriority } from 'node:os';
@@ -18,7 +18,7 @@ function report(progress: Report): void {
   process.send?.(progress);
 }
 
-async function runAttack({ attack, localAddress, members }: AttackRequest): Promise<void> {
+async function runAttack({ attacks, ...target }: AttackRequest): Promise<void> {
   const counts: Record<string, number> = {};
   const count = (label: string, by = 1): void => {
     counts[label] = (counts[label] ?? 0) + by;
@@ -35,7 +35,8 @@ async function runAttack({ attack, localAddress, members }: AttackRequest): Prom
   });
   const timer = setInterval(() => report({ counts, isOver: false }), reportIntervalMs);
   // Stopping ends the attack, even if one of its connections never reports that it is closed.
-  await Promise.race([findAttack(attack).run({ members, localAddress, signal, sockets, count }), stopped]);
+  const running = attacks.map(async (name) => findAttack(name).run({ ...target, signal, sockets, count }));
+  await Promise.race([Promise.all(running), stopped]);
   clearInterval(timer);
   report({ counts, isOver: true });
 }

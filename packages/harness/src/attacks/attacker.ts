@@ -2,13 +2,12 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { scriptArguments } from '../processes/script.ts';
-import type { MemberPorts } from './attack.ts';
+import type { Target } from './attack.ts';
 
-/** Message that starts an attack in the attacker process. */
-export interface AttackRequest {
-  readonly attack: string;
-  readonly members: readonly MemberPorts[];
-  readonly localAddress: string;
+/** Message that starts attacks in the attacker process. */
+export interface AttackRequest extends Pick<Target, 'localAddress' | 'members' | 'token'> {
+  /** These run at the same time. */
+  readonly attacks: readonly string[];
 }
 
 /** Counters of an attack, such as `{ connections: 12, requests: 2400 }`. */
@@ -20,7 +19,7 @@ export interface Report {
   readonly isOver: boolean;
 }
 
-/** A process that attacks a cluster, one attack at a time. */
+/** A process that attacks a cluster. */
 export class Attacker implements Disposable {
   readonly #process: ChildProcess;
   #report: Report | null = null;
@@ -39,15 +38,24 @@ export class Attacker implements Disposable {
     return attacker;
   }
 
+  get pid(): number {
+    return this.#process.pid ?? Number.NaN;
+  }
+
   /** Counts of the current or most recent attack. */
   get counts(): Counts {
     return this.#report?.counts ?? {};
   }
 
-  /** Attacks until `work` settles, then closes the attack's connections. */
-  async during<T>(request: AttackRequest, work: () => Promise<T>): Promise<T> {
+  /** Attacks until this process is disposed of. */
+  begin(request: AttackRequest): void {
     this.#report = null;
     this.#process.send(request);
+  }
+
+  /** Attacks until `work` settles, then closes the attack's connections. */
+  async during<T>(request: AttackRequest, work: () => Promise<T>): Promise<T> {
+    this.begin(request);
     try {
       return await work();
     } finally {

@@ -1,7 +1,13 @@
 import { connect, type Socket } from 'node:net';
-import { setTimeout as delay } from 'node:timers/promises';
+import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
 import { connect as connectTls } from 'node:tls';
-import { type ClientMessage, decodeMemberFrame, encodeClientFrame, type MemberMessage } from '@conclave/protocol';
+import {
+  type ClientMessage,
+  decodeMemberFrame,
+  encodeClientFrame,
+  type Hello,
+  type MemberMessage,
+} from '@conclave/protocol';
 import type { MemberPorts, Target } from './attack.ts';
 
 /** WebSocket opcodes (RFC 6455, section 5.2). */
@@ -12,13 +18,12 @@ const maskBit = 0x80;
 /** Delay before reconnecting after a refused connection. */
 const retryMs = 100;
 
-const hello: ClientMessage = {
+const hello: Omit<Hello, 'credentials'> = {
   type: 'hello',
   minVersion: 1,
   maxVersion: 1,
   author: 'hostile',
   clusterId: null,
-  credentials: null,
   sessions: [],
 };
 
@@ -46,7 +51,8 @@ export async function dial({ count, localAddress, signal, sockets }: Target, por
 /** Writes and waits for the socket to drain. Resolves to `false` if the connection is closed. */
 export async function write(socket: Socket, bytes: Uint8Array | string): Promise<boolean> {
   if (socket.destroyed) return false;
-  if (socket.write(bytes)) return true;
+  // Writes that never wait would keep the event loop from the other connections, and from this one's errors.
+  if (socket.write(bytes)) return nextTurn(true);
   await new Promise<void>((resolve) => {
     const settle = (): void => {
       socket.off('drain', settle);
@@ -134,7 +140,7 @@ export class RawConnection {
       connection.#onMessage = ({ type }) => resolve(type === 'welcome');
       connection.socket.once('close', () => resolve(false));
     });
-    connection.socket.write(encodeFrame(hello));
+    connection.socket.write(encodeFrame({ ...hello, credentials: target.token }));
     const isWelcome = await welcomed;
     target.count(isWelcome ? 'welcomed connections' : 'handshakes refused');
     if (isWelcome) return connection;

@@ -40,8 +40,8 @@ const storedKeys = 500;
 const storedValue = 'x'.repeat(2_000);
 
 /** Writes 1 MB of small values for the attacks to read. */
-export async function fillStore({ endpoints }: Pick<ProcessCluster, 'endpoints'>): Promise<void> {
-  await using client = await connect({ endpoints });
+export async function fillStore(cluster: Pick<ProcessCluster, 'connect'>): Promise<void> {
+  await using client = await cluster.connect();
   const keys = Array.from({ length: storedKeys }, (_, index) => `stored/${index}`);
   await Promise.all(keys.map(async (key) => client.put(key, storedValue)));
 }
@@ -54,8 +54,7 @@ export async function attackDuring<T>(
   work: () => Promise<T>,
 ): Promise<Trial<T>> {
   const { ids } = cluster;
-  const leader = await cluster.leader();
-  const members = ids.toSorted((a, b) => Number(b === leader) - Number(a === leader)).map((id) => portsOf(cluster, id));
+  const members = await listPorts(cluster);
   const children = ids.map((id) => cluster.member(id));
   const restingBytes = Math.max(...children.map(({ pid }) => residentMemory(pid).bytes));
   const termBefore = await readTerm(cluster);
@@ -71,7 +70,7 @@ export async function attackDuring<T>(
   };
   const timer = setInterval(observe, watchIntervalMs);
   try {
-    const result = await attacker.during({ attack, members, localAddress }, async () => {
+    const result = await attacker.during({ attacks: [attack], members, localAddress, token: null }, async () => {
       await waitFor(
         () => Object.keys(attacker.counts).length > 0,
         beginTimeoutMs,
@@ -91,9 +90,13 @@ export async function attackDuring<T>(
   }
 }
 
-function portsOf(cluster: ProcessCluster, id: number): MemberPorts {
-  const [clientPort = 0, peerPort = 0] = cluster.urlsOf(id).map((url) => Number(new URL(url).port));
-  return { clientPort, peerPort };
+/** Returns the ports of all members, the leader's first. */
+export async function listPorts(cluster: ProcessCluster): Promise<MemberPorts[]> {
+  const leader = await cluster.leader();
+  return [leader, ...cluster.ids.filter((id) => id !== leader)].map((id) => {
+    const [clientPort = 0, peerPort = 0] = cluster.urlsOf(id).map((url) => Number(new URL(url).port));
+    return { clientPort, peerPort };
+  });
 }
 
 async function readTerm({ endpoints }: ProcessCluster): Promise<number | null> {

@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
+import { Child, type ChildOptions } from './child.ts';
 import { guardDirectory, releaseDirectory } from './guardian.ts';
 import { cgroupRoot, removeCgroup } from './remove-cgroup.ts';
 
@@ -20,6 +21,30 @@ export class Cgroup implements AsyncDisposable {
       mkdirSync(path);
       configure(path);
     }
+  }
+
+  /** Limits the memory of its processes, as a container without swap does. */
+  limitMemory(bytes: number): void {
+    const limits = {
+      'memory.limit_in_bytes': bytes,
+      'memory.swappiness': 0,
+      'memory.max': bytes,
+      'memory.swap.max': 0,
+    };
+    for (const path of this.paths)
+      for (const [file, value] of Object.entries(limits))
+        if (existsSync(join(path, file))) writeFileSync(join(path, file), `${value}`);
+  }
+
+  /** Moves a running process into it. */
+  add(pid: number): void {
+    for (const path of this.paths) writeFileSync(join(path, 'cgroup.procs'), `${pid}`);
+  }
+
+  /** Starts Node.js inside it, so that V8 sees the memory limit. */
+  spawn(args: readonly string[], options: ChildOptions = {}): Child {
+    const enter = this.paths.map((path) => `echo $$ > '${path}/cgroup.procs'`).join('; ');
+    return new Child(['-ec', `${enter}; exec "$@"`, 'sh', process.execPath, ...args], { ...options, program: 'sh' });
   }
 
   /** Its processes must have been killed. */

@@ -3,8 +3,10 @@ import type { Socket } from 'node:net';
 import type { Attack, MemberPorts, Target } from '../attack.ts';
 import { dial, pause, waitForClose, write } from '../raw-connection.ts';
 
-function get(path: string, { clientPort }: MemberPorts): string {
-  return `GET ${path} HTTP/1.1\r\nHost: 127.0.0.1:${clientPort}\r\n\r\n`;
+/** Returns a request without its body. */
+function head({ token }: Target, { clientPort }: MemberPorts, line: string, ...headers: readonly string[]): string {
+  const authorization = token === null ? [] : [`Authorization: Bearer ${token}`];
+  return [`${line} HTTP/1.1`, `Host: 127.0.0.1:${clientPort}`, ...authorization, ...headers, '\r\n'].join('\r\n');
 }
 
 /** Time in which a member can read a burst of requests before the client disconnects. */
@@ -25,7 +27,7 @@ async function countFirstStatus(target: Target, socket: Socket): Promise<void> {
 async function pipeline(target: Target, path: string, requests: number): Promise<void> {
   await Promise.all(
     target.members.map(async (member) => {
-      const burst = Buffer.from(get(path, member).repeat(requests));
+      const burst = Buffer.from(head(target, member, `GET ${path}`).repeat(requests));
       while (!target.signal.aborted) {
         const socket = await dial(target, member.clientPort);
         socket?.write(burst);
@@ -84,7 +86,7 @@ export const unreadHttpResponses: Attack = {
   run: async (target) =>
     keepOpen(target, 30, async (socket, member) => {
       socket.pause();
-      socket.write(get('/v1/keys?prefix=', member).repeat(200));
+      socket.write(head(target, member, 'GET /v1/keys?prefix=').repeat(200));
       target.count('requests', 200);
       await waitForClose(socket);
     }),
@@ -96,7 +98,7 @@ export const halfSentHeaders: Attack = {
   evidence: [{ gauge: 'process_open_fds', reaches: 400 }],
   run: async (target) =>
     keepOpen(target, 500, async (socket, member) => {
-      socket.resume().write(get('/livez', member).slice(0, -2));
+      socket.resume().write(head(target, member, 'GET /livez').slice(0, -2));
       while (!socket.destroyed) {
         await pause(target, 1_000);
         if (socket.writable) socket.write('X-Padding: 1\r\n');
@@ -112,14 +114,9 @@ export const halfSentBodies: Attack = {
   summary: 'sends all but the last byte of a body of 1.4 MB on each of 200 HTTP connections to each member',
   evidence: [{ gauge: 'conclave_pool_used_ratio{pool="uploads"}', reaches: 0.25 }],
   run: async (target) =>
-    keepOpen(target, 200, async (socket, { clientPort }) => {
-      const head = [
-        'PUT /v1/keys/hostile HTTP/1.1',
-        `Host: 127.0.0.1:${clientPort}`,
-        'Content-Type: application/json',
-        `Content-Length: ${bodyBytes}`,
-      ];
-      socket.resume().write(`${head.join('\r\n')}\r\n\r\n`);
+    keepOpen(target, 200, async (socket, member) => {
+      const headers = ['Content-Type: application/json', `Content-Length: ${bodyBytes}`];
+      socket.resume().write(head(target, member, 'PUT /v1/keys/hostile', ...headers));
       if (await write(socket, partialBody)) target.count('bodies');
       await waitForClose(socket);
     }),
