@@ -33,6 +33,18 @@ test('a leader steps down after an election timeout without a quorum (CheckQuoru
   assert.equal(member.leader, null);
 });
 
+test('a leader stays although its followers never respond in the same round', () => {
+  const member = new RaftMember({ voters: [1, 2, 3, 4, 5] });
+  member.becomeLeader([2, 3]);
+  member.persist();
+  for (let round = 0; round < 50; round++) {
+    member.advance(heartbeatMs / 2);
+    ackHeartbeat(member, 2 + (round % 4));
+    member.advance(heartbeatMs / 2);
+  }
+  assert.equal(member.role, 'leader');
+});
+
 test('a leader that was paused reads its responses before it blames its peers or its disk', () => {
   const member = leaderOf();
   member.propose(1);

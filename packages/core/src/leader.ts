@@ -18,7 +18,8 @@ export function becomeLeader(raft: Raft): void {
   // Entries from earlier terms commit only through an entry of this term (Raft §5.4.2), so append one right away.
   raft.termStart = appendAsLeader(raft, EntryKind.Noop, new Uint8Array(0));
   raft.lastRoundAt = raft.now;
-  raft.unansweredRounds = 0;
+  raft.quorumContact = Number.NEGATIVE_INFINITY;
+  raft.backlogBeforeWait = 0;
   raft.heartbeatDeadline = raft.now + raft.options.heartbeatMs;
   heartbeat(raft);
 }
@@ -51,7 +52,8 @@ function checkProposal(raft: Raft, bytes: number): 'not-leader' | 'transferring'
  */
 export function heartbeatTimeout(raft: Raft): void {
   const lastContact = reachedByQuorum(raft.configuration, (member) => lastContactWith(raft, member));
-  raft.unansweredRounds = lastContact >= raft.lastRoundAt ? 0 : raft.unansweredRounds + 1;
+  raft.unansweredRounds = lastContact > raft.quorumContact ? 0 : raft.unansweredRounds + 1;
+  raft.quorumContact = lastContact;
   if (raft.unansweredRounds * raft.options.heartbeatMs >= raft.options.electionMs) {
     changeRole(raft, 'follower', null);
     return;
@@ -60,6 +62,7 @@ export function heartbeatTimeout(raft: Raft): void {
     resign(raft);
     return;
   }
+  if ((raft.durability.waitingSince ?? raft.now) >= raft.lastRoundAt) raft.backlogBeforeWait = raft.log.unappliedBytes;
   raft.lastRoundAt = raft.now;
   raft.heartbeatDeadline = raft.now + raft.options.heartbeatMs;
   heartbeat(raft);
@@ -71,11 +74,13 @@ export function heartbeatTimeout(raft: Raft): void {
  * heartbeats prevent the election of a healthy one (hashicorp/raft #503, #614; consul #3552).
  *
  * A backlog extends the timeout, because a flood slows down a healthy disk, and would do the same to the next leader.
+ * What piles up later does not, or a dead disk would earn its own extension.
+ *
  * The write must have been overdue at the last round, so that a pause of this process is not blamed on the disk.
  */
 function isDiskStalled(raft: Raft): boolean {
   const since = raft.durability.waitingSince;
-  const timeouts = Math.min(1 + Math.floor(raft.log.unappliedBytes / backlogBytesPerTimeout), maxStallTimeouts);
+  const timeouts = Math.min(1 + Math.floor(raft.backlogBeforeWait / backlogBytesPerTimeout), maxStallTimeouts);
   return since !== null && raft.lastRoundAt - since >= timeouts * raft.options.electionMs;
 }
 

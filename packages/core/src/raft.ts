@@ -71,6 +71,10 @@ export class Raft {
   /** Leader only: when it sent its last periodic heartbeats, and how many such rounds in a row a quorum has ignored. */
   lastRoundAt: Millis = 0;
   unansweredRounds = 0;
+  /** Leader only: when it had last heard from a quorum, as of the last round. */
+  quorumContact: Millis = 0;
+  /** Leader only: the unapplied bytes at the first round after its oldest pending write was issued. */
+  backlogBeforeWait = 0;
   /** Leader only: when entries that are held back for a peer are due. */
   appendDeadline: Millis = Number.POSITIVE_INFINITY;
   /** The next LoadToken or SnapshotToken. */

@@ -65,6 +65,16 @@ test('a backlog gives the disk another election timeout for each 512 KiB, and fi
   }
 });
 
+test('the backlog that a stalled disk causes gives it no more time', () => {
+  const member = new RaftMember();
+  member.becomeLeader();
+  member.propose(1);
+  advanceWithHeartbeats(member, 2 * heartbeatMs);
+  member.step({ type: 'propose', proposals: [{ id: 2, data: new Uint8Array(9_000_000) }] });
+  advanceWithHeartbeats(member, electionMs - heartbeatMs);
+  assert.equal(member.role, 'follower');
+});
+
 test('proposals beyond maxUnappliedEntries are rejected', () => {
   const member = new RaftMember({ options: { maxUnappliedEntries: 3 } });
   member.becomeLeader();
