@@ -2,6 +2,7 @@
 // deadlines, the leader stays leader, and the memory of members stays bounded. `npm run bench -- hostile` reports
 // the latencies.
 import assert from 'node:assert/strict';
+import type { Attack } from '@conclave/harness/attacks/attack';
 import { Attacker } from '@conclave/harness/attacks/attacker';
 import { findAttack } from '@conclave/harness/attacks/catalog';
 import { expectEvidence } from '@conclave/harness/attacks/evidence';
@@ -26,6 +27,11 @@ export async function startTarget(): Promise<ProcessCluster> {
   return cluster;
 }
 
+/** An attack that goes on until then would add its share to the keys that earlier attacks have left. */
+function isRefusalForMemory(evidence: Attack['evidence'][number]): boolean {
+  return 'received' in evidence && evidence.received.endsWith('NO_SPACE');
+}
+
 /** A cluster and an attacker that the tests of one file share. Both start with the first attack. */
 export class AttackedCluster implements AsyncDisposable {
   #cluster: ProcessCluster | null = null;
@@ -35,9 +41,10 @@ export class AttackedCluster implements AsyncDisposable {
 
   /** Asserts that an attack reaches its target, that others are then served, and that no member is harmed. */
   async assertServesOthers(options: TrialOptions): Promise<void> {
-    const cluster = await this.#restedCluster();
+    const attack = findAttack(options.attack);
+    const cluster = await this.#restedCluster(attack.evidence.some(isRefusalForMemory));
     this.#attacker ??= await Attacker.start();
-    const waitForEvidence = await expectEvidence(cluster, this.#attacker, findAttack(options.attack));
+    const waitForEvidence = await expectEvidence(cluster, this.#attacker, attack);
     const visit = async () => {
       await waitForEvidence();
       return OrdinaryClient.visit(cluster.endpoints, seconds);
@@ -55,10 +62,10 @@ export class AttackedCluster implements AsyncDisposable {
   }
 
   /** Processes keep freed memory for a while, and one attack must not count against the next. */
-  async #restedCluster(): Promise<ProcessCluster> {
+  async #restedCluster(mustBeEmpty: boolean): Promise<ProcessCluster> {
     const used = this.#cluster;
     const isRested = used?.ids.every((id) => residentMemory(used.member(id).pid).bytes < maxRestingBytes);
-    if (used !== null && isRested && !this.#hasUsedShare) return used;
+    if (used !== null && isRested && !this.#hasUsedShare && !mustBeEmpty) return used;
     await used?.[Symbol.asyncDispose]();
     this.#cluster = await startTarget();
     return this.#cluster;

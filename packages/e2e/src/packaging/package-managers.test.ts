@@ -7,7 +7,7 @@ import { after, before, test } from 'node:test';
 import { connect } from '@conclave/client';
 import { updatePolicy } from '@conclave/config';
 import { Child } from '@conclave/harness/processes/child';
-import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { installRuntimes, pack, run } from './install.ts';
 
@@ -61,6 +61,9 @@ function createProject(name: string): string {
   return project;
 }
 
+/** The package manager itself starts through npx, and this suite runs at a low priority. */
+const readyTimeoutMs = 120_000;
+
 const useSdk = `
   import { connect } from '@conclave/client';
   const client = await connect();
@@ -95,7 +98,7 @@ for (const [name, { add, exec, node = [process.execPath] }] of Object.entries(ma
     install(project, 'cli');
     const [program, ...args] = [...exec, 'conclave', 'dev', '--json', '--port', '0', '--members', '1'];
     await using dev = new Child(args, { program, cwd: project });
-    const ready = JSON.parse(await dev.line(/"event":"ready"/, waitTimeoutMs)) as { readonly endpoints: string[] };
+    const ready = JSON.parse(await dev.line(/"event":"ready"/, readyTimeoutMs)) as { readonly endpoints: string[] };
     const [endpoint = ''] = ready.endpoints;
     assert.match(await (await fetch(endpoint.replace('ws', 'http'))).text(), /<script type="module"/);
     await using client = await connect({ endpoints: [endpoint] });

@@ -201,7 +201,9 @@ export class RepairSimulation {
   #restoreOne(): void {
     for (const server of this.#waiting) {
       const id = this.#invariants.successors.get(server) ?? server.host.id;
-      if (!this.#world.oracle.members.some(({ member, role }) => member === id && role !== 'removed')) server.end();
+      const isRemoved = !this.#world.oracle.members.some(({ member, role }) => member === id && role !== 'removed');
+      // A member still votes until its removal has taken effect, so the cluster may need its disk back.
+      if (isRemoved && this.#hasQuorum) server.end();
     }
     // A server that has stored a join secret has given up its ID.
     const server = this.#waiting.findLast((other) => other.joinSecrets.length === 0 && !this.#isRepairable(other));
@@ -213,14 +215,19 @@ export class RepairSimulation {
 
   #isRepairable({ directory: { credentials, damage }, host }: DamagedServer): boolean {
     const { hosts, oracle } = this.#world;
-    const present = hosts.filter(({ isPresent }) => isPresent);
-    const ids: number[] = present.map(({ id }) => id);
+    const ids = new Set<number>(hosts.filter(({ isPresent }) => isPresent).map(({ id }) => id));
     const others = oracle.members.filter(({ member, role }) => member !== host.id && role === 'voter');
-    const witnesses = others.filter(({ key, member }) => key !== null && ids.includes(member));
+    const witnesses = others.filter(({ key, member }) => key !== null && ids.has(member));
     const known = 'roster' in credentials ? credentials.roster.members : null;
     const isKnown = (member: number): boolean => known?.some(({ id, key }) => id === member && key !== null) ?? true;
     if (!witnesses.some(({ member }) => isKnown(member))) return false;
-    if (damage.isDiverged && others.some(({ member }) => !ids.includes(member))) return false;
+    if (damage.isDiverged && others.some(({ member }) => !ids.has(member))) return false;
+    return this.#hasQuorum;
+  }
+
+  get #hasQuorum(): boolean {
+    const present = this.#world.hosts.filter(({ isPresent }) => isPresent);
+    const ids: number[] = present.map(({ id }) => id);
     const configurations = present.flatMap(({ member }) => member?.raft.configuration ?? []);
     // A member that has just joined has no configuration yet.
     const actual = configurations.filter(({ voters }) => voters.length > 0);
