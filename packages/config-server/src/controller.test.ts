@@ -192,6 +192,21 @@ test('instance keys beyond the limit roll a release back', async () => {
   assert.match((await cluster.ended(client)).release.outcome ?? '', /more than 50000 keys or 33554432 bytes$/);
 });
 
+test('the instances of all documents of a release share one limit, because the leader holds them at once', async () => {
+  await using cluster = await ConfigCluster.start();
+  const client = await manage(cluster);
+  await updatePolicy(client, 'billing', () => ({ rollout }), { initialText: '1' });
+  const names = ['limits', 'billing'];
+  for (const name of names)
+    for (let i = 0; i < 17; i++)
+      await client.put(`conclave/instances/config/${name}@live/${i}`, new Uint8Array(1_048_576));
+  await setConfigs(
+    client,
+    names.map((name) => ({ name, text: '2' })),
+  );
+  assert.match((await cluster.ended(client)).release.outcome ?? '', /all documents .* more than 67108864 bytes/);
+});
+
 test('a delete that has taken effect succeeds, even if deleting the reports is cut short', async () => {
   await using cluster = await ConfigCluster.start();
   const client = await manage(cluster);

@@ -37,7 +37,9 @@ const pauseMsPerKey = 0.1;
 /** Errors that a second attempt would get too. */
 const refusals: ReadonlySet<string> = new Set(['POLICY_VIOLATION', 'LIMIT_EXCEEDED', 'TOO_LARGE']);
 
-const noInstances: Fleet = { live: new Map(), reports: new Map() };
+const noInstances = { live: new Map(), reports: new Map(), heapBytes: 0 };
+/** The instances of all documents of a release are in memory at once. About 100,000 ordinary keys fit. */
+const maxFleetsBytes = 67_108_864;
 
 /**
  * Advances releases on the leader. It is an ordinary client, which is connected only while a release can advance.
@@ -128,10 +130,12 @@ export class Controller implements LeaderDuty {
     const id = release.id ?? revisions.release;
     try {
       const observed: Observed[] = [];
+      let heapBytes = 0;
       for (const { key, release: record } of documents) {
         if (release.state === 'proposed') await deleteReports(client, key, options);
         const steps = policy?.rollout?.steps;
         const fleet = steps ? await readFleet(client, key, id, { ...options, revision }, steps) : noInstances;
+        if ((heapBytes += fleet.heapBytes) > maxFleetsBytes) throw tooManyInstances();
         this.#keysRead += fleet.live.size + fleet.reports.size;
         const sinceDepartureMs = this.#sinceDepartureMs(key, id, fleet);
         observed.push({ key, step: record?.step, started: id, began: revisions.release, fleet, sinceDepartureMs });
@@ -187,6 +191,11 @@ export class Controller implements LeaderDuty {
       'cannot advance configuration releases, and will try again',
     );
   }
+}
+
+function tooManyInstances(): ConclaveError {
+  const message = `the instances of all documents of the release take more than ${maxFleetsBytes} bytes of memory`;
+  return new ConclaveError('LIMIT_EXCEEDED', message);
 }
 
 /** A parsed schema can take 40 times as much memory as its text. */

@@ -48,6 +48,8 @@ export interface Progress {
 
 /** An honest value is smaller, even if every character of its labels and its reason needs an escape. */
 const maxValueBytes = 8_192;
+/** Memory of a parsed key, apart from its text. */
+const entryOverheadBytes = 256;
 /** This many of the longest keys fit into one transaction. */
 const deletedPerWrite = 256;
 /** A deployment stops each selected instance once, and may stop its replacement if that was an old process too. */
@@ -61,7 +63,7 @@ export async function listInstances(client: Client, name: string, options: CallO
 
 /**
  * Throws LIMIT_EXCEEDED if the document has too many instance keys. If `steps` is given, instances keep only the labels
- * that it names, because labels take ten times as much memory as their text.
+ * that it names, because labels take ten times as much memory as their text. `heapBytes` then bounds the result's size.
  */
 export async function readFleet(
   root: Client,
@@ -69,7 +71,7 @@ export async function readFleet(
   release: number,
   options: ReadAt,
   steps?: readonly string[],
-): Promise<Fleet> {
+): Promise<Fleet & { readonly heapBytes: number }> {
   const { maxInstanceBytes, maxInstanceKeys } = configLimits;
   const [liveKeys, reportKeys] = [livePrefix(key), reportsPrefix(key, release)];
   const fleet = { live: new Map<string, LiveInstance>(), reports: new Map<string, Report>() };
@@ -92,7 +94,8 @@ export async function readFleet(
   // An instance reports that it has left before it closes its session.
   for (const [id, { result, session }] of fleet.reports)
     if (result === 'left' && fleet.live.get(id)?.session === session) fleet.live.delete(id);
-  return fleet;
+  // One character beyond Latin-1 doubles the size of a string.
+  return { ...fleet, heapBytes: 2 * bytes + count * entryOverheadBytes };
 }
 
 function parseLive(id: string, entry: Entry): LiveInstance | null {

@@ -59,8 +59,7 @@ function endWithoutBody(stream: ServerHttp2Stream, headers: OutgoingHttpHeaders)
 /** @throws StatusError if the headers are too large, or ask for something that is not supported. */
 export function readMetadata(headers: IncomingHttpHeaders, rawHeaders: readonly string[]): Metadata {
   const { authorization = null, hasleader, token, 'grpc-encoding': encoding, 'grpc-timeout': timeout } = headers;
-  // HTTP/2 enforces the same limit, but only after the client has acknowledged it.
-  const bytes = rawHeaders.reduce((sum, { length }) => sum + length, 0);
+  const bytes = sizeOfHeaders(rawHeaders);
   if (bytes > etcdLimits.maxMetadataBytes) {
     const message = `the metadata has ${bytes} bytes, the limit is ${etcdLimits.maxMetadataBytes}`;
     throw new StatusError(codes.resourceExhausted, message);
@@ -163,4 +162,9 @@ class GrpcCall implements Wire {
   get #isOpen(): boolean {
     return !this.#stream.closed && !this.#stream.destroyed;
   }
+}
+
+/** HTTP/2 limits this to `maxMetadataBytes` itself, but only after the client has acknowledged that setting. */
+export function sizeOfHeaders(rawHeaders: readonly string[]): number {
+  return rawHeaders.reduce((sum, { length }) => sum + length, 0);
 }

@@ -7,7 +7,7 @@ import {
 } from 'node:http2';
 import type { Duplex } from 'node:stream';
 import type { EtcdConnection, Peer } from './connection.ts';
-import { isGrpc, serveCall } from './grpc-call.ts';
+import { isGrpc, serveCall, sizeOfHeaders } from './grpc-call.ts';
 import { etcdLimits } from './limits.ts';
 
 /** A connection that starts with the preface of HTTP/2. The port paces its input, and its `closing` event. */
@@ -85,6 +85,9 @@ export class GrpcConnection {
       const startedMs = performance.now();
       const isOpen = !stream.closed && !stream.destroyed;
       const isHttp = isOpen && !isGrpc(headers);
+      // With header compression, a hundred bytes can stand for half a megabyte.
+      if (isHttp && sizeOfHeaders(rawHeaders) > etcdLimits.maxMetadataBytes)
+        return this.#session.destroy(new Error(`the headers of a request exceed ${etcdLimits.maxMetadataBytes} bytes`));
       if (isHttp) socket.serveHttp(stream, headers, rawHeaders);
       const method = isOpen && !isHttp ? serveCall(connection, stream, headers, rawHeaders) : null;
       // Only a new connection can present a renewed certificate.

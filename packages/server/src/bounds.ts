@@ -108,6 +108,8 @@ export const bounds = {
   idleTimeoutMs: 620_000,
   /** Size of the headers of one request, in addition to the largest credentials. This is the default of Node.js. */
   maxHeaderBytes: 16_384,
+  /** Headers of one request, as in Apache. Each takes up to 250 bytes of memory, however short it is. */
+  maxHeaders: 100,
   /** Time to send the request body and read the whole response. */
   requestTimeoutMs: memberBounds.maxClientStallMs,
   /** Input passed to the HTTP parser at once, which limits how many pipelined requests it sees. */

@@ -2,9 +2,11 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type ClientHttp2Stream, constants, type IncomingHttpHeaders, type OutgoingHttpHeaders } from 'node:http2';
+import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { after, test } from 'node:test';
-import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
+import { frame, frameTypes, preface } from '@conclave/harness/attacks/grpc-frames';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { GrpcClient } from '../etcd/grpc-client.ts';
 
 const cluster = await ProcessCluster.start({ members: 1, etcd: true });
@@ -60,4 +62,15 @@ test('a watch does not hold up other requests', async () => {
   assert.match(String(await changed), /^event: (?:change|progress)/);
   watch.close(constants.NGHTTP2_CANCEL);
   assert.match(await read(start('GET', '/livez').end()), /^200 /);
+});
+
+test('headers that decompress to more than the limit close a connection that has not acknowledged it', async () => {
+  // In HPACK: GET http://a/, and a header of 4,000 bytes that the table keeps. Each further byte repeats it.
+  const request = Buffer.of(0x82, 0x86, 0x84, 0x01, 0x01, 0x61, 0x40, 0x01, 0x78, 0x7f, 0xa1, 0x1e);
+  const block = Buffer.concat([request, Buffer.alloc(4_000, 'a'), Buffer.alloc(120, 0xbe)]);
+  const endOfStreamAndHeaders = 0x5;
+  const socket = connect(Number(new URL(cluster.endpoints[0]!).port), '127.0.0.1').on('error', () => {});
+  socket.resume().write(Buffer.concat([preface(), frame(frameTypes.headers, endOfStreamAndHeaders, 1, block)]));
+  await cluster.member(1).line(/the headers of a request exceed 32768 bytes/, waitTimeoutMs);
+  socket.destroy();
 });

@@ -5,6 +5,10 @@ import type { Account, Admission, ClientCertificate, Task } from '@conclave/memb
 import { bounds } from '../bounds.ts';
 import { AuthorityRepair } from './authority-repair.ts';
 import { flowOf, openInput } from './flow.ts';
+import { HeaderBlockMeter } from './header-block-meter.ts';
+
+/** Memory of each byte of an unfinished header block, once `node:http2` has decompressed it. */
+const headerExpansion = 3;
 
 /**
  * Wraps a connection to pace its input to `node:http2`.
@@ -26,6 +30,7 @@ export class GrpcStream extends Duplex implements GrpcSocket {
   readonly #task: Task;
   readonly #input: Account;
   readonly #authority = new AuthorityRepair();
+  readonly #headerBlock = new HeaderBlockMeter();
   /** Input not yet passed on. The transport is paused while there is any. */
   #received: Buffer;
   #isVerifying = false;
@@ -79,6 +84,7 @@ export class GrpcStream extends Duplex implements GrpcSocket {
     this.#received = this.#received.subarray(piece.length);
     this.bytesRead += piece.length;
     this.#authority.apply(piece);
+    this.#headerBlock.read(piece);
     this.push(piece);
     this.#updateUsage();
     if (this.#received.length > 0) return true;
@@ -89,7 +95,8 @@ export class GrpcStream extends Duplex implements GrpcSocket {
   }
 
   #updateUsage(): void {
-    this.#input.add(this.#received.length + this.#transport.readableLength - this.#input.used);
+    const unparsedBytes = this.#received.length + this.#transport.readableLength;
+    this.#input.add(unparsedBytes + this.#headerBlock.bytes * headerExpansion - this.#input.used);
   }
 
   override _read(): void {}

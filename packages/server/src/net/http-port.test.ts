@@ -34,6 +34,28 @@ function get(path: string, more = ''): string {
   return `GET ${path} HTTP/1.1\r\nHost: a\r\n${more}\r\n`;
 }
 
+test('a request with too many headers is refused, instead of being served without the last ones', async (context) => {
+  const { dial } = await open(context, async (_, response) => void response.end());
+  const send = async (headers: number): Promise<string> => {
+    const socket = dial();
+    socket.write(get('/', `${'A: b\r\n'.repeat(headers - 2)}Connection: close\r\n`));
+    return text(socket);
+  };
+  assert.match(await send(bounds.maxHeaders), /^HTTP.1.1 200/);
+  for (const headers of [bounds.maxHeaders + 1, 990])
+    assert.match(await send(headers), /^HTTP.1.1 431.*more than 100 headers/s);
+});
+
+test('the headers of a request count as input until its response has ended', async (context) => {
+  const responses: { end(): void }[] = [];
+  const { admission, dial } = await open(context, async (_, response) => void responses.push(response));
+  dial().write(get('/', `Cookie: ${'a'.repeat(12_000)}\r\n`));
+  await until(() => responses.length > 0);
+  assert.ok(admission.pools.input.used > 12_000);
+  responses[0]?.end();
+  await until(() => admission.pools.input.used === 0);
+});
+
 test('pipelined requests are handled one at a time, in order', async (context) => {
   let inProgress = 0;
   let most = 0;
@@ -230,7 +252,7 @@ test('a body counts as input until it is read, even if it has passed the parser'
   await until(() => request !== null);
   socket.write(Buffer.alloc(bytes));
   await until(() => request?.readableLength === bytes);
-  assert.equal(input.used, bytes);
+  assert.ok(input.used >= bytes);
   socket.write(Buffer.alloc(bytes));
   await until(() => request?.socket.readableLength === bytes);
   assert.equal(input.used, 2 * bytes);

@@ -66,6 +66,8 @@ export class HttpPort {
     this.#listener = createNetServer({ ...options, ...keepAlive }, (socket) => this.#accept(socket));
     const maxHeaderSize = bounds.maxHeaderBytes + wireLimits.maxCredentialsBytes;
     this.#http = createServer({ maxHeaderSize, IncomingMessage: HttpRequest, keepAliveTimeout: bounds.idleTimeoutMs });
+    // Node.js drops further headers silently. One more than the limit shows that it was exceeded.
+    this.#http.maxHeadersCount = bounds.maxHeaders + 1;
     this.#http.on('request', (request, response) => void this.#request(request, response));
     this.#http.on('upgrade', (request, stream, head) => {
       request.toOriginForm();
@@ -202,6 +204,8 @@ export class HttpPort {
   async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     // An earlier response may have ended the connection. This one would then never be sent, and never emit `close`.
     if (!request.socket.writable) return;
+    if (request.rawHeaders.length > 2 * bounds.maxHeaders)
+      return void response.writeHead(431, { connection: 'close' }).end(`more than ${bounds.maxHeaders} headers\n`);
     const done = new AbortController();
     response.once('close', () => done.abort());
     try {

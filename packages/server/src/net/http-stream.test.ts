@@ -9,6 +9,10 @@ import { clientAdmission } from '../../testing/admission.ts';
 import { bounds } from '../bounds.ts';
 import { HttpStream } from './http-stream.ts';
 
+function requestWith(rawHeaders: string[]): IncomingMessage {
+  return { headers: {}, rawHeaders } as IncomingMessage;
+}
+
 test('a large response reaches the connection one TLS record at a time', async (context) => {
   const pieces: Buffer[] = [];
   const transport = new Duplex({
@@ -32,7 +36,7 @@ test('a response that is kept open has no time limit until its client stops read
   const transport = new Duplex({ read: () => {}, write: () => {} });
   let hasRoom = false;
   const stream = new HttpStream(transport as Socket, clientAdmission(), () => hasRoom).on('error', () => {});
-  await stream.waitForTurn({ headers: {} } as IncomingMessage, new EventEmitter() as ServerResponse);
+  await stream.waitForTurn(requestWith([]), new EventEmitter() as ServerResponse);
   assert.throws(() => stream.keepOpen(), { code: 'OVERLOADED' });
   hasRoom = true;
   stream.keepOpen();

@@ -9,6 +9,8 @@ import { flowOf, openInput, type PortAdmission } from './flow.ts';
 const emptyBuffer = Buffer.alloc(0);
 /** The start of the preface of HTTP/2, which no method of HTTP/1.1 shares (RFC 9113 §3.4). */
 const http2Preface = 'PRI';
+/** Memory of the name or the value of a parsed header, apart from its text. */
+const headerPartBytes = 128;
 
 /**
  * Exempts an authenticated request from the request timeout, so that its response can wait or stream. The connection is
@@ -43,6 +45,8 @@ export class HttpStream extends Duplex {
   /** Resolves when the response to the latest request is done. */
   #lastResponseDone: Promise<void> | null = null;
   #latestRequest: IncomingMessage | null = null;
+  /** Memory of its URL and headers, which an event stream keeps for as long as it lasts. */
+  #headBytes = 0;
   /** Lower bound for the body bytes of the latest request that have yet to reach the parser. */
   #bodyBytes = 0;
   #timeout: NodeJS.Timeout;
@@ -70,7 +74,9 @@ export class HttpStream extends Duplex {
    */
   async waitForTurn(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const earlier = this.#lastResponseDone;
+    const { rawHeaders, url = '' } = request;
     this.#latestRequest = request;
+    this.#headBytes = rawHeaders.reduce((sum, { length }) => sum + length + headerPartBytes, url.length);
     this.#bodyBytes = Number(request.headers['content-length'] ?? 0) - bounds.maxParsedBytes;
     this.#pendingResponses++;
     this.#restartTimeout(bounds.requestTimeoutMs);
@@ -80,6 +86,7 @@ export class HttpStream extends Duplex {
         if (--this.#pendingResponses === 0 && this.writable) {
           this.#restartTimeout(request.complete ? bounds.idleTimeoutMs : bounds.headersTimeoutMs);
           this.#isIdle = request.complete;
+          if (this.#isIdle) [this.#latestRequest, this.#headBytes] = [null, 0];
         }
         this.#advance();
         resolve();
@@ -165,7 +172,7 @@ export class HttpStream extends Duplex {
   /** A body that waits for room is in three buffers: before the parser, on its way there, and in the request. */
   #updateUsage(): void {
     const bytes = this.#received.length + this.readableLength + (this.#latestRequest?.readableLength ?? 0);
-    this.#input.add(bytes - this.#input.used);
+    this.#input.add(bytes + this.#headBytes - this.#input.used);
   }
 
   #advance(): void {

@@ -26,7 +26,9 @@ export function sendFrame(socket: WebSocket, transport: Socket, payload: Uint8Ar
   if (socket.readyState !== socket.OPEN) return;
   const mask = isClient ? masked : 0;
   const headerBytes = (length < longLength ? 2 : 4) + (isClient ? maskBytes : 0);
-  const frame = Buffer.allocUnsafe(headerBytes + length);
+  // A frame that has to wait would keep the whole slab of Node's buffer pool in memory, which is 8 KiB.
+  const size = headerBytes + length;
+  const frame = transport.writableLength > 0 ? Buffer.allocUnsafeSlow(size) : Buffer.allocUnsafe(size);
   frame[0] = finalBinary;
   if (length < longLength) frame[1] = mask + length;
   else {
