@@ -252,10 +252,11 @@ test('a body counts as input until it is read, even if it has passed the parser'
   await until(() => request !== null);
   socket.write(Buffer.alloc(bytes));
   await until(() => request?.readableLength === bytes);
-  assert.ok(input.used >= bytes);
+  const headBytes = input.used - bytes;
+  assert.ok(headBytes >= 0 && headBytes < 1_000);
   socket.write(Buffer.alloc(bytes));
   await until(() => request?.socket.readableLength === bytes);
-  assert.equal(input.used, 2 * bytes);
+  assert.equal(input.used, headBytes + 2 * bytes);
   request?.resume();
   socket.write('more');
   await until(() => input.used === 0);
