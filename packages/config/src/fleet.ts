@@ -63,7 +63,8 @@ export async function listInstances(client: Client, name: string, options: CallO
 
 /**
  * Throws LIMIT_EXCEEDED if the document has too many instance keys. If `steps` is given, instances keep only the labels
- * that it names, because labels take ten times as much memory as their text. `heapBytes` then bounds the result's size.
+ * that it names, because labels take ten times as much memory as their text. The result then takes at most
+ * `heapBytes`.
  */
 export async function readFleet(
   root: Client,

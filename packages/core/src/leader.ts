@@ -74,7 +74,7 @@ export function heartbeatTimeout(raft: Raft): void {
  * heartbeats prevent the election of a healthy one (hashicorp/raft #503, #614; consul #3552).
  *
  * A backlog extends the timeout, because a flood slows down a healthy disk, and would do the same to the next leader.
- * What piles up later does not, or a dead disk would earn its own extension.
+ * Only the backlog from when the write began counts, because a stalled disk causes a backlog itself.
  *
  * The write must have been overdue at the last round, so that a pause of this process is not blamed on the disk.
  */

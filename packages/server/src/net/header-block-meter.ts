@@ -10,7 +10,7 @@ const endHeaders = 0x4;
 export class HeaderBlockMeter {
   readonly #frameHeader = Buffer.alloc(frameHeaderBytes);
   #frameHeaderLength = 0;
-  /** What is left of the payload of the current frame. */
+  /** Payload bytes of the current frame that have not arrived yet. */
   #missingBytes = prefaceBytes;
   #isInBlock = false;
   #endsBlock = false;
