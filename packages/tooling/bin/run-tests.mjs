@@ -118,6 +118,9 @@ function report({ flaky, outcomes }) {
   const fileCount = selection.paths.length + explicitFiles.length;
   console.log(`${fileCount} files in ${((performance.now() - started) / 1000).toFixed(1)} s`);
   for (const { files, test } of flaky) console.log(`FLAKY: ${describeFiles(files)}, ${test ?? 'test process'}`);
+  // The details of a failure may be an hour further up.
+  for (const { files, result, test } of outcomes)
+    if (result === 'failed') console.log(`FAILED: ${describeFiles(files)}, ${test ?? 'test process'}`);
   const isEmpty = passed === 0 && selection.paths.length === matchedPaths.length;
   if (isEmpty) console.error('no test passed, which is a failure');
   console.log(`${passed} passed, ${failed} failed, ${skipped} skipped`);

@@ -36,7 +36,7 @@ export interface OperationShapes {
   };
   readonly release: { in: Hold; out: { readonly released: boolean } };
   readonly holder: { in: Nothing; out: Partial<Hold> };
-  /** Renews a whole session, so its key is `null`. */
+  /** Renews all holds of an owner, so its key is `null`. */
   readonly renew: { in: { readonly owner: string }; out: Nothing };
   /** An access to a fenced resource. `seq` is the order in which the resource handled it. */
   readonly use: { in: Hold; out: { readonly accepted: boolean; readonly seq: number } };

@@ -12,6 +12,7 @@ const nsPerMs = 1e6;
 const config = JSON.parse(process.argv[2] ?? '') as WorkerConfig;
 const recorder = new HistoryRecorder({ path: config.historyPath });
 const { guardedKey, kind, lockDelayMs, name, subject, ttlMs } = config;
+let acquires = 0;
 let writes = 0;
 
 await using client = await connect({
@@ -20,20 +21,21 @@ await using client = await connect({
   author: callerTag(name),
   metadata: { application: name },
 });
-for (let generation = 1; ; generation++) {
+for (;;) {
   try {
     await using session = await client.session({ ttlMs, timeoutMs: Number.MAX_SAFE_INTEGER });
-    while (!session.signal.aborted) await hold(session, `${name}/${generation}`);
+    while (!session.signal.aborted) await hold(session, `${name}/${++acquires}`);
   } catch (error) {
     if (!ConclaveError.is(error)) throw error;
   }
 }
 
-async function acquireLock(session: Session): Promise<Pick<Lock, 'fence' | 'guard' | 'signal'>> {
+async function acquireLock(session: Session): Promise<Pick<Lock, 'fence' | 'guard' | 'remainingMs' | 'signal'>> {
   const options = { session, lockDelayMs };
   return kind === 'lock' ? client.lock(subject, options) : client.election(subject).campaign(name, options);
 }
 
+/** Each hold has an owner of its own, because it can end while its session is still being renewed. */
 async function hold(session: Session, owner: string): Promise<void> {
   const acquire = recorder.begin(owner, 'acquire', subject, { owner, ttl_ns: ttlMs * nsPerMs });
   const held = await acquireLock(session).catch((error: unknown) => {
@@ -49,7 +51,7 @@ async function hold(session: Session, owner: string): Promise<void> {
   });
   const guard = held.guard();
   for (let use = 0; !held.signal.aborted; use++) {
-    recordRenewal(session, owner);
+    recordRenewal(held, owner);
     await useResource(owner, token);
     await write(guard, owner);
     if (use === 0) console.log(`used ${token}`);
@@ -60,9 +62,9 @@ async function hold(session: Session, owner: string): Promise<void> {
 }
 
 /** Records a lower bound for the last renewal, so that the earliest legal expiry is known even after SIGKILL. */
-function recordRenewal(session: Session, owner: string): void {
+function recordRenewal(held: Pick<Lock, 'remainingMs'>, owner: string): void {
   const now = recorder.nowNs();
-  const remainingMs = session.remainingMs();
+  const remainingMs = held.remainingMs();
   if (remainingMs === 0) return;
   const call_ns = Math.round(now - Math.max(0, ttlMs - remainingMs) * nsPerMs);
   recorder.append({

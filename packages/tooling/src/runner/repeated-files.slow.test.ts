@@ -124,7 +124,7 @@ test('one', () => timeOutIf(isFirst, 'the first failure'));
 test('two', () => timeOutIf(!isFirst, 'the second failure'));`,
   });
   assert.match(lines.join('\n'), /a\.test\.ts: one\n.*the first failure[^]*a\.test\.ts: two\n.*the second failure/);
-  assert.equal(lines.at(-1), '1 passed, 1 failed, 0 skipped');
+  assert.deepEqual(lines.slice(-2), ['FAILED: packages/cli/src/a.test.ts, two', '1 passed, 1 failed, 0 skipped']);
   assert.doesNotMatch(lines.join('\n'), /FLAKY/);
   assert.equal(code, 1);
 });
