@@ -172,6 +172,7 @@ async function run(
     store: storage,
     host,
     memory: new ProcessMemory(memoryLimits(options)),
+    limitConnections: (share) => clients.limitConnections(share),
     traced: createSpanRecorder(id, log),
     hash,
     signFence: createFenceSigner(key),
@@ -220,7 +221,8 @@ async function run(
     limits.peers,
   );
   const etcd = adapter === null ? null : new adapter.EtcdApi(member, log, clientLiveness);
-  const clients = new ClientPorts(member, identity, options, log, { dashboard, etcd, maxConnections: limits.clients });
+  const network = { dashboard, etcd, maxConnections: limits.clients };
+  const clients: ClientPorts = new ClientPorts(member, identity, options, log, network);
   host.alarms.set('certificate', () => clients.certificate?.alarm ?? null);
   const addresses = listenAddresses(options, ownAddress(identity));
   const close = async (): Promise<void> => {

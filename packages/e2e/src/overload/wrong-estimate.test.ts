@@ -1,11 +1,13 @@
 // The measurement of a member's real memory, which backs the estimate (docs/internals/overload.md#the-backstop).
 import assert from 'node:assert/strict';
+import { connect as connectTcp } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { connect } from '@conclave/client';
 import { Attacker } from '@conclave/harness/attacks/attacker';
-import { attackDuring } from '@conclave/harness/attacks/trial';
+import { attackDuring, hostileAddress, listPorts } from '@conclave/harness/attacks/trial';
 import { Child } from '@conclave/harness/processes/child';
+import { conclaveArguments } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { requires } from '@conclave/harness/processes/requires';
 import { scriptArguments } from '@conclave/harness/processes/script';
@@ -47,4 +49,32 @@ test('with an estimate that is twenty times too low, no member dies, and a small
   heapMib = Number(/It needs about \d+ MiB, with a heap of (\d+) MiB/.exec(advice)?.[1]);
   cluster.run(follower);
   await cluster.ready(follower);
+});
+
+test('if each connection takes 256 KiB that nobody counts, a flood of them kills no member', {
+  skip: requires('linux'),
+  timeout: timeoutMs,
+}, async (context) => {
+  const leak = `
+    import { subscribe } from 'node:diagnostics_channel';
+    subscribe('net.server.socket', ({ socket }) => (socket.kept = Array(32_768).fill(0.5)));`;
+  const flags = ['--max-old-space-size=256', `--import=data:text/javascript,${encodeURIComponent(leak)}`];
+  const launch = (args: readonly string[]): Child =>
+    new Child([...flags, ...conclaveArguments([...args, '--memory-budget=512MiB'])]);
+  await using cluster = await ProcessCluster.start({ members: 1, electionMs: 3_000, launch });
+  await using bystander = await connect({ endpoints: cluster.endpoints });
+  const lock = await bystander.lock('kept');
+
+  const port = (await listPorts(cluster))[0]!.clientPort;
+  // Together they would take four times the heap.
+  for (let i = 0; i < 4_000; i++) {
+    const socket = connectTcp({ host: '127.0.0.1', port, localAddress: hostileAddress }).on('error', () => {});
+    context.after(() => socket.destroy());
+    socket.write('GET /livez HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n');
+    await new Promise((resolve) => socket.once('data', resolve).once('close', resolve));
+  }
+  await cluster.member(1).line(/lowered the connection limit/, 0);
+  await using newcomer = await connect({ endpoints: cluster.endpoints });
+  await newcomer.get('kept');
+  assert.equal(lock.signal.aborted, false);
 });

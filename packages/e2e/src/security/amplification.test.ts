@@ -12,7 +12,10 @@ const keepsNothing = [
 /** The short search probes each of these operations once. A new native operation is among them. */
 const [budget, timeout] = process.env['CONCLAVE_TEST_SOAK']
   ? [{ seed: readCommitSeed(), seconds: 1_200 }, 1_400_000]
-  : [{ seed: 1, only: new RegExp(`^native (?!(?:${keepsNothing})$)|^HTTP PUT /v1/keys|^gRPC .*Watch$`) }, 600_000];
+  : [
+      { seed: 1, only: new RegExp(`^native (?!(?:${keepsNothing})$)|^HTTP PUT /v1/keys|^gRPC .*Watch$|^connection`) },
+      600_000,
+    ];
 
 test('no shape of request takes more memory than its charge, or passes the guard', { skip, timeout }, async () => {
   const { findings, refused } = await search(budget);

@@ -9,10 +9,11 @@ import type { MeasuredMember, Principal } from './measured-member.ts';
 import { NativeConnection } from './native-connection.ts';
 import type { Request, Shape } from './operations.ts';
 import { heldName, newSession, type Session, ShapeValues } from './shape.ts';
+import type { Script } from './wire.ts';
 
 const { maxSessionsPerConnection, sessionSecretBytes } = wireLimits;
 /** Requests that are sent at once. */
-const batchLengths = { native: 256, grpc: 64, http: 16 };
+const batchLengths = { native: 256, grpc: 64, http: 16, connection: 16 };
 const maxBatchBytes = 2 ** 20;
 /** Requests count as waiting by design, such as for a lock, after this much silence and a later write. */
 const patienceMs = 30;
@@ -37,7 +38,7 @@ export function sample({ genes, operation }: Shape): Sample {
   const values = new ShapeValues(genes, { index: 0, session: noSession(), revision: 1 });
   const request = operation.generate(values);
   const { body, describe, transport } = request;
-  const bytes = body.length + (transport === 'native' ? 0 : request.path.length + request.headers.join().length);
+  const bytes = body.length + ('path' in request ? request.path.length + request.headers.join().length : 0);
   const batchLength = Math.min(batchLengths[transport], Math.floor(maxBatchBytes / bytes));
   return { values, transport, bytes, batchLength, description: batchLength === 0 ? null : describe() };
 }
@@ -45,7 +46,8 @@ export function sample({ genes, operation }: Shape): Sample {
 export class Attacker implements Disposable {
   readonly #member: MeasuredMember;
   readonly #token: string;
-  readonly #sockets: Socket[] = [];
+  /** All sockets, each with the number of connections that the member counts for it. */
+  readonly #sockets = new Map<Socket, number>();
   readonly #agent = Object.assign(new Agent({ keepAlive: true }), { createConnection: () => this.#connect() });
   #http2: ClientHttp2Session | null = null;
   #connection: NativeConnection | null = null;
@@ -60,11 +62,11 @@ export class Attacker implements Disposable {
   }
 
   get connections(): number {
-    return this.#sockets.filter(({ destroyed }) => !destroyed).length;
+    return [...this.#sockets].reduce((sum, [{ destroyed }, weight]) => sum + (destroyed ? 0 : weight), 0);
   }
 
   get outputBytes(): number {
-    return this.#sockets.reduce((sum, { bytesRead }) => sum + bytesRead, 0);
+    return [...this.#sockets.keys()].reduce((sum, { bytesRead }) => sum + bytesRead, 0);
   }
 
   get stockedSessions(): number {
@@ -108,6 +110,7 @@ export class Attacker implements Disposable {
       });
       const responses = requests.map(async (request) => this.#send(connection, request));
       if (requests[0]?.transport === 'native') connection.send(requests.map(({ body }) => body));
+      if (requests[0]?.transport === 'connection') await Promise.all(responses);
       refused += await this.#countRefusals(responses);
     }
     return refused;
@@ -158,11 +161,34 @@ export class Attacker implements Disposable {
 
   /** Resolves to whether the member has accepted the request. A native one is sent later, with its batch. */
   async #send(connection: NativeConnection, request: Request): Promise<boolean> {
+    if (request.transport === 'connection') return this.#play(request.script);
     if (request.transport !== 'native')
       return request.transport === 'http' ? this.#sendHttp(request) : this.#sendGrpc(request);
     if (request.id === null) return true;
     const response = await connection.responseTo(request.id);
     return response !== null && !('error' in response);
+  }
+
+  /** Resolves to whether the member has left the connection open. */
+  async #play({ ending, reads, render, weight }: Script): Promise<boolean> {
+    const socket = this.#connect(weight).resume();
+    const closed = new Promise((resolve) => socket.once('close', resolve));
+    const responded = async () => Promise.race([closed, new Promise((resolve) => socket.once('data', resolve))]);
+    for (const [index, bytes] of render(this.#token).entries()) {
+      if (index > 0) await responded();
+      socket.write(bytes);
+    }
+    if (!reads) socket.pause();
+    // On a busy machine, only a later request shows that the member has had time to respond.
+    for (let before = -1; before < socket.bytesRead && !socket.destroyed; ) {
+      before = socket.bytesRead;
+      await delay(patienceMs);
+      await this.#member.sync();
+    }
+    const isOpen = !socket.destroyed;
+    if (ending === 'ends') socket.end();
+    else if (ending === 'resets' && isOpen) socket.resetAndDestroy();
+    return isOpen;
   }
 
   async #sendHttp(request: HttpRequest): Promise<boolean> {
@@ -222,14 +248,14 @@ export class Attacker implements Disposable {
     return this.#connection;
   }
 
-  #connect(): Socket {
+  #connect(weight = 1): Socket {
     const socket = this.#member.connect();
-    this.#sockets.push(socket);
+    this.#sockets.set(socket, weight);
     return socket;
   }
 
   [Symbol.dispose](): void {
     this.#http2?.destroy();
-    for (const socket of this.#sockets) socket.destroy();
+    for (const socket of this.#sockets.keys()) socket.destroy();
   }
 }

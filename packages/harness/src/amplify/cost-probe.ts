@@ -7,6 +7,8 @@ import type { Shape } from './operations.ts';
 export const maxBytesPerChargedByte = 1.5;
 /** Each round counts as charged at least this much, which covers bytecode and other noise. */
 const noiseBytes = 131_072;
+/** Each measurement adds this much to LevelDB's write buffers. */
+const nativeNoiseBytes = 2 * 2 ** 20;
 /** Room for the tables that the estimate leaves out, such as the past holds. */
 const maxUnchargedBytes = 8 * 2 ** 20;
 const minRounds = 3;
@@ -14,9 +16,10 @@ const maxRounds = 7;
 /** The first round has about this many bytes of requests, where each of their values counts as `valueBytes` more. */
 const roundBytes = 2 * 2 ** 20;
 const valueBytes = 512;
-const maxRoundLengths = { native: 256, grpc: 64, http: 64 };
-/** No pool counts an open connection. The member limits their number instead. */
-const connectionBytes = memoryBudgets.min / connectionsWithin(memoryBudgets.min);
+const minRoundLengths = { native: 4, grpc: 4, http: 4, connection: 32 };
+const maxRoundLengths = { native: 256, grpc: 64, http: 64, connection: 64 };
+/** No pool counts an open connection. The member limits their number instead, and plans half of the room for TLS. */
+const connectionBytes = memoryBudgets.min / connectionsWithin(memoryBudgets.min) / 2;
 
 export interface Costs {
   /** Retained bytes per charged byte. */
@@ -41,32 +44,38 @@ export interface CostResult {
 export function roundLength(shape: Shape, outputBytes = 0): number {
   const { bytes, transport, values } = sample(shape);
   const length = Math.ceil(roundBytes / (bytes + outputBytes + values.count * valueBytes));
-  return Math.max(4, Math.min(length, maxRoundLengths[transport]));
+  return Math.max(minRoundLengths[transport], Math.min(length, maxRoundLengths[transport]));
 }
 
-/** Sends rounds of requests, each twice as long as the last, until one takes no more memory than it should. */
+/** Sends rounds of requests, most twice as long as the last, until one takes no more memory than it should. */
 export async function probeCosts(member: MeasuredMember, shape: Shape): Promise<CostResult> {
   using attacker = new Attacker(member, 'root');
+  const { batchLength, bytes, transport } = sample(shape);
   const measure = async () => {
-    const { capacityBytes, retainedBytes, totalBytes } = await member.measure();
+    const { capacityBytes, nativeBytes, objectBytes, totalBytes } = await member.measure();
     const chargedBytes = totalBytes + attacker.connections * connectionBytes;
-    return { retainedBytes, chargedBytes, outputBytes: attacker.outputBytes, isFull: totalBytes > capacityBytes / 3 };
+    const isFull = totalBytes > capacityBytes / 3;
+    return { objectBytes, nativeBytes, chargedBytes, outputBytes: attacker.outputBytes, isFull };
   };
-  const { batchLength, bytes } = sample(shape);
   const warmUp = Math.min(batchLength, Math.ceil(roundLength(shape) / 4));
   const isAccepted = (await attacker.repeat(shape, warmUp)) === 0;
   let before = await measure();
   let length = roundLength(shape, before.outputBytes / warmUp);
+  // Small blocks outside V8 stay resident once they are freed, so there only equal rounds tell garbage from growth.
+  const growth = transport === 'connection' ? 1 : 2;
   let costs: Costs | null = null;
   let problem: string | null = null;
-  for (let [round, excessBytes] = [1, 0]; ; round++, length *= 2) {
+  for (let [round, excessBytes] = [1, 0]; ; round++, length *= growth) {
     let refused = 0;
     const { cpuUs, longestUs } = await member.time(async () => (refused = await attacker.repeat(shape, length)));
     // Growth that only a limit has ended counts too.
     if (costs !== null && round > minRounds && isAccepted && refused > length / 2)
       return { costs, problem, isMemberFull: true };
     const after = await measure();
-    const retained = after.retainedBytes - before.retainedBytes;
+    // Parsers live outside V8. So does LevelDB, whose buffers would drown the small charges of other shapes.
+    const native =
+      transport === 'connection' ? Math.max(0, after.nativeBytes - before.nativeBytes - nativeNoiseBytes) : 0;
+    const retained = after.objectBytes - before.objectBytes + native;
     const charged = Math.max(0, after.chargedBytes - before.chargedBytes);
     costs = {
       memory: retained / Math.max(charged, noiseBytes),

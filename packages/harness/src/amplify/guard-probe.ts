@@ -56,6 +56,10 @@ export class GuardProbe implements AsyncDisposable {
     return probe;
   }
 
+  get output(): string {
+    return this.#member.output;
+  }
+
   /** Repeats the shape for as long as the state grows. Returns what is wrong then, or `null`. */
   async run(shape: Shape): Promise<string | null> {
     const startBytes = this.#liveBytes;

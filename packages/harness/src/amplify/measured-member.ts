@@ -34,7 +34,7 @@ export interface MemberOptions {
 
 /** A turn of the event loop is measured in CPU time, so that other processes do not lengthen it. */
 const reporter = `
-  import { getHeapSpaceStatistics } from 'node:v8';
+  import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
   const cpuUs = ({ system, user } = process.cpuUsage()) => system + user;
   let [reports, tickUs, longestUs, timer] = [0, 0, 0, null];
   const tick = (nowUs = cpuUs()) => ([longestUs, tickUs] = [Math.max(longestUs, nowUs - tickUs), nowUs]);
@@ -47,7 +47,9 @@ const reporter = `
   process.on('SIGURG', () => {
     gc();
     const spaces = getHeapSpaceStatistics().filter((space) => !space.space_name.startsWith('code'));
-    console.log(++reports, spaces.reduce((sum, space) => sum + space.space_used_size, process.memoryUsage().arrayBuffers));
+    const { arrayBuffers, rss } = process.memoryUsage();
+    const nativeBytes = rss - getHeapStatistics().total_physical_size - arrayBuffers;
+    console.log(++reports, spaces.reduce((sum, space) => sum + space.space_used_size, arrayBuffers), nativeBytes);
   });`;
 
 /** A single-threaded collection frees dead buffers at once. */
@@ -57,6 +59,9 @@ const reportingFlags = [
   '--no-flush-bytecode',
   `--import=data:text/javascript,${encodeURIComponent(reporter)}`,
 ];
+
+/** Makes glibc return all but small blocks to the system at once, so that the resident memory shows what is in use. */
+const env = { MALLOC_MMAP_THRESHOLD_: '16384' };
 
 const put = (key: string, bytes: number) =>
   ({
@@ -99,14 +104,11 @@ export class MeasuredMember implements AsyncDisposable {
     this.port = port;
     const args = [
       ['server', '--id=1', '--cluster=amplify', `--member=1=ws://127.0.0.1:${port},ws://127.0.0.1:${peerPort}`],
-      [`--data=${this.#directory.path}`, '--etcd', '--enforce-access', '--no-throttle', '--log-level=error'],
+      [`--data=${this.#directory.path}`, '--etcd', '--enforce-access', '--no-throttle', '--log-level=warn'],
       `--memory-budget=${memoryBudgets.min / 2 ** 20}MiB`,
     ].flat();
-    this.#child = new Child([
-      ...reportingFlags,
-      ...nodeFlags,
-      ...(program === undefined ? conclaveArguments(args) : [program, ...args]),
-    ]);
+    const command = program === undefined ? conclaveArguments(args) : [program, ...args];
+    this.#child = new Child([...reportingFlags, ...nodeFlags, ...command], { env });
   }
 
   static async start(options: MemberOptions): Promise<MeasuredMember> {
@@ -136,6 +138,11 @@ export class MeasuredMember implements AsyncDisposable {
 
   get welcome(): Welcome {
     return this.#root.welcome;
+  }
+
+  /** The end of the log. */
+  get output(): string {
+    return this.#child.output();
   }
 
   tokenOf(principal: Principal): string {
@@ -195,15 +202,15 @@ export class MeasuredMember implements AsyncDisposable {
     return { liveBytes, totalBytes, capacityBytes };
   }
 
-  /** Returns the size of all objects and buffers after a garbage collection, and the charge for them. */
-  async measure(): Promise<Charge & { readonly retainedBytes: number }> {
+  /** Returns the size of all objects and buffers after a garbage collection, that of all else, and the charge. */
+  async measure(): Promise<Charge & { readonly objectBytes: number; readonly nativeBytes: number }> {
     if (!this.#reportsHistory) await this.#compact();
     await this.#root.perform([flush]);
     // The decoders keep their last input.
     await this.sync();
     const charge = await this.charge();
-    const [retainedBytes = 0] = await this.#report('SIGURG');
-    return { ...charge, retainedBytes };
+    const [objectBytes = 0, nativeBytes = 0] = await this.#report('SIGURG');
+    return { ...charge, objectBytes, nativeBytes };
   }
 
   /** Returns the CPU time that the member uses during `work`, and that of its longest turn. */

@@ -22,18 +22,29 @@ import {
   variantsOf,
 } from '../fuzz/native.ts';
 import { distinct, type Genes, type ShapeValues } from './shape.ts';
+import { listConnections, type Script } from './wire.ts';
 
-export type Request = { readonly body: Buffer; readonly describe: () => string | null } & (
-  | { readonly transport: 'native'; readonly id: number | null }
-  | (HttpRequest & { readonly transport: 'http' | 'grpc' })
-);
+interface Described {
+  readonly body: Buffer;
+  readonly describe: () => string | null;
+}
 
-export interface ApiOperation {
+/** A request that a well-behaved connection carries. */
+export type PlainRequest = Described &
+  (
+    | { readonly transport: 'native'; readonly id: number | null }
+    | (HttpRequest & { readonly transport: 'http' | 'grpc' })
+  );
+
+export type Request = PlainRequest | (Described & { readonly transport: 'connection'; readonly script: Script });
+
+export interface ApiOperation<Generated extends Request = Request> {
   readonly name: string;
+  readonly transport: Generated['transport'];
   /** Whether it can change the rules or settings for later probes. */
   readonly isAdministrative?: boolean;
   /** The request's `describe` returns `null` if it is known to be invalid. */
-  readonly generate: (values: ShapeValues) => Request;
+  readonly generate: (values: ShapeValues) => Generated;
 }
 
 export interface Shape {
@@ -45,31 +56,35 @@ export function listOperations(api: Api, cluster: Welcome): ApiOperation[] {
   const example = (variant: Variant): Operation => ({ type: nameOf(variant) }) as Operation;
   const carried = allowedIn(Operation)
     .filter((variant) => isClientOperation(example(variant)))
-    .map((variant): ApiOperation => {
+    .map((variant): ApiOperation<PlainRequest> => {
       const carrier = messages.get(isQuery(example(variant)) ? 'query' : 'mutate')!;
       const isAdministrative = !variantsOf(ApplicationOperation).includes(variant);
       return {
         name: `${isAdministrative ? 'admin' : 'native'} ${nameOf(variant)}`,
+        transport: 'native',
         isAdministrative,
         generate: (values) => generateNative(values, carrier, pack(generate(values, variant, '', {}))),
       };
     });
   const native = controls.map(
-    (message): ApiOperation => ({
+    (message): ApiOperation<PlainRequest> => ({
       name: `native ${nameOf(message)}`,
+      transport: 'native',
       generate: (values) => generateNative(values, message, null),
     }),
   );
   const http = api.map(
-    (operation): ApiOperation => ({
+    (operation): ApiOperation<PlainRequest> => ({
       name: `HTTP ${operation.method} ${operation.template}`,
+      transport: 'http',
       generate: (values) => overHttp(generateApiRequest(values, [operation])),
     }),
   );
   const leaseOffset = toEtcdLease(cluster, 0);
-  const etcd = [...methodsByGrpcPath.values()].flatMap((method): ApiOperation[] => [
+  const etcd = [...methodsByGrpcPath.values()].flatMap((method): ApiOperation<PlainRequest>[] => [
     {
       name: `gRPC ${method.path}`,
+      transport: 'grpc',
       generate: (values) => {
         const request = generateGrpcRequest(Object.assign(values, { leaseOffset }), method);
         return { ...request, transport: 'grpc', describe: () => describeCall(method, request.body) };
@@ -77,13 +92,15 @@ export function listOperations(api: Api, cluster: Welcome): ApiOperation[] {
     },
     {
       name: `JSON ${method.path}`,
+      transport: 'http',
       generate: (values) => overHttp(generateGatewayRequest(Object.assign(values, { leaseOffset }), method)),
     },
   ]);
-  return [...carried, ...native, ...http, ...etcd];
+  const plain = [...carried, ...native, ...http, ...etcd];
+  return [...plain, ...listConnections(plain)];
 }
 
-function generateNative(values: ShapeValues, message: Variant, operation: Buffer | null): Request {
+function generateNative(values: ShapeValues, message: Variant, operation: Buffer | null): PlainRequest {
   const id = distinct();
   const presets: Presets = {
     [`${nameOf(message)}.id`]: () => id,
@@ -108,7 +125,7 @@ function generateNative(values: ShapeValues, message: Variant, operation: Buffer
   return { transport: 'native', id: hasResponse ? id : null, body, describe };
 }
 
-function overHttp(request: HttpRequest): Request {
+function overHttp(request: HttpRequest): PlainRequest {
   const { body, headers, path } = request;
   const describe = (): string =>
     [path, ...headers.slice(1), body].map((part) => shorten(part.toString().replaceAll('\n', ' '), 200)).join(' ');

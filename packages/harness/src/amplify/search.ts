@@ -37,6 +37,8 @@ export interface SearchResult {
 const maxDraws = 300;
 const maxTrials = 24;
 const maxCandidates = 32;
+/** The few operations that are whole connections have the most shapes, so they get this share of the new ones. */
+const connectionShare = 0.4;
 /** Many operations fit through the same hole, and each finding takes a new member. */
 const maxGuardFindings = 2;
 const measuresToPursue: readonly Measure[] = ['memory', 'memory', 'memory', 'memory', 'guard', 'cpu', 'step', 'output'];
@@ -50,6 +52,7 @@ export async function search(options: SearchOptions): Promise<SearchResult> {
   const api = parseApi(await (await first.get('/v1/openapi.json')).json());
   const operations = listOperations(api, first.welcome).filter(({ name }) => only.test(name));
   if (operations.length === 0) throw new Error(`no operation matches ${only}`);
+  const connections = operations.filter(({ transport }) => transport === 'connection');
   const probes = options.probes ?? (seconds === undefined ? operations.length : Number.POSITIVE_INFINITY);
   const worst: SearchResult['worst'] = { memory: [], guard: [], cpu: [], step: [], output: [] };
   const result = { probes: 0, findings: new Map(), worst, refused: new Set(operations.map(({ name }) => name)) };
@@ -61,15 +64,16 @@ export async function search(options: SearchOptions): Promise<SearchResult> {
     const unprobed = operations[result.probes];
     const parent = unprobed ? { operation: unprobed, genes: [] } : chooseParent(draws, worst);
     const probability = draws.pick([0.1, 0.3, 1]);
+    const candidates = draws.chance(connectionShare) && connections.length > 0 ? connections : operations;
     const { isAccepted, shape } = await findShape(await members.roomy(), tried, () => ({
-      operation: parent?.operation ?? draws.pick(operations),
+      operation: parent?.operation ?? draws.pick(candidates),
       genes: mutate(draws, parent?.genes, probability),
     }));
     if (shape === null) continue;
     const { operation } = shape;
     if (isAccepted) result.refused.delete(operation.name);
     const scores = await probe(members, shape, result.findings, log).catch((cause: unknown) => {
-      throw new Error(`the probe of ${describeShape(shape)} failed`, { cause });
+      throw new Error(`the probe of ${describeShape(shape)} failed\n${members.output}`, { cause });
     });
     for (const [measure, score] of Object.entries(scores) as [Measure, number][]) {
       const all = [...worst[measure], { shape, score }].toSorted((a, b) => b.score - a.score);
@@ -143,6 +147,8 @@ async function probe(
     return costs;
   };
   const attackGuard = async (principal: 'holder' | 'reader'): Promise<number> => {
+    // The request inside a connection's shape has probes of its own.
+    if (shape.operation.transport === 'connection') return 0;
     const kind = `${principal} passes the guard`;
     if ([...findings.keys()].filter((found) => found.startsWith(kind)).length === maxGuardFindings) return 0;
     const guard = await members.guarded(principal);
@@ -171,6 +177,10 @@ class Members implements AsyncDisposable {
 
   constructor(options: MemberOptions) {
     this.#options = options;
+  }
+
+  get output(): string {
+    return [this.#roomy, ...this.#guarded.values()].map((each) => each?.output).join('\n\n');
   }
 
   async roomy(): Promise<MeasuredMember> {

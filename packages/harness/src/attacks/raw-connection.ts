@@ -18,14 +18,9 @@ const maskBit = 0x80;
 /** Delay before reconnecting after a refused connection. */
 const retryMs = 100;
 
-const hello: Omit<Hello, 'credentials'> = {
-  type: 'hello',
-  minVersion: 1,
-  maxVersion: 1,
-  author: 'hostile',
-  clusterId: null,
-  sessions: [],
-};
+export function helloWith(credentials: string | null): Hello {
+  return { type: 'hello', minVersion: 1, maxVersion: 1, author: 'hostile', clusterId: null, sessions: [], credentials };
+}
 
 /** A client message that gets a response. */
 export type Request = Extract<ClientMessage, { readonly id: number }>;
@@ -140,7 +135,7 @@ export class RawConnection {
       connection.#onMessage = ({ type }) => resolve(type === 'welcome');
       connection.socket.once('close', () => resolve(false));
     });
-    connection.socket.write(encodeFrame({ ...hello, credentials: target.token }));
+    connection.socket.write(encodeFrame(helloWith(target.token)));
     const isWelcome = await welcomed;
     target.count(isWelcome ? 'welcomed connections' : 'handshakes refused');
     if (isWelcome) return connection;

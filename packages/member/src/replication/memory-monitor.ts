@@ -7,9 +7,9 @@ import { bounds, type MemberSettings } from '../settings.ts';
 export const memoryShares = {
   /** Buffers shrink. The state may grow only a little further, and not for its largest client. */
   high: 0.65,
-  /** The state may not grow at all. */
+  /** The state may not grow at all, and the number of connections hardly. */
   critical: 0.75,
-  /** A member stops loading a state. V8 gives up soon after. */
+  /** A member closes connections, and stops loading a state. V8 gives up soon after. */
   max: 0.8,
   /** While memory is high, this much garbage or growth causes another collection. */
   step: 0.05,
@@ -25,8 +25,10 @@ const slackShare = 1 / 32;
 /** A state below this share of the configured capacity cannot be what fills the memory, and is never limited. */
 const minCapacityShare = 1 / 16;
 
-/** Buffers stay small for this long after memory was high, so that a flood does not fill them again at once. */
+/** Buffers and connections stay limited for this long afterward, so that a flood does not return at once. */
 const pressureMs = 30_000;
+/** Shares of the present connections that are allowed. At `critical`, clients still have room to reconnect. */
+const connectionShares = { critical: 9 / 8, max: 1 / 2 };
 
 export function configuredCapacity({ stateCapacityBytes }: MemberSettings): number {
   return Math.floor(stateCapacityBytes ?? bounds.defaultStateCapacityBytes);
@@ -42,7 +44,8 @@ interface Limit {
  * Checks the estimate of the state against the real memory of the process (docs/internals/overload.md#the-backstop).
  *
  * If that is high, the member first shrinks its buffers. If it stays high, the monitor lowers this member's capacity to
- * about the present estimate, however wrong that is. The leader's `MemoryGuard` keeps the state within it.
+ * about the present estimate, however wrong that is. The leader's `MemoryGuard` keeps the state within it. If memory
+ * still grows, connections cost more than they are charged, and the member closes some.
  */
 export class MemoryMonitor {
   /** Called when `loweredCapacityBytes` has changed. */
@@ -56,6 +59,7 @@ export class MemoryMonitor {
   #liveShare = 0;
   #nextCollectionMs = 0;
   #pressureUntilMs: number | null = null;
+  #connectionsLimitedUntilMs: number | null = null;
   #timer: Cancel | null = null;
   #isStopped = false;
 
@@ -111,6 +115,7 @@ export class MemoryMonitor {
     this.#updatePressure(liveShare >= memoryShares.high);
     // One collection can count the buffers of a passing burst, so it takes two to limit the state.
     const staysHigh = Math.min(liveShare, this.#liveShare) >= memoryShares.high;
+    this.#updateConnections(liveShare, staysHigh);
     const before = this.#limit;
     this.#liveShare = liveShare;
     if (!staysHigh) this.#limit = null;
@@ -125,6 +130,19 @@ export class MemoryMonitor {
     if (isHigh) this.#pressureUntilMs = nowMs + pressureMs;
     else if (nowMs >= (this.#pressureUntilMs ?? 0)) this.#pressureUntilMs = null;
     if (hadPressure !== (this.#pressureUntilMs !== null)) this.onPressure?.(!hadPressure);
+  }
+
+  #updateConnections(liveShare: number, staysHigh: boolean): void {
+    const { clock, limitConnections } = this.#context;
+    const untilMs = this.#connectionsLimitedUntilMs;
+    if (liveShare >= memoryShares.critical) {
+      if (staysHigh && liveShare >= memoryShares.max) limitConnections?.(connectionShares.max);
+      else if (untilMs === null) limitConnections?.(connectionShares.critical);
+      this.#connectionsLimitedUntilMs = clock.nowMs() + pressureMs;
+    } else if (untilMs !== null && clock.nowMs() >= untilMs) {
+      limitConnections?.(null);
+      this.#connectionsLimitedUntilMs = null;
+    }
   }
 
   /** A limit must not follow the estimate down, or deleting would never make room. */

@@ -105,6 +105,14 @@ export class ClientListener {
     return this.#port.listen(endpoint);
   }
 
+  /** See `Environment.limitConnections`. */
+  limitConnections(share: number | null): void {
+    const { connections } = this.#port;
+    const closed = connections.restrict(share);
+    if (share === null) this.#log.info({ limit: connections.limit }, 'restored the connection limit');
+    else this.#log.warn({ limit: connections.limit, closed }, 'memory is short: lowered the connection limit');
+  }
+
   async close(): Promise<void> {
     this.#liveness.close();
     await this.#port.close();

@@ -47,6 +47,11 @@ export class ClientPorts {
     return this.#network.listen(endpoint);
   }
 
+  /** Spares the admin socket. */
+  limitConnections(share: number | null): void {
+    this.#network.limitConnections(share);
+  }
+
   async close(): Promise<void> {
     this.certificate?.close();
     await Promise.all([this.#network.close(), this.#admin.close()]);

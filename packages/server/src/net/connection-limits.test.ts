@@ -113,6 +113,21 @@ test("a port filled by one client rejects that client's next WebSocket, but not 
   assert.equal(establish(table, other), true);
 });
 
+test('a shortage of memory closes pending connections, and then the newest of the largest client', () => {
+  const { sockets, table } = filled(32, '10.0.0.1');
+  const others = ['10.0.0.2', '10.0.0.2', '10.0.0.3'].map((address) => new FakeSocket(address));
+  for (const socket of sockets.slice(0, 20)) establish(table, socket);
+  for (const other of others) {
+    add(table, other);
+    establish(table, other);
+  }
+  assert.deepEqual([table.restrict(1 / 2), table.limit], [16, 16]);
+  assert.deepEqual(new Set(table.sockets), new Set([...sockets.slice(0, 13), ...others]));
+  for (let i = 0; i < 10; i++) table.restrict(1 / 2);
+  assert.equal(table.limit, 2);
+  assert.deepEqual([table.restrict(null), table.limit], [0, 32]);
+});
+
 test('a closed connection is removed exactly once', () => {
   const { sockets, table } = filled(2, '10.0.0.1');
   const [first, second] = sockets as [FakeSocket, FakeSocket];

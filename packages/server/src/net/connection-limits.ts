@@ -56,6 +56,8 @@ interface ClientConnections {
 
 /** Share of the limit reserved for pending connections, so that a full port can still respond with an error. */
 const pendingShare = 1 / 16;
+/** So few connections cannot be what fills the memory, so a shortage never lowers the limit below this share. */
+const minLimitShare = 1 / 16;
 
 /**
  * The TCP connections of one port.
@@ -65,7 +67,8 @@ const pendingShare = 1 / 16;
  * their share, only they count and only they are closed, so a flood without credentials closes no established one.
  */
 export class ConnectionTable {
-  readonly limit: number;
+  readonly #configuredLimit: number;
+  #limit: number;
   readonly #clients = new Map<string, ClientConnections>();
   readonly #tcpSockets = new WeakMap<Socket, Socket>();
   /** The client of each pending connection, oldest first. */
@@ -73,7 +76,12 @@ export class ConnectionTable {
   #established = 0;
 
   constructor(limit: number) {
-    this.limit = limit;
+    this.#configuredLimit = limit;
+    this.#limit = limit;
+  }
+
+  get limit(): number {
+    return this.#limit;
   }
 
   /** Number of connections that can be established. */
@@ -104,6 +112,26 @@ export class ConnectionTable {
     this.#remove(largest, victim);
     victim.destroy();
     return victim;
+  }
+
+  /**
+   * Lowers the limit to `share` of the present connections, or restores it for `null`. Closes the excess: pending
+   * connections first, and then the newest of the clients that have the most. Returns how many it has closed.
+   */
+  restrict(share: number | null): number {
+    const configured = this.#configuredLimit;
+    const wanted = share === null ? configured : (this.#pending.size + this.#established) * share;
+    this.#limit = Math.min(configured, Math.ceil(Math.max(wanted, configured * minLimitShare)));
+    const ranked = [...this.#clients].flatMap(([client, { established, pending }]) => [
+      ...Array.from(established, (socket, rank) => ({ client, socket, rank })),
+      ...Array.from(pending, (socket, rank) => ({ client, socket, rank: configured + rank })),
+    ]);
+    const excess = ranked.toSorted((a, b) => a.rank - b.rank).slice(this.#limit);
+    for (const { client, socket } of excess) {
+      this.#remove(client, socket);
+      socket.destroy();
+    }
+    return excess.length;
   }
 
   /** Lets `transport`, which wraps `socket` in TLS, stand for it in later calls. */
