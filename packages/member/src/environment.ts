@@ -241,8 +241,8 @@ export interface Environment {
   readonly host?: Host;
   /** If omitted, nothing corrects a wrong estimate of the state's memory. */
   readonly memory?: HostMemory;
-  /** Limits client connections to `share` of their present number, and closes the excess. `null` lifts that limit. */
-  readonly limitConnections?: (share: number | null) => void;
+  /** For a while, admits hardly any more client connections than there are (`hold`), or only half of them (`halve`). */
+  readonly limitConnections?: (action: 'hold' | 'halve') => void;
   /** Receives each traced request when it completes. If omitted, clients send no trace context. */
   readonly traced?: (request: TracedRequest) => void;
   /**

@@ -55,6 +55,8 @@ export const bounds = {
 
   /** Client TCP connections, both WebSocket and HTTP. The open file limit and the memory budget can lower this. */
   maxClientConnections,
+  /** A limit that was lowered for lack of memory lasts this long, so that a flood does not return at once. */
+  memoryShortageMs: 30_000,
   /** TCP connections from other members, which open one per channel. */
   maxPeerConnections: 256,
   /** Connections to the admin socket. They count toward `fileDescriptors`. */

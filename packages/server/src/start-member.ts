@@ -9,6 +9,7 @@ import { ClientPorts } from './clients/client-ports.ts';
 import { certificateOptions, checkScheme, isExposed, requiredAccess } from './config/exposure.ts';
 import { type MemberIdentity, ownAddress, resolveIdentity } from './config/identity.ts';
 import {
+  availableMemory,
   describeNeededMemory,
   memoryBudget,
   memoryLimits,
@@ -37,7 +38,7 @@ import { clock, timers } from './system-time.ts';
 import { AuditLog } from './telemetry/audit-log.ts';
 import { HostProcess } from './telemetry/host-process.ts';
 import { createLogger } from './telemetry/logger.ts';
-import { ProcessMemory } from './telemetry/process-memory.ts';
+import { ProcessMemory, watchResidentMemory } from './telemetry/process-memory.ts';
 import { createSpanRecorder } from './telemetry/traces.ts';
 import { checkCertificateFiles } from './tls/certificate-files.ts';
 import { describeMissingTlsFixes } from './tls/node-version.ts';
@@ -172,7 +173,7 @@ async function run(
     store: storage,
     host,
     memory: new ProcessMemory(memoryLimits(options)),
-    limitConnections: (share) => clients.limitConnections(share),
+    limitConnections: (action) => clients.limitConnections(action),
     traced: createSpanRecorder(id, log),
     hash,
     signFence: createFenceSigner(key),
@@ -225,7 +226,9 @@ async function run(
   const clients: ClientPorts = new ClientPorts(member, identity, options, log, network);
   host.alarms.set('certificate', () => clients.certificate?.alarm ?? null);
   const addresses = listenAddresses(options, ownAddress(identity));
+  const residentWatch = watchResidentMemory(availableMemory(), () => clients.limitConnections('halve'));
   const close = async (): Promise<void> => {
+    residentWatch[Symbol.dispose]();
     await etcd?.drain();
     await member.stop();
     await managedConfig.close();

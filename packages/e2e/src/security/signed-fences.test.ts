@@ -73,7 +73,8 @@ async function attack(context: TestContext, write: (proof: string) => Promise<st
   const shared = await client.lock('orders', { mode: 'shared' });
   const notExclusive = await shared.proof(audience);
   await shared.upgrade();
-  const clock = context.mock.method(Date, 'now', () => performance.timeOrigin + performance.now() - 660_000);
+  const now = Date.now;
+  const clock = context.mock.method(Date, 'now', () => now() - 660_000);
   const expired = await shared.proof(audience);
   clock.mock.restore();
   await shared.release();

@@ -3,6 +3,7 @@ import { Agent, request as requestHttp } from 'node:http';
 import { type ClientHttp2Session, connect as connectHttp2 } from 'node:http2';
 import type { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
+import { connect as connectTls } from 'node:tls';
 import { type Identity, type LockKind, type Operation, wireLimits } from '@conclave/protocol';
 import { type HttpRequest, toHeaderValue } from '../fuzz/http.ts';
 import type { MeasuredMember, Principal } from './measured-member.ts';
@@ -46,7 +47,7 @@ export function sample({ genes, operation }: Shape): Sample {
 export class Attacker implements Disposable {
   readonly #member: MeasuredMember;
   readonly #token: string;
-  /** All sockets, each with the number of connections that the member counts for it. */
+  /** All sockets, each with its weight. */
   readonly #sockets = new Map<Socket, number>();
   readonly #agent = Object.assign(new Agent({ keepAlive: true }), { createConnection: () => this.#connect() });
   #http2: ClientHttp2Session | null = null;
@@ -170,8 +171,10 @@ export class Attacker implements Disposable {
   }
 
   /** Resolves to whether the member has left the connection open. */
-  async #play({ ending, reads, render, weight }: Script): Promise<boolean> {
-    const socket = this.#connect(weight).resume();
+  async #play({ ending, isTls, reads, render, weight }: Script): Promise<boolean> {
+    const tcp = this.#connect(weight);
+    const socket = isTls ? connectTls({ socket: tcp, rejectUnauthorized: false }).on('error', () => {}) : tcp;
+    socket.resume();
     const closed = new Promise((resolve) => socket.once('close', resolve));
     const responded = async () => Promise.race([closed, new Promise((resolve) => socket.once('data', resolve))]);
     for (const [index, bytes] of render(this.#token).entries()) {
@@ -187,7 +190,7 @@ export class Attacker implements Disposable {
     }
     const isOpen = !socket.destroyed;
     if (ending === 'ends') socket.end();
-    else if (ending === 'resets' && isOpen) socket.resetAndDestroy();
+    else if (ending === 'resets' && isOpen) tcp.resetAndDestroy();
     return isOpen;
   }
 

@@ -1,11 +1,14 @@
 // A cluster of one process that reports what it really uses, and what it has charged for that.
+import { writeFileSync } from 'node:fs';
 import { connect as connectTcp, type Socket } from 'node:net';
+import { join } from 'node:path';
 import { connect } from '@conclave/client';
 import { createToken, setRole } from '@conclave/client/admin';
 import { memoryBudgets, poolLimits } from '@conclave/member/src/admission/limits.ts';
 import { putShare } from '@conclave/member/src/replication/memory-monitor.ts';
 import { type Operation, rangeQuery, type Welcome } from '@conclave/protocol';
 import { adminSocketPath } from '@conclave/server/src/clients/admin-socket.ts';
+import { createAuthority, issueCertificate, type KeyedCertificate } from '@conclave/server/src/tls/certificates.ts';
 import { Child } from '../processes/child.ts';
 import { conclaveArguments } from '../processes/conclave-program.ts';
 import { waitTimeoutMs } from '../processes/process-cluster.ts';
@@ -94,17 +97,25 @@ export class MeasuredMember implements AsyncDisposable {
   readonly port: number;
   readonly #child: Child;
   readonly #directory = temporaryDirectory();
+  readonly #data = join(this.#directory.path, 'data');
   readonly #tokens = new Map<string, string>();
   #root!: NativeConnection;
   #reports = 0;
   /** Otherwise the history is compacted before a measurement. Trees before issue 64 do not report it. */
   #reportsHistory = false;
 
-  private constructor([port = 0, peerPort]: readonly number[], { nodeFlags = [], program }: MemberOptions) {
+  private constructor(
+    [port = 0, peerPort]: readonly number[],
+    { cert, key }: KeyedCertificate,
+    { nodeFlags = [], program }: MemberOptions,
+  ) {
     this.port = port;
+    const pem = join(this.#directory.path, 'tls.pem');
+    writeFileSync(pem, key + cert, { mode: 0o600 });
     const args = [
       ['server', '--id=1', '--cluster=amplify', `--member=1=ws://127.0.0.1:${port},ws://127.0.0.1:${peerPort}`],
-      [`--data=${this.#directory.path}`, '--etcd', '--enforce-access', '--no-throttle', '--log-level=warn'],
+      [`--tls-cert=${pem}`, `--tls-key=${pem}`, '--plaintext'],
+      [`--data=${this.#data}`, '--etcd', '--enforce-access', '--no-throttle', '--log-level=warn'],
       `--memory-budget=${memoryBudgets.min / 2 ** 20}MiB`,
     ].flat();
     const command = program === undefined ? conclaveArguments(args) : [program, ...args];
@@ -112,7 +123,8 @@ export class MeasuredMember implements AsyncDisposable {
   }
 
   static async start(options: MemberOptions): Promise<MeasuredMember> {
-    const member = new MeasuredMember(await stablePorts(2), options);
+    const certificate = await issueCertificate(await createAuthority('amplify', 1), ['127.0.0.1'], 1);
+    const member = new MeasuredMember(await stablePorts(2), certificate, options);
     try {
       await member.#setUp();
       return member;
@@ -125,7 +137,7 @@ export class MeasuredMember implements AsyncDisposable {
   async #setUp(): Promise<void> {
     const isReady = async (): Promise<boolean | undefined> => (await this.get('/readyz').catch(() => null))?.ok;
     await waitFor(isReady, waitTimeoutMs, () => this.#child.output(), 50);
-    const endpoints = [`unix:${adminSocketPath(this.#directory.path)}`];
+    const endpoints = [`unix:${adminSocketPath(this.#data)}`];
     await using host = await connect({ endpoints, timeoutMs: waitTimeoutMs });
     for (const [name, grants] of Object.entries(roles)) {
       await setRole(host, name, grants);

@@ -10,14 +10,15 @@ import type { ShapeValues } from './shape.ts';
 export interface Script {
   /** Returns the writes. Each waits for a response to the one before. */
   readonly render: (token: string) => readonly Buffer[];
-  /** The number of connections that the member counts for it. */
+  /** The member plans as much memory for it as for this many connections without TLS. */
   readonly weight: number;
+  readonly isTls: boolean;
   readonly reads: boolean;
   readonly ending: 'stays' | 'ends' | 'resets';
 }
 
 /** Everything around a request. */
-interface Envelope extends Pick<Script, 'reads' | 'ending'> {
+interface Envelope extends Pick<Script, 'isTls' | 'reads' | 'ending'> {
   readonly hasToken: boolean;
   readonly headers: number;
   readonly headerBytes: number;
@@ -60,7 +61,7 @@ export function listConnections(operations: readonly ApiOperation<PlainRequest>[
       const script: Script = {
         ...envelope,
         render: (token) => render(request, envelope, envelope.hasToken ? token : null),
-        weight: name === 'HTTP/2' ? 1 + envelope.copies : 1,
+        weight: (envelope.isTls ? 2 : 1) + (name === 'HTTP/2' ? envelope.copies : 0),
       };
       const describe = (): string => `${JSON.stringify(envelope)} around ${operation.name}, ${request.describe()}`;
       const isTooLarge = envelope.copies * (request.body.length + sentHeaderBytes(envelope)) > maxScriptBytes;
@@ -77,6 +78,7 @@ function sentHeaderBytes({ headerBytes, headers, repeatsHeader }: Envelope): num
 
 function drawEnvelope({ random }: ShapeValues): Envelope {
   return {
+    isTls: random.chance(0.5),
     hasToken: random.chance(0.7),
     headers: random.pick([1, 1, 8, 90, 900]),
     headerBytes: random.pick([10, 10, 4_000, 20_000, 120_000, 360_000]),

@@ -9,10 +9,13 @@ export const memoryShares = {
   high: 0.65,
   /** The state may not grow at all, and the number of connections hardly. */
   critical: 0.75,
-  /** A member closes connections, and stops loading a state. V8 gives up soon after. */
+  /** From here on, each `fineStep` of growth closes half of the connections. */
+  shed: 0.76,
+  /** A member stops loading a state. V8 can give up from here on. */
   max: 0.8,
   /** While memory is high, this much garbage or growth causes another collection. */
   step: 0.05,
+  fineStep: 0.01,
 } as const;
 
 /** Without growth, a member with high memory collects this rarely, in multiples of the time that it takes. */
@@ -25,10 +28,8 @@ const slackShare = 1 / 32;
 /** A state below this share of the configured capacity cannot be what fills the memory, and is never limited. */
 const minCapacityShare = 1 / 16;
 
-/** Buffers and connections stay limited for this long afterward, so that a flood does not return at once. */
+/** Buffers stay small for this long after memory was high, so that a flood does not fill them again at once. */
 const pressureMs = 30_000;
-/** Shares of the present connections that are allowed. At `critical`, clients still have room to reconnect. */
-const connectionShares = { critical: 9 / 8, max: 1 / 2 };
 
 export function configuredCapacity({ stateCapacityBytes }: MemberSettings): number {
   return Math.floor(stateCapacityBytes ?? bounds.defaultStateCapacityBytes);
@@ -59,7 +60,7 @@ export class MemoryMonitor {
   #liveShare = 0;
   #nextCollectionMs = 0;
   #pressureUntilMs: number | null = null;
-  #connectionsLimitedUntilMs: number | null = null;
+  #shedShare: number = memoryShares.shed;
   #timer: Cancel | null = null;
   #isStopped = false;
 
@@ -98,12 +99,13 @@ export class MemoryMonitor {
 
   async #sample(memory: HostMemory): Promise<void> {
     const { clock } = this.#context;
-    const { high, step } = memoryShares;
+    const { fineStep, high, shed, step } = memoryShares;
     const [usedShare, startedMs] = [memory.usedShare(), clock.nowMs()];
     // While a snapshot loads, the estimate describes only the old state, and the loader watches the memory itself.
     if (this.#isReplacingState()) return this.#measured(0);
     if (usedShare < high) return this.#measured(Math.min(usedShare, this.#liveShare));
-    if (usedShare < this.#liveShare + step && startedMs < this.#nextCollectionMs) return;
+    const dueShare = Math.min(this.#liveShare + step, Math.max(this.#liveShare + fineStep, shed));
+    if (usedShare < dueShare && startedMs < this.#nextCollectionMs) return;
     const liveShare = await memory.collect();
     if (this.#isStopped) return;
     this.#measured(liveShare);
@@ -115,7 +117,7 @@ export class MemoryMonitor {
     this.#updatePressure(liveShare >= memoryShares.high);
     // One collection can count the buffers of a passing burst, so it takes two to limit the state.
     const staysHigh = Math.min(liveShare, this.#liveShare) >= memoryShares.high;
-    this.#updateConnections(liveShare, staysHigh);
+    this.#limitConnections(liveShare, staysHigh);
     const before = this.#limit;
     this.#liveShare = liveShare;
     if (!staysHigh) this.#limit = null;
@@ -132,17 +134,13 @@ export class MemoryMonitor {
     if (hadPressure !== (this.#pressureUntilMs !== null)) this.onPressure?.(!hadPressure);
   }
 
-  #updateConnections(liveShare: number, staysHigh: boolean): void {
-    const { clock, limitConnections } = this.#context;
-    const untilMs = this.#connectionsLimitedUntilMs;
-    if (liveShare >= memoryShares.critical) {
-      if (staysHigh && liveShare >= memoryShares.max) limitConnections?.(connectionShares.max);
-      else if (untilMs === null) limitConnections?.(connectionShares.critical);
-      this.#connectionsLimitedUntilMs = clock.nowMs() + pressureMs;
-    } else if (untilMs !== null && clock.nowMs() >= untilMs) {
-      limitConnections?.(null);
-      this.#connectionsLimitedUntilMs = null;
-    }
+  /** Only growth closes connections, because a state that fills the memory stays whatever they do. */
+  #limitConnections(liveShare: number, staysHigh: boolean): void {
+    const { critical, fineStep, shed } = memoryShares;
+    const hasGrown = staysHigh && liveShare >= this.#shedShare;
+    const nextShare = Math.max(shed, liveShare + fineStep);
+    this.#shedShare = hasGrown ? nextShare : Math.min(this.#shedShare, nextShare);
+    if (liveShare >= critical) this.#context.limitConnections?.(hasGrown ? 'halve' : 'hold');
   }
 
   /** A limit must not follow the estimate down, or deleting would never make room. */

@@ -47,6 +47,9 @@ export const clientLiveness: LivenessOptions = {
   silenceMs: bounds.clientSilenceMs,
 };
 
+/** Shares of the present connections that stay allowed. With `hold`, clients still have room to reconnect. */
+const connectionShares = { hold: 9 / 8, halve: 1 / 2 };
+
 /** The port for clients and browsers: WebSocket for the protocol, gRPC for the etcd API, and HTTP for the rest. */
 export class ClientListener {
   readonly #member: Member;
@@ -56,6 +59,8 @@ export class ClientListener {
   readonly #port: HttpPort;
   readonly #sockets: WebSocketServer;
   readonly #liveness: LivenessMonitor;
+  /** Restores the connection limit. */
+  #shortage: NodeJS.Timeout | undefined;
 
   constructor(
     member: Member,
@@ -106,14 +111,22 @@ export class ClientListener {
   }
 
   /** See `Environment.limitConnections`. */
-  limitConnections(share: number | null): void {
+  limitConnections(action: 'hold' | 'halve'): void {
     const { connections } = this.#port;
-    const closed = connections.restrict(share);
-    if (share === null) this.#log.info({ limit: connections.limit }, 'restored the connection limit');
-    else this.#log.warn({ limit: connections.limit, closed }, 'memory is short: lowered the connection limit');
+    if (action === 'halve' || this.#shortage === undefined) {
+      const closed = connections.restrict(connectionShares[action]);
+      this.#log.warn({ limit: connections.limit, closed }, 'memory is short: lowered the connection limit');
+    }
+    clearTimeout(this.#shortage);
+    this.#shortage = setTimeout(() => {
+      this.#shortage = undefined;
+      connections.restrict(null);
+      this.#log.info({ limit: connections.limit }, 'restored the connection limit');
+    }, bounds.memoryShortageMs).unref();
   }
 
   async close(): Promise<void> {
+    clearTimeout(this.#shortage);
     this.#liveness.close();
     await this.#port.close();
   }

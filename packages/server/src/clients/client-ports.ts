@@ -48,8 +48,8 @@ export class ClientPorts {
   }
 
   /** Spares the admin socket. */
-  limitConnections(share: number | null): void {
-    this.#network.limitConnections(share);
+  limitConnections(action: 'hold' | 'halve'): void {
+    this.#network.limitConnections(action);
   }
 
   async close(): Promise<void> {

@@ -199,6 +199,17 @@ test('control frames are not part of a message, however many a client sends', as
   assert.deepEqual([input.used, uploads.used], [0, 0]);
 });
 
+test('a message that arrives one byte at a time counts by its pieces', async (context) => {
+  const { connect, input } = await listen(context);
+  const { raw, transport } = await connect();
+  raw.setNoDelay().write(Buffer.of(0x82, 0xfe, 0xff, 0, 0, 0, 0, 0));
+  for (let i = 0; i < 50; i++) {
+    raw.write('a');
+    await until(() => transport.bytesRead === raw.bytesWritten && transport.readableLength === 0);
+  }
+  assert.ok(input.used > 50 * 256, `${input.used} bytes are counted`);
+});
+
 test('when waiting input overdraws its pool, the client that has the most loses a connection', async (context) => {
   const { connect, input } = await listen(context);
   const [greedy, modest] = [await connect('eve'), await connect('ana')];

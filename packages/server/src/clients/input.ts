@@ -11,6 +11,8 @@ import { failWebSocket } from '../net/web-socket.ts';
 const controlHeaderBytes = 6;
 /** Memory of a message that waits in the member, apart from its bytes. */
 const messageOverheadBytes = 256;
+/** Memory of each piece of an unfinished message in ws, which matters if a client sends one byte at a time. */
+const pieceOverheadBytes = 384;
 
 /**
  * Feeds the input of one client to ws a piece at a time, and accounts for its memory until the member has handled it.
@@ -27,6 +29,7 @@ export class SocketReader {
   readonly #uploads: Account;
   /** Parsed bytes of the message that is arriving. */
   #partialBytes = 0;
+  #partialPieces = 0;
   /** Memory of the messages that wait in the member, or `null` unless it has paused this connection. */
   #backlogBytes: number | null = null;
   /** Bytes that may still be read before the welcome. */
@@ -48,10 +51,14 @@ export class SocketReader {
       this.#updateUsage();
     });
     // This listener runs before ws parses the piece, which can complete the message.
-    transport.prependListener('data', (piece: Buffer) => (this.#partialBytes += piece.length));
+    transport.prependListener('data', (piece: Buffer) => {
+      this.#partialBytes += piece.length;
+      if (piece.length < bounds.inputPieceBytes) this.#partialPieces++;
+    });
     transport.prependListener('close', () => this.#closed());
     const discount = (data: Buffer): void => {
       this.#partialBytes = Math.max(0, this.#partialBytes - data.length - controlHeaderBytes);
+      this.#partialPieces = Math.min(this.#partialPieces, this.#partialBytes);
     };
     socket.on('ping', discount).on('pong', discount);
   }
@@ -66,6 +73,7 @@ export class SocketReader {
     if (this.#backlogBytes === null) this.#uploads.add(-this.#uploads.used);
     else this.#backlogBytes += Math.min(this.#partialBytes, bounds.maxUnreservedBytes) + messageOverheadBytes;
     this.#partialBytes = 0;
+    this.#partialPieces = 0;
   }
 
   pause(): void {
@@ -120,7 +128,7 @@ export class SocketReader {
   }
 
   #updateUsage(): void {
-    const partialBytes = this.#uploads.used === 0 ? this.#partialBytes : 0;
+    const partialBytes = (this.#uploads.used === 0 ? this.#partialBytes : 0) + this.#partialPieces * pieceOverheadBytes;
     this.#input.add(this.#transport.readableLength + partialBytes + (this.#backlogBytes ?? 0) - this.#input.used);
   }
 

@@ -47,12 +47,17 @@ export interface MemoryLimits {
   readonly heapBytes: number;
 }
 
+/** Returns the memory at which the system kills this process, whatever its budget. */
+export function availableMemory({ containerBytes = 0, machineBytes }: Memory = measureMemory()): number {
+  return containerBytes > 0 ? Math.min(containerBytes, machineBytes) : machineBytes;
+}
+
 export function memoryLimits(
   { memoryBudgetMib = memoryBudgetsMib.max }: Pick<MemberOptions, 'memoryBudgetMib'>,
-  { containerBytes = 0, machineBytes }: Memory = measureMemory(),
+  memory: Memory = measureMemory(),
   { limitBytes, nodeOptions }: Heap = describeHeap(),
 ): MemoryLimits {
-  const availableBytes = containerBytes > 0 ? Math.min(containerBytes, machineBytes) : machineBytes;
+  const availableBytes = availableMemory(memory);
   const bytes = memoryBudgetMib < memoryBudgetsMib.max ? memoryBudgetMib * bytesPerMib : availableBytes;
   // The limit that V8 reports includes the young generation, which is 43% of it in the smallest container.
   const flagMib = [...nodeOptions.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1];

@@ -124,7 +124,7 @@ test('a shortage of memory closes pending connections, and then the newest of th
   assert.deepEqual([table.restrict(1 / 2), table.limit], [16, 16]);
   assert.deepEqual(new Set(table.sockets), new Set([...sockets.slice(0, 13), ...others]));
   for (let i = 0; i < 10; i++) table.restrict(1 / 2);
-  assert.equal(table.limit, 2);
+  assert.equal(table.limit, 1);
   assert.deepEqual([table.restrict(null), table.limit], [0, 32]);
 });
 

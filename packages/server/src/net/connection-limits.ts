@@ -57,7 +57,7 @@ interface ClientConnections {
 /** Share of the limit reserved for pending connections, so that a full port can still respond with an error. */
 const pendingShare = 1 / 16;
 /** So few connections cannot be what fills the memory, so a shortage never lowers the limit below this share. */
-const minLimitShare = 1 / 16;
+const minLimitShare = 1 / 64;
 
 /**
  * The TCP connections of one port.

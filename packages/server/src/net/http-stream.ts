@@ -117,7 +117,7 @@ export class HttpStream extends Duplex {
     this.#advance();
   }
 
-  /** TLS copies all that it is given, so a client that does not read would otherwise pin a copy of a whole file. */
+  /** Writes in pieces, so that a client that reads a large response slowly does not time out. */
   override _write(chunk: Buffer, encoding: BufferEncoding, done: (error?: Error | null) => void): void {
     if (this.#isKeptOpen) this.#timeout.refresh();
     this.transport.write(chunk.subarray(0, bounds.outputPieceBytes), (error) => {

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { ProcessMemory } from './process-memory.ts';
+import { ProcessMemory, watchResidentMemory } from './process-memory.ts';
 
 const mib = 2 ** 20;
 /** One share of this is 1,000 MiB. */
@@ -26,4 +27,20 @@ test('the memory of a child process counts', { skip: process.platform !== 'linux
   });
   await once(child.stdout, 'data');
   assert.ok(memory.usedShare() > before + 0.15, `the share rose only from ${before} to ${memory.usedShare()}`);
+});
+
+test('resident memory calls for relief when it grows near the limit, but not when it stays', {
+  skip: process.platform !== 'linux',
+}, (context) => {
+  context.mock.timers.enable({ apis: ['setInterval'] });
+  const residentBytes = 1_024 * Number(/RssAnon:\s+(\d+)/.exec(readFileSync('/proc/self/status', 'utf8'))?.[1]);
+  let reliefs = 0;
+  using _ = watchResidentMemory((residentBytes + 100 * mib) / 0.9, () => reliefs++);
+  const kept: Buffer[] = [];
+  const reliefsAfter = (bytes: number): number => {
+    kept.push(Buffer.alloc(bytes, 1));
+    context.mock.timers.tick(100);
+    return reliefs;
+  };
+  assert.deepEqual([0, 200 * mib, 0, 100 * mib].map(reliefsAfter), [0, 1, 1, 2]);
 });

@@ -13,6 +13,28 @@ const sweepMs = 20;
 const ownCollectionMs = 2_000;
 const pollMs = 50;
 
+/** From this share of the available memory on, each further step of growth calls for relief. */
+const residentShares = { max: 0.9, step: 0.01 };
+const residentSampleMs = 100;
+
+/**
+ * Calls `relieve` whenever the resident memory grows close to the limit at which the system kills the process. This
+ * also covers what V8 knows nothing of, such as the state of TLS. Only growth counts, because memory that was freed can
+ * stay resident.
+ */
+export function watchResidentMemory(availableBytes: number, relieve: () => void): Disposable {
+  let toleratedShare = residentShares.max;
+  const sample = (): void => {
+    const share = (measurePrivate('self') + measureChildren()) / availableBytes;
+    const hasGrown = share > toleratedShare;
+    const nextShare = Math.max(residentShares.max, share + residentShares.step);
+    toleratedShare = hasGrown ? nextShare : Math.min(toleratedShare, nextShare);
+    if (hasGrown) relieve();
+  };
+  const timer = setInterval(sample, residentSampleMs).unref();
+  return { [Symbol.dispose]: () => clearInterval(timer) };
+}
+
 /** Measures this process against both limits that can end it: that of V8's heap, and that of its container. */
 export class ProcessMemory implements HostMemory {
   readonly #limits: MemoryLimits;
@@ -62,14 +84,21 @@ async function collectsByItself(): Promise<boolean> {
 
 /** Returns the private memory of the schema validators, which share the container. Only Linux has containers. */
 function measureChildren(): number {
-  let bytes = 0;
+  const pids = readProc(`self/task/${process.pid}/children`).match(/\d+/g) ?? [];
+  return pids.reduce((sum: number, pid) => sum + measurePrivate(pid), 0);
+}
+
+function measurePrivate(pid: string): number {
+  return 1_024 * Number(/^RssAnon:\s+(\d+)/m.exec(readProc(`${pid}/status`))?.[1] ?? 0);
+}
+
+/** Returns nothing if there is no /proc, or the process has just exited. */
+function readProc(path: string): string {
   try {
-    for (const [pid] of readFileSync(`/proc/self/task/${process.pid}/children`, 'utf8').matchAll(/\d+/g))
-      bytes += 1_024 * Number(/^RssAnon:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0);
+    return readFileSync(`/proc/${path}`, 'utf8');
   } catch {
-    // There is no /proc, or a child has just exited.
+    return '';
   }
-  return bytes;
 }
 
 /**

@@ -4,22 +4,16 @@ import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import type { Account, Task } from '@conclave/member';
 import { flowOf, openInput, type PortAdmission } from '../net/flow.ts';
+import { type HandshakeScreen, recordEnd } from './handshake-screen.ts';
 
-/** A TLS record starts with its type, two version bytes and two length bytes (RFC 8446 §5.1). */
-const headerBytes = 5;
 const emptyBuffer = Buffer.alloc(0);
-
-/** Returns the end of the TLS record that starts at `offset`, or `null` if the record is incomplete. */
-export function recordEnd(bytes: Buffer, offset: number): number | null {
-  if (bytes.length < offset + headerBytes) return null;
-  const end = offset + headerBytes + bytes.readUInt16BE(offset + 3);
-  return end <= bytes.length ? end : null;
-}
 
 /** Wraps a TCP connection and passes its input to a TLSSocket one record at a time. */
 export class RecordStream extends Duplex {
   /** The TLSSocket. It is destroyed before this stream, and Node.js throws if it gets a record in between. */
   reader: Pick<Socket, 'destroyed'> = this;
+  /** Set if the client may send certificates. */
+  screen: HandshakeScreen | null = null;
   readonly #socket: Socket;
   readonly #task: Task;
   readonly #input: Account;
@@ -56,6 +50,7 @@ export class RecordStream extends Duplex {
   /** Call this when the handshake has finished. */
   secured(): void {
     this.#handshakeBytes = null;
+    this.screen = null;
     this.#task.kind = 'input';
   }
 
@@ -114,16 +109,24 @@ export class RecordStream extends Duplex {
   #passOn(): boolean {
     const end = this.#nextBytes;
     if (end === null || !this.#wantsInput || this.destroyed || this.reader.destroyed) return false;
-    if (this.#handshakeBytes !== null && (this.#handshakeBytes -= end) < 0) {
-      this.destroy(new Error('the TLS handshake is too large'));
+    const record = this.#received.subarray(0, end);
+    try {
+      this.#checkHandshake(record);
+    } catch (error) {
+      this.destroy(error as Error);
       return false;
     }
-    const record = this.#received.subarray(0, end);
     this.#received = end === this.#received.length ? emptyBuffer : this.#received.subarray(end);
     this.#input.add(-end);
     this.#wantsInput = this.push(record);
     if (this.#nextBytes !== null) return this.#wantsInput;
     this.#readMore();
     return false;
+  }
+
+  #checkHandshake(record: Buffer): void {
+    if (this.#handshakeBytes === null) return;
+    if ((this.#handshakeBytes -= record.length) < 0) throw new Error('the TLS handshake is too large');
+    this.screen?.check(record);
   }
 }

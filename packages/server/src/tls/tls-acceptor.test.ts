@@ -272,3 +272,25 @@ test('a TLS connection has the high-water marks of its TCP socket', async (conte
   const { accepted } = await connectRaw(context);
   assert.deepEqual([accepted.readableHighWaterMark, accepted.writableHighWaterMark], [highWaterMark, highWaterMark]);
 });
+
+test('output of any size arrives intact, and reaches the socket one record at a time', async (context) => {
+  const chunks = ['é'.repeat(20_000), randomBytes(3), randomBytes(1_000_000), 'end'];
+  let largestWrite = 0;
+  const server = createServer((socket) => {
+    const write = socket.write.bind(socket);
+    socket.write = (bytes: Uint8Array, done?: never): boolean => {
+      largestWrite = Math.max(largestWrite, bytes.length);
+      return write(bytes, done);
+    };
+    const send = (transport: Socket): void => {
+      for (const chunk of chunks) transport.write(chunk);
+      transport.end();
+    };
+    new TlsAcceptor(certificate).accept(socket, clientAdmission(), send, assert.fail);
+  }).listen(0, host);
+  context.after(() => server.close());
+  await once(server, 'listening');
+  const received = await buffer(connect({ host, port: (server.address() as AddressInfo).port, ca: authority.cert }));
+  assert.ok(received.equals(Buffer.concat(chunks.map((chunk) => Buffer.from(chunk)))));
+  assert.ok(largestWrite < 20_000, `one write had ${largestWrite} bytes`);
+});

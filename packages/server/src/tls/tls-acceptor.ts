@@ -1,13 +1,15 @@
 import { constants } from 'node:crypto';
 import type { Socket } from 'node:net';
-import { createSecureContext, type SecureContext, TLSSocket, type TlsOptions } from 'node:tls';
+import { createSecureContext, type SecureContext, type TLSSocket, type TlsOptions } from 'node:tls';
 import type { Account, Task } from '@conclave/member';
 import { bounds } from '../bounds.ts';
 import { flowOf, type PortAdmission, shareFlow } from '../net/flow.ts';
 import { describeNetworkError } from '../net/network-error.ts';
 import { rejectUpgrade } from '../net/web-socket.ts';
+import { BoundedTlsSocket } from './bounded-tls-socket.ts';
 import type { KeyedCertificate } from './certificates.ts';
-import { RecordStream, recordEnd } from './record-stream.ts';
+import { HandshakeScreen, recordEnd } from './handshake-screen.ts';
+import { RecordStream } from './record-stream.ts';
 
 /** The first byte of a TLS connection (RFC 8446 §5.1). */
 export const handshakeRecord = 0x16;
@@ -128,6 +130,7 @@ export class TlsAcceptor {
         rejectUpgrade(socket, 400, tlsRequired);
       } else if (received.length > bounds.maxClientHelloBytes) fail('the TLS handshake is too large');
       else if (turn === null && recordEnd(received, 0) !== null) {
+        if (helloBytes(received) > bounds.maxClientHelloBytes) return fail('the TLS handshake is too large');
         clearTimeout(timeout);
         const remainingMs = Math.max(1, deadlineMs - performance.now());
         start = admission.scheduler.task(flowOf(socket), admission.connectKind, () => startHandshake(remainingMs));
@@ -147,10 +150,11 @@ export class TlsAcceptor {
   #wrap(socket: Socket, admission: PortAdmission, received: Buffer): TLSSocket {
     const highWaterMark = socket.writableHighWaterMark;
     const options = { ...this.#options, isServer: true, secureContext: this.#secureContext, highWaterMark };
-    const maxHandshakeBytes = (recordEnd(received, 0) ?? 0) + maxRestBytes(options);
+    const maxHandshakeBytes = Math.min(helloBytes(received), recordEnd(received, 0) ?? 0) + maxRestBytes(options);
     const records = new RecordStream(socket, admission, received, maxHandshakeBytes);
-    const transport = new TLSSocket(records, options).once('secure', () => records.secured());
+    const transport = new BoundedTlsSocket(records, options).once('secure', () => records.secured());
     records.reader = transport;
+    if (options.requestCert === true) records.screen = new HandshakeScreen(transport, 'CLIENT');
     this.#records.set(transport, records);
     shareFlow(socket, transport);
     return Object.defineProperties(transport, {
@@ -161,7 +165,19 @@ export class TlsAcceptor {
 }
 
 /**
- * Returns the input that a handshake may take after its first record. OpenSSL verifies every signature in a client's
+ * Returns the size that the ClientHello announces, with its headers. OpenSSL may allocate that much at once. In TLS 1.2,
+ * certificates can follow in the same record.
+ */
+function helloBytes(received: Buffer): number {
+  // The header of the message follows that of the record, and ends with its length.
+  const [lengthAt, lengthBytes] = [6, 3];
+  const bodyAt = lengthAt + lengthBytes;
+  const isSplit = (recordEnd(received, 0) ?? 0) < bodyAt;
+  return isSplit ? Number.POSITIVE_INFINITY : bodyAt + received.readUIntBE(lengthAt, lengthBytes);
+}
+
+/**
+ * Returns the input that a handshake may take after its ClientHello. OpenSSL verifies every signature in a client's
  * chain, even an untrusted one. A long chain takes 350 ms.
  */
 function maxRestBytes({ ca, requestCert }: TlsOptions): number {

@@ -1,0 +1,103 @@
+import assert from 'node:assert/strict';
+import { generateKeyPairSync, X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer as createHttpsServer } from 'node:https';
+import { type AddressInfo, connect as connectTcp, createServer, type Server, type Socket } from 'node:net';
+import { type TestContext, test } from 'node:test';
+import { connect, type SecureContextOptions } from 'node:tls';
+import { clientAdmission } from '../../testing/admission.ts';
+import { sendRequest } from '../net/outbound-request.ts';
+import { createAuthority, issueCertificate } from './certificates.ts';
+import { TlsAcceptor } from './tls-acceptor.ts';
+
+const host = '127.0.0.1';
+const authority = await createAuthority('test', 1);
+const ordinary = await issueCertificate(authority, [host], 1);
+const refusal = /a certificate defines its own elliptic curve/;
+
+const variants: readonly SecureContextOptions[] = [
+  { maxVersion: 'TLSv1.2' },
+  { ciphers: 'TLS_AES_128_GCM_SHA256' },
+  { ciphers: 'TLS_AES_256_GCM_SHA384' },
+  { ciphers: 'TLS_CHACHA20_POLY1305_SHA256' },
+];
+
+/** Returns `ordinary`, followed by a copy of its CA with a key that spells out its curve. */
+function withOwnCurve(): typeof ordinary {
+  const { publicKey, raw } = new X509Certificate(authority.cert);
+  const format = { type: 'spki', format: 'der' } as const;
+  const named = publicKey.export(format);
+  const explicit = generateKeyPairSync('ec', { namedCurve: 'P-256', paramEncoding: 'explicit' }).publicKey.export(
+    format,
+  );
+  const at = raw.indexOf(named);
+  const der = Buffer.concat([raw.subarray(0, at), explicit, raw.subarray(at + named.length)]);
+  // The lengths of the certificate and of its signed part.
+  for (const offset of [2, 6]) der.writeUInt16BE(der.readUInt16BE(offset) + explicit.length - named.length, offset);
+  return { key: ordinary.key, cert: `${ordinary.cert}\n${new X509Certificate(der).toString()}` };
+}
+
+async function listen(context: TestContext, server: Server): Promise<number> {
+  await once(server.listen(0, host), 'listening');
+  context.after(() => server.close());
+  return (server.address() as AddressInfo).port;
+}
+
+/** Resolves to how a port that asks for certificates has ended the handshake of the client that `dial` starts. */
+async function accept(context: TestContext, dial: (port: number) => { destroy(): void }): Promise<string> {
+  const acceptor = new TlsAcceptor({ ...ordinary, requestCert: true, rejectUnauthorized: false });
+  const server = createServer();
+  const outcome = new Promise<string>((resolve) => {
+    const onReady = (transport: Socket): void => {
+      transport.destroy();
+      resolve('ready');
+    };
+    server.on('connection', (socket) =>
+      acceptor.accept(
+        socket.on('error', () => {}),
+        clientAdmission(),
+        onReady,
+        resolve,
+      ),
+    );
+  });
+  const client = dial(await listen(context, server));
+  return outcome.finally(() => client.destroy());
+}
+
+test("a port refuses a client's certificate with its own curve, however the handshake is encrypted", async (context) => {
+  for (const variant of variants) {
+    const acceptWith = async (certificate: typeof ordinary): Promise<string> =>
+      accept(context, (port) => {
+        const socket = connect({ host, port, ca: authority.cert, ...variant, ...certificate }).on('error', () => {});
+        // The smallest size makes the certificates span several records.
+        socket.setMaxSendFragment(512);
+        return socket;
+      });
+    assert.equal(await acceptWith(ordinary), 'ready');
+    assert.match(await acceptWith(withOwnCurve()), refusal);
+  }
+});
+
+test('a ClientHello that announces more than a handshake may take is refused before OpenSSL allocates it', async (context) => {
+  const announcement = Buffer.from('160301000401020144', 'hex');
+  const outcome = await accept(context, (port) => {
+    const socket = connectTcp(port, host).on('error', () => {});
+    socket.write(announcement);
+    return socket;
+  });
+  assert.equal(outcome, 'the TLS handshake is too large');
+});
+
+test("an outbound request refuses a server's certificate with its own curve", async (context) => {
+  for (const variant of variants) {
+    const requestFrom = async (certificate: typeof ordinary): Promise<number | undefined> => {
+      const server = createHttpsServer({ ...variant, ...certificate }, (_, response) => response.end());
+      const url = new URL(`https://${host}:${await listen(context, server)}`);
+      const request = { url, proxy: null, headers: {}, trust: { ca: authority.cert }, maxBodyBytes: 0 };
+      return sendRequest({ ...request, signal: AbortSignal.timeout(60_000) }, async ({ statusCode }) => statusCode);
+    };
+    assert.equal(await requestFrom(ordinary), 200);
+    await assert.rejects(requestFrom(withOwnCurve()), refusal);
+  }
+});
