@@ -18,6 +18,8 @@ export const validatorLimits = {
   /** The heap's share of the member's memory budget, and its largest size. */
   heapShare: 0.125,
   maxHeapMib: 256,
+  /** By how much more than its heap the process may grow. */
+  otherMib: 48,
 } as const;
 
 interface Job {
@@ -130,7 +132,8 @@ function spawnChild(heapMib: number): ChildProcess {
   const extension = extname(import.meta.url);
   const [program, ...args] = [
     // V8 aborts when its heap is full, so each hostile write would leave a core dump. Node.js cannot set that limit.
-    ...(existsSync('/bin/sh') ? ['/bin/sh', '-c', 'ulimit -c 0; exec "$0" "$@"'] : []),
+    // If the container runs out of memory, Linux must kill this process and not the member.
+    ...(existsSync('/bin/sh') ? ['/bin/sh', '-c', 'ulimit -c 0; echo 1000 >/proc/self/oom_score_adj; exec "$0" "$@"'] : []),
     process.execPath,
     // In this repository, members also run from TypeScript.
     ...(extension === '.ts' ? ['--import', import.meta.resolve('tsx'), '--conditions=conclave-source'] : []),
@@ -139,6 +142,7 @@ function spawnChild(heapMib: number): ChildProcess {
     '--max-semi-space-size=4',
     '--disallow-code-generation-from-strings',
     fileURLToPath(new URL(`validator-child${extension}`, import.meta.url)),
+    `${heapMib + validatorLimits.otherMib}`,
   ] as const;
   const child = spawn(program, args, {
     env: {},

@@ -85,6 +85,7 @@ test('hostile schemas hold up neither other keys nor a rollback, and clients tak
 test('a full heap ends only the validator, which leaves no core dump', options, async () => {
   await assertValidates();
   assert.match(readFileSync(`/proc/${validatorPid()}/limits`, 'utf8'), /Max core file size +0 +0 /);
+  assert.equal(readFileSync(`/proc/${validatorPid()}/oom_score_adj`, 'utf8'), '1000\n');
   // On a busy machine, the time runs out first.
   await assert.rejects(attack(client, 'memory'), { code: 'LIMIT_EXCEEDED', message: /256 MiB|3000 ms/ });
   await assertValidates();

@@ -38,6 +38,9 @@ export interface StatsService {
 /** Room for a reply of a few fields. Even such replies wait, so a client that does not read cannot pile them up. */
 const shortReplyBytes = admissionLimits.requestOverheadBytes;
 
+/** About the encoded size of one sample, or of one client without its labels. */
+const statsRowBytes = 256;
+
 /** Serves the requests for status, statistics, backups, issuer checks and leadership transfers. */
 export class AdminRequests {
   readonly #context: MemberContext;
@@ -86,17 +89,24 @@ export class AdminRequests {
     return { ...this.#job(request, shortReplyBytes, reply), recheck: () => recheck(request, call) };
   }
 
+  /** The query may wait seconds for a member that is down. Only its result then waits for a turn, and for room. */
   queryStats(request: Request, message: StatsRequest): Job {
+    const { client } = request;
     const call = copyViews(message);
-    const reply = async (): Promise<Reply> => {
-      const stats = await this.#stats().query(call.query);
-      // The names and addresses of other clients require `sessions read`.
-      const mustRedact = stats.about === 'member' && !request.client.caller.permissions.allows('sessions read');
-      const result = encodeStatsResult(mustRedact ? { ...stats, details: { ...stats.details, clients: [] } } : stats);
-      return { type: 'statsResponse', id: call.id, result };
+    const admitReply = (stats: StatsResult): void => {
+      const reply = (): Reply => {
+        // The names and addresses of other clients require `sessions read`.
+        const mustRedact = stats.about === 'member' && !client.caller.permissions.allows('sessions read');
+        const result = encodeStatsResult(mustRedact ? { ...stats, details: { ...stats.details, clients: [] } } : stats);
+        return { type: 'statsResponse', id: call.id, result };
+      };
+      client.admit(this.#job(request, estimateStatsBytes(stats), reply));
     };
-    // The query may wait seconds for a member that is down. Reserving its full size would block all other replies.
-    return { ...this.#job(request, shortReplyBytes, reply), recheck: () => recheck(request, call) };
+    const execute = (): void => {
+      const querying = this.#stats().query(call.query);
+      querying.then(admitReply).catch((error: unknown) => request.fail(error));
+    };
+    return { request, execute, recheck: () => recheck(request, call) };
   }
 
   readBackup(request: Request, call: BackupRead): Job {
@@ -159,6 +169,12 @@ export class AdminRequests {
   stop(): void {
     this.#backups.stop();
   }
+}
+
+function estimateStatsBytes(stats: StatsResult): number {
+  if (stats.about === 'samples') return shortReplyBytes + stats.samples.length * statsRowBytes;
+  const clients = stats.about === 'member' ? stats.details.clients : [];
+  return shortReplyBytes + clients.reduce((sum, { labels }) => sum + statsRowBytes + labels.length, 0);
 }
 
 function recheck({ client }: Request, call: BackupRead | StatsRequest | StatusRequest): ProtocolError | null {
