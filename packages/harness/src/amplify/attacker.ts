@@ -8,9 +8,8 @@ import { type Identity, type LockKind, type Operation, wireLimits } from '@concl
 import { type HttpRequest, toHeaderValue } from '../fuzz/http.ts';
 import type { MeasuredMember, Principal } from './measured-member.ts';
 import { NativeConnection } from './native-connection.ts';
-import type { Request, Shape } from './operations.ts';
+import type { Request, Script, Shape } from './operations.ts';
 import { heldName, newSession, type Session, ShapeValues } from './shape.ts';
-import type { Script } from './wire.ts';
 
 const { maxSessionsPerConnection, sessionSecretBytes } = wireLimits;
 /** Requests that are sent at once. */

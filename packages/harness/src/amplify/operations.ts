@@ -22,7 +22,6 @@ import {
   variantsOf,
 } from '../fuzz/native.ts';
 import { distinct, type Genes, type ShapeValues } from './shape.ts';
-import { listConnections, type Script } from './wire.ts';
 
 interface Described {
   readonly body: Buffer;
@@ -35,6 +34,17 @@ export type PlainRequest = Described &
     | { readonly transport: 'native'; readonly id: number | null }
     | (HttpRequest & { readonly transport: 'http' | 'grpc' })
   );
+
+/** What one connection does. */
+export interface Script {
+  /** Returns the writes. Each waits for a response to the one before. */
+  readonly render: (token: string) => readonly Buffer[];
+  /** The member plans as much memory for it as for this many connections without TLS. */
+  readonly weight: number;
+  readonly isTls: boolean;
+  readonly reads: boolean;
+  readonly ending: 'stays' | 'ends' | 'resets';
+}
 
 export type Request = PlainRequest | (Described & { readonly transport: 'connection'; readonly script: Script });
 
@@ -52,7 +62,7 @@ export interface Shape {
   readonly genes: Genes;
 }
 
-export function listOperations(api: Api, cluster: Welcome): ApiOperation[] {
+export function listOperations(api: Api, cluster: Welcome): ApiOperation<PlainRequest>[] {
   const example = (variant: Variant): Operation => ({ type: nameOf(variant) }) as Operation;
   const carried = allowedIn(Operation)
     .filter((variant) => isClientOperation(example(variant)))
@@ -96,8 +106,7 @@ export function listOperations(api: Api, cluster: Welcome): ApiOperation[] {
       generate: (values) => overHttp(generateGatewayRequest(Object.assign(values, { leaseOffset }), method)),
     },
   ]);
-  const plain = [...carried, ...native, ...http, ...etcd];
-  return [...plain, ...listConnections(plain)];
+  return [...carried, ...native, ...http, ...etcd];
 }
 
 function generateNative(values: ShapeValues, message: Variant, operation: Buffer | null): PlainRequest {

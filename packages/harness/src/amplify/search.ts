@@ -8,6 +8,7 @@ import { GuardProbe } from './guard-probe.ts';
 import { MeasuredMember, type MemberOptions } from './measured-member.ts';
 import { listOperations, type Shape } from './operations.ts';
 import { mutate } from './shape.ts';
+import { listConnections } from './wire.ts';
 
 export interface SearchOptions extends MemberOptions {
   readonly seed: number;
@@ -50,7 +51,8 @@ export async function search(options: SearchOptions): Promise<SearchResult> {
   await using members = new Members(options);
   const first = await members.roomy();
   const api = parseApi(await (await first.get('/v1/openapi.json')).json());
-  const operations = listOperations(api, first.welcome).filter(({ name }) => only.test(name));
+  const plain = listOperations(api, first.welcome);
+  const operations = [...plain, ...listConnections(plain)].filter(({ name }) => only.test(name));
   if (operations.length === 0) throw new Error(`no operation matches ${only}`);
   const connections = operations.filter(({ transport }) => transport === 'connection');
   const probes = options.probes ?? (seconds === undefined ? operations.length : Number.POSITIVE_INFINITY);

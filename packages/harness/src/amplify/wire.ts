@@ -3,19 +3,8 @@
 import { frame, frameFlags, frameTypes, headerFields, preface } from '../attacks/grpc-frames.ts';
 import { encodeFrame, helloWith, opcodes, webSocketFrame } from '../attacks/raw-connection.ts';
 import { toHeaderValue } from '../fuzz/http.ts';
-import type { ApiOperation, PlainRequest, Request } from './operations.ts';
+import type { ApiOperation, PlainRequest, Request, Script } from './operations.ts';
 import type { ShapeValues } from './shape.ts';
-
-/** What one connection does. */
-export interface Script {
-  /** Returns the writes. Each waits for a response to the one before. */
-  readonly render: (token: string) => readonly Buffer[];
-  /** The member plans as much memory for it as for this many connections without TLS. */
-  readonly weight: number;
-  readonly isTls: boolean;
-  readonly reads: boolean;
-  readonly ending: 'stays' | 'ends' | 'resets';
-}
 
 /** Everything around a request. */
 interface Envelope extends Pick<Script, 'isTls' | 'reads' | 'ending'> {

@@ -165,8 +165,8 @@ export class TlsAcceptor {
 }
 
 /**
- * Returns the size that the ClientHello announces, with its headers. OpenSSL may allocate that much at once. In TLS 1.2,
- * certificates can follow in the same record.
+ * Returns the size that the ClientHello announces, with its headers. OpenSSL may allocate that much at once. In
+ * TLS 1.2, certificates can follow in the same record.
  */
 function helloBytes(received: Buffer): number {
   // The header of the message follows that of the record, and ends with its length.
