@@ -28,6 +28,8 @@ export const bounds = {
   maxRepairAnswerBytes: 65_536,
   /** A server with an empty disk and a rejoin secret waits this long for a peer to recognize its address. */
   rejoinCheckMs: 5_000,
+  /** A member that waits for a repair tries its unreadable file again at this interval. */
+  rereadMs: 1_000,
 
   // Detecting dead connections (net/liveness.ts)
 

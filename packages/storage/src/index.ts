@@ -11,6 +11,7 @@ export { moveAside } from './directory/move-aside.ts';
 export { quarantineDirectory } from './directory/quarantine.ts';
 export { createReadOnlyCopy, type ReadOnlyCopy } from './directory/read-only-copy.ts';
 export { RepairFiles } from './directory/repair.ts';
+export { findUnreadableFile, type UnreadableFile } from './directory/unreadable.ts';
 export { type InitOptions, initStorage, type RestoredState } from './init.ts';
 export { discardUnusedStorage, type OpenOptions, openStorage, readIdentity } from './open.ts';
 export type { SnapshotHead } from './snapshot/chunk.ts';
@@ -42,4 +43,4 @@ export {
   type StateStore,
   type Storage,
 } from './storage.ts';
-export { StorageError, type StorageErrorCode } from './storage-error.ts';
+export { isDiskError, StorageError, type StorageErrorCode } from './storage-error.ts';

@@ -49,7 +49,7 @@ const adviceByCode: Readonly<Record<StorageErrorCode, string>> = {
   'write-failed': 'The write may or may not have reached the disk. Check the disk, then restart the member.',
   'bad-chunk': 'Request the chunk again or restart the transfer. Nothing was changed.',
   'bad-snapshot': 'Nothing was changed. Use another backup, or take a new one.',
-  unusable: "Check the directory's permissions and its disk.",
+  unusable: "This says nothing about the data. Check the directory's permissions and its disk, and start again.",
   closed: 'It can no longer be used.',
   misuse: 'This is a bug in the caller. Nothing was written.',
 };
@@ -137,20 +137,26 @@ function isOutOfSpace(text: string): boolean {
   return /No space left on device|ENOSPC|Disk quota exceeded|EDQUOT/i.test(text);
 }
 
+/** Returns whether the disk or the file system has reported a fault, to Node.js or to LevelDB. */
+export function isDiskError(error: unknown): boolean {
+  // XFS and ext4 report their own failed checksums with the last two codes.
+  const isFault = /\bEIO\b|Input\/output error|I\/O error$|EBADMSG|Bad message|EUCLEAN|Structure needs cleaning/;
+  return error instanceof Error && (isFault.test(error.message) || isDiskError(error.cause));
+}
+
 const closedCodes = ['LEVEL_DATABASE_NOT_OPEN', 'LEVEL_ITERATOR_NOT_OPEN', 'LEVEL_SNAPSHOT_NOT_OPEN'];
 
-/** Converts an error from LevelDB or the file system. The new message starts with `prefix`. */
+/**
+ * Converts an error from LevelDB or the file system. The new message starts with `prefix`. Only wrong bytes count as
+ * `corrupt`. A call that has failed may work the next time.
+ */
 export function asStorageError(error: unknown, prefix: string): StorageError {
   if (error instanceof StorageError) return error;
   const reason = causeMessage(error);
   const found = `${prefix}: ${reason}`;
   if (isOutOfSpace(reason)) return new StorageError('no-space', found, { cause: error });
-  // LevelDB reports this as an I/O error, but replacing the member would be the wrong advice.
-  if (/Permission denied|Read-only file system/.test(reason))
-    return new StorageError('unusable', found, { cause: error });
   const candidates = [error, error instanceof Error ? error.cause : undefined];
-  // Corruption in a table can also surface as an I/O error.
-  if (candidates.some((candidate) => isErrno(candidate, 'LEVEL_CORRUPTION') || isErrno(candidate, 'LEVEL_IO_ERROR'))) {
+  if (candidates.some((candidate) => isErrno(candidate, 'LEVEL_CORRUPTION'))) {
     return new StorageError('corrupt', found, { cause: error });
   }
   if (closedCodes.some((code) => isErrno(error, code))) {

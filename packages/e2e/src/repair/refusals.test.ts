@@ -5,25 +5,13 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { addMember, listMembers, removeMember } from '@conclave/client/admin';
 import { conclave } from '@conclave/harness/processes/conclave-program';
-import { type ClusterOptions, ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { type ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
-import { waitFor } from '@conclave/harness/processes/wait-for';
-import { applyDamage, copyDirectory, findFile, hashFiles } from './damage.ts';
-import { checkUntil, superviseUntilHealthy } from './supervisor.ts';
+import { applyDamage, copyDirectory, hashFiles } from './damage.ts';
+import { checkUntil, startRepairable, superviseUntilHealthy } from './supervisor.ts';
 
 const timeout = 180_000;
 const damage = { file: 'log/CURRENT', kind: 'flipped' };
-
-async function startCluster(options: ClusterOptions = {}): Promise<ProcessCluster> {
-  const cluster = await ProcessCluster.start({ electionMs: 300, ...options });
-  const hasRoster = (id: number): boolean => findFile(cluster.directoryOf(id), 'roster.json') !== null;
-  await waitFor(
-    () => cluster.ids.every(hasRoster),
-    waitTimeoutMs,
-    () => cluster.output(),
-  );
-  return cluster;
-}
 
 async function memberIds(cluster: ProcessCluster): Promise<number[]> {
   await using client = await cluster.connect();
@@ -31,7 +19,7 @@ async function memberIds(cluster: ProcessCluster): Promise<number[]> {
 }
 
 test('two damaged members of three change nothing, stay alive, and are explained', { timeout }, async () => {
-  await using cluster = await startCluster();
+  await using cluster = await startRepairable();
   await cluster.kill(2, 3);
   const intact = copyDirectory(cluster.directoryOf(3), `${cluster.directoryOf(3)}-intact`);
   for (const id of [2, 3]) applyDamage(cluster.directoryOf(id), damage);
@@ -68,7 +56,7 @@ test('two damaged members of three change nothing, stay alive, and are explained
 });
 
 test('nothing is repaired for a copy, a removed key, or a member with --no-repair', { timeout }, async () => {
-  await using cluster = await startCluster();
+  await using cluster = await startRepairable();
   await cluster.kill(2, 3);
   const ofOther = copyDirectory(cluster.directoryOf(2), `${cluster.directoryOf(2)}-copy`);
   const copy = copyDirectory(cluster.directoryOf(3), `${cluster.directoryOf(3)}-copy`);
@@ -113,7 +101,7 @@ test('an empty disk rejoins with the rejoin secret, and with no other', { timeou
   const [right = '', wrong = ''] = ['right', 'wrong'].map((name) => join(secrets.path, name));
   for (const path of [right, wrong]) writeFileSync(path, randomBytes(32).toString('hex'));
   // The member must be silent for 300 election timeouts.
-  await using cluster = await startCluster({
+  await using cluster = await startRepairable({
     electionMs: 100,
     heartbeatMs: 25,
     env: { CONCLAVE_REJOIN_SECRET: right },

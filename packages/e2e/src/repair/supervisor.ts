@@ -2,11 +2,24 @@
 import type { Client, ClusterStatus } from '@conclave/client';
 import { clusterHealth, findProblems } from '@conclave/client/internal';
 import { runConclave } from '@conclave/harness/processes/conclave-program';
-import { type ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { type ClusterOptions, ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
+import { findFile } from './damage.ts';
 
 const repairTimeoutMs = 60_000;
 const pollMs = 250;
+
+/** Starts a cluster, and waits until each member has stored what it needs for a repair. */
+export async function startRepairable(options: ClusterOptions = {}): Promise<ProcessCluster> {
+  const cluster = await ProcessCluster.start({ electionMs: 300, ...options });
+  const hasRoster = (id: number): boolean => findFile(cluster.directoryOf(id), 'roster.json') !== null;
+  await waitFor(
+    () => cluster.ids.every(hasRoster),
+    waitTimeoutMs,
+    () => cluster.output(),
+  );
+  return cluster;
+}
 
 /** Starts a server with its unchanged command, and again whenever it exits, until all voters are healthy. */
 export async function superviseUntilHealthy(cluster: ProcessCluster, server: number): Promise<ClusterStatus> {

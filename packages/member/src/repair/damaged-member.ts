@@ -35,12 +35,14 @@ export class DamagedMember {
   #obstacle: string | null = 'it is checking its disk';
   #loggedObstacle: string | null = null;
   #isRecognized = false;
+  #stage: 'waiting' | 'begun' | 'withdrawn';
   #onAnswer: (answer: RepairAnswer) => void = () => {};
 
   constructor(settings: DamagedMemberSettings, environment: DamagedMemberEnvironment) {
     this.#settings = settings;
     this.#environment = environment;
     this.#marker = settings.marker;
+    this.#stage = settings.marker === null ? 'waiting' : 'begun';
   }
 
   /** Whether a peer has confirmed that this address belongs to a member. */
@@ -62,6 +64,12 @@ export class DamagedMember {
     }
     await store.keepDamagedFiles(marker);
     await store.removeMarker();
+  }
+
+  /** Keeps the member's ID and files, so that `repair` never settles. Returns `false` if the repair has begun. */
+  withdraw(): boolean {
+    if (this.#stage === 'waiting') this.#stage = 'withdrawn';
+    return this.#stage === 'withdrawn';
   }
 
   /** Nothing is written before the offer, so a repair that never starts leaves the directory as it was. */
@@ -86,7 +94,11 @@ export class DamagedMember {
         : 'it runs with --no-repair: replace it, or restart it without that flag';
       const answer = await new Promise<RepairAnswer>((resolve) => (this.#onAnswer = resolve));
       // A grant is already committed, but an offer must not override this member's own reason to wait.
-      if (answer.outcome === outcome && (outcome === 'granted' || this.#obstacle === null)) return answer;
+      const isAcceptable = outcome === 'granted' || (this.#obstacle === null && this.#stage !== 'withdrawn');
+      if (answer.outcome === outcome && isAcceptable) {
+        this.#stage = 'begun';
+        return answer;
+      }
       if (answer.obstacle === null || answer.obstacle === this.#loggedObstacle) continue;
       this.#loggedObstacle = answer.obstacle;
       this.#environment.log.warn({ reason: answer.obstacle }, 'the repair is waiting');

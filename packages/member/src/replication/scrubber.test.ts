@@ -6,33 +6,35 @@ import { stub, stubContext } from '../../testing/stubs.ts';
 import type { MemberReports } from './member-reports.ts';
 import { Scrubber } from './scrubber.ts';
 
-/** Runs one scrub that fails with a system error, and returns the damage for the alarm. A quarantine would throw. */
-async function damageAfter(code: string): Promise<string | null> {
+/** Runs scrubs that fail with a system error. Returns the damage for the alarm, and whether the member has stopped. */
+async function scrubWith(code: string, times: number): Promise<[damage: string | null, hasStopped: boolean]> {
   const due: (() => void)[] = [];
   const after = (_: number, run: () => void): (() => void) => {
     due.push(run);
     return () => {};
   };
-  let scrubs = 0;
-  const scrub = async (): Promise<never> => {
-    scrubs++;
-    throw Object.assign(new Error(`${code}: read`), { code });
-  };
-  const context = stubContext({ timers: { after }, store: { scrub } });
+  const error = Object.assign(new Error(`${code}: read`), { code });
+  const failures: unknown[] = [];
+  const events = { failed: (failure: unknown) => void failures.push(failure) };
+  const context = stubContext({ events, timers: { after }, store: { scrub: async () => Promise.reject(error) } });
   const scrubber = new Scrubber(context, { voters: [] }, stub<MemberReports>({}));
   scrubber.start();
-  for (let turn = 0; turn < 2; turn++) {
+  for (let turn = 0; turn < 2 * times; turn++) {
     due.shift()?.();
     await setImmediate();
   }
-  assert.equal(scrubs, 1);
-  return scrubber.damage;
+  assert.ok(
+    failures.every((failure) => failure === error),
+    'the directory was quarantined',
+  );
+  return [scrubber.damage, failures.length > 0];
 }
 
-test('a file that the disk cannot read raises the alarm, but does not stop the member', async () => {
-  assert.match((await damageAfter('EIO')) ?? '', /EIO/);
+test('a file that the disk cannot read raises the alarm, and stops the member only the second time', async () => {
+  assert.deepEqual(await scrubWith('EIO', 1), ['a file could not be read: EIO: read', false]);
+  assert.deepEqual(await scrubWith('EIO', 2), ['a file could not be read: EIO: read', true]);
 });
 
 test('a lack of file descriptors is no damage', async () => {
-  assert.equal(await damageAfter('EMFILE'), null);
+  assert.deepEqual(await scrubWith('EMFILE', 2), [null, false]);
 });

@@ -7,6 +7,8 @@ import type { MemberReports } from './member-reports.ts';
 
 /** The first scrub starts in one of this many parts of the interval, so that members do not scrub at the same time. */
 const staggerSlots = 8;
+/** A scrub that has met a file that the disk cannot read is repeated after this long. */
+const rereadMs = 60_000;
 
 /**
  * Reads the member's files slowly in the background, to find damage while the other voters can make up for it.
@@ -22,6 +24,7 @@ export class Scrubber {
   readonly #reports: MemberReports;
   #timer: Cancel | null = null;
   #isStopped = false;
+  #hasFailedToRead = false;
 
   constructor(context: MemberContext, membership: Pick<Membership, 'voters'>, reports: MemberReports) {
     this.#context = context;
@@ -42,11 +45,14 @@ export class Scrubber {
   }
 
   #schedule(delayMs: number): void {
-    this.#after(delayMs, () => void this.#scrub().then(() => this.#schedule(this.#context.tuning.scrubIntervalMs)));
+    const again = (): void => this.#schedule(this.#hasFailedToRead ? rereadMs : this.#context.tuning.scrubIntervalMs);
+    this.#after(delayMs, () => void this.#scrub().then(again));
   }
 
   async #scrub(): Promise<void> {
     const { clock, events, host, log, store } = this.#context;
+    const isRepeat = this.#hasFailedToRead;
+    this.#hasFailedToRead = false;
     try {
       await this.#pace(0);
       const finding = await store.scrub(async (bytes) => this.#pace(bytes));
@@ -58,9 +64,11 @@ export class Scrubber {
       log.info({}, 'scrubbed the data directory');
     } catch (error) {
       const { code, message } = asError(error) as Error & { readonly code?: unknown };
-      // A bad sector shows as EIO, and so does any damage on ZFS or Btrfs. It may also pass, so a person must decide.
-      // Other errors, such as too many open files, say nothing about the data.
-      if (code === 'EIO') this.damage = `a file could not be read: ${message}`;
+      // A bad sector shows as EIO. Other errors, such as too many open files, say nothing about the data.
+      this.#hasFailedToRead = code === 'EIO';
+      if (this.#hasFailedToRead) this.damage = `a file could not be read: ${message}`;
+      // The error may still pass, so there is no quarantine. The next start reads the file again, and decides.
+      if (this.#hasFailedToRead && isRepeat && this.#isDispensable) return events.failed(error);
       if (!this.#isStopped) log.warn({ error: message }, 'could not scrub the data directory');
     }
   }

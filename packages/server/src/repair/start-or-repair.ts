@@ -4,7 +4,15 @@ import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { DamagedMember, type DamagedMemberSettings, DamagedStateError, type MemberId } from '@conclave/member';
 import { joinSecretBytes } from '@conclave/protocol';
-import { type Damage, RepairFiles, StorageError, type StorageErrorCode } from '@conclave/storage';
+import {
+  type Damage,
+  findUnreadableFile,
+  isDiskError,
+  RepairFiles,
+  StorageError,
+  type StorageErrorCode,
+  type UnreadableFile,
+} from '@conclave/storage';
 import { bounds } from '../bounds.ts';
 import { clusterName } from '../config/cluster-id.ts';
 import { configuredPlace, readOwnRoster, resolveIdentity } from '../config/identity.ts';
@@ -36,11 +44,11 @@ export async function startOrRepair<Started>(options: MemberOptions, start: () =
     await repair(options, marker, credentials);
   }
   const rejoinSecret = readRejoinSecret(options);
-  // Each round either completes a repair or listens for `rejoinCheckMs`.
+  // Each round completes a repair, sees a disk recover, or listens for `rejoinCheckMs`.
   for (;;) {
     // Only its peers can tell a server whether it is new, or has lost its disk.
     const mayRejoin = rejoinSecret !== undefined && (await files.isEmpty());
-    if (mayRejoin) await repair(options, emptyDisk, { rejoinSecret }, bounds.rejoinCheckMs);
+    if (mayRejoin) await repair(options, emptyDisk, { rejoinSecret }, { patienceMs: bounds.rejoinCheckMs });
     try {
       return await start();
     } catch (error) {
@@ -51,7 +59,9 @@ export async function startOrRepair<Started>(options: MemberOptions, start: () =
 }
 
 /** Rethrows the error unless a repair can help. */
-async function repairAfter(error: unknown, options: MemberOptions): Promise<void> {
+async function repairAfter(failure: unknown, options: MemberOptions): Promise<void> {
+  const unreadable = isDiskError(failure) ? await findUnreadableFile(options.directory) : null;
+  const error = unreadable === null ? failure : new StorageError('corrupt', unreadable.problem, { cause: failure });
   if (!(error instanceof StorageError || error instanceof DamagedStateError)) throw error;
   const { code, found } = error instanceof StorageError ? error : { code: 'corrupt' as const, found: error.message };
   const credentials = await findCredentials(options);
@@ -64,7 +74,7 @@ async function repairAfter(error: unknown, options: MemberOptions): Promise<void
       : damageCodes.includes(code);
   if (!isRepairable) throw error;
   const problem = found.replace(resolve(options.directory), 'The data directory');
-  await repair(options, { problem, isDiverged: code === 'diverged' }, credentials);
+  await repair(options, { problem, isDiverged: code === 'diverged' }, credentials, { unreadable });
 }
 
 /** Returns how the server can prove its place in the cluster, or `null` if it cannot. */
@@ -75,12 +85,20 @@ async function findCredentials(options: MemberOptions): Promise<Credentials | nu
   return rejoinSecret === undefined ? null : { rejoinSecret };
 }
 
-/** Resolves when the directory is ready for a new member, or if no peer has recognized this one after `patienceMs`. */
+/** Reasons to stop waiting for a repair. */
+interface WaysOut {
+  /** The wait ends if no peer has recognized this member after so long. */
+  readonly patienceMs?: number;
+  /** The wait ends if this file becomes readable. */
+  readonly unreadable?: UnreadableFile | null;
+}
+
+/** Resolves when the directory is ready for a new member, or the wait has ended in another way. */
 async function repair(
   options: MemberOptions,
   { isDiverged, problem }: Damage,
   credentials: Credentials,
-  patienceMs?: number,
+  { patienceMs, unreadable = null }: WaysOut = {},
 ): Promise<void> {
   const store = new RepairFiles(options.directory);
   const roster = 'roster' in credentials ? credentials.roster : null;
@@ -108,7 +126,12 @@ async function repair(
     if (!member.isRecognized) return;
   }
   log.error({ reason: problem }, 'this member needs a repair, and waits for the leader: see `conclave check`');
-  await repaired;
+  if (unreadable === null) return await repaired;
+  const isRepaired = repaired.then(() => true);
+  while (!(await Promise.race([isRepaired, delay(bounds.rereadMs, false, { ref: false })]))) {
+    if ((await unreadable.hasRecovered()) && member.withdraw())
+      return log.warn({ reason: problem }, 'the disk has recovered, so this member starts without a repair');
+  }
 }
 
 function loggerOf(options: MemberOptions, id?: MemberId): ReturnType<typeof createLogger> {

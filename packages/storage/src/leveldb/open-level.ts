@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { MemberId } from '@conclave/core';
 import { ClassicLevel } from 'classic-level';
 import { tableBlockBytes } from '../bounds.ts';
-import { asStorageError, causeMessage, isErrno, StorageError } from '../storage-error.ts';
+import { asStorageError, isErrno, StorageError } from '../storage-error.ts';
 import { type Inspection, inspectLevel } from './inspect.ts';
 
 export type Level = ClassicLevel<Uint8Array, Uint8Array>;
@@ -88,10 +88,8 @@ async function open(
     await level.open(flags);
   } catch (error) {
     if (isLocked(error)) throw lockedError(options, error);
-    const failure = asStorageError(error, `LevelDB cannot open ${options.name}/`);
-    // classic-level reports any other failure as "not open". The directory exists, so it is not a valid database.
-    if (failure.code !== 'closed') throw failure;
-    throw new StorageError('corrupt', `LevelDB cannot open ${options.name}/: ${causeMessage(error)}`, { cause: error });
+    // classic-level wraps every failure in "not open".
+    throw asStorageError((error as Error).cause ?? error, `LevelDB cannot open ${options.name}/`);
   }
 }
 
