@@ -28,6 +28,12 @@ export function resolveMember(operand: string, members: readonly Member[]): numb
   return id;
 }
 
+/** Returns the ID of the last removed member that had the address of member `id`, or `null`. */
+export function findPredecessor(id: number, members: readonly Member[]): number | null {
+  const { peerUrl } = members.find((member) => member.id === id) ?? {};
+  return members.findLast((member) => member.role === 'removed' && member.peerUrl === peerUrl)?.id ?? null;
+}
+
 /** Parses `CLIENT_URL,PEER_URL`, or gives a host the schemes and ports that all current members share. */
 export function resolveUrls(operand: string, members: readonly Member[]): Urls {
   if (isIP(operand) === 0 && !/^[\w.-]+$/.test(operand)) return parseUrls('ADDRESS', operand);

@@ -133,7 +133,9 @@ function spawnChild(heapMib: number): ChildProcess {
   const [program, ...args] = [
     // V8 aborts when its heap is full, so each hostile write would leave a core dump. Node.js cannot set that limit.
     // If the container runs out of memory, Linux must kill this process and not the member.
-    ...(existsSync('/bin/sh') ? ['/bin/sh', '-c', 'ulimit -c 0; echo 1000 >/proc/self/oom_score_adj; exec "$0" "$@"'] : []),
+    ...(existsSync('/bin/sh')
+      ? ['/bin/sh', '-c', 'ulimit -c 0; echo 1000 >/proc/self/oom_score_adj; exec "$0" "$@"']
+      : []),
     process.execPath,
     // In this repository, members also run from TypeScript.
     ...(extension === '.ts' ? ['--import', import.meta.resolve('tsx'), '--conditions=conclave-source'] : []),

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, ConclaveError } from '@conclave/client';
+import { listMembers } from '@conclave/client/admin';
 import {
   assessUpgrade,
   clusterHealth,
@@ -50,8 +51,8 @@ export const check: Command = command({
   details: [
     'Exits with 1 if it finds a problem. An alarm can outlast its cause by a few seconds.',
     '',
-    'Use --wait between the restarts of members. It counts a member that is behind as a problem. A slow disk, frequent',
-    'elections, mass expiry and expiring tokens are then only notes.',
+    'Use --wait between the restarts of members. It counts a member that is behind, or does not have its role yet, as',
+    'a problem. A slow disk, frequent elections, mass expiry and expiring tokens are then only notes.',
   ],
   json: '{ok,findings:[{severity:"problem"|"note",message,remedy,runbook?}]}',
   flags: checkFlags,
@@ -201,13 +202,32 @@ async function checkProgress(
   severity: Finding['severity'],
 ): Promise<Finding[]> {
   const catchUp = await describeCatchUp(client, status, timeoutMs / 2);
+  // Without a leader, the desired roles are unknown, and there is a problem anyway.
+  const records =
+    status.leader === null ? [] : await listMembers(client, { timeoutMs: timeoutMs / 2 }).catch(asFailure);
+  if (records instanceof ConclaveError) {
+    const remedy = 'Check again shortly.';
+    return [{ severity, message: `The desired roles of the members are unknown: ${records.message}.`, remedy }];
+  }
   return status.members.flatMap(({ id, membership, role }): Finding[] => {
-    const change = membership === 'joining' || membership === 'leaving' ? membership : undefined;
+    const change = describeChange(membership, records.find((record) => record.id === id)?.role);
     const state = catchUp.has(id) ? `catching up: ${catchUp.get(id)}` : change;
-    if (state === undefined || role === 'unreachable') return [];
+    if (state === null || role === 'unreachable') return [];
     const remedy = "If this lasts, the leader's log says why a snapshot fails or a membership change is waiting.";
     return [{ severity, message: `Member ${id} is ${state}.`, remedy }];
   });
+}
+
+/** A future voter joins as a learner, so only its desired role shows that it is not done. */
+function describeChange(membership: string, desired: string = membership): string | null {
+  if (membership === 'joining' || membership === 'leaving') return membership;
+  if (desired === membership) return null;
+  return `still a ${membership}, and waits to ${desired === 'removed' ? 'be removed' : `become a ${desired}`}`;
+}
+
+function asFailure(error: unknown): ConclaveError {
+  if (ConclaveError.is(error)) return error;
+  throw error;
 }
 
 /** Returns `null` if the member does not respond. The alarms already cover that case. */

@@ -22,8 +22,9 @@ import {
 import { describeCatchUp, surveyCluster } from '../cluster-survey.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { given, text, toggle } from '../command-line/flag.ts';
+import { confirm, yes } from '../confirm.ts';
 import { NegativeResult, UsageError } from '../exit.ts';
-import { resolveMember, resolveUrls } from '../member-operands.ts';
+import { findPredecessor, resolveMember, resolveUrls } from '../member-operands.ts';
 import type { Urls } from '../member-urls.ts';
 import { type OutputFlags, printError, printJson, report } from '../output.ts';
 import { withProgress } from '../progress-line.ts';
@@ -116,23 +117,40 @@ const update = command({
   },
 });
 
-function setRole(role: Role, summary: string): Command {
+function setRole(role: 'voter' | 'learner', summary: string): Command {
   return command({
     summary,
     details: [hostDetails],
     arguments: ['ID|HOST'],
     flags: { wait, ...changeFlags },
     async run(flags, operand) {
-      await withClient(flags, async ({ call, client }) => {
-        const id = resolveMember(operand, await listMembers(client, call));
-        const changed = await requestRole[role](client, id, call);
-        if (flags.wait) await waitForRole(flags, { call, client }, id, role);
-        const desired = `member ${id}: desired role ${changed ? 'set to' : 'is already'} ${role}`;
-        report(flags, { id, changed }, flags.wait ? `member ${id} ${roleMessages[role]}` : desired);
+      await withClient(flags, async (connection) => {
+        const id = resolveMember(operand, await listMembers(connection.client, connection.call));
+        await changeRole(flags, connection, id, role);
       });
     },
   });
 }
+
+const remove = command({
+  summary: 'Remove a member permanently. Its ID is never reused.',
+  details: [hostDetails, 'If a running member has taken the place of another on HOST, removing it needs confirmation.'],
+  arguments: ['ID|HOST'],
+  flags: { wait, yes, ...changeFlags },
+  async run(flags, operand) {
+    await withClient(flags, async (connection) => {
+      const members = await listMembers(connection.client, connection.call);
+      const id = resolveMember(operand, members);
+      // A command that is repeated after a replacement means the member that is already gone.
+      const predecessor = operand === `${id}` || flags.yes ? null : findPredecessor(id, members);
+      if (predecessor !== null && (await isRunning(connection, id))) {
+        const doubt = `member ${id} is running on ${operand}, where it has replaced member ${predecessor}`;
+        if (!(await confirm(`${doubt}. Remove it?`))) throw new UsageError(`${doubt}: pass its ID or --yes`);
+      }
+      await changeRole(flags, connection, id, 'removed');
+    });
+  },
+});
 
 const replace = command({
   summary: 'Print the token for a new member, and wait until it has taken over.',
@@ -181,10 +199,22 @@ export const member: Command = {
     update,
     promote: setRole('voter', 'Make a learner a voter once it has caught up.'),
     demote: setRole('learner', 'Make a voter a learner, which replicates the log but does not vote.'),
-    remove: setRole('removed', 'Remove a member permanently. Its ID is never reused.'),
+    remove,
     replace,
   },
 };
+
+async function changeRole(
+  flags: ClientFlags & { readonly wait: boolean },
+  connection: Connection,
+  id: number,
+  role: Role,
+): Promise<void> {
+  const changed = await requestRole[role](connection.client, id, connection.call);
+  if (flags.wait) await waitForRole(flags, connection, id, role);
+  const desired = `member ${id}: desired role ${changed ? 'set to' : 'is already'} ${role}`;
+  report(flags, { id, changed }, flags.wait ? `member ${id} ${roleMessages[role]}` : desired);
+}
 
 /** Returns the new member's ID. Prints the join token right away, so the member can be started during `--wait`. */
 async function register(
@@ -203,12 +233,16 @@ async function register(
 }
 
 /** Refuses a member that still works, so that a mistyped ID cannot cost the cluster its majority. */
-async function removeStopped({ call, client }: Connection, memberId: number): Promise<void> {
-  const { members } = await client.status(call);
-  if (members.some(({ id, role }) => id === memberId && role !== 'unreachable')) {
+async function removeStopped(connection: Connection, memberId: number): Promise<void> {
+  if (await isRunning(connection, memberId)) {
     throw new UsageError(`member ${memberId} is still running: stop it first, or give the new member other URLs`);
   }
-  await removeMember(client, memberId, call);
+  await removeMember(connection.client, memberId, connection.call);
+}
+
+async function isRunning({ call, client }: Connection, memberId: number): Promise<boolean> {
+  const { members } = await client.status(call);
+  return members.some(({ id, role }) => id === memberId && role !== 'unreachable');
 }
 
 /** Polls until the member has the role. The error after a timeout ends with `advice`. */

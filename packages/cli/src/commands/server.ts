@@ -1,7 +1,9 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { type MemberConfiguration, type RunningMember, startMember, toMemberOptions } from '@conclave/server';
 import { standardError } from '@conclave/server/standard-error';
@@ -47,7 +49,7 @@ async function serve(configuration: MemberConfiguration): Promise<never> {
   if (getHeapStatistics().heap_size_limit >= minGrowingHeapBytes) setFlagsFromString(heapGrowthFlag);
   if (process.versions.node.startsWith('20.')) setFlagsFromString(earlyOptimizationFlag);
   const options = { ...toMemberOptions(configuration), ...given({ dashboard: findDashboard() }) };
-  const starting = startMember({ ...options, onListening: notifySystemd });
+  const starting = startMember({ ...options, onListening: () => void notifySystemd() });
   // A reload during startup takes effect afterward, because the certificate may have been read already.
   const started = starting.catch(() => null);
   onReloadSignal(() => void started.then(async (member) => member?.reloadCertificate()));
@@ -86,12 +88,25 @@ function notifyParent({ clientPort, member }: RunningMember): void {
   member.watchLeader((leader) => send({ event: 'leader', leader }));
 }
 
-/** Ends the start of a unit with `Type=notify`. Node.js cannot write to systemd's datagram socket itself. */
-function notifySystemd(): void {
+const notification = { attempts: 5, intervalMs: 1_000, timeoutMs: 10_000 };
+
+/**
+ * Ends the start of a unit with `Type=notify`. Node.js cannot write to systemd's datagram socket itself. The start has
+ * no time limit, so a member that cannot end it in this way exits.
+ */
+async function notifySystemd(): Promise<void> {
   if (process.env['NOTIFY_SOCKET'] === undefined) return;
-  execFile('systemd-notify', ['--ready'], (error) => {
-    if (error !== null) standardError.write(`conclave server: cannot notify systemd: ${formatError(error)}\n`);
-  });
+  for (let attempt = 1; attempt <= notification.attempts; attempt++) {
+    try {
+      await promisify(execFile)('systemd-notify', ['--ready'], { timeout: notification.timeoutMs });
+      return;
+    } catch (error) {
+      standardError.write(`conclave server: cannot notify systemd: ${formatError(error)}\n`);
+      await sleep(notification.intervalMs);
+    }
+  }
+  // A process can also inherit the socket from a unit that does not wait for it.
+  if (process.env['SYSTEMD_EXEC_PID'] === `${process.pid}`) await exitPromptly(exitCode.unavailable);
 }
 
 /** Bounds a shutdown that is stuck on the disk. Exiting is safe because acknowledged writes are already durable. */

@@ -25,6 +25,7 @@ const install = command({
     `With --host, it writes this server's place in the cluster to ${configurationFile}, and keeps the`,
     'other settings there. FOUNDER… are the hosts of all founding members, in the same order on every server.',
     'The member uses the ports 7400 and 7500, and the files HOST.crt, HOST.key and founding.secret in /etc/conclave.',
+    'A certificate that the file already names stays, as long as it is valid for HOST.',
   ],
   arguments: ['[FOUNDER…]'],
   usage: '[--host HOST (--cluster NAME FOUNDER… | --join TOKEN)]',

@@ -267,6 +267,22 @@ test('a cluster starts after all addresses have changed, and member update recor
   );
 });
 
+test('check waits for a successor to vote, and a repeated removal spares it', { timeout }, async () => {
+  await using cluster = await ProcessCluster.start({ members: 1 });
+  const env = cluster.environment;
+  const address = await cluster.allocateAddress();
+  const urls = address.urls.replace('127.0.0.1', 'localhost');
+  await member(cluster, 'add', urls);
+  await member(cluster, 'remove', 'localhost', '--wait');
+  cluster.join(3, (await member(cluster, 'add', urls)).trim(), address);
+
+  assert.match((await runConclave(['check', '--wait'], { env })).stdout, /The cluster has 2 voters/);
+  const { code, stderr } = await runConclave(['member', 'remove', 'localhost'], { env });
+  assert.deepEqual([code, await listVoters(cluster)], [2, [1, 3]]);
+  assert.match(stderr, /member 3 is running on localhost, where it has replaced member 2: pass its ID or --yes/);
+  await member(cluster, 'remove', 'localhost', '--yes', '--wait');
+});
+
 test('member commands explain invalid arguments and use the right exit code', {
   timeout,
 }, async () => {

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
-import { mergeConfiguration } from '@conclave/server';
-import { configure } from './configuration.ts';
+import { createAuthority, issueCertificate, mergeConfiguration } from '@conclave/server';
+import { configure, withValidCertificate } from './configuration.ts';
 
 const cluster = 'production';
 
@@ -16,7 +19,29 @@ test("a new place replaces the server's identity, and keeps the operator's setti
   const own = { etcd: true, tlsCert: '/etc/ssl/db1.pem' };
   const founder = { ...configure({ host: 'db1', cluster, founders: ['db1'] }, {}), ...own };
   const joiner = configure({ host: 'db1', token: 'token' }, founder);
-  const { etcd, foundingSecret, id, join, members } = mergeConfiguration([joiner]);
-  assert.deepEqual([join, id, foundingSecret, members, etcd], ['token', undefined, undefined, [], true]);
+  const { etcd, foundingSecret, id, join: token, members } = mergeConfiguration([joiner]);
+  assert.deepEqual([token, id, foundingSecret, members, etcd], ['token', undefined, undefined, [], true]);
   assert.deepEqual(configure({ host: 'db1', cluster, founders: ['db1'] }, joiner), founder);
+});
+
+test('a server that moves to IPv6 listens there, unless the operator has chosen the address', () => {
+  const before = { ...configure({ host: '10.0.0.3', token: 'token' }, {}), listenPeer: '192.168.0.3:7500' };
+  const { listen, listenPeer } = configure({ host: 'fd00::3', token: 'token' }, before);
+  assert.deepEqual([listen, listenPeer], ['[::]:7400', '192.168.0.3:7500']);
+});
+
+test('a certificate stays for as long as it is valid for the host', async (context) => {
+  const directory = mkdtempSync(join(tmpdir(), 'conclave-service-'));
+  context.after(() => rmSync(directory, { recursive: true }));
+  const authority = await createAuthority(cluster, 1);
+  for (const [name, hosts] of Object.entries({ shared: ['db1', 'db2'], db2: ['db2'], db3: ['db3'] })) {
+    const { cert, key } = await issueCertificate(authority, hosts, 1);
+    writeFileSync(join(directory, `${name}.crt`), cert);
+    writeFileSync(join(directory, `${name}.key`), key);
+  }
+  const moveTo = async (host: string) =>
+    withValidCertificate({ tlsCert: 'shared.crt', tlsKey: 'shared.key' }, host, directory);
+  assert.equal((await moveTo('db2'))['tlsCert'], 'shared.crt');
+  assert.deepEqual(await moveTo('db3'), { tlsCert: 'db3.crt', tlsKey: 'db3.key' });
+  await assert.rejects(moveTo('db4'), /shared\.crt does not cover db4.*, and .*db4\.crt/);
 });

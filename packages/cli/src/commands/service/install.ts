@@ -8,7 +8,7 @@ import { readConfigurationFile } from '@conclave/server';
 import { makeDirectory, writeOutputFile } from '@conclave/trust/files';
 import { UsageError } from '../../exit.ts';
 import { formatError } from '../../output.ts';
-import { configure, type Place } from './configuration.ts';
+import { configure, type Place, withValidCertificate } from './configuration.ts';
 
 const user = 'conclave';
 const configurationDirectory = '/etc/conclave';
@@ -56,8 +56,9 @@ async function assertServiceRunsThisRelease(): Promise<void> {
 
 async function writeConfiguration(place: Place): Promise<void> {
   const previous = existsSync(configurationFile) ? readConfigurationFile(configurationFile) : {};
+  const fields = await withValidCertificate(configure(place, previous), place.host, configurationDirectory);
   await makeDirectory(configurationDirectory);
-  await writeOutputFile(configurationFile, `${JSON.stringify(configure(place, previous), null, 2)}\n`);
+  await writeOutputFile(configurationFile, `${JSON.stringify(fields, null, 2)}\n`);
 }
 
 async function copyUnits(): Promise<void> {
