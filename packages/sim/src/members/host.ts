@@ -8,6 +8,7 @@ import {
   type MemberSettings,
   type PeerTransport,
   QuarantineError,
+  StateTooLargeError,
   UnsupportedLevelError,
 } from '@conclave/member';
 import { fakeSignatures, type Random, type ScheduledEvent, type VirtualScheduler } from '@conclave/member/in-memory';
@@ -388,8 +389,9 @@ export class MemberHost {
         }
         if (error instanceof UnsupportedLevelError) return this.#exitAsTooOld();
         if (error instanceof Violation) return this.#world.fail(error);
-        // An injected write failure must stop the process. Any other fatal error is a bug.
-        if (!/injected/.test(describeCauses(error)))
+        // An injected write failure must stop the process, and so must a snapshot that does not fit beside the old
+        // state (docs/internals/overload.md#the-backstop). Any other fatal error is a bug.
+        if (!/injected/.test(describeCauses(error)) && !(error instanceof StateTooLargeError))
           return this.#world.fail(new Violation('no unexpected errors', `member ${this.id}: ${error.stack}`));
         this.counts.fatal++;
         trace.record(scheduler.now, 90, this.id, 0, 0, () => `member ${this.id} exits`);
