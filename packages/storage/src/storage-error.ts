@@ -139,8 +139,8 @@ function isOutOfSpace(text: string): boolean {
 
 /** Returns whether the disk or the file system has reported a fault, to Node.js or to LevelDB. */
 export function isDiskError(error: unknown): boolean {
-  // XFS and ext4 report their own failed checksums with the last two codes.
-  const isFault = /\bEIO\b|Input\/output error|I\/O error$|EBADMSG|Bad message|EUCLEAN|Structure needs cleaning/;
+  // XFS and ext4 report their own failed checksums as EBADMSG and EUCLEAN, for which Node.js has only numbers.
+  const isFault = /\bEIO\b|Input\/output error|I\/O error$|Bad message|needs cleaning|system error -(?:74|117)\b/;
   return error instanceof Error && (isFault.test(error.message) || isDiskError(error.cause));
 }
 

@@ -8,7 +8,7 @@ import { Duplex } from 'node:stream';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { type ConnectionOptions, connect as connectTls } from 'node:tls';
 import { checkServerIdentity } from '@conclave/trust';
-import { HandshakeScreen, isRecordStart, recordEnd } from '../tls/handshake-screen.ts';
+import { HandshakeScreen, isRecordStart, noCertificateCompression, recordEnd } from '../tls/handshake-screen.ts';
 
 /** Room for the handshakes, the headers and the framing. */
 const maxOverheadBytes = 65_536;
@@ -114,7 +114,8 @@ async function exchange(
 function connectScreened(stream: Duplex, options: ConnectionOptions): Duplex {
   const screened = new Duplex({ read: () => {}, write: (chunk: Buffer, _, done) => void stream.write(chunk, done) });
   // A second handshake would not be screened.
-  const transport = connectTls({ ...options, socket: screened, secureOptions: constants.SSL_OP_NO_RENEGOTIATION });
+  const secureOptions = constants.SSL_OP_NO_RENEGOTIATION + noCertificateCompression;
+  const transport = connectTls({ ...options, socket: screened, secureOptions });
   const screen = new HandshakeScreen(transport, 'SERVER');
   let isSecure = false;
   transport.once('secure', () => (isSecure = true));

@@ -18,6 +18,12 @@ const suites: Readonly<Record<string, { cipher: string; keyBytes: number; hash: 
   TLS_CHACHA20_POLY1305_SHA256: { cipher: 'chacha20-poly1305', keyBytes: 32, hash: 'sha256' },
 };
 
+/**
+ * The options of OpenSSL 3.2 against compressed certificates, which the screen could not read. Add them with `+`,
+ * because `|` keeps only 32 bits.
+ */
+export const noCertificateCompression: number = 2 ** 33 + 2 ** 34;
+
 export function isRecordStart([type = 0]: Buffer): boolean {
   return type >= recordTypes.changeCipherSpec && type <= recordTypes.encrypted;
 }

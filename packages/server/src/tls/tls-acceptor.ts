@@ -8,7 +8,7 @@ import { describeNetworkError } from '../net/network-error.ts';
 import { rejectUpgrade } from '../net/web-socket.ts';
 import { BoundedTlsSocket } from './bounded-tls-socket.ts';
 import type { KeyedCertificate } from './certificates.ts';
-import { HandshakeScreen, recordEnd } from './handshake-screen.ts';
+import { HandshakeScreen, noCertificateCompression, recordEnd } from './handshake-screen.ts';
 import { RecordStream } from './record-stream.ts';
 
 /** The first byte of a TLS connection (RFC 8446 §5.1). */
@@ -38,13 +38,12 @@ export class TlsAcceptor {
     const secureOptions = (options.secureOptions ?? 0) | constants.SSL_OP_NO_RENEGOTIATION;
     this.#options = {
       minVersion: 'TLSv1.2',
-      honorCipherOrder: true,
       ALPNProtocols: ['http/1.1'],
       ...options,
       secureOptions,
     };
     this.#allowsPlaintext = plaintext;
-    this.#secureContext = createSecureContext(this.#options);
+    this.#secureContext = createContext(this.#options);
   }
 
   /** Uses another certificate for new connections. Open connections are not affected. */
@@ -62,7 +61,7 @@ export class TlsAcceptor {
 
   #update(changes: TlsOptions): void {
     const options = { ...this.#options, ...changes };
-    this.#secureContext = createSecureContext(options);
+    this.#secureContext = createContext(options);
     this.#options = options;
   }
 
@@ -162,6 +161,12 @@ export class TlsAcceptor {
       remotePort: { value: socket.remotePort },
     });
   }
+}
+
+/** Node.js would apply `honorCipherOrder` with `|`, which drops the options above 32 bits. */
+function createContext(options: TlsOptions): SecureContext {
+  const ordinary = (options.secureOptions ?? 0) | constants.SSL_OP_CIPHER_SERVER_PREFERENCE;
+  return createSecureContext({ ...options, secureOptions: ordinary + noCertificateCompression });
 }
 
 /**
