@@ -138,13 +138,9 @@ export class MemoryMonitor {
   #limitConnections(liveShare: number, staysHigh: boolean): void {
     const { critical, fineStep, shed } = memoryShares;
     const hasGrown = staysHigh && liveShare >= this.#shedShare;
-    // Otherwise a client that holds memory in its connections could keep the capacity low, and so stop all puts.
-    const isUnexplained =
-      staysHigh && this.#limit === null && this.#estimateBytes < configuredCapacity(this.#context.settings) / 2;
     const nextShare = Math.max(shed, liveShare + fineStep);
     this.#shedShare = hasGrown ? nextShare : Math.min(this.#shedShare, nextShare);
-    if (hasGrown || isUnexplained) this.#context.limitConnections?.('halve');
-    else if (liveShare >= critical) this.#context.limitConnections?.('hold');
+    if (liveShare >= critical) this.#context.limitConnections?.(hasGrown ? 'halve' : 'hold');
   }
 
   /** A limit must not follow the estimate down, or deleting would never make room. */
