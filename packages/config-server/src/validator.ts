@@ -18,7 +18,7 @@ export const validatorLimits = {
   /** The heap's share of the member's memory budget, and its largest size. */
   heapShare: 0.125,
   maxHeapMib: 256,
-  /** By how much more than its heap the process may grow. */
+  /** Memory that the process may use outside its heap. */
   otherMib: 48,
 } as const;
 

@@ -241,7 +241,7 @@ export interface Environment {
   readonly host?: Host;
   /** If omitted, nothing corrects a wrong estimate of the state's memory. */
   readonly memory?: HostMemory;
-  /** For a while, admits hardly any more client connections than there are (`hold`), or only half of them (`halve`). */
+  /** Temporarily caps client connections near their present number (`hold`), or at half of it (`halve`). */
   readonly limitConnections?: (action: 'hold' | 'halve') => void;
   /** Receives each traced request when it completes. If omitted, clients send no trace context. */
   readonly traced?: (request: TracedRequest) => void;

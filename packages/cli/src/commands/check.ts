@@ -219,7 +219,7 @@ async function checkProgress(
 }
 
 /** A future voter joins as a learner, so only its desired role shows that it is not done. */
-function describeChange(membership: string, desired: string = membership): string | null {
+export function describeChange(membership: string, desired: string = membership): string | null {
   if (membership === 'joining' || membership === 'leaving') return membership;
   if (desired === membership) return null;
   return `still a ${membership}, and waits to ${desired === 'removed' ? 'be removed' : `become a ${desired}`}`;

@@ -141,7 +141,7 @@ const remove = command({
     await withClient(flags, async (connection) => {
       const members = await listMembers(connection.client, connection.call);
       const id = resolveMember(operand, members);
-      // A command that is repeated after a replacement means the member that is already gone.
+      // If the command is repeated after a replacement, the operator probably meant the old member.
       const predecessor = operand === `${id}` || flags.yes ? null : findPredecessor(id, members);
       if (predecessor !== null && (await isRunning(connection, id))) {
         const doubt = `member ${id} is running on ${operand}, where it has replaced member ${predecessor}`;

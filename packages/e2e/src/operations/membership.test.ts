@@ -267,7 +267,7 @@ test('a cluster starts after all addresses have changed, and member update recor
   );
 });
 
-test('check waits for a successor to vote, and a repeated removal spares it', { timeout }, async () => {
+test('a repeated removal by host spares the successor', { timeout }, async () => {
   await using cluster = await ProcessCluster.start({ members: 1 });
   const env = cluster.environment;
   const address = await cluster.allocateAddress();

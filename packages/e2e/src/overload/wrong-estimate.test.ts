@@ -51,7 +51,7 @@ test('with an estimate that is twenty times too low, no member dies, and a small
   await cluster.ready(follower);
 });
 
-test('if each connection takes 256 KiB that nobody counts, a flood of them kills no member', {
+test('a member survives a flood of connections that each leak 256 KiB', {
   skip: requires('linux'),
   timeout: timeoutMs,
 }, async (context) => {

@@ -61,7 +61,7 @@ export async function probeCosts(member: MeasuredMember, shape: Shape): Promise<
   const isAccepted = (await attacker.repeat(shape, warmUp)) === 0;
   let before = await measure();
   let length = roundLength(shape, before.outputBytes / warmUp);
-  // Small blocks outside V8 stay resident once they are freed, so there only equal rounds tell garbage from growth.
+  // Freed native memory stays resident, so longer rounds of connections would look like a leak.
   const growth = transport === 'connection' ? 1 : 2;
   let costs: Costs | null = null;
   let problem: string | null = null;

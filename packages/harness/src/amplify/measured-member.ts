@@ -214,7 +214,7 @@ export class MeasuredMember implements AsyncDisposable {
     return { liveBytes, totalBytes, capacityBytes };
   }
 
-  /** Returns the size of all objects and buffers after a garbage collection, that of all else, and the charge. */
+  /** Collects garbage, and returns the memory inside and outside V8, and the charge. */
   async measure(): Promise<Charge & { readonly objectBytes: number; readonly nativeBytes: number }> {
     if (!this.#reportsHistory) await this.#compact();
     await this.#root.perform([flush]);

@@ -35,11 +35,11 @@ export type PlainRequest = Described &
     | (HttpRequest & { readonly transport: 'http' | 'grpc' })
   );
 
-/** What one connection does. */
+/** The behavior of one hostile connection. */
 export interface Script {
   /** Returns the writes. Each waits for a response to the one before. */
   readonly render: (token: string) => readonly Buffer[];
-  /** The member plans as much memory for it as for this many connections without TLS. */
+  /** Its memory allowance, in multiples of that of a connection without TLS. */
   readonly weight: number;
   readonly isTls: boolean;
   readonly reads: boolean;

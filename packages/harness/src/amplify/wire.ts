@@ -11,7 +11,7 @@ interface Envelope extends Pick<Script, 'isTls' | 'reads' | 'ending'> {
   readonly hasToken: boolean;
   readonly headers: number;
   readonly headerBytes: number;
-  /** Whether all additional headers are the same, which HTTP/2 compresses to one byte each. */
+  /** Whether the additional headers are identical. HTTP/2 compresses each repeat to one byte. */
   readonly repeatsHeader: boolean;
   /** The size of the chunks, fragments or frames of the body. */
   readonly pieceBytes: number;

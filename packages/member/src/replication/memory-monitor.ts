@@ -7,7 +7,7 @@ import { bounds, type MemberSettings } from '../settings.ts';
 export const memoryShares = {
   /** Buffers shrink. The state may grow only a little further, and not for its largest client. */
   high: 0.65,
-  /** The state may not grow at all, and the number of connections hardly. */
+  /** The state may not grow at all, and connections are capped. */
   critical: 0.75,
   /** From here on, each `fineStep` of growth closes half of the connections. */
   shed: 0.76,
@@ -134,7 +134,7 @@ export class MemoryMonitor {
     if (hadPressure !== (this.#pressureUntilMs !== null)) this.onPressure?.(!hadPressure);
   }
 
-  /** Only growth closes connections, because a state that fills the memory stays whatever they do. */
+  /** Closes connections only while memory grows. If the state fills the memory, closing more would not help. */
   #limitConnections(liveShare: number, staysHigh: boolean): void {
     const { critical, fineStep, shed } = memoryShares;
     const hasGrown = staysHigh && liveShare >= this.#shedShare;

@@ -19,8 +19,7 @@ const residentSampleMs = 100;
 
 /**
  * Calls `relieve` whenever the resident memory grows close to the limit at which the system kills the process. This
- * also covers what V8 knows nothing of, such as the state of TLS. Only growth counts, because memory that was freed can
- * stay resident.
+ * covers memory outside V8, such as TLS state. Only growth counts, because freed memory can stay resident.
  */
 export function watchResidentMemory(availableBytes: number, relieve: () => void): Disposable {
   let toleratedShare = residentShares.max;

@@ -14,8 +14,8 @@ type Done = (error?: Error | null) => void;
 /**
  * Encrypts its output one record at a time.
  *
- * Node.js encrypts each write into a buffer outside V8, and keeps that buffer until the connection closes. Every client
- * that has once read a large value would otherwise take that much memory for good.
+ * Node.js encrypts each write into a buffer outside V8, and keeps that buffer until the connection closes. One large
+ * response would otherwise pin that much memory.
  */
 export class BoundedTlsSocket extends TLSSocket {
   override _write(chunk: Write['chunk'], encoding: BufferEncoding, done: Done): void {

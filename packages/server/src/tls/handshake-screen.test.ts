@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
-import { once } from 'node:events';
+import { EventEmitter, once } from 'node:events';
 import { createServer as createHttpsServer } from 'node:https';
 import { type AddressInfo, connect as connectTcp, createServer, type Server, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { connect, type SecureContextOptions } from 'node:tls';
+import { connect, type SecureContextOptions, type TLSSocket } from 'node:tls';
 import { clientAdmission } from '../../testing/admission.ts';
 import { sendRequest } from '../net/outbound-request.ts';
 import { createAuthority, issueCertificate } from './certificates.ts';
+import { HandshakeScreen } from './handshake-screen.ts';
 import { TlsAcceptor } from './tls-acceptor.ts';
 
 const host = '127.0.0.1';
@@ -77,6 +78,17 @@ test("a port refuses a client's certificate with its own curve, however the hand
     assert.equal(await acceptWith(ordinary), 'ready');
     assert.match(await acceptWith(withOwnCurve()), refusal);
   }
+});
+
+test('a curve definition is found even if each of its bytes has its own record', () => {
+  const screen = new HandshakeScreen(new EventEmitter() as TLSSocket, 'CLIENT');
+  const { publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256', paramEncoding: 'explicit' });
+  const records = Array.from(publicKey.export({ type: 'spki', format: 'der' }), (byte) =>
+    Buffer.of(22, 3, 3, 0, 1, byte),
+  );
+  assert.throws(() => {
+    for (const record of records) screen.check(record);
+  }, refusal);
 });
 
 test('a ClientHello that announces more than a handshake may take is refused before OpenSSL allocates it', async (context) => {

@@ -41,7 +41,7 @@ export class HandshakeScreen {
   /** The secret with which the other end encrypts its handshake in TLS 1.3. */
   #secret: Buffer | null = null;
   #encryptedRecords = 0;
-  /** The end of the handshake so far, because the sender decides where a record ends. */
+  /** The last bytes seen, because `fieldType` can be split across records. */
   #tail: Buffer = Buffer.alloc(0);
 
   constructor(socket: TLSSocket, sender: 'CLIENT' | 'SERVER') {

@@ -1,5 +1,5 @@
-// A bad sector shows as a failed read, and so does all damage on ZFS and Btrfs. The same error can come from a cable or
-// a network volume, and pass. Only reading the file again tells them apart.
+// A bad sector shows as a failed read, and so does all damage on ZFS and Btrfs. A cable or a network volume can cause
+// the same error temporarily. Only reading the file again tells them apart.
 import { createReadStream } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
