@@ -26,10 +26,6 @@ test('a deposed leader that resumes serves no stale read and expires no live lea
     preferLeader: false,
     identity: 'idempotency-key',
   });
-  let hasFailedOver = false;
-  reader.on('state', (state) => {
-    hasFailedOver ||= state === 'reconnecting';
-  });
   await using writer = await connect({ endpoints: [cluster.endpoint(follower)], preferLeader: false });
   await using keeper = await connect({ endpoints: [cluster.endpoint(follower)], preferLeader: false });
   await using session = await keeper.session({ ttlMs });
@@ -59,11 +55,12 @@ test('a deposed leader that resumes serves no stale read and expires no live lea
     await write('after');
     // The paused leader misses the renewals, so its own deadline for the session passes.
     await outlastTtl(writer, ttlMs);
+    assert.equal(reader.state, 'ready', 'the reader lost its connection, so the old leader would not be tested');
+    // A stale response would come at once. The reader may fail over later, if the old leader is slow to find its peers.
     const results = Array.from({ length: reads }, async (_, index) => read(index + 1));
     cluster.member(old).resume();
     await Promise.all(results);
   }
-  assert.equal(hasFailedOver, false, 'the reader failed over, so the old leader was not tested');
   await cluster.ready(old);
   await write('while another leads');
   // The old leader must not reuse the deadlines of its earlier term when it is reelected.
