@@ -1,5 +1,5 @@
 // Measures what a shape costs a member that has room, and compares the memory with the member's charge.
-import { connectionsWithin, memoryBudgets } from '@conclave/member/src/admission/limits.ts';
+import { connectionBytes } from '@conclave/member/src/admission/limits.ts';
 import { Attacker, sample } from './attacker.ts';
 import type { MeasuredMember } from './measured-member.ts';
 import type { Shape } from './operations.ts';
@@ -19,7 +19,7 @@ const valueBytes = 512;
 const minRoundLengths = { native: 4, grpc: 4, http: 4, connection: 32 };
 const maxRoundLengths = { native: 256, grpc: 64, http: 64, connection: 64 };
 /** No pool counts an open connection. The member limits their number instead, and plans half of the room for TLS. */
-const connectionBytes = memoryBudgets.min / connectionsWithin(memoryBudgets.min) / 2;
+const plainConnectionBytes = connectionBytes / 2;
 
 export interface Costs {
   /** Retained bytes per charged byte. */
@@ -53,7 +53,7 @@ export async function probeCosts(member: MeasuredMember, shape: Shape): Promise<
   const { batchLength, bytes, transport } = sample(shape);
   const measure = async () => {
     const { capacityBytes, nativeBytes, objectBytes, totalBytes } = await member.measure();
-    const chargedBytes = totalBytes + attacker.connections * connectionBytes;
+    const chargedBytes = totalBytes + attacker.connections * plainConnectionBytes;
     const isFull = totalBytes > capacityBytes / 3;
     return { objectBytes, nativeBytes, chargedBytes, outputBytes: attacker.outputBytes, isFull };
   };

@@ -49,11 +49,13 @@ export const admissionLimits = {
 export const memoryBudgets = { min: 536_870_912, default: 2_147_483_648, max: 4_294_967_296 } as const;
 
 /** Memory to plan for one connection: its socket, its TLS state and a few small requests. */
-const connectionBytes = 102_400;
+export const connectionBytes = 102_400;
+/** The part of a budget that idle connections must leave to Node.js, LevelDB and the state: 256 MiB. */
+const baseBytes = 268_435_456;
 
 /** Returns how many client connections fit into a memory budget. */
 export function connectionsWithin(budgetBytes: number): number {
-  return Math.floor(budgetBytes / connectionBytes);
+  return Math.floor((budgetBytes - baseBytes) / connectionBytes);
 }
 
 /**
