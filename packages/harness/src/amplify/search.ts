@@ -74,9 +74,17 @@ export async function search(options: SearchOptions): Promise<SearchResult> {
     if (shape === null) continue;
     const { operation } = shape;
     if (isAccepted) result.refused.delete(operation.name);
-    const scores = await probe(members, shape, result.findings, log).catch((cause: unknown) => {
-      throw new Error(`the probe of ${describeShape(shape)} failed\n${members.output}`, { cause });
-    });
+    const run = async (): ReturnType<typeof probe> => probe(members, shape, result.findings, log);
+    const scores = await run()
+      .catch(async (error: NodeJS.ErrnoException) => {
+        if (error.code !== 'ECONNRESET') throw error;
+        // Building a large shape can keep this process from using a new connection in time. A dead member fails again.
+        log(`a member closed a connection, so probe ${result.probes + 1} starts again`);
+        return run();
+      })
+      .catch((cause: unknown) => {
+        throw new Error(`the probe of ${describeShape(shape)} failed\n${members.output}`, { cause });
+      });
     for (const [measure, score] of Object.entries(scores) as [Measure, number][]) {
       const all = [...worst[measure], { shape, score }].toSorted((a, b) => b.score - a.score);
       worst[measure] = all.filter(
