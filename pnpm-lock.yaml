@@ -589,6 +589,9 @@ importers:
       '@conclave/state-machine':
         specifier: workspace:*
         version: link:../state-machine
+      '@conclave/storage':
+        specifier: workspace:*
+        version: link:../storage
       '@conclave/tooling':
         specifier: workspace:*
         version: link:../tooling

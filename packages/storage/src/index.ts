@@ -6,6 +6,7 @@ export {
   maxSnapshotExports,
   maxValueBytes,
 } from './bounds.ts';
+export { exists } from './directory/file-system.ts';
 export { isStateName, keyFileName } from './directory/layout.ts';
 export { moveAside } from './directory/move-aside.ts';
 export { quarantineDirectory } from './directory/quarantine.ts';

@@ -1,10 +1,9 @@
 // The key pair that identifies a member for its whole life (docs/decisions/member-keys.md).
 import { createPrivateKey, ECDH, type KeyObject, sign, verify, X509Certificate } from 'node:crypto';
-import { existsSync } from 'node:fs';
 import { open, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { PeerCertificate } from 'node:tls';
-import { keyFileName, type Storage, StorageError } from '@conclave/storage';
+import { exists, keyFileName, type Storage, StorageError } from '@conclave/storage';
 import { createSelfSigned, type KeyedCertificate } from '../tls/certificates.ts';
 
 export interface MemberKey {
@@ -24,7 +23,7 @@ export function hasParticipated({ log }: Storage): boolean {
 
 /** Reads the key in an open data directory, creating it on first start. Rejects with StorageError if it is lost. */
 export async function openMemberKey(directory: string, storage: Storage): Promise<MemberKey> {
-  if (!existsSync(join(directory, keyFileName))) {
+  if (!(await exists(join(directory, keyFileName)))) {
     if (hasParticipated(storage)) throw unusableKey('is missing');
     await createKeyFile(directory);
   }
@@ -33,7 +32,7 @@ export async function openMemberKey(directory: string, storage: Storage): Promis
 
 /** Returns why the key file of a running member would prevent its next start, or `null`. */
 export async function findKeyDamage(directory: string): Promise<string | null> {
-  if (!existsSync(join(directory, keyFileName))) return unusableKey('is missing').found;
+  if (!(await exists(join(directory, keyFileName)))) return unusableKey('is missing').found;
   try {
     await readMemberKey(directory);
     return null;

@@ -50,12 +50,17 @@ export async function startOrRepair<Started>(options: MemberOptions, start: () =
     const mayRejoin = rejoinSecret !== undefined && (await files.isEmpty());
     if (mayRejoin) await repair(options, emptyDisk, { rejoinSecret }, { patienceMs: bounds.rejoinCheckMs });
     try {
-      return await start();
+      // LevelDB can leave records out after a failed call, which looks like damage. Real damage shows again.
+      return await start().catch(async (error: unknown) => (isCorruption(error) ? start() : Promise.reject(error)));
     } catch (error) {
       if (!mayRejoin || !(error instanceof CannotJoinError)) await repairAfter(error, options);
       else loggerOf(options).warn({ reason: error.message }, 'no member has recognized this address yet');
     }
   }
+}
+
+function isCorruption(error: unknown): boolean {
+  return error instanceof DamagedStateError || (error instanceof StorageError && error.code === 'corrupt');
 }
 
 /** Rethrows the error unless a repair can help. */

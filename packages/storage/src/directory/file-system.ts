@@ -20,6 +20,7 @@ export async function assertOwnDirectory(directory: string): Promise<void> {
   for (const name of await readdir(directory)) await resolveDestination(join(directory, name));
 }
 
+/** Unlike `existsSync`, this rejects if the disk fails. */
 export async function exists(path: string): Promise<boolean> {
   try {
     await stat(path);

@@ -6,7 +6,7 @@ import { makeDirectory } from '@conclave/trust/files';
 import { crc32 } from '@node-rs/crc32';
 import { defaultLowSpaceBytes, defaultReserveBytes, minKeptCopyAgeMs } from '../bounds.ts';
 import type { RepairMarker, RepairStore, Roster } from '../storage.ts';
-import { isErrno, StorageError } from '../storage-error.ts';
+import { asStorageError, isErrno, StorageError } from '../storage-error.ts';
 import { assertOwnDirectory, directoryMode, exists, fileMode, syncDirectory } from './file-system.ts';
 import { classifyDirectory, isStateName, type Layout, layoutOf } from './layout.ts';
 import { dropReserve, freeBytes } from './reserve.ts';
@@ -28,9 +28,9 @@ export class RepairFiles implements RepairStore {
     return kind === 'absent' || kind === 'empty';
   }
 
-  /** Resolves to `null` if the file is missing or damaged. A member that can start writes it again. */
+  /** Resolves to `null` if the file is missing, unreadable or damaged. A member that can start writes it again. */
   async readRoster(): Promise<Roster | null> {
-    const roster = await readRecord<Roster>(this.#layout.roster);
+    const roster = await readRecord<Roster>(this.#layout.roster).catch(() => null);
     return roster === 'damaged' ? null : roster;
   }
 
@@ -38,7 +38,7 @@ export class RepairFiles implements RepairStore {
     await writeRecord(this.#layout.roster, roster);
   }
 
-  /** Resolves to `null` if no repair has begun. Rejects with `corrupt` or `wrong-owner`. */
+  /** Resolves to `null` if no repair has begun. Rejects with `corrupt`, `unusable` or `wrong-owner`. */
   async readMarker(): Promise<RepairMarker | null> {
     const marker = await readRecord<RepairMarker>(this.#layout.repairing);
     if (marker !== null) await assertOwnDirectory(this.#layout.directory);
@@ -144,8 +144,9 @@ async function readRecord<Content extends HasSecret>(path: string): Promise<Cont
     return { ...content, joinSecret: content.joinSecret && Buffer.from(content.joinSecret, 'hex') };
   } catch (error) {
     // Opening the directory explains such a path better.
-    const isAbsent = ['ENOENT', 'ENOTDIR', 'EACCES'].some((code) => isErrno(error, code));
-    return isAbsent ? null : 'damaged';
+    if (['ENOENT', 'ENOTDIR', 'EACCES'].some((code) => isErrno(error, code))) return null;
+    if (error instanceof SyntaxError || error instanceof TypeError) return 'damaged';
+    throw asStorageError(error, `Reading ${path} failed`);
   }
 }
 

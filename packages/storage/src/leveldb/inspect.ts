@@ -16,6 +16,10 @@ export interface Inspection {
   readonly torn: string | null;
   /** Total size of the write-ahead logs, which LevelDB rewrites as tables when it opens. */
   readonly logBytes: number;
+  /** The batches of those logs, in order. */
+  readonly batches: readonly Buffer[];
+  /** A sequence number that LevelDB reaches only by reading every batch, or `null` if there is none. */
+  readonly provingSequence: number | null;
 }
 
 interface Database {
@@ -25,7 +29,8 @@ interface Database {
 }
 
 const sequenceBytes = 8;
-const batchHeaderBytes = 12;
+/** A batch starts with its sequence number and its number of operations. */
+export const batchHeaderBytes = 12;
 
 /** Inspects a closed database. `name` labels it in messages. See `readBlockLog` for `marker`. */
 export async function inspectLevel(directory: string, name: string, marker: Buffer): Promise<Inspection> {
@@ -99,7 +104,7 @@ async function readVersion(
 }
 
 function damaged(damage: string): Inspection {
-  return { damage, torn: null, logBytes: 0 };
+  return { damage, torn: null, logBytes: 0, batches: [], provingSequence: null };
 }
 
 /** Verifies the write-ahead logs that LevelDB will replay. Like LevelDB, it finds them by listing the directory. */
@@ -116,6 +121,7 @@ async function inspectLogs(
     .map(Number)
     .filter((number) => number >= version.logNumber)
     .toSorted((a, b) => a - b);
+  const batchesByLog: (readonly Buffer[])[] = [];
   let logBytes = 0;
   let torn: { readonly text: string } | null = null;
   let emptyFile: string | null = null;
@@ -148,9 +154,20 @@ async function inspectLogs(
       }
       nextSequence = sequence + BigInt(record.readUInt32LE(sequenceBytes));
     }
+    batchesByLog.push(log.records);
     if (log.end.kind === 'torn') torn = { text: describeTorn(file, log.end) };
   }
-  return { damage: null, torn: torn?.text ?? null, logBytes };
+  // After an error, LevelDB goes on with the next log. It also takes over the sequence number of the MANIFEST.
+  const lastSequence = Number(nextSequence ?? 0) - 1;
+  const provingSequence = batchesByLog.length === 1 && lastSequence > version.lastSequence ? lastSequence : null;
+  return { damage: null, torn: torn?.text ?? null, logBytes, batches: batchesByLog.flat(), provingSequence };
+}
+
+/** Resolves to true if the MANIFEST of a database that was just opened proves that LevelDB has read all batches. */
+export async function hasReadAllBatches({ directory, name }: Database, inspection: Inspection): Promise<boolean> {
+  if (inspection.batches.length === 0) return true;
+  const version = await readVersion(directory, name).catch(() => null);
+  return version !== null && 'lastSequence' in version && version.lastSequence === inspection.provingSequence;
 }
 
 function describeTorn(file: string, end: BlockLogEnd & { readonly kind: 'torn' }): string {

@@ -1,11 +1,11 @@
 // Opens LevelDB databases. A database is never created implicitly and never opened before its files are verified.
-import { access, readFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { access } from 'node:fs/promises';
 import type { MemberId } from '@conclave/core';
 import { ClassicLevel } from 'classic-level';
 import { tableBlockBytes } from '../bounds.ts';
 import { asStorageError, isErrno, StorageError } from '../storage-error.ts';
-import { type Inspection, inspectLevel } from './inspect.ts';
+import { batchHeaderBytes, hasReadAllBatches, type Inspection, inspectLevel } from './inspect.ts';
+import { VarintCursor } from './varint.ts';
 
 export type Level = ClassicLevel<Uint8Array, Uint8Array>;
 
@@ -26,15 +26,38 @@ export async function verifyLevel(options: LevelOptions, marker: Buffer): Promis
   throw new StorageError('corrupt', `The database is damaged: ${inspection.damage}`);
 }
 
-/** Opens a database after `verifyLevel`. Rejects with `corrupt` if LevelDB unexpectedly drops data. */
-export async function openLevel(options: LevelOptions, { torn }: Inspection): Promise<Level> {
+/**
+ * Opens a database after `verifyLevel`.
+ *
+ * If LevelDB cannot read a write-ahead log, it skips the rest, deletes the file and reports success. classic-level has
+ * no option against that. So unless LevelDB has provably read all batches, we write them again from memory.
+ */
+export async function openLevel(options: LevelOptions, inspection: Inspection): Promise<Level> {
   const level = newLevel(options);
   await open(level, options, { createIfMissing: false, errorIfExists: false });
-  // LevelDB may report a torn batch as corruption, so its LOG is only conclusive if there was none.
-  const warning = torn === null ? await findDropWarning(options) : null;
-  if (warning === null) return level;
-  await level.close();
-  throw new StorageError('corrupt', `LevelDB dropped data while opening ${options.name}/: "${warning}"`);
+  try {
+    if (!(await hasReadAllBatches(options, inspection))) await repeatBatches(level, inspection.batches);
+    return level;
+  } catch (error) {
+    await level.close();
+    throw error;
+  }
+}
+
+const putTag = 1;
+
+/** Repeats encoded batches (db/write_batch.cc) as one, because a part of them would bring old values back. */
+async function repeatBatches(level: Level, batches: readonly Buffer[]): Promise<void> {
+  await using all = level.batch();
+  for (const batch of batches) {
+    for (const cursor = new VarintCursor(batch.subarray(batchHeaderBytes)); !cursor.atEnd; ) {
+      const isPut = cursor.varint() === putTag;
+      const key = cursor.take(cursor.varint());
+      if (isPut) all.put(key, cursor.take(cursor.varint()));
+      else all.del(key);
+    }
+  }
+  await all.write({ sync: true });
 }
 
 /** Creates a database. Rejects if one exists. */
@@ -89,14 +112,10 @@ async function open(
   } catch (error) {
     if (isLocked(error)) throw lockedError(options, error);
     // classic-level wraps every failure in "not open".
-    throw asStorageError((error as Error).cause ?? error, `LevelDB cannot open ${options.name}/`);
+    const failure = asStorageError((error as Error).cause ?? error, `LevelDB cannot open ${options.name}/`);
+    // We have verified the files. LevelDB also reports corruption if it cannot list them.
+    throw failure.code === 'corrupt' ? new StorageError('unusable', failure.found, { cause: error }) : failure;
   }
-}
-
-/** Returns the first line about dropped data in LevelDB's LOG, which covers only the latest open. */
-async function findDropWarning(options: LevelOptions): Promise<string | null> {
-  const text = await readFile(join(options.directory, 'LOG'), 'latin1');
-  return text.split('\n').find((line) => /dropping|ignoring error|corruption/i.test(line)) ?? null;
 }
 
 function isLocked(error: unknown): boolean {

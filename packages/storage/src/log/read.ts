@@ -4,6 +4,7 @@ import type { ClassicLevel } from 'classic-level';
 import { scanBatchBytes } from '../bounds.ts';
 import { asBuffer } from '../encoding.ts';
 import type { Level } from '../leveldb/open-level.ts';
+import { readRange } from '../leveldb/read-range.ts';
 import { StorageError } from '../storage-error.ts';
 import { runsWith } from './changes.ts';
 import { decodeMeta, type LogMeta } from './meta.ts';
@@ -26,29 +27,23 @@ async function* recordsBetween(
   to: Index,
   snapshot?: Snapshot,
 ): AsyncGenerator<StoredRecord, void, void> {
-  const range = { gte: recordKey(from), lte: recordKey(to), highWaterMarkBytes: scanBatchBytes };
-  const iterator = level.iterator(snapshot === undefined ? range : { ...range, snapshot });
-  try {
-    for (;;) {
-      const batch = await iterator.nextv(recordsPerFetch);
-      if (batch.length === 0) return;
-      for (const [key, value] of batch) yield decodeRecord(key, value);
+  for (let next = from; next <= to; ) {
+    const range = { gte: recordKey(next), lte: recordKey(to), highWaterMarkBytes: scanBatchBytes, snapshot };
+    const batch = await readRange(level, range, recordsPerFetch);
+    if (batch.length === 0) return;
+    for (const [key, value] of batch) {
+      const record = decodeRecord(key, value);
+      next = (record.first + 1) as Index;
+      yield record;
     }
-  } finally {
-    await iterator.close();
   }
 }
 
 /** Returns the last record that starts at or before `index`, or `null`. */
 export async function recordAtOrBefore(level: Level, index: Index, snapshot?: Snapshot): Promise<StoredRecord | null> {
-  const range = { gte: recordKey(0 as Index), lte: recordKey(index), reverse: true, limit: 1 };
-  const iterator = level.iterator(snapshot === undefined ? range : { ...range, snapshot });
-  try {
-    const item = await iterator.next();
-    return item === undefined ? null : decodeRecord(...item);
-  } finally {
-    await iterator.close();
-  }
+  const range = { gte: recordKey(0 as Index), lte: recordKey(index), reverse: true, snapshot };
+  const [pair] = await readRange(level, range, 1);
+  return pair === undefined ? null : decodeRecord(...pair);
 }
 
 function decodeRecord(key: Uint8Array, bytes: Uint8Array): StoredRecord {
@@ -173,8 +168,8 @@ export async function verifyLog(level: Level, meta: LogMeta): Promise<VerifiedLo
 
 /** Returns the first index of the last record that starts at or before `base + 1`, or 0 if there is none. */
 async function firstNeeded(level: Level, base: Index): Promise<Index> {
-  const range = { gte: recordKey(0 as Index), lte: recordKey((base + 1) as Index), reverse: true, limit: 1 };
-  const [key] = await level.keys(range).all();
+  const range = { gte: recordKey(0 as Index), lte: recordKey((base + 1) as Index), reverse: true };
+  const key = (await readRange(level, range, 1))[0]?.[0];
   return (key === undefined ? null : parseRecordKey(key)) ?? (0 as Index);
 }
 

@@ -1,5 +1,6 @@
 import { maxSnapshotChunkBytes, scanBatchBytes, scanBatchRecords } from '../bounds.ts';
 import type { Level } from '../leveldb/open-level.ts';
+import { type Range, readRange, type StoredPair } from '../leveldb/read-range.ts';
 import type { SpaceReclaimer } from '../leveldb/space-reclaimer.ts';
 import type { RecordSource } from '../snapshot/chunked-export.ts';
 import type { StateRecord } from '../storage.ts';
@@ -18,8 +19,6 @@ export interface ViewOptions {
 /** A read for an export ends after this many records, or after one chunk's worth of bytes. */
 const exportReadRecords = 1024;
 
-type StoredPair = [key: Uint8Array, value: Uint8Array];
-
 /** A point-in-time view of all records in key order. */
 export class StateView implements RecordSource {
   readonly #level: Level;
@@ -34,9 +33,12 @@ export class StateView implements RecordSource {
     this.#resumeReclaimer = options.reclaimer.pause();
   }
 
-  /** Yields all records. LevelDB reads the next batch while the caller processes one, which speeds up startup. */
+  /**
+   * Yields all records. LevelDB reads the next batch while the caller processes one, which speeds up startup. A failed
+   * read may show only at the end, so the caller must not use the records before then.
+   */
   async *scan(): AsyncGenerator<readonly StateRecord[], void, void> {
-    await using iterator = this.#iterate(new Uint8Array(0), scanBatchBytes);
+    await using iterator = this.#level.iterator(this.#rangeFrom(new Uint8Array(0), scanBatchBytes));
     for (let next = iterator.nextv(scanBatchRecords); ; ) {
       const batch = await next.catch(throwReadError);
       if (batch.length === 0) return;
@@ -49,8 +51,8 @@ export class StateView implements RecordSource {
 
   /** Uses a new iterator each time, because an export may stop at any point, and an open one blocks closing. */
   async read(from: Uint8Array): Promise<readonly StateRecord[]> {
-    await using iterator = this.#iterate(from, maxSnapshotChunkBytes);
-    return this.#decodeRecords(await iterator.nextv(exportReadRecords).catch(throwReadError));
+    const range = this.#rangeFrom(from, maxSnapshotChunkBytes);
+    return this.#decodeRecords(await readRange(this.#level, range, exportReadRecords).catch(throwReadError));
   }
 
   async sizeFrom(key: Uint8Array): Promise<number> {
@@ -63,14 +65,9 @@ export class StateView implements RecordSource {
     this.#resumeReclaimer();
   }
 
-  #iterate(from: Uint8Array, batchBytes: number) {
+  #rangeFrom(from: Uint8Array, batchBytes: number): Range {
     const { fillCache } = this.#options;
-    return this.#level.iterator({
-      ...storedRange(from),
-      highWaterMarkBytes: batchBytes,
-      fillCache,
-      snapshot: this.#snapshot,
-    });
+    return { ...storedRange(from), highWaterMarkBytes: batchBytes, fillCache, snapshot: this.#snapshot };
   }
 
   #decodeRecords(stored: readonly StoredPair[]): StateRecord[] {
