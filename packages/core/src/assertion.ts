@@ -3,6 +3,9 @@ export class RaftAssertionError extends Error {
   override readonly name = 'RaftAssertionError';
 }
 
+/** The leader lacks entries that this member has committed. Its log may be their only copy, and is left unchanged. */
+export class LostWritesError extends RaftAssertionError {}
+
 /** Throws a RaftAssertionError unless `condition` holds. Assertions stay on in production. */
 export function assert(condition: boolean, message: string): asserts condition {
   if (!condition) throw new RaftAssertionError(message);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { append, Cluster, heartbeatMs, RaftMember } from '../testing/fixtures.ts';
+import { LostWritesError } from './assertion.ts';
 import type { Index, MemberId, Term } from './types.ts';
 
 const i = (index: number): Index => index as Index;
@@ -163,14 +164,29 @@ test('a follower stops when a heartbeat reveals that it lost acknowledged entrie
   );
 });
 
-test('an append below the commit index is acknowledged with the commit index', () => {
-  const member = new RaftMember({ log: [1, 1, 1], commit: 3, term: 2 });
-  member.receive('append', append(2, 2, [1, 1], [1]));
-  member.persist();
-  assert.deepEqual(
-    member.takeSent('appendAccepted').map(({ match }) => match),
-    [3],
-  );
+test('an append below the commit index is acknowledged with it only if the leader wrote that entry', () => {
+  for (const [term, match] of [
+    [1, 3],
+    [2, 2],
+  ] as const) {
+    const member = new RaftMember({ log: [1, 1, 1], commit: 3, term });
+    member.receive('append', append(2, term, [1, 1], [1]));
+    member.persist();
+    assert.equal(member.takeSent('appendAccepted')[0]?.match, match);
+  }
+});
+
+test('a follower stops with its log unchanged if the leader lacks a committed entry', () => {
+  for (const [previous, entries] of [
+    [[1, 1], [3]],
+    [[2, 3], []],
+    [[3, 3], [3]],
+    [[9, 1], [3]],
+  ] as const) {
+    const member = new RaftMember({ log: [1, 2, 2], commit: 3, term: 3 });
+    assert.throws(() => member.receive('append', append(2, 3, previous, entries)), LostWritesError);
+    assert.deepEqual(member.log, [1, 2, 2]);
+  }
 });
 
 test('a rejection hints at the last entry where the logs may match', () => {

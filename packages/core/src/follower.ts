@@ -8,7 +8,8 @@ export function handleAppend(raft: Raft, message: Append): void {
   recordLeaderContact(raft, message.from);
   const { log } = raft;
   const previous = { index: message.prevIndex, term: message.prevTerm };
-  // Committed entries match by definition and may be compacted, so a delayed append that starts there skips the check.
+  log.checkLeaderPosition(previous);
+  // Committed entries may be compacted, so a delayed append that starts among them skips the rest of the check.
   if (message.prevIndex >= log.committed && !log.matches(previous)) {
     const hint = log.terms.lastAtMost(message.prevIndex, message.prevTerm);
     sendWhenDurable(raft, {
@@ -23,7 +24,10 @@ export function handleAppend(raft: Raft, message: Append): void {
     return;
   }
   if (isBacklogFull(raft, message)) return;
-  const match = Math.max(message.prevIndex + message.entries.length, log.committed) as Index;
+  // A leader has the entries of its own term. It must show that it has the other committed ones, or a leader that has
+  // lost them would skip the conflict.
+  const known = log.termAt(log.committed) === raft.term ? log.committed : 0;
+  const match = Math.max(message.prevIndex + message.entries.length, known) as Index;
   appendMissing(raft, message);
   // Commit only up to `match`. Later entries may be left over from an old term and absent from the leader's log.
   log.commitTo(Math.min(message.commit, match) as Index);

@@ -1,4 +1,4 @@
-export { RaftAssertionError } from './assertion.ts';
+export { LostWritesError, RaftAssertionError } from './assertion.ts';
 export {
   type ConfigurationData,
   configurationOf,

@@ -4,6 +4,7 @@ import type {
   Entry,
   Index,
   LoadToken,
+  LogPosition,
   MemberId,
   PersistSequence,
   Proposal,
@@ -57,6 +58,8 @@ export type Input =
   /** The receiver has the complete snapshot, which covers the log up to `index`. */
   | { readonly type: 'snapshotSent'; readonly token: SnapshotToken; readonly index: Index }
   | { readonly type: 'snapshotFailed'; readonly token: SnapshotToken }
+  /** A leader offers a snapshot. `positions` are the snapshot's own and the `oldest` of its `SnapshotSend`. */
+  | { readonly type: 'snapshotOffered'; readonly positions: readonly LogPosition[] }
   /** A snapshot from the leader of `term` is durably staged. It will be installed or listed in `discarded`. */
   | { readonly type: 'snapshotReceived'; readonly snapshot: SnapshotMeta; readonly term: Term }
   /** The state machine has loaded the installed snapshot, so this member may campaign again. */

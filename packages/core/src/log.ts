@@ -1,4 +1,4 @@
-import { assert, fail } from './assertion.ts';
+import { assert, fail, LostWritesError } from './assertion.ts';
 import { LogSize } from './log-size.ts';
 import { TermIndex } from './term-index.ts';
 import type { BootState, Entry, Index, LogPosition, Term } from './types.ts';
@@ -141,13 +141,25 @@ export class RaftLog {
   /** Returns the first entry that is missing from this log or conflicts with it, or null if there is none. */
   firstNew(entries: readonly Entry[]): Entry | null {
     for (const entry of entries) {
-      // A committed entry may have been compacted, but it can never conflict.
-      const term = this.#terms.termAt(entry.index);
-      if (term === entry.term) continue;
-      if (entry.index > this.#committed) return entry;
-      assert(term === null, `leader's entry ${entry.index} conflicts with a committed entry`);
+      if (entry.index <= this.#committed) this.checkLeaderPosition(entry);
+      else if (!this.matches(entry)) return entry;
     }
     return null;
+  }
+
+  /**
+   * Throws `LostWritesError` if a log that contains this position cannot contain all committed entries, as a leader's
+   * must (Raft §5.4). Terms never decrease along a log, so a position before the base or after the commit index can
+   * prove that too.
+   */
+  checkLeaderPosition({ index, term }: LogPosition): void {
+    const nearest = Math.max(this.base.index, Math.min(index, this.#committed)) as Index;
+    const own = this.termAt(nearest) as Term;
+    if (term === own || (index < nearest && term < own) || (index > nearest && term > own)) return;
+    throw new LostWritesError(
+      `the cluster has lost writes: this member has committed up to entry ${this.#committed} and has entry ` +
+        `${nearest} of term ${own}, but the leader has entry ${index} of term ${term}`,
+    );
   }
 
   /** Removes all entries from `index` on. They must be uncommitted (State Machine Safety, Raft figure 3). */

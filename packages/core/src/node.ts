@@ -29,7 +29,14 @@ import {
   readTimeout,
 } from './read-index.ts';
 import { entriesLoaded, handleAppendAccepted, handleAppendRejected, replicate, unreachable } from './replication.ts';
-import { restored, snapshotFailed, snapshotProgress, snapshotReceived, snapshotSent } from './snapshot.ts';
+import {
+  restored,
+  snapshotFailed,
+  snapshotOffered,
+  snapshotProgress,
+  snapshotReceived,
+  snapshotSent,
+} from './snapshot.ts';
 import { type RaftStatus, statusOf } from './status.ts';
 import { abortDoomedTransfer, advanceTransfer, transferLeadership, transferTimeout } from './transfer.ts';
 import type { BootState, Configuration, Index, Millis, PersistSequence } from './types.ts';
@@ -159,6 +166,8 @@ export class RaftNode {
         return snapshotSent(raft, input.token, input.index);
       case 'snapshotFailed':
         return snapshotFailed(raft, input.token);
+      case 'snapshotOffered':
+        return snapshotOffered(raft, input.positions);
       case 'snapshotReceived':
         return snapshotReceived(raft, input.snapshot, input.term);
       case 'restored':

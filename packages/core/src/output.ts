@@ -4,6 +4,7 @@ import type {
   Failure,
   Index,
   LoadToken,
+  LogPosition,
   MemberId,
   PersistJob,
   ProposalId,
@@ -53,6 +54,8 @@ export interface SnapshotSend {
   readonly member: MemberId;
   /** Minimum index the snapshot must cover. The latest durable checkpoint always qualifies. */
   readonly atLeast: Index;
+  /** The oldest position of its log that the leader knows. It is committed, and the receiver checks it. */
+  readonly oldest: LogPosition;
 }
 
 export interface Leadership {

@@ -42,7 +42,7 @@ test('a follower that needs compacted entries gets a snapshot while the others k
   const member = compactedLeader();
   assert.deepEqual(member.node.state.log.base, { index: 7, term: 1 });
   reject(member, 3, 9, 0);
-  assert.deepEqual(member.snapshotSends, [{ token: 1, member: 3, atLeast: 10 }]);
+  assert.deepEqual(member.snapshotSends, [{ token: 1, member: 3, atLeast: 10, oldest: member.node.state.log.base }]);
   member.propose(1);
   assert.deepEqual(
     member.takeSent('append').map(({ to, prevIndex }) => [to, prevIndex]),

@@ -1,13 +1,15 @@
 import type { Progress } from './progress.ts';
 import { acknowledge, becomeFollower, type Raft, sendWhenDurable } from './raft.ts';
-import type { Index, MemberId, SnapshotMeta, SnapshotToken, Term } from './types.ts';
+import type { Index, LogPosition, MemberId, SnapshotMeta, SnapshotToken, Term } from './types.ts';
 
 /** Starts a snapshot transfer to a peer that needs compacted entries (Raft §7), unless the peer is inactive. */
 export function sendSnapshot(raft: Raft, member: MemberId, progress: Progress): void {
   if (raft.now - progress.lastContact > raft.options.electionMs) return;
   const token: SnapshotToken = raft.nextToken++;
   progress.beginSnapshot({ token, atLeast: raft.checkpointed, lastProgress: raft.now });
-  raft.outbox.snapshotSends.push({ token, member, atLeast: raft.checkpointed });
+  const { base } = raft.log;
+  const oldest = raft.termStart < base.index ? { index: raft.termStart, term: raft.term } : base;
+  raft.outbox.snapshotSends.push({ token, member, atLeast: raft.checkpointed, oldest });
 }
 
 /** Resumes replication after the snapshot. If the peer did not install it, it will reject the next append. */
@@ -37,6 +39,11 @@ export function expireSnapshot(raft: Raft, progress: Progress): void {
   if (raft.now - lastProgress > raft.options.snapshotDeadlineMs) progress.pause(raft.now);
 }
 
+/** Checks committed positions of the leader's log, because its snapshot would erase any evidence of lost writes. */
+export function snapshotOffered(raft: Raft, positions: readonly LogPosition[]): void {
+  for (const position of positions) raft.log.checkLeaderPosition(position);
+}
+
 /**
  * Installs or discards a staged snapshot. A snapshot contains only committed state, so it is valid even from a deposed
  * leader. It replaces the log only if the log lacks the snapshot's last entry (Raft §7).
@@ -44,6 +51,7 @@ export function expireSnapshot(raft: Raft, progress: Progress): void {
 export function snapshotReceived(raft: Raft, snapshot: SnapshotMeta, term: Term): void {
   const { durability, log, outbox } = raft;
   const { position } = snapshot;
+  log.checkLeaderPosition(position);
   if (term > raft.term) becomeFollower(raft, term, null);
   const isNewer = raft.role !== 'leader' && position.index > log.committed;
   if (!isNewer || durability.isInstalling || log.matches(position)) {

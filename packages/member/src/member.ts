@@ -1,4 +1,12 @@
-import { defaultOptions, EntryKind, type Index, type MemberId, RaftNode, type RaftStatus } from '@conclave/core';
+import {
+  defaultOptions,
+  EntryKind,
+  type Index,
+  LostWritesError,
+  type MemberId,
+  RaftNode,
+  type RaftStatus,
+} from '@conclave/core';
 import {
   type AccessMode,
   type ClusterStatus,
@@ -22,6 +30,7 @@ import { Meters } from './meters.ts';
 import type { PeerHello } from './peers/handshake.ts';
 import { Peers } from './peers/peers.ts';
 import { PeerRefusedError, type Verdict } from './peers/refusal.ts';
+import { QuarantineError } from './quarantine-error.ts';
 import { type RepairCall, Repairs } from './repair/repairs.ts';
 import { loadOptions, type Recovered, recover } from './replication/boot.ts';
 import { Replication } from './replication/replication.ts';
@@ -212,7 +221,8 @@ export class Member {
 
   #fail(thrown: unknown): void {
     if (this.#isStopped) return;
-    const error = asError(thrown);
+    const error =
+      thrown instanceof LostWritesError ? new QuarantineError('cluster-lost-writes', thrown.message) : asError(thrown);
     const { log } = this.#context;
     log.error({ error: error.message }, 'stopping after a fatal error');
     if (error instanceof UnsupportedLevelError) log.error({}, 'the upgrade was finalized: run the newer release');

@@ -61,7 +61,7 @@ const others: { [Type in Exclude<PeerMessage['type'], 'raft'>]: Omit<Packed<Type
     loweredCapacityBytes: 5,
     connections: 14,
     isStopping: true,
-    digests: [{ index, digest: 'ab'.repeat(12) }],
+    digests: [{ index, term, digest: 'ab'.repeat(12) }],
   },
   reportRequest: {},
   enroll: { member: to, key, endorsements },
@@ -77,6 +77,7 @@ const others: { [Type in Exclude<PeerMessage['type'], 'raft'>]: Omit<Packed<Type
   snapshotOffer: {
     term,
     level: 1,
+    oldest: { index, term },
     meta: {
       id: 'snapshot',
       position: { index, term },

@@ -10,6 +10,7 @@ export type StorageErrorCode =
   | 'corrupt'
   | 'lost-acknowledged'
   | 'diverged'
+  | 'cluster-lost-writes'
   | 'wrong-peer-store'
   | 'too-many-peers'
   | 'no-space'
@@ -41,6 +42,9 @@ const adviceByCode: Readonly<Record<StorageErrorCode, string>> = {
   diverged:
     'Keep the directory and report this: the cause is a bug or faulty hardware. If this member cannot repair ' +
     'itself, replace it (`conclave member replace`).',
+  'cluster-lost-writes':
+    'Keep this directory: it may hold the only copy of those writes. Save them with `conclave data export`, and see ' +
+    'docs/operations/runbooks/data-lost.md. The usual cause is another member that was started from an old copy.',
   'wrong-peer-store':
     "That peer's disk was wiped or swapped, so it may have lost votes and entries. Replace it " +
     '(`conclave member replace`).',

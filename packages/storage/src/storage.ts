@@ -163,7 +163,7 @@ export interface SnapshotStore {
 }
 
 /** The reasons for a quarantine. Each is also the code of the `StorageError` with which opening then fails. */
-export type QuarantineCause = 'diverged' | 'lost-acknowledged' | 'corrupt';
+export type QuarantineCause = 'diverged' | 'lost-acknowledged' | 'corrupt' | 'cluster-lost-writes';
 
 /** A running member's finding that its data must not be used again. */
 export interface Quarantine {

@@ -150,6 +150,11 @@ export class MemberCluster {
     return this.#host(id).disk;
   }
 
+  /** Gives a stopped member another disk, such as an old copy of its own. */
+  replaceDisk(id: number, disk: MemoryDisk): void {
+    this.#hosts.set(id, { ...this.#host(id), disk });
+  }
+
   setDiskLow(id: number, low: boolean): void {
     const { disk } = this.#host(id);
     disk.space = { ...disk.space, freeBytes: low ? 1 : Number.MAX_SAFE_INTEGER, low };

@@ -147,7 +147,9 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
     loweredCapacityBytes: fc.option(number),
     connections: number,
     isStopping: fc.boolean(),
-    digests: fc.array(fc.record({ index: number, digest: fc.stringMatching(/^[0-9a-f]{24}$/) }), { maxLength: 8 }),
+    digests: fc.array(fc.record({ index: number, term: number, digest: fc.stringMatching(/^[0-9a-f]{24}$/) }), {
+      maxLength: 8,
+    }),
   }),
   fc.record({
     type: fc.constant('usage' as const),
@@ -172,6 +174,7 @@ const message: fc.Arbitrary<PeerMessage> = fc.oneof(
     type: fc.constant('snapshotOffer' as const),
     term,
     level: number,
+    oldest: fc.record({ index, term }),
     meta: fc.record({ id: word, position: fc.record({ index, term }), configuration }),
   }),
   fc.record({ type: fc.constant('snapshotChunk' as const), id: word, number, bytes }),

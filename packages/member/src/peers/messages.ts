@@ -45,6 +45,7 @@ const member = integer as Shape<MemberId>;
 const term = integer as Shape<Term>;
 const index = integer as Shape<Index>;
 const members = list(member);
+const position = object({ index, term });
 
 const envelope = { from: member, to: member, term };
 const entry = object({
@@ -112,7 +113,7 @@ export const packedMessages = {
     /** The sender is about to stop. */
     isStopping: boolean,
     /** The latest digests of the sender's state, oldest first. */
-    digests: list(object({ index: integer, digest: hex(24) }), bounds.reportedDigests),
+    digests: list(object({ index: integer, term: integer, digest: hex(24) }), bounds.reportedDigests),
   },
   /** Asks for a `report` with a fresh digest, because a snapshot or backup is waiting for it. */
   reportRequest: {},
@@ -163,9 +164,11 @@ export const packedMessages = {
     term,
     /** The cluster level. The snapshot has this level or a lower one. */
     level: integer,
+    /** See `SnapshotSend`. */
+    oldest: position,
     meta: object({
       id: string,
-      position: object({ index, term }),
+      position,
       configuration: object({
         voters: members,
         votersOutgoing: members,

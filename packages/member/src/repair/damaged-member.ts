@@ -89,9 +89,9 @@ export class DamagedMember {
 
   async #waitFor(outcome: RepairAnswer['outcome']): Promise<RepairAnswer> {
     for (;;) {
-      this.#obstacle = this.#settings.isEnabled
-        ? await this.#environment.store.findObstacle()
-        : 'it runs with --no-repair: replace it, or restart it without that flag';
+      this.#obstacle =
+        (await this.#environment.store.findObstacle()) ??
+        (this.#settings.isEnabled ? null : 'it runs with --no-repair: replace it, or restart it without that flag');
       const answer = await new Promise<RepairAnswer>((resolve) => (this.#onAnswer = resolve));
       // A grant is already committed, but an offer must not override this member's own reason to wait.
       const isAcceptable = outcome === 'granted' || (this.#obstacle === null && this.#stage !== 'withdrawn');

@@ -128,7 +128,10 @@ export class Repairs implements Component {
   #decide(member: MemberId, request: RepairRequest, table: Membership): Decision {
     if (this.#leadership.local === null) {
       const obstacle = 'there is no leader: start the other members, or restore a backup if half are damaged';
-      return { outcome: 'waiting', obstacle: this.#leadership.leaderId === null ? obstacle : null };
+      return {
+        outcome: 'waiting',
+        obstacle: request.obstacle ?? (this.#leadership.leaderId === null ? obstacle : null),
+      };
     }
     const obstacle = request.obstacle ?? this.#findObstacle(member, request, table);
     if (obstacle !== null) return { outcome: 'waiting', obstacle };

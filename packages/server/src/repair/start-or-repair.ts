@@ -28,7 +28,8 @@ import { RepairPorts } from './repair-ports.ts';
 
 type Credentials = DamagedMemberSettings['credentials'];
 
-const damageCodes: readonly StorageErrorCode[] = ['corrupt', 'lost-acknowledged', 'diverged'];
+/** After `cluster-lost-writes`, the repair never starts. The member waits for it so that its peers can say why. */
+const damageCodes: readonly StorageErrorCode[] = ['corrupt', 'lost-acknowledged', 'diverged', 'cluster-lost-writes'];
 /** These mean damage only if the key and the roster show that the directory is this member's. */
 const mismatchCodes: readonly StorageErrorCode[] = ['wrong-member', 'not-initialized'];
 

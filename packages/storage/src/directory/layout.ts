@@ -58,6 +58,7 @@ export function layoutOf(directory: string, bufferScale = 1): Layout {
     initializing: join(directory, 'member.json.initializing'),
     restoring: join(directory, 'member.json.restoring'),
     quarantined: {
+      'cluster-lost-writes': join(directory, 'member.json.keep'),
       diverged: join(directory, 'member.json.diverged'),
       'lost-acknowledged': join(directory, 'member.json.lost'),
       corrupt: join(directory, 'member.json.corrupt'),

@@ -59,7 +59,9 @@ export class RepairFiles implements RepairStore {
   }
 
   async findObstacle(): Promise<string | null> {
-    const { damaged, directory, reserve } = this.#layout;
+    const { damaged, directory, quarantined, reserve } = this.#layout;
+    if (await exists(quarantined['cluster-lost-writes']))
+      return 'it has writes that the cluster has lost: save them with `conclave data export`, and only then replace it';
     for (const name of await list(damaged)) {
       if (await this.#mustKeep(name)) return `it still has damaged/${name} from its last repair: move that away`;
     }

@@ -62,17 +62,26 @@ test("one peer's garbage neither outvotes a member nor displaces another peer's 
   for (const replica of [own, peer]) replica.apply(10);
   own.samples.receive(second, peer.samples.recent);
   const digest = 'f'.repeat(24);
-  own.samples.receive(third, [{ index: 10, digest }]);
+  own.samples.receive(third, [{ index: 10, term: 1, digest }]);
   assert.deepEqual(own.samples.compareWithMajority(third, voters), { index: 10, isEqual: false });
   for (let i = 0; i < bounds.retainedDigests; i++)
-    own.samples.receive(third, [{ index: Number.MAX_SAFE_INTEGER - i, digest }]);
+    own.samples.receive(third, [{ index: Number.MAX_SAFE_INTEGER - i, term: 1, digest }]);
   assert.equal(own.samples.compareWithPeer(third), null, 'the oldest digest was dropped');
   assert.deepEqual(own.samples.compareWithMajority(self, voters), { index: 10, isEqual: true });
 });
 
+test('digests after entries of different terms are not compared', () => {
+  const [own, peer] = [new Replica(self), new Replica(second)];
+  peer.applied.term = 2;
+  peer.error = 1;
+  for (const replica of [own, peer]) replica.apply(10);
+  for (const id of [second, third]) own.samples.receive(id, peer.samples.recent);
+  assert.equal(own.samples.compareWithMajority(self, voters), null);
+});
+
 test('a report with malformed or too many digests is rejected', () => {
   const check = (samples: unknown) => () => packedMessages.report.digests(samples, 'digests');
-  const sample = { index: 1, digest: '0'.repeat(24) };
+  const sample = { index: 1, term: 1, digest: '0'.repeat(24) };
   assert.throws(check(Array.from({ length: 9 }, () => sample)), /digests has 9 items, the limit is 8/);
   assert.throws(check([{ ...sample, digest: '0'.repeat(1e6) }]), /digest must be 24 hexadecimal digits/);
   assert.throws(check([{ ...sample, index: -1 }]), /index must be a non-negative safe integer, got -1/);

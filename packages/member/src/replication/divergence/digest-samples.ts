@@ -3,7 +3,7 @@ import type { Digest, StateMachine } from '@conclave/state-machine';
 import type { Packed } from '../../peers/messages.ts';
 import { bounds } from '../../settings.ts';
 
-/** The digest of a member's state after it applied the entry `index`. */
+/** The digest of a member's state after it applied the entry with this index and term. */
 type Sample = Packed<'report'>['digests'][number];
 
 /** The result of comparing two digests from the same log index. */
@@ -23,8 +23,8 @@ export class DigestSamples {
   readonly #machine: Pick<StateMachine, 'applied' | 'digest' | 'stampedAtMs'>;
   /** In log order. */
   readonly #own: Sample[] = [];
-  /** Each peer's digests by index, in order of arrival. */
-  readonly #received = new Map<MemberId, Map<number, string>>();
+  /** Each peer's samples by index, in order of arrival. */
+  readonly #received = new Map<MemberId, Map<number, Sample>>();
   #period = 0;
 
   constructor(id: MemberId, machine: Pick<StateMachine, 'applied' | 'digest' | 'stampedAtMs'>) {
@@ -40,10 +40,11 @@ export class DigestSamples {
 
   /** Samples the current state. Must be called between entries. */
   take(): void {
-    const { index } = this.#machine.applied;
+    const { index, term } = this.#machine.applied;
     // Each digest leaves records for the next checkpoint, which an idle member never takes.
     if (index === (this.#own.at(-1)?.index ?? 0)) return;
-    if (this.#own.push({ index, digest: toHex(this.#machine.digest()) }) > bounds.retainedDigests) this.#own.shift();
+    this.#own.push({ index, term, digest: toHex(this.#machine.digest()) });
+    if (this.#own.length > bounds.retainedDigests) this.#own.shift();
   }
 
   /** The samples for this member's next report. */
@@ -52,9 +53,9 @@ export class DigestSamples {
   }
 
   receive(peer: MemberId, samples: readonly Sample[]): void {
-    const digests = this.#received.get(peer) ?? new Map<number, string>();
+    const digests = this.#received.get(peer) ?? new Map<number, Sample>();
     this.#received.set(peer, digests);
-    for (const { digest, index } of samples) digests.set(index, digest);
+    for (const sample of samples) digests.set(sample.index, sample);
     for (const index of digests.keys()) {
       if (digests.size <= bounds.retainedDigests) break;
       digests.delete(index);
@@ -89,9 +90,13 @@ export class DigestSamples {
     return null;
   }
 
-  /** Returns the digest that a member had at the index of one of this member's samples. */
+  /**
+   * Returns the digest that a member had after the entry of one of this member's samples. Another term at that index
+   * means that the cluster has lost writes. Raft reports that. As a divergence, it would start a repair.
+   */
   #digestOf(member: MemberId, own: Sample): string | undefined {
-    return member === this.#id ? own.digest : this.#received.get(member)?.get(own.index);
+    const sample = member === this.#id ? own : this.#received.get(member)?.get(own.index);
+    return sample?.term === own.term ? sample.digest : undefined;
   }
 }
 

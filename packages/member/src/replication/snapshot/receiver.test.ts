@@ -53,7 +53,8 @@ class Fixture {
   }
 
   async offer(index: number): Promise<void> {
-    this.receiver.receive(leader, { type: 'snapshotOffer', term, level: 1, meta: metaAt(index) });
+    const meta = metaAt(index);
+    this.receiver.receive(leader, { type: 'snapshotOffer', term, level: 1, oldest: meta.position, meta });
     await this.settle();
   }
 

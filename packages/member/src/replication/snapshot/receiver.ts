@@ -112,7 +112,8 @@ export class SnapshotReceiver {
     }
   }
 
-  async #handleOffer(from: MemberId, { level, meta, term }: Packed<'snapshotOffer'>): Promise<void> {
+  async #handleOffer(from: MemberId, { level, meta, oldest, term }: Packed<'snapshotOffer'>): Promise<void> {
+    this.#driver.push({ type: 'snapshotOffered', positions: [oldest, meta.position] });
     if (level > this.#context.store.level) await raiseDirectoryLevel(this.#context, level);
     if (meta.position.index <= this.#context.machine.applied.index) return this.#skipOffer(from, meta.id);
     // Staging this snapshot would delete the one that the store may be switching to. The sender repeats its offer.

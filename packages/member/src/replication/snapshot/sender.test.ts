@@ -84,7 +84,7 @@ class Fixture {
   }
 
   async begin(token: number): Promise<void> {
-    this.sender.begin({ token, member, atLeast: 10 as Index }, term);
+    this.sender.begin({ token, member, atLeast: 10 as Index, oldest: { index: 1 as Index, term } }, term);
     await this.settle();
   }
 

@@ -1,4 +1,4 @@
-import type { Index, MemberId, Millis, SnapshotSend, SnapshotToken, Term } from '@conclave/core';
+import type { Index, LogPosition, MemberId, Millis, SnapshotSend, SnapshotToken, Term } from '@conclave/core';
 import type { SnapshotDelivery } from '@conclave/protocol';
 import type { SnapshotExport } from '@conclave/storage';
 import { asError, type MemberContext } from '../../component.ts';
@@ -19,6 +19,7 @@ interface Stream {
   readonly token: SnapshotToken;
   readonly member: MemberId;
   readonly term: Term;
+  readonly oldest: LogPosition;
   source: Source | null;
   /** The next chunk that the receiver expects. `null` until it responds to the latest offer. */
   acknowledged: number | null;
@@ -71,7 +72,7 @@ export class SnapshotSender {
     return Promise.all([...this.#streams.values()].map(deliveryOf));
   }
 
-  begin({ atLeast, member, token }: SnapshotSend, term: Term): void {
+  begin({ atLeast, member, oldest, token }: SnapshotSend, term: Term): void {
     // Raft has abandoned any earlier stream. Two streams to one member would keep displacing each other.
     for (const stream of this.#streams.values()) if (stream.member === member) this.#drop(stream);
     const now = this.#context.clock.nowMs();
@@ -79,6 +80,7 @@ export class SnapshotSender {
       token,
       member,
       term,
+      oldest,
       source: null,
       acknowledged: null,
       lastPosition: 0,
@@ -184,7 +186,13 @@ export class SnapshotSender {
     if (stream.source === null) return;
     const { meta } = stream.source.export;
     const { level } = this.#context.machine;
-    this.#messenger.send(stream.member, { type: 'snapshotOffer', term: stream.term, level, meta });
+    this.#messenger.send(stream.member, {
+      type: 'snapshotOffer',
+      term: stream.term,
+      level,
+      oldest: stream.oldest,
+      meta,
+    });
   }
 
   /** Repeats the offer while the receiver is silent, which makes it report its position. Gives up at the timeout. */

@@ -1,0 +1,67 @@
+// The leader's disk is rolled back to an old copy while one member lags (docs/operations/runbooks/data-lost.md).
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import type { Member } from '@conclave/member';
+import { type ClusterSettings, startMembers, type VirtualCluster } from '../../testing/cluster.ts';
+import { put, RawClient } from '../../testing/raw-client.ts';
+import { until } from '../../testing/until.ts';
+
+async function write(cluster: VirtualCluster, count: number, value: string): Promise<void> {
+  await until(() => cluster.leader !== null);
+  const client = new RawClient(cluster.member(cluster.leader as number) as Member);
+  await client.wait('welcome');
+  for (let i = 0; i < count; i++) await client.call(put(`key${i}`, value));
+  // Lets the members exchange digests and write a checkpoint.
+  await cluster.sleep(2_000);
+}
+
+/** Resolves when the cluster runs without `lost` writes. Only the `witness` has them, and it is down. */
+async function loseWrites(
+  context: TestContext,
+  lost: number,
+  later: number,
+  settings: ClusterSettings = {},
+): Promise<{ cluster: VirtualCluster; witness: number; applied: number }> {
+  const cluster = await startMembers(3, undefined, settings);
+  context.after(() => cluster.stop());
+  cluster.mayQuarantine = true;
+  await write(cluster, 1, 'shared');
+  const leader = cluster.leader as number;
+  const [laggard = 0, witness = 0] = cluster.ids.filter((id) => id !== leader);
+  await cluster.kill(laggard);
+  const copy = cluster.disk(leader).clone();
+  await write(cluster, lost, 'lost');
+  const { applied } = cluster.member(witness) as Member;
+  for (const id of [witness, leader]) await cluster.kill(id);
+  cluster.replaceDisk(leader, copy);
+  for (const id of [leader, laggard]) await cluster.restart(id);
+  await write(cluster, later, 'later');
+  return { cluster, witness, applied };
+}
+
+const shortLog = { tuning: { raft: { keptLogEntries: 1 } } };
+
+for (const [name, lost, later, settings] of [
+  ["the leader's log is shorter", 20, 0, {}],
+  ['both logs end at the same index, so that their digests differ', 5, 4, {}],
+  ["the leader's log is longer", 1, 20, {}],
+  ['it has compacted the conflict', 20, 0, shortLog],
+  ['the leader offers an older snapshot', 40, 10, shortLog],
+  ['the leader offers a newer snapshot', 5, 40, shortLog],
+] as const) {
+  test(`a member keeps the writes that the cluster has lost, if ${name}`, async (context) => {
+    const { applied, cluster, witness } = await loseWrites(context, lost, later, settings);
+    await cluster.restart(witness);
+    const member = cluster.member(witness) as Member;
+    await until(() => cluster.member(witness) === undefined);
+    const { cause, finding } = cluster.disk(witness).quarantine ?? {};
+    assert.equal(cause, 'cluster-lost-writes');
+    assert.match(finding ?? '', new RegExp(`^the cluster has lost writes: .* committed up to entry ${applied} `));
+    assert.equal(member.applied, applied);
+    await write(cluster, 1, 'the others continue');
+    assert.deepEqual(
+      cluster.logs.filter(({ fields }) => fields['alarm'] === 'diverged'),
+      [],
+    );
+  });
+}
