@@ -91,8 +91,6 @@ export const defaultTuning = {
   /** Election timeouts for which a damaged member must have been silent, with its key and without it. */
   repairSilenceElections: 10,
   rejoinSilenceElections: 300,
-  /** Time between the starts of two repairs in one cluster. */
-  repairIntervalMs: 600_000,
 
   // Watches
 

@@ -120,6 +120,8 @@ const repairAnswer: RepairAnswer = {
   member: to,
   members: [{ id: from, clientUrl, peerUrl, key }],
   proof: hash,
+  from,
+  endorsements,
 };
 
 interface Samples {

@@ -24,7 +24,7 @@ export function endorse(
  * therefore verifies at most one signature for a stranger.
  */
 export function verifyChain(
-  { settings, verify }: MemberContext,
+  { settings, verify }: Pick<MemberContext, 'verify'> & { readonly settings: { readonly clusterId: string } },
   chain: readonly Endorsement[],
   subject: Subject,
   members: { keyOf(member: MemberId): string | null; isRemoved(member: MemberId): boolean },

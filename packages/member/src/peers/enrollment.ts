@@ -95,7 +95,9 @@ export class Enrollment {
     }
     // A founder that was admitted before did start in time, and may be needed to commit its own key.
     const hasStarted = this.#directory.isUnenrolledFounder(member) && this.#context.store.log.peerStores.has(member);
-    if (record !== null && !hasStarted && this.#context.clock.wallMs() > record.enrollByMs) {
+    // The secret of a repair has never left its server, which may have been down since the grant.
+    const expires = !hasStarted && this.#context.machine.lastRepair?.successor !== member;
+    if (record !== null && expires && this.#context.clock.wallMs() > record.enrollByMs) {
       throw new PeerRefusedError(`member ${member} did not start within a day of being added. ${seeReplace}`);
     }
     if (record === null || record.joinSecretHash === null) return this.#checkFounder(member, proof, connection);

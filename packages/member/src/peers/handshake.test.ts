@@ -184,6 +184,21 @@ test('a joining member needs its secret, and is admitted once its key is recorde
   await assert.rejects(handshake.admit(hello({ ...joining, ...other })), /was its disk wiped/);
 });
 
+test('the join secret of a repair does not expire', () => {
+  const authenticate = (successor: number) => (): void => {
+    const context = stubContext({
+      hash,
+      clock: { wallMs: () => row.enrollByMs + 1 },
+      settings: { enrollment: { by: 'none' } },
+      machine: { lastRepair: { successor } },
+    });
+    const joining = hello({ memberId: 3 as MemberId, proof: secret });
+    new Enrollment(context, seeded(), stubMessenger()).authenticate(joining, { key: 'key-3', binding: secret });
+  };
+  assert.throws(authenticate(1), /did not start within a day/);
+  assert.throws(authenticate(3), /not recorded yet/);
+});
+
 test('a removed member is rejected, even if the table has forgotten it, once it has left the configuration', async () => {
   for (const memberId of [2, 4] as MemberId[]) {
     const handshake = await createHandshake(seeded());

@@ -1,5 +1,7 @@
+import type { MemberId } from '@conclave/core';
 import type { Damage, RepairMarker, RepairStore, Roster } from '@conclave/storage';
 import type { Environment, PeerConnection } from '../environment.ts';
+import { verifyChain } from '../peers/endorsements.ts';
 import { PeerRefusedError } from '../peers/refusal.ts';
 import { decodeRepairAnswer, encodeRepairRequest, isSameHash, type RepairAnswer, rejoinProof } from './messages.ts';
 
@@ -17,10 +19,12 @@ export interface DamagedMemberSettings {
   readonly isEnabled: boolean;
 }
 
-export interface DamagedMemberEnvironment extends Pick<Environment, 'clock' | 'hash' | 'hmac' | 'log'> {
+export interface DamagedMemberEnvironment extends Pick<Environment, 'clock' | 'hash' | 'hmac' | 'log' | 'verify'> {
   readonly store: RepairStore;
   readonly createJoinSecret: () => Uint8Array;
 }
+
+const unknownPeer = 'it has not recognized this peer: if that lasts a minute, run `conclave member replace`';
 
 /**
  * Takes the place of a member that cannot use its data, and asks for that member's replacement
@@ -99,22 +103,25 @@ export class DamagedMember {
         this.#stage = 'begun';
         return answer;
       }
-      if (answer.obstacle === null || answer.obstacle === this.#loggedObstacle) continue;
-      this.#loggedObstacle = answer.obstacle;
+      // A countdown is logged only once.
+      const kind = answer.obstacle?.replaceAll(/\d+ s\b/g, '') ?? this.#loggedObstacle;
+      if (kind === this.#loggedObstacle) continue;
+      this.#loggedObstacle = kind;
       this.#environment.log.warn({ reason: answer.obstacle }, 'the repair is waiting');
     }
   }
 
-  /** Returns the frame to send to a peer that has connected. Throws `PeerRefusedError` if it has an unknown key. */
+  /** Returns the frame to send to a peer that has connected. It holds no secret, so the peer may be unknown. */
   request(connection: PeerConnection): Uint8Array {
     const { credentials, damage, peerUrl, release } = this.#settings;
     const { hash, hmac } = this.#environment;
-    if ('roster' in credentials) this.#checkKey(credentials.roster, connection);
+    // An unknown peer proves its key in its answer, and must not grant anything before that.
+    const isKnown = !('roster' in credentials) || this.#knows(credentials.roster, connection);
     return encodeRepairRequest({
       ...damage,
       release,
       peerUrl,
-      obstacle: this.#obstacle,
+      obstacle: this.#obstacle ?? (isKnown ? null : unknownPeer),
       joinSecretHash: this.#marker === null ? null : hash(this.#marker.joinSecret),
       proof: 'roster' in credentials ? null : rejoinProof(hmac, credentials.rejoinSecret, 'request', connection),
     });
@@ -124,7 +131,7 @@ export class DamagedMember {
   receive(frame: Uint8Array, connection: PeerConnection): void {
     const { credentials, isOwnCluster } = this.#settings;
     const answer = decodeRepairAnswer(frame);
-    if ('roster' in credentials) this.#checkKey(credentials.roster, connection);
+    if ('roster' in credentials) this.#checkKey(credentials.roster, answer, connection);
     else if (
       !isSameHash(answer.proof, rejoinProof(this.#environment.hmac, credentials.rejoinSecret, 'answer', connection))
     )
@@ -135,8 +142,20 @@ export class DamagedMember {
     this.#onAnswer(answer);
   }
 
-  #checkKey({ members }: Roster, { key }: PeerConnection): void {
-    if (members.some((member) => member.key === key) || this.#learnedKeys.includes(key)) return;
+  #knows({ members }: Roster, { key }: PeerConnection): boolean {
+    return members.some((member) => member.key === key) || this.#learnedKeys.includes(key);
+  }
+
+  #checkKey(roster: Roster, { endorsements, from }: RepairAnswer, connection: PeerConnection): void {
+    if (this.#knows(roster, connection)) return;
+    const keys = new Map(roster.members.map(({ id, key }) => [id, key]));
+    const members = {
+      keyOf: (id: MemberId) => keys.get(id) ?? null,
+      isRemoved: (id: MemberId) => !keys.has(id) && id < Math.max(...keys.keys()),
+    };
+    const context = { settings: roster, verify: this.#environment.verify };
+    const subject = { member: from, key: connection.key };
+    if (!members.isRemoved(from) && verifyChain(context, endorsements, subject, members) !== null) return;
     throw new PeerRefusedError('the damaged member does not know the key of this peer. See `conclave member replace`');
   }
 }

@@ -2,9 +2,10 @@
 // damaged member and one answer. The request may come from a stranger, so this format does not use msgpackr.
 // Like the hello, both frames are read before a level is agreed: a later release may only append fields.
 import type { MemberId } from '@conclave/core';
-import { compareBytes, limits } from '@conclave/protocol';
+import { compareBytes, type Endorsement, limits } from '@conclave/protocol';
 import type { RosterEntry } from '@conclave/storage';
 import type { Environment, PeerConnection } from '../environment.ts';
+import { readEndorsements, writeEndorsements } from '../peers/endorsements.ts';
 import { FrameReader, FrameWriter, PeerProtocolError } from '../peers/wire.ts';
 
 export interface RepairRequest {
@@ -39,6 +40,9 @@ export interface RepairAnswer {
   readonly members: readonly RosterEntry[];
   /** Proves the rejoin secret, if the request did. */
   readonly proof: Uint8Array | null;
+  /** The sender's ID and the chain in its member record, for a damaged member that missed its enrollment. */
+  readonly from: MemberId;
+  readonly endorsements: readonly Endorsement[];
 }
 
 export function encodeRepairRequest(request: RepairRequest): Uint8Array {
@@ -79,6 +83,8 @@ export function encodeRepairAnswer(answer: RepairAnswer): Uint8Array {
     for (const text of [clientUrl, peerUrl, key ?? '']) writer.string(text);
   }
   writer.bytes(answer.proof ?? new Uint8Array());
+  writer.number(answer.from);
+  writeEndorsements(writer, answer.endorsements);
   return writer.take();
 }
 
@@ -100,6 +106,8 @@ export function decodeRepairAnswer(frame: Uint8Array): RepairAnswer {
       key: reader.string() || null,
     })),
     proof: readHash(reader),
+    from: reader.number() as MemberId,
+    endorsements: readEndorsements(reader),
   };
 }
 

@@ -11,7 +11,7 @@ function obstacle(requester: Partial<Requester>, conditions: Partial<RepairCondi
   const cluster = { configuration: configurationOf(ids(1, 2, 3)), healthy: ids(1, 2), releaseOf: () => '1.0.0' };
   const found = findObstacle(
     { ...damaged, silentMs: 10_000, minSilentMs: 10_000, ...requester },
-    { ...cluster, lastRepair: null, repairIntervalMs: 600_000, wallMs: 2_000_000, ...conditions },
+    { ...cluster, lastRepair: null, ...conditions },
   );
   return found ?? 'none';
 }
@@ -22,14 +22,12 @@ test('the other voters must be a majority, in both halves of a joint configurati
   const joint = { ...configurationOf(ids(1, 2, 3)), votersOutgoing: ids(1, 3, 5) };
   assert.match(obstacle({}, { configuration: joint }), /no majority/);
   assert.match(obstacle({ isLastVoter: true }), /last voter/);
-  assert.match(obstacle({ silentMs: 9_999 }), /silent for 10 s/);
+  assert.match(obstacle({ silentMs: 9_999 }), /silent for 10 s: wait 1 s more, or .*member replace/);
 });
 
-test('repairs follow each other at a distance, even if the clock was set back', () => {
-  assert.match(obstacle({}, { lastRepair: { ...lastRepair, isOpen: true } }), /repair of member 4 is still open/);
-  assert.match(obstacle({}, { lastRepair, wallMs: 1_599_999 }), /10 minutes apart/);
-  assert.equal(obstacle({}, { lastRepair, wallMs: 1_600_000 }), 'none');
-  assert.equal(obstacle({}, { lastRepair, wallMs: 0 }), 'none');
+test('repairs follow each other as soon as the last one has ended', () => {
+  assert.match(obstacle({}, { lastRepair: { ...lastRepair, isOpen: true } }), /repair of member 4 is open/);
+  assert.equal(obstacle({}, { lastRepair }), 'none');
 });
 
 test('only a divergence waits for equal releases', () => {

@@ -20,20 +20,14 @@ export interface RepairConditions {
   /** Returns `null` if the member has not reported recently. */
   readonly releaseOf: (member: MemberId) => string | null;
   readonly lastRepair: Repair | null;
-  readonly repairIntervalMs: number;
-  readonly wallMs: number;
 }
 
-/** Returns why the leader must not grant the repair now, and what the operator can do. Returns `null` if it may. */
+/** Returns why the leader must not grant the repair now, for how long, and how to end that. `null` if it may. */
 export function findObstacle(requester: Requester, conditions: RepairConditions): string | null {
-  const { configuration, healthy, lastRepair, releaseOf, repairIntervalMs, wallMs } = conditions;
+  const { configuration, healthy, lastRepair, releaseOf } = conditions;
   const { voters, votersOutgoing } = configuration;
   if (lastRepair?.isOpen === true && lastRepair.successor !== requester.id) {
-    return `the repair of member ${lastRepair.successor} is still open: wait for it, or remove that member`;
-  }
-  // Damage that spreads needs a person. The absolute value keeps a clock that was set back from blocking all repairs.
-  if (lastRepair !== null && Math.abs(wallMs - lastRepair.startedAtMs) < repairIntervalMs) {
-    return `repairs are ${repairIntervalMs / 60_000} minutes apart, and member ${lastRepair.member} just had one: wait`;
+    return `the repair of member ${lastRepair.successor} is open until it has caught up: wait, or remove that member`;
   }
   if (requester.isLastVoter) return 'it is the last voter that is meant to stay: promote another member';
   const witnesses = healthy.filter((id) => id !== requester.id);
@@ -45,7 +39,9 @@ export function findObstacle(requester: Requester, conditions: RepairConditions)
     return 'not all voters are known to run the same release: start them, and finish or roll back the upgrade';
   }
   if (requester.silentMs < requester.minSilentMs) {
-    return `the member must be silent for ${requester.minSilentMs / 1_000} s: wait, and check that it runs only once`;
+    const leftSeconds = Math.ceil((requester.minSilentMs - requester.silentMs) / 1_000);
+    const wait = `the member must be silent for ${requester.minSilentMs / 1_000} s`;
+    return `${wait}: wait ${leftSeconds} s more, or stop it and run \`conclave member replace\``;
   }
   return null;
 }

@@ -5,11 +5,13 @@ import type { MemberId } from '@conclave/core';
 import type { Membership } from '@conclave/state-machine';
 import type { RepairStore } from '@conclave/storage';
 import { leadership, stub, stubContext, stubMessenger } from '../../testing/stubs.ts';
+import { fakeSignatures } from '../in-memory/fake-signatures.ts';
 import type { InternalProposer } from '../leader/internal-proposer.ts';
+import { endorsementMessage } from '../peers/endorsements.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { Replication } from '../replication/replication.ts';
 import { DamagedMember } from './damaged-member.ts';
-import { decodeRepairAnswer, encodeRepairAnswer, encodeRepairRequest } from './messages.ts';
+import { decodeRepairAnswer, decodeRepairRequest, encodeRepairAnswer, encodeRepairRequest } from './messages.ts';
 import { Repairs } from './repairs.ts';
 
 const damage = { problem: 'bad log', isDiverged: false };
@@ -40,7 +42,14 @@ test('a key identifies a member that has moved, but the rejoin secret needs its 
 
 test('no peer can make a member give up its ID while it has a reason to wait', async () => {
   const roster = { clusterId: 'test', member, members: [{ id: 1 as MemberId, ...urls, key: 'key of 1' }] };
-  const offer = encodeRepairAnswer({ ...roster, outcome: 'offered', obstacle: null, proof: null });
+  const offer = encodeRepairAnswer({
+    ...roster,
+    outcome: 'offered',
+    obstacle: null,
+    proof: null,
+    from: member,
+    endorsements: [],
+  });
   const givesUpId = async (isEnabled: boolean, obstacle: string | null): Promise<boolean> => {
     let hasMarker = false;
     const store = stub<RepairStore>({
@@ -61,4 +70,51 @@ test('no peer can make a member give up its ID while it has a reason to wait', a
   assert.equal(await givesUpId(true, null), true);
   assert.equal(await givesUpId(false, null), false);
   assert.equal(await givesUpId(true, 'its disk is full'), false);
+});
+
+test('a damaged member recognizes a newer peer only by a chain from a key in its roster', async () => {
+  const members = [1, 3].map((id) => ({ id: id as MemberId, ...urls, key: `key of ${id}` }));
+  const roster = { clusterId: 'test', member, members, joinSecret: null };
+  /** Returns the obstacle in the request after an answer from the last member, which the others have endorsed. */
+  const obstacleAfter = async (path: readonly number[], key = `key of ${path.at(-1)}`): Promise<string | null> => {
+    const damaged = new DamagedMember(
+      {
+        damage,
+        marker: null,
+        credentials: { roster },
+        isOwnCluster: () => true,
+        peerUrl: '',
+        release: '',
+        isEnabled: true,
+      },
+      {
+        ...stubContext(),
+        ...fakeSignatures(''),
+        store: stub<RepairStore>({ findObstacle: async () => null }),
+        createJoinSecret: () => new Uint8Array(16),
+      },
+    );
+    void damaged.repair();
+    await new Promise(setImmediate);
+    const [first, ...rest] = path.map((id) => ({ member: id, key: `key of ${id}` }));
+    const endorsements = rest.map((subject, i) => {
+      const signer = rest[i - 1] ?? first ?? assert.fail('the path is empty');
+      return { ...signer, signature: fakeSignatures(signer.key).sign(endorsementMessage('test', subject)) };
+    });
+    const from = path.at(-1) as MemberId;
+    const connection = { key, binding };
+    const obstacle = (): string | null => decodeRepairRequest(damaged.request(connection)).obstacle;
+    assert.match(obstacle() ?? '', /has not recognized this peer/);
+    const answer = { ...roster, members: [{ id: from, ...urls, key }], from, endorsements };
+    damaged.receive(encodeRepairAnswer({ ...answer, outcome: 'waiting', obstacle: null, proof: null }), connection);
+    return obstacle();
+  };
+  assert.equal(await obstacleAfter([1, 4, 5, 6]), null);
+  await assert.rejects(obstacleAfter([1, 4], 'key of a thief'), /does not know the key/);
+  for (const path of [
+    [4, 5],
+    [1, 2],
+    [1, 2, 4],
+  ])
+    await assert.rejects(obstacleAfter(path), /does not know the key/);
 });

@@ -76,7 +76,9 @@ export class Repairs implements Component {
     const request = decodeRepairRequest(frame);
     const proof = request.proof === null ? null : this.#exchangeProofs(request.proof, call);
     const table = this.#context.machine.membership();
-    const common = { clusterId: this.#context.settings.clusterId, members: rosterEntries(table), proof };
+    const { clusterId, id } = this.#context.settings;
+    const endorsements = table.members.find(({ member }) => member === id)?.endorsements ?? [];
+    const common = { clusterId, members: rosterEntries(table), proof, from: id, endorsements };
     // The old key was removed by the grant, so the secret's hash identifies the repair. Its answer is no secret.
     const successor = table.members.find(
       ({ joinSecretHash, role }) => role !== 'removed' && isSameHash(joinSecretHash, request.joinSecretHash),
@@ -160,8 +162,6 @@ export class Repairs implements Component {
         healthy: votersOf(configuration).filter((voter) => this.#hasSameState(voter)),
         releaseOf: (member) => this.#replication.reports.get(member)?.release ?? null,
         lastRepair: machine.lastRepair,
-        repairIntervalMs: tuning.repairIntervalMs,
-        wallMs: clock.wallMs(),
       },
     );
   }

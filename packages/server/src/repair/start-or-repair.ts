@@ -19,7 +19,7 @@ import { configuredPlace, readOwnRoster, resolveIdentity } from '../config/ident
 import { CannotJoinError, type MemberOptions } from '../config/options.ts';
 import { readRejoinSecret } from '../config/secret-file.ts';
 import { hash, hmac } from '../hashes.ts';
-import { findMemberKey } from '../peers/member-key.ts';
+import { findMemberKey, verifyMemberSignature as verify } from '../peers/member-key.ts';
 import { clock } from '../system-time.ts';
 import { version } from '../telemetry/host-process.ts';
 import { createLogger } from '../telemetry/logger.ts';
@@ -120,7 +120,7 @@ async function repair(
       release: version,
       isEnabled: options.repair ?? true,
     },
-    { clock, hash, hmac, log, store, createJoinSecret: () => randomBytes(joinSecretBytes) },
+    { clock, hash, hmac, log, store, verify, createJoinSecret: () => randomBytes(joinSecretBytes) },
   );
   const key = (await findMemberKey(options.directory))?.certificate ?? (await createSelfSigned('conclave member'));
   await using ports = new RepairPorts(member, key, place, options, log);

@@ -63,7 +63,10 @@ export class RepairFiles implements RepairStore {
     if (await exists(quarantined['cluster-lost-writes']))
       return 'it has writes that the cluster has lost: save them with `conclave data export`, and only then replace it';
     for (const name of await list(damaged)) {
-      if (await this.#mustKeep(name)) return `it still has damaged/${name} from its last repair: move that away`;
+      const untilMs = await this.#keepUntilMs(name);
+      if (Date.now() >= untilMs) continue;
+      const orWait = Number.isFinite(untilMs) ? `, or wait until ${new Date(untilMs).toISOString()}` : '';
+      return `it still has damaged/${name} from its last repair: move that away${orWait}`;
     }
     if (!(await exists(directory))) return null;
     // The new state is about as large as the damaged one. It must not make the disk low.
@@ -74,10 +77,12 @@ export class RepairFiles implements RepairStore {
     return `its disk lacks ${Math.ceil(missingBytes / mebibyte)} MiB to keep the damaged files: add space`;
   }
 
-  /** Only an operator deletes a diverged state, a recent copy, or a file that no repair has put there. */
-  async #mustKeep(name: string): Promise<boolean> {
-    const isOld = Date.now() - parseCopyName(name) >= minKeptCopyAgeMs;
-    return !isOld || exists(layoutOf(join(this.#layout.damaged, name)).quarantined.diverged);
+  /** Only an operator deletes a diverged state, or a file that no repair has put there. */
+  async #keepUntilMs(name: string): Promise<number> {
+    const atMs = parseCopyName(name);
+    const isForGood =
+      Number.isNaN(atMs) || (await exists(layoutOf(join(this.#layout.damaged, name)).quarantined.diverged));
+    return isForGood ? Number.POSITIVE_INFINITY : atMs + minKeptCopyAgeMs;
   }
 
   async keepDamagedFiles({ atMs }: RepairMarker): Promise<void> {
@@ -85,7 +90,8 @@ export class RepairFiles implements RepairStore {
     const states = (await list(directory)).filter(isStateName).map((name) => join(directory, name));
     const copy = join(damaged, copyName(atMs));
     for (const name of await list(damaged)) {
-      if (name !== basename(copy) && !(await this.#mustKeep(name))) await rm(join(damaged, name), { recursive: true });
+      if (name !== basename(copy) && Date.now() >= (await this.#keepUntilMs(name)))
+        await rm(join(damaged, name), { recursive: true });
     }
     for (const path of [...Object.values(quarantined), ...states, log.directory, anchor, key, memberFile]) {
       if (!(await exists(path))) continue;

@@ -41,12 +41,15 @@ test('a repair replaces the last copy only if that is a day old and has not dive
     await initSuccessor(directory);
     const obstacle = await files.findObstacle();
     await files.keepDamagedFiles(markerAt(Date.now()));
-    return [obstacle?.replace(/\/\S+/, '') ?? null, (await readdir(join(directory, 'damaged'))).length];
+    return [
+      obstacle?.replace(/\/\S+/, '').replace(/\d\S+Z$/, 'TIME') ?? null,
+      (await readdir(join(directory, 'damaged'))).length,
+    ];
   };
-  const blocked = ['it still has damaged from its last repair: move that away', 2];
+  const blocked = 'it still has damaged from its last repair: move that away';
   assert.deepEqual(await keep(2 * dayMs, 'corrupt'), [null, 1]);
-  assert.deepEqual(await keep(dayMs / 2, 'corrupt'), blocked);
-  assert.deepEqual(await keep(400 * dayMs, 'diverged'), blocked);
+  assert.deepEqual(await keep(dayMs / 2, 'corrupt'), [`${blocked}, or wait until TIME`, 2]);
+  assert.deepEqual(await keep(400 * dayMs, 'diverged'), [blocked, 2]);
 });
 
 test('a repair waits if the disk has no room for a second state', async (context) => {

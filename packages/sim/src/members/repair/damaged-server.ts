@@ -1,6 +1,6 @@
 import { createHash, createHmac } from 'node:crypto';
 import { DamagedMember, type DamagedMemberSettings } from '@conclave/member';
-import type { Random, VirtualScheduler } from '@conclave/member/in-memory';
+import { fakeSignatures, type Random, type VirtualScheduler } from '@conclave/member/in-memory';
 import type { Damage, RepairMarker, RepairStore, Roster } from '@conclave/storage';
 import type { MemberHost } from '../host.ts';
 import type { Microtasks } from '../microtasks.ts';
@@ -80,6 +80,7 @@ export class DamagedServer {
         clock: { nowMs: () => scheduler.now, wallMs: () => scheduler.now },
         hash: (bytes) => createHash('sha256').update(bytes).digest(),
         hmac: (secret, message) => createHmac('sha256', secret).update(message).digest(),
+        verify: fakeSignatures(this.directory.key).verify,
         log: { info: log, warn: log, error: log },
         store: this.#store,
         createJoinSecret: () => random.source().bytes(16),

@@ -17,7 +17,7 @@ export function repairSettingsFor(seed: number, members: number | null, faultPha
     clients: { ...clients, count: 2, operationsPerSecond: 15, adapterShare: 0, maxValueBytes: 24 },
     rogues: { ...rogues, count: 0 },
     operator: { ...operator, changeEveryMs: 5 * operator.changeEveryMs },
-    tuning: { ...tuning, repairSilenceElections: 1, rejoinSilenceElections: 4, repairIntervalMs: 0 },
+    tuning: { ...tuning, repairSilenceElections: 1, rejoinSilenceElections: 4 },
     repair: {
       damageEveryMs: random.pick([1_000, 2_000, 4_000]),
       crashShare: random.pick([0, 0.2, 0.5]),

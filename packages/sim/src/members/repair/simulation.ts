@@ -213,14 +213,11 @@ export class RepairSimulation {
     server.host.recover();
   }
 
-  #isRepairable({ directory: { credentials, damage }, host }: DamagedServer): boolean {
+  #isRepairable({ directory: { damage }, host }: DamagedServer): boolean {
     const { hosts, oracle } = this.#world;
     const ids = new Set<number>(hosts.filter(({ isPresent }) => isPresent).map(({ id }) => id));
     const others = oracle.members.filter(({ member, role }) => member !== host.id && role === 'voter');
-    const witnesses = others.filter(({ key, member }) => key !== null && ids.has(member));
-    const known = 'roster' in credentials ? credentials.roster.members : null;
-    const isKnown = (member: number): boolean => known?.some(({ id, key }) => id === member && key !== null) ?? true;
-    if (!witnesses.some(({ member }) => isKnown(member))) return false;
+    if (!others.some(({ key, member }) => key !== null && ids.has(member))) return false;
     if (damage.isDiverged && others.some(({ member }) => !ids.has(member))) return false;
     return this.#hasQuorum;
   }
