@@ -130,7 +130,9 @@ export class ClientProcess {
     const { hosts, sockets } = this.#world;
     const host = hosts.findLast(({ clientUrl }) => clientUrl === url);
     if (url !== hosts[0]?.clientUrl || host?.isPresent === true) return host;
-    return sockets.random.pick(hosts.filter(({ isPresent }) => isPresent));
+    const present = hosts.filter(({ isPresent }) => isPresent);
+    // All disks can fail at once.
+    return sockets.random.pick(present.length > 0 ? present : hosts);
   }
 
   #environment(): Environment {

@@ -10,6 +10,7 @@ export function toViolation(error: unknown, member: MemberId): unknown {
   return isCorruption ? new Violation('members start from their disks', `member ${member}: ${error.message}`) : error;
 }
 
-export function describeCauses(error: unknown): string {
-  return error instanceof Error ? `${error.message} ${describeCauses(error.cause)}` : '';
+/** Returns whether the error, or one of its causes, comes from a simulated disk. */
+export function isInjected(error: unknown): boolean {
+  return error instanceof Error && (error.message.includes('injected') || isInjected(error.cause));
 }

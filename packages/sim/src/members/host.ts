@@ -21,7 +21,7 @@ import type { Trace } from '../trace.ts';
 import { Violation } from '../violation.ts';
 import { configHooks } from './config/member-hooks.ts';
 import type { Delays } from './delays.ts';
-import { describeCauses, toViolation } from './host-errors.ts';
+import { isInjected, toViolation } from './host-errors.ts';
 import type { ReversibleUpgrades } from './invariants/reversible-upgrades.ts';
 import type { Microtasks } from './microtasks.ts';
 import type { Oracle } from './oracle.ts';
@@ -75,6 +75,8 @@ export class MemberHost {
   divergedAt: { readonly index: number; readonly timeMs: number } | null = null;
   /** Set while the machine is lost and cannot restart. */
   isLost = false;
+  /** Makes every read, write and start fail until `untilMs`, without damage to the data. */
+  diskFault: { readonly untilMs: number; readonly onFailedStart: () => void } | null = null;
   /** The last roster that the member has saved. */
   roster: Roster | null = null;
   /** The members without a key in the last table that this member logged as saved, or `null` if there is none. */
@@ -148,6 +150,10 @@ export class MemberHost {
     return this.#world.scheduler.now < this.#pausedUntil;
   }
 
+  get isDiskFailing(): boolean {
+    return this.#world.scheduler.now < (this.diskFault?.untilMs ?? 0);
+  }
+
   /** True for a founder whose own enrollment is not on its disk yet. */
   get isFounding(): boolean {
     return this.isFounder && (this.#unenrolled?.includes(this.id) ?? true);
@@ -211,8 +217,10 @@ export class MemberHost {
       this.#world.onStartOrCrash(this);
     } catch (error) {
       if (incarnation !== this.#incarnation) return;
-      if (error instanceof UnsupportedLevelError) this.#exitAsTooOld();
-      else this.#world.fail(toViolation(error, this.id));
+      if (error instanceof UnsupportedLevelError) return this.#exitAsTooOld();
+      if (!isInjected(error)) return this.#world.fail(toViolation(error, this.id));
+      this.crash();
+      this.diskFault?.onFailedStart();
     }
   }
 
@@ -233,6 +241,7 @@ export class MemberHost {
 
   async #open(): Promise<Member> {
     const { clusterId, id } = this.#settings;
+    if (this.isDiskFailing) throw new Error('injected');
     const storage = await openMemoryStorage(this.#disk, { clusterId, memberId: id });
     const store = await TrackedStore.open(storage, this.#storeHooks());
     this.#store = store;
@@ -389,9 +398,9 @@ export class MemberHost {
         }
         if (error instanceof UnsupportedLevelError) return this.#exitAsTooOld();
         if (error instanceof Violation) return this.#world.fail(error);
-        // An injected write failure must stop the process, and so must a snapshot that does not fit beside the old
+        // An injected disk error must stop the process, and so must a snapshot that does not fit beside the old
         // state (docs/internals/overload.md#the-backstop). Any other fatal error is a bug.
-        if (!/injected/.test(describeCauses(error)) && !(error instanceof StateTooLargeError))
+        if (!isInjected(error) && !(error instanceof StateTooLargeError))
           return this.#world.fail(new Violation('no unexpected errors', `member ${this.id}: ${error.stack}`));
         this.counts.fatal++;
         trace.record(scheduler.now, 90, this.id, 0, 0, () => `member ${this.id} exits`);
@@ -424,6 +433,7 @@ export class MemberHost {
     const { delays, microtasks } = this.#world;
     const incarnation = this.#incarnation;
     microtasks.touch();
+    if (this.isDiskFailing) throw new Error('injected');
     const result = await operation();
     const delayMs = incarnation === this.#incarnation ? delays.drawMs('diskReads') : 0;
     if (delayMs > 0) await new Promise((resolve) => void this.#after(delayMs, () => resolve(microtasks.touch())));
@@ -448,7 +458,7 @@ export class MemberHost {
   #write(write: PendingWrite): void {
     const { microtasks, scheduler, trace } = this.#world;
     this.counts.writes++;
-    const willFail = !this.#isReliable && scheduler.now >= this.#nextWriteError;
+    const willFail = this.isDiskFailing || (!this.#isReliable && scheduler.now >= this.#nextWriteError);
     const completionMs =
       this.#completionTime() + this.#world.delays.drawMs(write.store === 'log' ? 'logWrites' : 'stateWrites');
     this.#schedule(completionMs, () =>

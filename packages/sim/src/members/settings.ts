@@ -178,6 +178,8 @@ export interface ConfigSettings {
 
 export interface RepairSettings {
   readonly damageEveryMs: number;
+  /** Mean interval at which the disks of any number of members fail for a while. */
+  readonly diskFaultEveryMs: number;
   /** Fraction of a repair's steps at which the damaged server or the leader is killed. */
   readonly crashShare: number;
   /** Fraction of damaged members whose address is also used by a server with a wrong key or secret. */

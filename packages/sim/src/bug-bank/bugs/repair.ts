@@ -70,6 +70,12 @@ const planted: readonly Bug[] = [
     ],
   },
   {
+    name: 'passing-io-error-is-damage',
+    what: 'members that met an I/O error at their start wait for a repair for good, although their disks have recovered',
+    seenIn: 'Conclave, found in review',
+    edits: [{ file: damagedMember, find: "if (this.#stage === 'waiting') this.#stage = 'withdrawn';", replace: '' }],
+  },
+  {
     name: 'repair-marker-removed-early',
     what: 'the marker is removed while the damaged files are still in place',
     seenIn: 'the rule that a marker outlasts the work that it guards',

@@ -92,6 +92,14 @@ export class RepairInvariants implements MemberObserver {
     assertInvariant(isGranted, 'no file moves before a grant', () => `the server of ${server.host.id} moved its files`);
   }
 
+  onWithdrawn({ host, joinSecrets }: DamagedServer): void {
+    assertInvariant(
+      joinSecrets.length === 0,
+      'a repair is not undone',
+      () => `${host.id} starts with the ID it gave up`,
+    );
+  }
+
   /** An ID that got a second disk could vote twice in a term, or without the entries that it has acknowledged. */
   onEmptyDisk(id: MemberId): void {
     const isNew = this.#hosts.every((host) => host.id !== id);

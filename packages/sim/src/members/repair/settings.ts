@@ -22,6 +22,7 @@ export function repairSettingsFor(seed: number, members: number | null, faultPha
       damageEveryMs: random.pick([1_000, 2_000, 4_000]),
       crashShare: random.pick([0, 0.2, 0.5]),
       impostorShare: random.pick([0, 0.3, 0.8]),
+      diskFaultEveryMs: random.pick([Number.POSITIVE_INFINITY, 3_000, 8_000]),
     },
   };
 }

@@ -26,10 +26,13 @@ const maxDelayMs = 20;
 const reviewEveryMs = 2_000;
 const impostorLifeMs = 6_000;
 const maxRepairs = 12;
+/** Longer than a member must be silent for, so that some disks recover during their repair. */
+const maxDiskFaultMs = 8_000;
+const rereadEveryMs = 500;
 
 /**
  * Damages, wipes and copies disks, and kills the repairs at each step. An operator steps in only if a member cannot be
- * repaired, by putting its intact disk back.
+ * repaired, by putting its intact disk back. Disks also fail for a while, and then no operator helps.
  */
 export class RepairSimulation {
   readonly counts = {
@@ -42,6 +45,10 @@ export class RepairSimulation {
     refused: 0,
     repaired: 0,
     restored: 0,
+    diskFaults: 0,
+    failedStarts: 0,
+    unreadable: 0,
+    recovered: 0,
     saveMarkerCrashes: 0,
     saveRosterCrashes: 0,
     keepDamagedFilesCrashes: 0,
@@ -54,6 +61,8 @@ export class RepairSimulation {
   readonly #invariants: RepairInvariants;
   /** The servers whose member is down because of damage. */
   readonly #damaged: DamagedServer[] = [];
+  /** The servers among them whose disk is intact, but failed at their start. */
+  readonly #unreadable = new Set<DamagedServer>();
   #connections = 0;
   #isStopped = false;
 
@@ -64,7 +73,9 @@ export class RepairSimulation {
     this.#invariants = new RepairInvariants(world.hosts, world.oracle);
     world.observers.push(this.#invariants);
     const { scheduler } = world;
-    repeat({ scheduler, random, isOver: () => this.#isStopped }, settings.damageEveryMs, () => this.#injectFault());
+    const timing = { scheduler, random, isOver: () => this.#isStopped };
+    repeat(timing, settings.damageEveryMs, () => this.#injectFault());
+    repeat(timing, settings.diskFaultEveryMs, () => this.#failDisks());
     repeat({ scheduler, random, isOver: () => false }, reviewEveryMs, () => this.#restoreOne());
   }
 
@@ -75,7 +86,10 @@ export class RepairSimulation {
   /** Describes each repair that has not ended. */
   get unfinished(): string[] {
     const { openRepair } = this.#invariants;
-    const waiting = this.#waiting.map(({ host }) => `${host.id} is damaged`);
+    const waiting = [
+      ...this.#waiting.map(({ host }) => `${host.id} is damaged`),
+      ...this.#world.hosts.filter(({ isDiskFailing }) => isDiskFailing).map(({ id }) => `the disk of ${id} fails`),
+    ];
     return openRepair === null ? waiting : [...waiting, `the repair of ${openRepair} is open`];
   }
 
@@ -109,6 +123,41 @@ export class RepairSimulation {
     const otherKey = random.pick(hosts.filter((other) => other !== host)).key;
     const impostor = isKey ? { ...own, key: otherKey } : { ...empty, credentials: { rejoinSecret: Uint8Array.of(1) } };
     this.#endUnlessCommitted(this.#startServer(host, impostor));
+  }
+
+  /** Hits a majority or all members as often as one, like a fault of shared storage. */
+  #failDisks(): void {
+    const { hosts, scheduler } = this.#world;
+    const random = this.#random;
+    if (hosts.some(({ isFounding }) => isFounding)) return;
+    const share = random.pick([0.3, 0.7, 1]);
+    for (const host of hosts.filter(({ isPresent }) => isPresent && random.chance(share))) {
+      this.counts.diskFaults++;
+      const untilMs = scheduler.now + random.between(0, maxDiskFaultMs);
+      host.diskFault = { untilMs, onFailedStart: () => this.#onFailedStart(host) };
+    }
+  }
+
+  /** Like `startOrRepair`, the server exits, or finds a file unreadable and waits for a repair or for the disk. */
+  #onFailedStart(host: MemberHost): void {
+    const { roster } = host;
+    const random = this.#random;
+    this.counts.failedStarts++;
+    if (roster === null || random.chance(0.5)) return;
+    this.counts.unreadable++;
+    const damage = { problem: 'unreadable', isDiverged: false };
+    const server = this.#startServer(host, { damage, key: host.key, credentials: { roster } });
+    this.#invariants.entitle(server);
+    this.#damaged.push(server);
+    this.#unreadable.add(server);
+    host.lose();
+    repeat({ scheduler: this.#world.scheduler, random, isOver: () => server.isEnded }, rereadEveryMs, () => {
+      if (host.isDiskFailing || server.process?.withdraw() !== true) return;
+      this.#invariants.onWithdrawn(server);
+      this.counts.recovered++;
+      server.end();
+      host.recover();
+    });
   }
 
   #endUnlessCommitted(server: DamagedServer): void {
@@ -206,7 +255,9 @@ export class RepairSimulation {
       if (isRemoved && this.#hasQuorum) server.end();
     }
     // A server that has stored a join secret has given up its ID.
-    const server = this.#waiting.findLast((other) => other.joinSecrets.length === 0 && !this.#isRepairable(other));
+    const server = this.#waiting.findLast(
+      (other) => other.joinSecrets.length === 0 && !this.#unreadable.has(other) && !this.#isRepairable(other),
+    );
     if (server === undefined) return;
     this.counts.restored++;
     server.end();
