@@ -71,7 +71,7 @@ const planted: readonly Bug[] = [
   },
   {
     name: 'passing-io-error-is-damage',
-    what: 'members that met an I/O error at their start wait for a repair for good, although their disks have recovered',
+    what: 'members that met an I/O error at their start keep waiting for a repair after their disks have recovered',
     seenIn: 'Conclave, found in review',
     edits: [{ file: damagedMember, find: "if (this.#stage === 'waiting') this.#stage = 'withdrawn';", replace: '' }],
   },

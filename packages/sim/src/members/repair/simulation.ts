@@ -63,6 +63,7 @@ export class RepairSimulation {
   readonly #damaged: DamagedServer[] = [];
   /** The servers among them whose disk is intact, but failed at their start. */
   readonly #unreadable = new Set<DamagedServer>();
+  readonly #copied = new Set<MemberHost>();
   #connections = 0;
   #isStopped = false;
 
@@ -107,6 +108,9 @@ export class RepairSimulation {
     const { roster } = host;
     if (roster === null) return;
     const kind = random.pick(['damaged', 'damaged', 'diverged', 'wiped', 'wiped', 'copied'] as const);
+    // The rejoin secret names only an address, so an empty disk could rightly replace the successor of a copy.
+    if (kind === 'wiped' && this.#copied.has(host)) return;
+    if (kind === 'copied') this.#copied.add(host);
     const damage = { problem: kind, isDiverged: kind === 'diverged' };
     const own: Directory = { damage, key: host.key, credentials: { roster } };
     const empty: Directory = { damage, key: 'key of an empty disk', credentials: { rejoinSecret } };
