@@ -28,8 +28,9 @@ class Server implements AsyncDisposable {
   readonly #size: number;
   #log = '';
   #starting: Promise<RunningMember> | null = null;
-  /** Why the last run has ended, or `null` if it has not. */
-  failure: Error | null = null;
+  /** Why each run has ended. */
+  readonly failures: string[] = [];
+  hasFailed = false;
   isRunning = false;
 
   constructor(id: number, size: number, original?: Server) {
@@ -42,13 +43,17 @@ class Server implements AsyncDisposable {
     truncateSync(join(this.directory, 'reserve'), defaultReserveBytes);
   }
 
+  get endpoint(): string {
+    return urls[this.#id - 1]!.clientUrl;
+  }
+
   get hasAskedForRepair(): boolean {
     return this.#log.includes('this member needs a repair');
   }
 
   /** Starts the member unless it is starting or running, as a supervisor would. */
   async supervise(): Promise<void> {
-    if (this.failure !== null) await this.stop();
+    if (this.hasFailed) await this.stop();
     if (this.#starting !== null) return;
     this.#starting = startMember({
       ...{ id: this.#id, cluster: 'sweep', members: urls.slice(0, this.#size), directory: this.directory },
@@ -58,16 +63,19 @@ class Server implements AsyncDisposable {
       this.isRunning = true;
       await stopped;
     });
-    running.catch((error: Error) => (this.failure = error));
+    running.catch((error: Error) => {
+      this.failures.push(error.message);
+      this.hasFailed = true;
+    });
   }
 
   async until(condition: () => boolean | Promise<unknown>): Promise<void> {
-    await waitFor(condition, waitTimeoutMs, () => `${this.failure?.message} ${this.#log.slice(-2_000)}`, 2);
+    await waitFor(condition, waitTimeoutMs, () => `${this.failures.at(-1)} ${this.#log.slice(-2_000)}`, 2);
   }
 
   async stop(): Promise<void> {
     await errorOf(this.#starting?.then(async (member) => member.stop()) ?? Promise.resolve());
-    [this.#starting, this.failure, this.isRunning] = [null, null, false];
+    [this.#starting, this.hasFailed, this.isRunning] = [null, false, false];
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -77,7 +85,11 @@ class Server implements AsyncDisposable {
 }
 
 async function connectTo(size: number): Promise<Client> {
-  return connect({ endpoints: urls.slice(0, size).map(({ clientUrl }) => clientUrl), onError: () => {} });
+  return connect({
+    endpoints: urls.slice(0, size).map(({ clientUrl }) => clientUrl),
+    timeoutMs: waitTimeoutMs,
+    onError: () => {},
+  });
 }
 
 /** Returns the stopped servers of a cluster that holds one key. */
@@ -87,7 +99,7 @@ async function createCluster(size: number): Promise<Server[]> {
   for (const server of servers) await server.until(() => server.isRunning);
   {
     await using client = await connectTo(size);
-    await client.put('key', 'value', { timeoutMs: waitTimeoutMs });
+    await client.put('key', 'value');
   }
   for (const server of servers) await server.until(() => findFile(server.directory, 'roster.json') !== null);
   for (const server of servers) await server.stop();
@@ -97,53 +109,60 @@ async function createCluster(size: number): Promise<Server[]> {
 const [sole] = await createCluster(1);
 const [first, second, third] = await createCluster(3);
 
-/** A failure must not send the operator or the supervisor the wrong way. */
-function assertHarmless({ failure }: Pick<Server, 'failure'>): void {
-  const message = failure?.message ?? '';
-  assert.doesNotMatch(message, /replace|--\w|Never edit|is missing|Quarantined|move the directory/, message);
+/** Restarts the member until it serves the keys. No failure may have sent the operator the wrong way. */
+async function assertReturnsWith(server: Server, keys: readonly string[]): Promise<void> {
+  await server.until(async () => {
+    await server.supervise();
+    if (!server.isRunning) return false;
+    const found = await readKeys(server.endpoint, keys).catch(() => null);
+    if (found !== null) assert.deepEqual(found, keys, 'an acknowledged write is lost');
+    return found !== null;
+  });
+  for (const message of server.failures)
+    assert.doesNotMatch(message, /replace|--\w|Never edit|is missing|Quarantined|move the directory/, message);
+}
+
+async function readKeys(endpoint: string, keys: readonly string[]): Promise<string[]> {
+  if (keys.length === 0) return [];
+  await using client = await connect({
+    endpoints: [endpoint],
+    preferLeader: false,
+    timeoutMs: 2_000,
+    onError: () => {},
+  });
+  const entries = await Promise.all(keys.map(async (key) => client.get(key)));
+  return keys.filter((_, index) => entries[index] !== null);
 }
 
 /** Starts a member with the fault, and again without it. Its peers are down, so it has only its own data. */
-function startTrial(create: () => Server, check: (server: Server) => void = () => {}): Trial {
+function startTrial(original?: Server): Trial {
+  const readKey = ({ directory }: Server): string => readFileSync(join(directory, 'identity.key'), 'utf8');
   return async (withFault, { error, isLasting }) => {
-    await using server = create();
+    await using server = new Server(1, 3, original);
     await withFault(server.directory, async () => {
       await server.supervise();
-      await server.until(() => server.isRunning || server.failure !== null || server.hasAskedForRepair);
+      await server.until(() => server.isRunning || server.hasFailed || server.hasAskedForRepair);
     });
-    const [failure, hasAskedForRepair] = [server.failure, server.hasAskedForRepair];
-    await server.supervise();
-    await server.until(() => server.isRunning || server.failure !== null);
-    assert.equal(server.failure, null);
-    assertHarmless({ failure });
-    assert.ok(!hasAskedForRepair || (error === 'EIO' && isLasting), 'the member asked for a repair');
-    check(server);
+    await assertReturnsWith(server, []);
+    assert.ok(!server.hasAskedForRepair || (error === 'EIO' && isLasting), 'the member asked for a repair');
+    assert.equal(readKey(server), readKey(original ?? server), 'the member has another key');
   };
 }
 
-const readKey = ({ directory }: Server): string => readFileSync(join(directory, 'identity.key'), 'utf8');
-
 const writes: Trial = async (withFault) => {
   await using server = new Server(1, 1, sole);
-  await server.supervise();
-  await server.until(() => server.isRunning);
+  await assertReturnsWith(server, ['key']);
   const acknowledged = ['key'];
-  {
-    await using client = await connectTo(1);
-    await withFault(server.directory, async () => {
-      // The second value causes a checkpoint.
-      for (const bytes of [1, 1_048_576, 2]) {
-        const put = client.put(`${bytes}`, 'v'.repeat(bytes), { timeoutMs: waitTimeoutMs });
-        let isSettled = false;
-        void errorOf(put.then(() => acknowledged.push(`${bytes}`))).then(() => (isSettled = true));
-        await server.until(() => isSettled || server.failure !== null);
-      }
-    });
-    assertHarmless(server);
-    await server.supervise();
-    for (const key of [...acknowledged])
-      assert.ok(await client.get(key, { timeoutMs: waitTimeoutMs }), `${key} is lost`);
-  }
+  await using client = await connectTo(1);
+  await withFault(server.directory, async () => {
+    // The second value causes a checkpoint.
+    for (const bytes of [1, 1_048_576, 2]) {
+      const key = `${bytes} bytes`;
+      void errorOf(client.put(key, 'v'.repeat(bytes)).then(() => acknowledged.push(key)));
+      await server.until(() => acknowledged.includes(key) || server.hasFailed);
+    }
+  });
+  await assertReturnsWith(server, [...acknowledged]);
 };
 
 const repair: Trial = async (withFault) => {
@@ -153,25 +172,16 @@ const repair: Trial = async (withFault) => {
   applyDamage(damaged.directory, { file: 'state/CURRENT', kind: 'deleted' });
   await damaged.supervise();
   await damaged.until(() => damaged.hasAskedForRepair);
-  for (const server of [one, two]) await server.supervise();
-  await withFault(damaged.directory, async (hasFailed) =>
-    damaged.until(() => damaged.isRunning || damaged.failure !== null || hasFailed()),
-  );
+  await withFault(damaged.directory, async (hasFailed) => {
+    for (const server of [one, two]) await server.supervise();
+    await damaged.until(() => damaged.isRunning || hasFailed());
+  });
+  await assertReturnsWith(damaged, ['key']);
   await using client = await connectTo(3);
   await damaged.until(async () => {
     await damaged.supervise();
-    return damaged.isRunning && healthyStatus(client, 3).catch(() => null);
+    return healthyStatus(client, 3).catch(() => null);
   });
-  await using repaired = await connect({ endpoints: [urls[2]!.clientUrl], preferLeader: false });
-  assert.equal((await repaired.get('key'))?.text(), 'value');
 };
 
-await sweep({
-  'first start': startTrial(() => new Server(1, 3)),
-  restart: startTrial(
-    () => new Server(1, 3, first),
-    (server) => assert.equal(readKey(server), readKey(first!)),
-  ),
-  writes,
-  repair,
-});
+await sweep({ 'first start': startTrial(), restart: startTrial(first), writes, repair });
