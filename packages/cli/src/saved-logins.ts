@@ -4,7 +4,7 @@ import { homedir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Credentials } from '@conclave/client';
-import type { Login } from '@conclave/sign-in';
+import { type Login, refreshLogin } from '@conclave/sign-in';
 import { makeDirectory, temporaryPath, writeOutputFile } from '@conclave/trust/files';
 import { AccessDenied } from './exit.ts';
 import { formatError, warnOnce } from './output.ts';
@@ -95,7 +95,6 @@ async function currentToken(matches: (login: SavedLogin) => boolean): Promise<st
   let logins = await readLogins();
   if (logins.some(isDue)) {
     try {
-      const { refreshLogin } = await import('@conclave/sign-in');
       // Another command may have refreshed the login while this one waited for the lock.
       const refresh = async (login: SavedLogin): Promise<SavedLogin> =>
         isDue(login) ? { ...login, ...(await refreshLogin(login)) } : login;

@@ -1,8 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { extname } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { FairQueue, type ReviewRequest } from '@conclave/member';
 import { ProtocolError } from '@conclave/protocol';
 import type { Problem, Validation } from './review.ts';
@@ -21,6 +19,14 @@ export const validatorLimits = {
   /** Memory that the process may use outside its heap. */
   otherMib: 48,
 } as const;
+
+/** In this repository, members also run from TypeScript. */
+const isSource = import.meta.url.endsWith('.ts');
+
+/** The child's bundle is kept in memory, because installing the next release replaces the file. */
+const childProgram = isSource
+  ? `import ${JSON.stringify(new URL('validator-child.ts', import.meta.url))};`
+  : readFileSync(new URL('validator-child.js', import.meta.url));
 
 interface Job {
   readonly client: string;
@@ -129,7 +135,6 @@ export class Validator {
 }
 
 function spawnChild(heapMib: number): ChildProcess {
-  const extension = extname(import.meta.url);
   const [program, ...args] = [
     // V8 aborts when its heap is full, so each hostile write would leave a core dump. Node.js cannot set that limit.
     // If the container runs out of memory, Linux must kill this process and not the member.
@@ -137,22 +142,23 @@ function spawnChild(heapMib: number): ChildProcess {
       ? ['/bin/sh', '-c', 'ulimit -c 0; echo 1000 >/proc/self/oom_score_adj; exec "$0" "$@"']
       : []),
     process.execPath,
-    // In this repository, members also run from TypeScript.
-    ...(extension === '.ts' ? ['--import', import.meta.resolve('tsx'), '--conditions=conclave-source'] : []),
+    ...(isSource ? ['--import', import.meta.resolve('tsx'), '--conditions=conclave-source'] : []),
     `--max-old-space-size=${heapMib}`,
     // The young generation is not part of that limit. It takes three times this size.
     '--max-semi-space-size=4',
     '--disallow-code-generation-from-strings',
-    fileURLToPath(new URL(`validator-child${extension}`, import.meta.url)),
+    '--input-type=module',
+    '-',
     `${heapMib + validatorLimits.otherMib}`,
   ] as const;
   const child = spawn(program, args, {
     env: {},
-    stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+    stdio: ['pipe', 'ignore', 'ignore', 'ipc'],
     serialization: 'advanced',
   });
   // An error between two validations, such as a broken pipe, shows as a child that is no longer connected.
   child.on('error', () => {});
+  child.stdin?.on('error', () => {}).end(childProgram);
   child.unref();
   child.channel?.unref();
   return child;

@@ -1,5 +1,6 @@
-import type { Validator } from '@conclave/config-server/validator';
-import type { Clock, Environment, LeaderDuty, Logger, Member, ReviewRequest, Timers } from '@conclave/member';
+import { Controller, ReleaseCensus, review } from '@conclave/config-server';
+import { Validator } from '@conclave/config-server/validator';
+import type { Clock, LeaderDuty, Logger, Member, ReviewRequest, Timers } from '@conclave/member';
 import { ProtocolError } from '@conclave/protocol';
 import { random } from './system-time.ts';
 
@@ -11,74 +12,36 @@ interface Dependencies {
   readonly memoryBudgetBytes: number;
 }
 
-interface Loaded {
-  readonly review: NonNullable<Environment['review']>;
+/** Gives a member its reviews and its release controller. */
+export class ManagedConfig {
   readonly controller: LeaderDuty;
-  readonly validators: readonly Validator[];
-}
-
-/** Gives a member its reviews and its release controller. A cluster without policies never loads their code. */
-export class ManagedConfig implements LeaderDuty {
-  readonly #dependencies: Dependencies;
-  #loading: Promise<Loaded> | null = null;
+  readonly #log: Logger;
+  readonly #ordinary: Validator;
+  /** A rollback must not wait for the slow schemas of other writes. */
+  readonly #emergency: Validator;
 
   constructor(dependencies: Dependencies) {
-    this.#dependencies = dependencies;
+    const createCensus = () => new ReleaseCensus(dependencies.member().stats);
+    this.controller = new Controller({ ...dependencies, random, createCensus });
+    this.#log = dependencies.log;
+    this.#ordinary = new Validator(dependencies.memoryBudgetBytes);
+    this.#emergency = new Validator(dependencies.memoryBudgetBytes);
   }
 
   /** Input from a client must not stop the member, so a bug here only fails the request. */
   async review(request: ReviewRequest): Promise<ProtocolError | null> {
+    const validator = request.isEmergency ? this.#emergency : this.#ordinary;
     try {
-      return await (await this.#load()).review(request);
+      return await review(request, async (validation) => validator.validate(validation, request));
     } catch (error) {
       if (error instanceof ProtocolError) throw error;
-      this.#logFailure(error);
+      this.#log.error({ error: String(error) }, 'managed configuration has failed');
       throw new ProtocolError('INTERNAL', 'the review of a configuration change failed: see the log of the member');
     }
   }
 
-  wake(): void {
-    this.#load()
-      .then(({ controller }) => controller.wake())
-      .catch((error: unknown) => this.#logFailure(error));
+  close(): void {
+    this.#ordinary.stop();
+    this.#emergency.stop();
   }
-
-  stop(): void {
-    this.#loading?.then(({ controller }) => controller.stop()).catch(() => {});
-  }
-
-  async close(): Promise<void> {
-    await this.#loading
-      ?.then(({ validators }) => {
-        for (const validator of validators) validator.stop();
-      })
-      .catch(() => {});
-  }
-
-  /** Not async, so that `wake` and `stop` keep their order. */
-  #load(): Promise<Loaded> {
-    this.#loading ??= load(this.#dependencies);
-    return this.#loading;
-  }
-
-  #logFailure(error: unknown): void {
-    this.#dependencies.log.error({ error: String(error) }, 'managed configuration has failed');
-  }
-}
-
-async function load(dependencies: Dependencies): Promise<Loaded> {
-  const { Controller, ReleaseCensus, review } = await import('@conclave/config-server');
-  const { Validator } = await import('@conclave/config-server/validator');
-  // A rollback must not wait for the slow schemas of other writes.
-  const { memoryBudgetBytes } = dependencies;
-  const [ordinary, emergency] = [new Validator(memoryBudgetBytes), new Validator(memoryBudgetBytes)];
-  const createCensus = () => new ReleaseCensus(dependencies.member().stats);
-  return {
-    review: async (request) => {
-      const validator = request.isEmergency ? emergency : ordinary;
-      return review(request, async (validation) => validator.validate(validation, request));
-    },
-    controller: new Controller({ ...dependencies, random, createCensus }),
-    validators: [ordinary, emergency],
-  };
 }

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import type { EtcdApi } from '@conclave/etcd';
 import { type EnrollmentMethod, type Environment, Member, QuarantineError, StateTooLargeError } from '@conclave/member';
 import { quarantineDirectory, StorageError } from '@conclave/storage';
 import type { Logger } from 'pino';
@@ -42,6 +43,7 @@ import { ProcessMemory, watchResidentMemory } from './telemetry/process-memory.t
 import { createSpanRecorder } from './telemetry/traces.ts';
 import { checkCertificateFiles } from './tls/certificate-files.ts';
 import { describeMissingTlsFixes } from './tls/node-version.ts';
+import { createNotifier } from './webhooks/create-notifier.ts';
 
 /** A member that runs in this process. */
 export interface RunningMember extends AsyncDisposable {
@@ -67,10 +69,21 @@ export interface RunningMember extends AsyncDisposable {
  * repair, which can take as long as the other members need to become healthy.
  */
 export async function startMember(options: MemberOptions): Promise<RunningMember> {
-  return startOrRepair(options, async () => start(options));
+  // These are loaded before any wait, because installing the next release deletes their files.
+  const parts = {
+    dashboard: options.dashboard === undefined ? null : await readWebFiles(options.dashboard),
+    // Most members never need protobufjs and node:http2, which take time and memory to load.
+    adapter: options.etcd === true ? await import('@conclave/etcd') : null,
+  };
+  return startOrRepair(options, async () => start(options, parts));
 }
 
-async function start(options: MemberOptions): Promise<RunningMember> {
+interface OptionalParts {
+  readonly dashboard: ReadonlyMap<string, WebFile> | null;
+  readonly adapter: { readonly EtcdApi: typeof EtcdApi } | null;
+}
+
+async function start(options: MemberOptions, parts: OptionalParts): Promise<RunningMember> {
   const identity = await resolveIdentity(options);
   // Invalid options are rejected before the directory is created.
   parseAllowed(options);
@@ -87,11 +100,10 @@ async function start(options: MemberOptions): Promise<RunningMember> {
     );
   }
   if (isExposed(options, ownAddress(identity).clientUrl)) warnAboutExposure(options, log);
-  const dashboard = options.dashboard === undefined ? null : await readWebFiles(options.dashboard);
   const data = await openDataDirectory(options.directory, identity, storageBufferScale(memoryBudgetBytes));
   const { storage } = data;
   try {
-    return await run(options, identity, data, { dashboard, limits, log, memoryBudgetBytes });
+    return await run(options, identity, data, { ...parts, limits, log, memoryBudgetBytes });
   } catch (error) {
     await storage.close();
     if (error instanceof StateTooLargeError)
@@ -125,8 +137,7 @@ function logIgnoredOptions(options: MemberOptions, { by }: EnrollmentMethod, mem
   log.warn({ unknown }, 'some configured members are not in the member table: add them with `conclave member add`');
 }
 
-interface Resources {
-  readonly dashboard: ReadonlyMap<string, WebFile> | null;
+interface Resources extends OptionalParts {
   readonly limits: ConnectionLimits;
   readonly log: Logger;
   readonly memoryBudgetBytes: number;
@@ -136,7 +147,7 @@ async function run(
   options: MemberOptions,
   identity: MemberIdentity,
   { enrollment, key, storage }: DataDirectory,
-  { dashboard, limits, log, memoryBudgetBytes }: Resources,
+  { adapter, dashboard, limits, log, memoryBudgetBytes }: Resources,
 ): Promise<RunningMember> {
   for (const note of storage.notes) log.warn(note);
   const { clusterId, id } = identity;
@@ -183,7 +194,7 @@ async function run(
     verifyJwt: async (jwt, issuers, client) => jwts.verify(jwt, issuers, client),
     checkIssuer: async (issuer, stored) => jwts.checkIssuer(issuer, stored),
     review: async (request) => managedConfig.review(request),
-    releases: managedConfig,
+    releases: managedConfig.controller,
     notifier: { wake: () => notifier?.wake(), stop: () => notifier?.stop() },
     saveRoster: (roster) => rosterWriter.save(roster),
     audit: (event) => auditLog?.record(event),
@@ -207,11 +218,10 @@ async function run(
     access: requiredAccess(options, ownAddress(identity).clientUrl),
     pid: process.pid,
   };
-  // Most members never need protobufjs and node:http2, which take time and memory to load.
-  const adapter = options.etcd === true ? await import('@conclave/etcd') : null;
-  const webhooks = options.webhooks?.length ? await import('./webhooks/create-notifier.ts') : null;
   const member: Member = await Member.open(settings, environment, storage.storeUuid);
-  const notifier = webhooks?.createNotifier(options, member, ownAddress(identity).clientUrl, log);
+  const notifier = options.webhooks?.length
+    ? createNotifier(options, member, ownAddress(identity).clientUrl, log)
+    : null;
   host.alarms.set('webhookFailing', () => notifier?.problem ?? null);
   logIgnoredOptions(options, enrollment, member, log);
   const peers: PeerListener = new PeerListener(
@@ -231,7 +241,7 @@ async function run(
     residentWatch[Symbol.dispose]();
     await etcd?.drain();
     await member.stop();
-    await managedConfig.close();
+    managedConfig.close();
     await fatalHandling;
     await rosterWriter.flush();
     await etcd?.close();

@@ -120,11 +120,12 @@ async function tryBackup(flags: ScheduleFlags, location: Location, encrypt: Ciph
   const name = backupName(new Date(), encrypt !== null);
   let backup: Backup | null = null;
   try {
+    // This loads the code for S3, whose file may be gone by the time that the cluster is up.
+    using store = await openStore(location, timeoutMs);
     await using scratch = await createScratch();
     const snapshot = join(scratch.path, 'snapshot');
     await withClient(flags, async ({ client }) => writeSnapshotFile(snapshot, saveSnapshot(client, { timeoutMs })));
     const { keys, revision } = (await testRestore(snapshot, scratch.path)).saved;
-    using store = await openStore(location, timeoutMs);
     const sha256 = await storeBackup(store, name, (encrypt ?? createReadStream)(snapshot));
     backup = { file: store.locate(name), sha256, keys, revision, removed: [] };
     if (!flags.noPrune) for await (const removed of pruneBackups(store, name, keep)) backup.removed.push(removed);

@@ -384,7 +384,7 @@ test('a transaction counts with the memory that it takes once it is decoded', as
 test('a body in chunks of one byte takes no more memory than one in large chunks', async () => {
   const heapBytes = (): number => (collect(), process.memoryUsage().heapUsed);
   const count = 30_000;
-  // The member loads the code of the HTTP API at its first request.
+  // V8 compiles the code of the HTTP API at its first request.
   await json(await post('/v1/txn', {}));
   for (const start of ['POST /v3/kv/put', 'PUT /v1/keys/a']) {
     const socket = connectTls({ host: '127.0.0.1', port: cluster.member(1).clientPort, ca: cluster.ca });

@@ -7,6 +7,7 @@ import type { OriginPolicy } from '../config/origin-policy.ts';
 import { fenceKeys } from '../fence-signer.ts';
 import { keepOpen } from '../net/http-stream.ts';
 import type { MetricsPage } from '../telemetry/metrics.ts';
+import { serveApi } from './api.ts';
 import { bearerCredentials } from './bearer.ts';
 import { errorResponse } from './error-response.ts';
 import type { HttpExchange, HttpResponse } from './exchange.ts';
@@ -155,8 +156,6 @@ async function sendApiResponse(
   response: ServerResponse,
   signal: AbortSignal,
 ): Promise<void> {
-  // Building the schemas of the API would slow down every start.
-  const { serveApi } = await import('./api.ts');
   const result = await serveApi({ member, randomBytes }, toExchange(request, response, signal));
   if ('events' in result) response.end(result.events);
   else sendJson(response, result);

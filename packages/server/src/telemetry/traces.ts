@@ -1,34 +1,25 @@
 import type { MemberId, TracedRequest } from '@conclave/member';
-import type * as OpenTelemetry from '@opentelemetry/api';
+import { ROOT_CONTEXT, SpanKind, SpanStatusCode, TraceFlags, trace } from '@opentelemetry/api';
 import type { Logger } from 'pino';
-
-type Api = typeof OpenTelemetry;
 
 /** W3C Trace Context version 00 with the sampled flag set. */
 const traceparentPattern = /^00-(?<traceId>[\da-f]{32})-(?<spanId>[\da-f]{16})-01$/;
 
-/** Returns a callback that records a traced request as a child of the client's span. It loads the API on first use. */
+/** Returns a callback that records a traced request as a child of the client's span. */
 export function createSpanRecorder(member: MemberId, log: Logger): (request: TracedRequest) => void {
-  let api: Promise<Api> | null = null;
   let isBroken = false;
   return (request) => {
     if (isBroken) return;
-    api ??= import('@opentelemetry/api');
-    api
-      .then((loaded) => record(loaded, member, request))
-      .catch((error: unknown) => {
-        if (!isBroken)
-          log.warn({ error: String(error) }, 'OpenTelemetry failed to record a span: tracing is now disabled');
-        isBroken = true;
-      });
+    try {
+      record(member, request);
+    } catch (error) {
+      log.warn({ error: String(error) }, 'OpenTelemetry failed to record a span: tracing is now disabled');
+      isBroken = true;
+    }
   };
 }
 
-function record(
-  { ROOT_CONTEXT, SpanKind, SpanStatusCode, TraceFlags, trace }: Api,
-  member: MemberId,
-  request: TracedRequest,
-): void {
+function record(member: MemberId, request: TracedRequest): void {
   const { spanId, traceId } = traceparentPattern.exec(request.traceparent)?.groups ?? {};
   if (spanId === undefined || traceId === undefined) return;
   const tracer = trace.getTracer('@conclave/server');

@@ -1,8 +1,10 @@
 // Creates X.509 certificates. All new keys are P-256, whose handshakes are the cheapest that every browser supports.
+// oxlint-disable-next-line import/no-unassigned-import -- @peculiar/x509 needs this polyfill to be loaded first
+import 'reflect-metadata';
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, webcrypto } from 'node:crypto';
 import { isIP } from 'node:net';
 import { parsePemCertificates } from '@conclave/trust';
-import type * as X509 from '@peculiar/x509';
+import * as x509 from '@peculiar/x509';
 
 /** A certificate and its private key as PEM text, named like the options of `node:tls`. */
 export interface KeyedCertificate {
@@ -38,10 +40,9 @@ export async function createSelfSigned(name: string, key: string = generateKey()
 
 /** Creates a certificate authority (CA) that can sign certificates for servers, but not for other CAs. */
 export async function createAuthority(name: string, days: number): Promise<KeyedCertificate> {
-  const { BasicConstraintsExtension, KeyUsageFlags, KeyUsagesExtension } = await loadLibrary();
   const extensions = [
-    new BasicConstraintsExtension(true, 0, true),
-    new KeyUsagesExtension(KeyUsageFlags.keyCertSign, true),
+    new x509.BasicConstraintsExtension(true, 0, true),
+    new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign, true),
   ];
   return sign({ name, key: generateKey(), days, authority: null, extensions });
 }
@@ -55,7 +56,6 @@ export async function issueCertificate(
   hosts: readonly string[],
   days: number,
 ): Promise<KeyedCertificate> {
-  const x509 = await loadLibrary();
   const extensions = [
     new x509.BasicConstraintsExtension(false, undefined, true),
     new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
@@ -74,11 +74,10 @@ interface SigningRequest {
   readonly days: number;
   /** `null` for a self-signed certificate. */
   readonly authority: KeyedCertificate | null;
-  readonly extensions: readonly X509.Extension[];
+  readonly extensions: readonly x509.Extension[];
 }
 
 async function sign({ authority, days, extensions, key, name }: SigningRequest): Promise<KeyedCertificate> {
-  const x509 = await loadLibrary();
   const issuers =
     authority === null ? [] : parsePemCertificates(authority.cert, (pem) => new x509.X509Certificate(pem));
   const [issuer] = issuers;
@@ -112,11 +111,4 @@ function algorithmOf({ asymmetricKeyDetails, asymmetricKeyType }: KeyObject): (t
   const algorithm = algorithms[type];
   if (algorithm === undefined) throw new Error(`its key must be RSA, P-256, P-384, P-521 or Ed25519, got ${type}`);
   return algorithm;
-}
-
-/** Loads the library on first use, because it is large and most processes never create a certificate. */
-async function loadLibrary(): Promise<typeof X509> {
-  // The library requires this polyfill to be loaded first.
-  await import('reflect-metadata');
-  return import('@peculiar/x509');
 }

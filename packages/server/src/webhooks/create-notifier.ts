@@ -1,4 +1,3 @@
-// Only a member with webhooks loads this file.
 import { Notifier } from '@conclave/config-server';
 import type { Logger, Member } from '@conclave/member';
 import { clusterName } from '../config/cluster-id.ts';

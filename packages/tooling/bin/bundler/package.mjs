@@ -6,15 +6,15 @@ import { basename, join } from 'node:path';
  * @property {string} folder
  * @property {boolean} isCommand Whether this is the command line, which runs only in Node.js.
  * @property {string[]} exported The source files of the entry points that users import.
- * @property {string[]} entries The same, and the programs.
- * @property {string[]} variants The source files in `imports`, of which each runtime selects one.
+ * @property {string[]} entries The same, and the command line's program.
+ * @property {string[]} variants The files that are bundled on their own, such as those in `imports`.
  * @property {string | null} main The source file of the SDK's main entry point. `null` for other packages.
  * @property {(specifier: string) => boolean} isExternal Whether an import stays in the bundle as it is.
  * @property {ReadonlyMap<string, string>} [patched] Text that replaces source files, by absolute path.
  */
 
-/** The command line starts these files as programs. */
-const programs = ['src/main.ts', '../config-server/src/validator-child.ts'];
+/** A member pipes this program into its child process, so it must be one file. */
+const validatorProgram = '../config-server/src/validator-child.ts';
 
 /**
  * Derives the contents of a bundle from the manifest. Each source file in `exports` and `imports` is an entry point.
@@ -29,12 +29,12 @@ export function readPackage(folder) {
   const external = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies, ...manifest.imports });
   const inFolder = (paths) => paths.map((path) => join(folder, path));
   const exported = inFolder(sourcesIn(manifest.exports));
-  const variants = inFolder(sourcesIn(manifest.imports ?? {}));
+  const variants = inFolder(isCommand ? [validatorProgram] : sourcesIn(manifest.imports ?? {}));
   return {
     folder,
     isCommand,
     exported,
-    entries: [...exported, ...inFolder(isCommand ? programs : [])],
+    entries: [...exported, ...inFolder(isCommand ? ['src/main.ts'] : [])],
     variants,
     main: basename(folder) === 'client' ? join(folder, 'src/index.ts') : null,
     isExternal: (specifier) =>

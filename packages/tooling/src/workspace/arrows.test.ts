@@ -148,6 +148,28 @@ test('core is pure: no clock, no timer, no randomness, no promise', () => {
   assert.deepEqual(wrong, []);
 });
 
+// Installing the next release deletes the files of a running process (docs/decisions/packaging.md).
+test('only code that runs at the start of a command loads modules on demand', () => {
+  const found = packages
+    .filter(({ name }) => !privateToTests.has(name) && !['dashboard', 'playground'].includes(name))
+    .flatMap((pkg) => pkg.files)
+    .filter((file) => !file.isTest && file.path.includes('/src/') && file.path !== 'packages/cli/src/commands.ts')
+    .flatMap(({ path, text }) =>
+      [...withoutComments(text).matchAll(/\b(?:import|createRequire)\((.*?)\)/g)].map(([, name]) => `${path} ${name}`),
+    );
+  assert.deepEqual(found.toSorted(), [
+    "packages/cli/src/backups/encryption.ts 'age-encryption'",
+    "packages/cli/src/backups/location.ts './s3-store.ts'",
+    "packages/cli/src/client.ts '@conclave/server'",
+    "packages/cli/src/commands/config/apply.ts './plan.ts'",
+    "packages/cli/src/commands/import-etcd.ts '@conclave/etcd/reader'",
+    "packages/cli/src/environment.ts './commands/server-configuration.ts'",
+    "packages/config/src/secrets/encryption.ts 'age-encryption'",
+    "packages/config/src/secrets/encryption.ts 'age-encryption'",
+    "packages/server/src/start-member.ts '@conclave/etcd'",
+  ]);
+});
+
 test('no published package imports a package that exists for tests', () => {
   const wrong = packages
     .filter((pkg) => !privateToTests.has(pkg.name))
