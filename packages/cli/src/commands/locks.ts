@@ -142,7 +142,10 @@ function formatMode({ count, mode }: LockRequestInfo): string {
 
 const revoke = command({
   summary: "Revoke another client's lock.",
-  details: ['The next grant waits for one TTL. Exits with 1 if the lock is not held.'],
+  details: [
+    'The next grant waits for one TTL. Exits with 1 if the lock is not held.',
+    'If the previous holder was revoked too, --fence is required, so that a repeated command spares the next holder.',
+  ],
   json: '{name,fence,revoked,delayMs}',
   arguments: ['NAME'],
   flags: {
@@ -156,13 +159,7 @@ const revoke = command({
     const { kind, now } = flags;
     const fullName = parseFullName(flags, name);
     await withClient(flags, async ({ call, client }) => {
-      const fences =
-        flags.fence === undefined
-          ? activeFences(await inspectLock(client, fullName, { kind, ...call }))
-          : [flags.fence];
-      if (fences.length > 1)
-        throw new UsageError(`${name} has several holders (fences ${fences.join(', ')}): use --fence F`);
-      const [fence = null] = fences;
+      const fence = flags.fence ?? findOnlyFence(name, await inspectLock(client, fullName, { kind, ...call }));
       // Revoke by fence, so that a client that acquires the lock in the meantime keeps it.
       const { delayMs = 0, revoked = false } =
         fence === null ? {} : await revokeLock(client, fullName, { kind, fence, now, ...call });
@@ -178,6 +175,16 @@ export const locks: Command = {
   subcommands: { list, inspect, revoke },
 };
 
-function activeFences({ holders }: LockInfo): number[] {
-  return [...new Set(holders.filter(({ delayMs }) => delayMs === null).map(({ fence }) => fence))];
+/** Returns `null` if the lock is not held. Throws `UsageError` if it is unclear which holder the operator means. */
+function findOnlyFence(name: string, { holders, past: [previous] }: LockInfo): number | null {
+  const fences = [...new Set(holders.filter(({ delayMs }) => delayMs === null).map(({ fence }) => fence))];
+  const [fence = null] = fences;
+  if (fences.length > 1)
+    throw new UsageError(`${name} has several holders (fences ${fences.join(', ')}): use --fence F`);
+  // A repeated command would take the lock from the next holder.
+  if (fence !== null && previous?.end === 'revoked')
+    throw new UsageError(
+      `fence ${previous.fence} of ${name} is revoked. To revoke its new holder, use --fence ${fence}`,
+    );
+  return fence;
 }

@@ -176,7 +176,7 @@ const replace = command({
       if (isInPlace) await removeStopped(connection, oldId);
       const newId = await register(flags, connection, urls, role);
       const advice = ` Once member ${newId} has caught up, finish with \`conclave member remove ${oldId}\`.`;
-      await waitForRole(flags, connection, newId, role, isInPlace ? '' : advice);
+      await waitForRole(flags, connection, newId, role, { mustRun: true, advice: isInPlace ? '' : advice });
       // The old server may have repaired itself meanwhile, and then has another ID.
       const { id: replaced } =
         (await listMembers(client, call)).find(
@@ -251,7 +251,7 @@ async function waitForRole(
   { client }: Connection,
   memberId: number,
   role: Role,
-  advice = '',
+  { advice = '', mustRun = false } = {},
 ): Promise<void> {
   const { timeoutMs = waitTimeoutMs } = flags;
   const deadlineMs = performance.now() + timeoutMs;
@@ -259,7 +259,9 @@ async function waitForRole(
     for (let remainingMs = timeoutMs; remainingMs > 0; remainingMs = deadlineMs - performance.now()) {
       const { leader, members } = await client.status({ timeoutMs: remainingMs });
       const target = members.find(({ id }) => id === memberId);
-      if (role === 'removed' ? target === undefined : target?.membership === role) return;
+      // A learner has its role before its server has started.
+      const isMissing = mustRun && target?.role === 'unreachable';
+      if (role === 'removed' ? target === undefined : target?.membership === role && !isMissing) return;
       const total = members.find(({ id }) => id === leader)?.commit ?? null;
       onProgress?.(role === 'removed' ? removalProgress(memberId) : catchUpProgress(memberId, target, total));
       await sleep(Math.min(pollMs, remainingMs));

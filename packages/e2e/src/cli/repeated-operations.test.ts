@@ -1,0 +1,3 @@
+import { testRepetitions } from './repeated-commands.ts';
+
+testRepetitions('operations');
