@@ -23,8 +23,9 @@ export {
   readConfigurationFile,
   toMemberOptions,
 } from './config/configuration.ts';
+export { checkPlace, findDirectoryConflict } from './config/identity.ts';
 export type { FoundingOptions, JoiningOptions, MemberOptions } from './config/options.ts';
-export { OptionError } from './config/options.ts';
+export { isLoopback, listenAddresses, OptionError, parseEndpoint } from './config/options.ts';
 export { settingsSchema, settingUsage, type WebhookSettings } from './config/settings.ts';
 export { type RunningMember, startMember } from './start-member.ts';
 export { CertificateChain } from './tls/certificate-chain.ts';

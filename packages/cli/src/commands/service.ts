@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline';
 import { parseHost } from '../certificate-directory.ts';
 import { type Command, command } from '../command-line/command.ts';
-import { parsed, text, type ValuesOf } from '../command-line/flag.ts';
+import { parsed, text, toggle, type ValuesOf } from '../command-line/flag.ts';
 import { UsageError } from '../exit.ts';
 import { printLine } from '../output.ts';
 import type { Place } from './service/configuration.ts';
@@ -14,6 +14,7 @@ const installFlags = {
     ...text('TOKEN', 'join an existing cluster with this token, or - to read it from stdin'),
     conflicts: ['cluster'],
   },
+  beforeRestore: toggle('ignore the data directory, because a restore will replace it'),
 };
 
 const install = command({
@@ -26,12 +27,13 @@ const install = command({
     'other settings there. FOUNDER… are the hosts of all founding members, in the same order on every server.',
     'The member uses the ports 7400 and 7500, and the files HOST.crt, HOST.key and founding.secret in /etc/conclave.',
     'A certificate that the file already names stays, as long as it is valid for HOST.',
+    'It refuses a place that does not fit the member in the data directory.',
   ],
   arguments: ['[FOUNDER…]'],
   usage: '[--host HOST (--cluster NAME FOUNDER… | --join TOKEN)]',
   flags: installFlags,
   async run(flags, founders) {
-    await installService(await parsePlace(flags, founders.map(parseHost)));
+    await installService(await parsePlace(flags, founders.map(parseHost)), flags.beforeRestore);
     printLine(`installed conclave.service, which reads ${configurationFile} when it starts`);
   },
 });

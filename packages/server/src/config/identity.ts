@@ -76,6 +76,34 @@ export function configuredPlace(options: MemberOptions): ServerUrls & { readonly
   return { ...ownAddress(identity), cluster: clusterName(identity.clusterId) };
 }
 
+/** Returns the URLs that the options give this server. Throws OptionError if no start could use them. */
+export function checkPlace(options: FoundingOptions | JoiningOptions): ServerUrls {
+  return ownAddress('join' in options ? joiningIdentity(options, parseToken(options.join)) : foundingIdentity(options));
+}
+
+/** Explains why the options are not those of the member in the directory, or resolves to `null`. Writes nothing. */
+export async function findDirectoryConflict(options: FoundingOptions | JoiningOptions): Promise<string | null> {
+  const roster = await readOwnRoster(options.directory);
+  if (roster === null) return null;
+  const { clusterId, member: memberId } = roster;
+  const holds = `${options.directory} holds member ${memberId} of ${clusterId}`;
+  if ('join' in options) {
+    const token = parseToken(options.join);
+    const isOwn = token.clusterId === clusterId && token.member <= memberId;
+    return isOwn ? null : `${holds}, but the token is for member ${token.member} of ${token.clusterId}`;
+  }
+  const identity = configuredIdentity(options, { clusterId, memberId });
+  if (identity.clusterId !== clusterId || identity.id !== memberId)
+    return `${holds}, not member ${options.id} of ${options.cluster}`;
+  const ids = roster.members.map(({ id }) => id);
+  const misplaced = identity.members.find(
+    ({ id, peerUrl }) =>
+      id > Math.max(...ids) ||
+      (ids.includes(id) && roster.members.some((member) => member.peerUrl === peerUrl && member.id !== id)),
+  );
+  return misplaced === undefined ? null : `${holds}, in which ${misplaced.peerUrl} is not member ${misplaced.id}`;
+}
+
 export function ownAddress({ id, members }: Pick<MemberIdentity, 'id' | 'members'>): MemberAddress {
   const own = members.find((member) => member.id === id);
   if (own === undefined) throw new OptionError(`member ${id} is not among the configured members`);

@@ -45,3 +45,11 @@ test('a certificate stays for as long as it is valid for the host', async (conte
   assert.deepEqual(await moveTo('db3'), { tlsCert: 'db3.crt', tlsKey: 'db3.key' });
   await assert.rejects(moveTo('db4'), /shared\.crt does not cover db4.*, and .*db4\.crt/);
 });
+
+test('a DNS name may have only an IPv6 address, so its member listens on both families if it can', () => {
+  const listenOf = (host: string, hasIpv6: boolean) => configure({ host, token: 'token' }, {}, hasIpv6)['listen'];
+  assert.deepEqual(
+    [listenOf('db1', true), listenOf('db1', false), listenOf('10.0.0.1', true)],
+    ['[::]:7400', '0.0.0.0:7400', '0.0.0.0:7400'],
+  );
+});

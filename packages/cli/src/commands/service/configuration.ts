@@ -1,6 +1,20 @@
-import { isIPv6 } from 'node:net';
+import { once } from 'node:events';
+import { createServer, isIP, isIPv6 } from 'node:net';
+import { networkInterfaces } from 'node:os';
 import { resolve } from 'node:path';
-import { CertificateChain } from '@conclave/server';
+import { isDeepStrictEqual } from 'node:util';
+import {
+  CertificateChain,
+  checkPlace,
+  type FoundingOptions,
+  findDirectoryConflict,
+  isLoopback,
+  type JoiningOptions,
+  listenAddresses,
+  mergeConfiguration,
+  parseEndpoint,
+  toMemberOptions,
+} from '@conclave/server';
 import { certificateName } from '../../certificate-directory.ts';
 import { UsageError } from '../../exit.ts';
 import { formatError } from '../../output.ts';
@@ -27,9 +41,9 @@ function certificateOf(host: string): { readonly tlsCert: string; readonly tlsKe
 }
 
 /** Returns the configuration for a server at `place`. It keeps the operator's previous settings. */
-export function configure(place: Place, previous: Fields): Fields {
-  // The host itself may be behind NAT, or resolve to loopback on its own server.
-  const everyAddress = isIPv6(place.host) ? '[::]' : '0.0.0.0';
+export function configure(place: Place, previous: Fields, hasIpv6: boolean = isOnIpv6Network()): Fields {
+  // The host itself may be behind NAT, or resolve to loopback on its own server. `[::]` also accepts IPv4.
+  const everyAddress = isIPv6(place.host) || (isIP(place.host) === 0 && hasIpv6) ? '[::]' : '0.0.0.0';
   const isKept = ([name, value]: [string, unknown]): boolean =>
     !identityFields.has(name) && !(name.startsWith('listen') && ownAddress.test(String(value)));
   return {
@@ -42,6 +56,12 @@ export function configure(place: Place, previous: Fields): Fields {
   };
 }
 
+function isOnIpv6Network(): boolean {
+  return Object.values(networkInterfaces()).some((addresses = []) =>
+    addresses.some(({ internal, scopeid }) => !internal && scopeid === 0),
+  );
+}
+
 function identityOf(place: Place): Fields {
   if ('token' in place) return { join: place.token };
   const { cluster, founders, host } = place;
@@ -50,6 +70,55 @@ function identityOf(place: Place): Fields {
     return { id: index + 1, clientUrl: `${origin}:${clientPort}`, peerUrl: `${origin}:${peerPort}` };
   });
   return { id: founders.indexOf(host) + 1, cluster, members, foundingSecret: 'founding.secret' };
+}
+
+/** Wildcards, and link-local and multicast addresses. */
+const unreachableHost = /^(?:\*|0\.0\.0\.0$|::$|(?:fe[89ab]|ff[\da-f])[\da-f]:)/;
+
+/** Rejects with `UsageError` or `OptionError` unless a member with `fields` can start, and be reached at its host. */
+export async function assertReachable(fields: Fields, place: Place): Promise<void> {
+  const hosts = 'founders' in place ? place.founders : [place.host];
+  const isLocal = hosts.every(isLoopback);
+  const unreachable = hosts.find((host) => unreachableHost.test(host) || (isLoopback(host) && !isLocal));
+  if (unreachable !== undefined)
+    throw new UsageError(`a host must be a name or an address at which other servers reach one, got ${unreachable}`);
+  const options = optionsOf(fields);
+  const own = checkPlace(options);
+  if (parseEndpoint(own.clientUrl).host !== place.host || !own.clientUrl.startsWith('wss:'))
+    throw new UsageError(`the token must be for a client URL at wss://${place.host}, got one for ${own.clientUrl}`);
+  const { clients, peers } = listenAddresses(options, own);
+  for (const [name, { host, port }, url] of [
+    ['listen', clients, own.clientUrl],
+    ['listenPeer', peers, own.peerUrl],
+  ] as const) {
+    const refuse = (problem: string): UsageError =>
+      new UsageError(`the member would listen on ${String(fields[name])}, ${problem}: set "${name}" in the file`);
+    // With any other address, the operator may have put a proxy in between.
+    const isWildcard = host === '::' || host === '0.0.0.0';
+    const advertised = parseEndpoint(url);
+    if (isWildcard && (port !== advertised.port || (isIPv6(advertised.host) && host !== '::')))
+      throw refuse(`but its URL is ${url}`);
+    const probe = createServer().listen(0, host);
+    await once(probe, 'listening').catch(({ code }: NodeJS.ErrnoException) => {
+      throw refuse(`which fails on this server with ${code}`);
+    });
+    probe.close();
+  }
+}
+
+/** Rejects with `UsageError` if the place changes to one that the member in the data directory cannot take. */
+export async function assertFitsData(fields: Fields, previous: Fields): Promise<void> {
+  if (['id', 'cluster', 'members', 'join'].every((name) => isDeepStrictEqual(fields[name], previous[name]))) return;
+  const conflict = await findDirectoryConflict(optionsOf(fields));
+  if (conflict === null) return;
+  throw new UsageError(
+    `${conflict}. Pass the values that it was installed with, or stop the service and move the directory away`,
+  );
+}
+
+/** `configure` drops `advertise`, so the options are those of a founder or have a token. */
+function optionsOf(fields: Fields): FoundingOptions | JoiningOptions {
+  return toMemberOptions(mergeConfiguration([fields])) as FoundingOptions | JoiningOptions;
 }
 
 /**

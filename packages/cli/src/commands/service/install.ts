@@ -8,7 +8,7 @@ import { readConfigurationFile } from '@conclave/server';
 import { makeDirectory, writeOutputFile } from '@conclave/trust/files';
 import { UsageError } from '../../exit.ts';
 import { formatError } from '../../output.ts';
-import { configure, type Place, withValidCertificate } from './configuration.ts';
+import { assertFitsData, assertReachable, configure, type Place, withValidCertificate } from './configuration.ts';
 
 const user = 'conclave';
 const configurationDirectory = '/etc/conclave';
@@ -20,7 +20,7 @@ const servicePath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin';
 const packageFile = new URL(import.meta.resolve('#package.json'));
 
 /** @param place `null` keeps the configuration as it is. */
-export async function installService(place: Place | null): Promise<void> {
+export async function installService(place: Place | null, isBeforeRestore: boolean): Promise<void> {
   // The test that sd_booted(3) makes.
   if (!existsSync('/run/systemd/system')) throw new UsageError('this machine does not run systemd');
   if (process.geteuid?.() !== 0) throw new UsageError('only root can install the service');
@@ -29,7 +29,7 @@ export async function installService(place: Place | null): Promise<void> {
 
   await run('systemd-sysusers', ['--inline', `u ${user} - Conclave`]);
   await assertServiceRunsThisRelease();
-  if (place !== null) await writeConfiguration(place);
+  if (place !== null) await writeConfiguration(place, isBeforeRestore);
   // The member can read its keys, but cannot change its own configuration.
   await run('chown', ['-R', `root:${user}`, configurationDirectory]);
   await run('chmod', ['-R', 'u=rwX,g=rX,o=', configurationDirectory]);
@@ -54,9 +54,12 @@ async function assertServiceRunsThisRelease(): Promise<void> {
   );
 }
 
-async function writeConfiguration(place: Place): Promise<void> {
+async function writeConfiguration(place: Place, isBeforeRestore: boolean): Promise<void> {
   const previous = existsSync(configurationFile) ? readConfigurationFile(configurationFile) : {};
-  const fields = await withValidCertificate(configure(place, previous), place.host, configurationDirectory);
+  const configured = configure(place, previous);
+  await assertReachable(configured, place);
+  if (!isBeforeRestore) await assertFitsData(configured, previous);
+  const fields = await withValidCertificate(configured, place.host, configurationDirectory);
   await makeDirectory(configurationDirectory);
   await writeOutputFile(configurationFile, `${JSON.stringify(fields, null, 2)}\n`);
 }
