@@ -95,9 +95,16 @@ export async function surveyCluster(target: Target, timeoutMs: number): Promise<
   const client = best === null ? undefined : clients.get(best);
   if (best === null || client === undefined) {
     await close();
-    throw errors.find(isAccessError) ?? errors[0] ?? new ConclaveError('UNAVAILABLE', 'no member responded');
+    // One member's TLS may be broken while the others are starting.
+    const error = errors.find(isAccessError) ?? errors.find((each) => !isRefusal(each)) ?? errors[0];
+    throw error ?? new ConclaveError('UNAVAILABLE', 'no member responded');
   }
   return { status: best.status, client, views, unreachable, [Symbol.asyncDispose]: close };
+}
+
+/** Whether the caller's credentials or TLS settings are at fault, so that waiting does not help. */
+export function isRefusal(error: ConclaveError): boolean {
+  return isAccessError(error) || error.code === 'INVALID_ARGUMENT';
 }
 
 /** Resolves with the error message if a TCP connection to `url` fails. Otherwise it never resolves. */

@@ -353,7 +353,7 @@ export const alarmDescriptions: Readonly<Record<AlarmKind, AlarmDescription>> = 
   diskDamaged: {
     title: 'Damaged file',
     effect: 'The member still runs, but it could not start again.',
-    remedy: 'Do not restart it. Run conclave snapshot save, and then conclave member replace.',
+    remedy: 'Do not stop it. Run conclave snapshot save, and then conclave member replace with a new address.',
     runbook: 'data-lost',
   },
   leaderChanges: {

@@ -11,8 +11,15 @@ import {
   type Problem,
 } from '@conclave/client/internal';
 import { formatDuration } from '@conclave/server/units';
-import { clientFlags, defaultTimeoutMs, isAccessError, parseTarget } from '../client.ts';
-import { agree, describeCatchUp, describeDisagreement, type Survey, surveyCluster } from '../cluster-survey.ts';
+import { clientFlags, defaultTimeoutMs, parseTarget } from '../client.ts';
+import {
+  agree,
+  describeCatchUp,
+  describeDisagreement,
+  isRefusal,
+  type Survey,
+  surveyCluster,
+} from '../cluster-survey.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { toggle, type ValuesOf } from '../command-line/flag.ts';
 import { exitCode } from '../exit.ts';
@@ -50,6 +57,7 @@ export const check: Command = command({
   summary: 'Diagnose cluster problems and suggest fixes.',
   details: [
     'Exits with 1 if it finds a problem. An alarm can outlast its cause by a few seconds.',
+    'Wrong credentials or TLS settings are an error, even with --wait.',
     '',
     'Use --wait between the restarts of members. It counts a member that is behind, or does not have its role yet, as',
     'a problem. A slow disk, frequent elections, mass expiry and expiring tokens are then only notes.',
@@ -93,7 +101,7 @@ async function diagnose(flags: CheckFlags, timeoutMs: number): Promise<Finding[]
     await using survey = await surveyCluster(target, timeoutMs);
     return await examine(survey, timeoutMs, areExplicit ? target.endpoints : [], flags.wait);
   } catch (error) {
-    if (ConclaveError.is(error) && !isAccessError(error)) return [describeOutage(target.endpoints, error)];
+    if (ConclaveError.is(error) && !isRefusal(error)) return [describeOutage(target.endpoints, error)];
     throw error;
   }
 }
@@ -226,7 +234,7 @@ export function describeChange(membership: string, desired: string = membership)
 }
 
 function asFailure(error: unknown): ConclaveError {
-  if (ConclaveError.is(error)) return error;
+  if (ConclaveError.is(error) && !isRefusal(error)) return error;
   throw error;
 }
 

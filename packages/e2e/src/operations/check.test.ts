@@ -4,6 +4,7 @@ import { ConclaveError } from '@conclave/client';
 import { transferLeadership } from '@conclave/client/admin';
 import { type CommandResult, runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
+import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
 
 interface Report {
@@ -61,6 +62,20 @@ test('check --wait fails at its timeout while a member is down, and passes once 
   const waiting = check('--wait');
   cluster.run(killed);
   assert.equal(await waiting, 0);
+});
+
+test('check --wait does not wait for a refusal to pass', { timeout: 120_000 }, async () => {
+  await using cluster = await SecureCluster.start();
+  for (const [overrides, expectedCode, message] of [
+    [{ CONCLAVE_CA: undefined }, 2, /Trust the cluster's certificate authority/],
+    [{ CONCLAVE_ENDPOINTS: cluster.endpoints.join().replace('wss:', 'ws:') }, 2, /requires TLS/],
+    [{ CONCLAVE_TOKEN: 'wrong' }, 7, /UNAUTHENTICATED/],
+    [{ CONCLAVE_TOKEN: await cluster.tokenFor('app', 'keys read *') }, 7, /PERMISSION_DENIED/],
+  ] as const) {
+    const { code, stderr } = await runConclave(['check', '--wait'], { env: { ...cluster.environment, ...overrides } });
+    assert.equal(code, expectedCode, stderr);
+    assert.match(stderr, message);
+  }
 });
 
 test('status and check report the real leader even if their only endpoint is partitioned', {

@@ -43,6 +43,24 @@ test('members that wait for a repair return with their own data once their disks
   assert.deepEqual(await healthyIds(cluster, 1), [1, 2, 3]);
 });
 
+test('a sole member with an unreadable file is told to start again, and that loses nothing', options, async () => {
+  await using cluster = await startRepairable({ members: 1 });
+  {
+    await using client = await cluster.connect();
+    await client.put('kept', 'yes');
+  }
+  await cluster.kill(1);
+  const cure = breakSector(cluster, 1, 'log/N.log');
+  const refused = cluster.run(1);
+  assert.equal((await refused.waitForExit(waitTimeoutMs)).code, 3, refused.output());
+  assert.match(refused.output(), /The disk cannot read log.*EIO.*start again/);
+  assert.doesNotMatch(refused.output(), /member replace/);
+  cure();
+  cluster.run(1);
+  await using client = await cluster.connect();
+  assert.equal((await client.get('kept'))?.text(), 'yes');
+});
+
 test('a member that cannot write at its start exits, and keeps its ID', options, async () => {
   await using cluster = await startRepairable();
   await using client = await cluster.connect();

@@ -67,9 +67,11 @@ function isCorruption(error: unknown): boolean {
 /** Rethrows the error unless a repair can help. */
 async function repairAfter(failure: unknown, options: MemberOptions): Promise<void> {
   const unreadable = isDiskError(failure) ? await findUnreadableFile(options.directory) : null;
-  const error = unreadable === null ? failure : new StorageError('corrupt', unreadable.problem, { cause: failure });
+  // Without a repair, the operator must not give up a file that the disk may read again.
+  const error = unreadable === null ? failure : new StorageError('unusable', unreadable.problem, { cause: failure });
   if (!(error instanceof StorageError || error instanceof DamagedStateError)) throw error;
-  const { code, found } = error instanceof StorageError ? error : { code: 'corrupt' as const, found: error.message };
+  const found = error instanceof StorageError ? error.found : error.message;
+  const code = error instanceof StorageError && unreadable === null ? error.code : 'corrupt';
   const credentials = await findCredentials(options);
   if (credentials === null) throw error;
   const isRepairable =
