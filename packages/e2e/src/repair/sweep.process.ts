@@ -1,7 +1,7 @@
 // The activities of a member, with failing calls. Members run in this process, where they start much faster.
 // For the arguments, see `sweep`.
 import assert from 'node:assert/strict';
-import { cpSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Client, connect } from '@conclave/client';
 import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
@@ -56,8 +56,13 @@ class Server implements AsyncDisposable {
     if (this.hasFailed) await this.stop();
     if (this.#starting !== null) return;
     this.#starting = startMember({
-      ...{ id: this.#id, cluster: 'sweep', members: urls.slice(0, this.#size), directory: this.directory },
-      ...{ electionMs: 100, heartbeatMs: 20, log: { write: (line: string) => void (this.#log += line) } },
+      id: this.#id,
+      cluster: 'sweep',
+      members: urls.slice(0, this.#size),
+      directory: this.directory,
+      electionMs: 100,
+      heartbeatMs: 20,
+      log: { write: (line: string) => void (this.#log += line) },
     });
     const running = this.#starting.then(async ({ stopped }) => {
       this.isRunning = true;

@@ -8,8 +8,8 @@ const [opens, reads, changes] = [1, 2, 4];
 /** The calls that can fail with each error. */
 const kindsByError = { EIO: opens | reads | changes, ENOSPC: changes, EROFS: changes, EMFILE: opens };
 
-export type DiskError = keyof typeof kindsByError;
-export const diskErrors = Object.keys(kindsByError) as DiskError[];
+export const diskErrors = ['EIO', 'ENOSPC', 'EROFS', 'EMFILE'] as const;
+export type DiskError = (typeof diskErrors)[number];
 
 export interface DiskFault {
   readonly error: DiskError;

@@ -29,7 +29,7 @@ export function testSweeps(script: string, samples: Readonly<Record<string, Samp
   const program = existsSync(bundle) ? [bundle] : ['--import', 'tsx', '--conditions=conclave-source', script];
   const isSoak = Boolean(process.env['CONCLAVE_TEST_SOAK']);
   for (const [name, sample] of Object.entries(samples)) {
-    test(`no failed call does harm: ${name}`, { skip, timeout: isSoak ? 36_000_000 : 600_000 }, async (context) => {
+    void test(`no failed call does harm: ${name}`, { skip, timeout: Number.POSITIVE_INFINITY }, async (context) => {
       const { stride, maxFaults = Number.POSITIVE_INFINITY }: Sample = isSoak ? { stride: 1 } : sample;
       const directory = await temporaryDirectory(context);
       const child = spawn(process.execPath, [...program, directory, name, `${stride}`, `${maxFaults}`], {

@@ -35,7 +35,11 @@ export function hasLowPriority(path) {
   return ['computation', 'build'].includes(loadOf(path));
 }
 
+/** In a soak, these fail every call to the file system in turn, or run 200 rounds. */
+const diskSweeps = /storage\/testing\/sweep\/|e2e\/src\/repair\/(?:sweep|supervised-rounds)\./;
+
 /** Returns the time after which a test process counts as hanging. */
 export function timeLimitSecondsOf(path) {
+  if (process.env.CONCLAVE_TEST_SOAK && diskSweeps.test(path)) return 5 * 3_600;
   return (stageOf(path) !== 'deploy' && loadOf(path) === 'ordinary' ? 5 : 25) * 60;
 }
