@@ -49,7 +49,7 @@ export class WatchClient implements Watcher {
 
   /** Returns how far the watches are behind `revision`. */
   lagBehind(revision: Revision): Pick<ClientDetails, 'watches' | 'watchesBehind' | 'revisionsBehind'> {
-    const unsynced = [...this.#watches.values()].filter(({ phase }) => phase !== 'live');
+    const unsynced = [...this.#watches.values()].filter(({ phase }) => phase !== 'live' && phase !== 'ahead');
     const revisionsBehind = unsynced.reduce((max, { next }) => Math.max(max, revision + 1 - next), 0);
     return { watches: this.#watches.size, watchesBehind: unsynced.length, revisionsBehind };
   }

@@ -373,3 +373,17 @@ test('a small snapshot is sent even if its client has no room for large messages
   world.settle();
   assert.equal(client.messages.at(-1)?.type, 'watchSynced');
 });
+
+test('a watch from a future revision costs nothing until then, and misses nothing', (context) => {
+  const world = new WatchWorld();
+  const client = world.client();
+  const { mock } = context.mock.method(WatchFilter.prototype, 'matches');
+  for (const id of [1, 2]) client.watch(id, { from: { at: 'revision', revision: 5 } });
+  client.client.handle({ type: 'watchCancel', watch: 2 });
+  for (const value of ['2', '3']) world.do(put('a', value));
+  world.settle();
+  assert.equal(mock.callCount(), 0);
+  for (const value of ['4', '5', '6']) world.do(put('a', value));
+  world.settle();
+  assert.deepEqual([client.transcript(1), client.transcript(2)], [['5: a=5', '6: a=6'], ['ended ']]);
+});

@@ -41,6 +41,9 @@ export class WatchHub implements Component {
   readonly #idle = new Set<SharedFilter>();
   readonly #pruning: Task;
   readonly #unsynced: UnsyncedWatches;
+  /** Watches that start at a future revision, and a lower bound for the first of those revisions. */
+  readonly #ahead = new Set<Watch>();
+  #nextStartRevision: Revision = Number.POSITIVE_INFINITY;
   /** Watches with a pending progress request. */
   readonly #awaitingProgress = new Set<Watch>();
   /** The lowest revision that a progress request waits for. */
@@ -98,6 +101,7 @@ export class WatchHub implements Component {
     this.#leaveLive(watch);
     watch.phase = 'ended';
     this.#unsynced.remove(watch);
+    this.#ahead.delete(watch);
     this.#awaitingProgress.delete(watch);
     this.#watches.delete(watch);
     const { filter } = watch;
@@ -198,6 +202,7 @@ export class WatchHub implements Component {
 
   #goLive(watch: Watch): void {
     if (watch.phase === 'ended') return;
+    if (watch.next > this.#machine.revision + 1) return this.#waitForStart(watch);
     watch.phase = 'live';
     const { client, filter } = watch;
     if (filter.live.size === 0 && !this.#idle.delete(filter)) {
@@ -208,6 +213,22 @@ export class WatchHub implements Component {
     const watches = filter.live.get(client);
     if (watches === undefined) filter.live.set(client, new Set([watch]));
     else watches.add(watch);
+  }
+
+  /** Keeps a watch out of the index. Every revision would visit it there, and no budget could cut it off. */
+  #waitForStart(watch: Watch): void {
+    watch.phase = 'ahead';
+    this.#ahead.add(watch);
+    this.#nextStartRevision = Math.min(this.#nextStartRevision, watch.next);
+  }
+
+  #startWatchesUpTo(next: Revision): void {
+    if (this.#nextStartRevision > next) return;
+    this.#nextStartRevision = Number.POSITIVE_INFINITY;
+    for (const watch of this.#ahead) {
+      if (watch.next > next) this.#nextStartRevision = Math.min(this.#nextStartRevision, watch.next);
+      else if (this.#ahead.delete(watch)) this.#unsynced.catchUp(watch);
+    }
   }
 
   #leaveLive(watch: Watch): void {
@@ -251,11 +272,12 @@ export class WatchHub implements Component {
     });
   }
 
-  /** Completes the progress requests whose revision has been reached. */
+  /** Starts the watches and completes the progress requests whose revision has been reached. */
   appliedUpTo(): void {
     this.#checks = 0;
     this.#workBytes = 0;
     const { revision } = this.#machine;
+    this.#startWatchesUpTo(revision + 1);
     if (this.#nextProgressRevision > revision) return;
     this.#sendProgress(
       this.#awaitingProgress,

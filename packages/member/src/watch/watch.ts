@@ -7,9 +7,10 @@ import { WatchFilter } from './watch-filter.ts';
  *
  * - `snapshot`: the keys as of one revision
  * - `behind`: stored history, until the watch catches up
+ * - `ahead`: none, until the member reaches the revision at which the watch starts
  * - `live`: entries as they are applied
  */
-export type WatchPhase = 'snapshot' | 'behind' | 'live' | 'ended';
+export type WatchPhase = 'snapshot' | 'behind' | 'ahead' | 'live' | 'ended';
 
 interface Snapshot {
   readonly revision: Revision;
