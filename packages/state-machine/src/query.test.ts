@@ -158,6 +158,8 @@ test('the response size estimate is an upper bound, and slow operations count as
     remove(everything),
     txn(Array.from({ length: 1_024 }, () => range(everything, { countOnly: true }))),
     { type: 'history', key: bytes('large'), before: null, limit: 0 },
+    // A write that is ahead in the log can make this value large.
+    { ...txn([]), compares: [{ target: 'value', key: bytes('none'), relation: '>', operand: bytes('') }] },
   ];
   for (const operation of large) assert.equal(machine.estimateResponseBytes(operation) >= limits.maxRangeBytes, true);
   for (const write of [put('large', 'y'), remove(one('large'))])

@@ -56,13 +56,14 @@ function txnBytes(state: State, txn: Txn): number {
   return Math.max(slowBytes, sumResponseBytes(state, txn.then), sumResponseBytes(state, txn.else));
 }
 
-function comparedBytes({ keys, locks }: State, compare: Compare): number {
+function comparedBytes({ locks }: State, compare: Compare): number {
   if (compare.target === 'count') return countBytes;
   if (compare.target === 'lock' && compare.holder === null) {
     return overheadBytes * (locks.get(lockKey(compare.name))?.holders.size ?? 0);
   }
-  const version = compare.target === 'value' ? keys.get(compare.key) : null;
-  return version === null ? 0 : keys.valueBytes(version);
+  if (compare.target !== 'value') return 0;
+  // The value can grow before the compare is applied. A test for equality reads it only if the lengths are equal.
+  return compare.relation === '=' || compare.relation === '!=' ? compare.operand.length : limits.maxValueBytes;
 }
 
 /** A range delete is charged per key even if it returns nothing, because deleting many keys is slow. */

@@ -16,7 +16,8 @@ interface Accounts {
 
 interface Waiting {
   readonly job: Job;
-  readonly responseBytes: number;
+  responseBytes: number;
+  writeCostMs: number | undefined;
 }
 
 const microsecondsPerMs = 1_000;
@@ -47,7 +48,7 @@ export class JobQueue {
   /** Call `start` after the last job. */
   add(job: Job, responseBytes: number): void {
     this.#backlogBytes += job.request.bytes + responseBytes;
-    this.#waiting.push({ job, responseBytes });
+    this.#waiting.push({ job, responseBytes, writeCostMs: job.writeCostMs });
   }
 
   start(): void {
@@ -57,8 +58,9 @@ export class JobQueue {
   #step(): boolean {
     const oldest = this.#waiting[0];
     if (oldest === undefined || this.#stopWaiting !== null) return false;
-    const { job } = oldest;
-    const { request, writeCostMs } = job;
+    this.#reestimate(oldest);
+    const { job, writeCostMs } = oldest;
+    const { request } = job;
     const mustEstimate = job.isPointRead === true && !this.#accounts.output.hasAmpleRoom;
     const responseBytes = mustEstimate ? estimateResponseBytes(job) : oldest.responseBytes;
     if (request.outputBytes === 0 && responseBytes > 0) {
@@ -77,6 +79,17 @@ export class JobQueue {
     };
     // The write is already charged, so it needs no further turn. Otherwise throttled writes could fill the pool.
     return this.#accounts.writes.take(writeUs) ? start() : this.#wait('writes', writeUs, start);
+  }
+
+  /** A client can keep cheap writes waiting until it has made them expensive. */
+  #reestimate(waiting: Waiting): void {
+    const estimate = waiting.job.reestimate?.() ?? null;
+    if (estimate === null) return;
+    waiting.writeCostMs = estimate.writeCostMs;
+    // A small write does not wait for a slow reader.
+    if (estimate.responseBytes <= admissionLimits.smallBytes) return;
+    this.#backlogBytes += estimate.responseBytes - waiting.responseBytes;
+    waiting.responseBytes = estimate.responseBytes;
   }
 
   #wait(pool: keyof Accounts, amount: number, granted: () => void): false {

@@ -11,6 +11,11 @@ export interface WaitingRequest {
   fail(thrown: unknown): void;
 }
 
+export interface WriteEstimate {
+  readonly writeCostMs: number;
+  readonly responseBytes: number;
+}
+
 /** The work of a valid request, and what that work needs before it can start. */
 export interface Job {
   readonly request: WaitingRequest;
@@ -20,6 +25,8 @@ export interface Job {
   readonly minRevision?: number;
   /** Set for a write: the estimated work for the cluster. */
   readonly writeCostMs?: number;
+  /** Set for a write whose cost depends on the state. Returns `null` if the last estimate still holds. */
+  readonly reestimate?: (() => WriteEstimate | null) | undefined;
   /** Set for a read of one key. Its size is estimated only when `output` is short of room, because that costs 20%. */
   readonly isPointRead?: boolean;
   /** Returns the size of a response that must wait until the client has room for it. */

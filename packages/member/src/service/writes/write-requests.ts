@@ -1,6 +1,7 @@
 import {
   assertMutationEnabled,
   type ClientOperation,
+  decodeClientOperation,
   isReadOnly,
   type Mutate,
   ProtocolError,
@@ -9,7 +10,7 @@ import { maxCachedResponseBytes } from '@conclave/state-machine';
 import type { Policy } from '../../access/policy.ts';
 import { stepsOf, stepsPerDeletion, writeCostMs } from '../../admission/cost.ts';
 import type { MemberContext } from '../../component.ts';
-import type { Job } from '../job.ts';
+import type { Job, WriteEstimate } from '../job.ts';
 import type { Request } from '../request.ts';
 import { type Intent, Mutation, type MutationResult } from './mutation.ts';
 import { refusePlaintext } from './plaintext-check.ts';
@@ -41,13 +42,23 @@ export class WriteRequests {
     refusePlaintext(machine, decoded);
     // A session's commands count against the client that opened it.
     const write = { identity, reason, flow: identity.by === 'session' ? null : client.flow, operation };
-    const steps = stepsOf(decoded) + stepsPerDeletion * machine.estimateDeletions(decoded);
-    return this.job(request, write, steps, null, machine.estimateResponseBytes(decoded));
+    return this.job(
+      request,
+      write,
+      this.#stepsOf(decoded),
+      null,
+      machine.estimateResponseBytes(decoded),
+      readsState(decoded),
+    );
+  }
+
+  #stepsOf(operation: ClientOperation): number {
+    return stepsOf(operation) + stepsPerDeletion * this.#context.machine.estimateDeletions(operation);
   }
 
   /**
    * Returns the job that writes a command. `steps` is the result of `stepsOf`. If `onResult` is not `null`, it must
-   * complete the request.
+   * complete the request. If the cost `dependsOnState`, the job estimates it again after it has waited.
    */
   job(
     request: Request,
@@ -55,6 +66,7 @@ export class WriteRequests {
     steps: number,
     onResult: ((result: MutationResult) => void) | null,
     responseBytes = 0,
+    dependsOnState = false,
   ): Job {
     const { client } = request;
     const { author, caller } = client;
@@ -72,16 +84,37 @@ export class WriteRequests {
     const mutation = new Mutation(intent, { from: 'client', client, caller, request, respond }, request.deadlineMs);
     mutation.trace = request.trace;
     this.#pipeline.limitDeadline(mutation);
-    // The leader checks memory before the writes in flight are applied, so their window must bound what they store.
-    const cachedBytes = identity.by === 'none' ? 0 : Math.min(responseBytes, maxCachedResponseBytes);
+    const { machine } = this.#context;
+    let estimatedAt = machine.revision;
+    const reestimate = (): WriteEstimate | null => {
+      if (estimatedAt === machine.revision) return null;
+      estimatedAt = machine.revision;
+      // A decoded transaction can take fifty times its size, so it waits encoded.
+      const decoded = decodeClientOperation(mutation.intent.operation);
+      const bytes = machine.estimateResponseBytes(decoded);
+      return { writeCostMs: costOf(mutation.intent, this.#stepsOf(decoded), bytes), responseBytes: bytes };
+    };
     return {
       request,
-      writeCostMs: writeCostMs(operation.length + cachedBytes, steps),
+      writeCostMs: costOf(intent, steps, responseBytes),
+      reestimate: dependsOnState ? reestimate : undefined,
       estimateResponseBytes: () => responseBytes,
       execute: () => this.#pipeline.submit(mutation),
       onSweep: () => mutation.onSweep(),
     };
   }
+}
+
+function readsState(operation: ClientOperation): boolean {
+  if (operation.type === 'put') return operation.returnPrevious;
+  if (operation.type === 'delete') return operation.returnPrevious || operation.range.end !== null;
+  return operation.type === 'txn';
+}
+
+function costOf({ identity, operation }: Write, steps: number, responseBytes: number): number {
+  // The leader checks memory before the writes in flight are applied, so their window must bound what they store.
+  const cachedBytes = identity.by === 'none' ? 0 : Math.min(responseBytes, maxCachedResponseBytes);
+  return writeCostMs(operation.length + cachedBytes, steps);
 }
 
 export function completeWrite(request: Request, result: MutationResult): void {
