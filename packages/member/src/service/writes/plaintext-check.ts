@@ -41,8 +41,14 @@ export function refusePlaintext(keys: Keys, operation: ClientOperation): void {
   if (operation.type !== 'txn' && (operation.type !== 'put' || !mayBeManaged(operation.key))) return;
   // The log holds a whole transaction, including its conditions and the branch that does not run.
   const branches = operation.type === 'put' ? [[operation]] : [operation.then, operation.else, comparedBy(operation)];
-  const carried = branches.flatMap((branch) => carriedBy(keys, branch));
-  assertAtMost(carried.flatMap(({ values }) => values).length, maxValues, 'values of managed documents');
+  const carried: Carried[] = [];
+  let valueCount = 0;
+  for (const item of carriedBy(keys, branches)) {
+    // Each item has read a policy, so the limit must not wait for the last one.
+    valueCount += item.values.length;
+    assertAtMost(valueCount, maxValues, 'or more values of managed documents');
+    carried.push(item);
+  }
   // Skips the parse for most policies. One with secret fields contains `writeOnly`, unless a Unicode escape hides it.
   const marked = carried.filter(({ policies }) => policies.some((policy) => /writeOnly|\\u/.test(toLatin1(policy))));
   const policyBytes = marked.flatMap(({ policies }) => policies).reduce((sum, { length }) => sum + length, 0);
@@ -72,7 +78,11 @@ function comparedBy({ compares }: Txn): Txn['then'] {
   );
 }
 
-function carriedBy(keys: Keys, branch: Txn['then']): Carried[] {
+function* carriedBy(keys: Keys, branches: readonly Txn['then'][]): Generator<Carried, void> {
+  for (const branch of branches) yield* carriedByBranch(keys, branch);
+}
+
+function* carriedByBranch(keys: Keys, branch: Txn['then']): Generator<Carried, void> {
   const puts = branch.flatMap((step) =>
     step.type === 'put' && mayBeManaged(step.key) ? { name: toLatin1(step.key), value: step.value } : [],
   );
@@ -83,11 +93,11 @@ function carriedBy(keys: Keys, branch: Txn['then']): Carried[] {
     const key = isRelease ? name.slice(configKeys.release.length) : name;
     documents.set(key, [...(documents.get(key) ?? []), { value, isRelease }]);
   }
-  return [...documents].flatMap(([key, values]) => {
+  for (const [key, values] of documents) {
     const name = configKeys.policy + key;
     const policies = [written.get(name), keys.storedValue(fromLatin1(name))].flatMap((policy) => policy ?? []);
-    return policies.length === 0 ? [] : { key, values, policies };
-  });
+    if (policies.length > 0) yield { key, values, policies };
+  }
 }
 
 function plaintextIn({ policies, values }: Carried): Plaintext | null {
