@@ -156,7 +156,7 @@ class JsonCall implements Wire {
   }
 
   /** Ignores the bytes, and sends the responses that they were made from. */
-  write(_bytes: Uint8Array, onWritten: () => void): void {
+  write(_pieces: Encoded, onWritten: () => void): void {
     this.#lastWrite = this.#send(this.#responses.splice(0)).then(onWritten, (error: unknown) => {
       this.rpc.abort(error);
       this.reset();

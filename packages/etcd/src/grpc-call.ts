@@ -95,6 +95,9 @@ class GrpcCall implements Wire {
   readonly #limits: RequestLimits;
   readonly #messages: MessageBuffer;
   #hasInputEnded = false;
+  /** Whether the write in progress has bytes that the stream has not received, and the status that waits for them. */
+  #hasUnwritten = false;
+  #pendingEnd: StatusError | null | undefined;
 
   constructor(connection: EtcdConnection, method: Method, metadata: Metadata, stream: ServerHttp2Stream) {
     this.#limits = requestLimits(connection.host, method, 'binary');
@@ -139,15 +142,24 @@ class GrpcCall implements Wire {
     return frameMessage(Array.isArray(response) ? response : [this.#method.response.encode(response)]);
   }
 
-  write(bytes: Uint8Array, done: () => void): void {
+  write(pieces: Encoded, done: () => void): void {
     if (!this.#isOpen) return;
     if (!this.#stream.headersSent) this.#stream.respond(responseHeaders, withTrailers);
-    this.#stream.write(bytes, done);
+    const queue = pieces.toReversed();
+    const next = (): void => {
+      if (!this.#isOpen) return;
+      const bytes = takeBytes(queue, etcdLimits.maxPieceBytes);
+      this.#hasUnwritten = queue.length > 0;
+      this.#stream.write(bytes, this.#hasUnwritten ? next : done);
+      if (this.#pendingEnd !== undefined) this.end(this.#pendingEnd);
+    };
+    next();
   }
 
   end(status: StatusError | null): void {
     const stream = this.#stream;
-    if (!this.#isOpen) return;
+    this.#pendingEnd = this.#hasUnwritten ? status : undefined;
+    if (!this.#isOpen || this.#hasUnwritten) return;
     if (!stream.headersSent) return endWithoutBody(stream, { ...responseHeaders, ...toTrailers(status) });
     stream.on('wantTrailers', () => stream.sendTrailers(toTrailers(status))).end();
   }
@@ -162,6 +174,17 @@ class GrpcCall implements Wire {
   get #isOpen(): boolean {
     return !this.#stream.closed && !this.#stream.destroyed;
   }
+}
+
+/** Removes up to `maxBytes` from `queue`, whose last element comes first, and returns a copy of them. */
+function takeBytes(queue: Uint8Array[], maxBytes: number): Buffer {
+  const parts: Uint8Array[] = [];
+  for (let room = maxBytes; room > 0 && queue.length > 0; room -= parts.at(-1)!.length) {
+    const piece = queue.pop()!;
+    if (piece.length > room) queue.push(piece.subarray(room));
+    parts.push(piece.length > room ? piece.subarray(0, room) : piece);
+  }
+  return Buffer.concat(parts);
 }
 
 /** HTTP/2 limits this to `maxMetadataBytes` itself, but only after the client has acknowledged that setting. */

@@ -29,7 +29,7 @@ export interface Wire {
   /** Returns the bytes to send for one response. */
   frame(response: object | Encoded): Encoded;
   /** Only one write is in progress at a time. `done` need not be called if the client is gone. */
-  write(bytes: Uint8Array, done: () => void): void;
+  write(pieces: Encoded, done: () => void): void;
   /** Ends the response after the write in progress. The transport then calls `Rpc.closed`, or has already. */
   end(status: StatusError | null): void;
   /** Drops everything that is unsent, because the client does not read it. */
@@ -249,12 +249,13 @@ export class Rpc implements ConnectionCall, CallOwner, Turn {
   #flush(): void {
     if (this.#isWriting || this.#unsent.length === 0) return;
     const [bytes, callbacks] = [this.#outputBytes, this.#onWritten];
-    const batch = Buffer.concat(this.#unsent);
+    const batch = this.#unsent;
     this.#unsent = [];
     this.#onWritten = [];
     this.#isWriting = true;
     // A client is not charged for watch events, because it does not control their size.
-    if (this.#requests === null) this.login?.client.charge(batch.length * costMs.sentByte);
+    if (this.#requests === null)
+      this.login?.client.charge(batch.reduce((sum, { length }) => sum + length, 0) * costMs.sentByte);
     this.#wire.write(batch, () => {
       if (this.#isClosed) return;
       this.#isWriting = false;

@@ -1,8 +1,10 @@
 // The Watch and Lease services of an in-process member.
 import assert from 'node:assert/strict';
+import { Duplex } from 'node:stream';
 import { test } from 'node:test';
 import { until } from '@conclave/member/testing/until.ts';
 import { type EtcdCall, type Message, prefix, startEtcd } from '../testing/etcd-member.ts';
+import { etcdLimits } from './limits.ts';
 
 const { cluster, etcd } = await startEtcd();
 const [noPut, noDelete] = [0, 1];
@@ -68,6 +70,17 @@ test('a large event reaches each of many watches on one connection', async () =>
   await stream.next(count);
   await etcd.put('large', 'x'.repeat(500_000));
   assert.equal(new Set(await next(stream, count)).size, count);
+});
+
+test('a stream passes large events to its transport in small writes', async (context) => {
+  using stream = watch(create('copied'), create('copied'));
+  await stream.next(2);
+  const { mock } = context.mock.method(Duplex.prototype, 'write');
+  await etcd.put('copied', 'x'.repeat(500_000));
+  await stream.next(2);
+  // Only the member's streams can respond.
+  const writes = mock.calls.filter((call) => 'respond' in (call.this as object));
+  assert.equal(Math.max(...writes.map((call) => (call.arguments[0] as Buffer).length)), etcdLimits.maxPieceBytes);
 });
 
 test('a revision arrives whole, or in fragments if the watch allows them', async () => {

@@ -203,6 +203,8 @@ export const bounds = {
   maxUnthrottledRevisions: 1_000,
   /** Budget for the live events of one revision. Once a batch of entries has used it, the rest come from history. */
   maxDeliveredBytes: 8_388_608,
+  /** The part of that budget for one connection that gets a copy for each watch. Its last copy may exceed it. */
+  maxCopiedBytes: 1_048_576,
   /** Selectors to add to or remove from the index of live watches in one step. A client can have 200,000. */
   indexedSelectorsPerStep: 512,
 } as const;

@@ -19,6 +19,8 @@ export class EventFanout {
   readonly #encoded = new Map<string, Uint8Array>();
   readonly #eventCounts = new Map<Uint8Array, number>();
   readonly #batches = new Map<Watcher, Map<Uint8Array, number[]>>();
+  /** Bytes for each client that gets a copy for each watch. */
+  readonly #copiedBytes = new Map<Watcher, number>();
   /** Work so far for matching, encoding and sending, in bytes. */
   #bytes = 0;
   /** Cost of matching one selector against all events. Comparing long keys takes longer. */
@@ -43,8 +45,14 @@ export class EventFanout {
     return this.#bytes >= bounds.maxDeliveredBytes;
   }
 
+  /** Returns whether the client's other watches must wait. Its room was checked for only one copy of the events. */
+  isFullFor(client: Watcher): boolean {
+    return (this.#copiedBytes.get(client) ?? 0) >= bounds.maxCopiedBytes;
+  }
+
   /** Returns whether the watch may be added. The first one is always accepted, however large the events are. */
   accepts({ client }: Watch): boolean {
+    if (this.isFullFor(client)) return false;
     return (
       !this.isFull || this.#batches.size === 0 || (this.#batches.has(client) && client.transcodeEvents === undefined)
     );
@@ -84,6 +92,8 @@ export class EventFanout {
     if (group === undefined) batches.set(bytes, [watch.id]);
     else group.push(watch.id);
     if (group === undefined || watch.client.transcodeEvents !== undefined) this.#bytes += bytes.length;
+    if (watch.client.transcodeEvents !== undefined)
+      this.#copiedBytes.set(watch.client, (this.#copiedBytes.get(watch.client) ?? 0) + bytes.length);
   }
 
   /** Sends one message per connection and set of events. */

@@ -347,6 +347,18 @@ test('a revision that exceeds the budget of a turn still reaches every connectio
   for (const { client } of clients) assert.equal(client.lagBehind(world.state.machine.revision).watchesBehind, 0);
 });
 
+test('a connection that needs a copy for each watch gets a large event for few of them per step', (context) => {
+  const world = new WatchWorld();
+  const client = world.client();
+  context.mock.getter(client.client, 'transcodeEvents', () => () => {});
+  const ids = [1, 2, 3, 4, 5];
+  for (const id of ids) client.watch(id);
+  world.do(put('a', 'x'.repeat(600_000)));
+  world.settle();
+  const sizes = client.messages.flatMap((message) => (message.type === 'watchEvents' ? message.watches.length : []));
+  assert.deepEqual(sizes, [2, 2, 1]);
+});
+
 for (const at of ['now', 'snapshot'] as const) {
   test(`a watch from ${at} waits for room for its large events, even if its connection has nothing unsent`, () => {
     const world = new WatchWorld();

@@ -154,7 +154,7 @@ export class WatchHub implements Component {
         const isCongested = client.isCongested || !client.hasRoomForEvents(bytes.length);
         for (const watch of watches) {
           if (fanout.revision < watch.next) continue;
-          if (isCongested || watch.credit <= 0 || isDeferred || fanout.isFull) {
+          if (isCongested || watch.credit <= 0 || isDeferred || fanout.isFull || fanout.isFullFor(client)) {
             this.#markUnsynced(watch, fanout.revision);
             continue;
           }
