@@ -46,7 +46,8 @@ jobs:
   all:
     name: Slow tests
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    # A release runs the soak, whose disk sweep takes hours.
+    timeout-minutes: 360
     # The tests install Debian packages, mount small disks and run containers.
     container:
       image: node:24-bookworm
