@@ -102,7 +102,7 @@ export async function surveyCluster(target: Target, timeoutMs: number): Promise<
   return { status: best.status, client, views, unreachable, [Symbol.asyncDispose]: close };
 }
 
-/** Whether the caller's credentials or TLS settings are at fault, so that waiting does not help. */
+/** Returns true for wrong credentials or TLS settings, which waiting cannot fix. */
 export function isRefusal(error: ConclaveError): boolean {
   return isAccessError(error) || error.code === 'INVALID_ARGUMENT';
 }

@@ -95,8 +95,9 @@ class GrpcCall implements Wire {
   readonly #limits: RequestLimits;
   readonly #messages: MessageBuffer;
   #hasInputEnded = false;
-  /** Whether the write in progress has bytes that the stream has not received, and the status that waits for them. */
+  /** True while part of the current write has not been passed to the stream. */
   #hasUnwritten = false;
+  /** The status to end with after that write, or `undefined` if `end` has not been called. */
   #pendingEnd: StatusError | null | undefined;
 
   constructor(connection: EtcdConnection, method: Method, metadata: Metadata, stream: ServerHttp2Stream) {

@@ -17,7 +17,7 @@ export interface DiskFault {
   readonly prefix: string;
   /** The number of calls that succeed first. */
   readonly skipped: number;
-  /** Whether all later calls fail too. */
+  /** If true, all later calls fail too. */
   readonly isLasting: boolean;
 }
 

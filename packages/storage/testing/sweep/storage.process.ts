@@ -17,7 +17,7 @@ const entryBytes = 20_000;
 const keys = 24;
 const keysPerStep = 4;
 
-/** What a store must hold after each step. A step appends an entry, and a checkpoint replaces a few values. */
+/** Returns the expected state after a number of steps. Each step replaces a few values. */
 function stateAfter(steps: number): Map<string, string> {
   return new Map(Array.from({ length: steps }, (_, step) => changesOf(step + 1)).flat());
 }

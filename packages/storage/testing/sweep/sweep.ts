@@ -17,7 +17,7 @@ export type Trial = (withFault: WithFault, fault: Pick<DiskFault, 'error' | 'isL
 
 /** The part of a sweep that runs without CONCLAVE_TEST_SOAK. */
 export interface Sample {
-  /** Only every so many calls fail. */
+  /** The distance between the tested calls. With 10, a sweep fails call 0, then call 10, and so on. */
   readonly stride: number;
   readonly maxFaults?: number;
 }
