@@ -9,11 +9,16 @@ import { temporaryDirectory } from '../torture/directories.ts';
 import { hasCommand } from '../torture/processes.ts';
 import { type DiskFault, diskErrors, FailingDisk } from './failing-disk.ts';
 
+type FaultKind = Pick<DiskFault, 'error' | 'isLasting'>;
+
+const faultKinds = diskErrors.flatMap((error) => [false, true].map((isLasting): FaultKind => ({ error, isLasting })));
+const nameOf = ({ error, isLasting }: FaultKind): string => `${error} ${isLasting ? 'for good' : 'once'}`;
+
 /** Runs `work` while the calls below `prefix` may fail. Resolves to its error, or to `null`. */
 export type WithFault = (prefix: string, work: (hasFailed: () => boolean) => Promise<unknown>) => Promise<Error | null>;
 
 /** Prepares an activity, calls `withFault` once, and rejects if the outcome is wrong. */
-export type Trial = (withFault: WithFault, fault: Pick<DiskFault, 'error' | 'isLasting'>) => Promise<void>;
+export type Trial = (withFault: WithFault, fault: FaultKind) => Promise<void>;
 
 /** The part of a sweep that runs without CONCLAVE_TEST_SOAK. */
 export interface Sample {
@@ -30,29 +35,36 @@ export function testSweeps(script: string, samples: Readonly<Record<string, Samp
   const isSoak = Boolean(process.env['CONCLAVE_TEST_SOAK']);
   for (const [name, sample] of Object.entries(samples)) {
     void test(`no failed call does harm: ${name}`, { skip, timeout: Number.POSITIVE_INFINITY }, async (context) => {
-      const { stride, maxFaults = Number.POSITIVE_INFINITY }: Sample = isSoak ? { stride: 1 } : sample;
-      const directory = await temporaryDirectory(context);
-      const child = spawn(process.execPath, [...program, directory, name, `${stride}`, `${maxFaults}`], {
-        env: { ...process.env, NODE_OPTIONS: '', ...FailingDisk.create(directory).environment },
-        stdio: ['ignore', 'pipe', 'inherit'],
-      });
-      context.after(() => child.kill('SIGKILL'));
-      const output = await text(child.stdout);
-      assert.match(output, /^[1-9]\d* faults, 0 violations\n$/, output || 'the process has crashed');
-      context.diagnostic(output.trim());
+      const run = async ({ stride, maxFaults = Number.POSITIVE_INFINITY }: Sample, kind?: string): Promise<void> => {
+        const directory = await temporaryDirectory(context);
+        const args = [directory, name, `${stride}`, `${maxFaults}`, ...(kind === undefined ? [] : [kind])];
+        const child = spawn(process.execPath, [...program, ...args], {
+          env: { ...process.env, NODE_OPTIONS: '', ...FailingDisk.create(directory).environment },
+          stdio: ['ignore', 'pipe', 'inherit'],
+        });
+        context.after(() => child.kill('SIGKILL'));
+        const output = await text(child.stdout);
+        context.diagnostic(`${kind ?? 'sample'}: ${output.trim()}`);
+        assert.match(output, /^[1-9]\d* faults, 0 violations\n$/, output || 'the process has crashed');
+      };
+      if (!isSoak) return run(sample);
+      // A trial mostly waits for timeouts, so each kind of fault gets a process of its own.
+      const runs = faultKinds.map(async (fault) => run({ stride: 1 }, nameOf(fault)));
+      await Promise.allSettled(runs);
+      await Promise.all(runs);
     });
   }
 }
 
 /**
- * Runs the trial that this process's arguments name: `DIRECTORY NAME STRIDE MAX_FAULTS`. Calls fail with each error,
- * once and for good. Prints every violation and a summary, and exits.
+ * Runs the trial that this process's arguments name: `DIRECTORY NAME STRIDE MAX_FAULTS [KIND]`. Calls fail with each
+ * error, once and for good, or only as `KIND` says, such as `EIO once`. Prints the violations and a summary, and exits.
  */
 export async function sweep(trials: Readonly<Record<string, Trial>>): Promise<never> {
   const trial = trials[process.argv[3] ?? '']!;
   const [stride = 1, maxFaults = 0] = process.argv.slice(4).map(Number);
   const disk = FailingDisk.ofThisProcess();
-  const faults = diskErrors.flatMap((error) => [false, true].map((isLasting) => ({ error, isLasting })));
+  const faults = faultKinds.filter((fault) => [undefined, nameOf(fault)].includes(process.argv[6]));
   const counts = { faults: 0, violations: 0 };
   for (const [round, fault] of faults.entries()) {
     // In a sample, each round starts at another call.
@@ -65,9 +77,7 @@ export async function sweep(trials: Readonly<Record<string, Trial>>): Promise<ne
       const call = disk.failedCall;
       if (violation !== null) {
         counts.violations++;
-        console.log(
-          `${fault.error} ${fault.isLasting ? 'from' : 'in'} call ${skipped} (${call}): ${violation.message}`,
-        );
+        console.log(`${nameOf(fault)}, call ${skipped} (${call}): ${violation.message}`);
       }
       if (call === null) break;
       counts.faults++;
