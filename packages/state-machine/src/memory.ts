@@ -7,7 +7,7 @@ import { prepaidResponses } from './sessions/lease.ts';
 import type { State } from './state.ts';
 
 /** The parts of the state that the estimate reads. */
-export type MemoryCounts = Pick<State, 'keys' | 'leases' | 'shares'>;
+export type MemoryCounts = Pick<State, 'keys' | 'leases' | 'shares' | 'sweeper'>;
 
 export interface MemoryUse {
   /** Memory of everything that compaction cannot free. */

@@ -276,14 +276,30 @@ test('upgrades that list held locks count as growth', async (context) => {
   await assert.rejects(greedy.call(upgrade, { session, sequence: 3 }), shareIsFull);
 });
 
-test('history that the leader cannot compact leaves room for the sessions of others', async (context) => {
+test('extended history gives way only if it is what fills the memory', async (context) => {
+  const client = (await setUp(context)).connect('10.0.0.1');
+  const churn = async (prefix: string): Promise<void> => {
+    for (let index = 0; index < (2 * capacityBytes) / limits.maxKeyBytes; index++) {
+      await until(async () => succeeds(write(client, put(`${prefix}/${index}`.padEnd(limits.maxKeyBytes), ''))));
+      await write(client, remove(`${prefix}/`, `${prefix}0`));
+    }
+  };
+  for (const value of ['old', 'new']) await write(client, put('config/app', value));
+  const readOld = async () => client.call({ ...get('config/app'), revision: 2 } as Operation);
+  await churn('ordinary');
+  await readOld();
+  await churn('config/junk');
+  await assert.rejects(readOld(), /COMPACTED/);
+});
+
+test('history that is not compacted yet leaves room for the sessions of others', async (context) => {
   const { connect } = await setUp(context);
   const greedy = connect('10.0.0.1');
   const churn = async (index: number): Promise<void> => {
     await write(greedy, put(`config/${index}`.padEnd(1_000), ''));
     await write(greedy, remove('config/', 'config0'));
   };
-  await assert.rejects(repeat(churn), /the state and its history take/);
+  await succeeds(repeat(churn));
   await assert.rejects(
     repeat(async () => write(greedy, grant)),
     shareIsFull,

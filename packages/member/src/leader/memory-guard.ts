@@ -87,6 +87,11 @@ export class MemoryGuard {
     const hasRejected = this.#hasRejected;
     this.#hasRejected = false;
     const freeBytes = this.#capacityBytes * historyShare - use.liveBytes - use.historyBytes;
+    const extended = memoryCounts.sweeper.extendedHistory;
+    // A lowered capacity means that something else fills the memory, so it must not cost anyone their rollbacks.
+    const extendedLimit = Math.min(...this.#configured.values()) * (historyShare - putShare);
+    if (freeBytes <= 0 && extended.bytes > extendedLimit)
+      return { type: 'compact', revision: extended.middle, keepExtended: false };
     if (freeBytes <= 0 && revision - compacted > 1) return { type: 'compact', revision, keepExtended: true };
     if (use.historyBytes > freeBytes && revision - compacted >= minHalvedRevisions)
       return { type: 'compact', revision: Math.floor((compacted + revision) / 2), keepExtended: true };
@@ -130,7 +135,12 @@ export class MemoryGuard {
     if (liveBytes >= liveLimit)
       return this.#describe('the state takes', liveBytes, liveLimit, 'Delete keys, revoke leases');
     if (liveBytes + historyBytes < totalLimit) return null;
-    return this.#describe('the state and its history take', liveBytes + historyBytes, totalLimit, 'Compact');
+    return this.#describe(
+      'the state and its history take',
+      liveBytes + historyBytes,
+      totalLimit,
+      'Wait for a compaction',
+    );
   }
 
   #describe(subject: string, usedBytes: number, limitBytes: number, remedy: string): string {

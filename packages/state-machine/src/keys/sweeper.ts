@@ -1,4 +1,5 @@
 import type { Revision } from '@conclave/protocol';
+import { itemBytes } from '../item-bytes.ts';
 import { slotsPerBlock } from '../mvcc/block-format.ts';
 import type { BlockStore } from '../mvcc/block-store.ts';
 import { RevisionTimeline } from '../mvcc/timeline.ts';
@@ -11,6 +12,14 @@ export interface Sweep {
   readonly removed: number;
   /** Whether sweeping is finished until the next compaction. */
   readonly done: boolean;
+}
+
+/** The history that only its extended retention keeps. */
+export interface ExtendedHistory {
+  /** An estimate of its memory. */
+  readonly bytes: number;
+  /** Compacting at this revision removes the older half of its changes. */
+  readonly middle: Revision;
 }
 
 /** The history that clients can still read. Floors only rise, so sweeping to an outdated horizon is safe. */
@@ -30,6 +39,7 @@ export class Sweeper {
   readonly #blocks: BlockStore;
   /** Versions of extended-retention keys that have left the store's timeline. */
   readonly #extended: RevisionTimeline;
+  #extendedBytes = 0;
   /** The horizon of the current or last pass. */
   #horizon: Horizon = { floor: 0, extendedFloor: 0, prefixes: [] };
   #pass: Iterator<number, void> | null = null;
@@ -38,6 +48,12 @@ export class Sweeper {
     this.#keys = keys;
     this.#blocks = blocks;
     this.#extended = new RevisionTimeline((version) => keys.revision(version));
+  }
+
+  get extendedHistory(): ExtendedHistory {
+    const { end, start } = this.#extended;
+    const middle = start === end ? 0 : this.#keys.revision(this.#extended.at(Math.floor((start + end) / 2))) + 1;
+    return { bytes: this.#extendedBytes, middle: Math.min(middle, this.#horizon.floor) };
   }
 
   /** Continues sweeping until about `maxVersions` have been visited or removed. */
@@ -63,13 +79,13 @@ export class Sweeper {
     this.#horizon = horizon;
     // A key may have lost its extended retention, so each deferred version goes through the queue once.
     const recheckEnd = hasNewPrefixes ? extended.end : extended.start;
-    while (extended.start < recheckEnd) yield this.#expireOrDefer(extended.shift());
+    while (extended.start < recheckEnd) yield this.#expireOrDefer(this.#takeDeferred());
 
     const compactedEnd = timeline.find(floor);
     while (timeline.start < compactedEnd) yield this.#expireOrDefer(timeline.shift());
 
     const expiredEnd = extended.find(extendedFloor);
-    while (extended.start < expiredEnd) yield this.#expire(extended.shift());
+    while (extended.start < expiredEnd) yield this.#expire(this.#takeDeferred());
 
     // Versions exactly at a floor stay in their queue, but the versions before them can no longer be read.
     for (const version of extended.versionsOf(extendedFloor)) yield this.#removePrevious(version);
@@ -84,7 +100,21 @@ export class Sweeper {
   #expireOrDefer(version: Version): number {
     if (!this.#isExtended(version)) return this.#expire(version);
     this.#extended.push(version);
+    this.#extendedBytes += this.#bytesFreedBy(version);
     return 0;
+  }
+
+  #takeDeferred(): Version {
+    const version = this.#extended.shift();
+    this.#extendedBytes -= this.#bytesFreedBy(version);
+    return version;
+  }
+
+  /** A put frees the put that it replaced, if any. A deletion also frees itself and the key's name. */
+  #bytesFreedBy(version: Version): number {
+    const keys = this.#keys;
+    if (keys.isPut(version)) return keys.createRevision(version) === keys.revision(version) ? 0 : itemBytes.version;
+    return 2 * itemBytes.version + itemBytes.key + keys.key(version).length;
   }
 
   /** Handles a version below its floor. A put stays until the version that replaces it reaches the floor. */
