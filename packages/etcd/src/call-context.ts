@@ -17,6 +17,7 @@ export interface CallOwner {
   readonly deadlineMs: number;
   /** Ends the call with the status of `error`. */
   abort(error: unknown): void;
+  reserve(bytes: number): void;
   /** The call has ended, and the member has now responded to its last request. */
   settled(): void;
 }
@@ -83,6 +84,11 @@ export class CallContext extends RequestScope {
     const { lists } = this.member.admission.pools;
     this.#memory ??= new ListMemory(lists.open(this.client.flow), lists.limits.total / 2);
     this.#memory.reserve(bytes);
+  }
+
+  /** Takes memory for what the handler keeps while it waits. Throws `StatusError` if there is no room. */
+  keep(bytes: number): void {
+    this.#owner.reserve(bytes);
   }
 
   /** Runs `work` again whenever `reserve` finds no room, unless it has written. It waits without what it reserved. */

@@ -1,5 +1,6 @@
 // One gRPC call on an HTTP/2 stream. The protocol is in PROTOCOL-HTTP2.md of the gRPC project.
 import { constants, type IncomingHttpHeaders, type OutgoingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
+import type { Duplex } from 'node:stream';
 import type { Encoded } from './call.ts';
 import type { EtcdConnection } from './connection.ts';
 import { compressionError, frameMessage, MessageBuffer } from './grpc-messages.ts';
@@ -29,6 +30,7 @@ export function isGrpc({ ':method': method, 'content-type': type = '', origin }:
 /** Serves a new stream. Returns its method, or `null` if it was refused. */
 export function serveCall(
   connection: EtcdConnection,
+  socket: Duplex,
   stream: ServerHttp2Stream,
   headers: IncomingHttpHeaders,
   rawHeaders: readonly string[],
@@ -40,7 +42,7 @@ export function serveCall(
         codes.unimplemented,
         `Conclave does not serve ${headers[':path']?.slice(0, maxEchoedLength)}`,
       );
-    new GrpcCall(connection, method, readMetadata(headers, rawHeaders), stream).rpc.start();
+    new GrpcCall(connection, method, readMetadata(headers, rawHeaders), socket, stream).rpc.start();
     return method;
   } catch (error) {
     if (!(error instanceof StatusError)) throw error;
@@ -91,6 +93,7 @@ function toTrailers(status: StatusError | null): OutgoingHttpHeaders {
 class GrpcCall implements Wire {
   readonly rpc: Rpc;
   readonly #method: Method;
+  readonly #socket: Duplex;
   readonly #stream: ServerHttp2Stream;
   readonly #limits: RequestLimits;
   readonly #messages: MessageBuffer;
@@ -100,10 +103,17 @@ class GrpcCall implements Wire {
   /** The status to end with after that write, or `undefined` if `end` has not been called. */
   #pendingEnd: StatusError | null | undefined;
 
-  constructor(connection: EtcdConnection, method: Method, metadata: Metadata, stream: ServerHttp2Stream) {
+  constructor(
+    connection: EtcdConnection,
+    method: Method,
+    metadata: Metadata,
+    socket: Duplex,
+    stream: ServerHttp2Stream,
+  ) {
     this.#limits = requestLimits(connection.host, method, 'binary');
     this.rpc = new Rpc(connection, method, metadata, this);
     this.#method = method;
+    this.#socket = socket;
     this.#stream = stream;
     this.#messages = new MessageBuffer(this.#limits, this.rpc);
     stream.on('close', () => this.rpc.closed());
@@ -166,6 +176,9 @@ class GrpcCall implements Wire {
   }
 
   reset(): void {
+    // What has reached the socket cannot be taken back.
+    if (this.#socket.writableLength > etcdLimits.maxPieceBytes)
+      return void this.#socket.destroy(new Error('slow client: it does not read its responses'));
     // clientv3 resumes a watch after this code. It gives up after `CANCEL`.
     this.#stream.close(constants.NGHTTP2_INTERNAL_ERROR);
     this.#stream.destroy();

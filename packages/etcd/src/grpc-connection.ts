@@ -89,7 +89,7 @@ export class GrpcConnection {
       if (isHttp && sizeOfHeaders(rawHeaders) > etcdLimits.maxMetadataBytes)
         return this.#session.destroy(new Error(`the headers of a request exceed ${etcdLimits.maxMetadataBytes} bytes`));
       if (isHttp) socket.serveHttp(stream, headers, rawHeaders);
-      const method = isOpen && !isHttp ? serveCall(connection, stream, headers, rawHeaders) : null;
+      const method = isOpen && !isHttp ? serveCall(connection, socket, stream, headers, rawHeaders) : null;
       // Only a new connection can present a renewed certificate.
       if (isHttp && hasCertificate) stream.on('close', () => stream.sentHeaders?.[':status'] === 401 && this.goAway());
       // Node.js emits this event after the task that parsed the headers.

@@ -30,8 +30,10 @@ export const etcdLimits = {
   responseOverheadBytes: 128,
   /** A larger response is passed to the transport in parts. */
   maxWriteBytes: 1_048_576,
-  /** Size of one write to an HTTP/2 stream. Node.js keeps copies of it that no pool counts, even after a reset. */
+  /** Size of one write to an HTTP/2 stream. */
   maxPieceBytes: 65_536,
+  /** The copies of such a write on its way to the socket. They count as output too. */
+  copiesOfPiece: 2,
 
   /** etcd's own timeout for a request. Clients then retry a read at another member. */
   requestTimeoutMs: 7_000,

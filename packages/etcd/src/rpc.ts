@@ -238,7 +238,8 @@ export class Rpc implements ConnectionCall, CallOwner, Turn {
       this.#unsent.push(piece);
     }
     if (onWritten !== undefined) this.#onWritten.push(onWritten);
-    this.#addOutput(bytes);
+    const copiedBytes = Math.max(0, Math.min(bytes, etcdLimits.maxPieceBytes - this.#outputBytes));
+    this.#addOutput(bytes + copiedBytes * etcdLimits.copiesOfPiece);
   }
 
   #addOutput(bytes: number): void {

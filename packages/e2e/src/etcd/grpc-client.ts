@@ -16,6 +16,7 @@ export const paths = {
   authenticate: '/etcdserverpb.Auth/Authenticate',
   authStatus: '/etcdserverpb.Auth/AuthStatus',
   lock: '/v3lockpb.Lock/Lock',
+  observe: '/v3electionpb.Election/Observe',
 } as const;
 
 export class GrpcCall {

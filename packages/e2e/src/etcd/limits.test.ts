@@ -29,6 +29,7 @@ import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { type Member, memberBounds } from '@conclave/member';
 import { until } from '@conclave/member/testing/until.ts';
 import { ProtocolError } from '@conclave/protocol';
+import { GrpcStream } from '@conclave/server/src/net/grpc-stream.ts';
 import { type GrpcCall, GrpcClient, paths } from './grpc-client.ts';
 
 setFlagsFromString('--expose-gc');
@@ -266,12 +267,30 @@ test('unfinished requests get only a fair share of memory, and others are still 
   await cluster.admin.delete('key');
 });
 
+function bufferBytes(): number {
+  // The second collection waits until the buffers of the first are freed.
+  for (let i = 0; i < 2; i++) collect();
+  return process.memoryUsage().arrayBuffers;
+}
+
+test("a waiting observer does not keep the leader's value in memory", async () => {
+  const count = 32;
+  await cluster.admin.put('election/1', 'x'.repeat(mebibyte));
+  const baseline = bufferBytes();
+  using client = dial();
+  for (let i = 1; i <= count; i++) {
+    // Discard the responses, because this process is measured.
+    client
+      .start(paths.observe)
+      .end(protobuf({ 1: 'election' }))
+      .stream.removeAllListeners('data')
+      .resume();
+    await until(() => cluster.member(1).member.service.counts.watches === i);
+  }
+  await until(() => bufferBytes() - baseline < (count / 4) * mebibyte);
+});
+
 test('an open watch does not keep its request in memory', async () => {
-  const bufferBytes = (): number => {
-    // The second collection waits until the buffers of the first are freed.
-    for (let i = 0; i < 2; i++) collect();
-    return process.memoryUsage().arrayBuffers;
-  };
   const padded = protobuf({ 1: key, 100: Buffer.alloc(mebibyte) });
   const count = 32;
   const baseline = bufferBytes();
@@ -424,6 +443,23 @@ test('a stream whose responses are not read is not served, but its window update
   assert.ok(pools.output.used < 3 * mebibyte, `${pools.output.used} bytes are unsent`);
   client.session.settings({ initialWindowSize: mebibyte });
   assert.equal(await call.status, 'OK');
+});
+
+test('copies of unread responses count, and their connection closes once nobody pays for them', async (t) => {
+  const { service } = cluster.member(1).member;
+  const open = t.mock.method(service, 'open');
+  const write = t.mock.method(GrpcStream.prototype, '_writev');
+  const streams = 200;
+  const create = grpcMessage(protobuf({ 1: protobuf({ 1: 'watched' }) }));
+  const headers = headerBlock(paths.watch, { token });
+  using socket = dialRaw(...Array.from({ length: streams }, (_, i) => callFrames(2 * i + 1, headers, create)));
+  await until(() => service.counts.watches === streams);
+  for (let i = 0; i < 5; i++) await cluster.admin.put('watched', 'x'.repeat(60_000));
+  const stream = write.mock.calls[0]!.this as GrpcStream;
+  await until(() => stream.writableLength > mebibyte && pools.output.used > 2 * stream.writableLength);
+  open.mock.calls[0]!.result!.end(new ProtocolError('UNAUTHENTICATED', 'the token has expired'), null);
+  await pass(2);
+  await until(() => socket.resume().destroyed);
 });
 
 test('a stream fails once 4 MiB of its requests are waiting', async () => {

@@ -4,7 +4,7 @@ import type { Call, Responses, StreamHandler, UnaryHandler } from '../call.ts';
 import { codes, StatusError } from '../status.ts';
 import { oneKey, toKeyValue } from './keys.ts';
 import { fromEtcdLease } from './lease-id.ts';
-import { acquire, findHolder, isCreatedAt, type LockRequest, leave, queueOf } from './lock-queue.ts';
+import { acquire, findHolder, isCreatedAt, type LockRequest, leave, queueOf, waitingBytes } from './lock-queue.ts';
 
 interface LeaderKey extends LockRequest {
   readonly key: Uint8Array;
@@ -60,23 +60,27 @@ export const leader: UnaryHandler<LeaderRequest, object> = async (call, { name }
 
 export const observe: StreamHandler<LeaderRequest, object> = (call, responses) => ({
   // The promise holds back further requests, of which there should be none.
-  receive: ({ name }) => follow(call, queueOf(name), responses).catch((error: unknown) => responses.end(error)),
+  receive: ({ name }) => follow(call, name, responses).catch((error: unknown) => responses.end(error)),
   end: () => {},
 });
 
 /** Sends each value of each leader. Like etcd, it may skip a leader whose term ends before it has been read. */
-async function follow(call: Call, queue: KeyRange, responses: Responses<object>): Promise<never> {
-  let { entry, revision } = await readLeader(call, queue);
-  for (;;) {
-    if (entry !== null) {
-      const response = { header: call.header(revision), kv: toKeyValue(call, entry) };
-      await new Promise<void>((written) => responses.send(response, written));
-    }
-    const change = await call.nextChange([entry === null ? queue : oneKey(entry.key)], revision);
+async function follow(call: Call, name: Uint8Array, responses: Responses<object>): Promise<never> {
+  call.keep(waitingBytes(name));
+  const queue = queueOf(name);
+  // Only this function sees a value, so that a waiting call keeps none.
+  const send = async ({ entry, revision }: Leadership): Promise<{ watched: KeyRange; revision: Revision }> => {
+    if (entry === null) return { watched: queue, revision };
+    const response = { header: call.header(revision), kv: toKeyValue(call, entry) };
+    await new Promise<void>((written) => responses.send(response, written));
+    return { watched: oneKey(Uint8Array.from(entry.key)), revision };
+  };
+  const readChange = async (change: Uint8Array | null): Promise<Leadership> => {
     const event = change && decodeEvents(change).events[0];
-    if (event?.type === 'put') [entry, revision] = [event.entry, event.entry.modRevision];
-    else ({ entry, revision } = await readLeader(call, queue));
-  }
+    return event?.type === 'put' ? { entry: event.entry, revision: event.entry.modRevision } : readLeader(call, queue);
+  };
+  let sent = await readLeader(call, queue).then(send);
+  for (;;) sent = await call.nextChange([sent.watched], sent.revision).then(readChange).then(send);
 }
 
 async function readLeader(call: Call, queue: KeyRange): Promise<Leadership> {

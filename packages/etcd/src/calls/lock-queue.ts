@@ -53,9 +53,12 @@ export const isCreatedAt = (key: Uint8Array, operand: Revision): Compare => ({
   operand,
 });
 
-/** A name that is too long for a key is cut, because a waiting call would keep several copies of it. */
+/** A name that is too long for a key is cut, so that the copies below stay small. */
 const append = (name: Uint8Array, suffix: string): Uint8Array =>
   Buffer.concat([name.subarray(0, limits.maxKeyBytes + 1), Buffer.from(suffix)]);
+
+/** Memory of a waiting call: its suspended functions, and copies of the name in keys, ranges and requests. */
+export const waitingBytes = (name: Uint8Array): number => 4_096 + 7 * Math.min(name.length, limits.maxKeyBytes);
 
 export const queueOf = (name: Uint8Array): KeyRange => toKeyRange(append(name, '/'), append(name, '0'));
 
@@ -71,6 +74,7 @@ export async function leave(call: Call, key: Uint8Array, compares: readonly Comp
  */
 export async function acquire(call: Call, request: LockRequest, value: Uint8Array | null): Promise<Holder> {
   const { cluster } = call;
+  call.keep(waitingBytes(request.name));
   const grant = async (): Promise<number> => (await call.mutate({ type: 'leaseGrant', ttlMs: defaultTtlMs })).lease;
   const id = request.lease === 0 ? await grant() : fromEtcdLease(cluster, request.lease);
   if (id === null) throw leaseNotFound;

@@ -44,6 +44,7 @@ function callWith(replies: object[], overrides: Partial<Call> = {}): Call {
     inTurn,
     header,
     reserve: () => {},
+    keep: () => {},
     ...overrides,
   } as unknown as Call;
 }

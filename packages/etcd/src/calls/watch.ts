@@ -57,7 +57,8 @@ class Watch {
 
   constructor(id: EchoedId, allowsFragments: boolean) {
     this.id = id;
-    this.idField = encodeFields({ watch_id: id });
+    // The encoder's result is a view of a larger buffer, which it would keep in memory.
+    this.idField = Uint8Array.from(encodeFields({ watch_id: id }));
     this.allowsFragments = allowsFragments;
   }
 }

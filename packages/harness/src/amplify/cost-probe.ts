@@ -85,9 +85,10 @@ export async function probeCosts(member: MeasuredMember, shape: Shape): Promise<
     };
     if (costs.memory <= maxBytesPerChargedByte) return { costs, problem: null, isMemberFull: after.isFull };
     problem = `each request retains ${Math.round(retained / length)} bytes and is charged ${Math.round(charged / length)}`;
-    excessBytes += retained - maxBytesPerChargedByte * charged;
-    if (round === maxRounds || (round >= minRounds && (after.isFull || excessBytes > maxUnchargedBytes)))
-      return { costs, problem, isMemberFull: true };
+    // Garbage raises the native memory for several rounds too, so only growth in all rounds is a leak there.
+    excessBytes += retained - native - maxBytesPerChargedByte * charged;
+    const isDecided = excessBytes > maxUnchargedBytes || (after.isFull && native === 0);
+    if (round === maxRounds || (round >= minRounds && isDecided)) return { costs, problem, isMemberFull: true };
     before = after;
   }
 }

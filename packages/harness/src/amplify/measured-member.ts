@@ -37,6 +37,7 @@ export interface MemberOptions {
 
 /** A turn of the event loop is measured in CPU time, so that other processes do not lengthen it. */
 const reporter = `
+  import { readFileSync } from 'node:fs';
   import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
   const cpuUs = ({ system, user } = process.cpuUsage()) => system + user;
   let [reports, tickUs, longestUs, timer] = [0, 0, 0, null];
@@ -50,8 +51,10 @@ const reporter = `
   process.on('SIGURG', () => {
     gc();
     const spaces = getHeapSpaceStatistics().filter((space) => !space.space_name.startsWith('code'));
-    const { arrayBuffers, rss } = process.memoryUsage();
-    const nativeBytes = rss - getHeapStatistics().total_physical_size - arrayBuffers;
+    const { arrayBuffers } = process.memoryUsage();
+    // The resident size would include the tables that LevelDB has mapped, which the kernel can drop.
+    const anonymousBytes = 1024 * parseInt(readFileSync('/proc/self/status', 'latin1').split('RssAnon:')[1]);
+    const nativeBytes = anonymousBytes - getHeapStatistics().total_physical_size - arrayBuffers;
     console.log(++reports, spaces.reduce((sum, space) => sum + space.space_used_size, arrayBuffers), nativeBytes);
   });`;
 

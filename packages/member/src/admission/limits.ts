@@ -72,7 +72,7 @@ export function poolLimits(budgetBytes: number, tuning = defaultTuning): Readonl
     uploads: memory(1 / 16),
     requests: { ...memory(1 / 32), perAccount: windowBytes + tuning.windowRequests * requestOverheadBytes },
     output: { ...memory(1 / 8), perAccount: wireLimits.maxClientFrameBytes },
-    // A watch cannot wait for room, so each connection is guaranteed more: about 60 watches with the default budget.
+    // A watch cannot wait for room, so each connection is guaranteed more: about 40 watches with the default budget.
     watches: { ...memory(1 / 8), guaranteed: budgetBytes / 32_768 },
     calls: memory(1 / 8),
     lists: { ...memory(3 / 16), isStrict: true },
