@@ -6,6 +6,7 @@ import type { Issuer } from '@conclave/protocol';
 import { SignJWT, UnsecuredJWT } from 'jose';
 import { clientAdmission } from '../../testing/admission.ts';
 import { JwtVerifier } from './jwt-verifier.ts';
+import { parseKeySet } from './key-set.ts';
 
 const first = generateKeyPairSync('ec', { namedCurve: 'P-256' });
 const second = generateKeyPairSync('ec', { namedCurve: 'P-256' });
@@ -160,6 +161,22 @@ test('unusable keys do not spoil a key set, and key IDs may be missing or repeat
   await assert.rejects(verify(sign()), untrusted);
   publish(...rest, second.privateKey.export({ format: 'jwk' }));
   for (const pair of [first, second]) await assert.rejects(verify(sign({}, pair)), { reason: /has no usable key/ });
+});
+
+test('a JWT that is slow to parse is refused, even if it is signed', async () => {
+  const { verify } = setUp();
+  const values = (length: number) => Array.from({ length }, () => ({}));
+  await verify(sign({ groups: values(500) }));
+  await assert.rejects(verify(sign({ groups: values(600) })), /at most 1024 values/);
+  await assert.rejects(verify(sign({}, first, { extra: values(600) })), /at most 1024 values/);
+});
+
+test('a key with an overlong number is refused before it is imported', async () => {
+  const jwk = generateKeyPairSync('rsa', { modulusLength: 2_048 }).publicKey.export({ format: 'jwk' });
+  for (const name of ['n', 'e']) {
+    const { problem } = await parseKeySet({ keys: [{ ...jwk, [name]: 'B'.repeat(2_000) }] });
+    assert.match(problem ?? '', new RegExp(`the number "${name}" of a key has more than`));
+  }
 });
 
 test('known keys outlast an outage of the provider and a change of the claim rules', async () => {

@@ -1,6 +1,7 @@
 import type { KeyObject } from 'node:crypto';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { type Admission, CredentialsError, quote, type VerifiedJwt } from '@conclave/member';
-import { type Issuer, noConnection, ProtocolError } from '@conclave/protocol';
+import { type Issuer, noConnection, ProtocolError, scanJson } from '@conclave/protocol';
 import { base64url, decodeJwt, decodeProtectedHeader, errors, type JWTPayload, jwtVerify } from 'jose';
 import { haveSameKeys, IssuerKeys, type KeysEnvironment, loadKeySet } from './issuer-keys.ts';
 import { algorithms, selectKeys } from './key-set.ts';
@@ -9,6 +10,9 @@ import { algorithms, selectKeys } from './key-set.ts';
 const maxLifetimeSeconds = 86_400;
 /** How far the issuer's clock may be ahead. Expiry has no tolerance, because the member disconnects at `exp`. */
 const clockToleranceSeconds = 60;
+/** Limits on the JSON of a header or a payload. Members parse a payload again whenever the access rules change. */
+const maxItems = 1_024;
+const maxDepth = 16;
 
 /** The fields of a JWT that select its issuer and key. */
 interface Unverified {
@@ -73,6 +77,8 @@ export class JwtVerifier {
       const message = `client ${client} has used up its share of the ${jwts.limits.total} JWT checks`;
       if (!waiting.take(1)) throw new ProtocolError('UNAVAILABLE', message);
       await running.acquire(1);
+      // A malformed JWT fails without waiting for the thread pool, so a thousand of them would share one turn.
+      await yieldToEventLoop();
       return await this.#check(jwt, key);
     } finally {
       waiting.close();
@@ -127,6 +133,10 @@ function payloadOf(jwt: string): string {
 
 /** Keys and key URLs in the header are ignored. */
 function decodeUnverified(jwt: string): Unverified {
+  for (const part of jwt.split('.', 2)) {
+    if (typeof scanJson(Buffer.from(part, 'base64url'), maxItems, maxDepth) === 'string')
+      throw refusal(`a JWT may have at most ${maxItems} values on ${maxDepth} levels: send fewer groups`);
+  }
   try {
     const { alg = 'none', kid } = decodeProtectedHeader(jwt);
     const { aud, client_id: clientId, iss } = decodeJwt(jwt);

@@ -18,6 +18,8 @@ const minRsaBits = 2_048;
 /** Keys to try for one JWT. Several can match if key IDs are missing or repeated. */
 const maxCandidates = 16;
 const maxKeys = 256;
+/** Base64 characters of a key's numbers: 8,192 bits, or 64 for an exponent. Longer ones can take minutes to import. */
+const maxNumberLengths = { n: 1_368, e: 12, x: 90, y: 90 } as const;
 
 export interface SigningKey {
   readonly id: unknown;
@@ -68,6 +70,11 @@ function parseKey(jwk: JsonWebKey): SigningKey | string {
   const supported = algorithmsByKeyType.get(type ?? '') ?? [];
   if (supported.length === 0 || (alg !== undefined && !supported.includes(alg as string))) {
     return 'a key has an unsupported type or algorithm';
+  }
+  for (const [name, maxLength] of Object.entries(maxNumberLengths)) {
+    const number = jwk[name];
+    if (typeof number === 'string' && number.length > maxLength)
+      return `the number "${name}" of a key has more than ${maxLength} characters`;
   }
   try {
     const key = createPublicKey({ key: jwk, format: 'jwk' });
