@@ -78,7 +78,7 @@ export const defaultTuning = {
   defaultTtl: { shortMs: limits.defaultTtlMs as number, longMs: 60_000, largeFleetClients: 3_000 },
   /** Time for the leader to confirm a renewal or a session claim. */
   renewalTimeoutMs: peerTimeoutMs,
-  /** A keepalive batch with this many leases is sent immediately. */
+  /** A keepalive batch with this many leases and holds is sent immediately. */
   fullKeepaliveBatch: 512,
   /** Time that a renewed keepalive waits for the read barrier that confirms its locks. */
   holdCheckTimeoutMs: 100,

@@ -7,7 +7,7 @@ export const costMs = {
   /** Replicating, syncing and applying a small put or delete. */
   write: 0.05,
   writtenByte: 0.000_02,
-  /** One compare or operation in a transaction, or one lock in a multi-lock request. */
+  /** One compare or operation in a transaction. */
   step: 0.02,
   /** Confirming and serving a small read. */
   read: 0.02,
@@ -32,10 +32,14 @@ export const bookkeepingSteps = 3;
 /** Steps charged for each key in a deleted range, which takes 2 to 4 µs. */
 export const stepsPerDeletion = 0.15;
 
+/** Steps charged for each further lock of a request, which may notify 64 holders. */
+const stepsPerClaim = 8;
+
 /** Returns how much more work than a put it is to apply `operation`, in steps. */
 export function stepsOf(operation: ClientOperation): number {
   if (operation.type === 'put' || operation.type === 'delete') return 0;
-  if (operation.type !== 'txn') return bookkeepingSteps + ('claims' in operation ? operation.claims.length : 0);
+  if ('claims' in operation) return bookkeepingSteps + 1 + stepsPerClaim * (operation.claims.length - 1);
+  if (operation.type !== 'txn') return bookkeepingSteps;
   return operation.compares.length + Math.max(stepsOfBranch(operation.then), stepsOfBranch(operation.else));
 }
 

@@ -147,6 +147,7 @@ test('a write saves a lease until its expiry is proposed, and a later renewal wa
   fixture.runFor(100);
   assert.deepEqual(renewed, []);
   fixture.lessor.applied([{ type: 'leaseEnded', lease: 1 }]);
+  fixture.runFor(50);
   assert.deepEqual(renewed, [[null]]);
 });
 
@@ -162,9 +163,9 @@ test('a write that overtakes a queued expiry saves the lease, because its client
     fixture.queue.map((build) => build()),
     [null],
   );
-  assert.deepEqual(renewed, [[1_000]]);
   fixture.queue = null;
   fixture.runFor(1_100);
+  assert.deepEqual(renewed, [[1_000]]);
   assert.equal(fixture.expired.get(1), 1_020 + 1_000 + 1);
 });
 

@@ -31,6 +31,26 @@ test('callers in one turn share a round, and a caller that arrives after it bega
   assert.deepEqual(done, ['a', 'b']);
 });
 
+test('slow waiters continue in later turns, in order', () => {
+  const clock = { ms: 0 };
+  const later: (() => void)[] = [];
+  const stub = stubContext({ clock: { nowMs: () => clock.ms }, machine: { applied: { index: 0 } } });
+  const timers = { ...stub.timers, soon: (run: () => void) => void later.push(run) };
+  const barrier = new ReadBarrier({ ...stub, timers }, { push: () => {} });
+  const done: string[] = [];
+  for (const name of 'abcd') {
+    barrier.wait(() => {
+      done.push(name);
+      clock.ms += 6;
+    });
+    if (name === 'c') barrier.sealRound();
+  }
+  barrier.confirmed([1, 2].map((id) => ({ id, index: 0 as Index })));
+  assert.equal(done.join(''), 'ab');
+  later.shift()?.();
+  assert.deepEqual([done.join(''), later], ['abcd', []]);
+});
+
 test('the barrier holds until the read index is applied', () => {
   const { barrier } = setUp(4);
   const done: boolean[] = [];

@@ -1,10 +1,13 @@
 import type { Index, Output, ReadId } from '@conclave/core';
 import { IdMap } from '@conclave/protocol';
 import type { MemberContext } from '../component.ts';
-import type { Clock } from '../environment.ts';
+import type { Clock, Timers } from '../environment.ts';
 import type { RaftInbox } from './raft-driver.ts';
 
 type BarrierCallback = (confirmed: boolean) => void;
+
+/** Waiters get this much of one turn of the event loop. A slow round can collect seconds of their work. */
+const sliceMs = 10;
 
 interface Round {
   readonly startedMs: number;
@@ -20,10 +23,13 @@ interface Round {
 export class ReadBarrier {
   readonly #driver: RaftInbox;
   readonly #clock: Clock;
+  readonly #timers: Timers;
   #openRound: Round | null = null;
   #inFlight = new IdMap<Round>();
   /** Confirmed rounds whose read index is not applied yet. */
   #parked: { readonly index: Index; readonly round: Round }[] = [];
+  /** The waiters of finished rounds, in order. */
+  readonly #due: (() => void)[] = [];
   #nextId: ReadId = 1;
   /** The lowest ID in flight, or `#nextId`. */
   #oldestId: ReadId = 1;
@@ -32,10 +38,11 @@ export class ReadBarrier {
   #lastRoundMs: number = Number.NEGATIVE_INFINITY;
   #confirmedMs: number = Number.NEGATIVE_INFINITY;
 
-  constructor({ clock, machine }: MemberContext, driver: RaftInbox) {
+  constructor({ clock, machine, timers }: MemberContext, driver: RaftInbox) {
     this.#driver = driver;
     this.#applied = machine.applied.index as Index;
     this.#clock = clock;
+    this.#timers = timers;
   }
 
   /** Start time of the latest round, whatever its outcome. `-Infinity` before the first round. */
@@ -86,7 +93,7 @@ export class ReadBarrier {
   }
 
   rejected(id: ReadId): void {
-    settle(this.#take(id), false);
+    this.#settle(this.#take(id), false);
   }
 
   appliedUpTo(index: Index): void {
@@ -99,7 +106,21 @@ export class ReadBarrier {
 
   #release(round: Round): void {
     this.#confirmedMs = Math.max(this.#confirmedMs, round.startedMs);
-    settle(round, true);
+    this.#settle(round, true);
+  }
+
+  #settle({ waiters }: Round, confirmed: boolean): void {
+    const wasIdle = this.#due.length === 0;
+    for (const done of waiters) this.#due.push(() => done(confirmed));
+    if (wasIdle) this.#callDue();
+  }
+
+  #callDue(): void {
+    const untilMs = this.#isStopped ? Number.POSITIVE_INFINITY : this.#clock.nowMs() + sliceMs;
+    let called = 0;
+    while (called < this.#due.length && this.#clock.nowMs() < untilMs) this.#due[called++]!();
+    this.#due.splice(0, called);
+    if (this.#due.length > 0) this.#timers.soon(() => this.#callDue());
   }
 
   stop(): void {
@@ -108,7 +129,7 @@ export class ReadBarrier {
     this.#inFlight = new IdMap();
     this.#parked = [];
     this.#openRound = null;
-    for (const round of rounds) settle(round, false);
+    for (const round of rounds) this.#settle(round, false);
   }
 
   #take(id: ReadId): Round {
@@ -117,8 +138,4 @@ export class ReadBarrier {
     while (this.#oldestId < this.#nextId && this.#inFlight.get(this.#oldestId) === undefined) this.#oldestId++;
     return round;
   }
-}
-
-function settle({ waiters }: Round, confirmed: boolean): void {
-  for (const done of waiters) done(confirmed);
 }

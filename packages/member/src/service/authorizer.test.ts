@@ -1,37 +1,68 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ProtocolError } from '@conclave/protocol';
+import { AdmissionWorld } from '../../testing/event-loop.ts';
 import { stub, stubContext } from '../../testing/stubs.ts';
 import type { AccessControl } from '../access/access-control.ts';
+import { admissionLimits } from '../admission/limits.ts';
 import { Authorizer } from './authorizer.ts';
 import type { Call } from './calls.ts';
 import type { Request } from './request.ts';
 import type { ServiceClient } from './service-client.ts';
 
-test('a call that is submitted from the reply to a parked call gets a read barrier of its own', () => {
+/** Denies every call but `watchCancel`. `onDecided` gets the request's number. */
+function setUp(onDecided: (id: number) => void) {
+  const world = new AdmissionWorld();
   const barriers: ((isCurrent: boolean) => void)[] = [];
-  const denied: number[] = [];
   const access = stub<AccessControl>({ context: stubContext(), catchUp: (done) => void barriers.push(done) });
   const client = stub<ServiceClient>({
+    flow: world.flow(),
+    isClosed: false,
+    requests: { used: 0, hasRoom: () => true },
     caller: {
-      check: () => ({ permission: 'cluster read', range: null }),
+      check: (_, __, type) => (type === 'watchCancel' ? null : { permission: 'cluster read', range: null }),
       deny: () => new ProtocolError('PERMISSION_DENIED', 'no'),
     },
-    charge: () => {},
   });
   const serve = (request: Request, call: Call): void => {
     try {
-      authorizer.allows(request, call, null);
+      if (authorizer.allows(request, call, null)) onDecided(request.id);
     } catch {
-      if (denied.push(request.id) === 1) submit(2);
+      onDecided(request.id);
     }
   };
-  const submit = (id: number): void => serve(stub<Request>({ id, client }), { type: 'statusRequest', id });
-  const authorizer = new Authorizer(access, serve);
+  const authorizer = new Authorizer(access, world.admission.scheduler, serve);
+  const submit = (id: number, call: Call = { type: 'statusRequest', id }): void =>
+    serve(stub<Request>({ id, client }), call);
+  return { barriers, submit, world };
+}
 
+test('a call that is submitted from the reply to a parked call gets a read barrier of its own', () => {
+  const denied: number[] = [];
+  const { barriers, submit } = setUp((id) => {
+    if (denied.push(id) === 1) submit(2);
+  });
   submit(1);
   barriers.shift()?.(true);
   assert.deepEqual(denied, [1]);
   barriers.shift()?.(true);
   assert.deepEqual([denied, barriers], [[1, 2], []]);
+});
+
+test("parked calls are retried in their client's turns, and later ones without an ID stay behind them", () => {
+  const decided: number[] = [];
+  const { barriers, submit, world } = setUp((id) => {
+    decided.push(id);
+    world.work(admissionLimits.turnMs);
+  });
+  const cancel = { type: 'watchCancel', watch: 1 } as const;
+  submit(1);
+  submit(2, cancel);
+  barriers.shift()?.(true);
+  assert.deepEqual(decided, [1]);
+  submit(3, cancel);
+  world.turn();
+  assert.deepEqual(decided, [1, 2]);
+  world.turn();
+  assert.deepEqual([decided, barriers], [[1, 2, 3], []]);
 });

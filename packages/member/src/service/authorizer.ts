@@ -1,5 +1,6 @@
 import { type ClientOperation, missingForMessage, ProtocolError } from '@conclave/protocol';
 import type { AccessControl } from '../access/access-control.ts';
+import type { Scheduler, Task } from '../admission/scheduler.ts';
 import { bounds } from '../settings.ts';
 import type { Call } from './calls.ts';
 import type { Request } from './request.ts';
@@ -12,6 +13,15 @@ interface Parked {
   isCurrent: boolean | null;
 }
 
+/** The parked calls of one client. Those that are `waiting` for the barrier are older than those `due` for a retry. */
+interface Backlog {
+  readonly waiting: Parked[];
+  readonly due: Parked[];
+  /** Parking a call is cheap, so its work is done in the client's turn. */
+  readonly task: Task;
+  isCatchingUp: boolean;
+}
+
 /**
  * Decides whether a caller may make a call.
  *
@@ -22,13 +32,14 @@ interface Parked {
 export class Authorizer {
   readonly #access: AccessControl;
   readonly #retry: (request: Request, call: Call) => void;
-  readonly #parked = new Map<ServiceClient, Parked[]>();
-  readonly #catchingUp = new Set<ServiceClient>();
+  readonly #scheduler: Scheduler;
+  readonly #backlogs = new Map<ServiceClient, Backlog>();
   #replaying: Parked | null = null;
 
   /** `retry` takes a parked call through its steps again. */
-  constructor(access: AccessControl, retry: (request: Request, call: Call) => void) {
+  constructor(access: AccessControl, scheduler: Scheduler, retry: (request: Request, call: Call) => void) {
     this.#access = access;
+    this.#scheduler = scheduler;
     this.#retry = retry;
   }
 
@@ -36,7 +47,7 @@ export class Authorizer {
   allows(request: Request, call: Call, operation: ClientOperation | null): boolean {
     const { client } = request;
     const { caller } = client;
-    if (!('id' in call) && this.#parked.has(client)) return this.#park(request, call);
+    if (!('id' in call) && this.#isBehindOthers(request)) return this.#park(request, call);
     const missing =
       operation === null
         ? caller.check(missingForMessage, call, call.type)
@@ -49,44 +60,69 @@ export class Authorizer {
     throw new ProtocolError('UNAVAILABLE', 'no leader confirmed the owner of the lease');
   }
 
+  #isBehindOthers(request: Request): boolean {
+    const backlog = this.#backlogs.get(request.client);
+    if (backlog === undefined) return false;
+    return backlog.waiting.length > 0 || (backlog.due.length > 0 && this.#replaying?.request !== request);
+  }
+
+  clientClosed(client: ServiceClient): void {
+    this.#backlogs.get(client)?.task.cancel();
+    this.#backlogs.delete(client);
+  }
+
   #park(request: Request, call: Call): false {
     const { client } = request;
-    const parked = this.#parked.get(client) ?? [];
-    this.#parked.set(client, parked);
-    parked.push({ request, call, isCurrent: null });
-    if (this.#replaying?.request === request) return false;
-    // Calls without an ID are submitted even if the client has no room, so decide now rather than let the queue grow.
-    const isFull = parked.length >= bounds.maxParkedCalls || !('id' in call || client.requests.hasRoom(0));
-    if (isFull) this.#replay(client, parked, false);
-    else this.#catchUp(client);
+    const backlog = this.#backlogs.get(client) ?? this.#createBacklog(client);
+    const { due, waiting } = backlog;
+    const isReplay = this.#replaying?.request === request;
+    (isReplay || due.length === 0 ? waiting : due).push({ request, call, isCurrent: null });
+    if (isReplay) return false;
+    // Calls without an ID are submitted even if the client has no room, so decide one now, or the queue would grow.
+    if (waiting.length + due.length >= bounds.maxParkedCalls || !('id' in call || client.requests.hasRoom(0))) {
+      release(backlog, [...waiting, ...due], false);
+      if (this.#replayNext(client, backlog)) backlog.task.wake(client.requests.used);
+    } else if (due.length === 0) this.#catchUp(client, backlog);
     return false;
   }
 
-  #catchUp(client: ServiceClient): void {
-    if (this.#catchingUp.has(client) || !this.#parked.has(client)) return;
-    this.#catchingUp.add(client);
-    const covered = [...(this.#parked.get(client) ?? [])];
+  #createBacklog(client: ServiceClient): Backlog {
+    const task = this.#scheduler.task(client.flow, 'input', () => this.#replayNext(client, backlog));
+    const backlog: Backlog = { waiting: [], due: [], task, isCatchingUp: false };
+    if (!client.isClosed) this.#backlogs.set(client, backlog);
+    return backlog;
+  }
+
+  #catchUp(client: ServiceClient, backlog: Backlog): void {
+    if (backlog.isCatchingUp) return;
+    backlog.isCatchingUp = true;
+    const covered = [...backlog.waiting];
     this.#access.catchUp((isCurrent) => {
-      this.#catchingUp.delete(client);
-      const { clock } = this.#access.context;
-      const startedMs = clock.nowMs();
-      this.#replay(client, covered, isCurrent);
-      client.charge(clock.nowMs() - startedMs);
+      backlog.isCatchingUp = false;
+      release(backlog, covered, isCurrent);
+      if (!client.isClosed) backlog.task.run(client.requests.used);
     });
   }
 
-  /** Retries all parked calls. The decision is final for those in `covered`, and the others may be parked again. */
-  #replay(client: ServiceClient, covered: readonly Parked[], isCurrent: boolean): void {
-    for (const item of covered) item.isCurrent = isCurrent;
-    const parked = this.#parked.get(client) ?? [];
-    this.#parked.delete(client);
-    for (const item of parked) {
-      if (client.isClosed) break;
-      this.#replaying = item;
+  /** Retries the oldest call that is due. Returns whether there are more. */
+  #replayNext(client: ServiceClient, backlog: Backlog): boolean {
+    const next = backlog.due.shift();
+    if (next !== undefined) {
+      this.#replaying = next;
       client.caller.sawUnknownLease = false;
-      this.#retry(item.request, item.call);
+      this.#retry(next.request, next.call);
+      this.#replaying = null;
     }
-    this.#replaying = null;
-    this.#catchUp(client);
+    if (client.isClosed) return false;
+    if (backlog.due.length > 0) return true;
+    if (backlog.waiting.length > 0) this.#catchUp(client, backlog);
+    else if (!backlog.isCatchingUp && this.#backlogs.get(client) === backlog) this.#backlogs.delete(client);
+    return backlog.due.length > 0;
   }
+}
+
+/** Makes all calls due. The decision is final for those in `covered`, and the others may be parked again. */
+function release({ due, waiting }: Backlog, covered: readonly Parked[], isCurrent: boolean): void {
+  for (const item of covered) item.isCurrent ??= isCurrent;
+  due.unshift(...waiting.splice(0));
 }

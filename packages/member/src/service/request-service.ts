@@ -99,7 +99,7 @@ export class RequestService implements Component {
     this.cluster = new ClusterView(context, peers.membership, this.access.policy);
     this.quotas = new MemberQuotas(context);
     this.writes = new WritePipeline(context, { driver, transfers, messenger: peers.messenger, admission });
-    this.#authorizer = new Authorizer(this.access, (request, call) => this.#serve(request, call));
+    this.#authorizer = new Authorizer(this.access, admission.scheduler, (request, call) => this.#serve(request, call));
     const staleness = new Staleness(context, barrier);
     this.#readServices = { clock: context.clock, machine: context.machine, quotas: this.quotas, staleness };
     this.#reads = new ReadPipeline(context, barrier);
@@ -108,14 +108,14 @@ export class RequestService implements Component {
     this.#joined = new JoinedSessions(this.access);
     this.#proofs = new ProofRequests(context);
     this.#admin = new AdminRequests(context, replication, this.access, stats);
-    this.#clients = new ServiceClients(this.access, unready, (present) => {
+    this.#clients = new ServiceClients(this.access, admission.scheduler, unready, (present) => {
       // Only a member with clients needs prompt entries, commit notices and a recent staleness bound.
       driver.push({ type: 'waiters', present });
       if (present) staleness.start();
       else staleness.stop();
     });
     const onClosed = (client: ServiceClient): void => {
-      for (const part of [this.#clients, this.writes, this.#admin]) part.clientClosed(client);
+      for (const part of [this.#clients, this.#authorizer, this.writes, this.#admin]) part.clientClosed(client);
     };
     const { attachments } = this.#sessions;
     this.#clientServices = { access: this.access, admission, attachments, quotas: this.quotas, watches, onClosed };

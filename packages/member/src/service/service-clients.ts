@@ -2,6 +2,7 @@ import { type Authenticate, originalClusterId, ProtocolError } from '@conclave/p
 import type { AccessRules } from '@conclave/state-machine';
 import type { AccessControl } from '../access/access-control.ts';
 import { costMs } from '../admission/cost.ts';
+import type { Scheduler, Task } from '../admission/scheduler.ts';
 import type { Job } from './job.ts';
 import type { Request } from './request.ts';
 import type { ServiceClient } from './service-client.ts';
@@ -33,10 +34,23 @@ export class ServiceClients {
   readonly #unready: () => string | null;
   readonly #onPresence: (hasClients: boolean) => void;
   readonly #renewing = new WeakSet<ServiceClient>();
+  /** Clients whose credentials have expired. Thousands can share a token, so a task ends them one by one. */
+  readonly #expired = new Set<ServiceClient>();
+  readonly #endExpired: Task;
   /** The access rules that all clients were last checked against. */
   #rules: AccessRules;
 
-  constructor(access: AccessControl, unready: () => string | null, onPresence: (hasClients: boolean) => void) {
+  constructor(
+    access: AccessControl,
+    scheduler: Pick<Scheduler, 'background'>,
+    unready: () => string | null,
+    onPresence: (hasClients: boolean) => void,
+  ) {
+    this.#endExpired = scheduler.background(() => {
+      const [client] = this.#expired;
+      if (client !== undefined && this.#expired.delete(client)) this.#recheck(client, false);
+      return this.#expired.size > 0;
+    });
     this.#access = access;
     this.#unready = unready;
     this.#onPresence = onPresence;
@@ -54,6 +68,7 @@ export class ServiceClients {
   }
 
   clientClosed(client: ServiceClient): void {
+    this.#expired.delete(client);
     if (this.all.delete(client) && this.all.size === 0) this.#onPresence(false);
   }
 
@@ -125,8 +140,9 @@ export class ServiceClients {
     const wallMs = this.#access.context.clock.wallMs();
     for (const client of this.all) {
       client.sweep(nowMs);
-      if (client.caller.hasExpired(wallMs)) this.#recheck(client, false);
+      if (client.caller.hasExpired(wallMs)) this.#expired.add(client);
     }
+    if (this.#expired.size > 0) this.#endExpired.run(0);
   }
 
   /** Applies changed access rules to all clients and their watches. */

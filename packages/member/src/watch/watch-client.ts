@@ -86,7 +86,7 @@ export class WatchClient implements Watcher {
   /** Throws `ProtocolError` if a new watch is refused. Other calls may name a watch that has just ended. */
   handle(call: WatchCreate | WatchCredit | WatchCancel | ProgressRequest): void {
     if (call.type === 'watchCreate') return this.#create(call);
-    for (const id of call.type === 'progressRequest' ? call.watches : [call.watch]) {
+    for (const id of call.type === 'progressRequest' ? new Set(call.watches) : [call.watch]) {
       const watch = this.#watches.get(id);
       if (watch === undefined) continue;
       if (call.type === 'watchCredit') this.#hub.credit(watch, call.bytes);
@@ -142,7 +142,7 @@ export class WatchClient implements Watcher {
 }
 
 /** Estimated memory of a watch and of each selector, excluding keys. */
-const overheadBytes = 512;
+const overheadBytes = 768;
 
 function estimateMemory({ selectors }: Pick<WatchCreate, 'selectors'>): number {
   const keys = selectors.reduce((bytes, { end, key }) => bytes + key.length + (end?.length ?? 0), 0);

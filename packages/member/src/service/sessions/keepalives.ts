@@ -35,8 +35,8 @@ export class Keepalives {
   readonly #timers: Timers;
   readonly #tuning: Tuning;
   #batch: KeepaliveRequest[] = [];
-  /** Number of leases in the batch. */
-  #leaseCount = 0;
+  /** Number of leases and holds in the batch. */
+  #size = 0;
   #sendAtMs = Number.POSITIVE_INFINITY;
   #timer: Cancel | null = null;
   #isStopped = false;
@@ -58,8 +58,8 @@ export class Keepalives {
     if (this.#isStopped) return request.done(null);
     this.#batch.push(request);
     const nowMs = this.#clock.nowMs();
-    this.#leaseCount += request.leases.length;
-    const waitMs = this.#leaseCount < this.#tuning.fullKeepaliveBatch ? this.#maxDelayMs(request.leases) : 0;
+    this.#size += request.leases.length + request.holds.length;
+    const waitMs = this.#size < this.#tuning.fullKeepaliveBatch ? this.#maxDelayMs(request.leases) : 0;
     if (nowMs + waitMs >= this.#sendAtMs) return;
     this.#sendAtMs = nowMs + waitMs;
     this.#timer?.();
@@ -85,7 +85,7 @@ export class Keepalives {
   #sendBatch(): void {
     this.#sendAtMs = Number.POSITIVE_INFINITY;
     this.#timer = null;
-    this.#leaseCount = 0;
+    this.#size = 0;
     const batch = this.#batch.splice(0);
     const round = new Round(this.#machine, this.#timers, this.#tuning.holdCheckTimeoutMs);
     for (const request of batch) {
