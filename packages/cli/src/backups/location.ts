@@ -1,5 +1,6 @@
 import { UsageError } from '../exit.ts';
 import { openDirectory } from './directory-store.ts';
+import type { BucketOptions } from './s3-store.ts';
 import type { BackupStore } from './store.ts';
 
 /** A file or folder. `path` is local if `bucket` is `null`, and otherwise a key with no slash at either end. */
@@ -29,8 +30,8 @@ export function parseLocation(text: string): Location {
 
 export async function openStore(
   { bucket, path }: Location,
-  timeoutMs: number = defaultTimeoutMs,
+  options: BucketOptions = { timeoutMs: defaultTimeoutMs },
 ): Promise<BackupStore> {
   if (bucket === null) return openDirectory(path);
-  return (await import('./s3-store.ts')).openBucket(bucket, path, timeoutMs);
+  return (await import('./s3-store.ts')).openBucket(bucket, path, options);
 }

@@ -1,21 +1,40 @@
 // The AWS SDK is larger than the server, so import this module only on demand.
 import { Agent } from 'node:https';
 import { Readable } from 'node:stream';
-import { DeleteObjectCommand, GetObjectCommand, ListObjectsV2Command, S3Client } from '@aws-sdk/client-s3';
+import {
+  DeleteObjectCommand,
+  GetObjectCommand,
+  ListObjectsV2Command,
+  type PutObjectCommandInput,
+  S3Client,
+} from '@aws-sdk/client-s3';
 import { Upload } from '@aws-sdk/lib-storage';
-import type { BackupStore } from './store.ts';
+import { type BackupStore, TransientError } from './store.ts';
 
 /** A page has up to 1,000 objects. */
 const maxListPages = 1_000;
 
-/** Opens a folder of a bucket. A request fails once its connection has been idle for `timeoutMs`. */
-export function openBucket(bucket: string, folder: string, timeoutMs: number): BackupStore {
+export interface BucketOptions {
+  /** A request fails once its connection has been idle for this long. */
+  readonly timeoutMs: number;
+  /** The server-side encryption of uploads, as the AWS command line's flags of these names ask for it. */
+  readonly sse?: string | undefined;
+  readonly sseKmsKeyId?: string | undefined;
+}
+
+/** Opens a folder of a bucket. */
+export function openBucket(
+  bucket: string,
+  folder: string,
+  { sse, sseKmsKeyId, timeoutMs }: BucketOptions,
+): BackupStore {
   const client = createClient(timeoutMs);
   const prefix = folder === '' ? '' : `${folder}/`;
   const locate = (name: string): string => `s3://${bucket}/${prefix}${name}`;
   const object = (name: string): { Bucket: string; Key: string } => ({ Bucket: bucket, Key: prefix + name });
   const fail = (action: string, name: string) => (cause: unknown) => {
-    throw new Error(`cannot ${action} ${locate(name)}: ${describe(cause as SdkError)}`, { cause });
+    const Failure = isTransient(cause as SdkError) ? TransientError : Error;
+    throw new Failure(`cannot ${action} ${locate(name)}: ${describe(cause as SdkError)}`, { cause });
   };
   return {
     locate,
@@ -39,7 +58,8 @@ export function openBucket(bucket: string, folder: string, timeoutMs: number): B
       }
     },
     async write(name, bytes) {
-      const params = { ...object(name), Body: Readable.from(bytes) };
+      const encryption = { ServerSideEncryption: sse, SSEKMSKeyId: sseKmsKeyId } as Partial<PutObjectCommandInput>;
+      const params = { ...encryption, ...object(name), Body: Readable.from(bytes) };
       await new Upload({ client, params }).done().catch(fail('upload', name));
     },
     async delete(name) {
@@ -73,6 +93,11 @@ function createClient(timeoutMs: number): S3Client {
 
 interface SdkError extends NodeJS.ErrnoException {
   readonly $metadata?: { readonly httpStatusCode?: number };
+}
+
+function isTransient({ $metadata, code = '' }: SdkError): boolean {
+  const status = $metadata?.httpStatusCode ?? 0;
+  return status >= 500 || status === 429 || ['EAI_AGAIN', 'ECONNREFUSED', 'ECONNRESET', 'EPIPE'].includes(code);
 }
 
 function describe({ $metadata, code, message, name }: SdkError): string {

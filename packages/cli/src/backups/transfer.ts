@@ -4,6 +4,7 @@ import { createReadStream } from 'node:fs';
 import { mkdir, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { OnProgress } from '@conclave/server';
 import { StorageError } from '@conclave/storage';
 import { type TemporaryPath, temporaryPath } from '@conclave/trust/files';
@@ -11,11 +12,14 @@ import { UsageError } from '../exit.ts';
 import { formatError } from '../output.ts';
 import { decryptWith, isEncrypted } from './encryption.ts';
 import { type Location, openStore, parseLocation } from './location.ts';
-import type { BackupStore } from './store.ts';
+import { type BackupStore, TransientError } from './store.ts';
 
 /** Read through its descriptor, because a socket or another user's pipe cannot be opened by name. */
 const standardInput = '/dev/stdin';
 const listAdvice = 'Name one of the backups that `conclave snapshot list` prints';
+
+/** The pauses between the attempts of an upload or a download. The AWS SDK itself gives up within a second. */
+const retryDelaysMs = [1_000, 3_000];
 
 /** Creates a private directory for plaintext. It is removed on disposal, and if a signal ends the process. */
 export async function createScratch(): Promise<TemporaryPath> {
@@ -25,12 +29,16 @@ export async function createScratch(): Promise<TemporaryPath> {
 }
 
 /** Stores a backup, reads it back, and returns its SHA-256. */
-export async function storeBackup(store: BackupStore, name: string, bytes: AsyncIterable<Uint8Array>): Promise<string> {
-  const [written, read] = [createHash('sha256'), createHash('sha256')];
-  await store.write(name, hashing(bytes, written));
+export async function storeBackup(
+  store: BackupStore,
+  name: string,
+  open: () => AsyncIterable<Uint8Array>,
+): Promise<string> {
+  const expected = await hashTransfer(async (hash) => store.write(name, hashing(open(), hash)));
   try {
-    for await (const chunk of store.read(name)) read.update(chunk);
-    const [expected, actual] = [written.digest('hex'), read.digest('hex')];
+    const actual = await hashTransfer(async (hash) => {
+      for await (const chunk of store.read(name)) hash.update(chunk);
+    });
     if (actual === expected) return actual;
     throw new Error(`${store.locate(name)} was written with the SHA-256 ${expected}, but reading it gave ${actual}`);
   } catch (cause) {
@@ -39,6 +47,19 @@ export async function storeBackup(store: BackupStore, name: string, bytes: Async
       throw new Error(`${formatError(cause)}. Do not use that backup: ${formatError(error)}`, { cause });
     });
     throw cause;
+  }
+}
+
+/** Repeats a transfer after a short fault. Returns the SHA-256 of the attempt that has succeeded. */
+async function hashTransfer(transfer: (hash: Hash) => Promise<void>, delaysMs = retryDelaysMs): Promise<string> {
+  const hash = createHash('sha256');
+  try {
+    await transfer(hash);
+    return hash.digest('hex');
+  } catch (error) {
+    if (!(error instanceof TransientError) || delaysMs.length === 0) throw error;
+    await delay(delaysMs[0]);
+    return hashTransfer(transfer, delaysMs.slice(1));
   }
 }
 

@@ -61,6 +61,8 @@ const scheduleFlags = {
   keep: withDefault(integer('N', 'number of backups to keep', 1, maxKeep), defaultKeep),
   noPrune: { ...toggle('delete no old backups, for a bucket that expires them'), conflicts: ['keep'] },
   recipient: repeatable(text('AGE_KEY', 'encrypt to this age public key; required for s3://')),
+  sse: text('ALGORITHM', 'ask the bucket for server-side encryption, such as AES256 or aws:kms'),
+  sseKmsKeyId: text('KEY', 'the KMS key for --sse aws:kms'),
   metricsFile: { ...text('FILE', 'write Prometheus metrics to this file'), defaultHelp: `DIR/${metricsName}` },
   once: { ...toggle('save one backup and exit, for cron'), conflicts: ['intervalMs'] },
   ...backupFlags,
@@ -95,6 +97,7 @@ async function runSchedule(flags: ScheduleFlags, destination: string): Promise<n
   const encrypt = flags.recipient.length === 0 ? null : await encryptTo(flags.recipient);
   if (!isLocal && encrypt === null)
     throw new UsageError('backups to s3:// must be encrypted: pass a public key from age-keygen with --recipient');
+  if (isLocal && (flags.sse ?? flags.sseKmsKeyId) !== undefined) throw new UsageError('--sse applies only to s3://');
   // The loop survives every error, so it would keep running with flags that can never work.
   if (!flags.once) await parseTarget(flags);
   if (isLocal) await makeDirectory(destination);
@@ -116,17 +119,17 @@ async function runSchedule(flags: ScheduleFlags, destination: string): Promise<n
 
 /** Returns errors instead of throwing them, so that the schedule survives a transient failure. */
 async function tryBackup(flags: ScheduleFlags, location: Location, encrypt: Cipher | null): Promise<Outcome> {
-  const { keep, timeoutMs = chunkTimeoutMs } = flags;
+  const { keep, sse, sseKmsKeyId, timeoutMs = chunkTimeoutMs } = flags;
   const name = backupName(new Date(), encrypt !== null);
   let backup: Backup | null = null;
   try {
     // This loads the code for S3, whose file may be gone by the time that the cluster is up.
-    using store = await openStore(location, timeoutMs);
+    using store = await openStore(location, { timeoutMs, sse, sseKmsKeyId });
     await using scratch = await createScratch();
     const snapshot = join(scratch.path, 'snapshot');
     await withClient(flags, async ({ client }) => writeSnapshotFile(snapshot, saveSnapshot(client, { timeoutMs })));
     const { keys, revision } = (await testRestore(snapshot, scratch.path)).saved;
-    const sha256 = await storeBackup(store, name, (encrypt ?? createReadStream)(snapshot));
+    const sha256 = await storeBackup(store, name, () => (encrypt ?? createReadStream)(snapshot));
     backup = { file: store.locate(name), sha256, keys, revision, removed: [] };
     if (!flags.noPrune) for await (const removed of pruneBackups(store, name, keep)) backup.removed.push(removed);
     return { backup, failure: null };

@@ -111,6 +111,21 @@ test('backups go to a bucket, survive its faults, and restore a cluster that los
     );
   });
 
+  await context.test('a backup outlasts refused uploads and a cut download, and can ask for encryption', async () => {
+    const seen = { uploads: 0, downloads: 0, encryption: new Set() };
+    using _fault = store.inject(({ headers, method, url }, response, forward) => {
+      if (url?.includes('?uploads') && seen.uploads++ < 3) {
+        seen.encryption.add(headers['x-amz-server-side-encryption']);
+        return refuse(response, 503, 'SlowDown');
+      }
+      if (method !== 'GET' || !url?.includes('.age') || seen.downloads++ > 0) return forward();
+      response.writeHead(200, { 'content-length': 1_000 }).write('cut', () => response.destroy());
+    });
+    const { file } = await save('--no-prune', '--sse=AES256');
+    assert.deepEqual(seen, { uploads: 4, downloads: 2, encryption: new Set(['AES256']) });
+    assert.ok((await list()).includes(file), `${file} is not in the bucket`);
+  });
+
   await context.test('a schedule outlasts a store that hangs, and a signal leaves no plaintext', async () => {
     using hang = store.inject(() => {});
     const args = ['snapshot', ...schedule('--no-prune', '--interval=1s', '--timeout=2s')];
