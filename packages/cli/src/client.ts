@@ -5,7 +5,7 @@ import { readCaFile } from '@conclave/client/internal/node';
 import { formatDuration } from '@conclave/server/units';
 import { duration, type Flag, type FlagTable, given, text, toggle } from './command-line/flag.ts';
 import { readCredentials } from './credentials.ts';
-import { exitCode, UsageError } from './exit.ts';
+import { CommandFailed, exitCode, UsageError } from './exit.ts';
 import { type NamespaceFlags, warnIfNamespaceRepeated } from './namespace.ts';
 import { formatError, json, type OutputFlags, printError, warnOnce } from './output.ts';
 
@@ -129,7 +129,7 @@ function userName(): string {
 
 /** The SDK's default would print a stack trace. */
 function onError(error: unknown, where: string): void {
-  printError(`conclave: ${where}: ${formatError(error)}`);
+  if (!(error instanceof CommandFailed)) printError(`conclave: ${where}: ${formatError(error)}`);
 }
 
 export interface Connection {

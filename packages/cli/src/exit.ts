@@ -59,6 +59,11 @@ export class AccessDenied extends CommandError {
   override readonly exitCode: number = exitCode.denied;
 }
 
+/** The child command after `--` has failed. It has explained that itself, and its exit code is passed on. */
+export class CommandFailed extends Error {
+  override readonly name = 'CommandFailed';
+}
+
 /** The child command after `--` failed to start. */
 export class CommandNotStarted extends CommandError {
   override readonly name = 'CommandNotStarted';

@@ -4,7 +4,7 @@ import { type Connection, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { given } from '../command-line/flag.ts';
 import { missingCommand } from '../command-line/missing-command.ts';
-import { CommandNotStarted, exitCode } from '../exit.ts';
+import { CommandFailed, CommandNotStarted, exitCode } from '../exit.ts';
 import { resolveKillAfter, type SessionFlags, sessionFlags } from '../hold.ts';
 import { namespaceEnvironment } from '../namespace.ts';
 import { type OutputFlags, printError } from '../output.ts';
@@ -81,7 +81,7 @@ async function runJob(
     // An interrupted run must not be recorded as an outcome.
     if (wasSignaled || result.wasTerminated) interrupted.abort();
     interrupted.signal.throwIfAborted();
-    if (code !== exitCode.ok) throw new Error(`command exited with code ${code}`);
+    if (code !== exitCode.ok) throw new CommandFailed(`command exited with code ${code}`);
     return { exitCode: code };
   };
   try {

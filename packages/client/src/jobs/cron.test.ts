@@ -505,3 +505,15 @@ test('whatever is stored in its keys, a job runs again after repairCron', async 
     assert.equal((await listCronRuns(client, 'job'))[0]?.state, 'done', label);
   }
 });
+
+test("a job's exception reaches onError, or else that of the client", async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client, network } = await harness.client();
+  const exception = new Error('the invoices were not sent');
+  const fail = (): never => assert.fail(exception);
+  const errors: unknown[] = [];
+  await using _own = cron(client, 'own', everySecond, fail, { onError: (error) => errors.push(error) });
+  await using _default = cron(client, 'default', everySecond, fail);
+  await until(() => errors.length > 0 && network.errors.length > 0);
+  assert.deepEqual(new Set([...errors, ...network.errors]), new Set([exception]));
+});

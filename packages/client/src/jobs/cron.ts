@@ -60,7 +60,7 @@ export interface CronOptions {
   readonly signal?: AbortSignal;
   /** Called when a run ends on this instance. `cause` is the job's exception, or `null`. Default: none. */
   readonly onRun?: (run: CronRun, cause: unknown) => void;
-  /** Called on scheduling errors, such as a lost lock. The instance keeps trying. Default: the client's `onError`. */
+  /** Gets the job's exceptions, and errors such as a lost lock. The instance continues. Default: the client's. */
   readonly onError?: (error: unknown) => void;
 }
 
@@ -171,7 +171,7 @@ class CronInstance implements CronHandle {
 
   #handleError(error: unknown): void {
     const { onError } = this.#options;
-    if (onError === undefined) this.#report(error, 'scheduling');
+    if (onError === undefined) getCore(this.#client).environment.report(error, `cron ${this.#name}`);
     else this.#callListener(() => onError(error), 'onError');
   }
 

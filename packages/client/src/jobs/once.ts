@@ -54,7 +54,7 @@ export type OnceOutcome = JobOutcome & {
  *
  * If the instance crashes during the run, another one retries with a larger fence, so the job should be idempotent. The
  * result must be JSON of at most 64 KiB. `timeoutMs` limits the wait for other instances, not the job.
- * If the cluster refuses to record the outcome, the call reports that to the client's `onError` and keeps trying.
+ * A failure also reaches the client's `onError`. So does a refusal to record the outcome, and the call keeps trying.
  * @throws `LOCK_LOST` if this instance lost the job's lock during the run.
  * @throws `JobNotStartedError` if the job throws it.
  */

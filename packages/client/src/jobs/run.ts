@@ -88,7 +88,7 @@ export interface RunPlan {
   /** Marks the run as finished, and returns the outcome as it was recorded. Must be idempotent. */
   readonly end: (outcome: JobOutcome) => Promise<JobOutcome>;
   readonly run: (context: JobContext) => unknown;
-  /** Called if `end` fails and will be retried. */
+  /** Called if the run has failed, and if `end` fails and will be retried. */
   readonly onError: (error: unknown) => void;
 }
 
@@ -105,6 +105,7 @@ export async function executeRun(
   if (interrupted !== null && interrupted.attempt >= (options.maxAttempts ?? defaultMaxAttempts)) {
     const error = `the job was interrupted ${interrupted.attempt} times`;
     const outcome = await plan.end({ ...interrupted, state: 'failed', error, endedAt: now(client) });
+    plan.onError(new Error(`${plan.label}: ${error}`));
     return { outcome, cause: null, ran: false };
   }
   const { session } = lock.guard().holder;
@@ -112,6 +113,7 @@ export async function executeRun(
   const start = { by, fence: lock.fence, attempt: (interrupted?.attempt ?? 0) + 1, startedAt: now(client) };
   await plan.begin(start);
   const { cause, ...result } = await callJob(plan, start.attempt);
+  if (result.state === 'failed') plan.onError(cause);
   const outcome = await recordOutcome(client, plan, { ...result, ...start, endedAt: now(client) });
   return { outcome, cause, ran: true };
 }

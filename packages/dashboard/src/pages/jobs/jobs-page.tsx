@@ -16,6 +16,8 @@ export function JobsPage(): JSX.Element {
   const kind = show === 'once' ? 'once' : 'cron';
   const { error, found: namespaces, isDone } = useJobNamespaces(namespace);
   const selected: JobId | null = job === null ? null : { namespace, kind, name: job };
+  // Without any namespace that the user may read, an empty list would claim that there are no jobs.
+  const isAllowed = namespaces.includes(namespace) || (namespace === '' && (namespaces.length > 0 || !isDone));
   return (
     <>
       <div class="page-head">
@@ -34,7 +36,7 @@ export function JobsPage(): JSX.Element {
         />
       </div>
       <Failure error={error} />
-      {namespace === '' || namespaces.includes(namespace) ? (
+      {isAllowed ? (
         <div class={selected === null ? 'stack' : 'split has-selection'}>
           <JobList
             key={`${kind} ${namespaces.join()}`}
