@@ -11,6 +11,7 @@ export {
   emergencyOf,
   emergencyReason,
   findRepeatedField,
+  foldSubject,
   limits,
   type MemberDetails,
   type MemberSample,

@@ -1,6 +1,13 @@
 // Each schema has the same name as its type. Only the types are public: other packages use the codec functions.
 export * from './access/audit.ts';
-export { builtInRoles, describeGrant, nonAdminGrants, Permissions, printable } from './access/permissions.ts';
+export {
+  builtInRoles,
+  describeGrant,
+  foldSubject,
+  nonAdminGrants,
+  Permissions,
+  printable,
+} from './access/permissions.ts';
 export * from './access/required-permissions.ts';
 export * from './cluster-quotas.ts';
 export {
@@ -66,6 +73,7 @@ export * from './protocol-version.ts';
 export { findRepeatedField } from './repeated-field.ts';
 export type { Review } from './review.ts';
 export { truncateUtf8, utf8Length } from './schema/utf8.ts';
+export { isBytes } from './schema/violation.ts';
 export * from './secret-fields.ts';
 export { maxMetadataFields, processName, type SessionMetadata } from './session-metadata.ts';
 export type * from './stats.ts';

@@ -5,11 +5,11 @@ import { refreshLogin } from './code-flow.ts';
 test('overlapping refreshes use the refresh token once, and a failed one can be tried again', async (t) => {
   const issuer = 'https://sso.example';
   const provider = { name: 'sso', issuer, clientId: 'conclave', scope: 'openid' };
-  const login = { provider, idToken: 'id', refreshToken: 'refresh', refreshAtMs: 0, expiresAtMs: 0 };
+  const login = { provider, idToken: 'id', refreshToken: 'refresh', scope: 'openid', refreshAtMs: 0, expiresAtMs: 0 };
   let uses = 0;
-  t.mock.method(globalThis, 'fetch', async (url: string) => {
+  t.mock.method(globalThis, 'fetch', async (url: string, { body }: RequestInit) => {
     if (!url.endsWith('/token')) return Response.json({ issuer, token_endpoint: `${issuer}/token` });
-    uses++;
+    if (new URLSearchParams(body as URLSearchParams).get('scope') === 'openid') uses++;
     return Response.json({ error: 'temporarily_unavailable' }, { status: 400 });
   });
   for (const expected of [1, 2]) {

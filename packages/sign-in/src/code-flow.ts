@@ -28,6 +28,8 @@ export interface Login {
   readonly idToken: string;
   /** `null` if the login ends when its ID token expires. */
   readonly refreshToken: string | null;
+  /** The scopes that the provider has granted. It would refuse a refresh that names any other. */
+  readonly scope: string;
   readonly refreshAtMs: number;
   readonly expiresAtMs: number;
 }
@@ -95,11 +97,11 @@ async function requestRefresh(login: Login): Promise<Login> {
   if (refreshToken === null) return login;
   const ended = { ...login, refreshToken: null };
   return withServer(provider, async (server, client, options) => {
-    const response = await oauth.refreshTokenGrantRequest(server, client, oauth.None(), refreshToken, options);
+    // Okta returns an ID token only if the request names the scope `openid` again.
+    const request = { ...options, additionalParameters: { scope: login.scope } };
+    const response = await oauth.refreshTokenGrantRequest(server, client, oauth.None(), refreshToken, request);
     try {
-      return (
-        toLogin(provider, await oauth.processRefreshTokenResponse(server, client, response), refreshToken) ?? ended
-      );
+      return toLogin(provider, await oauth.processRefreshTokenResponse(server, client, response), login) ?? ended;
     } catch (error) {
       if (error instanceof oauth.ResponseBodyError && error.error === 'invalid_grant') return ended;
       throw error;
@@ -107,9 +109,9 @@ async function requestRefresh(login: Login): Promise<Login> {
   });
 }
 
-/** Returns `null` without an ID token. A provider that does not rotate refresh tokens may leave the `previous` out. */
-function toLogin(provider: Provider, tokens: oauth.TokenEndpointResponse, previous: string | null): Login | null {
-  const { id_token: idToken, refresh_token: refreshToken = previous } = tokens;
+/** Returns `null` without an ID token. A provider that does not rotate refresh tokens may leave it out. */
+function toLogin(provider: Provider, tokens: oauth.TokenEndpointResponse, previous: Login | null): Login | null {
+  const { id_token: idToken, refresh_token: refreshToken = previous?.refreshToken ?? null } = tokens;
   const claims = oauth.getValidatedIdTokenClaims(tokens);
   if (idToken === undefined || claims === undefined) return null;
   const nowMs = Date.now();
@@ -118,9 +120,19 @@ function toLogin(provider: Provider, tokens: oauth.TokenEndpointResponse, previo
     provider,
     idToken,
     refreshToken,
+    scope: previous?.scope ?? grantedScope(provider, tokens),
     refreshAtMs: nowMs + lifetimeMs * refreshShare,
     expiresAtMs: nowMs + lifetimeMs,
   };
+}
+
+/** Some providers list only the scopes of the access token, so `openid` always counts. */
+function grantedScope({ scope: requested }: Provider, { scope = requested }: oauth.TokenEndpointResponse): string {
+  const granted = new Set(['openid', ...scope.split(' ')]);
+  return requested
+    .split(' ')
+    .filter((name) => granted.has(name))
+    .join(' ');
 }
 
 /** Asks the issuer for its endpoints. A cluster that could name them could have the code sent to itself. */

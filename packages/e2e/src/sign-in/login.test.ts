@@ -56,7 +56,7 @@ test('a first login needs a confirmation, and one that is canceled or refused sa
   for (const [name, reason] of [
     ['nobody', /cannot sign in with acme at .*: canceled \(access_denied\)/],
     ['guest', /no rule matches the JWT with the subject guest@acme.example/],
-    ['mallory', /has not verified the email address "bo@acme.example"/],
+    ['mallory', /An address that is not verified does not count/],
   ] as const) {
     const { code, stderr } = await login(name);
     assert.match(stderr, reason);

@@ -267,6 +267,23 @@ test('a subject claim names the principal, unless it is missing or an unverified
     );
 });
 
+test('an unverified address matches no rule, and a sign-in must be for this client', async (t) => {
+  const cluster = await start(t);
+  const email = 'boss@acme.example';
+  const rules = issuer.rules.map(({ roles }) => ({ claims: { email }, roles }));
+  await cluster.change({ type: 'issuerSet', issuer: { ...issuer, rules, signInScope: 'openid email' } });
+  await cluster.connect({ credentials: jwt({ email, azp: issuer.audience }) }).wait('welcome');
+  for (const claims of [{ email_verified: false }, { azp: 'another client' }])
+    assert.equal(await handshakeOf(cluster.connect({ credentials: jwt({ email, ...claims }) })), 'UNAUTHENTICATED');
+});
+
+test("blocking a provider's subject ignores its case", async (t) => {
+  const cluster = await start(t);
+  await cluster.change({ type: 'issuerSet', issuer });
+  await cluster.change({ type: 'blockSet', principal: 'ci/ann.LEE', blocked: true });
+  assert.equal(await handshakeOf(cluster.connect({ credentials: jwt({ sub: 'Ann.Lee' }) })), 'UNAUTHENTICATED');
+});
+
 test('a new subject claim makes clients reconnect under their new name', async (t) => {
   const cluster = await start(t);
   await cluster.change({ type: 'issuerSet', issuer });

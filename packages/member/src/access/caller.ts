@@ -119,7 +119,7 @@ export class Caller {
     if (this.principal !== null && principal !== this.principal) {
       return `the connection belongs to ${this.principal}, but the credentials are for ${principal}`;
     }
-    if (this.#machine.rules.blocked.has(principal)) return `${principal} is blocked`;
+    if (this.#machine.rules.isBlocked(principal)) return `${principal} is blocked`;
     if (!hasExpired(subject, context.clock.wallMs())) return null;
     const name = kind === 'token' ? `access token ${tokenId}` : kind === 'jwt' ? 'the JWT' : 'the certificate';
     return `${name} of ${principal} expired at ${new Date(expiresAtMs ?? 0).toISOString()}`;

@@ -50,8 +50,16 @@ export function identify(credential: Credential, rules: AccessRules): Subject | 
       return { ...anonymous, principal, expiresAtMs: credential.expiresAtMs, roles };
     }
     case 'jwt':
-      return identifyWorkload(credential.issuer, JSON.parse(credential.payload) as Claims, rules);
+      return identifyWorkload(credential.issuer, readClaims(credential.payload), rules);
   }
+}
+
+/** Leaves out an address that the provider has not verified, because anyone can enter another person's. */
+function readClaims(payload: string): Claims {
+  const claims = JSON.parse(payload) as Record<string, unknown>;
+  // Amazon Cognito sends this flag as a string, and Entra ID omits it.
+  if (claims['email_verified'] === false || claims['email_verified'] === 'false') delete claims['email'];
+  return claims;
 }
 
 const verifiedFields = ['issuer', 'audience', 'keys', 'keysUrl', 'ca', 'subjectClaim'] as const;
@@ -63,7 +71,10 @@ function identifyWorkload(verifier: Issuer, claims: Claims, rules: AccessRules):
     // The JWT may still be valid, so this error lets the client reconnect with it.
     return new ProtocolError('UNAVAILABLE', 'the issuer has changed, so the JWT must be verified again');
   }
-  const { exp, sub } = claims;
+  const { azp = issuer.audience, exp, sub } = claims;
+  // Another client of the provider can name this one as a further audience (OpenID Connect Core §3.1.3.7).
+  if (issuer.signInScope !== null && azp !== issuer.audience)
+    return unauthenticated(`the JWT was issued to the client ${quote(azp)}, which is not this cluster's`);
   const expiresAtMs = typeof exp === 'number' ? Math.floor(exp * 1_000) : Number.NaN;
   if (!Number.isSafeInteger(expiresAtMs) || expiresAtMs < 0) return unauthenticated('the JWT has no valid exp claim');
   const subject = readSubject(issuer, claims);
@@ -85,15 +96,12 @@ function identifyWorkload(verifier: Issuer, claims: Claims, rules: AccessRules):
 /** Returns the part of a JWT's principal that follows the issuer's name. */
 function readSubject({ subjectClaim }: Issuer, claims: Claims): string | ProtocolError {
   // Some providers, such as Duende IdentityServer, give a `sub` only to people. RFC 9068 §2.2 uses the client's ID.
-  const { client_id: clientId, email_verified: isVerified, sub = clientId } = claims;
+  const { client_id: clientId, sub = clientId } = claims;
   const subject = subjectClaim === null ? sub : readClaim(claims, subjectClaim);
   if (!isName(subject)) {
     const claim = subjectClaim === null ? 'a sub or client_id claim that is' : `the claim ${subjectClaim} as`;
-    return unauthenticated(`the JWT needs ${claim} a string without control characters`);
-  }
-  // Anyone can enter another person's address. Amazon Cognito sends this flag as a string, and Entra ID omits it.
-  if (/^\/?email$/.test(subjectClaim ?? '') && (isVerified === false || isVerified === 'false')) {
-    return unauthenticated(`the identity provider has not verified the email address ${quote(subject)}`);
+    const note = /^\/?email$/.test(subjectClaim ?? '') ? '. An address that is not verified does not count' : '';
+    return unauthenticated(`the JWT needs ${claim} a string without control characters${note}`);
   }
   return subject;
 }

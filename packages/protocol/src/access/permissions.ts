@@ -140,3 +140,8 @@ export function printable(bytes: Uint8Array): string {
   }
   return bytes.length > maxPrintedBytes ? `${text}...` : text;
 }
+
+/** Lowers the case of the subject in `ISSUER/SUBJECT`. Directories keep an address as somebody once typed it. */
+export function foldSubject(principal: string): string {
+  return principal.replace(/\/.*/s, (subject) => subject.toLowerCase());
+}

@@ -2,7 +2,7 @@
 import type { Reader } from './reader.ts';
 import type { Schema } from './schema.ts';
 import { utf8Length } from './utf8.ts';
-import { SchemaViolation, tooLarge, wrongType } from './violation.ts';
+import { isBytes, SchemaViolation, tooLarge, wrongType } from './violation.ts';
 
 export const boolean: Schema<boolean> = {
   shape: { kind: 'boolean' },
@@ -40,7 +40,7 @@ export function bytes(min: number, max: number): Schema<Uint8Array> {
   return {
     shape: { kind: 'bytes', min, max },
     write: (value, writer) => {
-      if (!(value instanceof Uint8Array)) throw wrongType('bytes', value);
+      if (!isBytes(value)) throw wrongType('bytes', value);
       writer.bytes(check(value));
     },
     read: (reader) => check(reader.bytes()),

@@ -32,12 +32,17 @@ export function tooLarge(size: number, unit: string, limit: number): SchemaViola
   return new SchemaViolation(`${size} ${unit}, the limit is ${limit}`, limit);
 }
 
+/** Accepts Node.js Buffers, and Uint8Arrays from other realms such as jsdom's, where `instanceof` fails. */
+export function isBytes(value: unknown): value is Uint8Array {
+  return value instanceof Uint8Array || Object.prototype.toString.call(value) === '[object Uint8Array]';
+}
+
 export function wrongType(expected: string, value: unknown): SchemaViolation {
   return new SchemaViolation(`expected ${expected}, got ${describeValue(value)}`);
 }
 
 function describeValue(value: unknown): string {
   if (value === null || typeof value === 'number') return String(value);
-  if (value instanceof Uint8Array) return 'bytes';
+  if (isBytes(value)) return 'bytes';
   return Array.isArray(value) ? 'an array' : typeof value;
 }

@@ -3,6 +3,7 @@ import {
   builtInRoles,
   decodeResult,
   encodeResult,
+  foldSubject,
   type Issuer,
   type Principal,
   type Role,
@@ -30,6 +31,7 @@ export class AccessRules {
   readonly principals: ReadonlyMap<string, Principal>;
   readonly issuers: ReadonlyMap<string, Issuer>;
   readonly blocked: ReadonlySet<string>;
+  readonly #foldedBlocked: ReadonlySet<string>;
   /** Keyed by hash, as a Latin-1 string. */
   readonly tokens: ReadonlyMap<string, TokenDescription>;
 
@@ -47,7 +49,12 @@ export class AccessRules {
     this.principals = byName(listing.principals);
     this.issuers = byName(listing.issuers);
     this.blocked = new Set(listing.blocked);
+    this.#foldedBlocked = new Set(listing.blocked.map(foldSubject));
     this.tokens = new Map(listing.tokens.map((token, i) => [hashes[i]!, token]));
+  }
+
+  isBlocked(principal: string): boolean {
+    return this.#foldedBlocked.has(foldSubject(principal));
   }
 
   /** The lookup is by hash, so its timing reveals nothing about a token. */

@@ -1,5 +1,5 @@
 import { blockPrincipal, deletePrincipal, setPrincipal, unblockPrincipal } from '@conclave/client/admin';
-import { getAccessRules } from '@conclave/client/internal';
+import { foldSubject, getAccessRules } from '@conclave/client/internal';
 import { clientFlags, reason, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { repeatable, required, text } from '../../command-line/flag.ts';
@@ -38,6 +38,8 @@ const set = command({
   },
 });
 
+const isSame = (a: string, b: string): boolean => foldSubject(a) === foldSubject(b);
+
 function lockOut(summary: string, change: typeof blockPrincipal, outcome: string): Command {
   return command({
     summary,
@@ -47,7 +49,7 @@ function lockOut(summary: string, change: typeof blockPrincipal, outcome: string
       await revokeAccess(flags, async ({ call, client }) => {
         await change(client, name, call);
         const line = `${name} ${outcome}`;
-        return { data: { principal: name }, line, lost: 'credentials', concerns: (owner) => owner === name };
+        return { data: { principal: name }, line, lost: 'credentials', concerns: (owner) => isSame(owner, name) };
       });
     },
   });
@@ -58,8 +60,13 @@ const unblock = command({
   arguments: ['NAME'],
   flags: { reason, ...clientFlags },
   async run(flags, name) {
-    await withClient(flags, async ({ call, client }) => unblockPrincipal(client, name, call));
-    report(flags, { principal: name }, `${name} unblocked`);
+    const found = await withClient(flags, async ({ call, client }) => {
+      const blocked = (await getAccessRules(client, call)).blocked.filter((other) => isSame(other, name));
+      // The cluster refuses an unknown principal or issuer.
+      for (const each of new Set([name, ...blocked])) await unblockPrincipal(client, each, call);
+      return blocked;
+    });
+    report(flags, { principal: name }, `${name} ${found.length > 0 ? 'unblocked' : 'was not blocked'}`);
   },
 });
 

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
-import { listIssuers, whoami } from '@conclave/client/admin';
+import { whoami } from '@conclave/client/admin';
+import { getAccessRules } from '@conclave/client/internal';
 import { inspectConfig, type Policy, type Schema, updatePolicy } from '@conclave/config';
 import {
   configLimits,
@@ -14,7 +15,7 @@ import { reason, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { duration, given, integer, parsed, repeatable, text, toggle } from '../../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
-import { type Cell, formatError, printJson, printLine, report } from '../../output.ts';
+import { type Cell, formatError, printError, printJson, printLine, report } from '../../output.ts';
 import { type DocumentFlags, documentFlags, parseJson, withDocument } from './document.ts';
 import { parseRecipient, storeSchemaAndEncrypt } from './secrets.ts';
 
@@ -85,7 +86,7 @@ export const policy: Command = command({
       if (stored === null) throw new NegativeResult(`${name} has no policy`);
       return report(flags, { name, policy: stored }, policyRows(stored));
     }
-    if (people !== undefined) await checkIssuer(flags, people);
+    if (people !== undefined || approval !== undefined) await checkNames(flags, people, approval);
     const result = await changePolicy(flags, name, (stored) => {
       const kept: Policy = { ...(clear ? cleared(stored) : stored), ...replaced };
       if (!changesRollout) return kept;
@@ -97,12 +98,18 @@ export const policy: Command = command({
   },
 });
 
-/** With a mistyped issuer, nobody could propose or approve. Only an admin may list the issuers. */
-async function checkIssuer(flags: DocumentFlags, issuer: string): Promise<void> {
+/** With a mistyped issuer or role, nobody could approve. Only an admin may list them. */
+async function checkNames(flags: DocumentFlags, issuer: string | undefined, role: string | undefined): Promise<void> {
   await withClient(flags, async ({ call, client }) => {
     if (!(await whoami(client, call)).allows('admin')) return;
-    if ((await listIssuers(client, call)).some(({ name }) => name === issuer)) return;
-    throw new UsageError(`--people must name an issuer from \`conclave issuer list\`, got ${issuer}`);
+    const { issuers, roles } = await getAccessRules(client, call);
+    if (issuer !== undefined && !issuers.some(({ name }) => name === issuer))
+      throw new UsageError(`--people must name an issuer from \`conclave issuer list\`, got ${issuer}`);
+    const names = roles.map(({ name }) => name);
+    if (role !== undefined && !names.includes(role))
+      printError(
+        `conclave config: nobody can approve until the role ${role} exists. The roles are ${names.join(', ')}`,
+      );
   });
 }
 
