@@ -1,5 +1,5 @@
 // Runtime validation of arguments. Types do not catch values from JSON, environment variables and casts.
-import { utf8Length } from '@conclave/protocol';
+import { isBytes, utf8Length } from '@conclave/protocol';
 import { ConclaveError } from './error.ts';
 
 /** The values that one argument or option accepts. */
@@ -152,11 +152,6 @@ export function needsValue(rule: Rule): Rule {
 
 export function orNull({ accepts, expected }: Rule): Rule {
   return { expected: `${expected}, or null`, accepts: (value) => value === null || accepts(value) };
-}
-
-/** Accepts Node.js Buffers, and Uint8Arrays from other realms such as Jest's, where `instanceof` fails. */
-export function isBytes(value: unknown): value is Uint8Array {
-  return value instanceof Uint8Array || Object.prototype.toString.call(value) === '[object Uint8Array]';
 }
 
 function rejectMisspelled(name: string, rules: RuleTable): void {

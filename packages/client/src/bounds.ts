@@ -31,7 +31,7 @@ export const bounds = {
   minSilenceMs: 250,
   /** Allowance for timers, which may fire a fraction of a millisecond early. */
   timerToleranceMs: 2,
-  /** Concurrent connection attempts. */
+  /** Concurrent connection attempts. As many patient ones can be open besides. */
   maxConnectionAttempts: 4,
   /** Delay before the next address is tried in parallel (the Connection Attempt Delay of RFC 8305). */
   attemptDelayMs: 250,
@@ -39,6 +39,8 @@ export const bounds = {
   silentAttemptMs: 1_000,
   /** Time limit for a socket to open, and for the welcome. Matches the member's time limit for the hello. */
   maxWelcomeMs: 5_000,
+  /** One attempt at each address gets this long to open instead, because a lookup or a proxy can be that slow. */
+  patientAttemptMs: 60_000,
   /** A move to another member waits this long for watches to catch up, and then this long for pending responses. */
   maxMoveStepMs: 250,
   movePollMs: 1,
@@ -55,6 +57,8 @@ export const bounds = {
   maxCredentialsRetryMs: 5_000,
   /** Renewal interval for credentials that have already expired by this machine's clock. */
   blindRenewalMs: 30_000,
+  /** The client closes a session that it opened for a lock's `ttlMs` once no lock has used it for this long. */
+  unusedSessionMs: 30_000,
   /** How long `close` waits for sessions to close in the cluster. */
   closeTimeoutMs: 2_000,
   /** An idle client in a large fleet waits before it reconnects, for up to this share of the time that it can spare. */

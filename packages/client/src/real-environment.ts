@@ -31,6 +31,8 @@ function createEndOfTurnScheduler(): (run: () => void) => void {
   // Created on first use, because workerd also loads this module and may have no message channels.
   let channel: MessageChannel | undefined;
   return (run) => {
+    // Jest's jsdom has neither.
+    if (typeof MessageChannel === 'undefined') return void setTimeout(run);
     queue.push(run);
     channel ??= new MessageChannel();
     // oxlint-disable-next-line unicorn/prefer-add-event-listener -- unlike a listener, this also starts the port

@@ -1,5 +1,5 @@
-import { limits } from '@conclave/protocol';
-import { checkSize, invalidArgument, isBytes, textOrBytes } from './argument.ts';
+import { isBytes, limits } from '@conclave/protocol';
+import { checkSize, invalidArgument, textOrBytes } from './argument.ts';
 import { ConclaveError } from './error.ts';
 
 const encoder: TextEncoder = new TextEncoder();

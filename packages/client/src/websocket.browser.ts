@@ -28,9 +28,9 @@ export function openStandardSocket(Implementation: typeof WebSocket, url: string
     hint = '';
     if (!closed) events.opened();
   });
-  socket.addEventListener('message', ({ data }: MessageEvent<unknown>) => {
+  socket.addEventListener('message', ({ data }: MessageEvent<ArrayBuffer | string>) => {
     if (closed) return;
-    if (!(data instanceof ArrayBuffer)) return end('received a text frame');
+    if (typeof data === 'string') return end('received a text frame');
     events.received(new Uint8Array(data));
   });
   // Error events carry no detail. The close event that follows has the reason.

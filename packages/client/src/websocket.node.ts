@@ -41,8 +41,8 @@ function open(url: string, events: SocketEvents, trust: Trust, metadata: Session
   });
   socket.on('message', (data, isBinary) => {
     if (closed) return;
-    if (!isBinary || !(data instanceof Uint8Array)) return end('received a text frame');
-    events.received(data);
+    if (!isBinary) return end('received a text frame');
+    events.received(data as Buffer);
   });
   socket.on('unexpected-response', (_, response) => {
     void readReason(response).then((reason) => {

@@ -1,7 +1,7 @@
 import { limits } from './limits.ts';
 import { record } from './schema/primitives.ts';
 import type { Schema } from './schema/schema.ts';
-import { tooLarge, wrongType } from './schema/violation.ts';
+import { isBytes, tooLarge, wrongType } from './schema/violation.ts';
 
 /** Labels that a client chooses for its session. The cluster does not verify them. */
 export type SessionMetadata = Readonly<Record<string, string>>;
@@ -15,7 +15,7 @@ export const metadataFields = record(limits.maxSessionMetadataBytes);
 export const metadata: Schema<Uint8Array> = {
   shape: metadataFields.shape,
   write: (encoded, writer) => {
-    if (!(encoded instanceof Uint8Array)) throw wrongType('the result of encodeMetadata', encoded);
+    if (!isBytes(encoded)) throw wrongType('the result of encodeMetadata', encoded);
     writer.encoded(encoded);
   },
   read: (reader) => {

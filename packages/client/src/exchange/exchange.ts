@@ -398,6 +398,7 @@ export class Exchange implements LinkListener {
     request.markSent(id, nowMs);
     this.#inFlight.add(request);
     this.#link.sendEncoded(encoded);
+    if (request.spec.queue === this.#urgentQueue) this.#link.flush();
   }
 
   #traceAttempt(trace: RequestSpan, message: ClientMessage, id: number): void {

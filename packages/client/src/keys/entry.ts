@@ -65,6 +65,12 @@ class EntryView implements Entry {
       throw new ConclaveError('INVALID_ARGUMENT', `the value of ${this.key} is not valid JSON`, { cause: error });
     }
   }
+
+  /** Loggers would otherwise print each byte as a field. */
+  toJSON(): object {
+    const { createRevision, key, lease, modRevision, version } = this;
+    return { key, value: this.text(), createRevision, modRevision, version, lease };
+  }
 }
 
 export function toEntry(keyValue: KeyValue, space: KeySpace): Entry {

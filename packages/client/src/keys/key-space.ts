@@ -1,5 +1,5 @@
-import { type KeyRange, limits } from '@conclave/protocol';
-import { checkSize, invalidArgument, isBytes } from '../argument.ts';
+import { isBytes, type KeyRange, limits } from '@conclave/protocol';
+import { checkSize, invalidArgument } from '../argument.ts';
 import { ConclaveError } from '../error.ts';
 import { concatBytes, toBytes, toText } from '../text.ts';
 

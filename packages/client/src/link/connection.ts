@@ -80,6 +80,11 @@ export class Connection {
     if (this.#state === 'open') this.#writer.add(message);
   }
 
+  /** Sends at once what would wait for the end of this turn, which the application can delay for seconds. */
+  flush(): void {
+    this.#writer.flush();
+  }
+
   /** Flushes pending messages and closes the socket without notifying the listener. */
   close(): void {
     if (this.#state === 'ended') return;

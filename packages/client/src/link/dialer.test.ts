@@ -262,7 +262,16 @@ test('silent members cost a quarter of a second each, and few attempts run at a 
     const scenario = new Scenario({ 'ws://alive': 5 }, { configured: [...silent, 'ws://alive'], seed });
     const tookMs = scenario.connected();
     assert.equal(tookMs <= 8 * 250 + 2_000, true, `${tookMs} ms, seed ${seed}`);
-    assert.equal(scenario.maxConcurrent <= 4, true, `${scenario.maxConcurrent} attempts at a time`);
+    assert.equal(scenario.maxConcurrent <= 8, true, `${scenario.maxConcurrent} attempts at a time`);
+  }
+});
+
+test('a lookup that takes 20 seconds only delays the connection', () => {
+  for (const count of [1, 3, 7]) {
+    const urls = Array.from({ length: count }, (_, i) => `ws://slow${i}`);
+    const scenario = new Scenario(Object.fromEntries(urls.map((url) => [url, 20_000])), { configured: urls });
+    assert.equal(scenario.connected() < 21_000, true, `${count} addresses`);
+    assert.equal(scenario.dialed.filter(({ isClosed }) => !isClosed).length, 1);
   }
 });
 

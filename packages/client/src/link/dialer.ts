@@ -30,6 +30,8 @@ export class Dialer {
   #isDeferred = false;
   /** Attempts whose connection has not opened yet, the oldest first. At most `maxConnectionAttempts`. */
   #pending: readonly Attempt[] = [];
+  /** For each address, one attempt that has been silent for too long, and may still open. */
+  #patient: readonly Attempt[] = [];
   /** The connection that is waiting for its welcome. No new attempts start during that time. */
   #handshaking: Connection | null = null;
   /** Starts the next attempt, or times out the welcome. */
@@ -72,6 +74,7 @@ export class Dialer {
   stop(): void {
     this.#isActive = false;
     this.#cancelTimer();
+    this.#closePatient();
     for (const { connection } of this.#pending) connection.close();
     this.#handshaking?.close();
     this.#pending = [];
@@ -80,7 +83,7 @@ export class Dialer {
 
   /** Must be called before the hello is sent. Closes the connection if another one is waiting for its welcome. */
   opened(connection: Connection): void {
-    this.#pending = this.#pending.filter((attempt) => attempt.connection !== connection);
+    this.#forget(connection);
     if (this.#handshaking !== null) return connection.close();
     // An untested address may lead to another cluster, so it must not cancel attempts at addresses that have worked.
     const isProven = this.#endpoints.hasWorked(connection.url);
@@ -91,6 +94,7 @@ export class Dialer {
 
   welcomed({ url }: Connection): void {
     this.#cancelAttempts(this.#pending);
+    this.#closePatient();
     this.#isActive = false;
     this.#cancelTimer();
     this.#handshaking = null;
@@ -99,13 +103,24 @@ export class Dialer {
 
   /** The connection has ended without a welcome. */
   failed(connection: Connection, end: ConnectionEnd): void {
-    this.#pending = this.#pending.filter((attempt) => attempt.connection !== connection);
+    this.#forget(connection);
     if (this.#handshaking === connection) {
       this.#handshaking = null;
       this.#cancelTimer();
     }
     this.#endpoints.failed(connection.url, this.#environment.clock.nowMs(), end);
     if (this.#handshaking === null) this.#schedule(this.#backoffMs);
+  }
+
+  #forget(connection: Connection): void {
+    this.#pending = this.#pending.filter((attempt) => attempt.connection !== connection);
+    this.#patient = this.#patient.filter((attempt) => attempt.connection !== connection);
+  }
+
+  /** Closes the patient attempts that started before `untilMs`. */
+  #closePatient(untilMs = Number.POSITIVE_INFINITY): void {
+    for (const { connection, startedMs } of this.#patient) if (startedMs < untilMs) connection.close();
+    this.#patient = this.#patient.filter(({ startedMs }) => startedMs >= untilMs);
   }
 
   #cancelAttempts(attempts: readonly Attempt[]): void {
@@ -182,18 +197,27 @@ export class Dialer {
     const evicted = this.#pending.find(({ isDoubtful }) => isDoubtful) ?? this.#pending[0];
     if (evicted === undefined) return;
     this.#pending = this.#pending.filter((attempt) => attempt !== evicted);
-    this.#giveUp(evicted, nowMs);
+    this.#setAside(evicted, nowMs);
   }
 
   /** Marks silent addresses as failed, but keeps their attempts open until `maxWelcomeMs`. */
   #checkSilentAttempts(nowMs: number): void {
     const isExpired = ({ startedMs }: Attempt): boolean => nowMs - startedMs >= bounds.maxWelcomeMs;
+    this.#closePatient(nowMs - bounds.patientAttemptMs);
     for (const attempt of this.#pending) {
       const silentMs = nowMs - attempt.startedMs;
-      if (isExpired(attempt)) this.#giveUp(attempt, nowMs);
+      if (isExpired(attempt)) this.#setAside(attempt, nowMs);
       else if (silentMs >= bounds.attemptDelayMs - bounds.timerToleranceMs) this.#markSilent(attempt, nowMs);
     }
     this.#pending = this.#pending.filter((attempt) => !isExpired(attempt));
+  }
+
+  /** A new attempt finds a healed network sooner, but would never outlast a slow lookup. */
+  #setAside(attempt: Attempt, nowMs: number): void {
+    const hasOne = this.#patient.some(({ connection }) => connection.url === attempt.connection.url);
+    if (hasOne || this.#patient.length >= bounds.maxConnectionAttempts) return this.#giveUp(attempt, nowMs);
+    this.#patient = [...this.#patient, attempt];
+    this.#markSilent(attempt, nowMs);
   }
 
   #giveUp(attempt: Attempt, nowMs: number): void {

@@ -152,6 +152,11 @@ export class Link {
     if (this.isReady) this.#connection?.send(message);
   }
 
+  /** See `Connection.flush`. */
+  flush(): void {
+    this.#connection?.flush();
+  }
+
   /** Stops deferring a reconnect, because the application is waiting. */
   hurry(): void {
     this.#dialer.hurry();

@@ -37,6 +37,7 @@ function startProbe(silenceMs: () => number | null, isWaiting = (): boolean => t
     lastReceivedMs: 0,
     leave: () => void disconnects.push(Math.round(nowMs)),
     send: (message: ClientMessage) => void sent.push(message),
+    flush: () => {},
   };
   const clock = { nowMs: () => nowMs, wallMs: () => nowMs };
   const timing = { checkEveryMs: () => 250, isWaiting, silenceMs };

@@ -8,6 +8,8 @@ import type { Link, LinkListener } from './link.ts';
 const probeId = 0xffff_ffff;
 const noQuorum = 'the member has no quorum';
 
+type ProbedLink = Pick<Link, 'flush' | 'hasAlternatives' | 'isReady' | 'lastReceivedMs' | 'leave' | 'send'>;
+
 export interface ProbeTiming {
   /** Returns whether the client waits for a response or a grant, and not only for events. */
   readonly isWaiting: () => boolean;
@@ -25,7 +27,7 @@ export interface ProbeTiming {
  */
 export class LivenessProbe implements LinkListener {
   readonly #environment: Pick<Environment, 'clock' | 'report' | 'timers'>;
-  readonly #link: Pick<Link, 'hasAlternatives' | 'isReady' | 'lastReceivedMs' | 'leave' | 'send'>;
+  readonly #link: ProbedLink;
   readonly #timing: ProbeTiming;
   #timer: Cancel | null = null;
   /** Whether the timer is set for the next probe, because nothing can go wrong before it. */
@@ -40,11 +42,7 @@ export class LivenessProbe implements LinkListener {
   /** When a member last reported a quorum. */
   #quorumMs = Number.NEGATIVE_INFINITY;
 
-  constructor(
-    environment: Pick<Environment, 'clock' | 'report' | 'timers'>,
-    link: Pick<Link, 'hasAlternatives' | 'isReady' | 'lastReceivedMs' | 'leave' | 'send'>,
-    timing: ProbeTiming,
-  ) {
+  constructor(environment: Pick<Environment, 'clock' | 'report' | 'timers'>, link: ProbedLink, timing: ProbeTiming) {
     this.#environment = environment;
     this.#link = link;
     this.#timing = timing;
@@ -124,13 +122,14 @@ export class LivenessProbe implements LinkListener {
   }
 
   #schedule(): void {
-    const { timers } = this.#environment;
+    const { clock, timers } = this.#environment;
     this.#timer?.();
     this.#isResting = this.#hasQuorum && this.#probedMs === null && !this.#timing.isWaiting();
     this.#timer = timers.after(this.#isResting ? this.#restMs : this.#timing.checkEveryMs(), () => {
       // After a process pause, responses may be waiting in the socket. Let them be read first.
+      const firedMs = clock.nowMs();
       timers.soon(() => {
-        this.#check();
+        this.#check(firedMs);
         this.reschedule();
       });
     });
@@ -143,19 +142,19 @@ export class LivenessProbe implements LinkListener {
     return Math.max(1, this.#heardMs + limitMs / 2 - this.#environment.clock.nowMs());
   }
 
-  #check(): void {
+  /** The socket has been read since `readMs`. Later silence may be the application's doing. */
+  #check(readMs: number): void {
     const limitMs = this.#link.isReady ? this.#timing.silenceMs() : null;
     if (limitMs === null) {
       this.#probedMs = null;
       return;
     }
-    const problem = this.#probe(limitMs / 2 - bounds.timerToleranceMs);
+    const problem = this.#probe(limitMs / 2 - bounds.timerToleranceMs, readMs);
     if (problem !== null) this.#link.leave(problem);
   }
 
   /** Returns a reason to disconnect, or `null`. Sends the next probe when it is due. */
-  #probe(halfLimitMs: number): string | null {
-    const nowMs = this.#environment.clock.nowMs();
+  #probe(halfLimitMs: number, nowMs: number): string | null {
     const probedMs = this.#probedMs;
     const silentMs = nowMs - this.#link.lastReceivedMs;
     if (probedMs !== null && Math.min(silentMs, nowMs - probedMs) >= halfLimitMs) {
@@ -169,8 +168,9 @@ export class LivenessProbe implements LinkListener {
     // Frequent probes notice the end of an ordinary election before a mirror counts as stale.
     const isElecting = !this.#hasQuorum && this.#reportAtMs !== Number.POSITIVE_INFINITY;
     if (probedMs === null && (isElecting || nowMs - this.#heardMs >= halfLimitMs)) {
-      this.#probedMs = nowMs;
+      this.#probedMs = this.#environment.clock.nowMs();
       this.#link.send({ type: 'ping', id: probeId });
+      this.#link.flush();
     }
     return null;
   }

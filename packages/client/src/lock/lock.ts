@@ -1,6 +1,6 @@
 // The entry points for locks and semaphores. They validate the options, choose a session and wrap the hold in a handle.
 
-import { type LockAcquire, type LockClaim, type LockName, limits } from '@conclave/protocol';
+import { isBytes, type LockAcquire, type LockClaim, type LockName, limits } from '@conclave/protocol';
 import {
   array,
   check,
@@ -8,7 +8,6 @@ import {
   checkOptions,
   checkPart,
   integer,
-  isBytes,
   object,
   oneOf,
   type Rule,
@@ -41,8 +40,8 @@ export interface HoldOptions extends CallOptions {
   /** The session that holds the lock. Default: a session that the client manages. */
   readonly session?: Session;
   /**
-   * How long the lock outlives a crashed holder, in milliseconds, 1,000 to 300,000. Cannot be combined with `session`.
-   * Default: 15,000, or 60,000 in a large fleet.
+   * How long the lock outlives a crashed holder, in milliseconds, 1,000 to 300,000. It is rounded up to two significant
+   * digits, and cannot be combined with `session`. Default: 15,000, or 60,000 in a large fleet.
    */
   readonly ttlMs?: number;
   /**

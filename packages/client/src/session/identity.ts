@@ -106,6 +106,10 @@ export class SessionIdentity implements MutationSession {
     return this.#isAttached;
   }
 
+  get isIdle(): boolean {
+    return this.#pendingMutations === 0 && this.grantWaiters.size === 0 && this.liveness.holds.size === 0;
+  }
+
   get #mayExistInCluster(): boolean {
     return this.#phase === 'open' || this.#phase === 'closing';
   }

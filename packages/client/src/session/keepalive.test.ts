@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import type { ClientMessage, MemberMessage } from '@conclave/protocol';
 import { Harness, until } from '../../testing/harness.ts';
 import type { TestNetwork } from '../../testing/network.ts';
+import { listSessions } from '../admin.ts';
 import { ConclaveError } from '../error.ts';
 import { perform } from '../internal.ts';
 import type { Lock } from '../lock/handle.ts';
@@ -142,4 +143,21 @@ test('the signal of a session aborts on time if it was opened shortly before its
     network.cutOff();
     await assertAbortsAtDeadline(harness, session);
   }
+});
+
+test('computed TTLs share sessions, which close once no lock needs them', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client } = await harness.client();
+  const countSessions = async (): Promise<number> => {
+    let count = 0;
+    for await (const _ of listSessions(client)) count++;
+    return count;
+  };
+  const ttlsMs = Array.from({ length: 300 }, (_, i) => 30_001 + 10 * i);
+  const [kept, ...others] = await Promise.all(ttlsMs.map(async (ttlMs) => client.lock(`${ttlMs}`, { ttlMs })));
+  assert.equal(await countSessions(), 3);
+  await Promise.all(others.map(async (lock) => lock.release()));
+  await harness.sleep(60_000);
+  assert.equal(await countSessions(), 1);
+  kept?.assertHeld();
 });

@@ -7,8 +7,11 @@ import type { SessionIdentity } from './identity.ts';
 import type { LocalLease } from './local-lease.ts';
 import type { SleepDetector } from './sleep-detector.ts';
 
-/** Allows one keepalive to be lost without the session expiring. */
-const keepalivesPerTtl = 3;
+/**
+ * The share of the TTL between keepalives. One can be lost without the session expiring. So can two turns of the event
+ * loop that take a third of the TTL each: one before the keepalive is sent, and one before its response is read.
+ */
+const intervalShare = 0.3;
 
 /** Limits the keepalives that slow responses bring forward, because those come from a cluster that is overloaded. */
 const maxEarlyKeepalivesPerTtl = 20;
@@ -24,6 +27,7 @@ export class KeepaliveLoop {
   readonly #exchange: Exchange;
   readonly #sleepDetector: SleepDetector;
   readonly #sessions: ReadonlySet<SessionIdentity>;
+  readonly #beforeRenewal: () => void;
   #cancelTimer: Cancel | null = null;
   #timerAtMs = Number.POSITIVE_INFINITY;
   #stopSleepDetection: Cancel | null = null;
@@ -36,11 +40,13 @@ export class KeepaliveLoop {
     exchange: Exchange,
     sleepDetector: SleepDetector,
     sessions: ReadonlySet<SessionIdentity>,
+    beforeRenewal: () => void,
   ) {
     this.#environment = environment;
     this.#exchange = exchange;
     this.#sleepDetector = sleepDetector;
     this.#sessions = sessions;
+    this.#beforeRenewal = beforeRenewal;
   }
 
   /** Whether the last keepalive failed. */
@@ -54,7 +60,7 @@ export class KeepaliveLoop {
   }
 
   get #intervalMs(): number {
-    return this.shortestTtlMs / keepalivesPerTtl;
+    return this.shortestTtlMs * intervalShare;
   }
 
   sessionAdded(): void {
@@ -121,6 +127,7 @@ export class KeepaliveLoop {
   }
 
   async #renew(): Promise<void> {
+    this.#beforeRenewal();
     const nowMs = this.#environment.clock.nowMs();
     this.#dueMs = nowMs + this.#intervalMs;
     const sessions = [...this.#sessions].filter(({ isAttached, liveness }) => isAttached && !liveness.hasEnded);
@@ -129,7 +136,7 @@ export class KeepaliveLoop {
     const deadline = { atMs: nowMs + this.shortestTtlMs };
     const holds = sessions.flatMap(({ liveness }) => [...liveness.holds]);
     // A hold keeps the session's earlier, shorter TTL until a keepalive has confirmed it.
-    for (const { lease } of holds) this.#dueMs = Math.min(this.#dueMs, nowMs + lease.ttlMs / keepalivesPerTtl);
+    for (const { lease } of holds) this.#dueMs = Math.min(this.#dueMs, nowMs + lease.ttlMs * intervalShare);
     const overflow = holds.splice(wireLimits.maxHoldsPerKeepalive);
     this.#confirmByQuery(overflow, deadline);
     try {

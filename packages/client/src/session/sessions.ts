@@ -18,8 +18,8 @@ export class Sessions implements LinkListener {
   readonly #onCreated: () => void;
   readonly #keepalives: KeepaliveLoop;
   readonly #sessions = new Set<SessionIdentity>();
-  /** The sessions that the client opened on its own, by the TTL that they asked for. */
-  readonly #implicit = new Map<number | null, SessionIdentity>();
+  /** The sessions that the client opened on its own, by the TTL that they asked for, and when each was last needed. */
+  readonly #implicit = new Map<number | null, { readonly session: SessionIdentity; neededMs: number }>();
   /** The sessions in the last hello. The welcome reports on them in the same order. */
   #claimed: SessionIdentity[] = [];
   #isClosed = false;
@@ -37,7 +37,9 @@ export class Sessions implements LinkListener {
     this.#exchange = exchange;
     this.#metadata = metadata;
     this.#onCreated = onCreated;
-    this.#keepalives = new KeepaliveLoop(environment, exchange, sleepDetector, this.#sessions);
+    this.#keepalives = new KeepaliveLoop(environment, exchange, sleepDetector, this.#sessions, () =>
+      this.#closeUnused(),
+    );
   }
 
   /** Whether to probe the member, because the last keepalive failed or a lock request is waiting for a push. */
@@ -96,15 +98,32 @@ export class Sessions implements LinkListener {
     return session;
   }
 
-  /** Returns the client's own session with this TTL. Opens a new one if there is none or the last one has ended. */
-  getImplicit(ttlMs: number | null = null): SessionIdentity {
+  /** Returns the client's own session for this TTL. Opens a new one if there is none or the last one has ended. */
+  getImplicit(requestedMs: number | null = null): SessionIdentity {
+    const ttlMs = requestedMs === null ? null : roundTtl(requestedMs);
+    const neededMs = this.#environment.clock.nowMs();
     const existing = this.#implicit.get(ttlMs);
-    if (existing !== undefined && !existing.liveness.hasEnded) return existing;
+    if (existing !== undefined && !existing.session.liveness.hasEnded) {
+      existing.neededMs = neededMs;
+      return existing.session;
+    }
     const session = this.create({ ttlMs });
-    this.#implicit.set(ttlMs, session);
+    this.#implicit.set(ttlMs, { session, neededMs });
     // A failure reaches the application through the mutations queued under the session.
     session.open().catch(() => {});
     return session;
+  }
+
+  /** A TTL that a program has computed may never come up again. The default one stays, because all writes use it. */
+  #closeUnused(): void {
+    const nowMs = this.#environment.clock.nowMs();
+    for (const [ttlMs, entry] of this.#implicit) {
+      if (ttlMs === null || !entry.session.isIdle) entry.neededMs = nowMs;
+      else if (nowMs - entry.neededMs >= bounds.unusedSessionMs) {
+        this.#implicit.delete(ttlMs);
+        void entry.session.close();
+      }
+    }
   }
 
   checkDeadlines(): void {
@@ -184,4 +203,10 @@ export class Sessions implements LinkListener {
     for (const session of this.#sessions) if (session.id === id) return session;
     return null;
   }
+}
+
+/** Rounds up to two significant digits. That leaves 201 TTLs, fewer than a connection can have sessions. */
+function roundTtl(ttlMs: number): number {
+  const step = 10 ** (`${ttlMs}`.length - 2);
+  return Math.ceil(ttlMs / step) * step;
 }
