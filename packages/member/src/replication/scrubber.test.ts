@@ -7,7 +7,7 @@ import type { MemberReports } from './member-reports.ts';
 import { Scrubber } from './scrubber.ts';
 
 /** Runs scrubs that fail with a system error. Returns the damage for the alarm, and whether the member has stopped. */
-async function scrubWith(code: string, times: number): Promise<[damage: string | null, hasStopped: boolean]> {
+async function scrubWith(code: string, times: number, failing: 'store' | 'key' = 'store'): Promise<[damage: string | null, hasStopped: boolean]> {
   const due: (() => void)[] = [];
   const after = (_: number, run: () => void): (() => void) => {
     due.push(run);
@@ -16,7 +16,9 @@ async function scrubWith(code: string, times: number): Promise<[damage: string |
   const error = Object.assign(new Error(`${code}: read`), { code });
   const failures: unknown[] = [];
   const events = { failed: (failure: unknown) => void failures.push(failure) };
-  const context = stubContext({ events, timers: { after }, store: { scrub: async () => Promise.reject(error) } });
+  const store = { scrub: async () => (failing === 'store' ? Promise.reject(error) : null) };
+  const host = { checkKeyFile: async () => Promise.reject(error) };
+  const context = stubContext({ events, host, store, timers: { after } });
   const scrubber = new Scrubber(context, { voters: [] }, stub<MemberReports>({}));
   scrubber.start();
   for (let turn = 0; turn < 2 * times; turn++) {
@@ -33,6 +35,15 @@ async function scrubWith(code: string, times: number): Promise<[damage: string |
 test('a file that the disk cannot read raises the alarm, and stops the member only the second time', async () => {
   assert.deepEqual(await scrubWith('EIO', 1), ['a file could not be read: EIO: read', false]);
   assert.deepEqual(await scrubWith('EIO', 2), ['a file could not be read: EIO: read', true]);
+});
+
+test('a checksum error of the file system counts like a bad sector', async () => {
+  for (const code of ['Unknown system error -74', 'Unknown system error -117'])
+    assert.deepEqual(await scrubWith(code, 2), [`a file could not be read: ${code}: read`, true]);
+});
+
+test('a member that cannot read its key file keeps running, because it could not start again', async () => {
+  assert.deepEqual(await scrubWith('EIO', 3, 'key'), ['a file could not be read: EIO: read', false]);
 });
 
 test('a lack of file descriptors is no damage', async () => {

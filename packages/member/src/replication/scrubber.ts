@@ -9,6 +9,8 @@ import type { MemberReports } from './member-reports.ts';
 const staggerSlots = 8;
 /** A scrub that has met a file that the disk cannot read is repeated after this long. */
 const rereadMs = 60_000;
+/** A bad sector, and the failed checksums of ext4 and XFS: EBADMSG and EUCLEAN, for which Node.js has only numbers. */
+const diskErrorCodes = new Set<unknown>(['EIO', 'Unknown system error -74', 'Unknown system error -117']);
 
 /**
  * Reads the member's files slowly in the background, to find damage while the other voters can make up for it.
@@ -51,24 +53,25 @@ export class Scrubber {
 
   async #scrub(): Promise<void> {
     const { clock, events, host, log, store } = this.#context;
-    const isRepeat = this.#hasFailedToRead;
+    let mayStop = this.#hasFailedToRead;
     this.#hasFailedToRead = false;
     try {
       await this.#pace(0);
       const finding = await store.scrub(async (bytes) => this.#pace(bytes));
       if (finding !== null && this.#isDispensable) return events.failed(new QuarantineError('corrupt', finding));
       // A member that has lost its key file could not start again, even with new data.
+      mayStop = false;
       this.damage = finding ?? (await host?.checkKeyFile?.()) ?? null;
       if (this.damage !== null) return;
       this.cleanAtMs = clock.wallMs();
       log.info({}, 'scrubbed the data directory');
     } catch (error) {
       const { code, message } = asError(error) as Error & { readonly code?: unknown };
-      // A bad sector shows as EIO. Other errors, such as too many open files, say nothing about the data.
-      this.#hasFailedToRead = code === 'EIO';
+      // Other errors, such as too many open files, say nothing about the data.
+      this.#hasFailedToRead = diskErrorCodes.has(code);
       if (this.#hasFailedToRead) this.damage = `a file could not be read: ${message}`;
       // The error may still pass, so there is no quarantine. The next start reads the file again, and decides.
-      if (this.#hasFailedToRead && isRepeat && this.#isDispensable) return events.failed(error);
+      if (this.#hasFailedToRead && mayStop && this.#isDispensable) return events.failed(error);
       if (!this.#isStopped) log.warn({ error: message }, 'could not scrub the data directory');
     }
   }
