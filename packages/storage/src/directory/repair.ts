@@ -6,7 +6,7 @@ import { makeDirectory } from '@conclave/trust/files';
 import { crc32 } from '@node-rs/crc32';
 import { defaultLowSpaceBytes, defaultReserveBytes, minKeptCopyAgeMs } from '../bounds.ts';
 import type { RepairMarker, RepairStore, Roster } from '../storage.ts';
-import { asStorageError, isErrno, StorageError } from '../storage-error.ts';
+import { asStorageError, isDiskError, isErrno, StorageError } from '../storage-error.ts';
 import { assertOwnDirectory, directoryMode, exists, fileMode, syncDirectory } from './file-system.ts';
 import { classifyDirectory, isStateName, type Layout, layoutOf } from './layout.ts';
 import { dropReserve, freeBytes } from './reserve.ts';
@@ -117,12 +117,16 @@ async function list(directory: string): Promise<string[]> {
   return (await exists(directory)) ? readdir(directory) : [];
 }
 
+/** Skips files that are missing or unreadable, because those may be the reason for the repair. */
 async function sizeOf(paths: readonly string[]): Promise<number> {
   let bytes = 0;
   for (const path of paths) {
-    if (!(await exists(path))) continue;
-    const status = await stat(path);
-    bytes += status.isDirectory() ? await sizeOf((await list(path)).map((name) => join(path, name))) : status.size;
+    try {
+      const status = await stat(path);
+      bytes += status.isDirectory() ? await sizeOf((await list(path)).map((name) => join(path, name))) : status.size;
+    } catch (error) {
+      if (!isErrno(error, 'ENOENT') && !isDiskError(error)) throw error;
+    }
   }
   return bytes;
 }

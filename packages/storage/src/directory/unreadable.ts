@@ -1,7 +1,7 @@
 // A bad sector shows as a failed read, and so does all damage on ZFS and Btrfs. A cable or a network volume can cause
 // the same error temporarily. Only reading the file again tells them apart.
 import { createReadStream } from 'node:fs';
-import { readdir } from 'node:fs/promises';
+import { readdir, stat } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { finished } from 'node:stream/promises';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -20,13 +20,14 @@ export interface UnreadableFile {
   hasRecovered(): Promise<boolean>;
 }
 
-/** Reads all files that a member needs, and returns the first on which the disk fails in several attempts. */
+/** Reads the files and folders that a member needs, and returns the first on which the disk fails in several attempts. */
 export async function findUnreadableFile(directory: string): Promise<UnreadableFile | null> {
   const { anchor, key, log, memberFile } = layoutOf(resolve(directory));
   const names = [memberFile, key, anchor].map((path) => basename(path));
-  for (const database of (await readdir(directory)).filter((name) => name === log.name || isStateName(name))) {
-    const files = (await readdir(join(directory, database))).filter((name) => !ignoredNames.has(name));
-    names.push(...files.map((name) => join(database, name)));
+  const list = async (path: string): Promise<string[]> => readdir(path).catch(() => []);
+  for (const database of (await list(directory)).filter((name) => name === log.name || isStateName(name))) {
+    const files = (await list(join(directory, database))).filter((name) => !ignoredNames.has(name));
+    names.push(database, ...files.map((name) => join(database, name)));
   }
   for (const name of names) {
     const path = join(directory, name);
@@ -45,7 +46,8 @@ export async function findUnreadableFile(directory: string): Promise<UnreadableF
 /** Other errors, such as too many open files, say nothing about the disk. */
 async function findReadError(path: string): Promise<string | null> {
   try {
-    await finished(createReadStream(path, { highWaterMark: 1_048_576 }).resume());
+    if ((await stat(path)).isDirectory()) await readdir(path);
+    else await finished(createReadStream(path, { highWaterMark: 1_048_576 }).resume());
     return null;
   } catch (error) {
     return isDiskError(error) ? causeMessage(error) : null;
