@@ -1,7 +1,5 @@
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import type { EnrollmentMethod } from '@conclave/member';
-import { initStorage, openStorage, type Storage } from '@conclave/storage';
+import { hasMemberFile, initStorage, openStorage, type Storage } from '@conclave/storage';
 import { Founding } from './config/founding.ts';
 import { initialConfiguration, type MemberIdentity } from './config/identity.ts';
 import { OptionError } from './config/options.ts';
@@ -22,7 +20,7 @@ export async function openDataDirectory(
   const { clusterId, id: memberId, members, origin, roster } = identity;
   const isFounder = origin instanceof Founding;
   const hasJoined = roster?.joinSecret === null;
-  if (!hasJoined && !existsSync(join(directory, 'member.json'))) {
+  if (!hasJoined && !(await hasMemberFile(directory))) {
     const configuration = initialConfiguration(isFounder ? members : []);
     if (isFounder) origin.assertPossible(clusterId, configuration.voters);
     await initStorage({ directory, clusterId, memberId, configuration, allowOtherFiles: roster !== undefined });

@@ -1,8 +1,6 @@
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import type { EtcdApi } from '@conclave/etcd';
 import { type EnrollmentMethod, type Environment, Member, QuarantineError, StateTooLargeError } from '@conclave/member';
-import { quarantineDirectory, StorageError } from '@conclave/storage';
+import { hasMemberFile, quarantineDirectory, StorageError } from '@conclave/storage';
 import type { Logger } from 'pino';
 import { bounds } from './bounds.ts';
 import { clientLiveness } from './clients/client-listener.ts';
@@ -116,7 +114,7 @@ async function start(options: MemberOptions, parts: OptionalParts): Promise<Runn
 async function checkClientPort(options: MemberOptions, identity: MemberIdentity): Promise<void> {
   const { clientUrl } = ownAddress(identity);
   requiredAccess(options, clientUrl);
-  if (identity.roster !== undefined || existsSync(join(options.directory, 'member.json'))) return;
+  if (identity.roster !== undefined || (await hasMemberFile(options.directory))) return;
   checkScheme(options, clientUrl);
   const files = certificateOptions(options);
   if (files !== null) await checkCertificateFiles(files, clientUrl);

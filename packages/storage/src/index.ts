@@ -14,7 +14,7 @@ export { createReadOnlyCopy, type ReadOnlyCopy } from './directory/read-only-cop
 export { RepairFiles } from './directory/repair.ts';
 export { findUnreadableFile, type UnreadableFile } from './directory/unreadable.ts';
 export { type InitOptions, initStorage, type RestoredState } from './init.ts';
-export { discardUnusedStorage, type OpenOptions, openStorage, readIdentity } from './open.ts';
+export { discardUnusedStorage, hasMemberFile, type OpenOptions, openStorage, readIdentity } from './open.ts';
 export type { SnapshotHead } from './snapshot/chunk.ts';
 export {
   openSnapshotFile,

@@ -1,4 +1,4 @@
-import { chmod, readdir, rename, rm } from 'node:fs/promises';
+import { chmod, readdir, rename, rm, stat } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { defaultLowSpaceBytes, defaultReserveBytes, stateWriteBufferBytes } from './bounds.ts';
 import { assertOwnDirectory, directoryMode, lockDirectory } from './directory/file-system.ts';
@@ -31,7 +31,7 @@ import { type CheckpointRecord, decodeCheckpoint } from './state/checkpoint-reco
 import { checkpointKey } from './state/keys.ts';
 import { LevelState } from './state/level-state.ts';
 import type { Identity, Pace, Space, Storage } from './storage.ts';
-import { asStorageError, StorageError } from './storage-error.ts';
+import { asStorageError, isErrno, StorageError } from './storage-error.ts';
 
 export interface OpenOptions extends Identity {
   readonly directory: string;
@@ -133,6 +133,19 @@ async function open(
   });
   await storage.restoreReserve();
   return storage;
+}
+
+/** Resolves to whether the directory has a member.json. Rejects with `unusable` if the disk fails. */
+export async function hasMemberFile(directory: string): Promise<boolean> {
+  const { memberFile } = layoutOf(resolve(directory));
+  try {
+    await stat(memberFile);
+    return true;
+  } catch (error) {
+    // Initializing the directory explains such a path better.
+    if (['ENOENT', 'ENOTDIR', 'EACCES'].some((code) => isErrno(error, code))) return false;
+    throw asStorageError(error, `Reading ${memberFile} failed`);
+  }
 }
 
 /**

@@ -4,11 +4,16 @@
 // selects a place in `members`. The data directory records who holds that place, and a join token hands it to a new
 // member, as does a repair. A server that was added later has no place in `members`, and is known by the URLs that it
 // advertises.
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Configuration, EnrollmentMethod, MemberAddress, MemberId } from '@conclave/member';
 import { decodeJoinToken, type JoinToken, limits, ProtocolError } from '@conclave/protocol';
-import { discardUnusedStorage, type Identity, RepairFiles, type Roster, readIdentity } from '@conclave/storage';
+import {
+  discardUnusedStorage,
+  hasMemberFile,
+  type Identity,
+  RepairFiles,
+  type Roster,
+  readIdentity,
+} from '@conclave/storage';
 import { findMemberKey } from '../peers/member-key.ts';
 import { clusterName, deriveClusterId, isRestored } from './cluster-id.ts';
 import { Founding } from './founding.ts';
@@ -47,7 +52,7 @@ export async function resolveIdentity(options: MemberOptions): Promise<MemberIde
   const { directory } = options;
   const roster = await readOwnRoster(directory);
   if (roster === null) {
-    return selectIdentity(options, existsSync(join(directory, 'member.json')) ? await readIdentity(directory) : null);
+    return selectIdentity(options, (await hasMemberFile(directory)) ? await readIdentity(directory) : null);
   }
   // The roster takes precedence, because member.json may be the damaged file. Storage checks that the two agree.
   const identity = await selectIdentity(options, { clusterId: roster.clusterId, memberId: roster.member });

@@ -30,7 +30,11 @@ export class RepairFiles implements RepairStore {
 
   /** Resolves to `null` if the file is missing, unreadable or damaged. A member that can start writes it again. */
   async readRoster(): Promise<Roster | null> {
-    const roster = await readRecord<Roster>(this.#layout.roster).catch(() => null);
+    const read = async () => readRecord<Roster>(this.#layout.roster);
+    // One failed read is not enough, because only the roster tells the new member of a repair who it is.
+    const roster = await read()
+      .catch(read)
+      .catch(() => null);
     return roster === 'damaged' ? null : roster;
   }
 

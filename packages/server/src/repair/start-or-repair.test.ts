@@ -1,0 +1,61 @@
+// A call that fails during a start must not be taken for a missing file, or for damage.
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import promises, { mkdtemp, rm, symlink } from 'node:fs/promises';
+import { syncBuiltinESMExports } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import type { MemberId } from '@conclave/member';
+import { stub } from '@conclave/member/testing/stubs.ts';
+import { joinSecretBytes } from '@conclave/protocol';
+import { RepairFiles, type Storage, StorageError } from '@conclave/storage';
+import { foundingIdentity, resolveIdentity } from '../config/identity.ts';
+import type { FoundingOptions } from '../config/options.ts';
+import { findKeyDamage, openMemberKey } from '../peers/member-key.ts';
+import { startOrRepair } from './start-or-repair.ts';
+
+async function founder(context: TestContext): Promise<FoundingOptions> {
+  const directory = await mkdtemp(join(tmpdir(), 'conclave-start-'));
+  context.after(async () => rm(directory, { recursive: true }));
+  const members = [1, 2].map((id) => ({ id, clientUrl: `ws://127.0.0.1:1${id}`, peerUrl: `ws://127.0.0.1:2${id}` }));
+  return { directory, id: 1, cluster: 'orders', members };
+}
+
+/** Makes every call on the file fail with ELOOP. */
+async function breakFile(directory: string, name: string): Promise<void> {
+  await symlink(name, join(directory, name));
+}
+
+test('data is corrupt only if a second start finds the same', async (context) => {
+  const options = await founder(context);
+  const corrupt = new StorageError('corrupt', 'The log lacks an entry');
+  const failing = (times: number) => async (): Promise<string> => (times-- > 0 ? Promise.reject(corrupt) : 'started');
+  assert.equal(await startOrRepair(options, failing(1)), 'started');
+  await assert.rejects(startOrRepair(options, failing(2)), corrupt);
+});
+
+test('a key file that cannot be looked up is not missing', async (context) => {
+  const { directory } = await founder(context);
+  await breakFile(directory, 'identity.key');
+  const storage = stub<Storage>({ log: { peerStores: { size: 1 } } });
+  await assert.rejects(openMemberKey(directory, storage), { code: 'ELOOP' });
+  await assert.rejects(findKeyDamage(directory), { code: 'ELOOP' });
+});
+
+test('a server that cannot look up member.json does not take itself for the founder', async (context) => {
+  const options = await founder(context);
+  await breakFile(options.directory, 'member.json');
+  await assert.rejects(resolveIdentity(options), { code: 'unusable' });
+});
+
+test('the new member of a repair keeps its ID if one read of its roster fails', async (context) => {
+  const options = await founder(context);
+  const { clusterId } = foundingIdentity(options);
+  const roster = { clusterId, member: 3 as MemberId, members: [], joinSecret: randomBytes(joinSecretBytes) };
+  await new RepairFiles(options.directory).saveRoster(roster);
+  const readFile = context.mock.method(promises, 'readFile');
+  readFile.mock.mockImplementationOnce(async () => Promise.reject(new Error('EIO: i/o error, read')));
+  syncBuiltinESMExports();
+  assert.equal((await resolveIdentity(options)).id, 3);
+});
