@@ -67,6 +67,15 @@ function campaign(raft: Raft, transfer: boolean): void {
     sendWhenDurable(raft, { type: 'vote', ...envelope, to, ...logEnd(raft), transfer });
 }
 
+/**
+ * Handles an acknowledgement beyond the leader's log. A disk was rolled back, and the follower has committed entries of
+ * an earlier leader of this same term. Only an entry of a new term shows it the conflict. The leader starts that term
+ * at once, because the follower would win a later election and append its entries to a different history.
+ */
+export function leaveReusedTerm(raft: Raft): void {
+  if (raft.role === 'leader') campaign(raft, true);
+}
+
 /** Handles the `campaign` input. With lease reads on, a member must not campaign during the leader's lease. */
 export function campaignNow(raft: Raft): void {
   if (raft.role === 'leader' || !mayCampaign(raft) || raft.restoring !== null) return;

@@ -8,6 +8,7 @@ import {
   handleTimeoutNow,
   handleVote,
   handleVoteResponse,
+  leaveReusedTerm,
   peerDisconnected,
 } from './election.ts';
 import { handleAppend, handleCommitNotice, handleHeartbeat, setWaiters } from './follower.ts';
@@ -243,7 +244,7 @@ export class RaftNode {
       case 'append':
         return handleAppend(raft, message);
       case 'appendAccepted':
-        return handleAppendAccepted(raft, message);
+        return message.match > raft.log.lastIndex ? leaveReusedTerm(raft) : handleAppendAccepted(raft, message);
       case 'appendRejected':
         return handleAppendRejected(raft, message);
       case 'heartbeat':

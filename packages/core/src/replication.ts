@@ -102,13 +102,6 @@ export function entriesLoaded(raft: Raft, token: LoadToken, entries: readonly En
 export function handleAppendAccepted(raft: Raft, message: AppendAccepted): void {
   const progress = raft.progress.get(message.from);
   if (progress === undefined) return;
-  // This term had another leader before a disk was rolled back. The follower sees the conflict in the next term.
-  if (message.match > raft.log.lastIndex) {
-    fail(
-      `the cluster has lost writes: member ${message.from} acknowledged ${message.match}, ` +
-        `beyond ${raft.log.lastIndex}. Keep that member's data directory, and restart this member`,
-    );
-  }
   progress.recordContact(raft.now);
   progress.accepted(message.match, { base: raft.log.base.index, last: raft.log.lastIndex }, raft.now);
   retryProbeIfLost(raft, progress);

@@ -1,7 +1,7 @@
 // Causes each problem that `conclave check` reports, and follows its remedy. The cluster must end up healthy, with all
 // of its data. Problems that need no files or processes run in virtual time, with the SDK calls behind the commands.
 import assert from 'node:assert/strict';
-import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { type Client, connect } from '@conclave/client';
@@ -23,8 +23,8 @@ import { type AlarmKind, alarmDescriptions, decodeJoinToken } from '@conclave/pr
 import { type FoundingOptions, issueCertificate } from '@conclave/server';
 import { hash } from '@conclave/server/src/hashes.ts';
 import { clock } from '@conclave/server/src/system-time.ts';
-import { applyDamage } from '../repair/damage.ts';
-import { startRepairable, superviseUntilHealthy } from '../repair/supervisor.ts';
+import { applyDamage, copyDirectory, hashFiles } from '../repair/damage.ts';
+import { checkUntil, startRepairable, superviseUntilHealthy } from '../repair/supervisor.ts';
 
 const dayMs = 86_400_000;
 const call = { timeoutMs: 10_000 };
@@ -372,3 +372,48 @@ test('every problem has a scenario', () => {
 
 for (const [kind, scenario] of Object.entries(scenarios))
   test(`the remedy for ${kind} works`, { timeout: 180_000 }, scenario);
+
+test('the runbook for lost writes brings them back', { timeout: 180_000 }, async () => {
+  await using cluster = await startRepairable();
+  const run = async (...args: string[]): Promise<void> => {
+    const { code, stderr } = await runConclave(args, { env: cluster.environment });
+    assert.equal(code, 0, stderr);
+  };
+  const write = async (key: string, times: number): Promise<void> => {
+    await using client = await connect({ ...sessionless, endpoints: cluster.endpoints });
+    for (let i = 0; i < times; i++) await client.put(key, 'yes');
+  };
+  // Member 1 lags, member 2 is rolled back, and only member 3 keeps the writes.
+  const [rolledBack, witness] = [cluster.directoryOf(2), cluster.directoryOf(3)];
+  await cluster.kill(1, 2);
+  const copy = copyDirectory(rolledBack, `${rolledBack}-copy`);
+  cluster.run(2);
+  await write('kept', 20);
+  await cluster.kill(2, 3);
+  rmSync(rolledBack, { recursive: true });
+  renameSync(copy, rolledBack);
+  for (const id of [1, 2]) cluster.run(id);
+  await write('later', 1);
+
+  const stopping = cluster.run(3);
+  await stopping.waitForExit(waitTimeoutMs);
+  assert.match(stopping.output(), /the cluster has lost writes.*data-lost\.md/);
+  const before = hashFiles(witness);
+  cluster.run(3);
+  await checkUntil(cluster, /\(member 3\).*writes that the cluster has lost: save them with `conclave data export`/);
+
+  await cluster.kill(3);
+  const lost = join(cluster.directory.path, 'lost.snapshot');
+  await run('data', 'export', witness, lost);
+  assert.deepEqual(hashFiles(witness), before);
+  await run('snapshot', 'save', join(cluster.directory.path, 'cluster.snapshot'));
+  await cluster.kill(1, 2);
+  const members = cluster.ids.flatMap((id) => ['--member', `${id}=${cluster.urlsOf(id).join(',')}`]);
+  for (const id of cluster.ids) {
+    const place = ['--data', cluster.directoryOf(id), '--id', `${id}`, '--cluster', cluster.name, ...members];
+    await run('snapshot', 'restore', lost, '--replace', ...place);
+    cluster.run(id);
+  }
+  await using client = await connect({ ...sessionless, endpoints: cluster.endpoints });
+  await withRealTime(client).findsHealth(noise);
+});

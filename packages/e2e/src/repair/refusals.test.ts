@@ -4,7 +4,7 @@ import { existsSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { addMember, listMembers, removeMember } from '@conclave/client/admin';
-import { conclave, runConclave } from '@conclave/harness/processes/conclave-program';
+import { conclave } from '@conclave/harness/processes/conclave-program';
 import { type ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { applyDamage, copyDirectory, hashFiles } from './damage.ts';
@@ -135,18 +135,4 @@ test('an empty disk rejoins with the rejoin secret, and with no other', { timeou
   cluster.run(3);
   await using client = await cluster.connect();
   assert.equal((await client.get('kept'))?.text(), '1');
-});
-
-test('a member with writes that the cluster has lost is not repaired, and can be exported', { timeout }, async () => {
-  await using cluster = await startRepairable();
-  await cluster.kill(3);
-  const directory = cluster.directoryOf(3);
-  writeFileSync(join(directory, 'member.json.keep'), '');
-  const before = hashFiles(directory);
-  cluster.run(3);
-  await checkUntil(cluster, /\(member 3\).*writes that the cluster has lost: save them with `conclave data export`/);
-  await cluster.kill(3);
-  const { code, stderr } = await runConclave(['data', 'export', directory, `${directory}.snapshot`]);
-  assert.equal(code, 0, stderr);
-  assert.deepEqual(hashFiles(directory), before);
 });

@@ -20,7 +20,7 @@ async function loseWrites(
   context: TestContext,
   lost: number,
   later: number,
-  settings: ClusterSettings = {},
+  { hasElection = false, ...settings }: ClusterSettings & { readonly hasElection?: boolean },
 ): Promise<{ cluster: VirtualCluster; witness: number; applied: number }> {
   const cluster = await startMembers(3, undefined, settings);
   context.after(() => cluster.stop());
@@ -30,6 +30,7 @@ async function loseWrites(
   const [laggard = 0, witness = 0] = cluster.ids.filter((id) => id !== leader);
   await cluster.kill(laggard);
   const copy = cluster.disk(leader).clone();
+  if (hasElection) await cluster.kill(leader).then(async () => cluster.restart(leader));
   await write(cluster, lost, 'lost');
   const { applied } = cluster.member(witness) as Member;
   for (const id of [witness, leader]) await cluster.kill(id);
@@ -45,6 +46,7 @@ for (const [name, lost, later, settings] of [
   ["the leader's log is shorter", 20, 0, {}],
   ['both logs end at the same index, so that their digests differ', 5, 4, {}],
   ["the leader's log is longer", 1, 20, {}],
+  ['the leader has used their term again', 20, 1, { hasElection: true }],
   ['it has compacted the conflict', 20, 0, shortLog],
   ['the leader offers an older snapshot', 40, 10, shortLog],
   ['the leader offers a newer snapshot', 5, 40, shortLog],

@@ -7,7 +7,11 @@ import type { MemberReports } from './member-reports.ts';
 import { Scrubber } from './scrubber.ts';
 
 /** Runs scrubs that fail with a system error. Returns the damage for the alarm, and whether the member has stopped. */
-async function scrubWith(code: string, times: number, failing: 'store' | 'key' = 'store'): Promise<[damage: string | null, hasStopped: boolean]> {
+async function scrubWith(
+  code: string,
+  times: number,
+  failing: 'store' | 'key' = 'store',
+): Promise<[damage: string | null, hasStopped: boolean]> {
   const due: (() => void)[] = [];
   const after = (_: number, run: () => void): (() => void) => {
     due.push(run);
