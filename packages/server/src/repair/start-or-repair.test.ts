@@ -12,6 +12,7 @@ import { joinSecretBytes } from '@conclave/protocol';
 import { RepairFiles, type Storage, StorageError } from '@conclave/storage';
 import { foundingIdentity, resolveIdentity } from '../config/identity.ts';
 import type { FoundingOptions } from '../config/options.ts';
+import { openDataDirectory } from '../data-directory.ts';
 import { findKeyDamage, openMemberKey } from '../peers/member-key.ts';
 import { startOrRepair } from './start-or-repair.ts';
 
@@ -58,4 +59,28 @@ test('the new member of a repair keeps its ID if one read of its roster fails', 
   readFile.mock.mockImplementationOnce(async () => Promise.reject(new Error('EIO: i/o error, read')));
   syncBuiltinESMExports();
   assert.equal((await resolveIdentity(options)).id, 3);
+});
+
+test('a damaged member does not wait under another key if one read of its own fails', async (context) => {
+  const options = { ...(await founder(context)), listen: '127.0.0.1:0', listenPeer: '127.0.0.1:0' };
+  const identity = await resolveIdentity(options);
+  const { key, storage } = await openDataDirectory(options.directory, identity);
+  await storage.close();
+  const members = identity.members.map((member) => ({ ...member, key: key.publicKey }));
+  const roster = { clusterId: identity.clusterId, member: identity.id, members, joinSecret: null };
+  await new RepairFiles(options.directory).saveRoster(roster);
+  const { readFile } = promises;
+  let readsLeft = 0;
+  context.mock.method(promises, 'readFile', async (path: string) =>
+    path.endsWith('identity.key') && readsLeft-- === 0 ? Promise.reject(new Error('EIO')) : readFile(path, 'utf8'),
+  );
+  syncBuiltinESMExports();
+  const start = async (): Promise<never> => Promise.reject(new StorageError('corrupt', 'The log is damaged'));
+  const onListening = (): never => assert.fail('it waits');
+  for (let skipped = 0, hasFailed = true; hasFailed; skipped++) {
+    readsLeft = skipped;
+    const error: unknown = await startOrRepair({ ...options, onListening }, start).catch((thrown: unknown) => thrown);
+    hasFailed = readsLeft < 0;
+    assert.equal(error instanceof StorageError, hasFailed, `after ${skipped} reads: ${String(error)}`);
+  }
 });

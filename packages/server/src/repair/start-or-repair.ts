@@ -124,7 +124,10 @@ async function repair(
     },
     { clock, hash, hmac, log, store, verify, createJoinSecret: () => randomBytes(joinSecretBytes) },
   );
-  const key = (await findMemberKey(options.directory))?.certificate ?? (await createSelfSigned('conclave member'));
+  const ownKey = await findMemberKey(options.directory);
+  // The roster has just matched this key. With another one, the member would wait for good.
+  if (ownKey === null && roster?.joinSecret === null) throw new StorageError('unusable', 'Reading identity.key failed');
+  const key = ownKey?.certificate ?? (await createSelfSigned('conclave member'));
   await using ports = new RepairPorts(member, key, place, options, log);
   await ports.listen();
   options.onListening?.();
