@@ -39,7 +39,7 @@ const readOnly = [
   ['list', 'get', 'history', 'diff', 'status'].map((verb) => `config ${verb}`),
   ['cluster inspect', 'upgrade status', 'auth whoami', 'auth status'],
 ].flat();
-/** These need a browser or systemd. The tests in `sign-in` and `deploy` run them again. */
+/** These need a browser or systemd. `sign-in/login.test.ts` and `deploy/systemd.test.ts` run them twice. */
 const testedElsewhere = ['login', 'service install'];
 
 const cluster = await ProcessCluster.start({ members: 1 });

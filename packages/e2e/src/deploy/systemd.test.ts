@@ -78,6 +78,18 @@ test('the guides lead from empty servers through failures, an upgrade, a replace
     assert.match(await first.run(`cat ${process}/mounts`), /^\S+ \/ \S+ ro,/m);
   });
 
+  await step('a second installation changes no setting, and leaves the member running', async () => {
+    const observe = async (): Promise<string[]> => [
+      // It writes the paths that it keeps as absolute ones.
+      await first.run(`sed 's|"/etc/conclave/|"|' ${configuration}`),
+      await first.run('sha256sum /etc/conclave/10.* /etc/systemd/system/conclave*'),
+      await property(first, 'MainPID'),
+    ];
+    const before = await observe();
+    await first.run('conclave service install --host 10.0.0.1 --cluster production 10.0.0.1 10.0.0.2 10.0.0.3');
+    assert.deepEqual(await observe(), before);
+  });
+
   await step('a reload serves the renewed certificate without a restart', async () => {
     await billing.waitFor({ limit: 1, restores: 0 });
     const pid = await property(first, 'MainPID');
