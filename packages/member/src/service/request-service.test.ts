@@ -233,6 +233,21 @@ test('pings and small reads do not wait for the quota that writes have used up',
   assert.deepEqual(calls.map(outcome), ['', 'pong', 'range']);
 });
 
+test("reads that a revision releases are estimated in their client's turn", async (context) => {
+  const world = await World.start();
+  const reader = new DirectClient(world.member, 'reader');
+  const list = { ...get('k'), range: { key: bytes('k'), end: bytes('l') } } as Operation;
+  const read = { ...query(list, 'local'), minRevision: 2 } as Call;
+  const reads = Array.from({ length: 100 }, () => reader.send(read));
+  const estimate = context.mock.method(StateMachine.prototype, 'estimateResponseBytes');
+  exhaustQuota(world.member.admission, reader.client.flow, 'input');
+  const write = new DirectClient(world.member).send(mutate(put('k', 'v')));
+  await world.advance(admissionLimits.usageWindowMs / 2);
+  assert.deepEqual([outcome(write), estimate.mock.callCount()], ['put', 1]);
+  await world.advance(2 * admissionLimits.usageWindowMs);
+  assert.deepEqual(new Set(reads.map(outcome)), new Set(['range']));
+});
+
 test('a call that the protocol forbids is refused, whatever its transport', async () => {
   const world = await World.start();
   const client = new DirectClient(world.member);

@@ -5,6 +5,7 @@ import type { MemberQuotas, QuotaAccount } from '../access/member-quotas.ts';
 import type { Admission } from '../admission/admission.ts';
 import { admissionLimits } from '../admission/limits.ts';
 import type { Account } from '../admission/pool.ts';
+import type { Task } from '../admission/scheduler.ts';
 import type { ClientSocket } from '../environment.ts';
 import { toRequestError } from '../request-error.ts';
 import { WatchClient } from '../watch/watch-client.ts';
@@ -62,6 +63,9 @@ export class ServiceClient {
   readonly #services: ClientServices;
   /** Separate, so that small reads overtake large ones and neither waits for writes. */
   readonly #queues: Readonly<Record<'writes' | 'small' | 'large', JobQueue>>;
+  /** Reads whose state has arrived, and that are in no queue yet. */
+  readonly #released: Job[] = [];
+  readonly #admitReleased: Task;
 
   constructor(services: ClientServices, transport: ClientTransport, order: number) {
     const { access, admission, attachments, quotas } = services;
@@ -83,6 +87,7 @@ export class ServiceClient {
       small: new JobQueue(admission, flow, this, 'input'),
       large: new JobQueue(admission, flow, this),
     };
+    this.#admitReleased = admission.scheduler.task(flow, 'input', () => this.#admitNext());
     this.quota = quotas.account('connections', this.caller);
     this.sessions = new ClientSessions(attachments, order, (notice) => this.notify(notice));
     this.watches = new WatchClient(services.watches, admission, this, quotas.account('watches', this.caller));
@@ -101,11 +106,20 @@ export class ServiceClient {
     this.#enqueue(job)?.start();
   }
 
-  /** Like `admit`, but the reads take one turn of the scheduler together. */
+  /** Like `admit`, but in the client's turn. One revision can release thousands of reads, and estimates take time. */
   admitReads(jobs: readonly Job[]): void {
-    for (const job of jobs) this.#enqueue(job);
+    this.#released.push(...jobs);
+    if (this.isClosed) return this.failWaiting(closedError);
+    this.#admitReleased.run(this.#released.length * admissionLimits.requestOverheadBytes);
+  }
+
+  /** Reads of one key need no estimate, so a step takes all of those up to the next other read. */
+  #admitNext(): boolean {
+    const next = this.#released.findIndex(({ isPointRead }) => isPointRead !== true);
+    for (const job of this.#released.splice(0, next === -1 ? this.#released.length : next + 1)) this.#enqueue(job);
     this.#queues.small.start();
     this.#queues.large.start();
+    return this.#released.length > 0;
   }
 
   /** Returns the job's queue, or `null` if it needs none. */
@@ -163,6 +177,8 @@ export class ServiceClient {
 
   /** Fails the requests that have not started. */
   failWaiting(error: ProtocolError): void {
+    this.#admitReleased.cancel();
+    for (const { request } of this.#released.splice(0)) request.fail(error);
     for (const queue of Object.values(this.#queues)) queue.fail(error);
   }
 
