@@ -20,7 +20,7 @@ export interface UnreadableFile {
   hasRecovered(): Promise<boolean>;
 }
 
-/** Reads the files and folders that a member needs, and returns the first on which the disk fails in several attempts. */
+/** Reads what a member needs, and returns the first file or folder on which the disk fails in several attempts. */
 export async function findUnreadableFile(directory: string): Promise<UnreadableFile | null> {
   const { anchor, key, log, memberFile } = layoutOf(resolve(directory));
   const names = [memberFile, key, anchor].map((path) => basename(path));
