@@ -27,7 +27,7 @@ export const etcdLimits = {
   /** Memory of each message, list and byte string in a decoded request. */
   objectBytes: 128,
   /** Memory of an unsent response, apart from its bytes. */
-  responseOverheadBytes: 128,
+  responseOverheadBytes: 256,
   /** A larger response is passed to the transport in parts. */
   maxWriteBytes: 1_048_576,
   /** Size of one write to an HTTP/2 stream. */

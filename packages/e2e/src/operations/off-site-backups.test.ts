@@ -114,7 +114,7 @@ test('backups go to a bucket, survive its faults, and restore a cluster that los
   await context.test('a backup outlasts refused uploads and a cut download, and can ask for encryption', async () => {
     const seen = { uploads: 0, downloads: 0, encryption: new Set() };
     using _fault = store.inject(({ headers, method, url }, response, forward) => {
-      if (url?.includes('?uploads') && seen.uploads++ < 3) {
+      if (method === 'PUT' && seen.uploads++ < 3) {
         seen.encryption.add(headers['x-amz-server-side-encryption']);
         return refuse(response, 503, 'SlowDown');
       }
