@@ -158,6 +158,7 @@ test('the response size estimate is an upper bound, and slow operations count as
     remove(everything),
     txn(Array.from({ length: 1_024 }, () => range(everything, { countOnly: true }))),
     { type: 'history', key: bytes('large'), before: null, limit: 0 },
+    txn([remove(one(keyOf(0))), range(everything, { limit: 1 })]),
     // A write that is ahead in the log can make this value large.
     { ...txn([]), compares: [{ target: 'value', key: bytes('none'), relation: '>', operand: bytes('') }] },
   ];

@@ -74,7 +74,14 @@ function deleteBytes(state: State, { range, returnPrevious }: Delete): number {
 
 function sumResponseBytes(state: State, steps: readonly Operation[]): number {
   let bytes = 0;
-  for (const step of steps) if (bytes < limits.maxRangeBytes) bytes += estimateResponseBytes(state, step);
+  let hasDeleted = false;
+  for (const step of steps) {
+    if (bytes >= limits.maxRangeBytes) break;
+    // After a deletion, a limited range can reach values that it does not reach now.
+    const mayShift = hasDeleted && step.type === 'range' && step.range.end !== null;
+    bytes += estimateResponseBytes(state, mayShift ? { ...step, limit: 0 } : step);
+    hasDeleted ||= step.type === 'delete';
+  }
   return bytes;
 }
 
