@@ -30,7 +30,7 @@ export const Command = struct({
   reason,
   /** The client whose quota is charged. `null` for the leader's commands and for sessions, which store their client. */
   flow: nullable(Flow),
-  /** The access rules under which `author` was authorized. `null` if the client was not authenticated. */
+  /** The access rules under which the command was authorized. `null` if the client was not authenticated. */
   rulesIndex: nullable(integer(0)),
   /** `null` until the state machine has asked for a review. */
   review: nullable(Review),

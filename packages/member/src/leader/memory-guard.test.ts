@@ -3,6 +3,7 @@ import { type TestContext, test } from 'node:test';
 import { encodeOperation, limits, type Operation, unnumbered } from '@conclave/protocol';
 import { type ClusterSettings, startMembers } from '../../testing/cluster.ts';
 import { bytes, get, put, RawClient } from '../../testing/raw-client.ts';
+import { SecureMembers } from '../../testing/secure-members.ts';
 import { until } from '../../testing/until.ts';
 import type { HostMemory } from '../environment.ts';
 import type { Member } from '../member.ts';
@@ -111,8 +112,15 @@ test('a client that fills the tables gets half of the memory, and can still free
   await write(greedy, grant);
 });
 
+/** Returns a client of a cluster that enforces access rules, which apply to the leader's compactions too. */
+async function setUpSecured(context: TestContext): Promise<RawClient> {
+  const cluster = await SecureMembers.start(1, { stateCapacityBytes: capacityBytes });
+  context.after(() => cluster.members.stop());
+  return (await cluster.user('admin')).client;
+}
+
 test('history that fills the memory is compacted, long before its retention ends', async (context) => {
-  const client = (await setUp(context)).connect('10.0.0.1');
+  const client = await setUpSecured(context);
   const writtenBytes = 3 * capacityBytes;
   for (let index = 0; index < writtenBytes / limits.maxKeyBytes; index++) {
     await until(async () => succeeds(write(client, longKey(index))));
@@ -277,15 +285,16 @@ test('upgrades that list held locks count as growth', async (context) => {
 });
 
 test('extended history gives way only if it is what fills the memory', async (context) => {
-  const client = (await setUp(context)).connect('10.0.0.1');
+  const client = await setUpSecured(context);
   const churn = async (prefix: string): Promise<void> => {
     for (let index = 0; index < (2 * capacityBytes) / limits.maxKeyBytes; index++) {
       await until(async () => succeeds(write(client, put(`${prefix}/${index}`.padEnd(limits.maxKeyBytes), ''))));
       await write(client, remove(`${prefix}/`, `${prefix}0`));
     }
   };
-  for (const value of ['old', 'new']) await write(client, put('config/app', value));
-  const readOld = async () => client.call({ ...get('config/app'), revision: 2 } as Operation);
+  const { revision } = (await client.call(put('config/app', 'old'))) as { readonly revision: number };
+  await write(client, put('config/app', 'new'));
+  const readOld = async () => client.call({ ...get('config/app'), revision } as Operation);
   await churn('ordinary');
   await readOld();
   await churn('config/junk');

@@ -6,6 +6,7 @@ import {
   encodeEntryPayload,
   encodeOperation,
   IdMap,
+  isLeaderOperation,
   type Operation,
   ProtocolError,
   type Review,
@@ -218,7 +219,9 @@ export class WritePipeline implements ProposalSource, CommitListener {
         return false;
       }
       assertMutationEnabled(operation.type, this.#context.machine.level);
-      mutation.intent = { ...intent, operation: encodeOperation(operation) };
+      // An operation that clients can send too, such as a compaction, would look like one without credentials.
+      const rulesIndex = isLeaderOperation(operation) ? null : this.#context.machine.rules.index;
+      mutation.intent = { ...intent, rulesIndex, operation: encodeOperation(operation) };
       return true;
     }
     const level = requestedLevel(intent.operation);
