@@ -215,8 +215,8 @@ const planted: readonly Bug[] = [
     edits: [
       {
         file: 'member/src/leader/lessor.ts',
-        find: '    this.#barrier.wait((confirmed) => (confirmed ? settle() : done(null)));\n',
-        replace: '    settle();\n',
+        find: 'this.#barrier.wait((confirmed) => (confirmed ? settle() : done(null)));',
+        replace: 'settle();',
       },
     ],
   },
