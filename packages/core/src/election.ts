@@ -68,9 +68,9 @@ function campaign(raft: Raft, transfer: boolean): void {
 }
 
 /**
- * Handles an acknowledgement beyond the leader's log. A disk was rolled back, and the follower has committed entries of
- * an earlier leader of this same term. Only an entry of a new term shows it the conflict. The leader starts that term
- * at once, because the follower would win a later election and append its entries to a different history.
+ * Handles an acknowledgement beyond the leader's log. A disk was rolled back, and the follower has committed entries
+ * from an earlier leader of the same term. It sees the conflict only in a new term, so the leader starts one at once.
+ * Otherwise the follower could win an election and append its entries to a different history.
  */
 export function leaveReusedTerm(raft: Raft): void {
   if (raft.role === 'leader') campaign(raft, true);

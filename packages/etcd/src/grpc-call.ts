@@ -176,7 +176,7 @@ class GrpcCall implements Wire {
   }
 
   reset(): void {
-    // What has reached the socket cannot be taken back.
+    // A reset does not free the bytes in the socket's queue. Only closing the connection does.
     if (this.#socket.writableLength > etcdLimits.maxPieceBytes)
       return void this.#socket.destroy(new Error('slow client: it does not read its responses'));
     // clientv3 resumes a watch after this code. It gives up after `CANCEL`.

@@ -445,7 +445,7 @@ test('a stream whose responses are not read is not served, but its window update
   assert.equal(await call.status, 'OK');
 });
 
-test('copies of unread responses count, and their connection closes once nobody pays for them', async (t) => {
+test('copies of unread responses count as output, and a stuck connection closes after its login', async (t) => {
   const { service } = cluster.member(1).member;
   const open = t.mock.method(service, 'open');
   const write = t.mock.method(GrpcStream.prototype, '_writev');

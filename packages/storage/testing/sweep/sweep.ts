@@ -58,7 +58,7 @@ export function testSweeps(script: string, samples: Readonly<Record<string, Samp
 
 /**
  * Runs the trial that this process's arguments name: `DIRECTORY NAME STRIDE MAX_FAULTS [KIND]`. Calls fail with each
- * error, once and for good, or only as `KIND` says, such as `EIO once`. Prints the violations and a summary, and exits.
+ * error, once and for good, or only as `KIND` says, such as `EIO once`. Prints the results and exits.
  */
 export async function sweep(trials: Readonly<Record<string, Trial>>): Promise<never> {
   const trial = trials[process.argv[3] ?? '']!;

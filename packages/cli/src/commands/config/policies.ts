@@ -98,7 +98,7 @@ export const policy: Command = command({
   },
 });
 
-/** With a mistyped issuer or role, nobody could approve. Only an admin may list them. */
+/** Catches a mistyped issuer or role, which would block all approvals. Only an admin can run this check. */
 async function checkNames(flags: DocumentFlags, issuer: string | undefined, role: string | undefined): Promise<void> {
   await withClient(flags, async ({ call, client }) => {
     if (!(await whoami(client, call)).allows('admin')) return;
@@ -108,7 +108,7 @@ async function checkNames(flags: DocumentFlags, issuer: string | undefined, role
     const names = roles.map(({ name }) => name);
     if (role !== undefined && !names.includes(role))
       printError(
-        `conclave config: nobody can approve until the role ${role} exists. The roles are ${names.join(', ')}`,
+        `conclave config: the role ${role} does not exist, so approvals will fail. Existing roles: ${names.join(', ')}`,
       );
   });
 }
