@@ -340,8 +340,12 @@ export class ProcessCluster implements AsyncDisposable {
     return this.#processes;
   }
 
+  /** Starts with the output of the last process that has failed, which a restart would hide. */
   output(): string {
-    return [...this.#running].map(([id, child]) => `member ${id}:\n${child.output()}`).join('\n');
+    const failed = this.#processes.findLast(({ child }) => (child.end?.code ?? 0) !== 0);
+    const outputs = [...this.#running].map(([id, child]) => `member ${id}:\n${child.output()}`);
+    if (failed !== undefined) outputs.unshift(`the last failure, of member ${failed.id}:\n${failed.child.output()}`);
+    return outputs.join('\n');
   }
 
   /**

@@ -113,8 +113,8 @@ async function open(
     if (isLocked(error)) throw lockedError(options, error);
     // classic-level wraps every failure in "not open".
     const failure = asStorageError((error as Error).cause ?? error, `LevelDB cannot open ${options.name}/`);
-    // We have verified the files. LevelDB also reports corruption if it cannot list them.
-    throw failure.code === 'corrupt' ? new StorageError('unusable', failure.found, { cause: error }) : failure;
+    // We have seen the files. LevelDB calls them missing if listing them fails (env_posix.cc, GetChildren).
+    throw /missing files/.test(failure.found) ? new StorageError('unusable', failure.found, { cause: error }) : failure;
   }
 }
 

@@ -88,8 +88,21 @@ const damages: Readonly<Record<string, Damage>> = {
   repeat: (file, at, length) => Buffer.concat([file.subarray(0, at), file.subarray(Math.max(0, at - length))]),
 };
 
-test('random damage to one file is detected or harmless', async (context) => {
-  const written = await killedMember(context);
+/** Returns the member after one more start, which moves its write-ahead logs into tables. */
+async function restarted(written: Written): Promise<Written> {
+  await (await reopen(written.directory)).close();
+  return { ...written, files: await filesOf(written.directory) };
+}
+
+test('random damage to one file of a killed member is detected or harmless', async (context) => {
+  await assertDetectedOrHarmless(await killedMember(context));
+});
+
+test('random damage to one file of a member that has just started is detected or harmless', async (context) => {
+  await assertDetectedOrHarmless(await restarted(await killedMember(context)));
+});
+
+async function assertDetectedOrHarmless(written: Written): Promise<void> {
   const broken = `${written.directory}-broken`;
   const place = fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true });
   const damage = fc.tuple(
@@ -98,6 +111,7 @@ test('random damage to one file is detected or harmless', async (context) => {
     place,
     fc.integer({ min: 1, max: 5000 }),
   );
+  const emptiedFiles = written.files.map((name): [[string, string, number, number]] => [[name, 'cut', 0, 1]]);
   await fc.assert(
     fc.asyncProperty(damage, async ([name, kind, where, length]) => {
       await rm(broken, { recursive: true, force: true });
@@ -106,6 +120,7 @@ test('random damage to one file is detected or harmless', async (context) => {
       await writeFile(join(broken, name), damages[kind]!(file, Math.floor(where * file.length), length));
       const opened = await reopen(broken).catch((error: unknown) => error);
       if (opened instanceof Error) {
+        // No repair follows `unusable`.
         assert.ok(opened instanceof StorageError && opened.code !== 'unusable', String(opened));
         return;
       }
@@ -116,9 +131,9 @@ test('random damage to one file is detected or harmless', async (context) => {
         await storage.close();
       }
     }),
-    { numRuns: process.env['CONCLAVE_TEST_SOAK'] ? 150 : 40 },
+    { examples: emptiedFiles, numRuns: emptiedFiles.length + (process.env['CONCLAVE_TEST_SOAK'] ? 150 : 25) },
   );
-});
+}
 
 async function assertIntact({ log, state }: Storage, written: Written): Promise<void> {
   assert.deepEqual(plain(await log.read(index(1), log.tail, Number.MAX_SAFE_INTEGER)), written.log);
