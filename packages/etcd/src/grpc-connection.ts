@@ -73,6 +73,9 @@ export class GrpcConnection {
       if (code !== 'ECONNRESET' && code !== 'EPIPE')
         log.warn({ address, reason: message }, 'closing a client connection');
     });
+    // Native code holds a session whose settings are unacknowledged, and the stack of an error can hold that code.
+    // The listeners would close this cycle, which the garbage collector cannot see through.
+    this.#session.once('close', () => this.#session.removeAllListeners());
     // A refused stream stays in memory until the client has read the refusal. The end of a relayed one is alike.
     const refusals = member.admission.pools.input.open(flow, () =>
       socket.destroy(new Error('too many unread refusals')),

@@ -17,6 +17,8 @@ const batchLengths = { native: 256, grpc: 64, http: 16, connection: 16 };
 const maxBatchBytes = 2 ** 20;
 /** Requests count as waiting by design, such as for a lock, after this much silence and a later write. */
 const patienceMs = 30;
+/** No protocol allows this at the start of a frame, chunk or header. */
+const garbage = Buffer.alloc(64, 0xff);
 
 /** Large sessions reach the share of memory before the limit on their number. */
 const padding = { padding: 'a'.repeat(1_000) };
@@ -189,6 +191,7 @@ export class Attacker implements Disposable {
     }
     const isOpen = !socket.destroyed;
     if (ending === 'ends') socket.end();
+    else if (ending === 'garbles') socket.write(garbage);
     else if (ending === 'resets' && isOpen) tcp.resetAndDestroy();
     return isOpen;
   }

@@ -43,7 +43,7 @@ export interface Script {
   readonly weight: number;
   readonly isTls: boolean;
   readonly reads: boolean;
-  readonly ending: 'stays' | 'ends' | 'resets';
+  readonly ending: 'stays' | 'ends' | 'resets' | 'garbles';
 }
 
 export type Request = PlainRequest | (Described & { readonly transport: 'connection'; readonly script: Script });

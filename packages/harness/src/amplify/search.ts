@@ -115,7 +115,10 @@ async function findShape(
   for (let trial = 0; trial < maxTrials; trial++) {
     // Odd shapes are refused more often, so later trials settle for less.
     shape = drawRarest(tried, draw, maxCandidates >> trial) ?? shape;
-    if (shape !== null && (await attacker.repeat(shape, 2)) === 0) return { shape, isAccepted: true };
+    if (shape === null) continue;
+    const isAccepted = (await attacker.repeat(shape, 2)) === 0;
+    // Closing a connection has more ways to go wrong than serving it.
+    if (isAccepted || shape.operation.transport === 'connection') return { shape, isAccepted };
   }
   return { shape, isAccepted: false };
 }

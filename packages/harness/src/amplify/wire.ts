@@ -47,6 +47,7 @@ export function listConnections(operations: readonly ApiOperation<PlainRequest>[
       values.traits.clear();
       values.traits.add(`${name} has ${envelope.headers} headers and stops ${envelope.stops}`);
       values.traits.add(`${name} has ${envelope.headerBytes} bytes of headers and stops ${envelope.stops}`);
+      values.traits.add(`${name} stops ${envelope.stops} and ${envelope.ending}`);
       const script: Script = {
         ...envelope,
         render: (token) => render(request, envelope, envelope.hasToken ? token : null),
@@ -76,7 +77,7 @@ function drawEnvelope({ random }: ShapeValues): Envelope {
     copies: random.pick([1, 1, 1, 8, 50, 500]),
     stops: random.pick(['never', 'never', 'in the headers', 'in the body'] as const),
     reads: random.chance(0.5),
-    ending: random.pick(['stays', 'stays', 'stays', 'stays', 'stays', 'stays', 'ends', 'resets'] as const),
+    ending: random.pick(['stays', 'stays', 'stays', 'stays', 'stays', 'ends', 'resets', 'garbles'] as const),
   };
 }
 
