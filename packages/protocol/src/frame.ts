@@ -90,6 +90,7 @@ export class ClientFrameReader {
   readonly length: number;
   readonly #reader = new Reader();
   #index = 0;
+  #lastOffset = 0;
 
   constructor(bytes: Uint8Array) {
     checkSize(bytes, wireLimits.maxClientFrameBytes, 'frame', 'PROTOCOL');
@@ -104,6 +105,7 @@ export class ClientFrameReader {
   next(): ClientMessage | null {
     if (this.isAtEnd) return null;
     const index = this.#index++;
+    this.#lastOffset = this.#reader.offset;
     try {
       const message = ClientMessage.read(this.#reader);
       if (this.#index === this.length) this.#reader.finish();
@@ -111,6 +113,12 @@ export class ClientFrameReader {
     } catch (error) {
       throw toFrameError(prependPath(error, `[${index}]`));
     }
+  }
+
+  /** Makes `next` decode its last message again. */
+  unread(): void {
+    this.#index--;
+    this.#reader.rewind(this.#lastOffset);
   }
 }
 

@@ -30,8 +30,8 @@ export class Inbox {
   /** The frame that is being handled, and the average size of its messages. */
   #reader: ClientFrameReader | null = null;
   #averageBytes = 0;
-  /** A request that had no room. It holds `heldBytes` of the account once it has been granted room. */
-  #blocked: { readonly message: ClientMessage; readonly bytes: number; heldBytes: number } | null = null;
+  /** Set if the next request had no room. Once that is granted, the account holds it for the request. */
+  #room: 'awaited' | 'granted' | null = null;
   /** Bytes received since the inbox was last empty. */
   #backlogBytes = 0;
   /** Monotonic time at which the socket was paused, or `null` if it is being read. */
@@ -55,11 +55,11 @@ export class Inbox {
   }
 
   get #isEmpty(): boolean {
-    return this.#blocked === null && this.#reader === null && this.#frames.length === 0;
+    return this.#reader === null && this.#frames.length === 0;
   }
 
   #step(): boolean {
-    if (this.#isEmpty || this.#blocked?.heldBytes === 0) return false;
+    if (this.#isEmpty || this.#room === 'awaited') return false;
     try {
       this.#handleNext();
     } catch (error) {
@@ -76,37 +76,36 @@ export class Inbox {
 
   #handleNext(): void {
     const { handle, requests } = this.#options;
-    if (this.#blocked !== null) {
-      const { bytes, heldBytes, message } = this.#blocked;
-      this.#blocked = null;
-      requests.add(-heldBytes);
-      return handle(message, bytes, this.#pausedAtMs);
-    }
-    const message = this.#decodeNext();
+    const reader = this.#reader ?? this.#readNextFrame();
+    const message = reader.next();
+    this.#reader = reader.isAtEnd ? null : reader;
     if (message === null) return;
     // Padding a frame with tiny messages must not make a large operation count as small.
     const bytes = Math.max(this.#averageBytes, 'operation' in message ? message.operation.length : 0);
     const neededBytes = bytes + admissionLimits.requestOverheadBytes;
+    if (this.#room === 'granted') requests.add(-neededBytes);
     // Messages without an ID need no room. They cancel watches and grant credit, which frees memory.
-    if (requests.hasRoom(neededBytes) || !('id' in message)) return handle(message, bytes, this.#pausedAtMs);
-    const blocked = { message, bytes, heldBytes: 0 };
-    this.#blocked = blocked;
-    requests.wait(neededBytes, () => {
-      blocked.heldBytes = neededBytes;
-      this.#task.wake(this.#backlogBytes);
-    });
+    else if ('id' in message && !requests.hasRoom(neededBytes)) return this.#waitForRoom(reader, neededBytes);
+    this.#room = null;
+    handle(message, bytes, this.#pausedAtMs);
   }
 
-  /** Returns `null` for a frame without messages. */
-  #decodeNext(): ClientMessage | null {
-    if (this.#reader === null) {
-      const frame = this.#frames.shift() as Uint8Array;
-      this.#reader = new ClientFrameReader(frame);
-      this.#averageBytes = Math.floor(frame.length / Math.max(1, this.#reader.length));
-    }
-    const message = this.#reader.next();
-    if (this.#reader.isAtEnd) this.#reader = null;
-    return message;
+  #readNextFrame(): ClientFrameReader {
+    const frame = this.#frames.shift() as Uint8Array;
+    const reader = new ClientFrameReader(frame);
+    this.#averageBytes = Math.floor(frame.length / Math.max(1, reader.length));
+    return reader;
+  }
+
+  /** The request stays encoded meanwhile, because no pool would count its objects. */
+  #waitForRoom(reader: ClientFrameReader, neededBytes: number): void {
+    reader.unread();
+    this.#reader = reader;
+    this.#room = 'awaited';
+    this.#options.requests.wait(neededBytes, () => {
+      this.#room = 'granted';
+      this.#task.wake(this.#backlogBytes);
+    });
   }
 
   /** Fails the connection if its frames have waited too long. */
@@ -122,7 +121,6 @@ export class Inbox {
     this.#task.cancel();
     this.#frames.length = 0;
     this.#reader = null;
-    this.#blocked = null;
     this.#pausedAtMs = null;
   }
 

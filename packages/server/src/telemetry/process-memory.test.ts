@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { ProcessMemory, watchResidentMemory } from './process-memory.ts';
 
@@ -43,4 +45,18 @@ test('resident memory calls for relief when it grows near the limit, but not whe
     return reliefs;
   };
   assert.deepEqual([0, 200 * mib, 0, 100 * mib].map(reliefsAfter), [0, 1, 1, 2]);
+});
+
+test("the socket buffers of a container call for relief like the process's own memory", (context) => {
+  context.mock.timers.enable({ apis: ['setInterval'] });
+  const cgroup = mkdtempSync(join(tmpdir(), 'conclave-cgroup-'));
+  context.after(() => rmSync(cgroup, { recursive: true }));
+  let reliefs = 0;
+  using _ = watchResidentMemory(100_000 * mib, () => reliefs++, cgroup);
+  const reliefsWith = (socketBytes: number): number => {
+    writeFileSync(join(cgroup, 'memory.stat'), `anon 4096\npercpu 72\nsock ${socketBytes}\nvmalloc 0\n`);
+    context.mock.timers.tick(100);
+    return reliefs;
+  };
+  assert.deepEqual([mib, 95_000 * mib].map(reliefsWith), [0, 1]);
 });

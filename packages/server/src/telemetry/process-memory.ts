@@ -21,10 +21,14 @@ const residentSampleMs = 100;
  * Calls `relieve` whenever the resident memory grows close to the limit at which the system kills the process. This
  * covers memory outside V8, such as TLS state. Only growth counts, because freed memory can stay resident.
  */
-export function watchResidentMemory(availableBytes: number, relieve: () => void): Disposable {
+export function watchResidentMemory(
+  availableBytes: number,
+  relieve: () => void,
+  cgroup: string | null = findOwnCgroup(),
+): Disposable {
   let toleratedShare = residentShares.max;
   const sample = (): void => {
-    const share = (measurePrivate('self') + measureChildren()) / availableBytes;
+    const share = (measurePrivate('self') + measureChildren() + measureSockets(cgroup)) / availableBytes;
     const hasGrown = share > toleratedShare;
     const nextShare = Math.max(residentShares.max, share + residentShares.step);
     toleratedShare = hasGrown ? nextShare : Math.min(toleratedShare, nextShare);
@@ -83,18 +87,29 @@ async function collectsByItself(): Promise<boolean> {
 
 /** Returns the private memory of the schema validators, which share the container. Only Linux has containers. */
 function measureChildren(): number {
-  const pids = readProc(`self/task/${process.pid}/children`).match(/\d+/g) ?? [];
+  const pids = readIfPresent(`/proc/self/task/${process.pid}/children`).match(/\d+/g) ?? [];
   return pids.reduce((sum: number, pid) => sum + measurePrivate(pid), 0);
 }
 
 function measurePrivate(pid: string): number {
-  return 1_024 * Number(/^RssAnon:\s+(\d+)/m.exec(readProc(`${pid}/status`))?.[1] ?? 0);
+  return 1_024 * Number(/^RssAnon:\s+(\d+)/m.exec(readIfPresent(`/proc/${pid}/status`))?.[1] ?? 0);
 }
 
-/** Returns nothing if there is no /proc, or the process has just exited. */
-function readProc(path: string): string {
+/** Returns the directory of this process's cgroup v2, if that limits the memory. */
+function findOwnCgroup(): string | null {
+  const directory = `/sys/fs/cgroup${/^0::(.*)$/m.exec(readIfPresent('/proc/self/cgroup'))?.[1] ?? ''}`;
+  return /^\d/.test(readIfPresent(`${directory}/memory.max`)) ? directory : null;
+}
+
+/** With cgroup v2, the kernel's buffers of sockets count toward the limit (admin-guide/cgroup-v2, memory.stat). */
+function measureSockets(cgroup: string | null): number {
+  return cgroup === null ? 0 : Number(/^sock (\d+)/m.exec(readIfPresent(`${cgroup}/memory.stat`))?.[1] ?? 0);
+}
+
+/** Returns nothing if the system has no such file, or its process has just exited. */
+function readIfPresent(path: string): string {
   try {
-    return readFileSync(`/proc/${path}`, 'utf8');
+    return readFileSync(path, 'utf8');
   } catch {
     return '';
   }
