@@ -8,6 +8,7 @@ import { waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
 import { stablePorts } from '@conclave/harness/processes/stable-ports';
 import { waitFor } from '@conclave/harness/processes/wait-for';
 import { bounds } from '@conclave/member/src/settings.ts';
+import { defaultTuning } from '@conclave/member/src/tuning.ts';
 import { type RunningMember, startMember } from '@conclave/server';
 import { defaultReserveBytes } from '@conclave/storage/src/bounds.ts';
 import { errorOf, sweep, type Trial } from '@conclave/storage/testing/sweep/sweep.ts';
@@ -16,6 +17,7 @@ import { healthyStatus } from './supervisor.ts';
 
 // A member repeats the same calls for as long as it waits for its repair.
 Object.assign(bounds, { minRepairSilenceMs: 0 });
+defaultTuning.repairSilenceElections = 0;
 
 const root = process.argv[2] ?? '';
 const ports = await stablePorts(6);

@@ -30,8 +30,10 @@ export async function fillReserve(path: string, bytes: number): Promise<boolean>
   const chunk = randomFillSync(Buffer.alloc(Math.min(chunkBytes, bytes)));
   const file = await open(path, 'w', fileMode);
   try {
-    for (let left = bytes; left > 0; left -= chunk.length) {
-      await file.writeFile(left < chunk.length ? chunk.subarray(0, left) : chunk);
+    for (let left = bytes; left > 0; ) {
+      const count = Math.ceil(left / chunk.length);
+      const chunks = Array.from({ length: count }, (_, i) => chunk.subarray(0, left - i * chunk.length));
+      left -= (await file.writev(chunks)).bytesWritten;
     }
     await file.sync();
   } catch (error) {

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
@@ -48,8 +49,11 @@ export function testSweeps(script: string, samples: Readonly<Record<string, Samp
         assert.match(output, /^[1-9]\d* faults, 0 violations\n$/, output || 'the process has crashed');
       };
       if (!isSoak) return run(sample);
-      // A trial mostly waits for timeouts, so each kind of fault gets a process of its own.
-      const runs = faultKinds.map(async (fault) => run({ stride: 1 }, nameOf(fault)));
+      // The processes share one iterator. With more of them than cores, members would miss their timeouts.
+      const remaining = faultKinds.values();
+      const runs = Array.from({ length: availableParallelism() }, async () => {
+        for (const fault of remaining) await run({ stride: 1 }, nameOf(fault));
+      });
       await Promise.allSettled(runs);
       await Promise.all(runs);
     });
