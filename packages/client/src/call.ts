@@ -64,13 +64,14 @@ interface WaitOptions {
   readonly deadline: Deadline;
   /** The outcome to report if the caller stops waiting. Default: `not-applied`. */
   readonly outcome?: Outcome;
-  /** Returns the cause to report on a timeout. */
+  /** Returns the cause to report on a timeout. Default: the environment's `linkError`. */
   readonly lastError?: () => ConclaveError | null;
 }
 
 /** Settles like `promise`, or rejects with DEADLINE_EXCEEDED or CANCELLED. The work behind the promise continues. */
-export function waitFor<T>({ clock, timers }: Environment, promise: Promise<T>, options: WaitOptions): Promise<T> {
-  const { deadline, label, lastError, outcome } = options;
+export function waitFor<T>(environment: Environment, promise: Promise<T>, options: WaitOptions): Promise<T> {
+  const { clock, linkError, timers } = environment;
+  const { deadline, label, lastError = linkError, outcome } = options;
   const { atMs, signal } = deadline;
   return new Promise((resolve, reject) => {
     const settle = <V>(finish: (value: V) => void, value: V): void => {
@@ -115,7 +116,8 @@ export class Condition {
       if (deadline.signal?.aborted === true) throw canceledError(deadline.signal, this.#label);
       if (predicate()) return;
       // Each notification restarts the timer, so frequent ones could keep it from firing.
-      if (this.#environment.clock.nowMs() >= deadline.atMs) throw timeoutError(`${this.#label}: timed out`, null);
+      const { clock, linkError } = this.#environment;
+      if (clock.nowMs() >= deadline.atMs) throw timeoutError(`${this.#label}: timed out`, linkError?.() ?? null);
       const { promise, resolve: wake } = createDeferred();
       const stopListening = onAbort(this.#closed, wake);
       this.#waiters.add(wake);

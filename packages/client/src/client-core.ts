@@ -78,7 +78,8 @@ export class ClientCore {
     const { author, credentials, endpoints, identity, metadata, preferLeader, waitForReady } = options;
     this.#hasCredentials = credentials !== undefined;
     this.#usesTls = endpoints.some((url) => /^wss:/i.test(url));
-    const environment = { ...base, timers: this.#withDeadlineChecks(base.timers) };
+    const linkError = (): ConclaveError | null => this.link.lastError;
+    const environment = { ...base, timers: this.#withDeadlineChecks(base.timers), linkError };
     this.environment = environment;
     this.waitForReady = waitForReady;
     this.author = author;
@@ -113,6 +114,7 @@ export class ClientCore {
         this.events.emit('state', state, error);
       },
       refused: () => this.#onRefused?.(),
+      lacksQuorum: () => this.livenessProbe.lacksQuorum,
       rejected: (error) => {
         this.#firstConnection.resolve(error);
         // Waiting will not help, for example if the addresses now belong to another cluster.
@@ -158,7 +160,6 @@ export class ClientCore {
     const cause = await waitFor(this.environment, outcome, {
       label: 'connect',
       deadline: toDeadline(this.environment, options, bounds.connectTimeoutMs),
-      lastError: () => this.link.lastError,
     });
     if (cause !== null) throw rejectedError(cause, this.#hasCredentials);
   }

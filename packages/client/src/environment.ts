@@ -1,6 +1,7 @@
 // The SDK gets all time, randomness and I/O from here, so that the simulator can run it deterministically.
 
 import type { SessionMetadata } from '@conclave/protocol';
+import type { ConclaveError } from './error.ts';
 import type { Tracer } from './exchange/trace.ts';
 
 export interface Clock {
@@ -59,4 +60,6 @@ export interface Environment {
   /** Reports a probable mistake in the application. Without it, the client does not look for any. */
   readonly warn?: ((message: string) => void) | undefined;
   readonly tracer?: Tracer | undefined;
+  /** Returns why no member can serve the client, if that is known. The client sets it, to explain its timeouts. */
+  readonly linkError?: () => ConclaveError | null;
 }

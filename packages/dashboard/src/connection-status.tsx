@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { user } from './auth/user.ts';
-import { connection } from './cluster/connection.ts';
+import { connection, lacksQuorum } from './cluster/connection.ts';
 import { status } from './cluster/status.ts';
 import { Callout } from './design/feedback.tsx';
 import { Clock } from './design/time.tsx';
@@ -42,7 +42,7 @@ export function OutageBanner({ hasVerdict }: { readonly hasVerdict: boolean }): 
   const { sinceMs } = connection.value;
   const isDisconnected = useDisconnected();
   const cluster = status.value;
-  if (isDisconnected) {
+  if (isDisconnected && !lacksQuorum.value) {
     return (
       <Callout tone="bad">
         <strong>
@@ -53,7 +53,7 @@ export function OutageBanner({ hasVerdict }: { readonly hasVerdict: boolean }): 
       </Callout>
     );
   }
-  if (cluster !== null && !cluster.hasQuorum && !hasVerdict) {
+  if ((lacksQuorum.value || cluster?.hasQuorum === false) && !hasVerdict) {
     return (
       <Callout tone="bad">
         <strong>No leader.</strong> Writes, locks and linearizable reads wait until a majority of the voters can reach

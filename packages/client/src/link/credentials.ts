@@ -136,7 +136,8 @@ export class CredentialSource {
   async #fetch(): Promise<string> {
     const deadline = toDeadline(this.#environment, { signal: this.#closed.signal }, bounds.credentialsTimeoutMs);
     try {
-      return toToken(await waitFor(this.#environment, Promise.resolve(this.#provide?.()), { label: 'call', deadline }));
+      const options = { label: 'call', deadline, lastError: () => null };
+      return toToken(await waitFor(this.#environment, Promise.resolve(this.#provide?.()), options));
     } catch (cause) {
       const message = `the credentials function failed: ${asConclaveError(cause).message}`;
       throw new ConclaveError('UNAUTHENTICATED', message, { cause });

@@ -144,6 +144,18 @@ test('the client leaves a member that has no quorum', async (context) => {
   assert.notEqual(network.current?.memberId, alone);
 });
 
+test('without a quorum, every timeout says so, and blames no address', async (context) => {
+  const harness = await Harness.start(context);
+  const { client } = await harness.client();
+  await client.put('k', 'v');
+  for (const id of [1, 2]) await harness.cluster.kill(id);
+  await assert.rejects(client.get('k', { timeoutMs: 20_000 }));
+  for (let timeoutMs = 300; timeoutMs < 20_000; timeoutMs *= 2) {
+    const calls = [client.get('k', { timeoutMs }), client.put('k', 'w', { timeoutMs }), client.session({ timeoutMs })];
+    await Promise.all(calls.map(async (call) => assert.rejects(call, /^(?!.*ws:).*no leader/)));
+  }
+});
+
 test('a lasting outage is reported to onError with its reason, ever more rarely, and a short one is not', async (context) => {
   const harness = await Harness.start(context, 1);
   const { client, network } = await harness.client();

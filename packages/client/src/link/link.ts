@@ -49,7 +49,10 @@ export interface LinkOptions {
   readonly rejected: (error: ConclaveError) => void;
   /** Called after each failed attempt while every address refuses connections. The link keeps trying. */
   readonly refused: () => void;
+  readonly lacksQuorum: () => boolean;
 }
+
+const noLeader = 'there is no leader: a majority of the voters must be up and reach each other';
 
 /** The client's connection to the cluster. Replaces it whenever it is lost, until the client is closed. */
 export class Link {
@@ -118,8 +121,15 @@ export class Link {
     return this.#welcome?.incarnation ?? 0;
   }
 
-  /** Why no member can be reached, by address. `null` while connected, or if no attempt has failed. */
+  /** Whether a member can be reached, but has no quorum. The client may have left it to look for a better one. */
+  get lacksQuorum(): boolean {
+    return this.#options.lacksQuorum() && (this.isReady || !this.#endpoints.areAllRefusing);
+  }
+
+  /** Why no member can serve the client, or `null` if no reason is known. */
   get lastError(): ConclaveError | null {
+    // The failures at the addresses of the other members would only distract from this.
+    if (this.lacksQuorum) return new ConclaveError('UNAVAILABLE', noLeader);
     return this.isReady ? null : this.#endpoints.lastError;
   }
 

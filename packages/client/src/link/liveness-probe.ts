@@ -41,6 +41,8 @@ export class LivenessProbe implements LinkListener {
   #hasQuorum = false;
   /** When a member last reported a quorum. */
   #quorumMs = Number.NEGATIVE_INFINITY;
+  /** When a member last reported that it has none. */
+  #noQuorumMs = Number.NEGATIVE_INFINITY;
 
   constructor(environment: Pick<Environment, 'clock' | 'report' | 'timers'>, link: ProbedLink, timing: ProbeTiming) {
     this.#environment = environment;
@@ -51,6 +53,11 @@ export class LivenessProbe implements LinkListener {
   /** Monotonic time after which the member's reports prove nothing, because it has no quorum. `Infinity` if it has. */
   get trustedUntilMs(): number {
     return this.#hasQuorum ? Number.POSITIVE_INFINITY : this.#quorumMs;
+  }
+
+  /** Whether the last report is recent, and says that the member has no quorum. */
+  get lacksQuorum(): boolean {
+    return !this.#hasQuorum && this.#environment.clock.nowMs() - this.#noQuorumMs < 2 * bounds.eventSilenceMs;
   }
 
   connected({ leaderId }: Pick<Welcome, 'leaderId'>): void {
@@ -109,6 +116,7 @@ export class LivenessProbe implements LinkListener {
   #setQuorum(hasQuorum: boolean): void {
     this.#hasQuorum = hasQuorum;
     if (hasQuorum) this.#quorumMs = this.#environment.clock.nowMs();
+    else this.#noQuorumMs = this.#environment.clock.nowMs();
   }
 
   /** Members without a quorum still accept connections and watches, so nothing else would explain the silence. */

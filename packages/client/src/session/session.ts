@@ -73,7 +73,7 @@ export async function openSession(core: ClientCore, options: SessionOptions): Pr
   const deadline = toDeadline(core.environment, options);
   const identity = core.sessions.create(options);
   try {
-    const lastError = (): ConclaveError | null => identity.queue.lastError;
+    const lastError = (): ConclaveError | null => identity.queue.lastError ?? core.link.lastError;
     await waitFor(core.environment, identity.open(), { label: 'session', deadline, lastError });
   } catch (error) {
     void identity.close();

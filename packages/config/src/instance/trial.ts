@@ -326,7 +326,7 @@ export class Trial {
     signal.throwIfAborted();
     const deadline = { atMs: environment.clock.nowMs() + timeoutMs, signal };
     const label = `limit of ${timeoutMs} ms`;
-    const result = await waitFor(environment, run(), { label, deadline });
+    const result = await waitFor(environment, run(), { label, deadline, lastError: () => null });
     // Code that blocks the event loop returns before the timer can fire.
     if (environment.clock.nowMs() > deadline.atMs) throw new Error(`${label}: timed out`);
     return result;

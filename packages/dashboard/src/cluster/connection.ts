@@ -1,5 +1,5 @@
 import { type Client, type ClientState, connect } from '@conclave/client';
-import { connectedMember } from '@conclave/client/internal';
+import { connectedMember, getCore } from '@conclave/client/internal';
 import { type ReadonlySignal, signal } from '@preact/signals';
 import { credentials } from '../auth/token.ts';
 
@@ -49,3 +49,10 @@ client.on('state', (state) => {
 });
 
 export const connection: ReadonlySignal<Connection> = current;
+
+const quorumCheckMs = 1_000;
+const isWithoutQuorum = signal(false);
+setInterval(() => (isWithoutQuorum.value = getCore(client).link.lacksQuorum), quorumCheckMs);
+
+/** Needs no permission, and stays true while the client looks for a member that has a quorum. */
+export const lacksQuorum: ReadonlySignal<boolean> = isWithoutQuorum;

@@ -40,7 +40,6 @@ interface WriteDependencies {
 
 const errorMessages = {
   OVERLOADED: 'the leader has too many uncommitted writes',
-  DEADLINE_EXCEEDED: 'the write did not complete before its deadline',
   OUTCOME_UNKNOWN: 'contact with the leader was lost before it responded',
   UNAVAILABLE: 'this member is stopping',
   INTERNAL: 'the write failed because of a bug: see the logs of the members',
@@ -163,7 +162,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
     const batch = this.#queue.take(max, maxBytes).filter((mutation) => {
       // After a process pause this can run before the sweep, so check the deadline here too.
       const isOverdue = mutation.deadlineMs <= nowMs;
-      if (isOverdue) this.#reject(mutation, 'DEADLINE_EXCEEDED');
+      if (isOverdue) this.#timeOut(mutation);
       return !isOverdue;
     });
     this.#wakeIfQueued();
@@ -405,7 +404,7 @@ export class WritePipeline implements ProposalSource, CommitListener {
     this.#idempotencyDeadline.tick(nowMs);
     for (const stage of this.#stages) {
       const overdue = stage.remove(({ deadlineMs }) => deadlineMs <= nowMs);
-      for (const mutation of overdue) this.#reject(mutation, 'DEADLINE_EXCEEDED');
+      for (const mutation of overdue) this.#timeOut(mutation);
       for (const mutation of stage.items()) mutation.onSweep();
     }
     for (const mutation of this.#forwarder.takeTimedOut(nowMs)) this.#retry(mutation);
@@ -437,7 +436,12 @@ export class WritePipeline implements ProposalSource, CommitListener {
     this.#refuse(mutation, code, errorMessages[code]);
   }
 
-  /** Like `#reject`, with a message that only the leader can word. */
+  #timeOut(mutation: Mutation): void {
+    const cause = this.#leaderId === null ? ', because there is no leader' : '';
+    this.#refuse(mutation, 'DEADLINE_EXCEEDED', `the write did not complete before its deadline${cause}`);
+  }
+
+  /** Like `#reject`, with a message of its own. */
   #refuse(mutation: Mutation, code: ErrorCode, message: string): void {
     if (mutation.origin.from === 'client') this.complete(mutation, mutation.failure(code, message));
     else this.#decline(mutation, code, message);
