@@ -40,6 +40,7 @@ const loaders: Readonly<Record<string, () => Promise<Command>>> = {
   locks: async () => (await import('./commands/locks.ts')).locks,
   elect: async () => (await import('./commands/elect.ts')).elect,
   once: async () => (await import('./commands/once.ts')).once,
+  jobs: async () => (await import('./commands/jobs.ts')).jobs,
   session: async () => (await import('./commands/session.ts')).session,
   lease: async () => (await import('./commands/lease.ts')).lease,
   snapshot: async () => (await import('./commands/snapshot.ts')).snapshot,

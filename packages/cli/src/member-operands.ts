@@ -1,6 +1,7 @@
 // Lets the `member` commands name a server by its host. A repair changes a member's ID, but not its host.
 import { isIP } from 'node:net';
 import type { MemberInfo } from '@conclave/client/admin';
+import { suggestName } from '@conclave/client/internal';
 import { parseInteger } from './command-line/flag.ts';
 import { NegativeResult, UsageError } from './exit.ts';
 import { parseUrls, type Urls } from './member-urls.ts';
@@ -23,7 +24,11 @@ export function resolveMember(operand: string, members: readonly Member[]): numb
     .filter(({ clientUrl, peerUrl }) => isOnHost(clientUrl) || isOnHost(peerUrl))
     .map(({ id }) => id);
   const [id] = ids;
-  if (id === undefined) throw new NegativeResult(`no member has the host ${operand}: see \`conclave member list\``);
+  if (id === undefined) {
+    const hosts = current(members).map(({ peerUrl }) => peerUrl.replace(urlPattern, '$2'));
+    const hint = suggestName(operand, hosts) || ': see `conclave member list`';
+    throw new NegativeResult(`no member has the host ${operand}${hint}`);
+  }
   if (ids.length > 1) throw new UsageError(`the members ${ids.join(', ')} all have the host ${operand}: pass an ID`);
   return id;
 }

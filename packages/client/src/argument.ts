@@ -1,5 +1,5 @@
 // Runtime validation of arguments. Types do not catch values from JSON, environment variables and casts.
-import { isBytes, utf8Length } from '@conclave/protocol';
+import { isBytes, isSimilar, utf8Length } from '@conclave/protocol';
 import { ConclaveError } from './error.ts';
 
 /** The values that one argument or option accepts. */
@@ -169,11 +169,5 @@ const minSimilarCharacters = 5;
 
 function isMisspelled(name: string, known: string): boolean {
   const [a, b] = [name, known].map((candidate) => candidate.toLowerCase().replace(unit, '')) as [string, string];
-  if (a === b) return true;
-  const [short, long] = [Math.min(a.length, b.length), Math.max(a.length, b.length)];
-  let [start, end] = [0, 0];
-  while (start < short && a[start] === b[start]) start++;
-  while (end < short - start && a.at(-1 - end) === b.at(-1 - end)) end++;
-  // Allow up to two adjacent characters to be wrong, swapped, missing or extra.
-  return short >= minSimilarCharacters && long - start - end <= 2;
+  return a === b || (Math.min(a.length, b.length) >= minSimilarCharacters && isSimilar(a, b));
 }

@@ -76,6 +76,7 @@ export { truncateUtf8, utf8Length } from './schema/utf8.ts';
 export { isBytes } from './schema/violation.ts';
 export * from './secret-fields.ts';
 export { maxMetadataFields, processName, type SessionMetadata } from './session-metadata.ts';
+export { isSimilar, suggestName } from './similar-name.ts';
 export type * from './stats.ts';
 export { alarmDescriptions, alarmSeverities, describeAlarm, statsLimits, statsSpans } from './stats.ts';
 export * from './stats-codec.ts';

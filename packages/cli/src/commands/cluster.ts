@@ -7,6 +7,7 @@ import { choice, duration, given, integer, parsed, parseSize, repeatable, text, 
 import { UsageError } from '../exit.ts';
 import { checkFullPrefix } from '../namespace.ts';
 import { formatKey, jsonBytes, report } from '../output.ts';
+import { checkPrefix } from '../unknown-names.ts';
 
 const inspect = command({
   summary: 'Show the cluster ID, incarnation, level, lease reads and history retention.',
@@ -78,7 +79,9 @@ const set = command({
     const leaseReads = flags.leaseReads === undefined ? undefined : flags.leaseReads === 'on';
     if (!setsRetention && leaseReads === undefined)
       throw new UsageError('set requires at least one setting, such as --lease-reads on');
-    await withClient(flags, async ({ call, client }) => {
+    await withClient(flags, async (connection) => {
+      const { call, client } = connection;
+      if (!flags.base64) for (const prefix of flags.extendedPrefix) await checkPrefix(connection, prefix);
       const changed = await setCluster(client, { ...retention, ...given({ leaseReads }) }, call);
       const line = setsRetention
         ? `settings ${changed ? 'updated' : 'unchanged'}`

@@ -16,6 +16,7 @@ import {
   printValue,
   report,
 } from '../output.ts';
+import { checkPrefix } from '../unknown-names.ts';
 
 interface SelectorFlags extends KeyFlags {
   readonly prefix: string | undefined;
@@ -94,7 +95,8 @@ export const list: Command = command({
   async run(flags, prefix) {
     const { keysOnly, limit } = flags;
     const selector = prefix === undefined ? ({ all: true } as const) : { prefix: parseKey(flags, prefix) };
-    await withClient(flags, async ({ call, client }) => {
+    await withClient(flags, async (connection) => {
+      const { call, client } = connection;
       const options = { ...call, consistency: flags.consistency, ...given({ limit }) };
       const { entries, more, revision } = await client.list(selector, options);
       if (flags.json) {
@@ -104,6 +106,8 @@ export const list: Command = command({
       for (const { keyBytes, value } of entries)
         printCells(keysOnly ? [formatKey(keyBytes)] : [formatKey(keyBytes), formatValue(value)]);
       if (more) printError('output truncated: more keys match');
+      const isChecked = prefix !== undefined && !flags.base64 && flags.consistency !== 'local';
+      if (entries.length === 0 && isChecked) await checkPrefix(connection, prefix);
     });
   },
 });

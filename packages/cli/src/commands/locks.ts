@@ -5,19 +5,32 @@ import {
   type LockRequestInfo,
   listLocks,
   revokeLock,
+  whoami,
 } from '@conclave/client/admin';
-import { base64, clientFlags, jsonName, type KeyFlags, parseKey, reason, withClient } from '../client.ts';
+import { suggestName, unwrap } from '@conclave/client/internal';
+import {
+  base64,
+  type Connection,
+  clientFlags,
+  jsonName,
+  type KeyFlags,
+  parseKey,
+  reason,
+  withClient,
+} from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { choice, integer, toggle, withDefault } from '../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../exit.ts';
 import { namespace } from '../namespace.ts';
-import { formatKey, jsonBytes, printJson, printLine, printTable, report } from '../output.ts';
+import { formatKey, jsonBytes, printJson, printLine, printTable, report, warnOnce } from '../output.ts';
 import { fetchSessions, formatMetadata, type Sessions } from '../session-metadata.ts';
 
 const clientDetails = [
   'The cluster has verified the PRINCIPAL. CLIENT is what the session says about itself. It is empty if the session',
   "has ended, or is another principal's and you lack the permission `sessions read`.",
 ];
+
+const maxSuggestedLocks = 10_000;
 
 const lockFlags = {
   kind: withDefault(choice('KIND', 'lock, election or semaphore', ['lock', 'election', 'semaphore']), 'lock'),
@@ -92,17 +105,29 @@ const inspect = command({
     const { kind } = flags;
     await withClient(flags, async ({ call, client }) => {
       const info = await inspectLock(client, parseFullName(flags, name), { kind, ...call });
-      const sessions = await fetchSessions({ call, client }, [...info.holders, ...info.queue, ...info.past]);
+      const requests = [...info.holders, ...info.queue, ...info.past];
+      if (requests.length === 0) await warnOfTypo({ call, client }, info);
+      const sessions = await fetchSessions({ call, client }, requests);
       const nameBytes = info.nameBytes.subarray(Buffer.byteLength(flags.namespace ?? ''));
       if (!flags.json) return printInfo({ ...info, nameBytes }, sessions);
-      const [holders, queue, past] = [info.holders, info.queue, info.past].map((requests) =>
-        requests.map((request) => withMetadata(sessions, request)),
+      const [holders, queue, past] = [info.holders, info.queue, info.past].map((part) =>
+        part.map((request) => withMetadata(sessions, request)),
       );
       const { holding, permits, waiting } = info;
       printJson({ kind, ...jsonBytes('name', nameBytes), permits, holding, holders, waiting, queue, past });
     });
   },
 });
+
+/** A lock exists only while it is in use, so only a similar name in use hints at a typo. */
+async function warnOfTypo({ call, client }: Connection, { kind, nameBytes }: LockInfo): Promise<void> {
+  if (!(await whoami(unwrap(client).root, call)).allows(`${kind}s read`)) return;
+  const known: string[] = [];
+  for await (const lock of listLocks(client, { kind, ...call }))
+    if (known.push(formatKey(lock.nameBytes)) === maxSuggestedLocks) break;
+  const suggestion = suggestName(formatKey(nameBytes), known);
+  if (suggestion !== '') warnOnce(`the ${kind} ${formatKey(nameBytes)} is not in use${suggestion}`);
+}
 
 function withMetadata(sessions: Sessions, request: Pick<LockRequestInfo, 'session'>): object {
   return { ...request, metadata: sessions.get(request.session)?.metadata ?? {} };
@@ -159,7 +184,12 @@ const revoke = command({
     const { kind, now } = flags;
     const fullName = parseFullName(flags, name);
     await withClient(flags, async ({ call, client }) => {
-      const fence = flags.fence ?? findOnlyFence(name, await inspectLock(client, fullName, { kind, ...call }));
+      const inspectHolders = async (): Promise<LockInfo> => {
+        const info = await inspectLock(client, fullName, { kind, ...call });
+        if (info.holders.length === 0) await warnOfTypo({ call, client }, info);
+        return info;
+      };
+      const fence = flags.fence ?? findOnlyFence(name, await inspectHolders());
       // Revoke by fence, so that a client that acquires the lock in the meantime keeps it.
       const { delayMs = 0, revoked = false } =
         fence === null ? {} : await revokeLock(client, fullName, { kind, fence, now, ...call });

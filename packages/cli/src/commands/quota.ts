@@ -6,6 +6,7 @@ import { flagName, parsed, parseInteger, parseSize, text, toggle, type ValuesOf 
 import { UsageError } from '../exit.ts';
 import { checkFullPrefix, warnIfOutsideNamespace } from '../namespace.ts';
 import { formatKey, jsonBytes, printJson, printLine, printTable } from '../output.ts';
+import { checkPrefix, checkPrincipal } from '../unknown-names.ts';
 
 const resources = {
   prefix: ['keys', 'bytes'],
@@ -104,12 +105,15 @@ async function changeAndShow(
   target: Target | null,
   limits: Readonly<Record<string, number | null>> | null,
 ): Promise<void> {
-  await withClient(flags, async ({ call, client }) => {
+  await withClient(flags, async (connection) => {
+    const { call, client } = connection;
+    if (flags.prefix !== undefined && !flags.base64) await checkPrefix(connection, flags.prefix);
     if (target !== null && limits !== null) {
       if (target.kind === 'prefix') await setQuota(client, { prefix: target.name, ...limits }, call);
       else if (target.kind === 'principal') await setQuota(client, { principal: target.name, ...limits }, call);
       else await setQuota(client, { cluster: true, ...limits }, call);
     }
+    if (target?.kind === 'principal') await checkPrincipal(connection, target.name);
     const all = await listQuotas(client, target?.kind === 'principal' ? { ...call, principal: target.name } : call);
     const [quotas, member] = [select(all, target), connectedMember(client)];
     if (!flags.json) return printQuotas(quotas, member);

@@ -35,9 +35,9 @@ interface Step {
 const readOnly = [
   ['status', 'check', 'get', 'list', 'watch', 'completion', 'version', 'help', 'webhook test', 'data verify'],
   ['member', 'role', 'principal', 'token', 'issuer', 'audit', 'quota'].map((noun) => `${noun} list`),
-  ['locks', 'session', 'lease', 'snapshot'].flatMap((noun) => [`${noun} list`, `${noun} inspect`]),
+  ['locks', 'jobs', 'session', 'lease', 'snapshot'].flatMap((noun) => [`${noun} list`, `${noun} inspect`]),
   ['list', 'get', 'history', 'diff', 'status'].map((verb) => `config ${verb}`),
-  ['cluster inspect', 'upgrade status', 'auth whoami', 'auth status'],
+  ['cluster inspect', 'jobs check', 'upgrade status', 'auth whoami', 'auth status'],
 ].flat();
 /** These need a browser or systemd. `sign-in/login.test.ts` and `deploy/systemd.test.ts` run them twice. */
 const testedElsewhere = ['login', 'service install'];

@@ -266,3 +266,11 @@ test('a large JWT signs in, and the longest principal widens no page', options, 
     assert.equal(Math.max(...(widths as number[])), desktop.width, path);
   }
 });
+
+test('the Jobs page names the missing grant of a namespace, instead of finding no jobs', options, async () => {
+  await setRole(cluster.admin, 'shop-jobs', ['keys read shop/jobs/']);
+  await using tab = await openTab((await createToken(cluster.admin, 'clerk', { roles: ['shop-jobs'] })).token);
+  await visit(tab.page, 'jobs?show=once', 'import');
+  await visit(tab.page, 'jobs?show=once&namespace=bank/', 'keys read bank/jobs/');
+  assert.deepEqual(tab.problems, []);
+});

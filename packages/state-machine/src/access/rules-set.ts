@@ -11,6 +11,7 @@ import {
   type RuleChange,
   type RulesSet,
   type RulesSetResult,
+  suggestName,
   type TokenDescription,
 } from '@conclave/protocol';
 import type { ApplyContext } from '../apply-context.ts';
@@ -138,7 +139,8 @@ class RulesBuilder {
 
   #requireRoles(names: readonly string[]): void {
     for (const name of names) {
-      if (!this.#roles.has(name) && !builtInRoles.some((role) => role.name === name)) throw notFound('role', name);
+      if (this.#roles.has(name) || builtInRoles.some((role) => role.name === name)) continue;
+      throw notFound('role', name, [...builtInRoles.map((role) => role.name), ...this.#roles.keys()]);
     }
   }
 
@@ -153,15 +155,13 @@ class RulesBuilder {
   /** Rejects unknown names, because a typo would silently leave the intended principal unblocked. */
   #setBlocked(principal: string, isBlocked: boolean): void {
     if (!isBlocked && this.#blocked.delete(principal)) return;
-    const [name = '', subject] = principal.split('/');
-    if (subject === undefined && !this.#principals.has(name)) throw notFound('principal', name);
-    if (subject !== undefined && !this.#issuers.has(name)) throw notFound('issuer', name);
+    requirePrincipal({ principals: this.#principals, issuers: this.#issuers }, principal);
     checkSubject(principal);
     if (isBlocked) this.#blocked.add(principal);
   }
 
   #addToken({ expiresAtMs, hash, id, note, principal }: Extract<RuleChange, { type: 'tokenAdd' }>): void {
-    if (!this.#principals.has(principal)) throw notFound('principal', principal);
+    if (!this.#principals.has(principal)) throw notFound('principal', principal, this.#principals.keys());
     if (this.#tokens.has(id)) throw invalid(`a token with the ID ${id} already exists`);
     const token = { id, principal, note, createdAtMs: this.#context.wallTimeMs, expiresAtMs };
     this.#tokens.set(id, { hash: toLatin1(hash), token });
@@ -213,9 +213,19 @@ function toList<T>(items: Iterable<T>, plural: string, limit: number): T[] {
 }
 
 function remove(table: Map<string, unknown>, kind: string, name: string): void {
-  if (!table.delete(name)) throw notFound(kind, name);
+  if (!table.delete(name)) throw notFound(kind, name, table.keys());
 }
 
-function notFound(kind: string, name: string): ProtocolError {
-  return new ProtocolError('NOT_FOUND', `there is no ${kind} ${JSON.stringify(name)}`);
+/** Throws NOT_FOUND unless the principal exists, or for `ISSUER/SUBJECT`, its issuer. */
+export function requirePrincipal(
+  { issuers, principals }: Record<'issuers' | 'principals', ReadonlyMap<string, unknown>>,
+  principal: string,
+): void {
+  const [name = '', subject] = principal.split('/');
+  const [kind, table] = subject === undefined ? ['principal', principals] : ['issuer', issuers];
+  if (!table.has(name)) throw notFound(kind, name, table.keys());
+}
+
+function notFound(kind: string, name: string, known: Iterable<string>): ProtocolError {
+  return new ProtocolError('NOT_FOUND', `there is no ${kind} ${JSON.stringify(name)}${suggestName(name, known)}`);
 }

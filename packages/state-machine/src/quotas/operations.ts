@@ -4,7 +4,6 @@ import {
   clusterQuotas,
   isReservedKey,
   limits,
-  ProtocolError,
   printable,
   type QuotaSet,
   type QuotaSetResult,
@@ -12,7 +11,7 @@ import {
   type QuotasResult,
 } from '@conclave/protocol';
 import { checkGrowth } from '../access/host-admin.ts';
-import type { AccessRules } from '../access/rules.ts';
+import { requirePrincipal } from '../access/rules-set.ts';
 import { checkSubject, invalid } from '../access/validation.ts';
 import type { ApplyContext } from '../apply-context.ts';
 import { keysCountedPerQuotaSet } from '../bounds.ts';
@@ -53,22 +52,17 @@ function validate({ prefixQuotas, principalQuotas, rules }: State, context: Appl
   if (size > limits.maxPrefixQuotas) throw limitExceeded(`${size} prefixes would have quotas`, limits.maxPrefixQuotas);
 
   const principals = operation.principals.filter(({ limit }) => limit !== null).map(({ principal }) => principal);
-  for (const principal of principals) requirePrincipal(rules.current, principal);
+  for (const principal of principals) {
+    checkSubject(principal);
+    // A typo would silently leave the intended principal at its old limit.
+    if (principal !== everyPrincipal) requirePrincipal(rules.current, principal);
+  }
   const { names } = principalQuotas;
   checkGrowth(context.principal, 'principals with quotas', {
     before: names.length,
     after: new Set([...names, ...principals]).size,
     limit: limits.maxPrincipalQuotas,
   });
-}
-
-/** Rejects unknown names, because a typo would silently leave the intended principal at its old limit. */
-function requirePrincipal({ issuers, principals }: AccessRules, principal: string): void {
-  checkSubject(principal);
-  const [name = '', subject] = principal.split('/');
-  const [kind, table] = subject === undefined ? ['principal', principals] : ['issuer', issuers];
-  if (principal === everyPrincipal || table.has(name)) return;
-  throw new ProtocolError('NOT_FOUND', `there is no ${kind} ${JSON.stringify(name)}`);
 }
 
 /** Reports 0 for connections and watches, which only the member knows. */

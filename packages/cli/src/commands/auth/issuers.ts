@@ -7,6 +7,7 @@ import { type Command, command } from '../../command-line/command.ts';
 import { given, parsed, repeatable, required, text } from '../../command-line/flag.ts';
 import { UsageError } from '../../exit.ts';
 import { formatError, report } from '../../output.ts';
+import { warnIfResembling } from '../../unknown-names.ts';
 import { formatRule, parseRule } from './claim-rules.ts';
 import { revocationFlags, revokeAccess } from './revocation.ts';
 import { labeledRows } from './tables.ts';
@@ -56,6 +57,7 @@ const set = command({
     const { audience, bearerFile, keysCa: ca, keysFile: keys, keysUrl, signIn: signInScope, subjectClaim } = flags;
     const optional = given({ keys, keysUrl, ca, bearerFile, subjectClaim, signInScope });
     await revokeAccess(flags, async ({ call, client }) => {
+      warnIfResembling('issuer', name, (await getAccessRules(client, call)).issuers);
       await setIssuer(client, { name, issuer: flags.issuer, audience, rules: flags.rule, ...optional }, call);
       return { data: { issuer: name }, line: `issuer ${name} set`, lost: 'permissions', concerns: isOf(name) };
     });

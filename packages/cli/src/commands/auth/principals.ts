@@ -4,6 +4,7 @@ import { clientFlags, reason, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { repeatable, required, text } from '../../command-line/flag.ts';
 import { report } from '../../output.ts';
+import { checkPrincipal, warnIfResembling, warnIfUnknown } from '../../unknown-names.ts';
 import { revocationFlags, revokeAccess } from './revocation.ts';
 
 const list = command({
@@ -31,7 +32,9 @@ const set = command({
   async run(flags, name) {
     const roles = flags.role;
     await revokeAccess(flags, async ({ call, client }) => {
+      const { principals } = await getAccessRules(client, call);
       await setPrincipal(client, name, roles, call);
+      warnIfResembling('principal', name, principals);
       const line = `the roles of ${name} are now ${roles.join(', ')}`;
       return { data: { principal: name, roles }, line, lost: 'permissions', concerns: (owner) => owner === name };
     });
@@ -46,8 +49,9 @@ function lockOut(summary: string, change: typeof blockPrincipal, outcome: string
     arguments: ['NAME'],
     flags: revocationFlags,
     async run(flags, name) {
-      await revokeAccess(flags, async ({ call, client }) => {
-        await change(client, name, call);
+      await revokeAccess(flags, async (connection) => {
+        await change(connection.client, name, connection.call);
+        if (name.includes('/')) await checkPrincipal(connection, name);
         const line = `${name} ${outcome}`;
         return { data: { principal: name }, line, lost: 'credentials', concerns: (owner) => isSame(owner, name) };
       });
@@ -61,9 +65,11 @@ const unblock = command({
   flags: { reason, ...clientFlags },
   async run(flags, name) {
     const found = await withClient(flags, async ({ call, client }) => {
-      const blocked = (await getAccessRules(client, call)).blocked.filter((other) => isSame(other, name));
+      const all = (await getAccessRules(client, call)).blocked;
+      const blocked = all.filter((other) => isSame(other, name));
       // The cluster refuses an unknown principal or issuer.
       for (const each of new Set([name, ...blocked])) await unblockPrincipal(client, each, call);
+      if (blocked.length === 0) warnIfUnknown('blocked principal', name, all);
       return blocked;
     });
     report(flags, { principal: name }, `${name} ${found.length > 0 ? 'unblocked' : 'was not blocked'}`);

@@ -4,6 +4,7 @@ import { clientFlags, reason, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { warnIfOutsideNamespace } from '../../namespace.ts';
 import { report } from '../../output.ts';
+import { checkPrefix, warnIfResembling } from '../../unknown-names.ts';
 import { revocationFlags, revokeAccess } from './revocation.ts';
 import { labeledRows } from './tables.ts';
 
@@ -38,7 +39,13 @@ const set = command({
       const [, , scope] = grant.trim().split(/\s+/);
       if (scope !== undefined) warnIfOutsideNamespace(`the grant '${grant}'`, (prefix) => scope.startsWith(prefix));
     }
-    await revokeAccess(flags, async ({ call, client }) => {
+    await revokeAccess(flags, async (connection) => {
+      const { call, client } = connection;
+      warnIfResembling('role', name, (await getAccessRules(client, call)).roles);
+      for (const grant of grants) {
+        const prefix = /^\s*keys\s+\S+\s+(\S+\/)\s*$/.exec(grant)?.[1];
+        if (prefix !== undefined) await checkPrefix(connection, prefix, true);
+      }
       await setRole(client, name, grants, call);
       const concerns = (_owner: string, roles: readonly string[]): boolean => roles.includes(name);
       return { data: { role: name, grants }, line: `role ${name} set`, lost: 'permissions', concerns };

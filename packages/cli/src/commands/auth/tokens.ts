@@ -7,6 +7,7 @@ import { type Command, command } from '../../command-line/command.ts';
 import { duration, type FlagTable, repeatable, text, withDefault } from '../../command-line/flag.ts';
 import { UsageError } from '../../exit.ts';
 import { printError, printJson, report } from '../../output.ts';
+import { warnIfResembling } from '../../unknown-names.ts';
 import { revocationFlags, revokeAccess } from './revocation.ts';
 import { formatTime } from './tables.ts';
 
@@ -80,7 +81,9 @@ type Roles = { readonly roles?: readonly string[] };
 
 /** Roles belong to the principal, so a different `--role` would silently change what its other tokens may do. */
 async function resolveRoles({ call, client }: Connection, principal: string, roles: string[]): Promise<Roles> {
-  const current = (await getAccessRules(client, call)).principals.find(({ name }) => name === principal)?.roles;
+  const { principals } = await getAccessRules(client, call);
+  warnIfResembling('principal', principal, principals);
+  const current = principals.find(({ name }) => name === principal)?.roles;
   if (current === undefined) {
     if (roles.length === 0) throw new UsageError(`--role is required, because ${principal} is a new principal`);
     return { roles };

@@ -1,14 +1,16 @@
 // The flags and helpers that all `config` commands share.
+
 import type { Selector } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
-import { findRepeatedField, unwrap } from '@conclave/client/internal';
+import { documentKey, findRepeatedField, suggestName, unwrap } from '@conclave/client/internal';
 import { configKeys } from '@conclave/config/internal';
 import { type ClientFlags, type Connection, clientFlags, withClient } from '../../client.ts';
 import type { FlagTable } from '../../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
 import { type NamespaceFlags, namespace } from '../../namespace.ts';
-import { formatError, quoteForShell } from '../../output.ts';
+import { formatError, quoteForShell, warnOnce } from '../../output.ts';
 import { checkStoredName } from '../../stored-name.ts';
+import { listNeighbors } from '../../unknown-names.ts';
 
 export interface DocumentFlags extends ClientFlags {
   readonly namespace: string | undefined;
@@ -16,7 +18,7 @@ export interface DocumentFlags extends ClientFlags {
 
 export const documentFlags: FlagTable<DocumentFlags> = { namespace, ...clientFlags };
 
-/** Like `withClient`, but first warns if the name seems to include a namespace. */
+/** Like `withClient`, but first warns if the name seems to include a namespace or a typo. */
 export async function withDocument<T>(
   flags: DocumentFlags,
   name: string,
@@ -24,6 +26,9 @@ export async function withDocument<T>(
 ): Promise<T> {
   return withClient(flags, async (connection) => {
     await checkStoredName(flags, connection, name, (rest) => configKeys.document + rest);
+    const names = await listNeighbors(connection, configKeys.document, documentKey(name));
+    const suggestion = names.includes(name) ? '' : suggestName(name, names);
+    if (suggestion !== '') warnOnce(`there is no document ${name}${suggestion}`);
     return work(connection);
   });
 }

@@ -1,5 +1,6 @@
 // Compares a directory with the cluster, and reviews the changes as a member would. Only `apply` loads this file,
 // because the validator takes long to load.
+
 import { readFile } from 'node:fs/promises';
 import { limits } from '@conclave/client/internal';
 import { type Difference, inspectConfig, type Policy, type StoredDocument } from '@conclave/config';
@@ -11,6 +12,7 @@ import { NegativeResult, UsageError } from '../../exit.ts';
 import { formatError, printError } from '../../output.ts';
 import { type Folder, fileOf, namesIn } from './directory.ts';
 import { parseJson } from './document.ts';
+import { checkPolicyNames } from './policy-names.ts';
 import { findReversal } from './reversals.ts';
 
 /**
@@ -77,6 +79,7 @@ export async function makePlan(connection: Connection, directory: string, reappl
       const reversal = reapply ? null : await findReversal(connection, document.name, document.stored, texts);
       if (reversal !== null) throw new Error(`${reversal}. Update the file, or pass --reapply`);
       const change = await planDocument(document, withdrawn.has(document.stored.key));
+      if (document.policy !== null) await checkPolicyNames(connection, document.name, document.stored, document.policy);
       if (change.policy !== null || change.value !== null) changes.push(change);
     } catch (error) {
       problems.set(document.name, formatError(error));

@@ -1,7 +1,5 @@
 import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
-import { whoami } from '@conclave/client/admin';
-import { getAccessRules } from '@conclave/client/internal';
 import { inspectConfig, type Policy, type Schema, updatePolicy } from '@conclave/config';
 import {
   configLimits,
@@ -11,12 +9,13 @@ import {
   secretPaths,
 } from '@conclave/config/internal';
 import { formatDuration } from '@conclave/server/units';
-import { reason, withClient } from '../../client.ts';
+import { reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { duration, given, integer, parsed, repeatable, text, toggle } from '../../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
-import { type Cell, formatError, printError, printJson, printLine, report } from '../../output.ts';
+import { type Cell, formatError, printJson, printLine, report, warnOnce } from '../../output.ts';
 import { type DocumentFlags, documentFlags, parseJson, withDocument } from './document.ts';
+import { checkPolicyNames } from './policy-names.ts';
 import { parseRecipient, storeSchemaAndEncrypt } from './secrets.ts';
 
 export const schema: Command = command({
@@ -86,7 +85,6 @@ export const policy: Command = command({
       if (stored === null) throw new NegativeResult(`${name} has no policy`);
       return report(flags, { name, policy: stored }, policyRows(stored));
     }
-    if (people !== undefined || approval !== undefined) await checkNames(flags, people, approval);
     const result = await changePolicy(flags, name, (stored) => {
       const kept: Policy = { ...(clear ? cleared(stored) : stored), ...replaced };
       if (!changesRollout) return kept;
@@ -97,21 +95,6 @@ export const policy: Command = command({
     report(flags, { name, ...result }, policyRows(result.policy ?? {}));
   },
 });
-
-/** Catches a mistyped issuer or role, which would block all approvals. Only an admin can run this check. */
-async function checkNames(flags: DocumentFlags, issuer: string | undefined, role: string | undefined): Promise<void> {
-  await withClient(flags, async ({ call, client }) => {
-    if (!(await whoami(client, call)).allows('admin')) return;
-    const { issuers, roles } = await getAccessRules(client, call);
-    if (issuer !== undefined && !issuers.some(({ name }) => name === issuer))
-      throw new UsageError(`--people must name an issuer from \`conclave issuer list\`, got ${issuer}`);
-    const names = roles.map(({ name }) => name);
-    if (role !== undefined && !names.includes(role))
-      printError(
-        `conclave config: the role ${role} does not exist, so approvals will fail. Existing roles: ${names.join(', ')}`,
-      );
-  });
-}
 
 function cleared({ recipients, schema: kept }: Policy): Policy {
   return given({ schema: kept, recipients: secretPaths(kept).length > 0 ? recipients : undefined });
@@ -146,7 +129,14 @@ async function changePolicy(
     const changed = change(stored ?? {});
     return Object.keys(changed).length === 0 ? null : changed;
   };
-  return withDocument(flags, name, async ({ call, client }) => updatePolicy(client, name, changeOrRemove, call));
+  return withDocument(flags, name, async (connection) => {
+    const { call, client } = connection;
+    const stored = await inspectConfig(client, name, call);
+    await checkPolicyNames(connection, name, stored, changeOrRemove(stored.policy) ?? {});
+    const result = await updatePolicy(client, name, changeOrRemove, call);
+    if (stored.text === null && result.policy !== null) warnOnce(`${name} has a policy now, but no document yet`);
+    return result;
+  });
 }
 
 function policyRows(shown: Policy): Cell[][] {

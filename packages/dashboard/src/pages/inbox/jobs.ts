@@ -1,9 +1,10 @@
 import { ConclaveError, type KeyEntry } from '@conclave/client';
 import { listLocks } from '@conclave/client/admin';
+import { assessJob, type Job } from '@conclave/client/internal';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import { hrefTo } from '../../router.ts';
-import { assessJob, type Job, type JobId, parseJobKey } from '../jobs/job.ts';
+import { type JobId, parseJobKey } from '../jobs/job.ts';
 import { fetchInstances, fetchRecord } from '../jobs/queries.ts';
 import { findNamespaces } from '../keys/queries.ts';
 import { cachedReader, type Item, isRecent, listNewest, readEach, type Scanner } from './scan.ts';

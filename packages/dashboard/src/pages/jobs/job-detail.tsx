@@ -1,3 +1,4 @@
+import { assessJob, type Job } from '@conclave/client/internal';
 import type { JobOutcome } from '@conclave/client/jobs';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
@@ -8,7 +9,7 @@ import { formatCount, formatDuration } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { DateTime, nowMs, Since, Until } from '../../design/time.tsx';
 import { hrefTo } from '../../router.ts';
-import { assessJob, type Job, type JobId } from './job.ts';
+import { type JobId } from './job.ts';
 import { useJob } from './queries.ts';
 
 const maxRuns = 100;

@@ -1,3 +1,4 @@
+import { type Job } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { NoPermission } from '../../auth/no-permission.tsx';
 import { Segments } from '../../design/controls.tsx';
@@ -7,7 +8,7 @@ import { Ago } from '../../design/time.tsx';
 import { type Column, VirtualTable } from '../../design/virtual-scroll.tsx';
 import { ListView } from '../../list-view.tsx';
 import { hrefTo, navigate, route } from '../../router.ts';
-import { type Job, type JobId, type JobKind, jobKey } from './job.ts';
+import { type JobId, type JobKind, jobKey } from './job.ts';
 import { Instance, JobDetail, NextRun, StatusBadge } from './job-detail.tsx';
 import { useJob, useJobIds, useJobNamespaces } from './queries.ts';
 

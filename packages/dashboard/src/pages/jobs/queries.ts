@@ -1,4 +1,5 @@
 import { inspectLock } from '@conclave/client/admin';
+import { type Job } from '@conclave/client/internal';
 import { inspectCron, inspectOnce, listCronRuns } from '@conclave/client/jobs';
 import { useRef } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
@@ -7,7 +8,7 @@ import { type QueryResult, type Scan, useQuery, useScan } from '../../cluster/po
 import { type LivePagedList, usePagedList } from '../../cluster/use-paged-list.ts';
 import { findNamespaces } from '../keys/queries.ts';
 import { useLocksWhere } from '../locks/queries.ts';
-import { type Job, type JobId, type JobKind, jobKey, parseJobKey } from './job.ts';
+import { type JobId, type JobKind, jobKey, parseJobKey } from './job.ts';
 
 /** Lists the jobs of all `namespaces`, which must not change between renders. */
 export function useJobIds(namespaces: readonly string[], kind: JobKind): LivePagedList<JobId> {

@@ -1,0 +1,171 @@
+import { unescape as unescapeName } from 'node:querystring';
+import { setTimeout as delay } from 'node:timers/promises';
+import { ConclaveError } from '@conclave/client';
+import { inspectLock, whoami } from '@conclave/client/admin';
+import { assessJob, type Job, type JobStatus, suggestName } from '@conclave/client/internal';
+import { inspectCron, inspectOnce, listCronRuns } from '@conclave/client/jobs';
+import { type Connection, clientFlags, withClient } from '../client.ts';
+import { type Command, command } from '../command-line/command.ts';
+import { exitCode, NegativeResult } from '../exit.ts';
+import { type NamespaceFlags, namespace } from '../namespace.ts';
+import { type Cell, formatCount, type OutputFlags, report } from '../output.ts';
+
+const kinds = ['cron', 'once'] as const;
+const maxRuns = 20;
+/** A sole instance releases the job's lock for a moment after each run. */
+const recheckMs = 1_000;
+
+interface JobId {
+  readonly kind: (typeof kinds)[number];
+  readonly name: string;
+}
+
+interface Inspection extends JobId, Job {
+  readonly status: JobStatus;
+}
+
+const jobFlags = { namespace, ...clientFlags };
+const jobsJson = '{jobs:[{kind,name,status,problem,schedule,timezone,next,instances,running,runs}]}';
+
+const list = command({
+  summary: 'List the scheduled and one-time jobs of the namespace.',
+  json: jobsJson,
+  flags: jobFlags,
+  async run(flags) {
+    const jobs = await withClient(flags, async (connection) => inspectJobs(flags, connection, [], 1));
+    reportJobs(flags, jobs, [['NAME', 'SCHEDULE', 'STATUS', 'LAST RUN', 'NEXT RUN', ''], ...jobs.map(summaryRow)]);
+  },
+});
+
+const inspect = command({
+  summary: 'Show the status and the recent runs of a job.',
+  json: jobsJson,
+  arguments: ['NAME'],
+  flags: jobFlags,
+  async run(flags, name) {
+    const jobs = await withClient(flags, async (connection) => inspectJobs(flags, connection, [name], maxRuns));
+    reportJobs(flags, jobs, jobs.flatMap(detailRows));
+  },
+});
+
+const check = command({
+  summary: 'Exit with 1 if a job has failed, is overdue or has no instance.',
+  details: ['Checks the named jobs, or all jobs of the namespace. A name that matches no job is a failure too.'],
+  json: jobsJson,
+  arguments: ['[NAME…]'],
+  flags: jobFlags,
+  async run(flags, names) {
+    const jobs = await withClient(flags, async (connection) => inspectJobs(flags, connection, names, 1));
+    const rows = jobs
+      .filter((job) => problemOf(job) !== null)
+      .map((job) => [job.name, job.status.text, problemOf(job)]);
+    reportJobs(flags, jobs, rows.length > 0 ? rows : `No problems found in ${formatCount(jobs.length, 'job')}.`);
+    return rows.length > 0 ? exitCode.negative : exitCode.ok;
+  },
+});
+
+export const jobs: Command = {
+  summary: 'List, inspect or check the jobs of `cron()` and `once()`.',
+  details: ['Exits with 1 if there is no such job. See docs/guides/jobs.md.'],
+  subcommands: { list, inspect, check },
+};
+
+/** Inspects the jobs with these names, or all jobs if there are no names. */
+async function inspectJobs(
+  flags: NamespaceFlags,
+  connection: Connection,
+  names: readonly string[],
+  limit: number,
+): Promise<Inspection[]> {
+  const { call, client } = connection;
+  const all = await listJobs(connection);
+  const known = all.map(({ name }) => name);
+  const where = flags.namespace === undefined ? 'outside a namespace' : `in the namespace ${flags.namespace}`;
+  if (all.length === 0) throw new NegativeResult(`there are no jobs ${where}: pass the application's --namespace`);
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown !== undefined)
+    throw new NegativeResult(`there is no job ${unknown} ${where}${suggestName(unknown, known)}`);
+  const { allows } = await whoami(client, call);
+  const countInstances = async ({ kind, name }: JobId): Promise<Job['instances']> => {
+    const lock = `jobs/${kind}/${encodeURIComponent(name)}`;
+    if (!allows('locks read', lock)) return null;
+    const { holders, waiting } = await inspectLock(client, (flags.namespace ?? '') + lock, call);
+    return { count: holders.filter(({ delayMs }) => delayMs === null).length + waiting, sessions: [] };
+  };
+  const inspectJob = async (id: JobId): Promise<Inspection> => {
+    try {
+      const record = await readRecord(connection, id, limit);
+      const needsInstance = record.cron !== null || record.running !== null;
+      const job = { ...record, instances: needsInstance ? await countInstances(id) : null };
+      return { ...id, ...job, status: assessJob(job, Date.now()) };
+    } catch (error) {
+      if (!ConclaveError.is(error, 'INVALID_ARGUMENT')) throw error;
+      const status = { tone: 'bad', text: 'Unreadable', advice: error.message } as const;
+      return { ...id, cron: null, running: null, runs: [], instances: null, status };
+    }
+  };
+  const found: Inspection[] = [];
+  for (const id of all) if (names.length === 0 || names.includes(id.name)) found.push(await inspectJob(id));
+  if (found.some(({ instances }) => instances?.count === 0)) await delay(recheckMs);
+  for (const [i, job] of found.entries()) if (job.instances?.count === 0) found[i] = await inspectJob(job);
+  return found;
+}
+
+async function listJobs({ call, client }: Connection): Promise<JobId[]> {
+  const ids: JobId[] = [];
+  for (const kind of kinds) {
+    const prefix = `jobs/${kind}/`;
+    for await (const { key } of client.list(prefix, { ...call, keysOnly: true }))
+      ids.push({ kind, name: unescapeName(key.slice(prefix.length)) });
+  }
+  return ids;
+}
+
+async function readRecord(
+  { call, client }: Connection,
+  { kind, name }: JobId,
+  limit: number,
+): Promise<Omit<Job, 'instances'>> {
+  if (kind === 'once') {
+    const run = await inspectOnce(client, name, call);
+    if (run?.state === 'running') return { cron: null, running: run, runs: [] };
+    return { cron: null, running: null, runs: run === null ? [] : [run] };
+  }
+  const cron = await inspectCron(client, name, call);
+  return { cron, running: cron?.running ?? null, runs: await listCronRuns(client, name, { ...call, limit }) };
+}
+
+/** Says why the job needs attention. A failure counts until a later run has succeeded. */
+function problemOf({ runs: [last], status }: Inspection): string | null {
+  return status.advice ?? (last?.state === 'failed' ? `The last run failed: ${last.error}` : null);
+}
+
+function reportJobs(flags: OutputFlags, found: readonly Inspection[], text: string | readonly Cell[][]): void {
+  const items = found.map((job) => {
+    const { cron, instances, kind, name, running, runs, status } = job;
+    const { next = null, schedule = null, timezone = null } = cron ?? {};
+    const state = { status: status.text.toLowerCase(), problem: problemOf(job) };
+    return { kind, name, ...state, schedule, timezone, next, instances: instances?.count ?? null, running, runs };
+  });
+  report(flags, { jobs: items }, text);
+}
+
+function summaryRow(job: Inspection): Cell[] {
+  const { cron, kind, name, running, runs, status } = job;
+  const times = [(running ?? runs[0])?.startedAt, cron?.next].map((time) => time?.toISOString() ?? null);
+  return [name, cron?.schedule ?? kind, status.text, ...times, problemOf(job) ?? ''];
+}
+
+function detailRows({ cron, instances, kind, name, running, runs, status }: Inspection): Cell[][] {
+  const start = ({ attempt, by, startedAt }: NonNullable<Job['running']>): string =>
+    `${startedAt.toISOString()} on ${by}${attempt === 1 ? '' : `, attempt ${attempt}`}`;
+  return [
+    ['job', name],
+    ['schedule', cron === null ? kind : `${cron.schedule} (${cron.timezone})`],
+    ['status', [status.text, ...(status.advice === undefined ? [] : [status.advice])].join('. ')],
+    ['next run', cron?.next?.toISOString() ?? null],
+    ['instances', instances?.count ?? null],
+    ...(running === null ? [] : [['running', start(running)]]),
+    ...runs.map((run) => [run.state, run.state === 'failed' ? `${start(run)}: ${run.error}` : start(run)]),
+  ];
+}

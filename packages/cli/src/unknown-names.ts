@@ -1,0 +1,84 @@
+// Some names may rightly match nothing yet, such as a new role or the prefix of an application that has not started.
+// A typo looks the same, so a command carries on, and warns.
+import { ConclaveError } from '@conclave/client';
+import { listAuditEntries, listLeases, whoami } from '@conclave/client/admin';
+import { foldSubject, getAccessRules, inspectMember, suggestName } from '@conclave/client/internal';
+import type { Connection } from './client.ts';
+import { warnOnce } from './output.ts';
+
+/** Suggestions come from this many keys on each side of a name. */
+const maxNeighbors = 500;
+
+/** For a name that should exist. */
+export function warnIfUnknown(kind: string, name: string, known: readonly string[]): void {
+  if (!known.includes(name)) warnOnce(`there is no ${kind} ${name}${suggestName(name, known)}`);
+}
+
+/** For a name that the command creates if it does not exist. */
+export function warnIfResembling(kind: string, name: string, existing: readonly { readonly name: string }[]): void {
+  const known = existing.map((item) => item.name);
+  const suggestion = known.includes(name) ? '' : suggestName(name, known);
+  if (suggestion !== '') warnOnce(`the ${kind} ${name} is new${suggestion}`);
+}
+
+/** Returns the keys around `key` in `folder`, without that. Returns none if the principal may not read the folder. */
+export async function listNeighbors(connection: Connection, folder: string, key: string): Promise<string[]> {
+  const { call, client } = connection;
+  if (!(await mayList(connection, folder))) return [];
+  const options = { ...call, keysOnly: true, limit: maxNeighbors };
+  const pages = await Promise.all([
+    client.list({ from: key, to: `${folder}\u{10ffff}` }, options),
+    key === folder ? null : client.list({ from: folder, to: key }, { ...options, reverse: true }),
+  ]);
+  return pages.flatMap((page) => page?.entries.map((entry) => entry.key.slice(folder.length)) ?? []);
+}
+
+/** Trying it out would put a refusal into the audit log. */
+async function mayList({ call, client }: Connection, prefix: string): Promise<boolean> {
+  return (await whoami(client, call)).allows('keys read', prefix === '' ? { all: true } : { prefix });
+}
+
+/** Warns if no key starts with the prefix. With `mayBeNew`, it does so only if keys start with a similar one. */
+export async function checkPrefix(connection: Connection, prefix: string, mayBeNew = false): Promise<void> {
+  const { call, client } = connection;
+  if (!(await mayList(connection, prefix))) return;
+  if ((await client.list({ prefix }, { ...call, keysOnly: true, limit: 1 })).entries.length > 0) return;
+  const depth = prefix.match(/\//g)?.length ?? 1;
+  const folders = (await listNeighbors(connection, '', prefix)).map((key) => key.split(/(?<=\/)/, depth).join(''));
+  const suggestion = suggestName(prefix, folders);
+  if (!mayBeNew || suggestion !== '') warnOnce(`no key starts with ${prefix}${suggestion}`);
+}
+
+/**
+ * Warns if an admin names a principal that does not exist, or an `ISSUER/SUBJECT` of which there is no trace. It can
+ * follow a change that has succeeded, so a failed request is only a warning too.
+ */
+export async function checkPrincipal(connection: Connection, name: string): Promise<void> {
+  const { call, client } = connection;
+  try {
+    if (name === '*' || !(await whoami(client, call)).allows('admin')) return;
+    if (name.includes('/')) return warnIfUnseen(name, await listSubjects(connection));
+    const known = (await getAccessRules(client, call)).principals.map((principal) => principal.name);
+    warnIfUnknown('principal', name, known);
+  } catch (error) {
+    if (!ConclaveError.is(error)) throw error;
+    warnOnce(`cannot check the spelling of ${name}: ${error.message}`);
+  }
+}
+
+function warnIfUnseen(name: string, seen: readonly string[]): void {
+  if (!seen.some((subject) => foldSubject(subject) === foldSubject(name)))
+    warnOnce(`found no session or connection of ${name}, so check its spelling${suggestName(name, seen)}`);
+}
+
+/** The cluster keeps no list of the subjects of an issuer, so this looks for their traces. */
+async function listSubjects({ call, client }: Connection): Promise<string[]> {
+  const seen = new Set<string | null>();
+  for await (const { owner } of listLeases(client, call)) seen.add(owner);
+  for (const { principal } of await listAuditEntries(client, call)) seen.add(principal);
+  for (const { id, role } of (await client.status(call)).members) {
+    if (role === 'unreachable') continue;
+    for (const { author } of (await inspectMember(client, { ...call, member: id })).clients) seen.add(author);
+  }
+  return [...seen].filter((subject) => subject !== null);
+}
