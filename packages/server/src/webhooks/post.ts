@@ -7,6 +7,7 @@ import { isLoopback } from '../config/options.ts';
 import type { WebhookSettings } from '../config/settings.ts';
 import { OutboundError, sendRequest } from '../net/outbound-request.ts';
 import { proxyFor } from '../net/proxy.ts';
+import { translateForChat } from './chats.ts';
 
 const requestTimeoutMs = 10_000;
 const maxFileBytes = 8_192;
@@ -22,6 +23,8 @@ export async function post(
 ): Promise<Reply> {
   const url = parseUrl(await readSetting('urlFile', urlFile));
   const keys = secretFile === undefined ? [] : parseSecrets(await readSetting('secretFile', secretFile));
+  // No chat verifies a signature, so a receiver with a secret is a program, whatever its URL looks like.
+  const body = keys.length === 0 ? translateForChat(url, message.body) : message.body;
   const proxy = url.protocol === 'https:' ? proxyFor(url, process.env) : null;
   cancel?.throwIfAborted();
   const attempt = new AbortController();
@@ -31,7 +34,7 @@ export async function post(
   const { signal } = attempt;
   try {
     const headers = headersOf(message, keys);
-    return await sendRequest({ url, proxy, headers, body: message.body, maxBodyBytes: 0, signal }, toReply);
+    return await sendRequest({ url, proxy, headers, body, maxBodyBytes: 0, signal }, toReply);
   } catch (error) {
     const reason = signal.aborted ? `no response within ${timeoutMs} ms` : describe(error);
     // oxlint-disable-next-line preserve-caught-error -- the cause can name the host
