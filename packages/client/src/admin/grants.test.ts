@@ -30,7 +30,8 @@ test('a scope is one name, a prefix, a range or everything, and formats as it wa
 });
 
 test('every permission has a text form', () => {
-  for (const grant of [...nonAdminGrants, { permission: 'admin', range: null } as const]) {
+  const others = (['admin', 'backups read'] as const).map((permission) => ({ permission, range: null }));
+  for (const grant of [...nonAdminGrants, ...others]) {
     assert.deepEqual(formatGrants([grant]).flatMap(parseGrant), [grant]);
   }
 });

@@ -14,6 +14,7 @@ const areas: ReadonlyMap<string, { readonly actions: readonly string[]; readonly
   ['elections', { actions: lockActions, hasScope: true }],
   ['sessions', { actions: ['read', 'revoke'], hasScope: false }],
   ['cluster', { actions: ['read', 'operate'], hasScope: false }],
+  ['backups', { actions: ['read'], hasScope: false }],
 ]);
 
 /** Returns one grant for each action in the text. Throws INVALID_ARGUMENT. */

@@ -6,7 +6,7 @@ import type { LinkListener } from '../link/link.ts';
 
 /**
  * Streams a backup that contains every write acknowledged so far. Concatenate the chunks to get a file for `conclave
- * snapshot`. `timeoutMs` applies to each chunk.
+ * snapshot`. `timeoutMs` applies to each chunk. Requires `backups read`.
  * @throws `UNAVAILABLE` if the connection is lost. Start the backup again.
  */
 export async function* saveSnapshot(client: Client, options: CallOptions = {}): AsyncGenerator<Uint8Array, void, void> {

@@ -48,6 +48,7 @@ const roles: Readonly<Record<RoleName, readonly (Grant | string)[]>> = {
   'sessions revoke': [grant('sessions revoke')],
   'cluster read': [grant('cluster read')],
   'cluster operate': [grant('cluster operate')],
+  'backups read': [grant('backups read')],
 };
 
 const everyone = Object.keys(roles) as RoleName[];
@@ -237,7 +238,7 @@ const messages: Cases<Exclude<ClientMessage, { type: CoveredSeparately }>> = {
   statusRequest: [[monitors, ({ id }) => ({ id })]],
   statsRequest: [[monitors, ({ id }) => ({ id, query: encodeStatsQuery({ about: 'health' }) })]],
   transferLeadership: [[operators, ({ id }) => ({ id, to: 9 })]],
-  backupRead: [[adminOnly, ({ id }) => ({ id, chunk: 0 })]],
+  backupRead: [[['backups read'], ({ id }) => ({ id, chunk: 0 })]],
   issuerCheck: [[adminOnly, ({ id }) => ({ id, issuer })]],
 };
 

@@ -28,7 +28,7 @@ export const builtInRoles: readonly Role[] = [
   { name: 'viewer', grants: unrestricted(viewing) },
 ];
 
-/** Every permission except `admin`, for all keys and names. */
+/** Every permission for all keys and names, except `admin` and `backups read`. Both reveal the access rules. */
 export const nonAdminGrants: readonly Grant[] = unrestricted(viewing, operating, using);
 
 const implied: Readonly<Partial<Record<Permission, Permission>>> = {

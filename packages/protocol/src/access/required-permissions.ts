@@ -113,7 +113,7 @@ const messages: Table<ClientMessage> = {
   statsRequest: clusterRead,
   statsSubscribe: (sender, { on }) => (on ? all(sender, 'cluster read') : null),
   transferLeadership: clusterOperate,
-  backupRead: admin,
+  backupRead: (sender) => all(sender, 'backups read'),
   issuerCheck: admin,
 };
 

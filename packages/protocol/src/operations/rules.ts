@@ -38,13 +38,14 @@ export const Permission = choice({
   'sessions revoke': 13,
   'cluster read': 14,
   'cluster operate': 15,
+  'backups read': 16,
 });
 
 /** A permission, and the keys or names that it applies to. */
 export interface Grant extends Infer<typeof Grant> {}
 export const Grant = struct({
   permission: Permission,
-  /** `null` for all keys or names. Must be `null` for `sessions`, `cluster` and `admin`. */
+  /** `null` for all keys or names. Must be `null` for `sessions`, `cluster`, `backups` and `admin`. */
   range: nullable(KeyRange),
 });
 

@@ -56,7 +56,7 @@ function checkGrant(grant: Grant): void {
   const { permission, range } = grant;
   if (range === null) return;
   const reject = (problem: string): ProtocolError => invalid(`cannot grant ${describeGrant(grant)}: ${problem}`);
-  if (/^(?:admin|cluster|sessions)/.test(permission)) throw reject('this permission takes no key or name');
+  if (/^(?:admin|backups|cluster|sessions)/.test(permission)) throw reject('this permission takes no key or name');
   if (permission.startsWith('keys') && isReservedKey(range.key)) throw reject('keys that begin with 0x00 are reserved');
   const { end, key } = range;
   if (end !== null && end.length > 0 && compareBytes(key, end) >= 0) throw reject('the range is empty');

@@ -28,6 +28,7 @@ const set = command({
     '  locks|semaphores|elections read,hold,revoke SCOPE',
     '  sessions read,revoke',
     '  cluster read,operate',
+    '  backups read',
     'SCOPE is a name, a prefix that ends with / or *, a range FROM .. TO, or * for all.',
   ],
   arguments: ['NAME', 'GRANT…'],
