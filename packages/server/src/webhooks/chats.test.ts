@@ -74,7 +74,7 @@ async function receive(path: string, body: string, secret?: string): Promise<unk
 }
 
 for (const [name, { link, path, schema }] of Object.entries(chats)) {
-  test(`${name} accepts an event of any length, in which a reason cannot mention people or disguise a link`, async () => {
+  test(`${name} accepts an event of any length, whose reason cannot mention people or disguise a link`, async () => {
     const show = async (body: string): Promise<string> => schema.parse(await receive(path, body));
     assert.equal(await show(bodyOf('ann@acme.example: Q&A')), `[orders] ann@acme.example: Q&A ${link}`);
     assert.equal(await show('{"type":"webhook.test","text":"No link."}'), 'No link.');
