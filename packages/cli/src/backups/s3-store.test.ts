@@ -52,7 +52,8 @@ const certificate = await issueCertificate(authority, hosts, 1);
 const url = `http://localhost:${await listen(createServer((request, response) => void serve(request, response)))}`;
 const securePort = await listen(createSecureServer(certificate, (request, response) => void serve(request, response)));
 const proxyPort = await listen(
-  createServer().on('connect', (_request, socket) => {
+  createServer().on('connect', (request, socket) => {
+    if (request.url === 'blocked.example:443') return void socket.end('HTTP/1.1 403 Forbidden\r\n\r\n');
     socket.on('error', () => {}).write('HTTP/1.1 200 OK\r\n\r\n');
     socket.pipe(connect(securePort, '127.0.0.1').on('error', () => {})).pipe(socket);
   }),
@@ -145,6 +146,10 @@ test('an error in the settings names its cause', async () => {
   await assert.rejects(upload({ ...local, AWS_PROFILE: 'typo' }), /there is no AWS profile named typo/);
   await assert.rejects(upload({ ...local, AWS_CA_BUNDLE: 'typo.crt' }), /CA bundle .* got typo.crt: ENOENT/);
   await assert.rejects(upload({ ...key, AWS_ENDPOINT_URL: `https://localhost:${securePort}` }), /certificate/);
+  await assert.rejects(
+    upload({ ...proxied, AWS_ENDPOINT_URL: 'https://blocked.example' }),
+    /proxy sent HTTP status 403/,
+  );
 });
 
 test('a pod signs in with its service account, and finds a bucket in another region', async () => {

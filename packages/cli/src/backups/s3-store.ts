@@ -85,9 +85,18 @@ interface SdkError extends NodeJS.ErrnoException {
 }
 
 const transientReasons: ReadonlySet<string | undefined> = new Set([
-  ...['EAI_AGAIN', 'ECONNREFUSED', 'ECONNRESET', 'EHOSTUNREACH', 'ENETUNREACH', 'ENOTFOUND', 'EPIPE', 'ETIMEDOUT'],
+  'EAI_AGAIN',
+  'ECONNREFUSED',
+  'ECONNRESET',
+  'EHOSTUNREACH',
+  'ENETUNREACH',
+  'ENOTFOUND',
+  'EPIPE',
+  'ETIMEDOUT',
+  'RequestTimeout',
+  'TimeoutError',
   // A store that restarts can forget a multipart upload.
-  ...['NoSuchUpload', 'RequestTimeout', 'TimeoutError'],
+  'NoSuchUpload',
 ]);
 
 function isTransient(error: SdkError): boolean {

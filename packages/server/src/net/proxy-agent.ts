@@ -2,6 +2,7 @@ import { Agent, type RequestOptions } from 'node:https';
 import { connect, isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
+import { callbackify } from 'node:util';
 import { hostOf, openTunnel, portOf } from './outbound-request.ts';
 import { proxyFor } from './proxy.ts';
 
@@ -25,12 +26,13 @@ export class ProxyAgent extends Agent {
     const onTimeout = (): void =>
       void socket.destroy(Object.assign(new Error(`the proxy ${proxy.host} opened no tunnel`), { code: 'ETIMEDOUT' }));
     socket.setTimeout(this.options.timeout ?? 0, onTimeout);
-    openTunnel(socket, proxy, url)
-      .then(() => createConnection.call(this, { ...options, socket: socket.setTimeout(0).off('timeout', onTimeout) }))
-      .then(
-        (stream) => done(null, stream),
-        (error: unknown) => done(error as Error, socket.destroy()),
-      );
+    callbackify(async () => {
+      await openTunnel(socket, proxy, url).catch((error: unknown) => {
+        socket.destroy();
+        throw error;
+      });
+      return createConnection.call(this, { ...options, socket: socket.setTimeout(0).off('timeout', onTimeout) });
+    })(done);
     return undefined;
   }
 }
