@@ -138,7 +138,7 @@ export const abortSignal: Rule = {
   expected: 'an AbortSignal',
   accepts: (value) => {
     const signal = value as Partial<AbortSignal> | null;
-    return typeof signal?.aborted === 'boolean' && typeof signal.addEventListener === 'function';
+    return typeof signal?.aborted === 'boolean' && typeof signal.removeEventListener === 'function';
   },
 };
 

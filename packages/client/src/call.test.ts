@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { getEventListeners } from 'node:events';
 import { test } from 'node:test';
 import { Harness, until } from '../testing/harness.ts';
 import { inspectLock } from './admin.ts';
@@ -55,4 +56,21 @@ test('a wait times out even if notifications always arrive before its timer fire
   });
   await assert.rejects(waiting, { code: 'DEADLINE_EXCEEDED' });
   await notifying;
+});
+
+test('a finished call and a failed watch leave no listener on their signal', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client } = await harness.client();
+  const controller = new AbortController();
+  const { signal } = controller;
+  await client.withLock('l', async () => client.get('k', { signal }), { signal });
+  assert.equal(getEventListeners(signal, 'abort').length, 0);
+  const { client: closed } = await harness.client();
+  closed.watch('k', { signal });
+  await closed.close();
+  assert.equal(getEventListeners(signal, 'abort').length, 0);
+
+  const next = client.watch('k', { signal }).next();
+  controller.abort();
+  await assert.rejects(next, { code: 'CANCELLED' });
 });

@@ -152,7 +152,7 @@ export function createDeferred<T = void>(): { readonly promise: Promise<T>; read
   return { promise, resolve };
 }
 
-const abortCallbacks = new WeakMap<AbortSignal, Set<() => void>>();
+const abortListeners = new WeakMap<AbortSignal, { readonly callbacks: Set<() => void>; readonly notify: () => void }>();
 
 /**
  * Calls `run` when the signal aborts. All callbacks of a signal share one event listener, because applications pass one
@@ -160,18 +160,22 @@ const abortCallbacks = new WeakMap<AbortSignal, Set<() => void>>();
  */
 export function onAbort(signal: AbortSignal | undefined, run: () => void): Cancel {
   if (signal === undefined) return () => {};
-  const existing = abortCallbacks.get(signal);
-  const callbacks = existing ?? new Set();
-  if (existing === undefined) {
-    abortCallbacks.set(signal, callbacks);
-    signal.addEventListener('abort', () => {
+  const listener = abortListeners.get(signal) ?? {
+    callbacks: new Set(),
+    notify: (): void => {
       // Iterate the live set, so that one callback can still cancel a later one.
       for (const callback of callbacks) callback();
       callbacks.clear();
-    });
+    },
+  };
+  const callbacks: Set<() => void> = listener.callbacks;
+  if (callbacks.size === 0) {
+    abortListeners.set(signal, listener);
+    signal.addEventListener('abort', listener.notify);
   }
   callbacks.add(run);
   return () => {
-    callbacks.delete(run);
+    // Node.js does not free a signal from `AbortSignal.any` or `AbortSignal.timeout` while it has a listener.
+    if (callbacks.delete(run) && callbacks.size === 0) signal.removeEventListener('abort', listener.notify);
   };
 }

@@ -19,6 +19,7 @@ import { ConclaveError } from '../error.ts';
 import { encode } from '../exchange/exchange.ts';
 import type { Key, KeySpace } from '../keys/key-space.ts';
 import { getIdentity, type Session, sessionRule, ttlRule } from '../session/session.ts';
+import { roundTtl } from '../session/sessions.ts';
 import { toLatin1, toText } from '../text.ts';
 import {
   type Held,
@@ -165,7 +166,7 @@ export async function acquireLock(
   options: LockOptions,
 ): Promise<SingleLock | null> {
   checkOptions(options, lockRules);
-  const { mode = 'exclusive', owner, session, ttlMs = 'default' } = options;
+  const { mode = 'exclusive', owner, session, ttlMs } = options;
   const text = toText(name);
   const label = `lock ${text}`;
   const claims = [{ mode, name: { kind: 'lock', name } }] as const;
@@ -174,8 +175,9 @@ export async function acquireLock(
     const grant = await acquire();
     return grant && new SingleLockHandle(core, grant, text);
   }
+  const holder = session === undefined ? `ttl ${ttlMs && roundTtl(ttlMs)}` : `session ${session.id}`;
   // Names are arbitrary bytes, and different names can decode to the same text.
-  const key = `${session === undefined ? `ttl ${ttlMs}` : `session ${session.id}`} ${toLatin1(name)}`;
+  const key = `${holder} ${toLatin1(name)}`;
   const deadline = toDeadline(core.environment, options, Number.POSITIVE_INFINITY);
   return acquireReentrant(core, { owner, key, name: text, mode, wait, label, deadline, acquire });
 }

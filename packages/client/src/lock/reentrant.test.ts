@@ -114,3 +114,11 @@ test('reentrancy distinguishes binary names that decode to the same text', async
   assert.equal(await client.tryLock(theirs, { owner }), null);
   assert.equal((await client.tryLock(mine, { owner }))?.fence, held.fence);
 });
+
+test('an owner reenters its lock with a computed TTL that selects the same session', async (context) => {
+  const harness = await Harness.start(context, 1);
+  const { client } = await harness.client();
+  const owner = {};
+  const outer = await client.lock('l', { owner, ttlMs: 29_990 });
+  assert.equal((await client.tryLock('l', { owner, ttlMs: 29_950 }))?.fence, outer.fence);
+});

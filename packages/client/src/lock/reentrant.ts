@@ -71,6 +71,8 @@ async function acquireFirst(
     if (grant === null) return null;
     const counted: CountedLock = { grant, count: 0, forget: () => owned.get(key) === counted && owned.delete(key) };
     owned.set(key, counted);
+    // The application need not release a lock that it has lost.
+    onAbort(grant.hold.signal, counted.forget);
     return new ReentrantHandle(core, counted, name);
   } finally {
     if (owned.get(key) === pending) owned.delete(key);

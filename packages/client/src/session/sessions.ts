@@ -206,7 +206,7 @@ export class Sessions implements LinkListener {
 }
 
 /** Rounds up to two significant digits. That leaves 201 TTLs, fewer than a connection can have sessions. */
-function roundTtl(ttlMs: number): number {
+export function roundTtl(ttlMs: number): number {
   const step = 10 ** (`${ttlMs}`.length - 2);
   return Math.ceil(ttlMs / step) * step;
 }

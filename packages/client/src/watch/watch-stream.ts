@@ -56,6 +56,8 @@ export class WatchStream {
   readonly #wire: StreamWire;
   /** The watch's ID on the current connection, or `null` if it has not been created there. */
   wireId: number | null = null;
+  /** Called when the watch is closed or fails. */
+  onEnded: (() => void) | null = null;
   /** The last delivered revision, or `null` if there is none yet. */
   #position: Revision | null = null;
   #wasCreated = false;
@@ -261,6 +263,7 @@ export class WatchStream {
   close(): void {
     if (this.#isEnded) return;
     this.#isEnded = true;
+    this.onEnded?.();
     this.#wire.cancel(this);
     this.buffer.discard();
   }
@@ -268,6 +271,7 @@ export class WatchStream {
   fail(error: ConclaveError): void {
     if (this.#isEnded) return;
     this.#isEnded = true;
+    this.onEnded?.();
     this.#wire.cancel(this);
     this.buffer.finish(error);
   }

@@ -130,12 +130,11 @@ function watchedEvents({ changedOnly = false, events = 'all' }: WatchOptions): W
 export class WatchHandle implements Watcher {
   readonly #core: ClientCore;
   readonly #stream: WatchStream;
-  readonly #stopListening: () => void;
 
   constructor(core: ClientCore, stream: WatchStream, signal: AbortSignal | undefined) {
     this.#core = core;
     this.#stream = stream;
-    this.#stopListening = onAbort(signal, () => stream.fail(canceledError(signal, 'watch')));
+    stream.onEnded = onAbort(signal, () => stream.fail(canceledError(signal, 'watch')));
   }
 
   get bufferedBytes(): number {
@@ -167,7 +166,6 @@ export class WatchHandle implements Watcher {
   }
 
   async close(): Promise<void> {
-    this.#stopListening();
     this.#stream.close();
     await Promise.resolve();
   }
