@@ -40,11 +40,13 @@ type Status = { readonly sentMs: number } & (
   | { readonly state: Exclude<LockState['state'], 'held'> }
 );
 
-/** Time limit for one attempt to confirm a grant. The session is checked between attempts. */
+/** Time limit for one attempt to confirm a grant, unless half the TTL is more. The session is checked in between. */
 const confirmTimeoutMs = 5_000;
 
 /** A hold that was confirmed within this fraction of the TTL has time for two more keepalives. */
 const freshTtlFraction = 1 / 3;
+/** Replaces that for a grant in a response. A slow cluster would be as slow to confirm it. */
+const freshResponseTtlFraction = 1 / 2;
 
 /**
  * Receives the pushes for one lock request. It is registered before the request is sent, because a push can arrive in
@@ -125,8 +127,8 @@ export async function requestLock(
     const { mode, name } = operation.claims[0] as LockClaim;
     const guard: Guard = { target: 'lock', name, fence: status.fence, holder };
     // After a long wait, too little of the TTL would be left without a new confirmation.
-    const freshMs = session.ttl.at(status.sentMs) * freshTtlFraction;
-    const isStale = status.wasPushed && environment.clock.nowMs() - status.sentMs >= freshMs;
+    const age = (environment.clock.nowMs() - status.sentMs) / session.ttl.at(status.sentMs);
+    const isStale = status.wasPushed ? age >= freshTtlFraction : age >= freshResponseTtlFraction && age < 1;
     const confirmedMs = isStale ? await confirmGrant(requester, session, guard, options.deadline) : status.sentMs;
     if (confirmedMs === null) return 'retry';
 
@@ -134,7 +136,9 @@ export async function requestLock(
     const hold = new Hold(environment, session.liveness, guard, confirmedMs, cancel);
     for (const push of Object.values(waiter.pushes)) hold.handlePush(push);
     hold.checkDeadline(environment.clock.nowMs());
-    return hold.hasEnded ? 'retry' : { session, hold, isShared: mode === 'shared' };
+    if (hold.hasEnded) return 'retry';
+    if (hold.lease.isOverdue(environment.clock.nowMs())) void confirmNow(requester, hold);
+    return { session, hold, isShared: mode === 'shared' };
   } catch (error) {
     cancel();
     throw toNotApplied(asConclaveError(error), session);
@@ -161,7 +165,10 @@ async function confirmGrant(
   deadline: Deadline,
 ): Promise<number | null> {
   for (;;) {
-    const atMs = Math.min(deadline.atMs, environment.clock.nowMs() + confirmTimeoutMs);
+    const atMs = Math.min(
+      deadline.atMs,
+      environment.clock.nowMs() + Math.max(confirmTimeoutMs, liveness.lease.ttlMs / 2),
+    );
     try {
       return await verifyGuards(exchange, [guard], { ...deadline, atMs });
     } catch (error) {
@@ -169,6 +176,12 @@ async function confirmGrant(
       if (liveness.hasEnded) throw liveness.endedError();
     }
   }
+}
+
+/** Leaves a failure, or the loss of the hold, to the next keepalive. */
+async function confirmNow({ exchange }: Requester, { guard, lease }: Hold): Promise<void> {
+  const confirmedMs = await verifyGuards(exchange, [guard], { atMs: lease.deadlineMs }).catch(() => null);
+  if (confirmedMs !== null) lease.confirm(confirmedMs);
 }
 
 async function queryStatus({ exchange }: Requester, id: LockRequestId, options: RequestOptions): Promise<Status> {

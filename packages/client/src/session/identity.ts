@@ -151,7 +151,19 @@ export class SessionIdentity implements MutationSession {
     // If the client reconnected in the meantime, its hello did not claim this session.
     this.#isAttached = disconnects === this.#disconnects;
     if (!this.#isAttached) void this.resume();
+    else if (this.liveness.lease.isOverdue(clock.nowMs())) void this.#renewNow();
     this.#closeIfDrained();
+  }
+
+  async #renewNow(): Promise<void> {
+    const deadline = { atMs: this.liveness.lease.deadlineMs };
+    const options = { label: 'keepalive', deadline, urgent: true, retry: false };
+    try {
+      const { result, sentMs } = await this.#exchange.control('keepalive', { leases: [this.#id], holds: [] }, options);
+      if ((result.leases[0]?.ttlMs ?? null) !== null) this.liveness.confirm(sentMs);
+    } catch {
+      // The next keepalive tries again.
+    }
   }
 
   #controlOptions(deadline: Deadline): ControlOptions {

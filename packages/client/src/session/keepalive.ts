@@ -4,14 +4,8 @@ import type { Cancel, Environment } from '../environment.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import { type Hold, verifyGuards } from './hold.ts';
 import type { SessionIdentity } from './identity.ts';
-import type { LocalLease } from './local-lease.ts';
+import { intervalShare, type LocalLease } from './local-lease.ts';
 import type { SleepDetector } from './sleep-detector.ts';
-
-/**
- * The share of the TTL between keepalives. One can be lost without the session expiring. So can two turns of the event
- * loop that take a third of the TTL each: one before the keepalive is sent, and one before its response is read.
- */
-const intervalShare = 0.3;
 
 /** Limits the keepalives that slow responses bring forward, because those come from a cluster that is overloaded. */
 const maxEarlyKeepalivesPerTtl = 20;

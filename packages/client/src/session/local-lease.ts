@@ -4,6 +4,12 @@ import type { SessionTtl } from './session-ttl.ts';
 export const expiryAdvice =
   'The event loop was blocked or the cluster was unreachable. If that is expected, use a longer TTL';
 
+/**
+ * The share of the TTL between keepalives. One can be lost without the session expiring. So can two turns of the event
+ * loop that take a third of the TTL each: one before the keepalive is sent, and one before its response is read.
+ */
+export const intervalShare = 0.3;
+
 /** Returns the safety margin to subtract from a TTL. It covers 1% of clock drift, plus rounding. */
 export function driftMarginMs(ttlMs: number): number {
   return ttlMs / 100 + bounds.driftConstantMs;
@@ -50,6 +56,14 @@ export class LocalLease {
 
   isExpired(nowMs: number): boolean {
     return nowMs >= this.deadlineMs;
+  }
+
+  /**
+   * Whether a keepalive should have been sent by now. A new lease can be overdue if the event loop is slow. It must then
+   * be confirmed at once, because a timer would fire one turn too late.
+   */
+  isOverdue(nowMs: number): boolean {
+    return nowMs >= (this.#confirmedMs ?? Number.POSITIVE_INFINITY) + this.ttlMs * intervalShare;
   }
 
   isInJeopardy(nowMs: number): boolean {

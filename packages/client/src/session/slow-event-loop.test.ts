@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Harness } from '../../testing/harness.ts';
 import { TestNetwork } from '../../testing/network.ts';
@@ -50,6 +51,68 @@ for (const stepMs of [2_000, 4_000, 4_490, 5_000]) {
     } finally {
       loop.isSlow = false;
       for (const run of loop.immediates) run();
+    }
+  });
+}
+
+/** What follows a step of the application, depending on the phase in which that runs. */
+const phaseOrders = [
+  ['immediates', 'timers', 'sockets'],
+  ['timers', 'sockets', 'immediates'],
+  ['sockets', 'immediates', 'timers'],
+] as const;
+
+const ttlMs = 21_000;
+
+for (const phases of phaseOrders) {
+  test(`a slow process gets new locks and keeps them, if ${phases[0]} follow its steps`, async (context) => {
+    const harness = await Harness.start(context, 1);
+    const network = new TestNetwork(harness.cluster);
+    const loop = new SlowLoop(network.environment.timers);
+    const { endpoints } = harness.cluster;
+    await using client = await createClient({ ...network.environment, timers: loop }, { endpoints });
+    const { client: other } = await harness.client();
+    const busy = await other.lock('busy');
+    const signals = new Map([['first', (await client.lock('first', { ttlMs })).signal]]);
+    loop.isSlow = true;
+    const calls = {
+      free: client.lock('free', { ttlMs }),
+      busy: client.lock('busy', { ttlMs }),
+      leader: client.election('leader').campaign('me', { ttlMs: ttlMs + 1 }),
+      session: client.session({ ttlMs }),
+    };
+    for (const [name, call] of Object.entries(calls))
+      call.then(({ signal }) => signals.set(name, signal)).catch(() => {});
+    let readSockets = network.holdBack();
+    const run = {
+      immediates: () => {
+        for (const immediate of loop.immediates.splice(0)) immediate();
+      },
+      timers: () => {
+        for (const timer of loop.dueTimers) if (loop.dueTimers.delete(timer)) timer();
+      },
+      sockets: () => {
+        readSockets();
+        readSockets = network.holdBack();
+      },
+    };
+    try {
+      for (let step = 0; step < 10; step++) {
+        if (step === 3) void busy.release();
+        await harness.sleep(ttlMs / 3);
+        for (const phase of phases) {
+          run[phase]();
+          // Promises settle between phases, while the cluster stands still.
+          for (let i = 0; i < 50; i++) await Promise.resolve();
+        }
+      }
+      const held = [...signals].filter(([, { aborted }]) => !aborted).map(([name]) => name);
+      assert.deepEqual(held.toSorted(), ['busy', 'first', 'free', 'leader', 'session']);
+      assert.equal(network.connections.length, 1);
+    } finally {
+      loop.isSlow = false;
+      readSockets();
+      run.immediates();
     }
   });
 }
