@@ -1,6 +1,6 @@
 import { limits } from '@conclave/protocol';
 import { realEnvironment } from '#environment';
-import { tokenFileCredentials } from '#process';
+import { explainFakeTimers, tokenFileCredentials } from '#process';
 import {
   array,
   boolean,
@@ -123,6 +123,8 @@ const connectRules: Rules<ConnectOptions> = {
  * @throws `INVALID_ARGUMENT` or `UNSUPPORTED_VERSION` if every endpoint rejects the client.
  */
 export async function connect(options: ConnectOptions = {}): Promise<Client> {
+  const advice = explainFakeTimers();
+  if (advice !== null) realEnvironment.warn?.(advice);
   return createClient(realEnvironment, options);
 }
 

@@ -20,6 +20,14 @@ export interface Timers {
   soon(run: () => void): void;
 }
 
+/** The runtime's functions from which the real clock and timers are built. */
+export interface HostTimers {
+  readonly performance: { now(): number };
+  setTimeout(this: void, run: () => void, delayMs?: number): unknown;
+  clearTimeout(this: void, timer: unknown): void;
+  readonly setImmediate?: (run: () => void) => unknown;
+}
+
 export interface Random {
   /** Returns a number in [0, 1), for jitter. */
   fraction(): number;

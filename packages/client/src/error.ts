@@ -42,6 +42,12 @@ export class ConclaveError extends Error {
     if (typeof error !== 'object' || error === null || !(brand in error)) return false;
     return code === undefined || ('code' in error && error.code === code);
   }
+
+  /** Returns the fields for a JSON logger. `JSON.stringify` would otherwise omit the message. */
+  toJSON(): object {
+    const { code, details, message, name, outcome, retryable } = this;
+    return { name, code, message, outcome, retryable, details };
+  }
 }
 
 function isRetryable(code: ConclaveErrorCode): boolean {

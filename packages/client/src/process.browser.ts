@@ -1,6 +1,12 @@
 // A page or a Cloudflare Worker has no files, host name or process ID.
-import type { Environment } from './environment.ts';
+import type { Environment, HostTimers } from './environment.ts';
 import type { Credentials } from './link/credentials.ts';
+
+export const hostTimers: HostTimers = globalThis;
+
+export function explainFakeTimers(): string | null {
+  return null;
+}
 
 export function tokenFileCredentials(): Credentials | undefined {
   return undefined;

@@ -1,13 +1,30 @@
-// Defaults that come from a server-side process: its token file, and the labels that identify it to operators.
+// What a server-side process provides: its timers, its token file, and the labels that identify it to operators.
 import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { basename, dirname, isAbsolute, join } from 'node:path';
+import { performance } from 'node:perf_hooks';
+import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
 import { limits, maxMetadataFields, type SessionMetadata } from '@conclave/protocol';
 import { check, type Rule, shortText } from './argument.ts';
-import type { Environment } from './environment.ts';
+import type { Environment, HostTimers } from './environment.ts';
 import type { Credentials } from './link/credentials.ts';
 import { metadataRule } from './session/session.ts';
+
+/** Jest and jsdom replace the globals of these names, but not the modules. */
+export const hostTimers: HostTimers = { clearTimeout, performance, setImmediate, setTimeout };
+
+/** Returns advice if a test's fake timers will keep a client from connecting, and otherwise `null`. */
+export function explainFakeTimers(): string | null {
+  // Sinon, Jest and Vitest give their fakes a clock. The other name is that of node:test's fake.
+  const isFake = (timer: { readonly name: string }): boolean => 'clock' in timer || timer.name.endsWith('#createTimer');
+  if (isFake(hostTimers.setTimeout)) {
+    return 'fake timers were installed before the SDK was loaded, so it waits for them. Import the SDK first';
+  }
+  // Jest runs tests in another realm, with a copy of `process` that sockets do not use.
+  if (!isFake(process.nextTick) || !(readFileSync instanceof Function)) return null;
+  return "process.nextTick is fake, which stalls the sockets of Node.js. Leave it out of your fake timers' toFake";
+}
 
 export function tokenFileCredentials(): Credentials | undefined {
   const path = process.env['CONCLAVE_TOKEN_FILE'];

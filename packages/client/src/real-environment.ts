@@ -1,6 +1,9 @@
-import { labelSession } from '#process';
+import { hostTimers, labelSession } from '#process';
 import { openSocket } from '#websocket';
 import type { Environment, Timers } from './environment.ts';
+
+// A test may install fake timers later. The cluster's TTLs run in real time, so the client must keep that too (P3).
+const { clearTimeout, performance, setImmediate, setTimeout } = hostTimers;
 
 const realTimers: Timers = {
   after: (delayMs, run) => {
@@ -13,7 +16,7 @@ const realTimers: Timers = {
 
 /** The environment of a Node.js process or a browser page. */
 export const realEnvironment: Environment = {
-  clock: { nowMs: () => performance.now(), wallMs: () => Date.now() },
+  clock: { nowMs: performance.now.bind(performance), wallMs: () => Date.now() },
   timers: realTimers,
   random: { fraction: () => Math.random(), bytes: (length) => crypto.getRandomValues(new Uint8Array(length)) },
   openSocket,
@@ -24,14 +27,13 @@ export const realEnvironment: Environment = {
 
 /** Browsers lack `setImmediate` and clamp nested timers to 4 ms, so they use a message channel. */
 function createEndOfTurnScheduler(): (run: () => void) => void {
-  const { setImmediate } = globalThis as { readonly setImmediate?: (run: () => void) => void };
   // workerd throws "Illegal invocation" if a global function is called as a method of another object.
   if (setImmediate !== undefined) return (run) => setImmediate(run);
   const queue: (() => void)[] = [];
   // Created on first use, because workerd also loads this module and may have no message channels.
   let channel: MessageChannel | undefined;
   return (run) => {
-    // Jest's jsdom has neither.
+    // jsdom has neither.
     if (typeof MessageChannel === 'undefined') return void setTimeout(run);
     queue.push(run);
     channel ??= new MessageChannel();

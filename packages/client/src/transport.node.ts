@@ -24,7 +24,7 @@ export function openTransport(url: string, trust: Trust): Socket {
   const { hostname, port, protocol } = new URL(url);
   const host = hostname.replaceAll(/^\[|\]$/g, '');
   if (protocol === 'ws:') return connect({ host, port: Number(port || 80) });
-  const ca = trust.ca ?? readDefaultCa();
+  const ca = trustedCa(trust);
   // A resumed session skips certificate checks, so it is valid only for the same host and the same authorities.
   const session = sessions.get(trust)?.find((known) => known.url === url && known.ca === ca)?.ticket;
   const servername = isIP(host) === 0 ? host : '';
@@ -70,10 +70,10 @@ function keyExchangeGroups(): string {
 
 class CaError extends Error {}
 
-/** Reads the file for each connection, so that a running process picks up a new authority. */
-function readDefaultCa(): string | undefined {
+/** Returns PEM text. Reads `$CONCLAVE_CA` for each connection, so that a running process picks up a new authority. */
+export function trustedCa({ ca }: Trust): string | undefined {
   const path = process.env['CONCLAVE_CA'] ?? '';
-  return path === '' ? undefined : readText('$CONCLAVE_CA', path);
+  return ca ?? (path === '' ? undefined : readText('$CONCLAVE_CA', path));
 }
 
 /** Returns the PEM certificates in a file, or throws an error that names `source`, the setting that gave the path. */

@@ -1,10 +1,11 @@
 import type { IncomingMessage } from 'node:http';
+import { setTimeout } from 'node:timers';
 import { type SessionMetadata, subprotocol, wireLimits } from '@conclave/protocol';
 import { labelSession } from '#process';
 import { loadWs } from '#ws';
 import type { OpenSocket, Socket, SocketEvents, Trust } from './environment.ts';
 import { isConfidential } from './link/credentials.ts';
-import { explainTlsError, openTransport, unixScheme } from './transport.node.ts';
+import { explainTlsError, openTransport, trustedCa, unixScheme } from './transport.node.ts';
 
 /** Uses `ws`, because Node.js 20 has no global WebSocket. */
 export const openSocket: OpenSocket = (url, events, trust = {}, metadata = {}) => {
@@ -17,10 +18,15 @@ export const openSocket: OpenSocket = (url, events, trust = {}, metadata = {}) =
   }
 };
 
+/** Before 1.5, Bun replaces `ws` with a client that ignores `createConnection` and has no `unexpected-response`. */
+const isOldBun = /^1\.[0-4]\./.test(process.versions['bun'] ?? '');
+
 function open(url: string, events: SocketEvents, trust: Trust, metadata: SessionMetadata): Socket {
+  if (isOldBun && url.startsWith(unixScheme)) throw new Error('a unix: endpoint needs Bun 1.5 or later');
   const { WebSocket } = loadWs();
   const socket = new WebSocket(url.startsWith(unixScheme) ? 'ws://localhost' : url, subprotocol, {
     createConnection: () => openTransport(url, trust),
+    ...(isOldBun && url.startsWith('wss:') && { tls: { ca: trustedCa(trust) } }),
     // A client that only reads has no session to carry its labels.
     headers: { 'conclave-labels': new URLSearchParams(labelSession?.(metadata)).toString() },
     perMessageDeflate: false,
@@ -44,15 +50,17 @@ function open(url: string, events: SocketEvents, trust: Trust, metadata: Session
     if (!isBinary) return end('received a text frame');
     events.received(data as Buffer);
   });
-  socket.on('unexpected-response', (_, response) => {
-    void readReason(response).then((reason) => {
-      end(reason, permanentStatuses.has(response.statusCode ?? 0));
-      socket.terminate();
+  if (!isOldBun) {
+    socket.on('unexpected-response', (_, response) => {
+      void readReason(response).then((reason) => {
+        end(reason, permanentStatuses.has(response.statusCode ?? 0));
+        socket.terminate();
+      });
     });
-  });
+  }
   socket.on('error', (error) => {
     // If a host name has several addresses, Node.js reports an AggregateError without a message.
-    const { message } = error instanceof AggregateError ? (error.errors[0] as Error) : error;
+    const { message }: Error = (error as Partial<AggregateError>).errors?.[0] ?? error;
     const explanation = explainTlsError(error);
     end(explanation ?? message, explanation !== null);
     socket.terminate();

@@ -75,9 +75,10 @@ export abstract class BaseProvider {
     const [key, value, context, logger] = query;
     if (this.#flags !== null) {
       const details = this.#flags.resolve(type, key, value, withoutDates(context) as EvaluationContext, logger);
-      // A caller that modifies its object would otherwise change the variant for all users.
+      // A caller that modifies its object would otherwise change the variant for all users. jsdom has no
+      // `structuredClone`.
       const isShared = type === 'object' && details.variant !== undefined;
-      return isShared ? { ...details, value: structuredClone(details.value) } : details;
+      return isShared ? { ...details, value: JSON.parse(JSON.stringify(details.value)) as T } : details;
     }
     const errorMessage = `the flags document ${this.#name} has not been loaded`;
     return { value, reason: 'ERROR', errorCode: ErrorCode.PROVIDER_NOT_READY, errorMessage };

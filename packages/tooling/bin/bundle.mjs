@@ -5,7 +5,7 @@
 // See docs/decisions/packaging.md.
 import { cpSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { bundleCode } from './bundler/code.mjs';
+import { bundleCode, bundleCommonJs } from './bundler/code.mjs';
 import { copyDeclarations } from './bundler/declarations.mjs';
 import { findLibraries, readViteLibraries, writeLicenses, writeSbom } from './bundler/libraries.mjs';
 import { readPackage } from './bundler/package.mjs';
@@ -17,6 +17,7 @@ rmSync(output, { recursive: true, force: true });
 const libraries = findLibraries(await bundleCode(published, output));
 copyDeclarations(published, output);
 if (published.isCommand) libraries.push(...copyDashboard(join(output, 'dashboard')));
+else libraries.push(...findLibraries(await bundleCommonJs(published, output)));
 writeLicenses(output, libraries);
 writeSbom(output, JSON.parse(readFileSync('package.json', 'utf8')), libraries);
 

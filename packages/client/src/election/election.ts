@@ -8,6 +8,7 @@ import { KeySpace } from '../keys/key-space.ts';
 import { type ReadOptions, rangeOperation, readRules } from '../keys/read.ts';
 import { type Held, LockHandle } from '../lock/handle.ts';
 import { acquireHold, expectGranted, type HoldOptions, holdRules } from '../lock/lock.ts';
+import { makeLoggable } from '../loggable.ts';
 import { toText, toValue } from '../text.ts';
 import { openWatch } from '../watch/watcher.ts';
 
@@ -173,5 +174,5 @@ async function listCandidates(core: ClientCore, name: LockName, options: CallOpt
 function toLeader(entry: Entry | null, gap: boolean): LeaderInfo | null {
   if (entry === null) return null;
   const { createRevision, lease, value } = entry;
-  return { value, text: () => toText(value), fence: createRevision, session: lease, gap };
+  return makeLoggable({ value, text: () => toText(value), fence: createRevision, session: lease, gap });
 }

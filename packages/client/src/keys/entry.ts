@@ -1,5 +1,6 @@
 import type { KeyValue, Revision } from '@conclave/protocol';
 import { ConclaveError } from '../error.ts';
+import { makeLoggable } from '../loggable.ts';
 import { parseJson, toExactText, toText } from '../text.ts';
 import type { KeySpace } from './key-space.ts';
 
@@ -65,13 +66,9 @@ class EntryView implements Entry {
       throw new ConclaveError('INVALID_ARGUMENT', `the value of ${this.key} is not valid JSON`, { cause: error });
     }
   }
-
-  /** Loggers would otherwise print each byte as a field. */
-  toJSON(): object {
-    const { createRevision, key, lease, modRevision, version } = this;
-    return { key, value: this.text(), createRevision, modRevision, version, lease };
-  }
 }
+
+makeLoggable(EntryView.prototype);
 
 export function toEntry(keyValue: KeyValue, space: KeySpace): Entry {
   return new EntryView(keyValue, space);

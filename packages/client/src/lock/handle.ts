@@ -7,6 +7,7 @@ import { type CallOptions, callRules, toDeadline, waitFor } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import type { Unsubscribe } from '../emitter.ts';
 import { ConclaveError } from '../error.ts';
+import { makeLoggable } from '../loggable.ts';
 import type { Guard, Hold, HoldEvents } from '../session/hold.ts';
 import type { SessionIdentity } from '../session/identity.ts';
 import { toBytes } from '../text.ts';
@@ -219,6 +220,11 @@ export class LockHandle implements Lock {
     return this.#released;
   }
 }
+
+// The other fields lead to the whole client.
+makeLoggable(LockHandle.prototype, function () {
+  return { name: this.name, fence: this.fence };
+});
 
 export class SingleLockHandle extends LockHandle implements SingleLock {
   get mode(): LockMode {

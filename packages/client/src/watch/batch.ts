@@ -1,6 +1,7 @@
 import { type DeleteCause, decodeEvents, type KeyEvent, type Revision, type RevisionEvents } from '@conclave/protocol';
 import { type Entry, type KeyEntry, toEntry, toEntryOrNull } from '../keys/entry.ts';
 import type { KeySpace } from '../keys/key-space.ts';
+import { makeLoggable } from '../loggable.ts';
 import { toText } from '../text.ts';
 
 /** A key was created or replaced. */
@@ -104,5 +105,5 @@ function toEvent(event: KeyEvent, space: KeySpace): WatchEvent {
     return { type: 'put', key: entry.key, entry, previous };
   }
   const keyBytes = space.stripPrefix(event.key);
-  return { type: 'delete', key: toText(keyBytes), keyBytes, previous, cause: event.cause };
+  return makeLoggable({ type: 'delete', key: toText(keyBytes), keyBytes, previous, cause: event.cause });
 }

@@ -22,7 +22,7 @@ export const builtRelease: string | undefined = process.env['CONCLAVE_TEST_RELEA
 /** The libraries that a user installs together with the bindings, in the versions of the workspace. */
 const peers = [
   ...pinned('openfeature', '@openfeature/server-sdk', '@openfeature/web-sdk'),
-  ...pinned('react', 'react', '@types/react'),
+  ...pinned('react', 'react', 'react-dom', '@types/react'),
 ];
 
 /** Runs `npm run pack`. Returns the path of each tarball, by the package's name without its scope. */
@@ -56,13 +56,13 @@ export function installPacked(folder: string): void {
   run('npm', ['install', ...tarballs.values(), ...peers, ...options], folder);
 }
 
-/** Installs Fastify, Jest, vitest and TypeScript 5 in `folder`. */
+/** Installs Fastify, Jest, Vitest, their DOMs and TypeScript 5 in `folder`. */
 export function installConsumerTools(folder: string): void {
   installLocked('consumer-tools', folder);
 }
 
 /** Installs Bun, Deno and Wrangler, which includes workerd, in `folder`. Returns the path of each program. */
-export function installRuntimes(folder: string): Readonly<Record<'bun' | 'deno' | 'wrangler', string>> {
+export function installRuntimes(folder: string): Readonly<Record<'bun' | 'deno' | 'oldestBun' | 'wrangler', string>> {
   installLocked('runtimes', folder);
   const modules = join(folder, 'node_modules');
   // The install scripts, which do not run, would copy the executables from these packages.
@@ -70,6 +70,7 @@ export function installRuntimes(folder: string): Readonly<Record<'bun' | 'deno' 
   return {
     bun: join(modules, `@oven/bun-${platform}-${arch === 'arm64' ? 'aarch64' : arch}/bin/bun`),
     deno: join(modules, `@deno/${platform}-${arch}${platform === 'linux' ? '-glibc' : ''}/deno`),
+    oldestBun: join(modules, 'bun-oldest/bin/bun'),
     wrangler: join(modules, 'wrangler/wrangler-dist/cli.js'),
   };
 }

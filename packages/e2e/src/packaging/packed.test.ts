@@ -21,6 +21,7 @@ import { build as esbuild, stop as stopEsbuild } from 'esbuild';
 import { publint } from 'publint';
 import { formatMessage } from 'publint/utils';
 import { build, createServer, type Rollup } from 'vite';
+import { applicationTests } from './application-tests.ts';
 import { installConsumerTools, installPacked, publicPackages, run } from './install.ts';
 import { readNamedSamples } from './samples.ts';
 
@@ -51,6 +52,7 @@ function npx(...args: string[]): Child {
   return new Child(['conclave', ...args], { program: 'npx', cwd: project });
 }
 
+const tsc = (name: string): string => join(directory.path, 'node_modules', name, 'bin/tsc');
 const installed = (name: string): string => join(project, 'node_modules/@conclave', name);
 const entriesOf = (name: string): string[] => {
   const { exports } = JSON.parse(readFileSync(join(installed(name), 'package.json'), 'utf8')) as {
@@ -93,6 +95,8 @@ test('every entry point of every package can be imported and required', () => {
   writeFileSync(join(project, 'entries.js'), program);
   run(process.execPath, ['entries.js'], project);
   run(process.execPath, ['--eval', `for (const entry of ${JSON.stringify(entries)}) require(entry);`], project);
+  const isShared = `import('@conclave/client').then(({ connect }) => console.log(connect === require('@conclave/client').connect))`;
+  assert.equal(run(process.execPath, ['--eval', isShared], project), 'true\n');
 });
 
 /**
@@ -155,6 +159,13 @@ test('the packages type-check with node16 and bundler resolution, and so do the 
     writeFileSync(join(project, config), JSON.stringify({ compilerOptions: { ...common, ...options }, files }));
     run(join(root, 'node_modules/.bin/tsc'), ['--project', config], project);
   }
+  const oldest = {
+    compilerOptions: { types: ['node'] },
+    extends: './tsconfig.bundler.json',
+    files: ['uses.ts', 'all.ts'],
+  };
+  writeFileSync(join(project, 'tsconfig.oldest.json'), JSON.stringify(oldest));
+  run(process.execPath, [tsc('typescript-oldest'), '--project', 'tsconfig.oldest.json'], project);
 });
 
 test('Vite bundles the whole client into less than 55,000 gzipped bytes', async (context) => {
@@ -236,13 +247,6 @@ const application = `
   }`;
 const expected = '1 1 null';
 const programFiles = { 'main.ts': `${application}\nvoid main().then(console.log);` };
-const testFiles = (runner: string): Record<string, string> => ({
-  'main.ts': application,
-  'main.test.ts': `
-    import { expect, test } from '${runner}';
-    import { main } from './main';
-    test('main', async () => expect(await main()).toBe('${expected}'), ${readyTimeoutMs});`,
-});
 
 for (const [type, module, resolution] of [
   ['module', 'nodenext', 'nodenext'],
@@ -254,7 +258,11 @@ for (const [type, module, resolution] of [
     const options = ['--strict', '--target', 'es2022', '--lib', 'es2022', '--types', 'node'];
     // An earlier test has checked the declaration files with modern resolution.
     if (resolution !== 'node10') options.push('--skipLibCheck');
-    run(tool('tsc'), [...options, '--module', module, '--moduleResolution', resolution, 'main.ts'], app);
+    run(
+      process.execPath,
+      [tsc('typescript'), ...options, '--module', module, '--moduleResolution', resolution, 'main.ts'],
+      app,
+    );
     assert.equal(run(process.execPath, ['main.js'], app).trim(), expected);
   });
 }
@@ -279,16 +287,38 @@ for (const [format, file] of [
   });
 }
 
-test('vitest needs no configuration', () => {
-  run(tool('vitest'), ['run'], createApp('vitest', 'module', testFiles('vitest')));
+test('Vitest needs no configuration, under Node.js, jsdom and happy-dom', () => {
+  run(tool('vitest'), ['run'], createApp('vitest', 'module', applicationTests('vitest', 'node', 'jsdom', 'happy-dom')));
 });
 
-test('Jest works with the documented configuration, and without it the error names the settings', () => {
+test('Jest needs no configuration, under Node.js and jsdom', () => {
   const cache = `--cacheDirectory=${join(directory.path, 'jest-cache')}`;
-  const bare = createApp('jest-bare', 'commonjs', { 'bare.test.js': `require('@conclave/client');` });
-  assert.throws(() => run(tool('jest'), [cache], bare), /Jest must transform it: set transform and transformIgnore/);
-  const files = { ...testFiles('@jest/globals'), ...readNamedSamples('docs/reference/sdk.md') };
-  run(tool('jest'), [cache], createApp('jest', 'commonjs', files));
+  run(tool('jest'), [cache, '--runInBand'], createApp('jest', 'commonjs', applicationTests('jest', 'node', 'jsdom')));
+});
+
+test('if fake timers are installed before the import, connect says so', () => {
+  const program = `
+    (await import('node:test')).mock.timers.enable();
+    console.warn = console.log;
+    void (await import('@conclave/client')).connect();`;
+  const output = run(process.execPath, ['--input-type=module', '--eval', program], project);
+  assert.match(output, /fake timers were installed before the SDK was loaded/);
+});
+
+test('the docs name the oldest TypeScript and runtimes that are tested', () => {
+  const read = (path: string): string => readFileSync(join(root, path), 'utf8');
+  const pins = read('packages/e2e/consumer-tools/package.json') + read('packages/e2e/runtimes/package.json');
+  const patterns = {
+    TypeScript: /typescript@(\d+\.\d+)/,
+    Bun: /bun-linux-x64@([\d.]+)/,
+    Deno: /"deno": "(\d+\.\d+)/,
+    Jest: /"jest": "(\d+)/,
+    Vitest: /"vitest": "(\d+)/,
+  };
+  for (const [name, pattern] of Object.entries(patterns)) {
+    const row = `| ${name} | ${pattern.exec(pins)?.[1]} |`;
+    assert.ok(read('docs/guides/runtimes.md').includes(row), `runtimes.md lacks ${row}`);
+  }
 });
 
 test('the CLI, the npm scripts and the SDK name the Node.js versions that they need', () => {
@@ -303,8 +333,6 @@ test('the CLI, the npm scripts and the SDK name the Node.js versions that they n
   for (const version of ['20.19.0', '22.12.0', '24.0.0']) runAs(version, ...cli);
   assert.throws(() => runAs('22.11.0', join(root, 'packages/tooling/bin/prepare.mjs')), message);
   assert.throws(() => runAs('18.20.5', '--input-type=module', '--eval', 'import "@conclave/client"'), message);
-  const withoutRequire = ['--no-experimental-require-module', '--eval', 'require("@conclave/client")'];
-  assert.throws(() => run(process.execPath, withoutRequire, project), message);
 });
 
 async function waitUntilGone(child: Child): Promise<void> {

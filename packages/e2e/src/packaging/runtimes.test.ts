@@ -90,6 +90,12 @@ const commands: Readonly<Record<string, () => readonly string[]>> = {
   'Node.js 26': () => [node26],
   Deno: () => [programs.deno, 'run', '--allow-net', '--allow-env', '--allow-read'],
   Bun: () => [programs.bun],
+  'the oldest Bun': () => [programs.oldestBun],
+};
+
+const skips: Readonly<Record<string, string | false>> = {
+  'Node.js 26': requires('node26'),
+  'the oldest Bun': `${process.platform} ${process.arch}` !== 'linux x64' && 'it is pinned for Linux on x64',
 };
 
 for (const [name, command] of Object.entries(commands)) {
@@ -102,7 +108,7 @@ for (const [name, command] of Object.entries(commands)) {
     return JSON.parse(readOutput(child, 'stdout'));
   };
 
-  describe(name, { skip: name === 'Node.js 26' && requires('node26') }, () => {
+  describe(name, { skip: skips[name] ?? false }, () => {
     commonTests(tour);
 
     test('a private CA and a token work as options and as environment variables', async () => {
@@ -114,9 +120,17 @@ for (const [name, command] of Object.entries(commands)) {
     test('a certificate from another CA or for another host is refused with a remedy', async () => {
       const { adminToken: credentials, ca, endpoints } = secure;
       const other = await createAuthority('other', 1);
-      assert.match(JSON.stringify(await tour({ endpoints, ca: other.cert, credentials })), /Trust the cluster's/);
+      // An old Bun does not say why a handshake failed.
+      const remedy = (specific: RegExp): RegExp => (name === 'the oldest Bun' ? /and their certificates/ : specific);
+      assert.match(
+        JSON.stringify(await tour({ endpoints, ca: other.cert, credentials })),
+        remedy(/Trust the cluster's/),
+      );
       const misnamed = endpoints.map((url) => url.replace('127.0.0.1', 'localhost'));
-      assert.match(JSON.stringify(await tour({ endpoints: misnamed, ca, credentials })), /Connect under one of/);
+      assert.match(
+        JSON.stringify(await tour({ endpoints: misnamed, ca, credentials })),
+        remedy(/Connect under one of/),
+      );
     });
   });
 }

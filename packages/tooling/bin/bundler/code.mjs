@@ -1,4 +1,4 @@
-import { cpSync, readFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';
 import { build } from 'rolldown';
@@ -24,6 +24,39 @@ export async function bundleCode(published, dir) {
   // That file imports a variant, so each variant gets its own copies of the modules that it needs.
   for (const variant of variants) modules.push(...(await bundle(published, [variant], { output })));
   return modules;
+}
+
+/**
+ * Writes the entry points for `require`. Each loads the ES module, so that a process has only one SDK. If the loader
+ * cannot do that, as in Jest, it gets a CommonJS copy.
+ *
+ * The copy always uses the sockets of Node.js. It includes the libraries, because some are only ES modules, and under
+ * jsdom Jest would pick the browser version of others.
+ *
+ * @param {import('./package.mjs').PublishedPackage} published
+ * @param {string} dir
+ * @returns {Promise<string[]>} The paths of the files that went into the copy.
+ */
+export async function bundleCommonJs(published, dir) {
+  for (const name of published.exported.map((path) => basename(path, '.ts'))) {
+    const entry = `try {
+  module.exports = require('./${name}.js');
+} catch (error) {
+  if (error.name !== 'SyntaxError' && error.code !== 'ERR_REQUIRE_ESM') throw error;
+  module.exports = require('./commonjs/${name}.cjs');
+}
+`;
+    writeFileSync(join(dir, `${name}.cjs`), entry);
+  }
+  // Jest's jsdom lacks these globals.
+  const inject = { TextDecoder: ['node:util', 'TextDecoder'], TextEncoder: ['node:util', 'TextEncoder'] };
+  const files = { entryFileNames: '[name].cjs', chunkFileNames: '[name]-[hash].cjs' };
+  return bundle({ ...published, isExternal: published.isPeer }, published.exported, {
+    platform: 'node',
+    resolve: { conditionNames: ['conclave-source', 'node'], mainFields: ['main'] },
+    transform: { target: 'es2022', inject },
+    output: { dir: join(dir, 'commonjs'), format: 'cjs', comments: { jsdoc: false }, ...files },
+  });
 }
 
 /** Returns the paths of the modules and other files that the output contains. */

@@ -13,8 +13,10 @@ const specifiers = /(?<=^import |^(?:import|export) .* from |\bimport\()(['"])([
  */
 export function copyDeclarations({ exported, isExternal }, output) {
   const modules = new Set(exported.map(moduleOf));
-  for (const module of modules)
-    writeFileSync(join(output, `${basename(module)}.d.ts`), `export * from './types/${module}.js';\n`);
+  for (const module of modules) {
+    for (const extension of ['d.ts', 'd.cts'])
+      writeFileSync(join(output, `${basename(module)}.${extension}`), `export * from './types/${module}.js';\n`);
+  }
   // The set grows while the loop runs.
   for (const module of modules) {
     const original = readFileSync(join(packages, `${module.replace('/', '/dist/')}.d.ts`), 'utf8');
@@ -26,7 +28,8 @@ export function copyDeclarations({ exported, isExternal }, output) {
     });
     const path = join(output, 'types', `${module}.d.ts`);
     mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, text);
+    // The compiler spells out this default type argument, which TypeScript before 5.7 rejects.
+    writeFileSync(path, text.replaceAll('Uint8Array<ArrayBufferLike>', 'Uint8Array'));
   }
 }
 

@@ -10,6 +10,7 @@ import { basename, join } from 'node:path';
  * @property {string[]} variants The files that are bundled on their own, such as those in `imports`.
  * @property {string | null} main The source file of the SDK's main entry point. `null` for other packages.
  * @property {(specifier: string) => boolean} isExternal Whether an import stays in the bundle as it is.
+ * @property {(specifier: string) => boolean} isPeer Whether an import names a peer dependency.
  * @property {ReadonlyMap<string, string>} [patched] Text that replaces source files, by absolute path.
  */
 
@@ -37,9 +38,13 @@ export function readPackage(folder) {
     entries: [...exported, ...inFolder(isCommand ? ['src/main.ts'] : [])],
     variants,
     main: basename(folder) === 'client' ? join(folder, 'src/index.ts') : null,
-    isExternal: (specifier) =>
-      specifier.startsWith('node:') || external.some((name) => specifier === name || specifier.startsWith(`${name}/`)),
+    isExternal: (specifier) => specifier.startsWith('node:') || isIn(external, specifier),
+    isPeer: (specifier) => isIn(Object.keys(manifest.peerDependencies ?? {}), specifier),
   };
+}
+
+function isIn(packages, specifier) {
+  return packages.some((name) => specifier === name || specifier.startsWith(`${name}/`));
 }
 
 function sourcesIn(target) {

@@ -1,0 +1,22 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { connect } from './connect.ts';
+import { explainFakeTimers } from './process.node.ts';
+import { realEnvironment } from './real-environment.ts';
+
+test('a client keeps real time under fake timers', async (context) => {
+  const before = realEnvironment.clock.nowMs();
+  context.mock.timers.enable();
+  context.mock.method(performance, 'now', () => 0);
+  const connecting = connect({ endpoints: ['ws://127.0.0.1:1'], timeoutMs: 50 });
+  await assert.rejects(connecting, { code: 'DEADLINE_EXCEEDED' });
+  assert.ok(realEnvironment.clock.nowMs() > before, 'the clock has advanced');
+});
+
+test('a fake process.nextTick, as from Sinon, is named', () => {
+  assert.equal(explainFakeTimers(), null);
+  Object.assign(process.nextTick, { clock: {} });
+  const advice = explainFakeTimers();
+  Reflect.deleteProperty(process.nextTick, 'clock');
+  assert.match(advice ?? '', /process\.nextTick is fake/);
+});
