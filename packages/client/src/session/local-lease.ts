@@ -59,8 +59,8 @@ export class LocalLease {
   }
 
   /**
-   * Whether a keepalive should have been sent by now. A new lease can be overdue if the event loop is slow. It must then
-   * be confirmed at once, because a timer would fire one turn too late.
+   * Whether a keepalive should have been sent by now. A new lease can be overdue if the event loop is slow. It must
+   * then be confirmed at once, because a timer would fire one turn too late.
    */
   isOverdue(nowMs: number): boolean {
     return nowMs >= (this.#confirmedMs ?? Number.POSITIVE_INFINITY) + this.ttlMs * intervalShare;
