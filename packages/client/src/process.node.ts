@@ -22,7 +22,8 @@ export function explainFakeTimers(): string | null {
     return 'fake timers were installed before the SDK was loaded, so it waits for them. Import the SDK first';
   }
   // Jest runs tests in another realm, with a copy of `process` that sockets do not use.
-  if (!isFake(process.nextTick) || !(readFileSync instanceof Function)) return null;
+  const isMainRealm = Object.getPrototypeOf(readFileSync) === Function.prototype;
+  if (!isMainRealm || !isFake(Reflect.get(process, 'nextTick'))) return null;
   return "process.nextTick is fake, which stalls the sockets of Node.js. Leave it out of your fake timers' toFake";
 }
 

@@ -15,8 +15,8 @@ test('a client keeps real time under fake timers', async (context) => {
 
 test('a fake process.nextTick, as from Sinon, is named', () => {
   assert.equal(explainFakeTimers(), null);
-  Object.assign(process.nextTick, { clock: {} });
+  const nextTick = Object.assign(Reflect.get(process, 'nextTick'), { clock: {} });
   const advice = explainFakeTimers();
-  Reflect.deleteProperty(process.nextTick, 'clock');
+  Reflect.deleteProperty(nextTick, 'clock');
   assert.match(advice ?? '', /process\.nextTick is fake/);
 });
