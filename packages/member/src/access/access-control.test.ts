@@ -272,9 +272,17 @@ test('an unverified address matches no rule, and a sign-in must be for this clie
   const email = 'boss@acme.example';
   const rules = issuer.rules.map(({ roles }) => ({ claims: { email }, roles }));
   await cluster.change({ type: 'issuerSet', issuer: { ...issuer, rules, signInScope: 'openid email' } });
-  await cluster.connect({ credentials: jwt({ email, azp: issuer.audience }) }).wait('welcome');
-  for (const claims of [{ email_verified: false }, { azp: 'another client' }])
-    assert.equal(await handshakeOf(cluster.connect({ credentials: jwt({ email, ...claims }) })), 'UNAUTHENTICATED');
+  const aud = [issuer.audience, 'other'];
+  const verified = [true, 'True', 1, '1'].map((flag) => ({ email_verified: flag }));
+  for (const claims of [...verified, { aud, azp: issuer.audience }, { aud: [issuer.audience] }])
+    await cluster.connect({ credentials: jwt({ email, ...claims }) }).wait('welcome');
+  const unverified = [false, 'False', 0, '0', null].map((flag) => ({ email_verified: flag }));
+  for (const claims of [...unverified, { xms_edov: false }, { azp: 'other' }, { client_id: 'other' }, { aud }])
+    assert.equal(
+      await handshakeOf(cluster.connect({ credentials: jwt({ email, ...claims }) })),
+      'UNAUTHENTICATED',
+      JSON.stringify(claims),
+    );
 });
 
 test("blocking a provider's subject ignores its case", async (t) => {

@@ -54,12 +54,22 @@ export function identify(credential: Credential, rules: AccessRules): Subject | 
   }
 }
 
+/** Each flag with the claim that it vouches for. `xms_edov` is the one of Entra ID. */
+const verificationFlags = { email_verified: 'email', xms_edov: 'email', phone_number_verified: 'phone_number' };
+
 /** Leaves out an address that the provider has not verified, because anyone can enter another person's. */
 function readClaims(payload: string): Claims {
   const claims = JSON.parse(payload) as Record<string, unknown>;
-  // Amazon Cognito sends this flag as a string, and Entra ID omits it.
-  if (claims['email_verified'] === false || claims['email_verified'] === 'false') delete claims['email'];
+  for (const [flag, claim] of Object.entries(verificationFlags)) {
+    // Okta and Entra ID omit the flag. Other providers send it as a string or a number.
+    if (flag in claims && !/^"?(?:true|1)"?$/i.test(JSON.stringify(claims[flag]))) delete claims[claim];
+  }
   return claims;
+}
+
+/** Returns the client that the provider gave the JWT to. With several audiences, the JWT must name it. */
+function readClient({ audience }: Issuer, { aud = audience, azp, client_id: clientId }: Claims): unknown {
+  return azp ?? clientId ?? [aud].flat().find((other) => other !== audience) ?? audience;
 }
 
 const verifiedFields = ['issuer', 'audience', 'keys', 'keysUrl', 'ca', 'subjectClaim'] as const;
@@ -71,10 +81,11 @@ function identifyWorkload(verifier: Issuer, claims: Claims, rules: AccessRules):
     // The JWT may still be valid, so this error lets the client reconnect with it.
     return new ProtocolError('UNAVAILABLE', 'the issuer has changed, so the JWT must be verified again');
   }
-  const { azp = issuer.audience, exp, sub } = claims;
+  const { exp, sub } = claims;
+  const client = readClient(issuer, claims);
   // Another client of the provider can name this one as a further audience (OpenID Connect Core §3.1.3.7).
-  if (issuer.signInScope !== null && azp !== issuer.audience)
-    return unauthenticated(`the JWT was issued to the client ${quote(azp)}, which is not this cluster's`);
+  if (issuer.signInScope !== null && client !== issuer.audience)
+    return unauthenticated(`the JWT was issued to the client ${quote(client)}, which is not this cluster's`);
   const expiresAtMs = typeof exp === 'number' ? Math.floor(exp * 1_000) : Number.NaN;
   if (!Number.isSafeInteger(expiresAtMs) || expiresAtMs < 0) return unauthenticated('the JWT has no valid exp claim');
   const subject = readSubject(issuer, claims);

@@ -60,7 +60,7 @@ async function readStep(response: IncomingMessage, url: URL, expectedIssuer: str
   if (issuer === expectedIssuer) return { next: parseUrl(keysUrl) };
   throw new Error(
     `the discovery document is for the issuer ${quote(issuer)}, not ${quote(expectedIssuer)}. ` +
-      `If its keys sign your JWTs anyway, use the key URL ${quote(keysUrl)}`,
+      `Use that issuer exactly. If your JWTs have another iss, use the key URL ${quote(keysUrl)}`,
   );
 }
 
