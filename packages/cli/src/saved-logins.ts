@@ -96,9 +96,9 @@ async function currentToken(matches: (login: SavedLogin) => boolean): Promise<st
   if (logins.some(isDue)) {
     try {
       // Another command may have refreshed the login while this one waited for the lock.
-      const refresh = async (login: SavedLogin): Promise<SavedLogin> =>
-        isDue(login) ? { ...login, ...(await refreshLogin(login)) } : login;
-      logins = await updateLogins(async (saved) => Promise.all(saved.map(refresh)));
+      logins = await updateLogins(async (saved) =>
+        Promise.all(saved.map(async (login) => (isDue(login) ? refresh(login) : login))),
+      );
     } catch (error) {
       // The ID token may outlast the provider's outage.
       warnOnce(formatError(error));
@@ -106,5 +106,15 @@ async function currentToken(matches: (login: SavedLogin) => boolean): Promise<st
   }
   const login = logins.find(matches);
   if (login !== undefined && Date.now() < login.expiresAtMs) return login.idToken;
+  if (login !== undefined && login.refreshToken !== null)
+    throw new AccessDenied('your login could not be refreshed: try again later, or run `conclave login`');
   throw new AccessDenied('your login has ended: run `conclave login` again, or `conclave logout` to forget it');
+}
+
+async function refresh(login: SavedLogin): Promise<SavedLogin> {
+  const next = { ...login, ...(await refreshLogin(login)) };
+  const { expiresAtMs, provider, refusal } = next;
+  if (refusal !== undefined)
+    warnOnce(`${provider.name} will not extend this login beyond ${new Date(expiresAtMs).toISOString()}: ${refusal}`);
+  return next;
 }

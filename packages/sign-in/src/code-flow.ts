@@ -28,8 +28,10 @@ export interface Login {
   readonly idToken: string;
   /** `null` if the login ends when its ID token expires. */
   readonly refreshToken: string | null;
-  /** The scopes that the provider has granted. It would refuse a refresh that names any other. */
-  readonly scope: string;
+  /** The scopes that a refresh names, or `null` if it leaves them to the provider. */
+  readonly refreshScope: string | null;
+  /** Why the provider has stopped refreshing this login, if it has. */
+  readonly refusal?: string;
   readonly refreshAtMs: number;
   readonly expiresAtMs: number;
 }
@@ -79,6 +81,8 @@ export async function finishSignIn(attempt: Attempt, query: URLSearchParams): Pr
   });
 }
 
+/** Errors for a refresh token that will never work again. Dex and LemonLDAP::NG send the second one. */
+const finalErrors = new Set(['invalid_grant', 'invalid_request']);
 const refreshes = new WeakMap<Login, Promise<Login>>();
 
 /**
@@ -93,17 +97,17 @@ export async function refreshLogin(login: Login): Promise<Login> {
 }
 
 async function requestRefresh(login: Login): Promise<Login> {
-  const { provider, refreshToken } = login;
+  const { provider, refreshScope: scope, refreshToken } = login;
   if (refreshToken === null) return login;
-  const ended = { ...login, refreshToken: null };
+  const end = (refusal: string): Login => ({ ...login, refreshToken: null, refusal });
   return withServer(provider, async (server, client, options) => {
-    // Okta returns an ID token only if the request names the scope `openid` again.
-    const request = { ...options, additionalParameters: { scope: login.scope } };
+    const request = { ...options, additionalParameters: scope === null ? {} : { scope } };
     const response = await oauth.refreshTokenGrantRequest(server, client, oauth.None(), refreshToken, request);
     try {
-      return toLogin(provider, await oauth.processRefreshTokenResponse(server, client, response), login) ?? ended;
+      const tokens = await oauth.processRefreshTokenResponse(server, client, response);
+      return toLogin(provider, tokens, login) ?? end('its response has no ID token');
     } catch (error) {
-      if (error instanceof oauth.ResponseBodyError && error.error === 'invalid_grant') return ended;
+      if (error instanceof oauth.ResponseBodyError && finalErrors.has(error.error)) return end(describe(error));
       throw error;
     }
   });
@@ -120,19 +124,21 @@ function toLogin(provider: Provider, tokens: oauth.TokenEndpointResponse, previo
     provider,
     idToken,
     refreshToken,
-    scope: previous?.scope ?? grantedScope(provider, tokens),
+    refreshScope: previous === null ? chooseRefreshScope(provider, tokens) : previous.refreshScope,
     refreshAtMs: nowMs + lifetimeMs * refreshShare,
     expiresAtMs: nowMs + lifetimeMs,
   };
 }
 
-/** Some providers list only the scopes of the access token, so `openid` always counts. */
-function grantedScope({ scope: requested }: Provider, { scope = requested }: oauth.TokenEndpointResponse): string {
-  const granted = new Set(['openid', ...scope.split(' ')]);
-  return requested
-    .split(' ')
-    .filter((name) => granted.has(name))
-    .join(' ');
+/**
+ * Okta returns a new ID token only if a refresh names its scopes. But a provider may refuse a scope that it has not
+ * listed as granted, and Keycloak drops the claims of one that is left out. So a refresh names all scopes or none.
+ */
+function chooseRefreshScope(
+  { scope }: Provider,
+  { scope: granted = scope }: oauth.TokenEndpointResponse,
+): string | null {
+  return scope.split(' ').every((name) => granted.split(' ').includes(name)) ? scope : null;
 }
 
 /** Asks the issuer for its endpoints. A cluster that could name them could have the code sent to itself. */
@@ -152,8 +158,12 @@ async function withServer<Result>(
 }
 
 function describe(error: Error): string {
+  const publicClient = 'The client must be a public one, without a secret';
+  if (error instanceof oauth.WWWAuthenticateChallengeError) return `the provider asks for credentials. ${publicClient}`;
   if (error instanceof oauth.AuthorizationResponseError || error instanceof oauth.ResponseBodyError) {
-    const advice = error.error === 'invalid_client' ? '. The client must be a public one, without a secret' : '';
+    // Auth0 and Keycloak have other codes for a missing secret.
+    const isClientRefused = error.error === 'invalid_client' || ('status' in error && error.status === 401);
+    const advice = isClientRefused ? `. ${publicClient}` : '';
     return `${error.error_description ?? 'the provider refused'} (${error.error})${advice}`;
   }
   if (error.cause instanceof Response) return `${error.cause.url} returned HTTP status ${error.cause.status}`;

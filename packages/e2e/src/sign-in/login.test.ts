@@ -140,14 +140,18 @@ test("the login outlasts the provider's outage, and ends when the provider stops
   const during = await run('auth whoami');
   assert.match(during.stderr, /warning: cannot sign in with acme .* returned HTTP status 503/);
   assert.equal(during.code, 0);
-  provider.isDown = false;
   reach('expiresAtMs');
+  assert.match((await run('auth whoami')).stderr, /could not be refreshed: try again later/);
+  provider.isDown = false;
   assert.equal((await run('auth whoami')).code, 0);
 
   provider.deactivated.add('ann');
   reach('refreshAtMs', 'expiresAtMs');
   const ended = await run('auth whoami');
-  assert.match(ended.stderr, /your login has ended: run `conclave login` again/);
+  assert.match(
+    ended.stderr,
+    /will not extend this login .*\(invalid_grant\)\n.*your login has ended: run `conclave login` again/,
+  );
   assert.equal(ended.code, 7);
 });
 
