@@ -1,15 +1,21 @@
 // Sign-in with an identity provider. Its tokens stay in memory, so that no two tabs share a refresh token. The browser
 // remembers only the provider's name, and each new tab redirects once through the user's session there.
-import type { Attempt, Provider } from '@conclave/sign-in';
+import type { Attempt, Login, Provider } from '@conclave/sign-in';
 import { type ReadonlySignal, signal } from '@preact/signals';
 
 const nameKey = 'conclave.provider';
 const redirectKey = 'conclave.redirect';
+/** Names a provider whose logins are short unless a tab asks for `offline_access`. */
+const offlineKey = 'conclave.offline';
 const listTimeoutMs = 5_000;
+/** A tab needs no refresh token if its ID token lasts longer than this. */
+const shortLoginMs = 7 * 3_600_000;
 
 /** The state that a tab keeps in sessionStorage while it is at the provider. */
 interface Redirect {
   readonly attempt: Attempt;
+  /** The provider with all its scopes. The attempt may have left one out. */
+  readonly provider: Provider;
   /** The route to return to. */
   readonly hash: string;
 }
@@ -36,9 +42,13 @@ export async function listProviders(): Promise<readonly Provider[]> {
 
 /** Leaves for the provider's sign-in page. `replace` keeps an automatic redirect from trapping the Back button. */
 export async function redirectTo(provider: Provider, how: 'assign' | 'replace'): Promise<void> {
+  // Offline access can cost the person another login. See docs/decisions/sign-in.md.
+  const isNeeded = (name: string): boolean =>
+    name !== 'offline_access' || localStorage.getItem(offlineKey) === provider.name;
+  const scope = provider.scope.split(' ').filter(isNeeded).join(' ');
   const { beginSignIn } = await import('@conclave/sign-in');
-  const attempt = await beginSignIn(provider, location.origin + location.pathname);
-  sessionStorage.setItem(redirectKey, JSON.stringify({ attempt, hash: location.hash } satisfies Redirect));
+  const attempt = await beginSignIn({ ...provider, scope }, location.origin + location.pathname);
+  sessionStorage.setItem(redirectKey, JSON.stringify({ attempt, provider, hash: location.hash } satisfies Redirect));
   location[how](attempt.url);
 }
 
@@ -56,7 +66,7 @@ export async function resumeSignIn(): Promise<(() => Promise<string>) | null> {
   sessionStorage.removeItem(redirectKey);
   const query = new URLSearchParams(location.search);
   try {
-    // A tab that comes back from the provider never redirects by itself, so no failure can cause a loop.
+    // A tab that comes back from the provider with a failure never redirects by itself, so there is no loop.
     if (query.has('state')) return await finish(redirect, query);
     if (redirect === null) await redirectIfRemembered();
   } catch (error) {
@@ -74,6 +84,15 @@ async function redirectIfRemembered(): Promise<void> {
   await new Promise(() => {});
 }
 
+/** Signs in once more, with all scopes, if the login would end soon without them. */
+async function redirectIfShort(login: Login, provider: Provider): Promise<void> {
+  if (login.expiresAtMs - Date.now() > shortLoginMs) return localStorage.removeItem(offlineKey);
+  if (login.refreshToken !== null || login.provider.scope === provider.scope) return;
+  localStorage.setItem(offlineKey, provider.name);
+  await redirectTo(provider, 'replace');
+  await new Promise(() => {});
+}
+
 async function finish(redirect: Redirect | null, query: URLSearchParams): Promise<() => Promise<string>> {
   // This also removes the code from the address bar.
   history.replaceState(null, '', location.pathname + (redirect?.hash ?? ''));
@@ -81,6 +100,7 @@ async function finish(redirect: Redirect | null, query: URLSearchParams): Promis
   if (redirect === null) throw new Error('This sign-in was not started in this tab. Sign in again.');
   const { finishSignIn, refreshLogin } = await import('@conclave/sign-in');
   let current = await finishSignIn(redirect.attempt, query);
+  await redirectIfShort(current, redirect.provider);
   localStorage.setItem(nameKey, current.provider.name);
   renews.value = current.refreshToken !== null;
   addEventListener('storage', () => {

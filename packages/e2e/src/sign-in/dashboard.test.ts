@@ -13,6 +13,14 @@ import { IdentityProvider, signInAs } from './identity-provider.ts';
 const skip = requires('chromium');
 const options = { skip, timeout: 180_000 };
 const link = '#/keys?key=config%2Flimits';
+/** ID tokens last a day, as with Dex. */
+const defaults = {
+  isDown: false,
+  idTokenSeconds: 86_400,
+  alwaysIssuesRefreshTokens: false,
+  impliesConsent: false,
+  offlineRequests: 0,
+};
 
 let cluster: SecureCluster;
 let provider: IdentityProvider;
@@ -23,7 +31,7 @@ before(async () => {
   if (skip !== false) return;
   cluster = await SecureCluster.start({ member: { dashboard: await buildDashboard() } });
   url = `https://127.0.0.1:${cluster.member(1).clientPort}/`;
-  provider = await IdentityProvider.start(cluster, [url]);
+  provider = Object.assign(await IdentityProvider.start(cluster, [url]), defaults);
   browser = await openBrowser(join(cluster.directory.path, 'profile'), ['--ignore-certificate-errors']);
   await cluster.admin.put('config/limits', '1');
 });
@@ -34,8 +42,8 @@ afterEach(async () => {
   const page = await open('icon.svg');
   await page.evaluate('localStorage.clear()');
   await browser.clearCookies();
-  Object.assign(provider, { isDown: false, idTokenSeconds: 3_600, alwaysIssuesRefreshTokens: false });
-  provider.counts.authorizations = 0;
+  Object.assign(provider, defaults);
+  Object.assign(provider.counts, { authorizations: 0, refreshes: 0 });
 });
 
 after(async () => {
@@ -66,6 +74,7 @@ test('every tab returns to its link without storing a token, and signing out end
   const second = await open();
   await expectSignedIn(second);
   assert.equal(provider.counts.authorizations, 2);
+  assert.equal(provider.offlineRequests, 0, "Dex would revoke the command line's refresh token");
   const stored = await second.evaluate('JSON.stringify([{ ...localStorage }, { ...sessionStorage }])');
   assert.equal(stored, '[{"conclave.provider":"acme"},{}]');
 
@@ -133,8 +142,20 @@ test('a short ID token is renewed without a warning, until the provider refuses'
   );
   assert.equal(await page.getByText('Your token expires').count(), 0);
   await expectSignedIn(page);
+  assert.equal(provider.offlineRequests, 0, 'Keycloak would end its own session');
   provider.deactivated.add('bo');
   await expectText(page, 'You were signed out');
+});
+
+test('a tab asks for offline access once it knows that a login is short without it', options, async () => {
+  Object.assign(provider, { idTokenSeconds: 3_600, impliesConsent: true });
+  const first = await open();
+  await signInAs(first, 'ann');
+  await expectSignedIn(first);
+  await expectSignedIn(await open());
+  assert.deepEqual([provider.counts.authorizations, provider.offlineRequests], [3, 2]);
+  await first.getByRole('button', { name: 'Account: acme/ann@acme.example' }).click();
+  await expectText(first, 'This tab renews it automatically');
 });
 
 test('without a refresh token, the warning offers to sign in again', options, async () => {

@@ -36,8 +36,12 @@ export class IdentityProvider implements AsyncDisposable {
   idTokenSeconds = 3_600;
   /** While this is true, every request gets the status 503. */
   isDown = false;
-  /** By default, oidc-provider issues a refresh token only after `prompt=consent`. Most others always do. */
+  /** Like Keycloak, issues refresh tokens without `offline_access`. */
   alwaysIssuesRefreshTokens = false;
+  /** By default, oidc-provider ignores `offline_access` without `prompt=consent`. Most others do not. */
+  impliesConsent = false;
+  /** Counts the sign-ins that have asked for `offline_access`. */
+  offlineRequests = 0;
   /** The names of the people who have left the company. */
   readonly deactivated: Set<string> = new Set();
   readonly counts: { authorizations: number; refreshes: number } = { authorizations: 0, refreshes: 0 };
@@ -55,6 +59,10 @@ export class IdentityProvider implements AsyncDisposable {
     const handle = this.#provider.callback();
     server.on('request', (request: IncomingMessage, response: ServerResponse) => {
       if (request.url?.startsWith('/auth?') === true) this.counts.authorizations++;
+      if (/^\/auth\?.*offline_access/.test(request.url ?? '')) {
+        this.offlineRequests++;
+        if (this.impliesConsent) request.url += '&prompt=consent';
+      }
       if (this.isDown) response.writeHead(503).end();
       else if (request.url?.startsWith('/interaction/') === true) void this.#interact(request, response);
       else void handle(request, response);
