@@ -126,7 +126,7 @@ class AnnouncementHandle implements Announcement {
     } catch (cause) {
       const { code, message } = asConclaveError(cause);
       if (code === 'DEADLINE_EXCEEDED')
-        throw timeoutError(message, this.#core.link.lastError ?? this.#failure, 'unknown');
+        throw timeoutError(`${this.#label}: timed out`, this.#core.link.lastError ?? this.#failure, 'unknown');
       throw new ConclaveError(code, message, { outcome: 'unknown', cause });
     }
   }

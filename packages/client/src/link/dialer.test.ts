@@ -61,6 +61,7 @@ class Scenario {
       beforeFrame: () => {},
       stateChanged: () => {},
       refused: () => {},
+      lacksQuorum: () => false,
       rejected: (error) => this.rejections.push(error),
     });
     this.link.start();

@@ -26,6 +26,7 @@ const linkDefaults = {
   beforeFrame: () => {},
   stateChanged: () => {},
   refused: () => {},
+  lacksQuorum: () => false,
   rejected: () => {},
 };
 

@@ -41,7 +41,7 @@ export class LivenessProbe implements LinkListener {
   #hasQuorum = false;
   /** When a member last reported a quorum. */
   #quorumMs = Number.NEGATIVE_INFINITY;
-  /** When a member last reported that it has none. */
+  /** When a member last reported that it has none. A welcome does not count, because no report need follow it. */
   #noQuorumMs = Number.NEGATIVE_INFINITY;
 
   constructor(environment: Pick<Environment, 'clock' | 'report' | 'timers'>, link: ProbedLink, timing: ProbeTiming) {
@@ -116,12 +116,12 @@ export class LivenessProbe implements LinkListener {
   #setQuorum(hasQuorum: boolean): void {
     this.#hasQuorum = hasQuorum;
     if (hasQuorum) this.#quorumMs = this.#environment.clock.nowMs();
-    else this.#noQuorumMs = this.#environment.clock.nowMs();
   }
 
   /** Members without a quorum still accept connections and watches, so nothing else would explain the silence. */
   #noteNoQuorum(nowMs: number): void {
     this.wake();
+    this.#noQuorumMs = nowMs;
     this.#withoutQuorumSinceMs ??= nowMs;
     this.#reportAtMs ??= nowMs + bounds.outageReportMs;
     if (nowMs < this.#reportAtMs) return;
