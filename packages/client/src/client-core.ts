@@ -169,7 +169,10 @@ export class ClientCore {
     this.link.start();
     this.#reportOutageAfter(bounds.outageReportMs, null);
     const cause = await this.#firstConnection.promise;
-    if (cause !== null) this.environment.warn?.(rejectedError(cause, this.#hasCredentials).message);
+    if (cause === null) return;
+    // Only a failure of the credentials function has a cause that is not ours, and a stack worth showing.
+    if (cause.cause !== undefined && !ConclaveError.is(cause.cause)) this.environment.report(cause, 'connecting');
+    else this.environment.warn?.(rejectedError(cause, this.#hasCredentials).message);
   }
 
   /** Watches and mirrors wait without a time limit, so the application would not learn why they are silent. */
@@ -192,7 +195,7 @@ export class ClientCore {
     const cause = this.link.lastError;
     // Without the CLI installed, `npx conclave` would download whichever package has that unscoped name.
     const advice = this.#usesTls
-      ? 'Check the endpoints and their certificates'
+      ? 'Check that the members are running, and that the endpoints and certificates are right'
       : 'Check the endpoints, or start a local cluster with `conclave dev` from @conclave/cli';
     throw new ConclaveError('UNAVAILABLE', `connect: no member is reachable (${cause?.message}). ${advice}`, { cause });
   }

@@ -18,6 +18,7 @@ import {
   textOrBytes,
 } from './argument.ts';
 import { type CallOptions, callRules } from './call.ts';
+import { callSafely, reportTo } from './callback.ts';
 import type { Client } from './client.ts';
 import { ClientCore } from './client-core.ts';
 import { ClientHandle } from './client-handle.ts';
@@ -85,7 +86,7 @@ export interface ConnectOptions extends CallOptions {
   readonly preferLeader?: boolean | undefined;
   /**
    * Receives errors that have no caller, such as exceptions from event listeners, or the reason why the client has had
-   * no connection or quorum for 15 seconds. Default: `console.error`.
+   * no connection or quorum for 15 seconds. Default: `console.error`, which also takes over if this function fails.
    */
   readonly onError?: (error: unknown, where: string) => void;
   /** Receives warnings about probable mistakes, such as waiting for one's own lock. Default: `console.warn`. */
@@ -145,7 +146,8 @@ export async function createClient(environment: Environment, options: ConnectOpt
   } = options;
   checkEndpoints(endpoints);
   const space = namespace === undefined ? new KeySpace() : new KeySpace().within(namespace);
-  const { onError: report = environment.report, onWarning = environment.warn, tracer } = options;
+  const { onError, onWarning = environment.warn, tracer } = options;
+  const report = reportTo(onError, environment.report);
   const warn = onWarning && reportingErrors(onWarning, report);
   // The environment's token is for the environment's cluster, so other endpoints do not receive it.
   const { credentials = options.endpoints === undefined ? defaultCredentials() : undefined } = options;
@@ -179,13 +181,8 @@ function parseTrust(ca: ConnectOptions['ca']): Trust {
 
 /** An exception from the application's callback must not interrupt the client. */
 function reportingErrors(onWarning: (message: string) => void, report: Environment['report']): typeof onWarning {
-  return (message) => {
-    try {
-      onWarning(message);
-    } catch (error) {
-      report(error, 'onWarning');
-    }
-  };
+  const failed = (error: unknown): void => report(error, 'onWarning');
+  return (message) => void callSafely(() => onWarning(message), failed);
 }
 
 const devEndpoints = ['ws://127.0.0.1:7401', 'ws://127.0.0.1:7402', 'ws://127.0.0.1:7403'];

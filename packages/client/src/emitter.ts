@@ -1,4 +1,5 @@
 import { callback, check, oneOf } from './argument.ts';
+import { callSafely } from './callback.ts';
 
 /** Removes an event listener. */
 export type Unsubscribe = () => void;
@@ -48,14 +49,8 @@ export class Emitter<Events extends Record<string, readonly unknown[]>> {
     // Iterate over a copy, because a listener may add or remove listeners.
     for (const listener of Array.from(this.#listeners.get(event) ?? [])) {
       const report = (error: unknown): void => this.#report(error, `a listener of '${String(event)}'`);
-      try {
-        const result = (listener as (...args: Events[E]) => unknown)(...values);
-        if (!(result instanceof Promise)) continue;
-        const finished = result.catch(report);
-        this.#onRunning?.(finished);
-      } catch (error) {
-        report(error);
-      }
+      const finished = callSafely(() => (listener as (...args: Events[E]) => unknown)(...values), report);
+      if (finished !== null) this.#onRunning?.(finished);
     }
   }
 }

@@ -1,6 +1,7 @@
 // R7, and the check that keeps plaintext out of the log.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { inspect } from 'node:util';
 import type { Client, StandardSchema, TxnRequest, TxnStep } from '@conclave/client';
 import { instance, type Policy, rollbackConfig, type Schema, setConfigs, updatePolicy } from '@conclave/config';
 import { configLimits, encryptSecret, policyKey, releaseKey } from '@conclave/config/internal';
@@ -253,5 +254,8 @@ test('an application gets plaintext, and neither its cache nor its reports have 
   await cluster.until(() => saved.length > 1);
   assert.deepEqual(db.value, { password: 'good for all' });
   assert.doesNotMatch(saved.join(), /good for all/);
-  assert.equal(errors.length, 1, "the listener's error still goes to the application");
+  const [ofSchema, ...others] = errors;
+  assert.match(inspect(ofSchema), /^(?![^]*bad for)Error: the schema threw an error\n +at .*secrets\.test/);
+  const messages = others.map((error) => (error as Error).message);
+  assert.deepEqual(messages, ['cannot log in with bad for health', 'cannot log in with bad for listener']);
 });

@@ -22,8 +22,8 @@ export interface SecretConfigOptions<T> extends ConfigOptions<T> {
  * Like `client.config`, but decrypts the secret fields before `schema` sees them. A `cache` stores only ciphertext. A
  * value that cannot be decrypted counts as invalid.
  *
- * Error messages can quote a secret. Issues therefore have only their paths, and the instance of this client no longer
- * reports the errors of listeners and health checks.
+ * Error messages can quote a secret. Issues therefore have only their paths, and the instance of this client passes
+ * the errors of listeners and health checks only to `onError`, and not to the cluster.
  * @throws `INVALID_ARGUMENT` if `identity` is malformed, or if the document is invalid and there is no `default`.
  */
 export async function secretConfig<T>(
@@ -41,15 +41,28 @@ export async function secretConfig<T>(
   const decrypt = await createDecrypt(identity);
   secretHolders.add(unwrap(client).environment);
   const validate: (typeof schema)['~standard']['validate'] = async (stored) => {
-    const document: unknown = JSON.parse(await decryptSecrets(key, JSON.stringify(stored), decrypt));
+    let document: unknown;
+    try {
+      document = JSON.parse(await decryptSecrets(key, JSON.stringify(stored), decrypt));
+    } catch (error) {
+      return { issues: [{ message: (error as Error).message }] };
+    }
     try {
       const result = await schema['~standard'].validate(document);
       return result.issues === undefined ? result : { issues: result.issues.map(withoutValues) };
-    } catch {
-      return { issues: [{ message: 'the schema threw an error' }] };
+    } catch (error) {
+      throw withoutMessage(error);
     }
   };
   return client.config(name, { '~standard': { version: 1, vendor: 'conclave', validate } }, rest);
+}
+
+/** Keeps only the stack frames of a schema's exception. */
+function withoutMessage(error: unknown): Error {
+  const { message = '', stack = '' } = Object(error) as Partial<Error>;
+  const frames = stack.replace(message, '').match(/^ +at .*/gm) ?? [];
+  const cleaned = new Error('the schema threw an error');
+  return Object.assign(cleaned, { stack: [String(cleaned), ...frames].join('\n') });
 }
 
 /** Keeps only the path, because some libraries attach the input to an issue and to each segment of its path. */

@@ -1,5 +1,5 @@
 import { type Client, ConclaveError, type Config, type ConfigOptions, type ConfigSetOptions } from '@conclave/client';
-import { type Environment, sleep, unwrap } from '@conclave/client/internal';
+import { asConclaveError, type Environment, sleep, unwrap } from '@conclave/client/internal';
 import {
   AllProviderEvents,
   type AnyProviderEvent,
@@ -91,11 +91,23 @@ export abstract class BaseProvider {
   /** Opens the document again whenever that fails or its updates end, as they do when a permission is revoked. */
   async #follow(opening: Promise<Config<FlagdCore>>, signal: AbortSignal): Promise<void> {
     // OpenFeature itself reports the outcome of the first attempt.
-    await opening.then(async (config) => this.#serve(config, signal, false)).catch(() => {});
+    let lastCode: string | null = null;
+    await opening
+      .then(async (config) => this.#serve(config, signal, false))
+      .catch((error: unknown) => (lastCode = asConclaveError(error).code));
+    const failed = (error: unknown): null => {
+      const { code } = asConclaveError(error);
+      const isNew = code !== lastCode && !signal.aborted && code !== 'CLIENT_CLOSED';
+      if (isNew) this.#environment.report(error, `opening the flags document ${this.#name}`);
+      lastCode = code;
+      return null;
+    };
     while (!signal.aborted && this.#client.state !== 'closed') {
       await this.#pause(signal);
-      const config = await this.#open(signal).catch(() => null);
-      if (config !== null) await this.#serve(config, signal, true);
+      const config = await this.#open(signal).catch(failed);
+      if (config === null) continue;
+      lastCode = null;
+      await this.#serve(config, signal, true);
     }
   }
 

@@ -42,9 +42,18 @@ export function withoutDates(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, withoutDates(part)]));
 }
 
-/** `client.config` reports an exception of a schema as an issue. */
 export const flagsSchema: StandardSchema<unknown, FlagdCore> = {
-  '~standard': { version: 1, vendor: 'conclave', validate: (document) => ({ value: loadFlags(document) }) },
+  '~standard': {
+    version: 1,
+    vendor: 'conclave',
+    validate: (document) => {
+      try {
+        return { value: loadFlags(document) };
+      } catch (error) {
+        return { issues: [{ message: (error as Error).message }] };
+      }
+    },
+  },
 };
 
 /** Returns the keys of the flags that were added, changed or removed. */

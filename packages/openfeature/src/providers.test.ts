@@ -314,3 +314,17 @@ test('flags are stale while their permission is revoked', async () => {
   await setRole(owner, 'reader', grants);
   await expectEvents(app, 'Ready');
 });
+
+test('a new reason why the document cannot be opened is reported once', async () => {
+  await using own = await ConfigCluster.start();
+  const connectAs = await own.secure();
+  const owner = await connectAs('owner', 'owner', ['admin']);
+  const codes: unknown[] = [];
+  const onError = (error: unknown): void => void codes.push((error as { readonly code?: string }).code);
+  const app = start(await connectAs('app', 'reader', ['keys read config/absent'], { onError }), 'absent');
+  await assert.rejects(app.ready, { code: 'NOT_FOUND' });
+  await setRole(owner, 'reader', ['keys read other']);
+  await own.sleep(quietMs);
+  assert.deepEqual(codes, ['PERMISSION_DENIED']);
+  await app.provider.onClose();
+});

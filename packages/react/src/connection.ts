@@ -1,4 +1,4 @@
-import type { CallOptions, Client, ConclaveError, Entry, Mirror } from '@conclave/client';
+import { type CallOptions, type Client, ConclaveError, type Entry, type Mirror } from '@conclave/client';
 import { asConclaveError, type Environment, onAbort, realEnvironment, sleep, unwrap } from '@conclave/client/internal';
 import { type Producer, Store } from './store.ts';
 
@@ -31,6 +31,7 @@ export class SharedClient {
 
   constructor(connect: () => Promise<Client>) {
     this.store = new Store<SharedClient['store']['state']>({ client: null, error: null }, async (publish, signal) => {
+      let lastCode: string | null = null;
       for (let failures = 0; !signal.aborted; failures++) {
         try {
           const client = await connect();
@@ -40,10 +41,18 @@ export class SharedClient {
         } catch (cause) {
           const error = asConclaveError(cause);
           publish({ client: null, error });
-          await backOff(realEnvironment, error, failures, signal);
+          if (error.code !== lastCode && !signal.aborted) logConnectFailure(error);
+          lastCode = error.code;
+          await backOff(realEnvironment, failures, signal);
         }
       }
     });
+  }
+
+  /** Has the client's `onError` and `onWarning` once there is a client. */
+  get environment(): Environment {
+    const { client } = this.store.state;
+    return client === null ? realEnvironment : unwrap(client).environment;
   }
 
   stateOf(id: string): SourceState {
@@ -102,9 +111,11 @@ async function follow(
     } catch (cause) {
       const error = asConclaveError(cause);
       update({ error });
+      // A component that has a value may ignore `error`. A mirror that has opened reports its own failure.
+      if (failures === 0 && mirror === undefined && !signal.aborted) environment.report(error, source.id);
       // Another attempt could download the whole oversized prefix again.
       if (error.code === 'LIMIT_EXCEEDED') return;
-      await backOff(environment, error, failures, signal);
+      await backOff(environment, failures, signal);
     } finally {
       await mirror?.close();
     }
@@ -115,8 +126,12 @@ function isStale({ stalenessMs }: Mirror): boolean {
   return stalenessMs > staleAfterMs;
 }
 
-/** Waits before a retry. Logs the first failure, because a component that has a value may ignore `error`. */
-async function backOff(environment: Environment, error: Error, failures: number, signal: AbortSignal): Promise<void> {
-  if (failures === 0 && !signal.aborted) environment.warn?.(`retrying after an error: ${error.message}`);
+/** An outage needs no stack, but an exception of the application's `connect` or `credentials` does. */
+function logConnectFailure(error: ConclaveError): void {
+  if (error.cause instanceof Error && !ConclaveError.is(error.cause)) realEnvironment.report(error, 'connecting');
+  else realEnvironment.warn?.(`retrying after an error: ${error.message}`);
+}
+
+async function backOff(environment: Environment, failures: number, signal: AbortSignal): Promise<void> {
   await sleep(environment, environment.random.fraction() * Math.min(retryCapMs, retryBaseMs * 2 ** failures), signal);
 }

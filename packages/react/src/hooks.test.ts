@@ -175,6 +175,21 @@ test('an asynchronous schema is an error', async (context) => {
   await page.shows('config flags: the schema must be synchronous and must not throw');
 });
 
+test('an exception of a schema reaches onError, although the component ignores it', async (context) => {
+  const { page } = await start(context);
+  const bug = new TypeError('a bug');
+  const fail = (): never => {
+    throw bug;
+  };
+  const schemas = [Flags.transform(fail), { '~standard': { version: 1, vendor: 'test', validate: fail } }] as const;
+  for (const schema of schemas) {
+    page.render(h(() => useConfig('flags', schema).status));
+    await page.shows('error');
+    await until(() => page.network.errors.some((error) => error === bug || (error as Error).cause === bug));
+    page.network.errors.length = 0;
+  }
+});
+
 test('server rendering does not connect, and a part that hydrates late matches the HTML', async (context) => {
   const { page } = await start(context);
   const app = (late: typeof Sale | ReturnType<typeof lazy<typeof Sale>>): ReactNode =>
@@ -235,6 +250,7 @@ test('a hook without permission reports it, and recovers when the role changes',
   const page = new Page(context, harness, { credentials: (await issue()).token });
   page.render(list(h(Sale), h(Leader)));
   await page.shows('[live true][PERMISSION_DENIED undefined]');
+  assert.match(page.network.errors.join(), /lacks the permission elections read/);
   await setRole(admin, 'app', ['elections read billing']);
   await page.shows('[PERMISSION_DENIED true][live null]');
   await setRole(admin, 'app', ['elections read billing', 'keys read config/flags']);

@@ -42,7 +42,7 @@ export function useConfig<T, Initial extends T | undefined = undefined>(
   check('schema', schema, standardSchema);
   // `client.config` would bind the watch to one schema, and each component may have its own.
   const open: Source['open'] = (client, callOptions) => client.mirror(key, callOptions);
-  return useLive({ id: `config ${name}`, open }, ([entry]) => validate(name, schema, entry), options);
+  return useLive({ id: `config ${name}`, open }, ([entry], report) => validate(name, schema, entry, report), options);
 }
 
 /** Follows the keys that start with `prefix`, in key order. An unchanged key keeps its object. */
@@ -69,11 +69,17 @@ export function useLeader<Initial extends LeaderText | null | undefined = undefi
   return useLive({ id: `leader ${name}`, open }, ([entry]) => toLeaderText(entry), options);
 }
 
-function validate<T>(name: string, schema: StandardSchema<unknown, T>, entry: Entry | undefined): T {
+function validate<T>(
+  name: string,
+  schema: StandardSchema<unknown, T>,
+  entry: Entry | undefined,
+  report: (error: unknown) => void,
+): T {
   if (entry === undefined) throw new ConclaveError('NOT_FOUND', `config ${name}: there is no document`);
   const result = schema['~standard'].validate(entry.json());
   if (result instanceof Promise) {
-    result.catch(() => {});
+    // Zod turns an exception into a rejection.
+    result.catch(report);
     throw new ConclaveError('INVALID_ARGUMENT', `config ${name}: the schema must be synchronous and must not throw`);
   }
   if (result.issues === undefined) return result.value;

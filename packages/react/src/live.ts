@@ -32,7 +32,7 @@ export interface LiveOptions<T> {
  */
 export function useLive<T, Initial>(
   source: Source,
-  read: (entries: readonly Entry[]) => T,
+  read: (entries: readonly Entry[], report: (error: unknown) => void) => T,
   options: LiveOptions<Initial> | undefined,
 ): Live<T | Initial> {
   if (options !== undefined) checkPart('options', options, { initial: checkedLater });
@@ -45,10 +45,11 @@ export function useLive<T, Initial>(
     () => loading,
   );
   const { entries } = state;
+  const report = (error: unknown): void => connection.environment.report(error, id);
   const lastValid = useMemo(() => ({ value: options?.initial as T | Initial }), [connection, id]);
   const { value, invalid } = useMemo(() => {
     try {
-      return { value: entries === null ? lastValid.value : read(entries), invalid: null };
+      return { value: entries === null ? lastValid.value : read(entries, report), invalid: null };
     } catch (error) {
       return { value: lastValid.value, invalid: asConclaveError(error) };
     }
@@ -56,6 +57,11 @@ export function useLive<T, Initial>(
   useEffect(() => {
     lastValid.value = value;
   }, [lastValid, value]);
+  // A component that has a value may ignore `error`.
+  useEffect(() => {
+    if (invalid?.code === 'INVALID_ARGUMENT') connection.environment.warn?.(invalid.message);
+    else if (invalid !== null && invalid.code !== 'NOT_FOUND') report(invalid);
+  }, [invalid]);
   const error = state.error ?? invalid;
   const status = error !== null ? 'error' : entries === null ? 'loading' : state.isStale ? 'stale' : 'live';
   return useMemo(() => ({ value, status, error }), [value, status, error]);

@@ -134,6 +134,7 @@ export class ConfigHandle<T> implements Config<T> {
       await this.#waitForCluster(deadline);
     }
     if (this.#current === null) throw this.#startError();
+    this.#mirror.isUnattended = true;
     // Give the caller a chance to add listeners first.
     this.#core.environment.timers.soon(() => {
       const deferred = this.#deferredEvents ?? [];
@@ -371,7 +372,10 @@ export class ConfigHandle<T> implements Config<T> {
 
   #cacheFailed(error: unknown): void {
     this.#cacheError = error;
-    this.#emitOrDefer(() => this.#events.emit('cacheFailed', error));
+    this.#emitOrDefer(() => {
+      if (this.#events.hasListeners('cacheFailed')) this.#events.emit('cacheFailed', error);
+      else this.#core.environment.report(error, `the cache of ${this.#label}`);
+    });
   }
 
   #emitOrDefer(emit: () => void): void {

@@ -59,7 +59,7 @@ export type ConfigEvents<T> = {
   readonly change: readonly [ConfigChange<T>];
   /** A document became invalid or was deleted, and `value` is unchanged. Receives the issues, revision and name. */
   readonly invalid: readonly [readonly SchemaIssue[], Revision, string];
-  /** Reading or writing the cache failed. */
+  /** Reading or writing the cache failed. Without a listener, the error goes to the client's `onError`. */
   readonly cacheFailed: readonly [unknown];
 };
 

@@ -61,7 +61,7 @@ export async function openConfig<T>(
   check('schema', schema, standardSchema);
   checkOptions(options, configRules);
   const shape: Shape<T> = {
-    documents: [toSpec({ name, schema, default: options.default })],
+    documents: [toSpec(owner, { name, schema, default: options.default })],
     assemble: ([value]) => value as T,
   };
   return open(owner, shape, options);
@@ -83,13 +83,23 @@ export async function openConfigs<T>(
     throw new ConclaveError('INVALID_ARGUMENT', 'documents must have distinct names');
   }
   const shape: Shape<T> = {
-    documents: fields.map(([, document]) => toSpec(document)),
+    documents: fields.map(([, document]) => toSpec(owner, document)),
     assemble: (values) => Object.fromEntries(fields.map(([field], index) => [field, values[index]])) as T,
   };
   return open(owner, shape, options);
 }
 
-function toSpec({ default: value, name, schema }: ConfigDocument<unknown>): DocumentSpec {
+function toSpec({ core }: Owner, { default: value, name, schema: given }: ConfigDocument<unknown>): DocumentSpec {
+  // An exception makes the document invalid, but an issue has no stack.
+  const validate: Validates<unknown>['~standard']['validate'] = async (document) => {
+    try {
+      return await given['~standard'].validate(document);
+    } catch (error) {
+      core.environment.report(error, `the schema of config ${name}`);
+      throw error;
+    }
+  };
+  const schema = { '~standard': { ...given['~standard'], validate } };
   // `undefined` means no default, because it is not a JSON value.
   return { name, key: documentKey(name), schema, fallback: value === undefined ? null : { value } };
 }

@@ -273,7 +273,7 @@ test('an exception in a listener fails neither the job nor close', async (contex
       throw new Error('onError threw');
     },
   });
-  await until(() => network.errors.length === 2);
+  await until(() => network.errors.length === 3);
   await damaged.close();
 });
 

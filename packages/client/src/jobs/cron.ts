@@ -1,5 +1,6 @@
 import { callback, check, checkOptions, integer, milliseconds, oneOf, type Rules, shortText } from '../argument.ts';
 import { onAbort, sleep } from '../call.ts';
+import { callSafely, reportTo } from '../callback.ts';
 import type { Client } from '../client.ts';
 import { checkClient, getCore } from '../client-handle.ts';
 import { ConclaveError } from '../error.ts';
@@ -171,21 +172,8 @@ class CronInstance implements CronHandle {
 
   #handleError(error: unknown): void {
     const { onError } = this.#options;
-    if (onError === undefined) getCore(this.#client).environment.report(error, `cron ${this.#name}`);
-    else this.#callListener(() => onError(error), 'onError');
-  }
-
-  #report(error: unknown, where: string): void {
-    getCore(this.#client).environment.report(error, `cron ${this.#name}: ${where}`);
-  }
-
-  /** An exception from a listener must not fail the job or this instance. */
-  #callListener(listener: () => void, where: string): void {
-    try {
-      listener();
-    } catch (error) {
-      this.#report(error, where);
-    }
+    const { report } = getCore(this.#client).environment;
+    reportTo(onError && (() => onError(error)), report)(error, `cron ${this.#name}`);
   }
 
   /** Holds the job's lock for one run. Releasing it after each run rotates the work among the instances. */
@@ -293,7 +281,10 @@ class CronInstance implements CronHandle {
       run: (context) => this.#run({ ...context, firing }),
       onError: (error) => this.#handleError(error),
     });
-    this.#callListener(() => onRun?.({ ...outcome, firing }, cause), 'onRun');
+    void callSafely(
+      () => onRun?.({ ...outcome, firing }, cause),
+      (error) => getCore(this.#client).environment.report(error, `cron ${this.#name}: onRun`),
+    );
     await trimRuns(this.#client, lock, this.#path, keep);
   }
 

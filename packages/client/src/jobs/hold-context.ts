@@ -37,3 +37,10 @@ export function createHoldContext(
     },
   };
 }
+
+/** Whether the error only says that the signal aborted. Libraries throw the reason, wrap it, or throw an AbortError. */
+export function isAbortError(error: unknown, signal: AbortSignal): boolean {
+  if (!signal.aborted) return false;
+  const { cause, name } = Object(error) as Partial<Error>;
+  return error === signal.reason || cause === signal.reason || name === 'AbortError';
+}

@@ -265,9 +265,9 @@ test('an onError that throws does not end the loop', async (context) => {
   const onError = (error: unknown): void => {
     throw new Error(`could not log ${String(error)}`);
   };
-  const leader = new Candidate(await harness.client(), async () => Promise.reject(null), { onError });
+  const leader = new Candidate(await harness.client(), async () => Promise.reject(new Error('down')), { onError });
   await leader.term(2);
-  assert.equal(leader.errors[0], 'could not log null');
+  assert.deepEqual(leader.errors.slice(0, 2), ['could not log Error: down', 'down']);
 });
 
 test('closing the client ends a term, a campaign and a pause quietly, and leaves no timer', async (context) => {

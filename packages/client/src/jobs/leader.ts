@@ -1,6 +1,7 @@
 import { callback, check, checkOptions, type Rule, type Rules, textOrBytes } from '../argument.ts';
 import { bounds } from '../bounds.ts';
 import { onAbort, sleep, type WriteOptions } from '../call.ts';
+import { reportTo } from '../callback.ts';
 import type { Client } from '../client.ts';
 import type { ClientCore } from '../client-core.ts';
 import { getCore } from '../client-handle.ts';
@@ -10,7 +11,7 @@ import { ConclaveError, type ConclaveErrorCode, clientClosedError } from '../err
 import type { Key } from '../keys/key-space.ts';
 import type { ProofOptions } from '../lock/handle.ts';
 import { type HoldOptions, holdRules } from '../lock/lock.ts';
-import { createHoldContext, type HoldContext } from './hold-context.ts';
+import { createHoldContext, type HoldContext, isAbortError } from './hold-context.ts';
 import { retryMs } from './run.ts';
 
 /** The argument of the function that `runAsLeader` calls for each term. */
@@ -172,23 +173,10 @@ class LeaderLoop {
 
   #report(error: unknown): void {
     // Closing the client ends the term and fails the function's calls. The application asked for that.
-    if (this.#core.isClosed) return;
+    if (this.#core.isClosed && ConclaveError.is(error)) return;
     this.#hasFailed = true;
     const { report } = this.#core.environment;
     const { onError } = this.#options;
-    const where = `election ${this.#election.name}`;
-    if (onError === undefined) return report(error, where);
-    try {
-      onError(error);
-    } catch (listenerError) {
-      report(listenerError, `${where}: onError`);
-    }
+    reportTo(onError && (() => onError(error)), report)(error, `election ${this.#election.name}`);
   }
-}
-
-/** Whether the error only says that the signal aborted. Libraries throw the reason, wrap it, or throw an AbortError. */
-function isAbortError(error: unknown, signal: AbortSignal): boolean {
-  if (!signal.aborted) return false;
-  const { cause, name } = Object(error) as Partial<Error>;
-  return error === signal.reason || cause === signal.reason || name === 'AbortError';
 }

@@ -9,7 +9,7 @@ import type { TxnStep } from '../keys/txn.ts';
 import type { Lock } from '../lock/handle.ts';
 import { ttlRule } from '../session/session.ts';
 import { toBytes } from '../text.ts';
-import { createHoldContext, type HoldContext } from './hold-context.ts';
+import { createHoldContext, type HoldContext, isAbortError } from './hold-context.ts';
 
 const maxResultBytes = 65_536;
 const maxErrorCharacters = 1_024;
@@ -119,7 +119,8 @@ export async function executeRun(
 }
 
 /** Rejects with LOCK_LOST, CANCELLED or JobNotStartedError if the run has no outcome. */
-async function callJob({ label, lock, name, options, run, undo }: RunPlan, attempt: number): Promise<JobResult> {
+async function callJob(plan: RunPlan, attempt: number): Promise<JobResult> {
+  const { label, lock, name, options, run, undo } = plan;
   const { signal } = options;
   // The process may have been paused or told to stop while it recorded the start.
   lock.assertHeld();
@@ -135,8 +136,9 @@ async function callJob({ label, lock, name, options, run, undo }: RunPlan, attem
       await undo().catch(() => {});
       throw error;
     }
-    if (signal?.aborted) throw canceledError(signal, label);
-    return { state: 'failed', error: describeError(error), cause: error };
+    if (!signal?.aborted) return { state: 'failed', error: describeError(error), cause: error };
+    if (!isAbortError(error, signal)) plan.onError(error);
+    throw canceledError(signal, label);
   } finally {
     detach();
   }

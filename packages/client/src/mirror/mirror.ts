@@ -101,6 +101,8 @@ export class MirrorHandle implements Mirror {
   readonly #minRevision: Revision;
   /** Number of restores from backup that this mirror has seen. */
   #restores = 0;
+  /** Set if no call waits for the first snapshot any more, because a config has started without it. */
+  isUnattended = false;
 
   constructor(
     core: ClientCore,
@@ -233,7 +235,7 @@ export class MirrorHandle implements Mirror {
     } catch (error) {
       this.#ended.abort(asConclaveError(error));
       // No call is waiting for this error, and a configuration would otherwise go stale without notice.
-      if (this.#view !== null && !this.#core.isClosed)
+      if ((this.#view !== null || this.isUnattended) && !this.#core.isClosed)
         this.#core.environment.report(error, 'a mirror or config stopped updating');
     }
     this.#view = null;

@@ -84,6 +84,8 @@ export class Trial {
   #checked: Promise<unknown> = Promise.resolve();
   /** Whether a failed health check fails the trial, because the candidates are applied and any grace period is over. */
   #mustBeHealthy = false;
+  /** A trial reports one exception of the health check, which runs every second. */
+  #hasHealthThrown = false;
   #isLeaving = false;
   #endRevision: Revision | null = null;
   #failure: string | null = null;
@@ -229,8 +231,16 @@ export class Trial {
 
   /** Returns why the application is unhealthy, or `null`. Throws once the trial is over. */
   async #checkHealth(): Promise<string | null> {
-    const check = async (): Promise<string | null> =>
-      (await this.#context.identity.health()) === false ? 'it returned false' : null;
+    const { environment, identity } = this.#context;
+    const check = async (): Promise<string | null> => {
+      try {
+        return (await identity.health()) === false ? 'it returned false' : null;
+      } catch (error) {
+        if (!this.#hasHealthThrown) environment.report(error, `the health check of instance ${identity.id}`);
+        this.#hasHealthThrown = true;
+        throw error;
+      }
+    };
     const checked = this.#checked.then(async () => this.#limit(callTimeoutMs, check)).catch(messageOf);
     this.#checked = checked;
     const problem = await checked;
