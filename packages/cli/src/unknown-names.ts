@@ -2,8 +2,9 @@
 // A typo looks the same, so a command carries on, and warns.
 import { ConclaveError } from '@conclave/client';
 import { listAuditEntries, listLeases, whoami } from '@conclave/client/admin';
-import { foldSubject, getAccessRules, inspectMember, suggestName } from '@conclave/client/internal';
+import { foldSubject, getAccessRules, inspectMember, suggestName, unwrap } from '@conclave/client/internal';
 import type { Connection } from './client.ts';
+import type { NamespaceFlags } from './namespace.ts';
 import { warnOnce } from './output.ts';
 
 /** Suggestions come from this many keys on each side of a name. */
@@ -44,9 +45,20 @@ export async function checkPrefix(connection: Connection, prefix: string, mayBeN
   if (!(await mayList(connection, prefix))) return;
   if ((await client.list({ prefix }, { ...call, keysOnly: true, limit: 1 })).entries.length > 0) return;
   const depth = prefix.match(/\//g)?.length ?? 1;
-  const folders = (await listNeighbors(connection, '', prefix)).map((key) => key.split(/(?<=\/)/, depth).join(''));
+  const folder = (await mayList(connection, '')) ? '' : prefix.replace(/[^/]*\/?$/, '');
+  const keys = await listNeighbors(connection, folder, prefix);
+  const folders = keys.map((key) => (folder + key).split(/(?<=\/)/, depth).join(''));
   const suggestion = suggestName(prefix, folders);
   if (!mayBeNew || suggestion !== '') warnOnce(`no key starts with ${prefix}${suggestion}`);
+}
+
+/** Warns if the namespace has no keys, but a similar one does. Needs no quorum if it has some. */
+export async function checkNamespace({ namespace }: NamespaceFlags, { call, client }: Connection): Promise<void> {
+  if (namespace === undefined) return;
+  const root = { call, client: unwrap(client).root };
+  if (!(await mayList(root, namespace))) return;
+  const options = { ...call, keysOnly: true, limit: 1, consistency: 'local' } as const;
+  if ((await client.list({ all: true }, options)).entries.length === 0) await checkPrefix(root, namespace, true);
 }
 
 /**

@@ -16,7 +16,7 @@ import {
   printValue,
   report,
 } from '../output.ts';
-import { checkPrefix } from '../unknown-names.ts';
+import { checkNamespace, checkPrefix } from '../unknown-names.ts';
 
 interface SelectorFlags extends KeyFlags {
   readonly prefix: string | undefined;
@@ -50,9 +50,12 @@ export const put: Command = command({
   },
   async run(flags, key, value) {
     const content = value === '-' ? new Uint8Array(readFileSync(0)) : value;
-    const result = await withClient(flags, async ({ call, client }) =>
-      client.put(parseKey(flags, key), content, { ...call, ...given({ ifRevision: flags.ifRevision }) }),
-    );
+    const result = await withClient(flags, async (connection) => {
+      const options = { ...connection.call, ...given({ ifRevision: flags.ifRevision }) };
+      const name = parseKey(flags, key);
+      await checkNamespace(flags, connection);
+      return connection.client.put(name, content, options);
+    });
     if (!result.ok) throw notWritten(key, result);
     if (flags.json) printJson({ revision: result.revision });
   },
@@ -99,6 +102,11 @@ export const list: Command = command({
       const { call, client } = connection;
       const options = { ...call, consistency: flags.consistency, ...given({ limit }) };
       const { entries, more, revision } = await client.list(selector, options);
+      if (entries.length === 0 && flags.consistency !== 'local') {
+        await checkNamespace(flags, connection);
+        // Scripts poll prefixes that are often empty, so only a similar prefix is worth a warning.
+        if (prefix !== undefined && !flags.base64) await checkPrefix(connection, prefix, true);
+      }
       if (flags.json) {
         const listed = entries.map((entry) => (keysOnly ? jsonKey(entry.keyBytes) : jsonEntry(entry)));
         return printJson({ revision, entries: listed, more });
@@ -106,8 +114,6 @@ export const list: Command = command({
       for (const { keyBytes, value } of entries)
         printCells(keysOnly ? [formatKey(keyBytes)] : [formatKey(keyBytes), formatValue(value)]);
       if (more) printError('output truncated: more keys match');
-      const isChecked = prefix !== undefined && !flags.base64 && flags.consistency !== 'local';
-      if (entries.length === 0 && isChecked) await checkPrefix(connection, prefix);
     });
   },
 });

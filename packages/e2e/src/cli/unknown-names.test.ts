@@ -62,6 +62,9 @@ const cases: Readonly<Record<string, readonly [line: string, expected: string | 
 
   'get KEY': ['get confgi', unknown],
   'list [PREFIX]': ['list confgi/', 'config/'],
+  'list --namespace': ['list --namespace confgi/', 'config/'],
+  'put --namespace': ['put a 1 --namespace conifg/', 'config/'],
+  'config set --namespace': ['config set limits 1 --namespace ocnfig/', 'config/'],
   'delete [KEY]': ['delete confgi', /0 deleted/],
   'delete --prefix': ['delete --prefix confgi/', /0 deleted/],
   ...Object.fromEntries(
@@ -165,6 +168,11 @@ test('every argument and flag that names something has a case', async () => {
   });
   const missing = inputs.filter((input) => !(input in cases) && !exempt.some((pattern) => pattern.test(input)));
   assert.deepEqual(missing, []);
+});
+
+test('a script that polls an empty prefix gets no warning', async () => {
+  await using child = conclaveScript('conclave list queue/', { cwd, env });
+  assert.deepEqual([(await child.waitForExit(60_000)).code, child.output().trim()], [0, '']);
 });
 
 for (const [input, [line, expected]] of Object.entries(cases)) {

@@ -10,7 +10,7 @@ import { NegativeResult, UsageError } from '../../exit.ts';
 import { type NamespaceFlags, namespace } from '../../namespace.ts';
 import { formatError, quoteForShell, warnOnce } from '../../output.ts';
 import { checkStoredName } from '../../stored-name.ts';
-import { listNeighbors } from '../../unknown-names.ts';
+import { checkNamespace, listNeighbors } from '../../unknown-names.ts';
 
 export interface DocumentFlags extends ClientFlags {
   readonly namespace: string | undefined;
@@ -27,6 +27,7 @@ export async function withDocument<T>(
   return withClient(flags, async (connection) => {
     await checkStoredName(flags, connection, name, (rest) => configKeys.document + rest);
     const names = await listNeighbors(connection, configKeys.document, documentKey(name));
+    if (names.length === 0) await checkNamespace(flags, connection);
     const suggestion = names.includes(name) ? '' : suggestName(name, names);
     if (suggestion !== '') warnOnce(`there is no document ${name}${suggestion}`);
     return work(connection);
