@@ -6,6 +6,7 @@ import { after, before, test } from 'node:test';
 import { blockPrincipal, createToken, revokeToken, setIssuer, setRole, whoami } from '@conclave/client/admin';
 import { listKeyHistory } from '@conclave/client/history';
 import { once } from '@conclave/client/jobs';
+import { updatePolicy } from '@conclave/config';
 import { collectPageErrors, openBrowser } from '@conclave/harness/processes/browser';
 import { requires } from '@conclave/harness/processes/requires';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
@@ -272,5 +273,45 @@ test('the Jobs page names the missing grant of a namespace, instead of finding n
   await using tab = await openTab((await createToken(cluster.admin, 'clerk', { roles: ['shop-jobs'] })).token);
   await visit(tab.page, 'jobs?show=once', 'import');
   await visit(tab.page, 'jobs?show=once&namespace=bank/', 'keys read bank/jobs/');
+  assert.deepEqual(tab.problems, []);
+});
+
+test('no page claims to be empty to a user who may not see everything', options, async () => {
+  await using tab = await openTab(await cluster.tokenFor('narrow', 'keys read orders/', 'elections read *'));
+  const { page } = tab;
+  await visit(page, 'keys?prefix=vault/', 'keys read vault/');
+  await visit(page, 'config', 'No documents found among those that you may read');
+  await visit(page, 'events?prefix=vault/', 'keys read vault/');
+  await visit(page, 'jobs?show=once', 'No one-time jobs found among those that you may read');
+  await visit(page, 'locks', 'No locks in use among those that you may read');
+  assert.deepEqual(tab.problems, []);
+});
+
+test('a misspelled name in a link, a form or a policy gets a suggestion', options, async () => {
+  const policy = { approval: 'opertaor', rollout: { steps: ['teir=canary', '100%'], bakeMs: 0, maxFailedPercent: 0 } };
+  await updatePolicy(cluster.admin, 'absent', () => policy);
+  await using tab = await openTab(cluster.adminToken);
+  const { page } = tab;
+  await visit(page, 'jobs?namespace=shpo/', 'No key starts with shpo/. Did you mean shop/?');
+  await visit(page, 'events?prefix=vualt/', 'Did you mean vault/?');
+  await visit(page, 'config?key=config/absent&show=policy', 'There is no role opertaor. Did you mean operator?');
+  await expectText(page, 'No running instance has the label teir=canary');
+  await expectText(page, 'There is no document config/absent');
+  await button(page, 'New document').click();
+  await page
+    .getByRole('dialog')
+    .getByLabel(/^Name\b/)
+    .fill('secert');
+  await expectText(page, 'Did you mean config/secret?');
+  await button(page, 'Cancel').click();
+  await visit(page, 'access?show=roles', 'Built in');
+  await button(page, 'New role').click();
+  await page.getByLabel('Grants').fill('keys read shpo/');
+  await expectText(page, 'Did you mean shop/?');
+  await button(page, 'Cancel').click();
+  await button(page, 'Principals').click();
+  await button(page, 'New token').click();
+  await page.getByRole('dialog').getByLabel('Principal').fill('roto');
+  await expectText(page, 'The principal roto is new. Did you mean root?');
   assert.deepEqual(tab.problems, []);
 });

@@ -6,7 +6,7 @@ import {
   setPrincipal,
   unblockPrincipal,
 } from '@conclave/client/admin';
-import type { AccessRules } from '@conclave/client/internal';
+import { type AccessRules, suggestName } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { RoleList } from '../../auth/rule-lists.tsx';
@@ -101,6 +101,8 @@ export function NewToken({ onClose, rules }: RulesProps): JSX.Element {
     );
   }
   const existing = rules.principals.find((principal) => principal.name === name);
+  const known = rules.principals.map((principal) => principal.name);
+  const suggestion = existing === undefined ? suggestName(name, known) : '';
   const create = async (): Promise<void> => {
     const options = { note, ttlMs: Number(hours) * hourMs, ...(existing === undefined && { roles }) };
     setSecret((await createToken(client, name, options)).token);
@@ -122,6 +124,7 @@ export function NewToken({ onClose, rules }: RulesProps): JSX.Element {
         value={name}
         onInput={(text) => setName(text.trim())}
       />
+      {suggestion === '' ? null : <Callout tone="warn">{`The principal ${name} is new${suggestion}`}</Callout>}
       {existing === undefined ? (
         <RolePicker rules={rules} value={roles} onChange={setRoles} />
       ) : (

@@ -9,10 +9,12 @@ import { client } from '../../cluster/connection.ts';
 import { Field, RowAction, TextField } from '../../design/controls.tsx';
 import { formatCount } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
+import { UnknownPrefix } from '../keys/unknown-prefix.tsx';
 
 type Role = AccessRules['roles'][number];
 
 const maxNamedUsers = 3;
+const maxCheckedPrefixes = 20;
 
 export function Roles({ rules }: { readonly rules: AccessRules }): JSX.Element {
   const [isAdding, setAdding] = useState(false);
@@ -114,6 +116,9 @@ function RoleEditor({ existing, onClose, rules }: RoleEditorProps): JSX.Element 
           onInput={({ currentTarget }) => setText(currentTarget.value)}
         />
       </Field>
+      {[...new Set(text.match(/(?<=^ *keys +\S+ +)\S+\/(?= *$)/gm))].slice(0, maxCheckedPrefixes).map((prefix) => (
+        <UnknownPrefix key={prefix} prefix={prefix} mayBeNew />
+      ))}
     </ChangeDialog>
   );
 }

@@ -57,17 +57,19 @@ export function ClientsPage(): JSX.Element {
         </header>
         {!may.value.readSessions ? (
           <Empty title="You don’t have access to the clients">Listing them needs the permission sessions read.</Empty>
-        ) : details === undefined ? (
+        ) : details === undefined || details.length === 0 ? (
           <Empty title="Loading…" />
         ) : shown.length === 0 ? (
           <Empty title={mode === 'behind' ? 'No slow clients' : 'No matching clients'} />
         ) : (
           <ClientTable clients={shown} />
         )}
-        <footer class="list-footer muted">
-          {formatCount(total)} connections
-          {total > connected.length ? ` (showing the ${formatCount(connected.length)} slowest and busiest)` : ''}
-        </footer>
+        {total === 0 ? null : (
+          <footer class="list-footer muted">
+            {formatCount(total)} connections
+            {total > connected.length ? ` (showing the ${formatCount(connected.length)} slowest and busiest)` : ''}
+          </footer>
+        )}
       </section>
     </>
   );

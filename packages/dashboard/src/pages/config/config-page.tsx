@@ -1,7 +1,7 @@
 import { isOpen } from '@conclave/config/internal';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { NoPermission } from '../../auth/no-permission.tsx';
+import { NoneFound, NoPermission } from '../../auth/no-permission.tsx';
 import { may } from '../../auth/user.ts';
 import { maxMatches, useScan } from '../../cluster/polling.ts';
 import { SearchBox } from '../../design/controls.tsx';
@@ -55,9 +55,9 @@ function DocumentList({ selected }: { readonly selected: string | null }): JSX.E
           ))}
         </ul>
       ) : isDone ? (
-        <Empty title="No documents found">
+        <NoneFound title="No documents found" seesAll={may.value.readPrefix('')}>
           Create one with “New document” or <code>conclave config set</code>.
-        </Empty>
+        </NoneFound>
       ) : (
         <Empty title="Loading…" />
       )}

@@ -15,6 +15,7 @@ import { type LiveEntry, useEntry } from '../keys/queries.ts';
 import type { Document } from './document.ts';
 import { DocumentValue } from './document-value.tsx';
 import { RejectingInstances } from './instances.tsx';
+import { PolicyNames } from './policy-names.tsx';
 import { LatestRelease } from './release.tsx';
 import { SecretFields } from './secret-fields.tsx';
 
@@ -81,6 +82,12 @@ export function DocumentDetail({ document }: { readonly document: Document }): J
         />
         {section !== 'release' && isOpen((releaseRecord?.entry?.json() ?? null) as Release | null) ? (
           <Callout tone="warn">A release is open. The document keeps its stable value until that completes.</Callout>
+        ) : null}
+        {section !== 'value' && value?.entry === null && !releaseRecord?.entry ? (
+          <Callout tone="warn">There is no document {key}.</Callout>
+        ) : null}
+        {policy !== null && (section === 'policy' || section === 'release') ? (
+          <PolicyNames document={document} policy={policy} />
         ) : null}
         {may.value.readPrefix(document.instances) ? <RejectingInstances document={document} /> : null}
         {content()}

@@ -9,6 +9,7 @@ import { Icon } from '../../design/icon.tsx';
 import { navigate } from '../../router.ts';
 import { drafts, startDraft } from '../keys/drafts.ts';
 import { formatKey } from '../keys/key-name.ts';
+import { UnknownPrefix } from '../keys/unknown-prefix.tsx';
 import { documentAt } from './document.ts';
 
 const encoder = new TextEncoder();
@@ -32,7 +33,8 @@ export function NewDocument(): JSX.Element | null {
 function NameDialog({ onClose, suggested }: { readonly suggested: string; readonly onClose: () => void }): JSX.Element {
   const [name, setName] = useState('');
   const [namespace, setNamespace] = useState(suggested);
-  const text = namespace.trim().replace(/[^/]$/, '$&/') + configKeys.document + name.trim();
+  const prefix = namespace.trim().replace(/[^/]$/, '$&/');
+  const text = prefix + configKeys.document + name.trim();
   const openEditor = async (): Promise<void> => {
     const key = formatKey(encoder.encode(text));
     if (key !== text) throw new Error('The name has invisible or ambiguous characters. Type it instead of pasting it.');
@@ -65,6 +67,8 @@ function NameDialog({ onClose, suggested }: { readonly suggested: string; readon
         value={namespace}
         onInput={setNamespace}
       />
+      <UnknownPrefix prefix={prefix} mayBeNew />
+      <UnknownPrefix prefix={text} mayBeNew />
       <p class="muted">
         The document will be stored at <code>{text}</code>
       </p>

@@ -1,6 +1,7 @@
 import { ConclaveError, type Selector, type WatchBatch } from '@conclave/client';
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
+import { MissingGrant } from '../../auth/no-permission.tsx';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import { status } from '../../cluster/status.ts';
@@ -10,6 +11,7 @@ import { formatCount } from '../../design/format.ts';
 import { Icon } from '../../design/icon.tsx';
 import { Clock } from '../../design/time.tsx';
 import { hrefTo, navigate, route } from '../../router.ts';
+import { UnknownPrefix } from '../keys/unknown-prefix.tsx';
 import { type Change, matches, mergeChanges, toChanges } from './feed.ts';
 
 /** Beyond this lag, the page offers to skip to the latest revision. */
@@ -41,6 +43,7 @@ export function EventsPage(): JSX.Element {
         </button>
       </div>
       <Failure error={live.error} />
+      {live.changes.length === 0 ? <UnknownPrefix prefix={prefix} /> : null}
       {live.revision > 0 && behind > maxLagRevisions ? (
         <Callout tone="warn">
           The feed cannot keep up and is {formatCount(behind)} revisions behind.{' '}
@@ -66,7 +69,11 @@ export function EventsPage(): JSX.Element {
             onSearch={setSearchText}
           />
         </header>
-        {shown.length === 0 ? (
+        {may.value.readableRanges(prefix).length === 0 ? (
+          <MissingGrant needs={`keys read ${prefix}`} />
+        ) : !live.isLoaded ? (
+          <Empty title="Loading…" />
+        ) : shown.length === 0 ? (
           <Empty title="No recent changes">New changes appear here as they happen.</Empty>
         ) : (
           <table class="table feed">
@@ -137,6 +144,8 @@ export interface Feed {
   readonly changes: readonly Change[];
   /** The latest revision received. */
   readonly revision: number;
+  /** False until a member has sent events or progress. */
+  readonly isLoaded: boolean;
   readonly error: unknown;
 }
 
@@ -150,19 +159,21 @@ const renderIntervalMs = 200;
  * revision.
  */
 function useFeed(prefix: string, generation: number): Feed {
-  const [feed, setFeed] = useState<Feed>({ changes: [], revision: 0, error: null });
+  const [feed, setFeed] = useState<Feed>({ changes: [], revision: 0, isLoaded: false, error: null });
   useEffect(() => {
     let failure: unknown = null;
     let changes: readonly Change[] = [];
     let revision = 0;
+    let isLoaded = false;
     let timer: ReturnType<typeof setTimeout> | null = null;
     const abort = new AbortController();
     const show = (): void => {
       timer = null;
-      if (!abort.signal.aborted) setFeed({ changes, revision, error: failure });
+      if (!abort.signal.aborted) setFeed({ changes, revision, isLoaded, error: failure });
     };
     const handleBatch = (batch: WatchBatch): void => {
       revision = batch.revision;
+      isLoaded = true;
       if (batch.type === 'events') changes = mergeChanges(changes, toChanges(batch)).slice(0, maxChanges);
       timer ??= setTimeout(show, renderIntervalMs);
     };

@@ -1,6 +1,7 @@
 import { type Job } from '@conclave/client/internal';
 import type { JSX } from 'preact';
-import { NoPermission } from '../../auth/no-permission.tsx';
+import { NoneFound, NoPermission } from '../../auth/no-permission.tsx';
+import { may } from '../../auth/user.ts';
 import { Segments } from '../../design/controls.tsx';
 import { Empty, Failure } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
@@ -8,6 +9,7 @@ import { Ago } from '../../design/time.tsx';
 import { type Column, VirtualTable } from '../../design/virtual-scroll.tsx';
 import { ListView } from '../../list-view.tsx';
 import { hrefTo, navigate, route } from '../../router.ts';
+import { UnknownPrefix } from '../keys/unknown-prefix.tsx';
 import { type JobId, type JobKind, jobKey } from './job.ts';
 import { Instance, JobDetail, NextRun, StatusBadge } from './job-detail.tsx';
 import { useJob, useJobIds, useJobNamespaces } from './queries.ts';
@@ -33,10 +35,13 @@ export function JobsPage(): JSX.Element {
           class="input side namespace"
           placeholder="Add namespace"
           aria-label="Add namespace"
-          onChange={({ currentTarget }) => navigate('jobs', { show: kind, namespace: currentTarget.value })}
+          onChange={({ currentTarget }) =>
+            navigate('jobs', { show: kind, namespace: withSeparator(currentTarget.value) })
+          }
         />
       </div>
       <Failure error={error} />
+      <UnknownPrefix prefix={namespace} />
       {isAllowed ? (
         <div class={selected === null ? 'stack' : 'split has-selection'}>
           <JobList
@@ -53,6 +58,10 @@ export function JobsPage(): JSX.Element {
       )}
     </>
   );
+}
+
+function withSeparator(namespace: string): string {
+  return namespace.trim().replace(/[\p{L}\p{N}]$/u, '$&/');
 }
 
 interface JobColumn extends Column {
@@ -122,10 +131,13 @@ function JobList({ isSearching, kind, namespaces, selected }: JobListProps): JSX
     />
   );
   const empty = (
-    <Empty title={kind === 'cron' ? 'No scheduled jobs found' : 'No one-time jobs found'}>
+    <NoneFound
+      title={kind === 'cron' ? 'No scheduled jobs found' : 'No one-time jobs found'}
+      seesAll={may.value.readPrefix('')}
+    >
       A job appears here when your application calls <code>{kind}()</code> from <code>@conclave/client/jobs</code>. If
       it is in a nested namespace and no instance is running, add the namespace above.
-    </Empty>
+    </NoneFound>
   );
   return (
     <section class="panel choices jobs" aria-label="Job list">

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { NoPermission } from '../../auth/no-permission.tsx';
+import { MissingGrant, NoneFound, NoPermission } from '../../auth/no-permission.tsx';
 import { may } from '../../auth/user.ts';
 import { useQuery } from '../../cluster/polling.ts';
 import { SearchBox, TextField } from '../../design/controls.tsx';
@@ -14,6 +14,7 @@ import type { Item } from './folder-listing.ts';
 import { KeyDetail } from './key-detail.tsx';
 import { formatKey, parseKey } from './key-name.ts';
 import { countKeys, useFolderListing, useSearch } from './queries.ts';
+import { UnknownPrefix } from './unknown-prefix.tsx';
 
 const rowHeight = 30;
 
@@ -37,6 +38,7 @@ export function KeysPage(): JSX.Element {
           ) : null}
         </div>
       </div>
+      <UnknownPrefix prefix={prefix} mayBeNew />
       <div class={`split ${key === null ? '' : 'has-selection'}`}>
         <KeyList key={prefix} prefix={prefix} selected={key} />
         {key === null ? (
@@ -111,7 +113,7 @@ function KeyList({ selected, prefix }: KeyListProps): JSX.Element {
       </header>
       <Failure error={isSearch ? search.error : listing.error} />
       {items.length === 0 ? (
-        <NoKeys prefix={prefix} isSearch={isSearch} isLoaded={isSearch ? isSearchOver : listing.isComplete} />
+        <NoKeys prefix={prefix} isSearch={isSearch} isLoaded={isSearch ? search.isDone : listing.isComplete} />
       ) : (
         <VirtualList
           label={isSearch ? 'Keys found' : 'Keys and folders'}
@@ -121,7 +123,7 @@ function KeyList({ selected, prefix }: KeyListProps): JSX.Element {
           onViewportChange={isSearch ? undefined : listing.onViewportChange}
         />
       )}
-      <footer class="list-footer muted" aria-live="polite">
+      <footer class="list-footer muted" aria-live="polite" hidden={may.value.readableRanges(prefix).length === 0}>
         {isSearch
           ? `${formatCount(search.found.length)} found in ${formatCount(search.scanned)} keys${isSearchOver ? '' : '…'}`
           : listing.keys === null
@@ -145,9 +147,11 @@ interface NoKeysProps {
 }
 
 function NoKeys({ isLoaded, isSearch, prefix }: NoKeysProps): JSX.Element {
+  if (may.value.readableRanges(prefix).length === 0) return <MissingGrant needs={`keys read ${prefix}`} />;
   if (!isLoaded) return <Empty title="Loading…" />;
-  if (isSearch) return <Empty title="No matching keys" />;
-  if (!may.value.writeUnder(prefix)) return <Empty title="No keys to show" />;
+  const seesAll = may.value.readPrefix(prefix);
+  if (isSearch) return <NoneFound title="No matching keys" seesAll={seesAll} />;
+  if (!may.value.writeUnder(prefix)) return <NoneFound title="No keys to show" seesAll={seesAll} />;
   return <Empty title="No keys yet">Select “New key” to create one.</Empty>;
 }
 

@@ -1,11 +1,10 @@
 import type { LockListing } from '@conclave/client/admin';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { NoPermission } from '../../auth/no-permission.tsx';
+import { NoneFound, NoPermission } from '../../auth/no-permission.tsx';
 import { may } from '../../auth/user.ts';
 import { SessionLink } from '../../cluster/sessions.tsx';
 import { SearchBox } from '../../design/controls.tsx';
-import { Empty } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
 import { Since } from '../../design/time.tsx';
 import { type Column, type OnViewportChange, VirtualTable } from '../../design/virtual-scroll.tsx';
@@ -13,7 +12,7 @@ import { ListView } from '../../list-view.tsx';
 import { hrefTo, navigate, route } from '../../router.ts';
 import { LockDetail } from './lock-detail.tsx';
 import { LockLookup } from './lock-lookup.tsx';
-import { kinds, useLocks, useLocksWhere } from './queries.ts';
+import { kinds, listsAllLocks, useLocks, useLocksWhere } from './queries.ts';
 
 /** Lists the locks, elections and semaphores in use, next to the details of the selected one. */
 export function LockList(): JSX.Element {
@@ -41,10 +40,15 @@ function LocksInUse({ kind, lock }: { readonly kind: string; readonly lock: stri
   const needle = searchText.toLowerCase();
   const isSearch = searchText !== '';
   const search = useLocksWhere(isSearch ? needle : null, ({ name }) => name.toLowerCase().includes(needle));
+  const seesAll = listsAllLocks();
   const empty = isSearch ? (
-    <Empty title="No matching locks">Press Enter to see the past holders of a lock with this exact name.</Empty>
+    <NoneFound title="No matching locks" seesAll={seesAll}>
+      Press Enter to see the past holders of a lock with this exact name.
+    </NoneFound>
   ) : (
-    <Empty title="No locks in use">Locks, elections and semaphores appear here while they are in use.</Empty>
+    <NoneFound title="No locks in use" seesAll={seesAll}>
+      Locks, elections and semaphores appear here while they are in use.
+    </NoneFound>
   );
   const open = (event: Event): void => {
     event.preventDefault();

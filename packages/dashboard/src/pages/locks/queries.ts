@@ -22,6 +22,10 @@ async function* listLocksAfter(after: LockListing | null): AsyncGenerator<LockLi
   }
 }
 
+export function listsAllLocks(): boolean {
+  return may.value.listedLockKinds.length === kindOrder.length;
+}
+
 function compareLocks(a: LockListing, b: LockListing): number {
   if (a.kind !== b.kind) return kindOrder.indexOf(a.kind) - kindOrder.indexOf(b.kind);
   return compareKeys(a.nameBytes, b.nameBytes);

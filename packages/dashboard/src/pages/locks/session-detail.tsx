@@ -56,7 +56,7 @@ export function SessionDetail({ id }: { readonly id: number }): JSX.Element {
       {data === undefined ? (
         <Empty title="Loading…" />
       ) : info === null ? (
-        <Empty title="Session ended">It no longer holds any locks or keys.</Empty>
+        <Empty title="No such session">It has ended or never existed, so it holds no locks or keys.</Empty>
       ) : (
         <div class="body stack">
           {info.isSession ? <p class="muted">{aboutSessions}</p> : null}

@@ -1,12 +1,13 @@
 import { inspectLock } from '@conclave/client/admin';
 import type { JSX } from 'preact';
+import { NoneFound } from '../../auth/no-permission.tsx';
 import { client } from '../../cluster/connection.ts';
 import { useQuery } from '../../cluster/polling.ts';
 import { loadSession, sessionText } from '../../cluster/sessions.tsx';
 import { Callout, Empty, Failure } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
 import { hrefTo } from '../../router.ts';
-import { useLocksWhere } from './queries.ts';
+import { listsAllLocks, useLocksWhere } from './queries.ts';
 import { buildWaitGraph, type WaitGraph, type WaitNode } from './wait-graph.ts';
 
 /** Only the most contended locks are drawn, to keep the graph readable. */
@@ -34,7 +35,7 @@ export function WaitView(): JSX.Element {
       {!isDone || graph === undefined ? (
         <Empty title="Loading…" />
       ) : graph.nodes.length === 0 ? (
-        <Empty title="No sessions are waiting" />
+        <NoneFound title="No sessions are waiting" seesAll={listsAllLocks()} />
       ) : (
         <Graph graph={graph} />
       )}
