@@ -2,7 +2,6 @@
 import { ConclaveError } from '@conclave/client';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex } from '@noble/hashes/utils.js';
-import type { Decrypter } from 'age-encryption';
 
 /** The place of a secret. It is encrypted together with the value, so that ciphertext is useless anywhere else. */
 export interface SecretField {
@@ -54,6 +53,12 @@ export async function encryptSecret(
   padded.set(json);
   const file = await encrypter.encrypt(padded);
   return prefixFor(recipients) + btoa(Array.from(file, (byte) => String.fromCharCode(byte)).join(''));
+}
+
+/** The part of age's `Decrypter` that we use. Its own declarations would require a newer TypeScript of our users. */
+export interface Decrypter {
+  decrypt(file: Uint8Array, format: 'text'): Promise<string>;
+  decrypt(file: ReadableStream<Uint8Array>): Promise<ReadableStream<Uint8Array>>;
 }
 
 /** `identity` is the content of one or more key files from `age-keygen`. Any of its keys may match. */

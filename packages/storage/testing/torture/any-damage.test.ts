@@ -94,11 +94,11 @@ async function restarted(written: Written): Promise<Written> {
   return { ...written, files: await filesOf(written.directory) };
 }
 
-test('random damage to one file of a killed member is detected or harmless', async (context) => {
+test('damage to one file of a killed member is detected or harmless', async (context) => {
   await assertDetectedOrHarmless(await killedMember(context));
 });
 
-test('random damage to one file of a member that has just started is detected or harmless', async (context) => {
+test('damage to one file of a member that has just started is detected or harmless', async (context) => {
   await assertDetectedOrHarmless(await restarted(await killedMember(context)));
 });
 
