@@ -4,7 +4,7 @@ import { once as onceEvent } from 'node:events';
 import { type TestContext, test } from 'node:test';
 import { runInNewContext } from 'node:vm';
 import { limitsSchema, MemoryCache } from '../testing/documents.ts';
-import { Harness, until } from '../testing/harness.ts';
+import { type Harness, until } from '../testing/harness.ts';
 import { TestNetwork } from '../testing/network.ts';
 import { startSecured } from '../testing/secured.ts';
 import { setRole } from './admin.ts';
