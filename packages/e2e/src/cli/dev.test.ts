@@ -209,6 +209,8 @@ async function assertAllowsOnlyLocalPages({ endpoints: [endpoint = ''] }: Dev): 
     await response.text();
     return response.status;
   };
+  const hasKeys = async (): Promise<boolean> => (await statusFor('http://localhost')) !== 503;
+  await waitFor(hasKeys, waitTimeoutMs, () => 'the member has no fence keys');
   for (const origin of ['http://localhost:5173', 'https://localhost', 'http://127.0.0.1:3000', 'http://[::1]:8080'])
     assert.equal(await statusFor(origin), 200, origin);
   for (const origin of ['https://example.com', 'http://localhost.example.com:5173', 'null'])

@@ -289,14 +289,16 @@ test('no page claims to be empty to a user who may not see everything', options,
 
 test('a misspelled name in a link, a form or a policy gets a suggestion', options, async () => {
   const policy = { approval: 'opertaor', rollout: { steps: ['teir=canary', '100%'], bakeMs: 0, maxFailedPercent: 0 } };
-  await updatePolicy(cluster.admin, 'absent', () => policy);
+  await cluster.admin.put('config/limits', '1');
+  await updatePolicy(cluster.admin, 'limits', () => policy);
+  await updatePolicy(cluster.admin, 'absent', () => ({ schema: { type: 'number' } }));
   await using tab = await openTab(cluster.adminToken);
   const { page } = tab;
   await visit(page, 'jobs?namespace=shpo/', 'No key starts with shpo/. Did you mean shop/?');
   await visit(page, 'events?prefix=vualt/', 'Did you mean vault/?');
-  await visit(page, 'config?key=config/absent&show=policy', 'There is no role opertaor. Did you mean operator?');
+  await visit(page, 'config?key=config/limits&show=policy', 'There is no role opertaor. Did you mean operator?');
   await expectText(page, 'No running instance has the label teir=canary');
-  await expectText(page, 'There is no document config/absent');
+  await visit(page, 'config?key=config/absent&show=policy', 'There is no document config/absent');
   await button(page, 'New document').click();
   await page
     .getByRole('dialog')
