@@ -16,10 +16,13 @@ type Done = (error?: Error | null) => void;
  *
  * Node.js encrypts each write into a buffer outside V8, and keeps that buffer until the connection closes. One large
  * response would otherwise pin that much memory.
+ *
+ * It skips empty writes, such as the last one of an HTTP response. If a client provokes an alert during one, Node.js
+ * starts a second write and fails an assertion, which ends the process (nodejs/node#35384).
  */
 export class BoundedTlsSocket extends TLSSocket {
   override _write(chunk: Write['chunk'], encoding: BufferEncoding, done: Done): void {
-    if (chunk.length <= bounds.outputPieceBytes) super._write(chunk, encoding, done);
+    if (chunk.length > 0 && chunk.length <= bounds.outputPieceBytes) super._write(chunk, encoding, done);
     else this._writev([{ chunk, encoding }], done);
   }
 
