@@ -2,7 +2,6 @@
 import { createPrivateKey, ECDH, type KeyObject, sign, verify, X509Certificate } from 'node:crypto';
 import { open, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { PeerCertificate } from 'node:tls';
 import { exists, keyFileName, type Storage, StorageError } from '@conclave/storage';
 import { createSelfSigned, type KeyedCertificate } from '../tls/certificates.ts';
 
@@ -14,6 +13,8 @@ export interface MemberKey {
 }
 
 const curve = 'prime256v1';
+/** The DER encoding of a P-256 key up to its point (RFC 5480 §2). */
+const keyPrefix = Buffer.from('3059301306072a8648ce3d020106082a8648ce3d030107034200', 'hex');
 const dsaEncoding = 'ieee-p1363';
 
 /** Returns whether the member has voted or admitted a peer. Until then, it is not part of a working cluster. */
@@ -53,7 +54,7 @@ async function readMemberKey(directory: string): Promise<MemberKey> {
   try {
     const certificate = new X509Certificate(pem);
     const privateKey = createPrivateKey(pem);
-    const publicKey = encodePublicKey(certificate.toLegacyObject());
+    const publicKey = encodePublicKey(certificate);
     if (publicKey === null || !certificate.checkPrivateKey(privateKey)) throw new Error('not a P-256 key pair');
     return { publicKey, privateKey, certificate: { cert: pem, key: pem } };
   } catch (error) {
@@ -80,9 +81,15 @@ async function createKeyFile(directory: string): Promise<void> {
 }
 
 /** Returns the compressed point (SEC 1) in base64url, or `null` if the certificate has no P-256 key. */
-export function encodePublicKey({ asn1Curve, pubkey }: PeerCertificate): string | null {
-  if (asn1Curve !== curve || pubkey === undefined) return null;
-  return ECDH.convertKey(pubkey, curve, undefined, 'base64url', 'compressed').toString();
+export function encodePublicKey(certificate: X509Certificate | null): string | null {
+  try {
+    // `asymmetricKeyDetails` would abort Node.js if the point is at infinity.
+    const der = certificate?.publicKey.export({ type: 'spki', format: 'der' });
+    if (der?.subarray(0, keyPrefix.length).equals(keyPrefix) !== true) return null;
+    return ECDH.convertKey(der.subarray(keyPrefix.length), curve, undefined, 'base64url', 'compressed').toString();
+  } catch {
+    return null;
+  }
 }
 
 /** Returns an ECDSA signature of 64 bytes. */

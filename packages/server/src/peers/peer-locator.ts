@@ -2,6 +2,7 @@ import { ADDRCONFIG, type LookupAddress, lookup } from 'node:dns';
 import { isIP, isIPv4, type LookupFunction } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
 import { bounds } from '../bounds.ts';
+import { presentedCertificate } from '../tls/presented-certificate.ts';
 import { encodePublicKey } from './member-key.ts';
 import type { DialerOptions } from './peer-tls.ts';
 
@@ -64,7 +65,7 @@ export class PeerLocator {
       if (this.#probe?.socket === socket) this.#probe = null;
     });
     socket.once('secureConnect', () => {
-      const isPeer = encodePublicKey(socket.getPeerCertificate()) === source.key;
+      const isPeer = encodePublicKey(presentedCertificate(socket)) === source.key;
       socket.end().resume();
       if (!isPeer) return;
       this.#found = { url, location: { addresses: [{ address, family: isIP(address) }], isSource: true } };

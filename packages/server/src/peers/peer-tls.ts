@@ -3,6 +3,7 @@ import { constants } from 'node:crypto';
 import { type ConnectionOptions, createSecureContext, type TLSSocket, type TlsOptions } from 'node:tls';
 import { type MemberId, type PeerConnection, PeerRefusedError } from '@conclave/member';
 import type { KeyedCertificate } from '../tls/certificates.ts';
+import { presentedCertificate } from '../tls/presented-certificate.ts';
 import { encodePublicKey } from './member-key.ts';
 
 const minVersion = 'TLSv1.3';
@@ -34,7 +35,7 @@ export function dialerOptions(certificate: KeyedCertificate, self: MemberId): Di
 
 /** Describes an open connection. Throws `PeerRefusedError` if the other end has no key that a member could have. */
 export function describeConnection(socket: TLSSocket): PeerConnection {
-  const key = encodePublicKey(socket.getPeerCertificate());
+  const key = encodePublicKey(presentedCertificate(socket));
   if (key === null) throw new PeerRefusedError('the peer presented no certificate with a P-256 key');
   return { key, binding: socket.exportKeyingMaterial(bindingBytes, bindingLabel, Buffer.alloc(0)) };
 }

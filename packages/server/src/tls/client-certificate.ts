@@ -5,6 +5,7 @@ import { TLSSocket } from 'node:tls';
 import { type ClientCertificate, type Logger, quote } from '@conclave/member';
 import { parsePemCertificates } from '@conclave/trust';
 import { readPem } from './certificate-chain.ts';
+import { presentedCertificate } from './presented-certificate.ts';
 
 interface Presented {
   readonly hasCertificate: boolean;
@@ -26,17 +27,26 @@ export async function readClientCa(file: string): Promise<string> {
   return readPem(file, 'the CAs for client certificates', parse);
 }
 
+/** Each JSON request asks again, and parsing a certificate takes time and memory outside V8. */
+const known = new WeakMap<Socket, Presented>();
+
 /** Returns what the client of an open connection has presented. Logs why a certificate identifies nobody. */
 export function readClientCertificate(transport: Socket, log: Pick<Logger, 'warn'>): Presented {
-  const certificate = transport instanceof TLSSocket ? transport.getPeerCertificate() : null;
+  const presented = known.get(transport) ?? identify(transport, log);
+  known.set(transport, presented);
+  return presented;
+}
+
+function identify(transport: Socket, log: Pick<Logger, 'warn'>): Presented {
+  const presented = transport instanceof TLSSocket ? presentedCertificate(transport) : null;
   // `verifyError` cannot tell this: it reports success for a resumed TLS 1.3 session without a certificate.
-  if (certificate?.raw === undefined) return { hasCertificate: false, certificate: undefined };
-  const commonName: unknown = certificate.subject?.CN;
+  if (presented === null) return { hasCertificate: false, certificate: undefined };
   const error = (transport as unknown as Verifiable).ssl.verifyError();
-  if (error === null && typeof commonName === 'string') {
-    return { hasCertificate: true, certificate: { commonName, expiresAtMs: Date.parse(certificate.valid_to) } };
-  }
+  const commonName: unknown = error === null ? presented.toLegacyObject().subject?.CN : undefined;
+  if (typeof commonName === 'string')
+    return { hasCertificate: true, certificate: { commonName, expiresAtMs: Date.parse(presented.validTo) } };
   const reason = error?.message ?? 'it must have exactly one common name';
-  log.warn({ address: transport.remoteAddress, reason, commonName: quote(commonName) }, 'ignored a client certificate');
+  const fields = { address: transport.remoteAddress, reason, subject: quote(presented.subject) };
+  log.warn(fields, 'ignored a client certificate');
   return { hasCertificate: true, certificate: undefined };
 }
