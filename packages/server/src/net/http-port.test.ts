@@ -10,6 +10,7 @@ import { WebSocketServer } from 'ws';
 import { clientAdmission } from '../../testing/admission.ts';
 import { bounds } from '../bounds.ts';
 import { HttpPort, type PortEvents } from './http-port.ts';
+import { HttpStream } from './http-stream.ts';
 
 async function open(context: TestContext, request: PortEvents['request'], upgrade?: PortEvents['upgrade']) {
   const sockets = new WebSocketServer({ noServer: true });
@@ -74,6 +75,24 @@ test('pipelined requests are handled one at a time, in order', async (context) =
     [...paths, '/end'],
   );
   assert.equal(most, 1);
+});
+
+test('a request behind one that Node.js refuses by itself is handled only if its response can be sent', async (context) => {
+  const handled: unknown[] = [];
+  const { dial, port } = await open(context, async ({ url }, response) => void response.end(`<${handled.push(url)}>`));
+  // As with TLS, a write ends in a later turn.
+  const write = HttpStream.prototype._write;
+  context.mock.method(HttpStream.prototype, '_write', function (this: HttpStream, ...args: Parameters<typeof write>) {
+    setTimeout(() => write.apply(this, args), 10);
+  });
+  const withoutHost = 'GET / HTTP/1.1\r\n\r\n';
+  for (const refused of [withoutHost, get('/', 'Expect: nothing\r\n')]) {
+    const socket = dial();
+    socket.write(refused + get(refused === withoutHost ? '/lost' : '/sent', 'Connection: close\r\n'));
+    await text(socket);
+  }
+  await until(() => port.connections.sockets.length === 0);
+  assert.deepEqual(handled, ['/sent']);
 });
 
 test('a client that pipelines too many requests is disconnected', async (context) => {
