@@ -50,6 +50,9 @@ const serverOptions: ServerOptions & Record<'streamResetBurst' | 'streamResetRat
 export class GrpcConnection {
   readonly #socket: GrpcSocket;
   readonly #session: ServerHttp2Session;
+  readonly #closeSession: () => void;
+  /** The last stream that is served, or `null` before `goAway`. */
+  #lastStreamId: number | null = null;
   #bytesRead = 0;
   #silentMs = 0;
   #unaryCalls = 0;
@@ -68,14 +71,20 @@ export class GrpcConnection {
     const { log, member } = connection.host;
     this.#socket = socket;
     this.#session = performServerHandshake(socket, serverOptions);
+    this.#closeSession = this.#session.close.bind(this.#session);
+    // Node.js calls this itself when the client sends GOAWAY.
+    this.#session.close = () => this.goAway();
     this.#session.setLocalWindowSize(etcdLimits.maxBacklogBytes);
     this.#session.on('error', ({ code, message }: NodeJS.ErrnoException) => {
       if (code !== 'ECONNRESET' && code !== 'EPIPE')
         log.warn({ address, reason: message }, 'closing a client connection');
     });
     // Native code holds a session whose settings are unacknowledged, and the stack of an error can hold that code.
-    // The listeners would close this cycle, which the garbage collector cannot see through.
-    this.#session.once('close', () => this.#session.removeAllListeners());
+    // Our functions would close this cycle, which the garbage collector cannot see through.
+    this.#session.once('close', () => {
+      this.#session.removeAllListeners();
+      this.#session.close = ignore;
+    });
     // A refused stream stays in memory until the client has read the refusal. The end of a relayed one is alike.
     const refusals = member.admission.pools.input.open(flow, () =>
       socket.destroy(new Error('too many unread refusals')),
@@ -85,6 +94,8 @@ export class GrpcConnection {
     this.#session.on('stream', (stream, headers, _flags, rawHeaders: string[] = []) => {
       // Every error is followed by `close`.
       stream.on('error', ignore);
+      // Sending GOAWAY closes this stream, and the client may then repeat the call.
+      if (this.#lastStreamId !== null && (stream.id ?? 0) > this.#lastStreamId) return;
       const startedMs = performance.now();
       const isOpen = !stream.closed && !stream.destroyed;
       const isHttp = isOpen && !isGrpc(headers);
@@ -118,11 +129,23 @@ export class GrpcConnection {
 
   /** Tells the client to start no more calls here. The connection closes after the last one. */
   goAway(): void {
-    this.#session.close();
+    if (this.#lastStreamId !== null || this.#session.destroyed) return;
+    this.#lastStreamId = this.#session.state.lastProcStreamID ?? 0;
+    this.#session.goaway();
+    setImmediate(() => this.#closeIfGoAwaySent());
+  }
+
+  /**
+   * A closed session refuses a new stream from inside the parser. If its GOAWAY is still queued, that frees the stream
+   * while the parser uses it, and corrupts the heap. Once GOAWAY is sent, the parser ignores new streams.
+   */
+  #closeIfGoAwaySent(): void {
+    if (this.#lastStreamId !== null && this.#session.state.outboundQueueSize === 0) this.#closeSession();
   }
 
   /** Closes the connection if it has died silently, as after a power loss. */
   sweep({ pingIntervalMs, silenceMs }: Liveness): void {
+    this.#closeIfGoAwaySent();
     const { bytesRead } = this.#socket;
     const wasPinged = this.#silentMs >= pingIntervalMs;
     this.#silentMs = bytesRead === this.#bytesRead ? this.#silentMs + etcdLimits.sweepMs : 0;

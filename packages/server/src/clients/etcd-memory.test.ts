@@ -6,6 +6,7 @@ import { connect, constants } from 'node:http2';
 import { connect as connectTcp } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
@@ -61,6 +62,24 @@ test('an HTTP/2 connection that breaks the protocol is forgotten, even with unac
     collect();
     return sessions[0]?.deref() === undefined;
   });
+});
+
+test('streams that follow a GOAWAY are not served, and do not corrupt the heap', async (context) => {
+  const { clientPort } = await start(context);
+  const goAway = Buffer.of(0, 0, 8, 7, 0, 0, 0, 0, 0, ...Buffer.alloc(8));
+  // In HPACK: GET, http, / and the authority "a".
+  const request = (stream: number): Buffer => Buffer.of(0, 0, 6, 1, 5, 0, 0, 0, stream, 0x82, 0x86, 0x84, 1, 1, 0x61);
+  const settings = Buffer.of(0, 0, 0, 4, 0, 0, 0, 0, 0);
+  const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
+  for (let i = 0; i < 30; i++) {
+    const socket = connectTcp(clientPort, '127.0.0.1');
+    socket.write(Buffer.concat([preface, settings, request(1), goAway, request(3), request(5)]));
+    const received = await buffer(socket);
+    const answered: number[] = [];
+    for (let at = 0; at < received.length; at += 9 + received.readUIntBE(at, 3))
+      if (received[at + 3] === 1) answered.push(received.readUInt32BE(at + 5));
+    assert.deepEqual(answered, [1]);
+  }
 });
 
 test('an etcd call that is canceled while it waits for room does not keep its request', async (context) => {
