@@ -9,9 +9,14 @@ const peerTag = 0xa3;
 /** A first length byte above this value gives the number of length bytes that follow (X.690 §8.1.3). */
 const longForm = 0x80;
 
+/** The public `getSession` of a client adds a header of its own in Node.js 26. */
+interface WithHandle {
+  readonly ssl: { getSession(): Buffer | undefined } | null;
+}
+
 /** Returns the certificate of the other end, or `null` if it has none. It may be hostile, so avoid `toLegacyObject`. */
 export function presentedCertificate(socket: TLSSocket): X509Certificate | null {
-  const session = socket.getSession();
+  const session = (socket as unknown as WithHandle).ssl?.getSession();
   if (!session) return null;
   for (let at = contentsAt(session, 0).start; at < session.length; ) {
     const { end, start } = contentsAt(session, at);
