@@ -300,10 +300,7 @@ test('a misspelled name in a link, a form or a policy gets a suggestion', option
   await expectText(page, 'No running instance has the label teir=canary');
   await visit(page, 'config?key=config/absent&show=policy', 'There is no document config/absent');
   await button(page, 'New document').click();
-  await page
-    .getByRole('dialog')
-    .getByLabel(/^Name\b/)
-    .fill('secert');
+  await page.getByRole('dialog').getByPlaceholder('limits').fill('secert');
   await expectText(page, 'Did you mean config/secret?');
   await button(page, 'Cancel').click();
   await visit(page, 'access?show=roles', 'Built in');
