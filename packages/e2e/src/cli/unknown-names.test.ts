@@ -172,7 +172,7 @@ test('every argument and flag that names something has a case', async () => {
 
 test('a script that polls an empty prefix gets no warning', async () => {
   await using child = conclaveScript('conclave list queue/', { cwd, env });
-  assert.deepEqual([(await child.waitForExit(60_000)).code, child.output()], [0, '(no output)']);
+  assert.deepEqual([(await child.waitForExit(60_000)).code, child.lines], [0, []]);
 });
 
 for (const [input, [line, expected]] of Object.entries(cases)) {

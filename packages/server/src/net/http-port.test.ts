@@ -81,6 +81,7 @@ test('a request behind one that Node.js refuses by itself is handled only if its
   const handled: unknown[] = [];
   const { dial, port } = await open(context, async ({ url }, response) => void response.end(`<${handled.push(url)}>`));
   // As with TLS, a write ends in a later turn.
+  // oxlint-disable-next-line typescript/unbound-method -- it is called with its `this` below
   const write = HttpStream.prototype._write;
   context.mock.method(HttpStream.prototype, '_write', function (this: HttpStream, ...args: Parameters<typeof write>) {
     setTimeout(() => write.apply(this, args), 10);
