@@ -1,4 +1,4 @@
-// What a server-side process provides: its timers, its token file, and the labels that identify it to operators.
+// The timers, token file and identifying labels of a server-side process.
 import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { hostname } from 'node:os';

@@ -121,7 +121,7 @@ export class Link {
     return this.#welcome?.incarnation ?? 0;
   }
 
-  /** Whether a member can be reached, but has no quorum. The client may have left it to look for a better one. */
+  /** True if a reachable member has reported that it has no quorum, even if the client has since disconnected. */
   get lacksQuorum(): boolean {
     return this.#options.lacksQuorum() && (this.isReady || !this.#endpoints.areAllRefusing);
   }

@@ -41,7 +41,7 @@ export class LivenessProbe implements LinkListener {
   #hasQuorum = false;
   /** When a member last reported a quorum. */
   #quorumMs = Number.NEGATIVE_INFINITY;
-  /** When a member last reported that it has none. A welcome does not count, because no report need follow it. */
+  /** When a member last reported no quorum. A welcome does not count, because nothing may correct it later. */
   #noQuorumMs = Number.NEGATIVE_INFINITY;
 
   constructor(environment: Pick<Environment, 'clock' | 'report' | 'timers'>, link: ProbedLink, timing: ProbeTiming) {
@@ -55,7 +55,7 @@ export class LivenessProbe implements LinkListener {
     return this.#hasQuorum ? Number.POSITIVE_INFINITY : this.#quorumMs;
   }
 
-  /** Whether the last report is recent, and says that the member has no quorum. */
+  /** True if a member has recently reported that it has no quorum, and none has reported one since. */
   get lacksQuorum(): boolean {
     return !this.#hasQuorum && this.#environment.clock.nowMs() - this.#noQuorumMs < 2 * bounds.eventSilenceMs;
   }

@@ -55,7 +55,7 @@ for (const stepMs of [2_000, 4_000, 4_490, 5_000]) {
   });
 }
 
-/** What follows a step of the application, depending on the phase in which that runs. */
+/** The order of the event loop's phases after a step of the application, for each phase in which it can run. */
 const phaseOrders = [
   ['immediates', 'timers', 'sockets'],
   ['timers', 'sockets', 'immediates'],
