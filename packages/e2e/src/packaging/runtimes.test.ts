@@ -121,7 +121,7 @@ for (const [name, command] of Object.entries(commands)) {
       const { adminToken: credentials, ca, endpoints } = secure;
       const other = await createAuthority('other', 1);
       // An old Bun does not say why a handshake failed.
-      const remedy = (specific: RegExp): RegExp => (name === 'the oldest Bun' ? /and their certificates/ : specific);
+      const remedy = (specific: RegExp): RegExp => (name === 'the oldest Bun' ? /certificates are right/ : specific);
       assert.match(
         JSON.stringify(await tour({ endpoints, ca: other.cert, credentials })),
         remedy(/Trust the cluster's/),
