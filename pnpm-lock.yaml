@@ -78,6 +78,9 @@ catalogs:
     '@redis/client':
       specifier: 6.3.1
       version: 6.3.1
+    '@smithy/core':
+      specifier: 3.43.3
+      version: 3.43.3
     '@types/node':
       specifier: 20.19.43
       version: 20.19.43
@@ -373,6 +376,9 @@ importers:
       '@conclave/trust':
         specifier: workspace:*
         version: link:../trust
+      '@smithy/core':
+        specifier: 'catalog:'
+        version: 3.43.3
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43

@@ -27,6 +27,7 @@ catalog:
   '@peculiar/x509': 3.1.0
   '@preact/signals': 2.11.4
   '@redis/client': 6.3.1
+  '@smithy/core': 3.43.3
   '@types/node': 20.19.43
   '@types/oidc-provider': 8.8.1
   '@types/pg': 8.23.1

@@ -9,7 +9,7 @@ export interface Location {
   readonly path: string;
 }
 
-const defaultTimeoutMs = 30_000;
+export const storeTimeoutMs = 30_000;
 
 /** Parses a local path or `s3://BUCKET/PATH`. As in the AWS CLI, the path is not percent-encoded. */
 export function parseLocation(text: string): Location {
@@ -30,7 +30,7 @@ export function parseLocation(text: string): Location {
 
 export async function openStore(
   { bucket, path }: Location,
-  options: BucketOptions = { timeoutMs: defaultTimeoutMs },
+  options: BucketOptions = { timeoutMs: storeTimeoutMs },
 ): Promise<BackupStore> {
   if (bucket === null) return openDirectory(path);
   return (await import('./s3-store.ts')).openBucket(bucket, path, options);

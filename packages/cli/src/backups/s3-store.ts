@@ -1,15 +1,16 @@
 // The AWS SDK is larger than the server, so import this module only on demand.
-import { Agent } from 'node:https';
 import { Readable } from 'node:stream';
 import {
   DeleteObjectCommand,
   GetObjectCommand,
+  HeadObjectCommand,
   ListObjectsV2Command,
   type PutObjectCommandInput,
-  S3Client,
 } from '@aws-sdk/client-s3';
 import { Upload } from '@aws-sdk/lib-storage';
-import { type BackupStore, TransientError } from './store.ts';
+import { TransientError } from './retry.ts';
+import { createClient } from './s3-client.ts';
+import type { BackupStore } from './store.ts';
 
 /** A page has up to 1,000 objects. */
 const maxListPages = 1_000;
@@ -23,12 +24,12 @@ export interface BucketOptions {
 }
 
 /** Opens a folder of a bucket. */
-export function openBucket(
+export async function openBucket(
   bucket: string,
   folder: string,
   { sse, sseKmsKeyId, timeoutMs }: BucketOptions,
-): BackupStore {
-  const client = createClient(timeoutMs);
+): Promise<BackupStore> {
+  const client = await createClient(timeoutMs);
   const prefix = folder === '' ? '' : `${folder}/`;
   const locate = (name: string): string => `s3://${bucket}/${prefix}${name}`;
   const object = (name: string): { Bucket: string; Key: string } => ({ Bucket: bucket, Key: prefix + name });
@@ -52,7 +53,15 @@ export function openBucket(
     },
     async *read(name) {
       try {
-        yield* (await client.send(new GetObjectCommand(object(name)))).Body as Readable;
+        const { Body, ContentLength } = await client.send(new GetObjectCommand(object(name)));
+        let bytes = 0;
+        for await (const chunk of Body as AsyncIterable<Uint8Array>) {
+          bytes += chunk.length;
+          yield chunk;
+        }
+        // Behind a proxy that drops the length, a cut response can look complete.
+        const size = ContentLength ?? (await client.send(new HeadObjectCommand(object(name)))).ContentLength ?? bytes;
+        if (bytes < size) throw new TransientError(`the response ended after ${bytes} of ${size} bytes`);
       } catch (error) {
         fail('download', name)(error);
       }
@@ -70,39 +79,34 @@ export function openBucket(
   };
 }
 
-/** The SDK finds the credentials, region and endpoint in the usual variables and files. */
-function createClient(timeoutMs: number): S3Client {
-  const { env } = process;
-  // The SDK warns that its future versions need a newer Node.js. That is irrelevant here, because it is bundled.
-  env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] = 'true';
-  const isOtherStore = Boolean(env['AWS_ENDPOINT_URL_S3'] || env['AWS_ENDPOINT_URL']);
-  // Some other stores reject the SDK's checksums. AWS needs them for a bucket with Object Lock.
-  if (isOtherStore) env['AWS_REQUEST_CHECKSUM_CALCULATION'] ??= 'WHEN_REQUIRED';
-  // Node.js 22.21 and 24.5 added `proxyEnv`. Earlier versions ignore it.
-  const agentOptions = { keepAlive: true, proxyEnv: env };
-  // Unless it gets an agent, the SDK sends large bodies through a new one, which knows no proxy.
-  const httpsAgent = env['HTTPS_PROXY'] || env['https_proxy'] ? new Agent(agentOptions) : agentOptions;
-  return new S3Client({
-    // Other stores rarely have a host name for each bucket.
-    forcePathStyle: isOtherStore,
-    followRegionRedirects: true,
-    responseChecksumValidation: 'WHEN_REQUIRED',
-    requestHandler: { connectionTimeout: timeoutMs, socketTimeout: timeoutMs, httpsAgent },
-  });
-}
-
 interface SdkError extends NodeJS.ErrnoException {
   readonly $metadata?: { readonly httpStatusCode?: number };
+  readonly proxyStatus?: number;
 }
 
-function isTransient({ $metadata, code = '' }: SdkError): boolean {
-  const status = $metadata?.httpStatusCode ?? 0;
-  return status >= 500 || status === 429 || ['EAI_AGAIN', 'ECONNREFUSED', 'ECONNRESET', 'EPIPE'].includes(code);
+const transientReasons: ReadonlySet<string | undefined> = new Set([
+  'EAI_AGAIN',
+  'ECONNREFUSED',
+  'ECONNRESET',
+  'EHOSTUNREACH',
+  'ENETUNREACH',
+  'ENOTFOUND',
+  'EPIPE',
+  'ETIMEDOUT',
+  'RequestTimeout',
+  'TimeoutError',
+  // A store that restarts can forget a multipart upload.
+  'NoSuchUpload',
+]);
+
+function isTransient(error: SdkError): boolean {
+  const status = error.$metadata?.httpStatusCode ?? error.proxyStatus ?? 0;
+  if (error instanceof TransientError || status >= 500 || status === 408 || status === 429) return true;
+  return transientReasons.has(error.code) || transientReasons.has(error.name);
 }
 
 function describe({ $metadata, code, message, name }: SdkError): string {
   if (name === 'CredentialsProviderError') return `${message}. Set $AWS_ACCESS_KEY_ID and $AWS_SECRET_ACCESS_KEY`;
-  if (message === 'Region is missing') return 'the region is unknown. Set $AWS_REGION';
   // The message is empty if a host refuses connections on several addresses.
   const [reason = ''] = (message || (code ?? name)).split('\n');
   return $metadata?.httpStatusCode === undefined ? reason : `${reason} (${name}, HTTP ${$metadata.httpStatusCode})`;

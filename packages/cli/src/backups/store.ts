@@ -10,9 +10,6 @@ export interface BackupStore extends Disposable {
   delete(name: string): Promise<void>;
 }
 
-/** A failure of a store or the network that another attempt may not meet. */
-export class TransientError extends Error {}
-
 /** Only files that match this pattern are ever pruned. */
 const backupNamePattern = /^backup-\d{8}T\d{9}Z\.snapshot(?:\.age)?$/;
 

@@ -4,22 +4,19 @@ import { createReadStream } from 'node:fs';
 import { mkdir, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import type { OnProgress } from '@conclave/server';
 import { StorageError } from '@conclave/storage';
 import { type TemporaryPath, temporaryPath } from '@conclave/trust/files';
 import { UsageError } from '../exit.ts';
 import { formatError } from '../output.ts';
 import { decryptWith, isEncrypted } from './encryption.ts';
-import { type Location, openStore, parseLocation } from './location.ts';
-import { type BackupStore, TransientError } from './store.ts';
+import { type Location, openStore, parseLocation, storeTimeoutMs } from './location.ts';
+import { retry } from './retry.ts';
+import type { BackupStore } from './store.ts';
 
 /** Read through its descriptor, because a socket or another user's pipe cannot be opened by name. */
 const standardInput = '/dev/stdin';
 const listAdvice = 'Name one of the backups that `conclave snapshot list` prints';
-
-/** The pauses between the attempts of an upload or a download. The AWS SDK itself gives up within a second. */
-const retryDelaysMs = [1_000, 3_000];
 
 /** Creates a private directory for plaintext. It is removed on disposal, and if a signal ends the process. */
 export async function createScratch(): Promise<TemporaryPath> {
@@ -28,39 +25,37 @@ export async function createScratch(): Promise<TemporaryPath> {
   return scratch;
 }
 
-/** Stores a backup, reads it back, and returns its SHA-256. */
+/** Stores a backup, reads it back, and returns its SHA-256. Deletes it only if all of it was read, and differs. */
 export async function storeBackup(
   store: BackupStore,
   name: string,
   open: () => AsyncIterable<Uint8Array>,
+  timeoutMs: number,
 ): Promise<string> {
-  const expected = await hashTransfer(async (hash) => store.write(name, hashing(open(), hash)));
-  try {
-    const actual = await hashTransfer(async (hash) => {
-      for await (const chunk of store.read(name)) hash.update(chunk);
+  const expected = await hashTransfer(timeoutMs, async (hash) => store.write(name, hashing(open(), hash)));
+  const actual = await hashTransfer(timeoutMs, async (hash) => {
+    for await (const chunk of store.read(name)) hash.update(chunk);
+  }).catch((cause: unknown) => {
+    throw new Error(`${formatError(cause)}. It stays there unverified, and its SHA-256 should be ${expected}`, {
+      cause,
     });
-    if (actual === expected) return actual;
-    throw new Error(`${store.locate(name)} was written with the SHA-256 ${expected}, but reading it gave ${actual}`);
-  } catch (cause) {
-    // An unverified file would look like the newest backup, and pruning would keep it instead of a verified one.
-    await store.delete(name).catch((error: unknown) => {
-      throw new Error(`${formatError(cause)}. Do not use that backup: ${formatError(error)}`, { cause });
-    });
-    throw cause;
-  }
+  });
+  if (actual === expected) return actual;
+  const problem = `${store.locate(name)} was written with the SHA-256 ${expected}, but reading it gave ${actual}`;
+  // A damaged file would look like the newest backup, and pruning would keep it instead of a verified one.
+  await retry(timeoutMs, async () => store.delete(name)).catch((cause: unknown) => {
+    throw new Error(`${problem}. Do not use that backup: ${formatError(cause)}`, { cause });
+  });
+  throw new Error(problem);
 }
 
-/** Repeats a transfer after a short fault. Returns the SHA-256 of the attempt that has succeeded. */
-async function hashTransfer(transfer: (hash: Hash) => Promise<void>, delaysMs = retryDelaysMs): Promise<string> {
-  const hash = createHash('sha256');
-  try {
+/** Returns the SHA-256 of the attempt that has succeeded. */
+async function hashTransfer(timeoutMs: number, transfer: (hash: Hash) => Promise<void>): Promise<string> {
+  return retry(timeoutMs, async () => {
+    const hash = createHash('sha256');
     await transfer(hash);
     return hash.digest('hex');
-  } catch (error) {
-    if (!(error instanceof TransientError) || delaysMs.length === 0) throw error;
-    await delay(delaysMs[0]);
-    return hashTransfer(transfer, delaysMs.slice(1));
-  }
+  });
 }
 
 export interface SourceFlags {
@@ -94,11 +89,11 @@ export async function withBackup<T>(
   await using scratch = await createScratch();
   // Even a local file is copied, so that it cannot change after its hash was checked.
   const copy = join(scratch.path, 'stored');
-  const hash = createHash('sha256');
-  await writeFile(copy, reporting(hashing(readSource(location), hash), 'fetching', onProgress));
+  const actual = await hashTransfer(storeTimeoutMs, async (hash) =>
+    writeFile(copy, reporting(hashing(readSource(location), hash), 'fetching', onProgress)),
+  );
   // SeaweedFS serves a folder as an empty object.
   if ((await stat(copy)).size === 0) throw new Error(`${source} is empty or a folder. ${listAdvice}`);
-  const actual = hash.digest('hex');
   if (sha256 !== undefined && actual !== sha256)
     throw new StorageError('bad-snapshot', `${source} has the SHA-256 ${actual}, but --sha256 is ${sha256}`);
   if (decrypt === null) return await useUnencrypted(copy);

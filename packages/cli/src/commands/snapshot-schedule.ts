@@ -10,6 +10,7 @@ import { writeSnapshotFile } from '@conclave/storage';
 import { makeDirectory, writeOutputFile } from '@conclave/trust/files';
 import { type Cipher, encryptTo } from '../backups/encryption.ts';
 import { type Location, openStore, parseLocation } from '../backups/location.ts';
+import { retry } from '../backups/retry.ts';
 import { backupName, pruneBackups } from '../backups/store.ts';
 import { createScratch, storeBackup } from '../backups/transfer.ts';
 import { type ClientFlags, clientFlags, parseTarget, withClient } from '../client.ts';
@@ -74,7 +75,7 @@ export const schedule: Command = command({
   summary: 'Save backups periodically, verify each with a test restore, and delete the oldest.',
   details: [
     'URL is s3://BUCKET/PATH, with the usual $AWS_… variables. Give each cluster its own DIR or URL.',
-    '$TMPDIR needs room for three copies of the data.',
+    '$TMPDIR needs room for three copies of the data. After a fault, a step is repeated for as long as --timeout.',
   ],
   json: '{file,sha256,keys,revision,removed} per backup',
   arguments: ['DIR|URL'],
@@ -127,11 +128,17 @@ async function tryBackup(flags: ScheduleFlags, location: Location, encrypt: Ciph
     using store = await openStore(location, { timeoutMs, sse, sseKmsKeyId });
     await using scratch = await createScratch();
     const snapshot = join(scratch.path, 'snapshot');
-    await withClient(flags, async ({ client }) => writeSnapshotFile(snapshot, saveSnapshot(client, { timeoutMs })));
+    await retry(timeoutMs, async () =>
+      withClient(flags, async ({ client }) => writeSnapshotFile(snapshot, saveSnapshot(client, { timeoutMs }))),
+    );
     const { keys, revision } = (await testRestore(snapshot, scratch.path)).saved;
-    const sha256 = await storeBackup(store, name, () => (encrypt ?? createReadStream)(snapshot));
-    backup = { file: store.locate(name), sha256, keys, revision, removed: [] };
-    if (!flags.noPrune) for await (const removed of pruneBackups(store, name, keep)) backup.removed.push(removed);
+    const sha256 = await storeBackup(store, name, () => (encrypt ?? createReadStream)(snapshot), timeoutMs);
+    const removed: string[] = [];
+    backup = { file: store.locate(name), sha256, keys, revision, removed };
+    const prune = async (): Promise<void> => {
+      for await (const old of pruneBackups(store, name, keep)) removed.push(old);
+    };
+    if (!flags.noPrune) await retry(timeoutMs, prune);
     return { backup, failure: null };
   } catch (error) {
     const summary = backup === null ? 'backup failed' : 'the backup is saved, but older ones remain';

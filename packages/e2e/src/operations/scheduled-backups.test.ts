@@ -1,15 +1,18 @@
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, createConnection, createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { connect } from '@conclave/client';
-import { runConclave } from '@conclave/harness/processes/conclave-program';
+import { createToken, setAccessMode, setRole } from '@conclave/client/admin';
+import { type CommandResult, runConclave } from '@conclave/harness/processes/conclave-program';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
-import { startMember } from '@conclave/server';
+import { adminSocketPath, startMember } from '@conclave/server';
 
-test('scheduled backups are verified by a restore and rotated, and a failed backup erases nothing', {
+test('scheduled backups outlast a lost connection, are verified and rotated, and a failed one erases nothing', {
   timeout: 90_000,
-}, async () => {
+}, async (context) => {
   using directory = temporaryDirectory();
   const url = 'ws://127.0.0.1:1';
   const member = await startMember({
@@ -21,19 +24,47 @@ test('scheduled backups are verified by a restore and rotated, and a failed back
     listenPeer: '127.0.0.1:0',
     logLevel: 'silent',
   });
-  const endpoint = `ws://127.0.0.1:${member.clientPort}`;
+  const endpoint = `unix:${adminSocketPath(join(directory.path, 'member'))}`;
   const backups = join(directory.path, 'backups');
+  const tokenFile = join(directory.path, 'token');
   const paths = ['--data', join(directory.path, 'member')];
-  const runBackup = async (): Promise<{ code: number | null; stdout: string }> =>
-    runConclave(['snapshot', 'schedule', backups, '--once', '--keep', '2', '--json', '--timeout', '5s', ...paths]);
+  const runBackup = async (...flags: string[]): Promise<CommandResult> =>
+    runConclave(['snapshot', 'schedule', backups, '--once', '--keep', '2', '--json', ...flags]);
   const listBackups = (): string[] => readdirSync(backups).filter((name) => name.endsWith('.snapshot'));
   {
     await using client = await connect({ endpoints: [endpoint], identity: 'idempotency-key' });
     for (let i = 0; i < 20; i++) await client.put(`k${i}`, 'v');
+    await setRole(client, 'backup', ['backups read']);
+    writeFileSync(tokenFile, (await createToken(client, 'backup', { roles: ['backup'] })).token, { mode: 0o600 });
+    await setAccessMode(client, 'enforce');
   }
+  // Cuts the connection when the client asks for more after the first chunk with a key.
+  let isCut = false;
+  const relay = createServer((client) => {
+    const upstream = createConnection(member.clientPort, '127.0.0.1');
+    let hasKeys = false;
+    upstream.on('data', (bytes) => (hasKeys ||= bytes.includes('k19')));
+    client.on('data', () => {
+      if (isCut || !hasKeys) return;
+      isCut = true;
+      client.destroy();
+    });
+    for (const socket of [client, upstream]) socket.on('error', () => {});
+    client
+      .on('close', () => upstream.destroy())
+      .pipe(upstream)
+      .pipe(client);
+  });
+  context.after(() => relay.close());
+  await once(relay.listen(0, '127.0.0.1'), 'listening');
+  const relayed = [`--endpoints=ws://127.0.0.1:${(relay.address() as AddressInfo).port}`, `--token-file=${tokenFile}`];
   const results = [];
-  for (let i = 0; i < 3; i++)
-    results.push(JSON.parse((await runBackup()).stdout) as { file: string; keys: number; removed: string[] });
+  for (const flags of [paths, relayed, paths]) {
+    const { code, stderr, stdout } = await runBackup(...flags);
+    assert.equal(code, 0, stderr);
+    if (flags === relayed) assert.match(stderr, /trying again after a fault/);
+    results.push(JSON.parse(stdout) as { file: string; keys: number; removed: string[] });
+  }
   assert.deepEqual(
     results.map(({ keys, removed }) => [keys, removed.length]),
     [
@@ -51,7 +82,7 @@ test('scheduled backups are verified by a restore and rotated, and a failed back
   const readMetrics = (): string => readFileSync(join(backups, 'conclave_backup.prom'), 'utf8');
   const verified = /^conclave_backup_verified_timestamp_seconds [1-9].*$/m.exec(readMetrics())?.[0] ?? 'no time';
   await member.stop();
-  assert.equal((await runBackup()).code, 3);
+  assert.equal((await runBackup(...paths, '--timeout=500ms')).code, 3);
   assert.equal(listBackups().length, 2);
   assert.deepEqual(
     readdirSync(backups).filter((name) => name.startsWith('.')),

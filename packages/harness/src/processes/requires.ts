@@ -18,6 +18,7 @@ export type Facility =
   | 'docker-registry'
   | 'etcd'
   | 'etcdctl'
+  | 'firefox'
   | 'gcc'
   | 'git'
   | 'haproxy'
@@ -29,6 +30,7 @@ export type Facility =
   | 'kube-scheduler'
   | 'kubectl'
   | 'kubelet'
+  | 'lemonldap'
   | 'linux'
   | 'namespaces'
   | 'nginx'
@@ -73,6 +75,7 @@ const programs: Readonly<Partial<Record<Facility, readonly string[]>>> = {
   'docker-registry': ['docker-registry'],
   etcd: ['etcd'],
   etcdctl: ['etcdctl'],
+  firefox: ['firefox-esr', 'firefox'],
   gcc: ['gcc'],
   git: ['git'],
   haproxy: ['haproxy'],
@@ -138,6 +141,7 @@ function describeIfMissing(facility: Facility): string | undefined {
   if (facility === 'root') return process.getuid?.() === 0 ? undefined : 'no root for this test';
   if (facility === 'plpython') return hasPlPython() ? undefined : 'no PL/Python with PyJWT';
   if (facility === 'python-etcd3') return hasPythonModules('etcd3') ? undefined : 'no python-etcd3';
+  if (facility === 'lemonldap') return existsSync('/usr/share/lemonldap-ng/portal') ? undefined : 'no LemonLDAP::NG';
   if (facility === 'namespaces') return hasNamespaces() ? undefined : 'no network and mount namespaces for this user';
   if (facility === 'linux') return process.platform === 'linux' ? undefined : 'no Linux';
   return programPath(facility) === undefined ? `no ${facility}` : undefined;

@@ -33,7 +33,15 @@ export interface OutboundRequest {
 }
 
 /** Its message names no part of the URL, unlike that of a network error. */
-export class OutboundError extends Error {}
+export class OutboundError extends Error {
+  /** The HTTP status with which a proxy refused a tunnel, or 0. */
+  readonly proxyStatus: number;
+
+  constructor(message: string, proxyStatus = 0) {
+    super(message);
+    this.proxyStatus = proxyStatus;
+  }
+}
 
 /** Sends a request on a connection of its own, and returns the result of `read`. Closes the connection afterward. */
 export async function sendRequest<T>(
@@ -139,20 +147,21 @@ function connectScreened(stream: Duplex, options: ConnectionOptions): Duplex {
   return transport;
 }
 
-async function openTunnel(connection: Duplex, { password, username }: URL, url: URL): Promise<Duplex> {
+/** Asks the proxy at the other end of `connection` for a tunnel to the host of `url`. */
+export async function openTunnel(connection: Duplex, { password, username }: URL, url: URL): Promise<Duplex> {
   const path = `${url.hostname}:${portOf(url)}`;
   const credentials = Buffer.from(decodeURIComponent(`${username}:${password}`)).toString('base64');
   const headers = { host: path, ...((username || password) && { 'proxy-authorization': `Basic ${credentials}` }) };
   const sent = request({ method: 'CONNECT', path, headers, createConnection: () => connection }).end();
   const [{ statusCode }] = (await once(sent, 'connect')) as [IncomingMessage];
   if (statusCode === 200) return connection;
-  throw new OutboundError(`the proxy sent HTTP status ${statusCode} instead of a tunnel`);
+  throw new OutboundError(`the proxy sent HTTP status ${statusCode} instead of a tunnel`, statusCode);
 }
 
-function hostOf({ hostname }: URL): string {
+export function hostOf({ hostname }: URL): string {
   return hostname.replaceAll(/^\[|\]$/g, '');
 }
 
-function portOf({ port, protocol }: URL): number {
+export function portOf({ port, protocol }: URL): number {
   return Number(port || (protocol === 'https:' ? 443 : 80));
 }

@@ -1,0 +1,43 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { StorageError } from '@conclave/storage';
+import { generateIdentity, identityToRecipient } from 'age-encryption';
+import { openDirectory } from './directory-store.ts';
+import { encryptTo } from './encryption.ts';
+import { storeBackup, withBackup } from './transfer.ts';
+
+test('an encrypted backup opens only with its key, and a damaged or forged copy is refused', async (context) => {
+  const directory = mkdtempSync(join(tmpdir(), 'conclave-transfer-'));
+  context.after(() => rmSync(directory, { recursive: true }));
+  const path = (name: string): string => join(directory, name);
+  const key = await generateIdentity();
+  for (const [name, content] of Object.entries({ key, spare: await generateIdentity(), plain: 'state' }))
+    writeFileSync(path(name), content, { mode: 0o600 });
+  const encrypt = await encryptTo([await identityToRecipient(key)]);
+  const save = async (name: string): Promise<string> =>
+    storeBackup(openDirectory(directory), name, () => encrypt(path('plain')), 1);
+  const open = async (name: string, identity?: string, sha256?: string): Promise<string> =>
+    withBackup(path(name), { identity: identity && path(identity), sha256 }, undefined, async (file) =>
+      readFileSync(file, 'utf8'),
+    );
+
+  const sha256 = await save('backup');
+  assert.equal(await open('backup', 'key', sha256), 'state');
+  await assert.rejects(open('backup'), /is encrypted: pass .* --identity/);
+  await assert.rejects(open('backup', 'spare'), /no key in \S+spare decrypts \S+backup/);
+  await assert.rejects(open('plain', 'key'), /is not encrypted .* leave out --identity$/);
+  writeFileSync(path('cut'), readFileSync(path('backup')).subarray(0, -1));
+  await assert.rejects(open('cut', 'key'), { code: 'bad-snapshot', message: /is damaged and cannot be decrypted/ });
+  // Only the hash gives a forgery away.
+  await save('forged');
+  await open('forged', 'key');
+  await assert.rejects(open('forged', 'key', sha256), /has the SHA-256 \w+, but --sha256 is/);
+
+  const invalid = withBackup(path('backup'), { identity: path('key'), sha256 }, undefined, async (copy) => {
+    throw new StorageError('bad-snapshot', `${copy} is not a valid snapshot`);
+  });
+  await assert.rejects(invalid, { found: `${path('backup')} is not a valid snapshot` });
+});
