@@ -18,6 +18,8 @@ const memberFrame = list(MemberMessage, wireLimits.maxFrameMessages);
 
 /** Size of the longest array header that `joinFrame` writes. */
 const maxFrameHeaderBytes = 3;
+/** Memory of a decoded field or list element, with its share of the object that holds it. */
+const elementBytes = 64;
 
 /** Encodes one message for `joinFrame`. Encoding separately keeps an invalid message from failing its whole batch. */
 export function encodeClientMessage(message: ClientMessage): Uint8Array {
@@ -106,6 +108,7 @@ export class ClientFrameReader {
     if (this.isAtEnd) return null;
     const index = this.#index++;
     this.#lastOffset = this.#reader.offset;
+    this.#reader.elements = 0;
     try {
       const message = ClientMessage.read(this.#reader);
       if (this.#index === this.length) this.#reader.finish();
@@ -113,6 +116,11 @@ export class ClientFrameReader {
     } catch (error) {
       throw toFrameError(prependPath(error, `[${index}]`));
     }
+  }
+
+  /** About how much memory the last message takes. A list of small elements takes far more than its encoding. */
+  get lastMessageBytes(): number {
+    return Math.max(this.#reader.offset - this.#lastOffset, this.#reader.elements * elementBytes);
   }
 
   /** Makes `next` decode its last message again. */

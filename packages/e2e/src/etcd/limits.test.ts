@@ -455,8 +455,10 @@ test('copies of unread responses count as output, and a stuck connection closes 
   using socket = dialRaw(...Array.from({ length: streams }, (_, i) => callFrames(2 * i + 1, headers, create)));
   await until(() => service.counts.watches === streams);
   for (let i = 0; i < 5; i++) await cluster.admin.put('watched', 'x'.repeat(60_000));
-  const stream = write.mock.calls[0]!.this as GrpcStream;
-  await until(() => stream.writableLength > mebibyte && pools.output.used > 2 * stream.writableLength);
+  // A connection of an earlier test may still write, too.
+  const unsentBytes = (): number =>
+    Math.max(...write.mock.calls.map((call) => (call.this as GrpcStream).writableLength));
+  await until(() => unsentBytes() > mebibyte && pools.output.used > 2 * unsentBytes());
   open.mock.calls[0]!.result!.end(new ProtocolError('UNAUTHENTICATED', 'the token has expired'), null);
   await pass(2);
   await until(() => socket.resume().destroyed);

@@ -4,13 +4,17 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { Member } from '@conclave/member';
 import { type ClientMessage, decodeClientOperation, encodeClientFrame, encodeOperation } from '@conclave/protocol';
+import { densestMessages } from '@conclave/protocol/testing/densest.ts';
 import { startMembers } from '../../testing/cluster.ts';
+import { AdmissionWorld } from '../../testing/event-loop.ts';
 import { bytes, get, put, RawClient } from '../../testing/raw-client.ts';
 import { stub } from '../../testing/stubs.ts';
 import { until } from '../../testing/until.ts';
+import { admissionLimits } from '../admission/limits.ts';
 import { ReadJob, type ReadServices } from '../service/reads/read-job.ts';
 import type { Request } from '../service/request.ts';
 import { bounds } from '../settings.ts';
+import { Inbox } from './inbox.ts';
 
 setFlagsFromString('--expose-gc');
 const collect = runInNewContext('gc') as () => void;
@@ -99,4 +103,33 @@ test('a waiting read releases its frame on the second sweep', async () => {
     isKept.push(frame.deref() !== undefined);
   }
   assert.deepEqual(isKept, [true, false, false]);
+});
+
+test('a message with a list is charged for its objects, even among tiny messages', () => {
+  const padding = Array<ClientMessage>(20).fill({ type: 'watchCancel', watch: 1 });
+  for (const message of densestMessages()) {
+    const world = new AdmissionWorld();
+    const kept: ClientMessage[] = [];
+    let chargedBytes = 0;
+    const inbox = new Inbox({
+      clock: world.clock,
+      scheduler: world.admission.scheduler,
+      socket: { pause: () => {}, resume: () => {} },
+      requests: world.admission.pools.requests.open(world.flow()),
+      handle: (decoded, length) => {
+        if (decoded.type !== message.type) return;
+        kept.push(decoded);
+        chargedBytes += length + admissionLimits.requestOverheadBytes;
+      },
+      failed: assert.ifError,
+    });
+    const frame = encodeClientFrame([message, ...padding]);
+    collect();
+    const before = process.memoryUsage().heapUsed;
+    for (let i = 0; i < 500; i++) inbox.receive(frame);
+    world.settle();
+    collect();
+    const ratio = (process.memoryUsage().heapUsed - before) / chargedBytes;
+    assert.ok(ratio < 1.5, `${kept.length} of ${message.type} take ${ratio.toFixed(1)} times their charge`);
+  }
 });

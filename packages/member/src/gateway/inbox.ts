@@ -80,8 +80,8 @@ export class Inbox {
     const message = reader.next();
     this.#reader = reader.isAtEnd ? null : reader;
     if (message === null) return;
-    // Padding a frame with tiny messages must not make a large operation count as small.
-    const bytes = Math.max(this.#averageBytes, 'operation' in message ? message.operation.length : 0);
+    // A small message keeps its frame in memory, and a large one must not hide among small ones.
+    const bytes = Math.max(this.#averageBytes, reader.lastMessageBytes);
     const neededBytes = bytes + admissionLimits.requestOverheadBytes;
     if (this.#room === 'granted') requests.add(-neededBytes);
     // Messages without an ID need no room. They cancel watches and grant credit, which frees memory.

@@ -11,7 +11,7 @@ import type { Request } from './request.ts';
 import type { ServiceClient } from './service-client.ts';
 
 /** Denies every call but `watchCancel`. `onDecided` gets the request's number. */
-function setUp(onDecided: (id: number) => void) {
+function setUp(onDecided: (id: number, call: Call) => void) {
   const world = new AdmissionWorld();
   const barriers: ((isCurrent: boolean) => void)[] = [];
   const access = stub<AccessControl>({ context: stubContext(), catchUp: (done) => void barriers.push(done) });
@@ -26,9 +26,9 @@ function setUp(onDecided: (id: number) => void) {
   });
   const serve = (request: Request, call: Call): void => {
     try {
-      if (authorizer.allows(request, call, null)) onDecided(request.id);
+      if (authorizer.allows(request, call, null)) onDecided(request.id, call);
     } catch {
-      onDecided(request.id);
+      onDecided(request.id, call);
     }
   };
   const authorizer = new Authorizer(access, world.admission.scheduler, serve);
@@ -65,4 +65,16 @@ test("parked calls are retried in their client's turns, and later ones without a
   assert.deepEqual(decided, [1, 2]);
   world.turn();
   assert.deepEqual([decided, barriers], [[1, 2, 3], []]);
+});
+
+test('a parked call does not keep the frame that it arrived in', () => {
+  const retried: Call[] = [];
+  const { barriers, submit } = setUp((_, call) => retried.push(call));
+  const operation = new Uint8Array(1_000_000).subarray(0, 10);
+  submit(1, { type: 'query', id: 1, deadlineMs: 1_000, consistency: 'local', minRevision: 0, operation });
+  barriers.shift()?.(true);
+  assert.deepEqual(
+    retried.map((call) => 'operation' in call && call.operation.buffer.byteLength),
+    [10],
+  );
 });

@@ -1,6 +1,7 @@
 import { type ClientOperation, missingForMessage, ProtocolError } from '@conclave/protocol';
 import type { AccessControl } from '../access/access-control.ts';
 import type { Scheduler, Task } from '../admission/scheduler.ts';
+import { copyViews } from '../copy-views.ts';
 import { bounds } from '../settings.ts';
 import type { Call } from './calls.ts';
 import type { Request } from './request.ts';
@@ -76,7 +77,7 @@ export class Authorizer {
     const backlog = this.#backlogs.get(client) ?? this.#createBacklog(client);
     const { due, waiting } = backlog;
     const isReplay = this.#replaying?.request === request;
-    (isReplay || due.length === 0 ? waiting : due).push({ request, call, isCurrent: null });
+    (isReplay || due.length === 0 ? waiting : due).push({ request, call: copyViews(call), isCurrent: null });
     if (isReplay) return false;
     // Calls without an ID are submitted even if the client has no room, so decide one now, or the queue would grow.
     if (waiting.length + due.length >= bounds.maxParkedCalls || !('id' in call || client.requests.hasRoom(0))) {

@@ -40,7 +40,7 @@ export type Notice = Exclude<MemberMessage, { readonly id: number } | { readonly
 
 /** The metadata and the reply callback that a transport submits with a call. */
 export interface Envelope {
-  /** The memory that the call takes, which is about its encoded size. */
+  /** The memory that the call takes, which is about its encoded size unless it has a list. */
   readonly bytes: number;
   /** Monotonic time from which the deadline counts, if the call had to wait in the transport. */
   readonly arrivedMs?: number | null;

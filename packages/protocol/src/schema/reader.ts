@@ -54,6 +54,8 @@ export class Reader {
    * this way. Requests and log entries are read strictly, because a member must not carry out half of a command.
    */
   isLenient = false;
+  /** Counts the elements of all arrays that are read, which include the fields of structs. */
+  elements = 0;
 
   begin(bytes: Uint8Array, isLenient = false): this {
     this.isLenient = isLenient;
@@ -138,6 +140,7 @@ export class Reader {
     const left = this.#bytes.length - this.#offset;
     // Every element takes at least one byte.
     if (count > left) throw new SchemaViolation(`${count} elements declared, ${left} bytes left`);
+    this.elements += count;
     return count;
   }
 

@@ -1,5 +1,5 @@
 // Limits on TCP connections: how many there may be, which to evict, and how fast a client may reconnect.
-import type { Socket } from 'node:net';
+import { Socket } from 'node:net';
 import { clientIdentity, connectionsWithin } from '@conclave/member';
 import { LRUCache } from 'lru-cache';
 import { bounds } from '../bounds.ts';
@@ -74,6 +74,7 @@ export class ConnectionTable {
   /** The client of each pending connection, oldest first. */
   readonly #pending = new Map<Socket, string>();
   #established = 0;
+  #isRestricted = false;
 
   constructor(limit: number) {
     this.#configuredLimit = limit;
@@ -101,6 +102,7 @@ export class ConnectionTable {
     connections.pending.add(socket);
     this.#pending.set(socket, client);
     socket.once('close', () => this.#remove(client, socket));
+    if (this.#isRestricted) this.#resetOnDestroy(socket);
     if (this.#pending.size + this.#established <= this.limit) return null;
     // The oldest pending connection loses a tie, or enough addresses with one each would lock out every newcomer.
     const [oldestClient = client] = this.#pending.values();
@@ -117,8 +119,13 @@ export class ConnectionTable {
   /**
    * Lowers the limit to `share` of the present connections, or restores it for `null`. Closes the excess: pending
    * connections first, and then the newest of the clients that have the most. Returns how many it has closed.
+   *
+   * Until the limit is restored, every connection ends with a reset. After an ordinary close, the kernel keeps the unread
+   * output for minutes, and charges it to the container.
    */
   restrict(share: number | null): number {
+    this.#isRestricted = share !== null;
+    if (this.#isRestricted) for (const socket of this.sockets) this.#resetOnDestroy(socket);
     const configured = this.#configuredLimit;
     const wanted = share === null ? configured : (this.#pending.size + this.#established) * share;
     this.#limit = Math.min(configured, Math.ceil(Math.max(wanted, configured * minLimitShare)));
@@ -132,6 +139,20 @@ export class ConnectionTable {
       socket.destroy();
     }
     return excess.length;
+  }
+
+  /** Node.js cannot set `SO_LINGER` ahead of time, and many layers destroy a socket. */
+  #resetOnDestroy(socket: Socket): void {
+    // A stream of an HTTP/2 connection has no buffer in the kernel.
+    if (!(socket instanceof Socket) || socket.destroyed) return;
+    socket.destroy = (error) => {
+      const isReset = this.#isRestricted && !error;
+      // libuv refuses a reset while it sends the FIN, and Node.js would then leak the descriptor.
+      const isSendingFin = socket.writableEnded && socket.writableLength === 0 && !socket.writableFinished;
+      if (isReset && isSendingFin) return socket.once('finish', () => socket.destroy());
+      Reflect.deleteProperty(socket, 'destroy');
+      return isReset ? socket.resetAndDestroy() : socket.destroy(error);
+    };
   }
 
   /** Lets `transport`, which wraps `socket` in TLS, stand for it in later calls. */

@@ -281,3 +281,44 @@ test('a body counts as input until it is read, even if it has passed the parser'
   socket.write('more');
   await until(() => input.used === 0);
 });
+
+/** Resolves to how much of a response of `bytes` arrives, if its client reads only after the member has closed. */
+async function readAfterClose(context: TestContext, bytes: number, restrict: 'never' | 'before' | 'after') {
+  let isSent = false;
+  const { dial, port } = await open(context, async (_, response) => {
+    response.end(Buffer.alloc(bytes), () => (isSent = true));
+  });
+  if (restrict === 'before') port.connections.restrict(1);
+  const socket = dial().pause();
+  socket.write(get('/'));
+  await until(() => isSent);
+  if (restrict === 'after') port.connections.restrict(1);
+  await port.close();
+  await closed(socket.resume());
+  return socket.bytesRead;
+}
+
+test('while memory is short, the kernel keeps no unread output of a closed connection', {
+  skip: process.platform !== 'linux',
+}, async (context) => {
+  const bytes = 1_000_000;
+  assert.ok((await readAfterClose(context, bytes, 'never')) > bytes);
+  assert.ok((await readAfterClose(context, bytes, 'before')) < bytes);
+  assert.ok((await readAfterClose(context, bytes, 'after')) < bytes);
+});
+
+test('a connection that is reset while it sends its FIN still closes', async (context) => {
+  const { dial, port } = await open(
+    context,
+    async () => {},
+    (_, transport) => {
+      transport.end('bye');
+      process.nextTick(() => transport.destroy());
+    },
+  );
+  port.connections.restrict(1);
+  const socket = dial().resume();
+  socket.write(get('/', 'Connection: upgrade\r\nUpgrade: websocket\r\n'));
+  await closed(socket);
+  await until(() => port.connections.sockets.length === 0);
+});

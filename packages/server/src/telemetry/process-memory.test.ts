@@ -47,7 +47,7 @@ test('resident memory calls for relief when it grows near the limit, but not whe
   assert.deepEqual([0, 200 * mib, 0, 100 * mib].map(reliefsAfter), [0, 1, 1, 2]);
 });
 
-test("the socket buffers of a container call for relief like the process's own memory", (context) => {
+test('the socket buffers of a container call for relief before they fill it', (context) => {
   context.mock.timers.enable({ apis: ['setInterval'] });
   const cgroup = mkdtempSync(join(tmpdir(), 'conclave-cgroup-'));
   context.after(() => rmSync(cgroup, { recursive: true }));
@@ -58,5 +58,5 @@ test("the socket buffers of a container call for relief like the process's own m
     context.mock.timers.tick(100);
     return reliefs;
   };
-  assert.deepEqual([mib, 95_000 * mib].map(reliefsWith), [0, 1]);
+  assert.deepEqual([mib, 50_000 * mib].map(reliefsWith), [0, 1]);
 });

@@ -16,6 +16,8 @@ const pollMs = 50;
 /** From this share of the available memory on, each further step of growth calls for relief. */
 const residentShares = { max: 0.9, step: 0.01 };
 const residentSampleMs = 100;
+/** Socket buffers can grow by tens of megabytes between two samples, so they need a larger margin. */
+const socketWeight = 2;
 
 /**
  * Calls `relieve` whenever the resident memory grows close to the limit at which the system kills the process. This
@@ -28,7 +30,8 @@ export function watchResidentMemory(
 ): Disposable {
   let toleratedShare = residentShares.max;
   const sample = (): void => {
-    const share = (measurePrivate('self') + measureChildren() + measureSockets(cgroup)) / availableBytes;
+    const bytes = measurePrivate('self') + measureChildren() + socketWeight * measureSockets(cgroup);
+    const share = bytes / availableBytes;
     const hasGrown = share > toleratedShare;
     const nextShare = Math.max(residentShares.max, share + residentShares.step);
     toleratedShare = hasGrown ? nextShare : Math.min(toleratedShare, nextShare);
