@@ -44,17 +44,15 @@ test('onAbort runs callbacks once and in order, and skips canceled ones', () => 
   assert.deepEqual(calls, ['first', 'fourth']);
 });
 
-test('a wait times out even if notifications always arrive before its timer fires', async () => {
-  let nowMs = 0;
-  const clock = { nowMs: () => nowMs, wallMs: () => nowMs };
-  const timers = { ...realEnvironment.timers, after: () => () => {} };
-  const condition = new Condition({ ...realEnvironment, clock, timers }, 'mirror');
-  const waiting = condition.until(() => nowMs === 10, { atMs: 5 });
+test('a wait times out even if notifications arrive in every turn', async () => {
+  const condition = new Condition(realEnvironment, 'mirror');
+  let hasEnded = false;
+  const waiting = condition.until(() => false, { atMs: realEnvironment.clock.nowMs() + 5 });
   const notifying = until(() => {
     condition.notify();
-    return ++nowMs === 10;
+    return hasEnded;
   });
-  await assert.rejects(waiting, { code: 'DEADLINE_EXCEEDED' });
+  await assert.rejects(waiting, { code: 'DEADLINE_EXCEEDED' }).finally(() => (hasEnded = true));
   await notifying;
 });
 

@@ -58,6 +58,30 @@ export function toCallOptions({ clock }: Environment, { atMs, signal }: Deadline
   return signal === undefined ? { timeoutMs } : { timeoutMs, signal };
 }
 
+/**
+ * Calls `expire` after the delay, but only once the sockets have been read. If a blocked event loop has made the timer
+ * late, the request may only just have been sent, so its response gets a little more time. `expire` receives the time
+ * at which the timer fired. A negative delay counts as lateness.
+ */
+export function startTimeout(
+  { clock, timers }: Pick<Environment, 'clock' | 'timers'>,
+  delayMs: number,
+  expire: (firedMs: number) => void,
+): Cancel {
+  const dueMs = clock.nowMs() + delayMs;
+  let isCanceled = false;
+  let cancelTimer = timers.after(Math.max(0, delayMs), () => {
+    const firedMs = clock.nowMs();
+    const readSockets = (): void => timers.soon(() => isCanceled || expire(firedMs));
+    if (firedMs - dueMs < bounds.sleepCheckMs) readSockets();
+    else cancelTimer = timers.after(Math.min(firedMs - dueMs, bounds.responseMarginMs), readSockets);
+  });
+  return () => {
+    isCanceled = true;
+    cancelTimer();
+  };
+}
+
 interface WaitOptions {
   /** Names the call in error messages. */
   readonly label: string;
@@ -70,7 +94,7 @@ interface WaitOptions {
 
 /** Settles like `promise`, or rejects with DEADLINE_EXCEEDED or CANCELLED. The work behind the promise continues. */
 export function waitFor<T>(environment: Environment, promise: Promise<T>, options: WaitOptions): Promise<T> {
-  const { clock, linkError, timers } = environment;
+  const { clock, linkError } = environment;
   const { deadline, label, lastError = linkError, outcome } = options;
   const { atMs, signal } = deadline;
   return new Promise((resolve, reject) => {
@@ -81,7 +105,9 @@ export function waitFor<T>(environment: Environment, promise: Promise<T>, option
     };
     const timeOut = (): void => settle(reject, timeoutError(`${label}: timed out`, lastError?.() ?? null, outcome));
     const abort = (): void => settle(reject, canceledError(signal, label, outcome));
-    const cancelTimer = Number.isFinite(atMs) ? timers.after(Math.max(0, atMs - clock.nowMs()), timeOut) : null;
+    const cancelTimer = Number.isFinite(atMs)
+      ? startTimeout(environment, Math.max(0, atMs - clock.nowMs()), timeOut)
+      : null;
     const stopListening = onAbort(signal, abort);
     promise.then(
       (value) => settle(resolve, value),
@@ -110,37 +136,48 @@ export class Condition {
   }
 
   /** Resolves once `predicate` returns true. Rejects like `waitFor`. */
-  async until(predicate: () => boolean, deadline: Deadline): Promise<void> {
-    for (;;) {
-      this.#closed?.throwIfAborted();
-      if (deadline.signal?.aborted === true) throw canceledError(deadline.signal, this.#label);
-      if (predicate()) return;
-      // Each notification restarts the timer, so frequent ones could keep it from firing.
-      const { clock, linkError } = this.#environment;
-      if (clock.nowMs() >= deadline.atMs) throw timeoutError(`${this.#label}: timed out`, linkError?.() ?? null);
-      const { promise, resolve: wake } = createDeferred();
-      const stopListening = onAbort(this.#closed, wake);
-      this.#waiters.add(wake);
-      try {
-        await waitFor(this.#environment, promise, { label: this.#label, deadline });
-      } finally {
-        this.#waiters.delete(wake);
-        stopListening();
+  async until(predicate: () => boolean, { atMs, signal }: Deadline): Promise<void> {
+    const { clock, linkError } = this.#environment;
+    let isLate = clock.nowMs() >= atMs;
+    let cancelTimer: Cancel | undefined;
+    let resume = (): void => {};
+    const wake = (): void => resume();
+    const stopListening = [onAbort(this.#closed, wake), onAbort(signal, wake)];
+    this.#waiters.add(wake);
+    try {
+      for (;;) {
+        this.#closed?.throwIfAborted();
+        if (signal?.aborted === true) throw canceledError(signal, this.#label);
+        if (predicate()) return;
+        if (isLate) throw timeoutError(`${this.#label}: timed out`, linkError?.() ?? null);
+        if (Number.isFinite(atMs)) {
+          cancelTimer ??= startTimeout(this.#environment, atMs - clock.nowMs(), () => {
+            isLate = true;
+            wake();
+          });
+        }
+        await new Promise<void>((resolve) => (resume = resolve));
       }
+    } finally {
+      cancelTimer?.();
+      this.#waiters.delete(wake);
+      for (const stop of stopListening) stop();
     }
   }
 }
 
 /** Resolves after `durationMs`, or as soon as one of the signals aborts. */
 export async function sleep(
-  environment: Environment,
+  { timers }: Environment,
   durationMs: number,
   first: AbortSignal,
   second?: AbortSignal,
 ): Promise<void> {
-  const deadline = { atMs: environment.clock.nowMs() + durationMs, signal: second };
-  // The wait rejects on timeout and on abort. Neither is an error here.
-  await new Condition(environment, 'sleep', first).until(() => false, deadline).catch(() => {});
+  if (durationMs <= 0 || first.aborted || second?.aborted === true) return;
+  const { promise, resolve } = createDeferred();
+  const cancels = [timers.after(durationMs, resolve), onAbort(first, resolve), onAbort(second, resolve)];
+  await promise;
+  for (const cancel of cancels) cancel();
 }
 
 /** Stands in for `Promise.withResolvers`, which Node.js 20 lacks. */

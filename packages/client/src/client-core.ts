@@ -105,6 +105,7 @@ export class ClientCore {
       welcomeTimeoutMs: () => this.#capByTtl(bounds.eventSilenceMs),
       maxDeferMs: () => (this.exchange.isIdle ? this.sessions.spareMs * bounds.reconnectSpareShare : 0),
       claimSessions: () => this.sessions.claimAll(),
+      isOverdue: () => this.sessions.isOverdue,
       beforeFrame: () => this.checkDeadlines(),
       stateChanged: (state, error) => {
         if (state === 'ready') this.#firstConnection.resolve(null);

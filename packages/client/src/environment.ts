@@ -18,6 +18,8 @@ export interface Timers {
   after(delayMs: number, run: () => void): Cancel;
   /** Runs the callback at the end of this event loop turn, after pending I/O. */
   soon(run: () => void): void;
+  /** Runs the callback at the end of every turn, without keeping the event loop awake. Only Node.js can do that. */
+  readonly everyTurn?: ((run: () => void) => Cancel) | undefined;
 }
 
 /** The runtime's functions from which the real clock and timers are built. */

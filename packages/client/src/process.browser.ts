@@ -1,8 +1,10 @@
 // A page or a Cloudflare Worker has no files, host name or process ID.
-import type { Environment, HostTimers } from './environment.ts';
+import type { Environment, HostTimers, Timers } from './environment.ts';
 import type { Credentials } from './link/credentials.ts';
 
 export const hostTimers: HostTimers = globalThis;
+
+export const everyTurn: Timers['everyTurn'] = undefined;
 
 export function explainFakeTimers(): string | null {
   return null;

@@ -7,17 +7,38 @@ import { performance } from 'node:perf_hooks';
 import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
 import { limits, maxMetadataFields, type SessionMetadata } from '@conclave/protocol';
 import { check, type Rule, shortText } from './argument.ts';
-import type { Environment, HostTimers } from './environment.ts';
+import type { Cancel, Environment, HostTimers, Timers } from './environment.ts';
 import type { Credentials } from './link/credentials.ts';
 import { metadataRule } from './session/session.ts';
 
 /** Jest and jsdom replace the globals of these names, but not the modules. */
 export const hostTimers: HostTimers = { clearTimeout, performance, setImmediate, setTimeout };
 
+/** A test may replace the module's function later. */
+const realSetImmediate = setImmediate;
+
+/** Sinon, Jest and Vitest give their fakes a clock. The other name is that of node:test's fake. */
+function isFake(timer: { readonly name: string }): boolean {
+  return 'clock' in timer || timer.name.endsWith('#createTimer');
+}
+
+/** Node.js runs an unreferenced immediate only when something else wakes the loop. Imitations of it may spin. */
+export const everyTurn: Timers['everyTurn'] =
+  'bun' in process.versions || 'deno' in process.versions || isFake(setTimeout) ? undefined : repeatImmediate;
+
+function repeatImmediate(run: () => void): Cancel {
+  let isActive = true;
+  const repeat = (): void => {
+    if (!isActive) return;
+    realSetImmediate(repeat).unref();
+    run();
+  };
+  realSetImmediate(repeat).unref();
+  return () => void (isActive = false);
+}
+
 /** Returns advice if a test's fake timers will keep a client from connecting, and otherwise `null`. */
 export function explainFakeTimers(): string | null {
-  // Sinon, Jest and Vitest give their fakes a clock. The other name is that of node:test's fake.
-  const isFake = (timer: { readonly name: string }): boolean => 'clock' in timer || timer.name.endsWith('#createTimer');
   if (isFake(hostTimers.setTimeout)) {
     return 'fake timers were installed before the SDK was loaded, so it waits for them. Import the SDK first';
   }

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
+import { stat } from 'node:fs/promises';
 import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { connect } from './connect.ts';
 import { explainFakeTimers } from './process.node.ts';
 import { realEnvironment } from './real-environment.ts';
@@ -19,4 +21,15 @@ test('a fake process.nextTick, as from Sinon, is named', () => {
   const advice = explainFakeTimers();
   Reflect.deleteProperty(nextTick, 'clock');
   assert.match(advice ?? '', /process\.nextTick is fake/);
+});
+
+test('everyTurn runs between I/O and an immediate that follows it, until it is canceled', async () => {
+  let turns = 0;
+  const cancel = realEnvironment.timers.everyTurn?.(() => turns++);
+  await stat('.');
+  const before = turns;
+  await setImmediate();
+  cancel?.();
+  await setImmediate();
+  assert.equal(turns, before + 1);
 });

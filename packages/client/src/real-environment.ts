@@ -1,4 +1,4 @@
-import { hostTimers, labelSession } from '#process';
+import { everyTurn, hostTimers, labelSession } from '#process';
 import { openSocket } from '#websocket';
 import type { Environment, Timers } from './environment.ts';
 
@@ -12,6 +12,7 @@ const realTimers: Timers = {
     return () => clearTimeout(timer);
   },
   soon: createEndOfTurnScheduler(),
+  everyTurn,
 };
 
 /** The environment of a Node.js process or a browser page. */

@@ -53,6 +53,10 @@ export class TestNetwork {
   skippedMs = 0;
   wallSkippedMs = 0;
   timersRunning = 0;
+  /** Delays the opening of a socket and every frame to the client. */
+  roundTripMs = 0;
+  /** Returns how long a frame to the client occupies its connection. Later frames wait behind it. */
+  transferMs: (frame: Uint8Array) => number = () => 0;
 
   constructor(cluster: VirtualCluster) {
     this.#cluster = cluster;
@@ -134,6 +138,9 @@ export class TestNetwork {
     }
     let open = true;
     let isClientClosed = false;
+    let busyUntilMs = 0;
+    const { clock, timers } = this.#cluster.world;
+    const inTransit: (() => void)[] = [];
     const silenced = { toMember: false, toClient: false };
     const notifyClosed = (reason: string): void => {
       if (isClientClosed) return;
@@ -152,8 +159,13 @@ export class TestNetwork {
         if (!isClientClosed && !silenced.toClient) events.received(this.#asRestored(memberId, frame));
       };
       const delayMs = delay === undefined ? 0 : Math.max(...decodeMemberFrame(frame).map((message) => delay(message)));
-      if (delayMs > 0) this.#cluster.world.timers.after(delayMs, deliver);
-      else if (this.#heldBack === null) this.#soon(deliver);
+      busyUntilMs = Math.max(busyUntilMs, clock.nowMs()) + this.transferMs(frame);
+      const transitMs = busyUntilMs - clock.nowMs() + this.roundTripMs;
+      if (delayMs > 0) timers.after(delayMs, deliver);
+      else if (transitMs > 0) {
+        inTransit.push(deliver);
+        timers.after(transitMs, () => inTransit.shift()?.());
+      } else if (this.#heldBack === null) this.#soon(deliver);
       else this.#heldBack.push(deliver);
     };
     const accepted = member.connectClient({
@@ -186,9 +198,11 @@ export class TestNetwork {
       },
     };
     this.connections.push(connection);
-    this.#soon(() => {
+    const notifyOpened = (): void => {
       if (!isClientClosed) events.opened();
-    });
+    };
+    if (this.roundTripMs > 0) timers.after(this.roundTripMs, notifyOpened);
+    else this.#soon(notifyOpened);
     return {
       send: (frame) => {
         if (!open || silenced.toMember) return;

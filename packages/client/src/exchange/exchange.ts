@@ -316,6 +316,7 @@ export class Exchange implements LinkListener {
   handleMessage(message: MemberMessage): boolean {
     const request = 'id' in message ? this.#inFlight.take(message.id) : null;
     if (request === null) return false;
+    this.#link.responded(request.sentMs);
     if (!request.isSettled) {
       if (message.type === 'error') this.#handleError(request, message.error);
       else this.#handleResult(request, message);

@@ -9,7 +9,7 @@ import {
   type Welcome,
   wireLimits,
 } from '@conclave/protocol';
-import { type Deadline, onAbort } from '../call.ts';
+import { type Deadline, onAbort, startTimeout } from '../call.ts';
 import type { Cancel, Environment } from '../environment.ts';
 import { type ConclaveError, canceledError, fromBody, timeoutError } from '../error.ts';
 import type { RequestSpan } from './trace.ts';
@@ -275,7 +275,9 @@ export class DeadlineTimer {
   add(request: OutgoingRequest): void {
     if (request.deadlineMs === Number.POSITIVE_INFINITY) return;
     request.timerIndex = this.#requests.push(request) - 1;
-    this.#fireBy(request.deadlineMs);
+    // A request that starts after its deadline gets no extra time, or a loop of requests could go on forever.
+    if (request.deadlineMs < this.#firesAtMs)
+      this.#fireBy(Math.max(request.deadlineMs, this.#environment.clock.nowMs()));
   }
 
   remove(request: OutgoingRequest): void {
@@ -293,9 +295,9 @@ export class DeadlineTimer {
   #fireBy(atMs: number): void {
     if (atMs >= this.#firesAtMs) return;
     this.#stop();
-    const { clock, timers } = this.#environment;
+    const delayMs = atMs - this.#environment.clock.nowMs();
     this.#firesAtMs = atMs;
-    this.#cancel = timers.after(Math.max(0, atMs - clock.nowMs()), () => this.#fire());
+    this.#cancel = startTimeout(this.#environment, delayMs, (firedMs) => this.#fire(firedMs));
   }
 
   #stop(): void {
@@ -304,11 +306,10 @@ export class DeadlineTimer {
     this.#firesAtMs = Number.POSITIVE_INFINITY;
   }
 
-  #fire(): void {
+  #fire(firedMs: number): void {
     this.#stop();
-    const nowMs = this.#environment.clock.nowMs();
     const linkError = this.#linkError();
-    for (const request of this.#requests.filter(({ deadlineMs }) => deadlineMs <= nowMs)) request.timeOut(linkError);
+    for (const request of this.#requests.filter(({ deadlineMs }) => deadlineMs <= firedMs)) request.timeOut(linkError);
     this.#fireBy(this.#requests.reduce((min, { deadlineMs }) => Math.min(min, deadlineMs), Number.POSITIVE_INFINITY));
   }
 }

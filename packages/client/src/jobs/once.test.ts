@@ -144,10 +144,12 @@ test('another instance retries a canceled job', async (context) => {
 
 test('a job that is canceled while its start is recorded does not run', async (context) => {
   const harness = await Harness.start(context, 1);
-  const { client } = await harness.client();
+  const { client, network } = await harness.client();
   const controller = new AbortController();
-  const txn = client.txn.bind(client);
-  client.txn = async (...call) => txn(...call).finally(() => controller.abort());
+  network.filters.toMember = (message) => {
+    if (message.type === 'mutate' && Buffer.from(message.operation).includes('running')) controller.abort();
+    return true;
+  };
   await assert.rejects(
     once(client, 'job', () => 1, { signal: controller.signal }),
     { code: 'CANCELLED' },

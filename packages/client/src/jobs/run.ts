@@ -2,11 +2,11 @@ import { limits, processName } from '@conclave/protocol';
 import { abortSignal, check, checkSize, integer, type Rules, shortText } from '../argument.ts';
 import { sleep } from '../call.ts';
 import type { Client } from '../client.ts';
-import { getCore } from '../client-handle.ts';
+import { getCore, getInternals } from '../client-handle.ts';
 import { ConclaveError, canceledError } from '../error.ts';
 import type { Entry } from '../keys/entry.ts';
-import type { TxnStep } from '../keys/txn.ts';
-import type { Lock } from '../lock/handle.ts';
+import { type TxnStep, txn } from '../keys/txn.ts';
+import { type Lock, sessionOf } from '../lock/handle.ts';
 import { ttlRule } from '../session/session.ts';
 import { toBytes } from '../text.ts';
 import { createHoldContext, type HoldContext, isAbortError } from './hold-context.ts';
@@ -174,7 +174,15 @@ async function recordOutcome(client: Client, plan: RunPlan, outcome: JobOutcome)
 
 /** Applies the steps, or rejects with LOCK_LOST if another instance may have taken over the job. */
 export async function writeGuarded(client: Client, lock: Lock, steps: readonly TxnStep[]): Promise<void> {
-  const { ok } = await client.txn({ if: [lock.guard()], then: steps }, { timeoutMs: writeTimeoutMs });
+  const { core, space } = getInternals(client);
+  const request = { if: [lock.guard()], then: steps };
+  // The client's default session may have a shorter TTL, which is too short for this process.
+  const { ok } = await txn(core, space, request, { timeoutMs: writeTimeoutMs }, sessionOf(lock)).catch(
+    (error: unknown) => {
+      lock.assertHeld();
+      throw error;
+    },
+  );
   if (!ok) throw new ConclaveError('LOCK_LOST', `the job's lock ${lock.name} was lost`);
 }
 

@@ -25,6 +25,7 @@ import { type WriteOptions, writeRules } from '../call.ts';
 import type { ClientCore } from '../client-core.ts';
 import { ConclaveError } from '../error.ts';
 import type { Guard } from '../session/hold.ts';
+import type { SessionIdentity } from '../session/identity.ts';
 import { leaseRule, resolveLease, type Session, sessionRule } from '../session/session.ts';
 import { toValue } from '../text.ts';
 import { type Entry, toEntry, toEntryOrNull } from './entry.ts';
@@ -141,6 +142,7 @@ export async function txn<const Then extends readonly TxnStep[], const Else exte
   space: KeySpace,
   request: TxnRequest<Then, Else>,
   options: WriteOptions,
+  session?: SessionIdentity,
 ): Promise<TxnDone<Then, Else>> {
   checkPart('request', request, requestRules);
   check('then', request.then, array);
@@ -157,7 +159,7 @@ export async function txn<const Then extends readonly TxnStep[], const Else exte
   const [then, otherwise] = [[...request.then], [...(request.else ?? [])]];
   const result = isReadOnly(operation)
     ? (await core.query('txn', operation, options)).result
-    : await core.mutate('txn', operation, options);
+    : await core.mutate('txn', operation, options, session);
   const steps: readonly TxnStep[] = result.succeeded ? then : otherwise;
   const results = steps.map((step, index) => toStepResult(step, result.results[index], space));
   // Each result matches the type of its step, which the compiler cannot infer through `map`.

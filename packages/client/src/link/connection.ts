@@ -43,6 +43,8 @@ export interface ConnectionListener {
   opened(): void;
   /** Builds the hello just before it is sent, so that its session epochs are current. */
   hello(): Hello;
+  /** Returns whether a session or hold has passed its deadline, but has not been ended yet. */
+  isOverdue(): boolean;
   beforeFrame(): void;
   welcomed(welcome: Welcome, helloSentMs: number): void;
   message(message: MemberMessage): void;
@@ -58,12 +60,18 @@ export class Connection {
   readonly #writer: FrameWriter;
   readonly #socket: Socket;
   #state: 'opening' | 'greeting' | 'open' | 'ended' = 'opening';
+  readonly #startedMs: number;
   #helloSentMs = 0;
+  /** Messages that wait for the end of this turn, or `null` if messages are handled as they arrive. */
+  #postponed: MemberMessage[] | null = null;
+  /** The shortest round trip so far. A busy member, a slow lookup or a blocked event loop only lengthen some. */
+  roundTripMs = 0;
 
   constructor(environment: Environment, url: string, listener: ConnectionListener) {
     this.url = url;
     this.#environment = environment;
     this.#listener = listener;
+    this.#startedMs = environment.clock.nowMs();
     this.#writer = new FrameWriter(environment.timers, (frame) => {
       if (this.#state !== 'ended') this.#socket.send(frame);
     });
@@ -71,6 +79,7 @@ export class Connection {
       opened: () => this.#opened(),
       received: (frame) => this.#received(frame),
       closed: (reason, isPermanent = false) => {
+        this.#handlePostponed();
         this.end({ kind: isPermanent ? 'rejected' : 'broken', reason, error: null, retryAfterMs: 0 });
       },
     });
@@ -112,9 +121,28 @@ export class Connection {
 
   #received(frame: Uint8Array): void {
     if (this.#state === 'ended') return;
-    this.#listener.beforeFrame();
+    // The renewal may be among the frames that piled up while the event loop was blocked. Other messages can run the
+    // application's code, so they wait until the deadlines have been checked (P3).
+    if (this.#postponed === null && this.#state === 'open' && this.#listener.isOverdue()) {
+      this.#postponed = [];
+      this.#environment.timers.soon(() => this.#handlePostponed());
+    }
+    this.#handleAll(() => decodeMemberFrame(frame));
+  }
+
+  #handlePostponed(): void {
+    const messages = this.#postponed;
+    this.#postponed = null;
+    if (messages !== null && this.#state !== 'ended') this.#handleAll(() => messages);
+  }
+
+  #handleAll(read: () => readonly MemberMessage[]): void {
+    if (this.#postponed === null) this.#listener.beforeFrame();
     try {
-      for (const message of decodeMemberFrame(frame)) this.#handle(message);
+      for (const message of read()) {
+        if (this.#postponed === null || message.type === 'keepaliveResponse') this.#handle(message);
+        else this.#postponed.push(message);
+      }
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
       this.end(endByError(error, 0));
@@ -133,8 +161,10 @@ export class Connection {
     }
     if (this.#state !== 'greeting') throw new ProtocolError('PROTOCOL', 'received a second welcome');
     this.#state = 'open';
+    const helloSentMs = this.#helloSentMs;
+    this.roundTripMs = Math.min(helloSentMs - this.#startedMs, this.#environment.clock.nowMs() - helloSentMs);
     this.#writer.maxFrameBytes = message.maxFrameBytes;
-    this.#listener.welcomed(message, this.#helloSentMs);
+    this.#listener.welcomed(message, helloSentMs);
   }
 }
 

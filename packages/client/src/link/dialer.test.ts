@@ -58,6 +58,7 @@ class Scenario {
       welcomeTimeoutMs: () => 5_000,
       maxDeferMs: () => 0,
       claimSessions: () => [],
+      isOverdue: () => false,
       beforeFrame: () => {},
       stateChanged: () => {},
       refused: () => {},

@@ -1,4 +1,5 @@
 import { bounds } from '../bounds.ts';
+import { startTimeout } from '../call.ts';
 import type { Cancel, Environment } from '../environment.ts';
 import { type Connection, type ConnectionEnd, endByClient } from './connection.ts';
 import { backoffMs, type Endpoints } from './endpoints.ts';
@@ -135,17 +136,12 @@ export class Dialer {
 
   /** Starts the welcome timer. It doubles after each timeout, because the member may just be busy with new clients. */
   #awaitWelcome(connection: Connection): void {
-    const { timers } = this.#environment;
     const scaledMs = this.#options.welcomeTimeoutMs() * 2 ** Math.min(this.#lateWelcomes, 16);
     const welcomeTimeoutMs = Math.min(scaledMs, bounds.maxWelcomeMs);
     this.#cancelTimer();
-    this.#timer = timers.after(welcomeTimeoutMs, () => {
-      // After a process pause, the welcome may be waiting in the socket. Let it be read first.
-      timers.soon(() => {
-        if (this.#handshaking !== connection) return;
-        this.#lateWelcomes++;
-        connection.end(endByClient(`no welcome within ${Math.round(welcomeTimeoutMs)} ms`));
-      });
+    this.#timer = startTimeout(this.#environment, welcomeTimeoutMs, () => {
+      this.#lateWelcomes++;
+      connection.end(endByClient(`no welcome within ${Math.round(welcomeTimeoutMs)} ms`));
     });
   }
 

@@ -23,6 +23,7 @@ const linkDefaults = {
   unauthenticated: () => {},
   maxDeferMs: () => 0,
   claimSessions: () => [],
+  isOverdue: () => false,
   beforeFrame: () => {},
   stateChanged: () => {},
   refused: () => {},
@@ -155,6 +156,19 @@ test('without a quorum, every timeout says so, and blames no address', async (co
     const calls = [client.get('k', { timeoutMs }), client.put('k', 'w', { timeoutMs }), client.session({ timeoutMs })];
     await Promise.all(calls.map(async (call) => assert.rejects(call, /^(?!.*ws:).*no leader/)));
   }
+});
+
+test('a timeout names the lost quorum if only the refusal of a hello shows it', async (context) => {
+  const harness = await Harness.start(context);
+  const { client, network } = await harness.client();
+  await client.put('k', 'v');
+  const survivor = harness.cluster.ids.find((id) => id !== network.current?.memberId);
+  network.cutOff();
+  network.current?.cut();
+  for (const id of harness.cluster.ids) if (id !== survivor) await harness.cluster.kill(id);
+  await harness.sleep(3_000);
+  network.down.delete(survivor as number);
+  await assert.rejects(client.get('k', { timeoutMs: 2_000 }), /^(?!.*ws:).*there is no leader/);
 });
 
 test('a lasting outage is reported to onError with its reason, ever more rarely, and a short one is not', async (context) => {

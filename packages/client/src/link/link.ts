@@ -26,6 +26,8 @@ export interface LinkListener extends MoveListener {
   /** A new connection is ready. The member has no state from the previous one. */
   connected?(welcome: Welcome, helloSentMs: number): void;
   disconnected?(): void;
+  /** A member has refused the hello, because it has no quorum. */
+  refusedWithoutQuorum?(): void;
   /** Follows `disconnected` and `connected` if the client has replaced a working connection. */
   moved?(): void;
   /** Returns true if the message was consumed, which hides it from later listeners. */
@@ -43,6 +45,7 @@ export interface LinkOptions {
   /** Returns how long the client can wait before it reconnects, so that more urgent clients go first. */
   readonly maxDeferMs: () => number;
   readonly claimSessions: () => readonly SessionClaim[];
+  readonly isOverdue: () => boolean;
   readonly beforeFrame: () => void;
   readonly stateChanged: (state: ClientState, error: ConclaveError | null) => void;
   /** Called when every address has rejected this client permanently. The link keeps trying. */
@@ -167,6 +170,18 @@ export class Link {
     this.#connection?.flush();
   }
 
+  /** Records that a response has arrived for a request that was sent at `sentMs`. */
+  responded(sentMs: number): void {
+    const connection = this.#connection;
+    if (connection === null) return;
+    connection.roundTripMs = Math.min(connection.roundTripMs, this.#environment.clock.nowMs() - sentMs);
+  }
+
+  /** Returns how long to wait for a response: `limitMs`, or longer if the network is too slow for that. */
+  patienceMs(limitMs: number): number {
+    return Math.max(limitMs, 2 * (this.#connection?.roundTripMs ?? 0));
+  }
+
   /** Stops deferring a reconnect, because the application is waiting. */
   hurry(): void {
     this.#dialer.hurry();
@@ -208,6 +223,7 @@ export class Link {
         credentials: token,
         sessions: isMove ? [] : this.#options.claimSessions(),
       }),
+      isOverdue: this.#options.isOverdue,
       beforeFrame: () => {
         if (connection === this.#connection) this.#lastReceivedMs = this.#environment.clock.nowMs();
         this.#options.beforeFrame();
@@ -354,6 +370,8 @@ export class Link {
     if (this.#state === 'closed') return;
     if (connection !== this.#connection) {
       this.#dialer.failed(connection, end);
+      if (end.error?.details['cause'] === 'no-quorum')
+        for (const listener of this.#listeners) listener.refusedWithoutQuorum?.();
       if (this.#endpoints.areAllRejecting)
         this.#options.rejected(this.#endpoints.lastError ?? endError(connection.url, end));
       else if (this.#endpoints.areAllRefusing) this.#options.refused();

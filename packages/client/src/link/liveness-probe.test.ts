@@ -38,6 +38,7 @@ function startProbe(silenceMs: () => number | null, isWaiting = (): boolean => t
     leave: () => void disconnects.push(Math.round(nowMs)),
     send: (message: ClientMessage) => void sent.push(message),
     flush: () => {},
+    patienceMs: (limitMs: number) => limitMs,
   };
   const clock = { nowMs: () => nowMs, wallMs: () => nowMs };
   const timing = { checkEveryMs: () => 250, isWaiting, silenceMs };

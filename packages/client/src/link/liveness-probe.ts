@@ -6,9 +6,14 @@ import type { Link, LinkListener } from './link.ts';
 
 /** Request ID of all probes. The exchange never uses it. */
 const probeId = 0xffff_ffff;
+/** Bounds the backoff for slow transfers: a probe gets at most 32 times its usual time. */
+const maxDoublings = 5;
 const noQuorum = 'the member has no quorum';
 
-type ProbedLink = Pick<Link, 'flush' | 'hasAlternatives' | 'isReady' | 'lastReceivedMs' | 'leave' | 'send'>;
+type ProbedLink = Pick<
+  Link,
+  'flush' | 'hasAlternatives' | 'isReady' | 'lastReceivedMs' | 'leave' | 'patienceMs' | 'send'
+>;
 
 export interface ProbeTiming {
   /** Returns whether the client waits for a response or a grant, and not only for events. */
@@ -33,6 +38,9 @@ export class LivenessProbe implements LinkListener {
   /** Whether the timer is set for the next probe, because nothing can go wrong before it. */
   #isResting = false;
   #probedMs: number | null = null;
+  #connectedMs = 0;
+  /** Connections in a row that went silent right after their welcome. A large value on a slow link does that. */
+  #silences = 0;
   #respondedMs = 0;
   #progressMs = 0;
   #withoutQuorumSinceMs: number | null = null;
@@ -57,19 +65,23 @@ export class LivenessProbe implements LinkListener {
 
   /** True if a member has recently reported that it has no quorum, and none has reported one since. */
   get lacksQuorum(): boolean {
-    return !this.#hasQuorum && this.#environment.clock.nowMs() - this.#noQuorumMs < 2 * bounds.eventSilenceMs;
+    return this.#environment.clock.nowMs() - this.#noQuorumMs < 2 * bounds.eventSilenceMs;
   }
 
   connected({ leaderId }: Pick<Welcome, 'leaderId'>): void {
     this.#setQuorum(leaderId !== null);
     this.#probedMs = null;
-    this.#respondedMs = this.#environment.clock.nowMs();
+    this.#respondedMs = this.#connectedMs = this.#environment.clock.nowMs();
     this.#withoutQuorumSinceMs = null;
     this.#schedule();
   }
 
   disconnected(): void {
     this.close();
+  }
+
+  refusedWithoutQuorum(): void {
+    this.#noQuorumMs = this.#environment.clock.nowMs();
   }
 
   close(): void {
@@ -115,7 +127,9 @@ export class LivenessProbe implements LinkListener {
 
   #setQuorum(hasQuorum: boolean): void {
     this.#hasQuorum = hasQuorum;
-    if (hasQuorum) this.#quorumMs = this.#environment.clock.nowMs();
+    if (!hasQuorum) return;
+    this.#quorumMs = this.#environment.clock.nowMs();
+    this.#noQuorumMs = Number.NEGATIVE_INFINITY;
   }
 
   /** Members without a quorum still accept connections and watches, so nothing else would explain the silence. */
@@ -153,6 +167,8 @@ export class LivenessProbe implements LinkListener {
   /** The socket has been read since `readMs`. Later silence may be the application's doing. */
   #check(readMs: number): void {
     const limitMs = this.#link.isReady ? this.#timing.silenceMs() : null;
+    const settledMs = this.#connectedMs + this.#link.patienceMs(limitMs ?? bounds.responseSilenceMs);
+    if (this.#probedMs === null && readMs > settledMs) this.#silences = 0;
     if (limitMs === null) {
       this.#probedMs = null;
       return;
@@ -165,13 +181,18 @@ export class LivenessProbe implements LinkListener {
   #probe(halfLimitMs: number, nowMs: number): string | null {
     const probedMs = this.#probedMs;
     const silentMs = nowMs - this.#link.lastReceivedMs;
-    if (probedMs !== null && Math.min(silentMs, nowMs - probedMs) >= halfLimitMs) {
+    // Two members can fail in quick succession, so the first silence does not count.
+    const doublings = Math.min(Math.max(0, this.#silences - 1), maxDoublings);
+    const patienceMs = this.#link.patienceMs(halfLimitMs);
+    const probeLimitMs = patienceMs * 2 ** doublings;
+    if (probedMs !== null && Math.min(silentMs, nowMs - probedMs) >= probeLimitMs) {
+      this.#silences++;
       return `the member was silent for ${Math.round(silentMs)} ms`;
     }
     // A member that sends events but never responds is unusable too.
-    if (probedMs !== null && nowMs - probedMs >= 4 * halfLimitMs) return 'the member does not respond to requests';
+    if (probedMs !== null && nowMs - probedMs >= 4 * probeLimitMs) return 'the member does not respond to requests';
     const noQuorumSinceMs = this.#withoutQuorumSinceMs;
-    if (noQuorumSinceMs !== null && nowMs - noQuorumSinceMs >= halfLimitMs && this.#link.hasAlternatives)
+    if (noQuorumSinceMs !== null && nowMs - noQuorumSinceMs >= patienceMs && this.#link.hasAlternatives)
       return noQuorum;
     // Frequent probes notice the end of an ordinary election before a mirror counts as stale.
     const isElecting = !this.#hasQuorum && this.#reportAtMs !== Number.POSITIVE_INFINITY;

@@ -119,6 +119,10 @@ export function toHeldLocks(session: SessionIdentity, heldLocks: readonly Held[]
   });
 }
 
+export function sessionOf(held: Held): SessionIdentity | undefined {
+  return grants.get(held)?.session;
+}
+
 interface CachedProof {
   readonly jwt: string;
   readonly untilMs: number;

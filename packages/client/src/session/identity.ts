@@ -8,7 +8,7 @@ import {
   wireLimits,
 } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
-import { createDeferred, type Deadline, noDeadline } from '../call.ts';
+import { createDeferred, type Deadline, noDeadline, startTimeout } from '../call.ts';
 import type { Environment } from '../environment.ts';
 import { asConclaveError, ConclaveError } from '../error.ts';
 import {
@@ -303,7 +303,7 @@ export class SessionIdentity implements MutationSession {
   /** Waits briefly for the response, to close the new session cleanly. Otherwise it expires after its TTL. */
   #abandonOpening(): void {
     if (!this.#exchange.isConnected) return this.#opening.abort();
-    const cancelTimer = this.#environment.timers.after(bounds.closeTimeoutMs, () => this.#opening.abort());
+    const cancelTimer = startTimeout(this.#environment, bounds.closeTimeoutMs, () => this.#opening.abort());
     void this.#closed.promise.then(cancelTimer);
   }
 

@@ -1,4 +1,5 @@
 import { keepaliveBatchMs, limits, wireLimits } from '@conclave/protocol';
+import { bounds } from '../bounds.ts';
 import type { Deadline } from '../call.ts';
 import type { Cancel, Environment } from '../environment.ts';
 import type { Exchange } from '../exchange/exchange.ts';
@@ -58,7 +59,9 @@ export class KeepaliveLoop {
   }
 
   sessionAdded(): void {
-    this.#stopSleepDetection ??= this.#sleepDetector.subscribe((sleptMs) => this.#handleSleep(sleptMs));
+    this.#stopSleepDetection ??= this.#sleepDetector.subscribe((sleptMs, blockedMs) =>
+      this.#handlePause(sleptMs, blockedMs),
+    );
     // The new session may have the shortest TTL.
     this.#renewWithin(this.#intervalMs);
   }
@@ -84,6 +87,12 @@ export class KeepaliveLoop {
     this.#stopSleepDetection = null;
   }
 
+  /** Whether `checkDeadlines` would end a session or a hold. */
+  get isOverdue(): boolean {
+    const nowMs = this.#environment.clock.nowMs();
+    return nowMs >= this.#timerAtMs && [...this.#sessions].some(({ liveness }) => liveness.nextCheckMs(nowMs) <= nowMs);
+  }
+
   checkDeadlines(): void {
     const nowMs = this.#environment.clock.nowMs();
     for (const { liveness } of this.#sessions) liveness.checkDeadlines(nowMs);
@@ -107,17 +116,23 @@ export class KeepaliveLoop {
     // Round up, because timers truncate to whole milliseconds and would fire early.
     this.#cancelTimer = timers.after(Math.max(1, Math.ceil(atMs - nowMs)), () => {
       this.#cancelTimer = null;
-      this.checkDeadlines();
-      if (this.#exchange.isConnected && clock.nowMs() >= this.#dueMs) void this.#renew();
-      this.#schedule();
+      this.#renewIfDue(0);
     });
   }
 
-  #handleSleep(sleptMs: number): void {
+  #renewIfDue(withinMs: number): void {
+    this.checkDeadlines();
+    if (this.#exchange.isConnected && this.#environment.clock.nowMs() + withinMs >= this.#dueMs) void this.#renew();
+    this.#schedule();
+  }
+
+  #handlePause(sleptMs: number, blockedMs: number): void {
     const nowMs = this.#environment.clock.nowMs();
     for (const { liveness, ttlMs } of this.#sessions) if (sleptMs >= ttlMs / 2) liveness.lease.suspect(nowMs);
-    this.checkDeadlines();
-    this.#renewWithin(0);
+    if (sleptMs >= bounds.sleepCheckMs) this.#dueMs = nowMs;
+    // The event loop may be blocked for as long again, and the keepalive must not wait for that. One that a timer has
+    // just sent is enough.
+    this.#renewIfDue(Math.min(blockedMs, nowMs - this.#lastSentMs));
   }
 
   async #renew(): Promise<void> {
@@ -143,15 +158,20 @@ export class KeepaliveLoop {
       // Members respond to keepalives in batches. Counting from the response keeps the clients of a batch in step,
       // which makes their keepalives about 20% cheaper for the member.
       this.#renewWithin(this.#intervalMs - keepaliveBatchMs(this.shortestTtlMs));
+      const find = (lease: number): SessionIdentity | undefined => sessions.find(({ id }) => id === lease);
       for (const { lease, ttlMs } of result.leases) {
-        const session = sessions.find(({ id }) => id === lease);
-        if (ttlMs === null) session?.ended('expired');
-        else session?.renewed(ttlMs, result.defaultTtlMs, sentMs);
+        if (ttlMs === null) find(lease)?.ended('expired');
+        else find(lease)?.liveness.lease.confirm(sentMs);
       }
       // `lost` is null if the member lags too far behind to know.
-      if (result.lost === null) return this.#confirmByQuery(holds, deadline);
-      for (const index of result.lost) holds[index]?.end('revoked');
-      for (const hold of holds) hold.lease.confirm(sentMs);
+      if (result.lost !== null) {
+        for (const index of result.lost) holds[index]?.end('revoked');
+        for (const hold of holds) hold.lease.confirm(sentMs);
+      }
+      // This checks the deadlines, so all of them must have moved first.
+      for (const { lease, ttlMs } of result.leases)
+        if (ttlMs !== null) find(lease)?.renewed(ttlMs, result.defaultTtlMs, sentMs);
+      if (result.lost === null) this.#confirmByQuery(holds, deadline);
     } catch {
       this.#isFailing = true;
       this.#renewWithin(this.#intervalMs / 4);

@@ -1,5 +1,6 @@
 import { limits, type MemberMessage, type SessionClaim, type Welcome, wireLimits } from '@conclave/protocol';
 import { bounds } from '../bounds.ts';
+import { startTimeout } from '../call.ts';
 import type { Environment } from '../environment.ts';
 import { ConclaveError, clientClosedError } from '../error.ts';
 import type { Exchange } from '../exchange/exchange.ts';
@@ -12,7 +13,7 @@ import type { SleepDetector } from './sleep-detector.ts';
 /** All sessions of a client. Claims them on each new connection and routes the member's pushes to them. */
 export class Sessions implements LinkListener {
   readonly #environment: Environment;
-  readonly #link: Pick<Link, 'leave'>;
+  readonly #link: Pick<Link, 'leave' | 'patienceMs'>;
   readonly #exchange: Exchange;
   readonly #metadata: SessionOptions['metadata'];
   readonly #onCreated: () => void;
@@ -26,7 +27,7 @@ export class Sessions implements LinkListener {
 
   constructor(
     environment: Environment,
-    link: Pick<Link, 'leave'>,
+    link: Pick<Link, 'leave' | 'patienceMs'>,
     exchange: Exchange,
     sleepDetector: SleepDetector,
     metadata: SessionOptions['metadata'],
@@ -126,6 +127,10 @@ export class Sessions implements LinkListener {
     }
   }
 
+  get isOverdue(): boolean {
+    return this.#keepalives.isOverdue;
+  }
+
   checkDeadlines(): void {
     this.#keepalives.checkDeadlines();
   }
@@ -156,9 +161,9 @@ export class Sessions implements LinkListener {
   /** The hello of a move claims nothing, because a claim would fence the connection that is still in use. */
   moved(): void {
     // A member that lags answers probes, but completes no claim until it has caught up.
-    const limitMs = Math.min(bounds.responseSilenceMs, this.shortestTtlMs / 4);
+    const limitMs = this.#link.patienceMs(Math.min(bounds.responseSilenceMs, this.shortestTtlMs / 4));
     for (const session of this.#sessions) {
-      const cancel = this.#environment.timers.after(limitMs, () =>
+      const cancel = startTimeout(this.#environment, limitMs, () =>
         this.#link.leave('the member did not resume a session'),
       );
       void session.resume().then(() => {

@@ -1,20 +1,21 @@
 import { bounds } from '../bounds.ts';
 import type { Cancel, Clock, Environment } from '../environment.ts';
 
-/** Receives how much further the wall clock advanced than the monotonic clock. */
-type SleepListener = (sleptMs: number) => void;
+/** Receives how much further the wall clock advanced than the monotonic clock, and how late the check was. */
+type SleepListener = (sleptMs: number, blockedMs: number) => void;
 
 /** Keyed by clock, because the clients of a process share their clock but not their environment. */
 const detectors = new WeakMap<Clock, SleepDetector>();
 
 /**
- * Detects that the machine was suspended. The monotonic clock may stop during that time, while the cluster's TTLs keep
- * running. The detector polls often, so all clients of a process share one.
+ * Detects that the machine was suspended or the event loop was blocked. The monotonic clock may stop during a suspend,
+ * while the cluster's TTLs keep running. The detector polls often, so all clients of a process share one.
  */
 export class SleepDetector {
   readonly #environment: Environment;
   readonly #listeners = new Set<SleepListener>();
   #timer: Cancel | null = null;
+  #stopTurns: Cancel | undefined;
   #nowMs = 0;
   #wallMs = 0;
 
@@ -35,22 +36,36 @@ export class SleepDetector {
     if (this.#timer === null) {
       this.#measureSleep();
       this.#schedule();
+      // An application that yields with `setImmediate` can resume before any timer has run.
+      this.#stopTurns = this.#environment.timers.everyTurn?.(() => {
+        if (this.#blockedMs >= bounds.sleepCheckMs) this.#check();
+      });
     }
     return () => {
       this.#listeners.delete(listener);
       if (this.#listeners.size > 0) return;
       this.#timer?.();
       this.#timer = null;
+      this.#stopTurns?.();
     };
   }
 
+  get #blockedMs(): number {
+    return this.#environment.clock.nowMs() - this.#nowMs - bounds.sleepCheckMs;
+  }
+
   #schedule(): void {
-    this.#timer = this.#environment.timers.after(bounds.sleepCheckMs, () => {
-      const sleptMs = this.#measureSleep();
-      this.#schedule();
-      // Smaller differences come from clock adjustments or from the time between the two readings.
-      if (sleptMs >= bounds.sleepCheckMs) for (const listener of this.#listeners) listener(sleptMs);
-    });
+    this.#timer?.();
+    this.#timer = this.#environment.timers.after(bounds.sleepCheckMs, () => this.#check());
+  }
+
+  #check(): void {
+    const blockedMs = this.#blockedMs;
+    const sleptMs = this.#measureSleep();
+    this.#schedule();
+    // Smaller differences come from clock adjustments or from the time between the two readings.
+    if (Math.max(sleptMs, blockedMs) < bounds.sleepCheckMs) return;
+    for (const listener of this.#listeners) listener(sleptMs, blockedMs);
   }
 
   #measureSleep(): number {

@@ -1,15 +1,18 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { Harness } from '../../testing/harness.ts';
 import { TestNetwork } from '../../testing/network.ts';
+import type { Client } from '../client.ts';
 import { createClient } from '../connect.ts';
 import type { Timers } from '../environment.ts';
+import { once } from '../jobs.ts';
 
 /** A client's event loop whose phases the test runs, in the order of Node.js, once it has become slow. */
 class SlowLoop implements Timers {
   isSlow = false;
   readonly dueTimers = new Set<() => void>();
   readonly immediates: (() => void)[] = [];
+  readonly everyTurnCallbacks = new Set<() => void>();
   readonly #timers: Timers;
 
   constructor(timers: Timers) {
@@ -28,6 +31,11 @@ class SlowLoop implements Timers {
     if (this.isSlow) this.immediates.push(run);
     else this.#timers.soon(run);
   }
+
+  readonly everyTurn = (run: () => void): (() => void) => {
+    this.everyTurnCallbacks.add(run);
+    return () => this.everyTurnCallbacks.delete(run);
+  };
 }
 
 for (const stepMs of [2_000, 4_000, 4_490, 5_000]) {
@@ -116,3 +124,107 @@ for (const phases of phaseOrders) {
     }
   });
 }
+
+type Phase = 'timers' | 'sockets' | 'immediates' | 'step';
+
+interface SlowProcess {
+  readonly harness: Harness;
+  readonly network: TestNetwork;
+  readonly client: Client;
+  /** Runs the phases in order. A step blocks the event loop for `stepMs`. */
+  readonly run: (stepMs: number, phases: readonly Phase[]) => Promise<void>;
+}
+
+async function startSlowProcess(context: TestContext): Promise<SlowProcess> {
+  const harness = await Harness.start(context, 1);
+  const network = new TestNetwork(harness.cluster);
+  const loop = new SlowLoop(network.environment.timers);
+  const { endpoints } = harness.cluster;
+  const client = await createClient({ ...network.environment, timers: loop }, { endpoints });
+  const run = async (stepMs: number, phases: readonly Phase[]): Promise<void> => {
+    let readSockets = network.holdBack();
+    const actions = {
+      step: async () => harness.sleep(stepMs),
+      timers: () => {
+        for (const timer of loop.dueTimers) if (loop.dueTimers.delete(timer)) timer();
+      },
+      sockets: () => {
+        readSockets();
+        readSockets = network.holdBack();
+      },
+      immediates: () => {
+        for (const immediate of [...loop.everyTurnCallbacks, ...loop.immediates.splice(0)]) immediate();
+      },
+    };
+    loop.isSlow = true;
+    for (const phase of phases) {
+      await actions[phase]();
+      for (let i = 0; i < 50; i++) await Promise.resolve();
+    }
+    loop.isSlow = false;
+    readSockets();
+    actions.immediates();
+    actions.timers();
+  };
+  return { harness, network, client, run };
+}
+
+function repeat(count: number, phases: readonly Phase[]): Phase[] {
+  return Array.from({ length: count }, () => phases).flat();
+}
+
+/** The phases of Node.js, from the first step of a job. See docs/internals/lock-safety.md#a-slow-event-loop. */
+const yields: Readonly<Record<string, readonly Phase[]>> = {
+  setImmediate: ['step', 'immediates', ...repeat(4, ['step', 'timers', 'sockets', 'immediates'])],
+  setTimeout: ['step', 'immediates', 'timers', ...repeat(4, ['step', 'sockets', 'immediates', 'timers'])],
+  'quick I/O': repeat(3, ['step', 'immediates', 'timers', 'step', 'sockets', 'immediates', 'timers']),
+};
+
+for (const [name, phases] of Object.entries(yields)) {
+  test(`a job that awaits ${name} once in each third of the TTL keeps its locks`, async (context) => {
+    const { client, harness, run } = await startSlowProcess(context);
+    await using _ = client;
+    // Its progress precedes the responses to keepalives.
+    await client.mirror('k');
+    const locks = [await client.lock('long'), await client.lock('short', { ttlMs: 9_000 })];
+    for (const idleMs of [0, 2_500]) {
+      await harness.sleep(idleMs);
+      await run(3_000, phases);
+      for (const lock of locks) lock.assertHeld();
+    }
+  });
+}
+
+test('an overdue lock is lost before other messages are handled, unless a renewal is among them', async (context) => {
+  const { client, harness, network, run } = await startSlowProcess(context);
+  await using _ = client;
+  const { client: other } = await harness.client();
+  const lock = await client.lock('job', { ttlMs: 3_000 });
+  const mirror = await client.mirror('k');
+  const wasAborted: boolean[] = [];
+  mirror.on('change', () => wasAborted.push(lock.signal.aborted));
+  network.current?.silence('to-member');
+  await Promise.all([run(1_000, ['step', 'timers', 'step', 'step', 'sockets', 'immediates']), other.put('k', 'v')]);
+  assert.deepEqual(wasAborted, [true]);
+});
+
+test('a call does not time out if only a blocked event loop has delayed it', async (context) => {
+  const { client, harness, run } = await startSlowProcess(context);
+  await using _ = client;
+  const { client: other } = await harness.client();
+  const mirror = await client.mirror('k');
+  const lock = await client.lock('job', { ttlMs: 60_000 });
+  const { revision } = await other.get('k').then(async () => other.put('k', 'first'));
+  const options = { timeoutMs: 1_000 };
+  const slow = run(2_000, repeat(3, ['step', 'immediates', 'timers', 'sockets']));
+  const calls = [client.get('k', options), mirror.waitFor(revision + 2, options), lock.release(options)];
+  await Promise.all([slow, ...calls, other.put('k', 'second').then(async () => other.put('k', 'third'))]);
+});
+
+test('a job records its start and outcome while other work blocks the loop for a third of its TTL', async (context) => {
+  const { client, network, run } = await startSlowProcess(context);
+  await using _ = client;
+  const slow = run(12_000, repeat(10, ['step', 'immediates', 'timers', 'sockets']));
+  const [{ state }] = await Promise.all([once(client, 'report', () => 1, { ttlMs: 36_000 }), slow]);
+  assert.deepEqual([state, network.errors], ['done', []]);
+});

@@ -123,7 +123,7 @@ export class ClientConnection {
     this.#state = 'handshake';
     const respond = (reply: Reply): void => {
       if (reply.type === 'sessionsResumed') this.#welcome(version, reply.sessions);
-      else this.client.end(new ProtocolError('UNAVAILABLE', 'no leader confirmed the sessions'), leaderlessRetryMs);
+      else this.client.end(this.#unavailable('no leader confirmed the sessions'), leaderlessRetryMs);
     };
     service.authenticate(this.client, hello, () =>
       service.submit(this.client, { type: 'sessionResume', id: 1, sessions: hello.sessions }, { bytes, respond }),
@@ -160,7 +160,13 @@ export class ClientConnection {
     if (this.#state === 'new')
       return client.abort(new ProtocolError('PROTOCOL', `no hello within ${bounds.helloTimeoutMs} ms`));
     const message = `the ${client.state === 'new' ? 'credentials' : 'sessions'} could not be confirmed in time`;
-    client.abort(new ProtocolError('UNAVAILABLE', message), leaderlessRetryMs);
+    client.abort(this.#unavailable(message), leaderlessRetryMs);
+  }
+
+  /** A client that gets no welcome cannot ask for the quorum with a ping. */
+  #unavailable(message: string): ProtocolError {
+    const details = this.#services.service.hasQuorum ? {} : { cause: 'no-quorum' };
+    return new ProtocolError('UNAVAILABLE', message, 'not-applied', details);
   }
 
   notify(notice: Notice): void {
