@@ -81,7 +81,7 @@ export class Firefox implements AsyncDisposable {
         () => expression,
         pollMs,
       ).catch(async (cause: unknown) => {
-        throw new Error(`the tab shows ${await evaluate('location.href + "\\n" + document.body.innerText')}`, {
+        throw new Error(`the tab shows ${String(await evaluate('location.href + "\\n" + document.body.innerText'))}`, {
           cause,
         });
       });
