@@ -9,7 +9,7 @@ import { putShare } from '@conclave/member/src/replication/memory-monitor.ts';
 import { type Operation, rangeQuery, type Welcome } from '@conclave/protocol';
 import { adminSocketPath } from '@conclave/server/src/clients/admin-socket.ts';
 import { createAuthority, issueCertificate, type KeyedCertificate } from '@conclave/server/src/tls/certificates.ts';
-import { Child } from '../processes/child.ts';
+import { Child, type ChildOptions } from '../processes/child.ts';
 import { conclaveArguments } from '../processes/conclave-program.ts';
 import { waitTimeoutMs } from '../processes/process-cluster.ts';
 import { stablePorts } from '../processes/stable-ports.ts';
@@ -33,6 +33,9 @@ export interface MemberOptions {
   readonly program?: string | undefined;
   /** Additional flags of Node.js. */
   readonly nodeFlags?: readonly string[];
+  /** Additional flags of `conclave server`. The default sets the log level to `warn`. */
+  readonly flags?: readonly string[];
+  readonly process?: ChildOptions;
 }
 
 /** A turn of the event loop is measured in CPU time, so that other processes do not lengthen it. */
@@ -98,7 +101,8 @@ export class MeasuredMember implements AsyncDisposable {
   /** The revision of the stored keys. */
   revision = 1;
   readonly port: number;
-  readonly #child: Child;
+  readonly peerPort: number;
+  readonly child: Child;
   readonly #directory = temporaryDirectory();
   readonly #data = join(this.#directory.path, 'data');
   readonly #tokens = new Map<string, string>();
@@ -108,21 +112,23 @@ export class MeasuredMember implements AsyncDisposable {
   #reportsHistory = false;
 
   private constructor(
-    [port = 0, peerPort]: readonly number[],
+    [port = 0, peerPort = 0]: readonly number[],
     { cert, key }: KeyedCertificate,
-    { nodeFlags = [], program }: MemberOptions,
+    { flags = ['--log-level=warn'], nodeFlags = [], process, program }: MemberOptions,
   ) {
     this.port = port;
+    this.peerPort = peerPort;
     const pem = join(this.#directory.path, 'tls.pem');
     writeFileSync(pem, key + cert, { mode: 0o600 });
     const args = [
       ['server', '--id=1', '--cluster=amplify', `--member=1=ws://127.0.0.1:${port},ws://127.0.0.1:${peerPort}`],
       [`--tls-cert=${pem}`, `--tls-key=${pem}`, '--plaintext'],
-      [`--data=${this.#data}`, '--etcd', '--enforce-access', '--no-throttle', '--log-level=warn'],
+      [`--data=${this.#data}`, '--etcd', '--enforce-access', '--no-throttle'],
       `--memory-budget=${memoryBudgets.min / 2 ** 20}MiB`,
+      flags,
     ].flat();
     const command = program === undefined ? conclaveArguments(args) : [program, ...args];
-    this.#child = new Child([...reportingFlags, ...nodeFlags, ...command], { env });
+    this.child = new Child([...reportingFlags, ...nodeFlags, ...command], { env, ...process });
   }
 
   static async start(options: MemberOptions): Promise<MeasuredMember> {
@@ -139,7 +145,7 @@ export class MeasuredMember implements AsyncDisposable {
 
   async #setUp(): Promise<void> {
     const isReady = async (): Promise<boolean | undefined> => (await this.get('/readyz').catch(() => null))?.ok;
-    await waitFor(isReady, waitTimeoutMs, () => this.#child.output(), 50);
+    await waitFor(isReady, waitTimeoutMs, () => this.child.output(), 50);
     const endpoints = [`unix:${adminSocketPath(this.#data)}`];
     await using host = await connect({ endpoints, timeoutMs: waitTimeoutMs });
     for (const [name, grants] of Object.entries(roles)) {
@@ -157,7 +163,7 @@ export class MeasuredMember implements AsyncDisposable {
 
   /** The end of the log. */
   get output(): string {
-    return this.#child.output();
+    return this.child.output();
   }
 
   tokenOf(principal: Principal): string {
@@ -250,12 +256,12 @@ export class MeasuredMember implements AsyncDisposable {
   }
 
   async #report(signal: NodeJS.Signals): Promise<number[]> {
-    this.#child.signal(signal);
-    return (await this.#child.line(new RegExp(`^${++this.#reports} `), waitTimeoutMs)).split(' ').slice(1).map(Number);
+    this.child.signal(signal);
+    return (await this.child.line(new RegExp(`^${++this.#reports} `), waitTimeoutMs)).split(' ').slice(1).map(Number);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     using _directory = this.#directory;
-    await this.#child[Symbol.asyncDispose]();
+    await this.child[Symbol.asyncDispose]();
   }
 }

@@ -11,7 +11,7 @@ import {
 import type { MemberPorts, Target } from './attack.ts';
 
 /** WebSocket opcodes (RFC 6455, section 5.2). */
-export const opcodes = { continuation: 0x0, binary: 0x2, ping: 0x9, pong: 0xa } as const;
+export const opcodes = { continuation: 0x0, binary: 0x2, close: 0x8, ping: 0x9, pong: 0xa } as const;
 const finalBit = 0x80;
 const maskBit = 0x80;
 

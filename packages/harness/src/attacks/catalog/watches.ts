@@ -7,7 +7,7 @@ import { mutate } from './mutation.ts';
 const busyPrefix = Buffer.from('hostile-watch/');
 const allUserKeys = { key: new Uint8Array(), end: new Uint8Array() };
 
-function buildWatch(id: number, options: Pick<WatchCreate, 'selectors' | 'from'>): WatchCreate {
+export function buildWatch(id: number, options: Pick<WatchCreate, 'selectors' | 'from'>): WatchCreate {
   return {
     type: 'watchCreate',
     watch: id,
