@@ -30,6 +30,8 @@ const roundLength = 2_048;
 const maxLingering = 128;
 /** How often a suspect is played, to confirm a failure or a leak. */
 const repeats = 16;
+/** A timer of the member can hold a closed connection for about this long. */
+const closeMs = 1_500;
 const servedBytes = 8_192;
 
 /** Plays sequences until they run out, or one does harm. */
@@ -79,13 +81,20 @@ async function findCulprit(player: Player, suspects: readonly number[]): Promise
 
 /** A cache may keep the last socket that it has seen, so a leak must grow when its sequence is repeated. */
 async function findLeaks(player: Player): Promise<string[]> {
-  for (const number of new Set(await player.listKept())) {
-    if (!player.suspect(number)) continue;
-    for (let i = 0; i < repeats; i++) await player.play([number]);
-    const kept = (await player.listKept()).filter((each) => each === number).length;
-    if (kept > repeats / 4) return [`the member keeps ${kept} connections in memory after ${player.describe(number)}`];
+  for (const number of new Set(await keptAfter(player, closeMs, (kept) => kept.length === 0))) {
+    await player.play(Array.from({ length: repeats }, () => number));
+    const isHarmless = (kept: number[]): boolean => kept.filter((each) => each === number).length <= repeats / 4;
+    if (!isHarmless(await keptAfter(player, waitTimeoutMs, isHarmless)))
+      return [`the member never frees the connection of ${player.describe(number)}`];
   }
   return [];
+}
+
+async function keptAfter(player: Player, timeoutMs: number, isDone: (kept: number[]) => boolean): Promise<number[]> {
+  for (const endMs = performance.now() + timeoutMs; ; await delay(300)) {
+    const kept = await player.listKept();
+    if (isDone(kept) || performance.now() > endMs) return kept;
+  }
 }
 
 class Player implements AsyncDisposable {
@@ -98,7 +107,6 @@ class Player implements AsyncDisposable {
   readonly #draw: (number: number) => Sequence;
   /** The sequence of each client address. With one address, the member would delay connections. */
   readonly #numbers = new Map<string, number>();
-  readonly #suspects = new Set<number>();
   readonly #connections: Connection[] = [];
 
   constructor(member: SteppedMember, seed: number, hasClientCa: boolean, certificate: KeyedCertificate) {
@@ -134,19 +142,10 @@ class Player implements AsyncDisposable {
     for (let i = 0; i < 8; i++) await this.#member.turn();
   }
 
-  /** Closes all connections, and returns the sequence of each one that stays in the member's memory. */
+  /** Closes all connections, and returns the sequence of each one that the member has closed but keeps in memory. */
   async listKept(): Promise<number[]> {
-    for (const deadlineMs = performance.now() + waitTimeoutMs; ; await delay(100)) {
-      await this.closeAll();
-      const { closed, open } = await this.#member.listSockets();
-      if (open.length === 0 || performance.now() > deadlineMs)
-        return [...open, ...closed].map((address) => this.#numbers.get(address) ?? 0);
-    }
-  }
-
-  /** Returns whether the sequence is a new suspect. */
-  suspect(number: number): boolean {
-    return this.#suspects.size < this.#suspects.add(number).size;
+    await this.closeAll();
+    return (await this.#member.listClosed()).map((address) => this.#numbers.get(address) ?? 0);
   }
 
   describe(number: number): string {

@@ -15,12 +15,6 @@ export interface SteppedOptions extends Pick<MemberOptions, 'program' | 'nodeFla
   readonly hasClientCa: boolean;
 }
 
-/** The addresses of the clients whose sockets are still in the member's memory. */
-export interface Sockets {
-  readonly open: readonly string[];
-  readonly closed: readonly string[];
-}
-
 /** Its message is what the member has printed. */
 export class MemberFailure extends Error {
   override readonly name = 'MemberFailure';
@@ -35,23 +29,21 @@ const stepper = `
   subscribe('net.server.socket', ({ socket }) => {
     if (/^127\\.[1-9]/.test(socket.remoteAddress)) sockets.set(socket.remoteAddress, new WeakRef(socket));
   });
-  const listSockets = () => {
+  const listClosed = () => {
     gc();
-    const found = { open: [], closed: [] };
-    for (const [address, socket] of sockets)
-      socket.deref() ? found[socket.deref().destroyed ? 'closed' : 'open'].push(address) : sockets.delete(address);
-    return JSON.stringify(found);
+    for (const [address, socket] of sockets) if (socket.deref() === undefined) sockets.delete(address);
+    return JSON.stringify([...sockets.keys()].filter((address) => sockets.get(address).deref()?.destroyed));
   };
   createServer({ pauseOnConnect: true }, ({ _handle: handle }) => {
     handle.setBlocking(true);
     const command = Buffer.alloc(1);
     const step = () => {
-      writeSync(handle.fd, (command[0] === 1 ? listSockets() : '') + '\\n');
+      writeSync(handle.fd, (command[0] === 1 ? listClosed() : '') + '\\n');
       if (readSync(handle.fd, command) === 1) setImmediate(step);
     };
     step();
   }).listen(process.env.STEPPER_SOCKET);`;
-const commands = { turn: Buffer.of(0), listSockets: Buffer.of(1) };
+const commands = { turn: Buffer.of(0), listClosed: Buffer.of(1) };
 
 /** Makes glibc overwrite each block that is freed, so that a later use is likely to crash at once. */
 const poison = { MALLOC_PERTURB_: '165', GLIBC_TUNABLES: 'glibc.malloc.tcache_count=0' };
@@ -97,10 +89,10 @@ export class SteppedMember implements AsyncDisposable {
     await nextTurn();
   }
 
-  /** Collects garbage first. */
-  async listSockets(): Promise<Sockets> {
-    this.#control.write(commands.listSockets);
-    return JSON.parse(await this.#nextLine()) as Sockets;
+  /** Returns the client address of each closed socket that survives a garbage collection. */
+  async listClosed(): Promise<string[]> {
+    this.#control.write(commands.listClosed);
+    return JSON.parse(await this.#nextLine()) as string[];
   }
 
   async #nextLine(): Promise<string> {
