@@ -23,11 +23,11 @@ export interface SearchResult {
 }
 
 /** Sequences that run at the same time. */
-const batchLength = 16;
+const batchLength = 64;
 /** Memory is checked after this many sequences. */
 const roundLength = 2_048;
 /** Finished connections that stay open, so that the member's timers run too. */
-const maxLingering = 128;
+const maxLingering = 64;
 /** How often a suspect is played, to confirm a failure or a leak. */
 const repeats = 16;
 /** A timer of the member can hold a closed connection for about this long. */
@@ -69,7 +69,7 @@ function* inBatches(numbers: Iterable<number>): Generator<number[]> {
 async function findCulprit(player: Player, suspects: readonly number[]): Promise<string> {
   for (const number of suspects.toReversed()) {
     try {
-      for (let i = 0; i < repeats; i++) await player.play([number]);
+      await player.play(Array.from({ length: repeats }, () => number));
       await player.closeAll();
     } catch (error) {
       if (!(error instanceof MemberFailure)) throw error;

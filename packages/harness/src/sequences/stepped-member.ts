@@ -20,7 +20,10 @@ export class MemberFailure extends Error {
   override readonly name = 'MemberFailure';
 }
 
-/** Runs in the member. After each turn, it responds with a line and blocks until the next command. */
+/**
+ * Runs in the member. After each turn, it responds with a line and blocks until the next command. Within a turn, each
+ * reading of the clock adds a fixed time, so that the scheduler defers the same tasks on any machine.
+ */
 const stepper = `
   import { subscribe } from 'node:diagnostics_channel';
   import { readSync, writeSync } from 'node:fs';
@@ -37,9 +40,13 @@ const stepper = `
   createServer({ pauseOnConnect: true }, ({ _handle: handle }) => {
     handle.setBlocking(true);
     const command = Buffer.alloc(1);
+    const realMs = performance.now.bind(performance);
+    let nowMs = realMs();
+    performance.now = () => (nowMs += 0.005);
     const step = () => {
       writeSync(handle.fd, (command[0] === 1 ? listClosed() : '') + '\\n');
       if (readSync(handle.fd, command) === 1) setImmediate(step);
+      nowMs = Math.max(nowMs, realMs());
     };
     step();
   }).listen(process.env.STEPPER_SOCKET);`;
