@@ -22,12 +22,10 @@ export interface SearchResult {
   readonly findings: readonly string[];
 }
 
-/** Sequences that run at the same time. */
-const batchLength = 64;
 /** Memory is checked after this many sequences. */
-const roundLength = 2_048;
-/** Finished connections that stay open, so that the member's timers run too. */
-const maxLingering = 64;
+const roundLength = 4_096;
+/** A connection is reset after this many later ones have started. */
+const maxConnections = 192;
 /** How often a suspect is played, to confirm a failure or a leak. */
 const repeats = 16;
 /** A timer of the member can hold a closed connection for about this long. */
@@ -44,14 +42,11 @@ export async function search(options: SearchOptions): Promise<SearchResult> {
   await using player = await start();
   const findings: string[] = [];
   try {
-    for (const batch of inBatches(options.numbers)) {
-      await player.play(batch);
-      if (player.played % roundLength !== 0) continue;
+    const numbers = options.numbers[Symbol.iterator]();
+    while (findings.length === 0 && (await player.play(take(numbers, roundLength))) > 0) {
       findings.push(...(await findLeaks(player)));
-      if (findings.length > 0) break;
       options.log?.(`${player.played} sequences`);
     }
-    if (findings.length === 0) findings.push(...(await findLeaks(player)));
   } catch (error) {
     if (!(error instanceof MemberFailure)) throw error;
     await using second = await start();
@@ -60,10 +55,12 @@ export async function search(options: SearchOptions): Promise<SearchResult> {
   return { played: player.played, served: player.served, findings };
 }
 
-function* inBatches(numbers: Iterable<number>): Generator<number[]> {
-  const batch: number[] = [];
-  for (const number of numbers) if (batch.push(number) === batchLength) yield batch.splice(0);
-  if (batch.length > 0) yield batch;
+function* take(numbers: Iterator<number>, count: number): Generator<number> {
+  for (let i = 0; i < count; i++) {
+    const next = numbers.next();
+    if (next.done === true) return;
+    yield next.value;
+  }
 }
 
 async function findCulprit(player: Player, suspects: readonly number[]): Promise<string> {
@@ -100,8 +97,6 @@ async function keptAfter(player: Player, timeoutMs: number, isDone: (kept: numbe
 class Player implements AsyncDisposable {
   played = 0;
   served = 0;
-  /** The sequences whose connections may still be open. */
-  recent: readonly number[] = [];
   readonly #member: SteppedMember;
   readonly #seed: number;
   readonly #draw: (number: number) => Sequence;
@@ -117,13 +112,25 @@ class Player implements AsyncDisposable {
     this.#draw = (number) => drawSequence(new HistoryRandom(base + number), credentials);
   }
 
-  async play(numbers: readonly number[]): Promise<void> {
-    this.recent = [...this.recent, ...numbers].slice(-maxLingering - batchLength);
-    for (let running = numbers.map((number) => this.#run(number)); running.length > 0; ) {
+  /** The sequences whose connections may still be open. */
+  get recent(): number[] {
+    return [...this.#numbers.values()].slice(-maxConnections);
+  }
+
+  /** Starts one sequence in each turn, because libuv accepts no more connections than that. Returns their number. */
+  async play(numbers: Iterable<number>): Promise<number> {
+    const before = this.played;
+    let running: Turns[] = [];
+    const advance = async (): Promise<void> => {
       running = running.filter((turns) => turns.next().done !== true);
       await this.#member.turn();
+    };
+    for (const number of numbers) {
+      running.push(this.#run(number));
+      await advance();
     }
-    for (const connection of this.#connections.splice(0, this.#connections.length - maxLingering)) connection.reset();
+    while (running.length > 0) await advance();
+    return this.played - before;
   }
 
   *#run(number: number): Turns {
@@ -132,7 +139,7 @@ class Player implements AsyncDisposable {
     const address = [127, 1 + ((index >> 16) % 250), (index >> 8) & 255, index & 255].join('.');
     const connection = new Connection(this.#member.process[port], address);
     this.#numbers.set(address, number);
-    this.#connections.push(connection);
+    if (this.#connections.push(connection) > maxConnections) this.#connections.shift()?.reset();
     for (const { run } of steps) yield* run(connection);
     if (connection.tcp.bytesRead > servedBytes) this.served++;
   }
