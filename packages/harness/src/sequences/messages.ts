@@ -37,6 +37,7 @@ const httpRequests: readonly (readonly [method: string, path: string, body?: str
   ['GET', '/absent'],
   ['GET', `/v1/keys/${smallKey}`],
   ['GET', `/v1/keys/${largeKey}`],
+  ['GET', '/v1/keys?prefix=stored/'],
   ['HEAD', `/v1/keys/${largeKey}`],
   ['GET', '/v1/watch?prefix=stored/&snapshot=true'],
   ['GET', '/v1/keys/absent?seenRevision=0&waitMs=50000'],
@@ -71,7 +72,7 @@ export function randomBytes(random: HistoryRandom, length: number): Buffer {
 }
 
 function drawHeaders(random: HistoryRandom, token: string | null): [note: string, headers: Headers] {
-  const odd = random.chance(0.25) ? random.pick(oddHeaders) : {};
+  const odd = random.chance(0.15) ? random.pick(oddHeaders) : {};
   const note = Object.entries(odd)
     .slice(0, 1)
     .map(([name, value]) => ` with ${name}: ${value.slice(0, 20)}`);
@@ -120,7 +121,8 @@ export function http1(random: HistoryRandom, token: string | null): Dialogue {
 export function http2(random: HistoryRandom, token: string | null): Dialogue {
   const { ack, endHeaders, endStream } = frameFlags;
   let last = -1;
-  const anyStream = (): number => Math.max(0, last + random.pick([0, 0, 0, 0, -2, -2, -4, 2]));
+  const usedStream = (): number => Math.max(1, last - random.pick([0, 0, 0, 2, 2, 4]));
+  const anyStream = (): number => random.pick([usedStream(), usedStream(), last + 2, 0]);
   const one = (type: keyof typeof frameTypes, flags: number, stream: number, payload = Buffer.of()): Message => [
     `${type} on stream ${stream} with flags ${flags} and ${payload.toString('hex', 0, 12) || 'no payload'}`,
     frame(frameTypes[type], flags, stream, payload),
@@ -145,19 +147,19 @@ export function http2(random: HistoryRandom, token: string | null): Dialogue {
     return open(`${method} ${path}${note}`, block, body === undefined ? null : Buffer.from(body));
   };
   const burst = (): Message => {
-    const streams = Array.from({ length: random.pick([3, 3, 20, 120]) }, random.pick([call, request]));
+    const streams = Array.from({ length: random.pick([2, 2, 3, 3, 5, 20, 20, 120]) }, random.pick([call, request]));
     return [`${streams.length} streams up to ${last}`, Buffer.concat(streams.map(([, bytes]) => bytes))];
   };
   const number = (): Buffer => uint32(random.pick([0, 1, 100, 16_384, 2 ** 20, 2 ** 31 - 1]));
   const code = (): Buffer => uint32(random.pick([0, 0, 8, random.integer(1, 14)]));
-  const reset = (): Message => one('reset', 0, anyStream(), code());
+  const reset = (): Message => one('reset', 0, usedStream(), code());
   const windowBytes = random.pick([0, 100, 65_535, 2 ** 30, 2 ** 30]);
   return {
-    opening: [[`a preface with a window of ${windowBytes}`, preface(windowBytes)]],
+    opening: [[`a preface with a window of ${windowBytes}`, preface(windowBytes)], random.pick([call, request])()],
     ordinary: [
       ...[call, call, request, request, burst, reset, reset],
-      () => one('data', random.pick([0, endStream]), anyStream(), randomBytes(random, random.pick([0, 0, 7]))),
-      () => one('windowUpdate', 0, anyStream(), number()),
+      () => one('data', random.pick([0, endStream]), usedStream(), randomBytes(random, random.pick([0, 0, 7]))),
+      () => one('windowUpdate', 0, usedStream(), uint32(random.pick([1, 70_000]))),
       () => one('ping', 0, 0, Buffer.alloc(8)),
       () => one('goAway', 0, 0, Buffer.concat([uint32(0), code()])),
     ],
@@ -166,7 +168,7 @@ export function http2(random: HistoryRandom, token: string | null): Dialogue {
       () => one('settings', 0, 0, Buffer.of(0, random.pick([4, random.integer(1, 9)]), ...number())),
       () => one('ping', ack, 0, Buffer.alloc(8)),
       () => one('goAway', 0, 0, Buffer.concat([number(), code(), Buffer.from('why')])),
-      () => one('windowUpdate', 0, 0, number()),
+      () => one('windowUpdate', 0, anyStream(), number()),
       () => one('priority', 0, anyStream(), Buffer.of(...uint32(anyStream()), 1)),
       () =>
         one('headers', random.pick([0, endHeaders, endHeaders | endStream]), anyStream(), headerFields([['a', 'b']])),

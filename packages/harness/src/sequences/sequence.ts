@@ -34,7 +34,7 @@ const anonymous: readonly [string, SecureContext][] = [
 
 export function drawSequence(random: HistoryRandom, credentials: Credentials): Sequence {
   const port = random.chance(0.15) ? 'peerPort' : 'port';
-  const sender = random.pick(['stranger', 'forger', 'holder', 'root'] as const);
+  const sender = random.pick(['stranger', 'forger', 'holder', 'holder', 'root'] as const);
   const token = sender === 'stranger' ? null : sender === 'forger' ? 'forged' : credentials.tokenOf(sender);
   const speak = random.pick([http1, http1, http2, http2, http2, webSocket]);
   const isPeer = port === 'peerPort' && random.chance(0.8);
@@ -63,12 +63,14 @@ export function drawSequence(random: HistoryRandom, credentials: Credentials): S
     steps.push(step('finish the handshake', (it) => it.finishHandshake()));
   }
   for (const message of opening) steps.push(send(message), ...(random.chance(0.6) ? [wait(random)] : []));
+  // Most faults end the connection, so some sequences have few and get far.
+  const faultShare = random.pick([0.02, 0.05, 0.2]);
   const waitShare = random.pick([0.1, 0.5, 0.9]);
   for (let left = random.pick([1, 1, 2, 3, 5, 8, 12]); left > 0; left--) {
-    const message = random.pick(random.chance(0.8) ? ordinary : rare)();
-    steps.push(send(random.chance(0.1) ? distort(random, message) : message));
+    const message = random.pick(random.chance(2 * faultShare) ? rare : ordinary)();
+    steps.push(send(random.chance(faultShare) ? distort(random, message) : message));
     if (random.chance(waitShare)) steps.push(wait(random));
-    if (random.chance(0.1)) steps.push(random.pick(isTls ? [disturbTls, disturbTls, damage, stall] : [stall])(random));
+    if (random.chance(faultShare)) steps.push(random.pick(isTls ? [disturbTls, disturbTls, damage, stall] : [stall])(random));
   }
   if (random.chance(0.7)) steps.push(wait(random));
   steps.push(random.pick(isTls ? [end, disturbTls] : [end])(random), wait(random));
