@@ -41,7 +41,7 @@ export class Connection {
     const socket = new Duplex({
       read: () => {},
       write: (chunk: Buffer, _encoding, done) => {
-        this.write(chunk);
+        if (chunk.length > 0) this.write(chunk);
         done();
       },
     });
@@ -103,6 +103,10 @@ export class Connection {
     this.sendRecord(recordTypes.handshake, Buffer.of(keyUpdateType, 0, 0, 1, Number(isMutual)));
     this.#secret &&= expand(this.#secret, 'traffic upd', this.#secret.length);
     this.#records = 0;
+  }
+
+  renegotiate(): void {
+    if (this.#isSecure && this.#secret === null) this.tls?.renegotiate({}, () => {});
   }
 
   write(bytes: Buffer): void {

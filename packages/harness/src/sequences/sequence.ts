@@ -70,7 +70,8 @@ export function drawSequence(random: HistoryRandom, credentials: Credentials): S
     const message = random.pick(random.chance(2 * faultShare) ? rare : ordinary)();
     steps.push(send(random.chance(faultShare) ? distort(random, message) : message));
     if (random.chance(waitShare)) steps.push(wait(random));
-    if (random.chance(faultShare)) steps.push(random.pick(isTls ? [disturbTls, disturbTls, damage, stall] : [stall])(random));
+    if (random.chance(faultShare))
+      steps.push(random.pick(isTls ? [disturbTls, disturbTls, damage, stall] : [stall])(random));
   }
   if (random.chance(0.7)) steps.push(wait(random));
   steps.push(random.pick(isTls ? [end, disturbTls] : [end])(random), wait(random));
@@ -155,7 +156,8 @@ function disturbTls(random: HistoryRandom): Step {
     act(`send the alert ${alert.join()}`, (it) => it.sendRecord(recordTypes.alert, alert)),
     act(`send the handshake message ${message[0]}`, (it) => it.sendRecord(recordTypes.handshake, message)),
     act(`update ${isMutual ? 'both keys' : 'the key'}`, (it) => it.updateKey(isMutual)),
-    act('renegotiate', ({ tls }) => tls?.getProtocol() === 'TLSv1.2' && tls.renegotiate({}, () => {})),
+    act('renegotiate', (it) => it.renegotiate()),
+    act('end TLS', ({ tls }) => tls?.end()),
   ]);
 }
 

@@ -80,6 +80,7 @@ export const suites = [
       'packages/harness/src/amplify/',
       'packages/harness/src/history/',
       'packages/harness/src/processes/',
+      'packages/harness/src/sequences/',
       'packages/bench/',
     ],
     inputs: ['packages/tooling/bin/'],
