@@ -30,6 +30,9 @@ const maxConnections = 192;
 const repeats = 16;
 /** A timer of the member can hold a closed connection for about this long. */
 const closeMs = 1_500;
+/** So many closed connections of one sequence may stay in memory. */
+const maxCached = 2;
+const closeTurns = 8;
 const servedBytes = 8_192;
 
 /** Plays sequences until they run out, or one does harm. */
@@ -67,7 +70,8 @@ async function findCulprit(player: Player, suspects: readonly number[]): Promise
   for (const number of suspects.toReversed()) {
     try {
       await player.play(Array.from({ length: repeats }, () => number));
-      await player.closeAll();
+      // Some faults show only when the garbage collector frees a connection.
+      await player.listKept();
     } catch (error) {
       if (!(error instanceof MemberFailure)) throw error;
       return `A new member fails from ${player.describe(number)}`;
@@ -80,7 +84,7 @@ async function findCulprit(player: Player, suspects: readonly number[]): Promise
 async function findLeaks(player: Player): Promise<string[]> {
   for (const number of new Set(await keptAfter(player, closeMs, (kept) => kept.length === 0))) {
     await player.play(Array.from({ length: repeats }, () => number));
-    const isHarmless = (kept: number[]): boolean => kept.filter((each) => each === number).length <= repeats / 4;
+    const isHarmless = (kept: number[]): boolean => kept.filter((each) => each === number).length <= maxCached;
     if (!isHarmless(await keptAfter(player, waitTimeoutMs, isHarmless)))
       return [`the member never frees the connection of ${player.describe(number)}`];
   }
@@ -144,14 +148,10 @@ class Player implements AsyncDisposable {
     if (connection.tcp.bytesRead > servedBytes) this.served++;
   }
 
-  async closeAll(): Promise<void> {
-    for (const connection of this.#connections.splice(0)) connection.reset();
-    for (let i = 0; i < 8; i++) await this.#member.turn();
-  }
-
   /** Closes all connections, and returns the sequence of each one that the member has closed but keeps in memory. */
   async listKept(): Promise<number[]> {
-    await this.closeAll();
+    for (const connection of this.#connections.splice(0)) connection.reset();
+    for (let i = 0; i < closeTurns; i++) await this.#member.turn();
     return (await this.#member.listClosed()).map((address) => this.#numbers.get(address) ?? 0);
   }
 
