@@ -64,22 +64,33 @@ test('an HTTP/2 connection that breaks the protocol is forgotten, even with unac
   });
 });
 
+/** In HPACK: GET, http, / and the authority "a". */
+const request = (stream: number): Buffer => Buffer.of(0, 0, 6, 1, 5, 0, 0, 0, stream, 0x82, 0x86, 0x84, 1, 1, 0x61);
+
+/** Sends the frames at once, and returns the streams that get headers before the member closes the connection. */
+async function answeredStreams(port: number, frames: readonly Buffer[]): Promise<number[]> {
+  const settings = Buffer.of(0, 0, 0, 4, 0, 0, 0, 0, 0);
+  const socket = connectTcp(port, '127.0.0.1');
+  socket.write(Buffer.concat([Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'), settings, ...frames]));
+  const received = await buffer(socket);
+  const answered: number[] = [];
+  for (let at = 0; at < received.length; at += 9 + received.readUIntBE(at, 3))
+    if (received[at + 3] === 1) answered.push(received.readUInt32BE(at + 5));
+  return answered;
+}
+
 test('streams that follow a GOAWAY are not served, and do not corrupt the heap', async (context) => {
   const { clientPort } = await start(context);
   const goAway = Buffer.of(0, 0, 8, 7, 0, 0, 0, 0, 0, ...Buffer.alloc(8));
-  // In HPACK: GET, http, / and the authority "a".
-  const request = (stream: number): Buffer => Buffer.of(0, 0, 6, 1, 5, 0, 0, 0, stream, 0x82, 0x86, 0x84, 1, 1, 0x61);
-  const settings = Buffer.of(0, 0, 0, 4, 0, 0, 0, 0, 0);
-  const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
-  for (let i = 0; i < 30; i++) {
-    const socket = connectTcp(clientPort, '127.0.0.1');
-    socket.write(Buffer.concat([preface, settings, request(1), goAway, request(3), request(5)]));
-    const received = await buffer(socket);
-    const answered: number[] = [];
-    for (let at = 0; at < received.length; at += 9 + received.readUIntBE(at, 3))
-      if (received[at + 3] === 1) answered.push(received.readUInt32BE(at + 5));
-    assert.deepEqual(answered, [1]);
-  }
+  for (let i = 0; i < 30; i++)
+    assert.deepEqual(await answeredStreams(clientPort, [request(1), goAway, request(3), request(5)]), [1]);
+});
+
+test('trailers close the connection before Node.js parses them, because they can abort it', async (context) => {
+  const { clientPort } = await start(context);
+  const leftOpen = Buffer.of(0, 0, 6, 1, 4, 0, 0, 0, 3, 0x82, 0x86, 0x84, 1, 1, 0x61);
+  const unfinishedTrailers = Buffer.of(0, 0, 5, 1, 0, 0, 0, 0, 3, 0, 1, 0x61, 1, 0x62);
+  assert.deepEqual(await answeredStreams(clientPort, [request(1), leftOpen, unfinishedTrailers]), []);
 });
 
 test('an etcd call that is canceled while it waits for room does not keep its request', async (context) => {

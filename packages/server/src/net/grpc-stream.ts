@@ -85,6 +85,12 @@ export class GrpcStream extends Duplex implements GrpcSocket {
     this.bytesRead += piece.length;
     this.#authority.apply(piece);
     this.#headerBlock.read(piece);
+    // A stream keeps trailers that are unfinished or invalid. If it closes during a write, the garbage collector may
+    // free its session first, and Node.js aborts. gRPC clients send no trailers.
+    if (this.#headerBlock.hasTrailers) {
+      this.destroy(new Error('a request over HTTP/2 must not have trailers'));
+      return false;
+    }
     this.push(piece);
     this.#updateUsage();
     if (this.#received.length > 0) return true;

@@ -27,3 +27,20 @@ test('a header block counts until its last frame is complete, however the input 
     assert.equal(after(frame(headers, 0, 5), frame(continuation, endHeaders, 0)), 0);
   }
 });
+
+test('a header block is taken for trailers unless it opens a stream', () => {
+  const reservedBit = 2 ** 31;
+  const hasTrailers = (...frames: (readonly [type: number, stream: number])[]): boolean => {
+    const meter = new HeaderBlockMeter();
+    meter.read(Buffer.alloc(24));
+    for (const [type, stream] of frames) {
+      const bytes = frame(type, 0, 0);
+      bytes.writeUInt32BE(stream, 5);
+      meter.read(bytes);
+    }
+    return meter.hasTrailers;
+  };
+  assert.equal(hasTrailers([headers, 1], [continuation, 1], [headers, 5], [data, 1]), false);
+  assert.equal(hasTrailers([headers, 1], [headers, 3], [headers, 1], [headers, 5]), true);
+  assert.equal(hasTrailers([headers, 1], [headers, reservedBit + 1]), true);
+});

@@ -2,6 +2,7 @@ const prefaceBytes = 24;
 const frameHeaderBytes = 9;
 const frameTypes = { headers: 1, continuation: 9 };
 const endHeaders = 0x4;
+const streamIdMask = 0x7fff_ffff;
 
 /**
  * Follows the frames of an HTTP/2 connection (RFC 9113 §4.1), to tell how much of a header block has arrived.
@@ -15,6 +16,13 @@ export class HeaderBlockMeter {
   #isInBlock = false;
   #endsBlock = false;
   #blockBytes = 0;
+  #lastStreamId = 0;
+  #hasTrailers = false;
+
+  /** Whether any header block so far was not the start of a new stream. */
+  get hasTrailers(): boolean {
+    return this.#hasTrailers;
+  }
 
   /** The encoded size of the unfinished header block so far, or 0 if there is none. */
   get bytes(): number {
@@ -41,5 +49,9 @@ export class HeaderBlockMeter {
     this.#missingBytes = header.readUIntBE(0, 3);
     this.#isInBlock = header[3] === frameTypes.headers || header[3] === frameTypes.continuation;
     this.#endsBlock = this.#isInBlock && (header.readUInt8(4) & endHeaders) !== 0;
+    if (header[3] !== frameTypes.headers) return;
+    const streamId = header.readUInt32BE(5) & streamIdMask;
+    if (streamId <= this.#lastStreamId) this.#hasTrailers = true;
+    else this.#lastStreamId = streamId;
   }
 }
