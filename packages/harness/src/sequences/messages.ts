@@ -123,7 +123,12 @@ export function http2(random: HistoryRandom, token: string | null): Dialogue {
   let last = -1;
   const usedStream = (): number => Math.max(1, last - random.pick([0, 0, 0, 2, 2, 4]));
   const anyStream = (): number => random.pick([usedStream(), usedStream(), last + 2, 0]);
-  const one = (type: keyof typeof frameTypes, flags: number, stream: number, payload = Buffer.of()): Message => [
+  const one = (
+    type: keyof typeof frameTypes,
+    flags: number,
+    stream: number,
+    payload: Buffer = Buffer.of(),
+  ): Message => [
     `${type} on stream ${stream} with flags ${flags} and ${payload.toString('hex', 0, 12) || 'no payload'}`,
     frame(frameTypes[type], flags, stream, payload),
   ];
@@ -157,7 +162,13 @@ export function http2(random: HistoryRandom, token: string | null): Dialogue {
   return {
     opening: [[`a preface with a window of ${windowBytes}`, preface(windowBytes)], random.pick([call, request])()],
     ordinary: [
-      ...[call, call, request, request, burst, reset, reset],
+      call,
+      call,
+      request,
+      request,
+      burst,
+      reset,
+      reset,
       () => one('data', random.pick([0, endStream]), usedStream(), randomBytes(random, random.pick([0, 0, 7]))),
       () => one('windowUpdate', 0, usedStream(), uint32(random.pick([1, 70_000]))),
       () => one('ping', 0, 0, Buffer.alloc(8)),
