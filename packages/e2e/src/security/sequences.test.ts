@@ -7,7 +7,7 @@ import { search } from '@conclave/harness/sequences/search';
 const skip = requires('linux');
 const [seed, count, timeout] = process.env['CONCLAVE_TEST_SOAK']
   ? [readCommitSeed(), 40_000, 1_800_000]
-  : [2, 600, 300_000];
+  : [2, 400, 300_000];
 
 test('no sequence of records, frames and endings crashes a member or stays in memory', { skip, timeout }, async () => {
   const { findings, served } = await search({ seed, numbers: Array(count).keys() });

@@ -157,7 +157,8 @@ class Player implements AsyncDisposable {
 
   describe(number: number): string {
     const { port, sender, steps } = this.#draw(number);
-    const title = `--seed ${this.#seed} --sequence ${number}, as ${sender} on the ${port === 'port' ? 'client' : 'peer'} port:`;
+    const target = port === 'port' ? 'client port' : 'peer port';
+    const title = `--seed ${this.#seed} --sequence ${number}, as ${sender} on the ${target}:`;
     return [title, ...steps.map(({ name }) => name)].join('\n  ');
   }
 
