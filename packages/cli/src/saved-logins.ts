@@ -108,6 +108,12 @@ async function currentToken(matches: (login: SavedLogin) => boolean): Promise<st
   if (login !== undefined && Date.now() < login.expiresAtMs) return login.idToken;
   if (login !== undefined && login.refreshToken !== null)
     throw new AccessDenied('your login could not be refreshed: try again later, or run `conclave login`');
+  if (login?.refusal !== undefined)
+    throw new AccessDenied(
+      `your login has ended, because ${login.provider.name} did not extend it: ${login.refusal}. ` +
+        'Some providers, such as Dex, end a login when you sign in on another machine or open the dashboard. ' +
+        'Run `conclave login` again, or `conclave logout` to forget it',
+    );
   throw new AccessDenied('your login has ended: run `conclave login` again, or `conclave logout` to forget it');
 }
 

@@ -2,11 +2,13 @@
 // remembers only the provider's name, and each new tab redirects once through the user's session there.
 import type { Attempt, Login, Provider } from '@conclave/sign-in';
 import { type ReadonlySignal, signal } from '@preact/signals';
+import { formatError } from '../design/format.ts';
 
 const nameKey = 'conclave.provider';
 const redirectKey = 'conclave.redirect';
 /** Names a provider whose logins are short unless a tab asks for `offline_access`. */
 const offlineKey = 'conclave.offline';
+/** Limits how long the page stays blank before an automatic redirect. */
 const listTimeoutMs = 5_000;
 /** A tab needs no refresh token if its ID token lasts longer than this. */
 const shortLoginMs = 7 * 3_600_000;
@@ -30,13 +32,16 @@ export const isRenewing: ReadonlySignal<boolean> = renews;
 /** Why the sign-in failed while this page loaded, or `null`. */
 export const signInFailure: ReadonlySignal<unknown> = failure;
 
-/** Returns the providers that the cluster offers. Without a response it returns none, which leaves access tokens. */
-export async function listProviders(): Promise<readonly Provider[]> {
+/** Returns the providers that the cluster offers. */
+export async function listProviders(deadline: AbortSignal | null = null): Promise<readonly Provider[]> {
   try {
-    const response = await fetch('v1/sign-in', { signal: AbortSignal.timeout(listTimeoutMs) });
+    const response = await fetch('v1/sign-in', { signal: deadline });
+    if (!response.ok) throw new Error(`HTTP status ${response.status}`);
     return ((await response.json()) as { providers: Provider[] }).providers;
-  } catch {
-    return [];
+  } catch (cause) {
+    throw new Error(`Cannot load the identity providers: ${formatError(cause)}. Reload the page to try again.`, {
+      cause,
+    });
   }
 }
 
@@ -78,7 +83,7 @@ export async function resumeSignIn(): Promise<(() => Promise<string>) | null> {
 async function redirectIfRemembered(): Promise<void> {
   const remembered = localStorage.getItem(nameKey);
   if (remembered === null) return;
-  const provider = (await listProviders()).find(({ name }) => name === remembered);
+  const provider = (await listProviders(AbortSignal.timeout(listTimeoutMs))).find(({ name }) => name === remembered);
   if (provider === undefined) return;
   await redirectTo(provider, 'replace');
   await new Promise(() => {});

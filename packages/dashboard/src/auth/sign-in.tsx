@@ -6,6 +6,7 @@ import { firstEndpoint } from '../cluster/connection.ts';
 import { Field } from '../design/controls.tsx';
 import { Dialog } from '../design/dialog.tsx';
 import { Callout, Failure } from '../design/feedback.tsx';
+import { formatError } from '../design/format.ts';
 import { useSubmit } from '../design/use-submit.ts';
 import { listProviders, redirectTo, signInFailure } from './provider.ts';
 import { credentials, forgetToken, switchToken } from './token.ts';
@@ -26,7 +27,7 @@ async function signIn(text: string): Promise<void> {
 
 /** Replaces the dashboard while the cluster requires credentials that this tab does not have. */
 export function SignInPage(): JSX.Element {
-  const providers = useProviders();
+  const offer = useProviders();
   useEffect(() => {
     document.title = 'Sign in · Conclave';
   }, []);
@@ -34,20 +35,20 @@ export function SignInPage(): JSX.Element {
     <main class="sign-in">
       <img src="./icon.svg" alt="" />
       <h1>Sign in to Conclave</h1>
-      {providers === null ? null : <SignInChoices providers={providers} />}
+      {offer === null ? null : <SignInChoices offer={offer} />}
     </main>
   );
 }
 
-function SignInChoices({ providers }: { readonly providers: readonly Provider[] }): JSX.Element {
+function SignInChoices({ offer }: { readonly offer: Offer }): JSX.Element {
   const [text, setText] = useState('');
-  const [usesToken, setUsesToken] = useState(providers.length === 0);
+  const [usesToken, setUsesToken] = useState(offer.providers.length === 0);
   const { error, isBusy, submit } = useSubmit(async () => signIn(text));
   return (
     <>
       <form class="panel stack" onSubmit={submit}>
         {error === null ? <WhySignedOut /> : null}
-        <ProviderButtons providers={providers} isPrimary={!usesToken} />
+        <ProviderButtons offer={offer} isPrimary={!usesToken} />
         {usesToken ? (
           <>
             <TokenField value={text} onInput={setText} />
@@ -83,7 +84,7 @@ function WhySignedOut(): JSX.Element | null {
 /** Signs in to a cluster that does not require it, or replaces a token that is about to expire. */
 export function SignInDialog({ onClose }: { readonly onClose: () => void }): JSX.Element {
   const [text, setText] = useState('');
-  const providers = useProviders();
+  const offer = useProviders();
   return (
     <Dialog
       title="Sign in"
@@ -92,33 +93,52 @@ export function SignInDialog({ onClose }: { readonly onClose: () => void }): JSX
       onClose={onClose}
       onSubmit={async () => signIn(text)}
     >
-      <ProviderButtons providers={providers ?? []} isPrimary={false} />
+      <ProviderButtons offer={offer ?? noProviders} isPrimary={false} />
       <TokenField value={text} onInput={setText} />
     </Dialog>
   );
 }
 
+interface Offer {
+  readonly providers: readonly Provider[];
+  /** Why providers may be missing, or `null` if the list is complete. */
+  readonly problem: string | null;
+}
+
+const noProviders: Offer = { providers: [], problem: null };
+/** After this long, the page offers access tokens while it keeps waiting for the providers. */
+const patienceMs = 2_000;
+
 /** Returns the identity providers, or `null` while loading. Without HTTPS there are none. */
-function useProviders(): readonly Provider[] | null {
-  const [providers, setProviders] = useState<readonly Provider[] | null>(isSecureContext ? null : []);
+function useProviders(): Offer | null {
+  const [offer, setOffer] = useState(isSecureContext ? null : noProviders);
   useEffect(() => {
-    if (isSecureContext) void listProviders().then(setProviders);
+    if (!isSecureContext) return;
+    const report = (problem: string): void => setOffer({ providers: [], problem });
+    const timer = setTimeout(() => report('Still loading the identity providers…'), patienceMs);
+    void listProviders()
+      .then(
+        (providers) => setOffer({ providers, problem: null }),
+        (error: unknown) => report(formatError(error)),
+      )
+      .finally(() => clearTimeout(timer));
   }, []);
-  return providers;
+  return offer;
 }
 
 interface ProviderButtonsProps {
-  readonly providers: readonly Provider[];
+  readonly offer: Offer;
   /** `false` if the token field follows. */
   readonly isPrimary: boolean;
 }
 
-function ProviderButtons({ isPrimary, providers }: ProviderButtonsProps): JSX.Element | null {
+function ProviderButtons({ isPrimary, offer: { problem, providers } }: ProviderButtonsProps): JSX.Element | null {
   const [error, setError] = useState<unknown>(null);
   const start = async (provider: Provider): Promise<void> => {
     await redirectTo(provider, 'assign');
     forgetToken();
   };
+  if (problem !== null) return <Callout tone="warn">{problem}</Callout>;
   if (providers.length === 0) return null;
   return (
     <>

@@ -6,7 +6,7 @@ import { collectPageErrors, openBrowser } from '@conclave/harness/processes/brow
 import { requires } from '@conclave/harness/processes/requires';
 import { SecureCluster } from '@conclave/harness/processes/secure-cluster';
 import { waitFor } from '@conclave/harness/processes/wait-for';
-import type { BrowserContext, Page } from 'playwright-core';
+import type { BrowserContext, Page, Route } from 'playwright-core';
 import { buildDashboard, checkAppearance, desktop, expectText, submitToken } from '../dashboard/harness.ts';
 import { IdentityProvider, signInAs } from './identity-provider.ts';
 
@@ -112,6 +112,20 @@ test("a link with someone else's code signs nobody in, and Back leaves the provi
   await page.goBack({ waitUntil: 'commit' });
   await expectText(page, 'Sign in with acme');
   assert.equal(provider.counts.authorizations, 2);
+});
+
+test('the page says if the list of providers fails or is slow, and shows a late one', options, async () => {
+  const page = await open('icon.svg');
+  await page.route('**/v1/sign-in', async (route) => route.fulfill({ status: 502 }), { times: 1 });
+  await page.goto(url);
+  await expectText(page, 'Cannot load the identity providers: HTTP status 502');
+
+  const held = new Promise<Route>((resolve) => void page.route('**/v1/sign-in', resolve));
+  await page.reload();
+  await expectText(page, 'Still loading the identity providers');
+  await page.getByLabel('Access token').waitFor();
+  await (await held).continue();
+  await expectText(page, 'Sign in with acme');
 });
 
 test('an access token still works while the provider is down', options, async () => {

@@ -147,10 +147,12 @@ test("the login outlasts the provider's outage, and ends when the provider stops
 
   provider.deactivated.add('ann');
   reach('refreshAtMs', 'expiresAtMs');
+  assert.match((await run('auth whoami')).stderr, /will not extend this login .*\(invalid_grant\)/);
+  // Usually a later command is the one that fails, hours after the warning.
   const ended = await run('auth whoami');
   assert.match(
     ended.stderr,
-    /will not extend this login .*\(invalid_grant\)\n.*your login has ended: run `conclave login` again/,
+    /your login has ended, because acme .*\(invalid_grant\).* Dex.* Run `conclave login` again/,
   );
   assert.equal(ended.code, 7);
 });
