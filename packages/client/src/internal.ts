@@ -74,6 +74,7 @@ export type { Cause, RolloutGuest, RolloutHost } from './config/rollout.ts';
 export { createClient } from './connect.ts';
 export type { Cancel, Clock, Environment, OpenSocket, Random, Socket, SocketEvents, Timers } from './environment.ts';
 export { asConclaveError, ConclaveError } from './error.ts';
+export { type JobName, type JobRecord, jobKey, readJobInstances, readJobRecord } from './jobs/job-record.ts';
 export { assessJob, type Job, type JobStatus } from './jobs/job-status.ts';
 export { isConfidential } from './link/credentials.ts';
 export { backoffMs } from './link/endpoints.ts';

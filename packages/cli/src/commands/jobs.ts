@@ -1,9 +1,17 @@
 import { unescape as unescapeName } from 'node:querystring';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ConclaveError } from '@conclave/client';
-import { inspectLock, whoami } from '@conclave/client/admin';
-import { assessJob, type Job, type JobStatus, suggestName } from '@conclave/client/internal';
-import { inspectCron, inspectOnce, listCronRuns } from '@conclave/client/jobs';
+import { whoami } from '@conclave/client/admin';
+import {
+  assessJob,
+  type Job,
+  type JobName,
+  type JobStatus,
+  jobKey,
+  readJobInstances,
+  readJobRecord,
+  suggestName,
+} from '@conclave/client/internal';
 import { type Connection, clientFlags, withClient } from '../client.ts';
 import { type Command, command } from '../command-line/command.ts';
 import { exitCode, NegativeResult } from '../exit.ts';
@@ -14,13 +22,9 @@ const kinds = ['cron', 'once'] as const;
 const maxRuns = 20;
 /** A sole instance releases the job's lock for a moment after each run. */
 const recheckMs = 1_000;
+const noRecord = { cron: null, running: null, runs: [] } as const;
 
-interface JobId {
-  readonly kind: (typeof kinds)[number];
-  readonly name: string;
-}
-
-interface Inspection extends JobId, Job {
+interface Inspection extends JobName, Job {
   readonly status: JobStatus;
 }
 
@@ -86,22 +90,17 @@ async function inspectJobs(
   if (unknown !== undefined)
     throw new NegativeResult(`there is no job ${unknown} ${where}${suggestName(unknown, known)}`);
   const { allows } = await whoami(client, call);
-  const countInstances = async ({ kind, name }: JobId): Promise<Job['instances']> => {
-    const lock = `jobs/${kind}/${encodeURIComponent(name)}`;
-    if (!allows('locks read', lock)) return null;
-    const { holders, waiting } = await inspectLock(client, (flags.namespace ?? '') + lock, call);
-    return { count: holders.filter(({ delayMs }) => delayMs === null).length + waiting, sessions: [] };
-  };
-  const inspectJob = async (id: JobId): Promise<Inspection> => {
+  const inspectJob = async (id: JobName): Promise<Inspection> => {
     try {
-      const record = await readRecord(connection, id, limit);
+      const record = (await readJobRecord(client, id, limit, call)) ?? noRecord;
       const needsInstance = record.cron !== null || record.running !== null;
-      const job = { ...record, instances: needsInstance ? await countInstances(id) : null };
+      const isCounted = needsInstance && allows('locks read', jobKey(id));
+      const job = { ...record, instances: isCounted ? await readJobInstances(client, id, call) : null };
       return { ...id, ...job, status: assessJob(job, Date.now()) };
     } catch (error) {
       if (!ConclaveError.is(error, 'INVALID_ARGUMENT')) throw error;
       const status = { tone: 'bad', text: 'Unreadable', advice: error.message } as const;
-      return { ...id, cron: null, running: null, runs: [], instances: null, status };
+      return { ...id, ...noRecord, instances: null, status };
     }
   };
   const found: Inspection[] = [];
@@ -111,28 +110,14 @@ async function inspectJobs(
   return found;
 }
 
-async function listJobs({ call, client }: Connection): Promise<JobId[]> {
-  const ids: JobId[] = [];
+async function listJobs({ call, client }: Connection): Promise<JobName[]> {
+  const ids: JobName[] = [];
   for (const kind of kinds) {
     const prefix = `jobs/${kind}/`;
     for await (const { key } of client.list(prefix, { ...call, keysOnly: true }))
       ids.push({ kind, name: unescapeName(key.slice(prefix.length)) });
   }
   return ids;
-}
-
-async function readRecord(
-  { call, client }: Connection,
-  { kind, name }: JobId,
-  limit: number,
-): Promise<Omit<Job, 'instances'>> {
-  if (kind === 'once') {
-    const run = await inspectOnce(client, name, call);
-    if (run?.state === 'running') return { cron: null, running: run, runs: [] };
-    return { cron: null, running: null, runs: run === null ? [] : [run] };
-  }
-  const cron = await inspectCron(client, name, call);
-  return { cron, running: cron?.running ?? null, runs: await listCronRuns(client, name, { ...call, limit }) };
 }
 
 /** Says why the job needs attention. A failure counts until a later run has succeeded. */

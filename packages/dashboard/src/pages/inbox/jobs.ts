@@ -1,11 +1,11 @@
 import { ConclaveError, type KeyEntry } from '@conclave/client';
 import { listLocks } from '@conclave/client/admin';
-import { assessJob, type Job } from '@conclave/client/internal';
+import { assessJob, type JobRecord, readJobRecord } from '@conclave/client/internal';
 import { may } from '../../auth/user.ts';
-import { client } from '../../cluster/connection.ts';
+import { client, clientIn } from '../../cluster/connection.ts';
 import { hrefTo } from '../../router.ts';
 import { type JobId, parseJobKey } from '../jobs/job.ts';
-import { fetchInstances, fetchRecord } from '../jobs/queries.ts';
+import { fetchInstances } from '../jobs/queries.ts';
 import { findNamespaces } from '../keys/queries.ts';
 import { cachedReader, type Item, isRecent, listNewest, readEach, type Scanner } from './scan.ts';
 
@@ -19,7 +19,7 @@ interface Stored {
   readonly id: JobId;
   readonly revision: number;
   /** `null` if the record is invalid. */
-  readonly job: Omit<Job, 'instances'> | null;
+  readonly job: JobRecord | null;
 }
 
 /** Finds the jobs whose latest run has failed, and the scheduled jobs that no instance runs. */
@@ -63,7 +63,7 @@ async function readJob({ key, modRevision: revision }: KeyEntry, signal: AbortSi
   const id = parseJobKey(key);
   if (id === null) return null;
   try {
-    const job = await fetchRecord(id, 1, null, signal);
+    const job = await readJobRecord(clientIn(id.namespace), id, 1, { signal });
     // A result can take 64 KiB, and would stay in the cache.
     return job === null
       ? null

@@ -1,17 +1,15 @@
-import { limits } from '@conclave/client/internal';
+import { type JobName, jobKey as keyInNamespace, limits } from '@conclave/client/internal';
 
-export type JobKind = 'cron' | 'once';
+export type JobKind = JobName['kind'];
 
 /** Identifies a job. `namespace` is the prefix that the application passed to `client.namespace()`, if any. */
-export interface JobId {
+export interface JobId extends JobName {
   readonly namespace: string;
-  readonly kind: JobKind;
-  readonly name: string;
 }
 
 /** Returns the key of the job's record, which is also the name of its lock. */
-export function jobKey({ kind, name, namespace }: JobId): string {
-  return `${namespace}jobs/${kind}/${encodeURIComponent(name)}`;
+export function jobKey(id: JobId): string {
+  return id.namespace + keyInNamespace(id);
 }
 
 /** The inverse of `jobKey`. Returns `null` for any other key. */

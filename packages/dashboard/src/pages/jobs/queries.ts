@@ -1,6 +1,4 @@
-import { inspectLock } from '@conclave/client/admin';
-import { type Job } from '@conclave/client/internal';
-import { inspectCron, inspectOnce, listCronRuns } from '@conclave/client/jobs';
+import { type Job, readJobInstances, readJobRecord } from '@conclave/client/internal';
 import { useRef } from 'preact/hooks';
 import { may } from '../../auth/user.ts';
 import { client, clientIn } from '../../cluster/connection.ts';
@@ -52,7 +50,7 @@ export function useJob(id: JobId, maxRuns: number): QueryResult<Job | null> {
   const previous = useRef<Job | null>(null);
   return useQuery(jobKey(id), async (signal) => {
     const [record, instances] = await Promise.all([
-      fetchRecord(id, maxRuns, previous.current, signal),
+      readJobRecord(clientIn(id.namespace), id, maxRuns, { signal }, previous.current),
       fetchInstances(id, signal),
     ]);
     const before = previous.current?.instances ?? null;
@@ -64,31 +62,6 @@ export function useJob(id: JobId, maxRuns: number): QueryResult<Job | null> {
   });
 }
 
-export async function fetchRecord(
-  { kind, name, namespace }: JobId,
-  limit: number,
-  previous: Job | null,
-  signal: AbortSignal,
-): Promise<Omit<Job, 'instances'> | null> {
-  const scoped = clientIn(namespace);
-  if (kind === 'once') {
-    const run = await inspectOnce(scoped, name, { signal });
-    if (run === null) return null;
-    return run.state === 'running'
-      ? { cron: null, running: run, runs: [] }
-      : { cron: null, running: null, runs: [run] };
-  }
-  const cron = await inspectCron(scoped, name, { signal });
-  if (cron === null) return null;
-  // Results can be large, so the runs are fetched again only after another firing.
-  const isCurrent = previous !== null && previous.cron?.last.getTime() === cron.last.getTime();
-  const runs = isCurrent ? previous.runs : await listCronRuns(scoped, name, { limit, signal });
-  return { cron, running: cron.running, runs };
-}
-
 export async function fetchInstances(id: JobId, signal: AbortSignal): Promise<Job['instances']> {
-  if (!may.value.readLock('lock', jobKey(id))) return null;
-  const { holders, queue, waiting } = await inspectLock(client, jobKey(id), { signal });
-  const live = holders.filter(({ delayMs }) => delayMs === null);
-  return { count: live.length + waiting, sessions: [...live, ...queue].map(({ session }) => session) };
+  return may.value.readLock('lock', jobKey(id)) ? readJobInstances(clientIn(id.namespace), id, { signal }) : null;
 }
