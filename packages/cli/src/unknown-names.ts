@@ -3,9 +3,9 @@
 import { ConclaveError } from '@conclave/client';
 import { listAuditEntries, listLeases, whoami } from '@conclave/client/admin';
 import { foldSubject, getAccessRules, inspectMember, suggestName, unwrap } from '@conclave/client/internal';
-import type { Connection } from './client.ts';
+import type { Connection, KeyFlags } from './client.ts';
 import type { NamespaceFlags } from './namespace.ts';
-import { warnOnce } from './output.ts';
+import { formatKey, type OutputFlags, warnOnce } from './output.ts';
 
 /** Suggestions come from this many keys on each side of a name. */
 const maxNeighbors = 500;
@@ -44,21 +44,63 @@ export async function checkPrefix(connection: Connection, prefix: string, mayBeN
   const { call, client } = connection;
   if (!(await mayList(connection, prefix))) return;
   if ((await client.list({ prefix }, { ...call, keysOnly: true, limit: 1 })).entries.length > 0) return;
-  const depth = prefix.match(/\//g)?.length ?? 1;
-  const folder = (await mayList(connection, '')) ? '' : prefix.replace(/[^/]*\/?$/, '');
-  const keys = await listNeighbors(connection, folder, prefix);
-  const folders = keys.map((key) => (folder + key).split(/(?<=\/)/, depth).join(''));
-  const suggestion = suggestName(prefix, folders);
-  if (!mayBeNew || suggestion !== '') warnOnce(`no key starts with ${prefix}${suggestion}`);
+  const depth = prefix.split(/(?<=\/)/).length;
+  const folders = (await listKeysNear(connection, prefix)).map((key) => key.split(/(?<=\/)/, depth).join(''));
+  const suggestion = suggestName(
+    prefix,
+    prefix.endsWith('/') ? folders : folders.map((name) => name.replace(/\/$/, '')),
+  );
+  if (!mayBeNew || suggestion !== '') warnOnce(`no key starts with ${prefix}${inNamespace(connection)}${suggestion}`);
 }
 
-/** Warns if the namespace has no keys, but a similar one does. Needs no quorum if it has some. */
-export async function checkNamespace({ namespace }: NamespaceFlags, { call, client }: Connection): Promise<void> {
+/** Like `checkPrefix`, for one key. */
+async function checkKey(connection: Connection, key: string, mayBeNew: boolean): Promise<void> {
+  const { call, client } = connection;
+  if (!(await whoami(client, call)).allows('keys read', key)) return;
+  if ((await client.list({ key }, { ...call, keysOnly: true })).entries.length > 0) return;
+  const keys = await listKeysNear(connection, key);
+  const isFolder = keys.some((other) => other.startsWith(key.replace(/\/?$/, '/')));
+  const advice = isFolder ? '. For the keys that start with it, pass --prefix' : suggestName(key, keys);
+  if (!mayBeNew || advice !== '') warnOnce(`there is no key ${key}${inNamespace(connection)}${advice}`);
+}
+
+async function listKeysNear(connection: Connection, name: string): Promise<string[]> {
+  const folder = (await mayList(connection, '')) ? '' : name.replace(/[^/]*\/?$/, '');
+  return (await listNeighbors(connection, folder, name)).map((key) => folder + key);
+}
+
+/** The namespace may come from a forgotten variable, so a warning names it. */
+function inNamespace({ client }: Connection): string {
+  const namespace = unwrap(client).storedKey('/').subarray(0, -1);
+  return namespace.length === 0 ? '' : ` in the namespace ${formatKey(namespace)}`;
+}
+
+/** Warns if the namespace has no keys, like `checkPrefix`. Needs no quorum if it has some. */
+export async function checkNamespace(
+  { namespace }: NamespaceFlags,
+  { call, client }: Connection,
+  mayBeNew = true,
+): Promise<void> {
   if (namespace === undefined) return;
   const root = { call, client: unwrap(client).root };
   if (!(await mayList(root, namespace))) return;
   const options = { ...call, keysOnly: true, limit: 1, consistency: 'local' } as const;
-  if ((await client.list({ all: true }, options)).entries.length === 0) await checkPrefix(root, namespace, true);
+  if ((await client.list({ all: true }, options)).entries.length === 0) await checkPrefix(root, namespace, mayBeNew);
+}
+
+/**
+ * Warns if a list or watch selects no key. Without a key or prefix, it selects the whole namespace. Scripts poll
+ * prefixes that are often empty, so with `--json` only a similar name is worth a warning.
+ */
+export async function checkSelection(
+  flags: KeyFlags & OutputFlags,
+  connection: Connection,
+  { key, prefix }: { readonly key?: string | undefined; readonly prefix: string | undefined },
+): Promise<void> {
+  await checkNamespace(flags, connection, flags.json || (key ?? prefix) !== undefined);
+  if (flags.base64) return;
+  if (key !== undefined) await checkKey(connection, key, flags.json);
+  if (prefix !== undefined) await checkPrefix(connection, prefix, flags.json);
 }
 
 /**

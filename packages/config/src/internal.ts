@@ -7,6 +7,7 @@ export * from './document-history.ts';
 export { type PolicyResult, replaceDocument } from './documents.ts';
 export * from './fleet.ts';
 export { childrenOf, compactText, type JsonNode, locateJson, textOf } from './json-text.ts';
+export { checkApprovers, checkLabels, type NameProblem } from './policy-names.ts';
 export * from './records.ts';
 export { type ReleasedDocument, undoRelease } from './releases.ts';
 export * from './secrets/encryption.ts';

@@ -37,12 +37,17 @@ export function ConnectionStatus(): JSX.Element {
   );
 }
 
+/** Returns why the page cannot get current data, or `null` if it can. */
+export function useOutage(): 'disconnected' | 'no leader' | null {
+  if (useDisconnected() && !lacksQuorum.value) return 'disconnected';
+  return lacksQuorum.value || status.value?.hasQuorum === false ? 'no leader' : null;
+}
+
 /** Warns that the page is disconnected or the cluster has no leader, so stale data is not mistaken for health. */
 export function OutageBanner({ hasVerdict }: { readonly hasVerdict: boolean }): JSX.Element | null {
   const { sinceMs } = connection.value;
-  const isDisconnected = useDisconnected();
-  const cluster = status.value;
-  if (isDisconnected && !lacksQuorum.value) {
+  const outage = useOutage();
+  if (outage === 'disconnected') {
     return (
       <Callout tone="bad">
         <strong>
@@ -53,7 +58,7 @@ export function OutageBanner({ hasVerdict }: { readonly hasVerdict: boolean }): 
       </Callout>
     );
   }
-  if ((lacksQuorum.value || cluster?.hasQuorum === false) && !hasVerdict) {
+  if (outage === 'no leader' && !hasVerdict) {
     return (
       <Callout tone="bad">
         <strong>No leader.</strong> Writes, locks and linearizable reads wait until a majority of the voters can reach

@@ -16,7 +16,7 @@ import {
   printValue,
   report,
 } from '../output.ts';
-import { checkNamespace, checkPrefix } from '../unknown-names.ts';
+import { checkNamespace, checkSelection } from '../unknown-names.ts';
 
 interface SelectorFlags extends KeyFlags {
   readonly prefix: string | undefined;
@@ -102,11 +102,8 @@ export const list: Command = command({
       const { call, client } = connection;
       const options = { ...call, consistency: flags.consistency, ...given({ limit }) };
       const { entries, more, revision } = await client.list(selector, options);
-      if (entries.length === 0 && flags.consistency !== 'local') {
-        await checkNamespace(flags, connection);
-        // Scripts poll prefixes that are often empty, so only a similar prefix is worth a warning.
-        if (prefix !== undefined && !flags.base64) await checkPrefix(connection, prefix, true);
-      }
+      // The check needs a quorum, which a local read must not.
+      if (entries.length === 0 && flags.consistency !== 'local') await checkSelection(flags, connection, { prefix });
       if (flags.json) {
         const listed = entries.map((entry) => (keysOnly ? jsonKey(entry.keyBytes) : jsonEntry(entry)));
         return printJson({ revision, entries: listed, more });

@@ -13,6 +13,7 @@ import {
   waitForReader,
 } from '../output.ts';
 import { interruption } from '../signals.ts';
+import { checkSelection } from '../unknown-names.ts';
 import { parseSelector, selectorFlags } from './keys.ts';
 
 export const watch: Command = command({
@@ -32,8 +33,11 @@ export const watch: Command = command({
     const { from, snapshot } = flags;
     const start = from === undefined ? ({ initial: snapshot ? 'snapshot' : 'none' } as const) : { from };
     const print = flags.json ? printJsonBatch : printBatch;
-    await withClient(flags, async ({ client }) => {
+    await withClient(flags, async (connection) => {
+      const { client } = connection;
       const signal = interruption();
+      // Waiting for the check would make the watch miss changes. The watch reports any failure that matters.
+      checkSelection(flags, connection, { key, prefix: flags.prefix }).catch(() => {});
       try {
         for await (const batch of client.watch(selector, { ...start, signal })) {
           print(batch);

@@ -48,6 +48,7 @@ const controlResultTypes = {
   issuerCheck: 'issuerChecked',
   keepalive: 'keepaliveResponse',
   leaseTimes: 'leaseTimesResponse',
+  ping: 'pong',
   proofRequest: 'proof',
   sessionOpen: 'sessionOpen',
   sessionResume: 'sessionsResumed',

@@ -51,8 +51,19 @@ client.on('state', (state) => {
 export const connection: ReadonlySignal<Connection> = current;
 
 const quorumCheckMs = 1_000;
+const pingTimeoutMs = 5_000;
 const isWithoutQuorum = signal(false);
-setInterval(() => (isWithoutQuorum.value = getCore(client).link.lacksQuorum), quorumCheckMs);
+setInterval(() => void checkQuorum(), quorumCheckMs);
+
+/** The client checks for a quorum only while it waits, and a page with only local reads never does. */
+async function checkQuorum(): Promise<void> {
+  const core = getCore(client);
+  const pong =
+    client.state === 'ready'
+      ? await core.control('ping', 'ping', {}, { timeoutMs: pingTimeoutMs }, { retry: false }).catch(() => null)
+      : null;
+  isWithoutQuorum.value = core.link.lacksQuorum || pong?.hasQuorum === false;
+}
 
 /** Needs no permission, and stays true while the client looks for a member that has a quorum. */
 export const lacksQuorum: ReadonlySignal<boolean> = isWithoutQuorum;

@@ -91,7 +91,7 @@ const initialState = { found: [], scanned: 0, isDone: false, error: null } as co
 
 /**
  * Filters a full listing in the browser, and repeats the scan to stay current. `queryKey` must change whenever an input
- * of the callbacks does. `null` disables the scan. With `once`, the scan is not repeated.
+ * of the callbacks does. `null` disables the scan. With `once`, only a failed scan is repeated.
  */
 export function useScan<T>(
   queryKey: string | null,
@@ -132,7 +132,7 @@ export function useScan<T>(
     };
     const timer = setTimeout(() => void runScan(), debounceMs);
     const stop = tick.subscribe(() => {
-      if (!once && performance.now() >= dueMs && !document.hidden) void runScan();
+      if ((!once || isFirst) && performance.now() >= dueMs && !document.hidden) void runScan();
     });
     return () => {
       abort.abort();

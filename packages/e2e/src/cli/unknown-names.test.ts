@@ -12,7 +12,7 @@ import { connect } from '@conclave/client';
 import * as admin from '@conclave/client/admin';
 import { once } from '@conclave/client/jobs';
 import { instance } from '@conclave/config';
-import { conclaveScript } from '@conclave/harness/processes/conclave-program';
+import { conclave, conclaveScript, runConclave } from '@conclave/harness/processes/conclave-program';
 import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
 import { adminSocketPath } from '@conclave/server';
 import { generateIdentity } from 'age-encryption';
@@ -63,6 +63,10 @@ const cases: Readonly<Record<string, readonly [line: string, expected: string | 
   'get KEY': ['get confgi', unknown],
   'list [PREFIX]': ['list confgi/', 'config/'],
   'list --namespace': ['list --namespace confgi/', 'config/'],
+  'watch [KEY]': ['watch config/limtis', 'config/limits'],
+  'watch --prefix': ['watch --prefix confgi/', 'config/'],
+  'locks list --namespace': ['locks list --namespace confgi/', 'config/'],
+  'config list --namespace': ['config list --namespace confgi/', 'config/'],
   'put --namespace': ['put a 1 --namespace conifg/', 'config/'],
   'config set --namespace': ['config set limits 1 --namespace ocnfig/', 'config/'],
   'delete [KEY]': ['delete confgi', /0 deleted/],
@@ -109,7 +113,7 @@ const otherKinds = new Set(
 
 const exempt = [
   // These give something a name, or use one that need not exist yet.
-  /^(?:put|watch|lock|elect|once|auth recover|config roles) |--(?:cluster|allow-host|instance|label)$/,
+  /^(?:put|lock|elect|once|auth recover|config roles) |--(?:cluster|allow-host|instance|label)$/,
   // Only another party knows these. Its tests cover them.
   /^(?:issuer set --(?:issuer|audience|subject-claim|sign-in)|import-etcd .*|.* --sse-kms-key-id)$/,
   // The parser knows all values.
@@ -125,6 +129,8 @@ after(async () => {
 
 const cwd = cluster.directory.path;
 const env: Record<string, string> = { ...cluster.environment, VISUAL: 'false' };
+/** The environment of a user who is no admin. */
+const clerk: Record<string, string> = { ...env, CONCLAVE_NAMESPACE: 'shop/' };
 
 before(async () => {
   const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
@@ -136,6 +142,10 @@ before(async () => {
 
   await admin.setRole(host, 'reviewer', ['keys read,write *', 'locks read,hold *']);
   await admin.setPrincipal(host, 'billing', ['reviewer']);
+  await admin.setRole(host, 'shop', ['keys read,write shop/', 'locks hold shop/']);
+  await admin.setRole(host, 'policies', ['keys read,write conclave/']);
+  clerk['CONCLAVE_TOKEN'] = (await admin.createToken(host, 'clerk', { roles: ['shop', 'policies'] })).token;
+  for (const key of ['shop/config/prices', 'shop/orders/open/1']) await host.put(key, '{}');
   const rules = [{ roles: ['reviewer'], claims: { sub: 'alice' } }];
   await admin.setIssuer(host, { name: 'github', issuer: 'https://ci', audience: 'conclave', keys, rules });
   await admin.blockPrincipal(host, 'github/mallory');
@@ -152,6 +162,7 @@ before(async () => {
   await application.config('limits', z.object({}), { rollout: instance({ id: 'web', labels: { tier: 'canary' } }) });
   await application.lock('deploy', { ttlMs: 300_000 });
   await once(application, 'migrate', () => {});
+  await admin.setAccessMode(host, 'enforce');
 });
 
 test('every argument and flag that names something has a case', async () => {
@@ -170,16 +181,44 @@ test('every argument and flag that names something has a case', async () => {
   assert.deepEqual(missing, []);
 });
 
-test('a script that polls an empty prefix gets no warning', async () => {
-  await using child = conclaveScript('conclave list queue/', { cwd, env });
-  assert.deepEqual([(await child.waitForExit(60_000)).code, child.lines], [0, []]);
+/** Returns the exit code and output of a command. A watch is stopped after its first line. */
+async function run(line: string, variables: Record<string, string>): Promise<{ code: number | null; output: string }> {
+  if (line.startsWith('watch ')) {
+    await using watch = conclave(line.split(' '), { cwd, env: variables });
+    return { code: null, output: await watch.line(/./, 60_000) };
+  }
+  await using child = conclaveScript(`conclave ${line} </dev/null`, { cwd, env: variables });
+  return { code: (await child.waitForExit(60_000)).code, output: child.output() };
+}
+
+test('an empty list succeeds with a warning on stderr, which a script with --json does not get', async () => {
+  const text = await runConclave(['list', 'queue/'], { env });
+  assert.deepEqual(text, { code: 0, stdout: '', stderr: 'conclave: warning: no key starts with queue/' });
+  const { code, stderr } = await runConclave(['list', 'queue/', '--json'], { env });
+  assert.deepEqual([code, stderr], [0, '']);
 });
+
+for (const [line, code, expected] of [
+  ['list orders/opne', 0, /no key starts with orders\/opne in the namespace shop\/\. Did you mean orders\/open\?/],
+  ['watch banner', null, /there is no key banner in the namespace shop\//],
+  ['config history absent', 1, /document absent not found/],
+  ['locks list', 7, /needs the grant `locks read \*`.*conclave locks inspect/],
+  [
+    'config policy prices --approval shpo --people github --allow-author bliling',
+    0,
+    /only an admin can check .* the role shpo, the issuer github, the principal bliling\. Did you mean shop\?/,
+  ],
+] as const) {
+  test(`a user with one namespace learns why \`${line}\` finds nothing`, async () => {
+    const result = await run(line, clerk);
+    assert.match(result.output, expected);
+    assert.equal(result.code, code, result.output);
+  });
+}
 
 for (const [input, [line, expected]] of Object.entries(cases)) {
   test(`a typo in ${input} is reported`, async () => {
-    await using child = conclaveScript(`conclave ${line} </dev/null`, { cwd, env });
-    const { code } = await child.waitForExit(60_000);
-    const output = child.output();
+    const { code, output } = await run(line, env);
     if (typeof expected === 'string') assert.ok(output.includes(`Did you mean ${expected}?`), output);
     else assert.ok(code !== 0 && expected.test(output), `exit code ${code}: ${output}`);
   });

@@ -296,8 +296,12 @@ test('a misspelled name in a link, a form or a policy gets a suggestion', option
   const { page } = tab;
   await visit(page, 'jobs?namespace=shpo/', 'No key starts with shpo/. Did you mean shop/?');
   await visit(page, 'events?prefix=vualt/', 'Did you mean vault/?');
-  await visit(page, 'config?key=config/limits&show=policy', 'There is no role opertaor. Did you mean operator?');
-  await expectText(page, 'No running instance has the label teir=canary');
+  await visit(
+    page,
+    'config?key=config/limits&show=policy',
+    'There is no role opertaor, so approvals will fail. Did you mean operator?',
+  );
+  await expectText(page, 'No running instance of limits has the label teir=canary');
   await visit(page, 'config?key=config/absent&show=policy', 'There is no document config/absent');
   await button(page, 'New document').click();
   await page.getByRole('dialog').getByPlaceholder('limits').fill('secert');
@@ -313,4 +317,18 @@ test('a misspelled name in a link, a form or a policy gets a suggestion', option
   await page.getByRole('dialog').getByLabel('Principal').fill('roto');
   await expectText(page, 'The principal roto is new. Did you mean root?');
   assert.deepEqual(tab.problems, []);
+});
+
+// This test ends the cluster, so it must be the last one.
+test('no page claims to be empty while the cluster has no leader', options, async () => {
+  const token = await cluster.tokenFor('idle', 'keys read,write idle/');
+  await using inbox = await openTab(token);
+  await visit(inbox.page, 'inbox', 'Nothing is waiting for you');
+  await using keys = await openTab(token);
+  await visit(keys.page, 'keys?prefix=idle/', 'No keys yet');
+  await Promise.all([2, 3].map(async (id) => cluster.member(id).stop()));
+  for (const { page } of [keys, inbox]) {
+    await page.bringToFront();
+    await expectText(page, 'Unknown while the cluster has no leader');
+  }
 });

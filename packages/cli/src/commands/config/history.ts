@@ -4,10 +4,10 @@ import { diffConfig } from '@conclave/config';
 import { abbreviateSecrets, type FailedRelease, keyOf, listDocumentHistory } from '@conclave/config/internal';
 import { type Command, command } from '../../command-line/command.ts';
 import { given, integer, withDefault } from '../../command-line/flag.ts';
-import { exitCode } from '../../exit.ts';
+import { NegativeResult } from '../../exit.ts';
 import { type Cell, formatValue, jsonValue, printError, printJson, printLine, printTable } from '../../output.ts';
 import { formatDifference, jsonDifference } from './differences.ts';
-import { documentFlags, withDocument } from './document.ts';
+import { documentFlags, notFound, withDocument } from './document.ts';
 
 const maxLimit = 1_000;
 const defaultLimit = 20;
@@ -33,11 +33,13 @@ export const history: Command = command({
     );
     if (flags.json) printJson({ name, revisions: revisions.map(jsonRevision), next, compacted });
     else {
-      printTable([['REVISION', 'TIME', 'AUTHOR', 'REASON', 'VALUE'], ...revisions.map(formatRow)]);
+      if (revisions.length > 0)
+        printTable([['REVISION', 'TIME', 'AUTHOR', 'REASON', 'VALUE'], ...revisions.map(formatRow)]);
       if (next !== null) printError(`for older revisions, use --before ${next}`);
       if (compacted !== null) printError(`history before revision ${compacted} has been compacted`);
     }
-    return revisions.length === 0 ? exitCode.negative : exitCode.ok;
+    if (revisions.length > 0) return;
+    throw before === undefined ? notFound(flags, name) : new NegativeResult(`${name} has no revision before ${before}`);
   },
 });
 

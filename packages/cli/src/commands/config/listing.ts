@@ -9,6 +9,7 @@ import { type Connection, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import type { NamespaceFlags } from '../../namespace.ts';
 import { formatCount, report, warnOnce } from '../../output.ts';
+import { checkNamespace } from '../../unknown-names.ts';
 import { checkNames, type Folder, fileOf, namesIn } from './directory.ts';
 import { documentFlags, mayRead } from './document.ts';
 
@@ -20,6 +21,7 @@ export const list: Command = command({
     const prefix = documentsPrefix(flags);
     const records = [policyKey(prefix), releaseKey(prefix)];
     const [stored, policies, releases] = await withClient(flags, async (connection) => {
+      await checkNamespace(flags, connection);
       const selectors = records.map((record) => ({ prefix: record }));
       const isAllowed = await mayRead(connection, selectors);
       if (!isAllowed) warnOnce(`policies and releases are left out, because you may not read ${records.join(' and ')}`);
@@ -47,9 +49,10 @@ export const exportDocuments: Command = command({
   flags: documentFlags,
   async run(flags, directory) {
     const prefix = documentsPrefix(flags);
-    const [documents, policies] = await withClient(flags, async (connection) =>
-      readByName(connection, prefix, policyKey(prefix)),
-    );
+    const [documents, policies] = await withClient(flags, async (connection) => {
+      await checkNamespace(flags, connection);
+      return readByName(connection, prefix, policyKey(prefix));
+    });
     checkNames(new Set([...documents.keys(), ...policies.keys()]));
     const values = await saveFolder(directory, 'documents', documents, ({ value }) => value);
     const records = await saveFolder(directory, 'policies', policies, indentJson);

@@ -1,6 +1,5 @@
-import { getAccessRules, suggestName } from '@conclave/client/internal';
-import { listInstances, type Policy } from '@conclave/config';
-import { percentOf } from '@conclave/config/internal';
+import type { Policy } from '@conclave/config';
+import { checkApprovers, checkLabels, type NameProblem } from '@conclave/config/internal';
 import type { JSX } from 'preact';
 import { may, user } from '../../auth/user.ts';
 import { client, clientIn } from '../../cluster/connection.ts';
@@ -13,49 +12,34 @@ interface PolicyNamesProps {
   readonly policy: Policy;
 }
 
-/** Warns about the names in a policy that match nothing. A typo in one would make every release wait in vain. */
+/** Warns about the names in a policy that match nothing. */
 export function PolicyNames({ document, policy }: PolicyNamesProps): JSX.Element {
-  const { allowedAuthors = [], approval, people, rollout } = policy;
-  async function* checkApprovers(signal: AbortSignal): AsyncGenerator<string, void, void> {
-    if (approval === undefined || !may.peek().isAdmin) return;
-    const { issuers, principals, roles } = await getAccessRules(client, { signal });
-    const check = (kind: string, name: string, items: readonly { readonly name: string }[]): string[] =>
-      describeUnknown(
-        `There is no ${kind}`,
-        name,
-        items.map((item) => item.name),
-      );
-    yield* check('role', approval, roles);
-    if (people !== undefined) yield* check('issuer', people, issuers);
-    for (const author of allowedAuthors) {
-      const [name = '', subject] = author.split('/');
-      yield* subject === undefined ? check('principal', name, principals) : check('issuer', name, issuers);
-    }
+  const { allowedAuthors, approval, people, rollout } = policy;
+  const steps = may.value.readPrefix(document.instances) ? (rollout?.steps ?? []) : [];
+  async function* findApprovers(signal: AbortSignal): AsyncGenerator<NameProblem, void, void> {
+    yield* await checkApprovers(client, policy, { signal });
   }
-  async function* checkLabels(signal: AbortSignal): AsyncGenerator<string, void, void> {
-    const labels = rollout?.steps.filter((step) => percentOf(step) === null) ?? [];
-    if (labels.length === 0 || !may.peek().readPrefix(document.instances)) return;
-    const instances = await listInstances(clientIn(document.namespace), document.name, { signal });
-    const known = instances.flatMap((instance) => Object.entries(instance.labels).map((pair) => pair.join('=')));
-    for (const label of labels) yield* describeUnknown('No running instance has the label', label, known);
+  async function* findLabels(signal: AbortSignal): AsyncGenerator<string, void, void> {
+    yield* await checkLabels(clientIn(document.namespace), document.name, steps, { signal });
   }
   // The rules can be large, so they are fetched again only after they have changed.
   const rulesKey = JSON.stringify([approval, people, allowedAuthors, user.value?.rulesIndex]);
-  const approvers = useScan(rulesKey, checkApprovers, () => true, { once: true });
-  const labels = useScan(JSON.stringify(rollout?.steps ?? []), checkLabels, () => true);
-  const isUnchecked = approval !== undefined && !may.value.isAdmin && user.value?.roles.includes(approval) !== true;
+  const approvers = useScan(rulesKey, findApprovers, () => true, { once: true }).found;
+  const labels = useScan(JSON.stringify(steps), findLabels, () => true).found;
+  const unchecked = approvers.find(({ setting }) => setting === null);
+  const warnings = [...approvers.flatMap(({ setting, text }) => (setting === null ? [] : text)), ...labels];
   return (
     <>
-      {[...approvers.found, ...labels.found].map((text) => (
+      {[...new Set(warnings)].map((text) => (
         <Callout key={text} tone="warn">
-          {text}
+          {toSentence(text)}
         </Callout>
       ))}
-      {isUnchecked ? <p class="muted">Only an admin can check that the role {approval} exists.</p> : null}
+      {unchecked === undefined ? null : <p class="muted">{toSentence(unchecked.text)}</p>}
     </>
   );
 }
 
-function describeUnknown(start: string, name: string, known: readonly string[]): string[] {
-  return known.includes(name) ? [] : [`${start} ${name}${suggestName(name, known) || '.'}`];
+function toSentence(text: string): string {
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}${text.endsWith('?') ? '' : '.'}`;
 }

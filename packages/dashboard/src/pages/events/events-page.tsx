@@ -1,7 +1,7 @@
 import { ConclaveError, type Selector, type WatchBatch } from '@conclave/client';
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import { MissingGrant } from '../../auth/no-permission.tsx';
+import { MissingGrant, NoneFound } from '../../auth/no-permission.tsx';
 import { may } from '../../auth/user.ts';
 import { client } from '../../cluster/connection.ts';
 import { status } from '../../cluster/status.ts';
@@ -74,7 +74,7 @@ export function EventsPage(): JSX.Element {
         ) : !live.isLoaded ? (
           <Empty title="Loading…" />
         ) : shown.length === 0 ? (
-          <Empty title="No recent changes">New changes appear here as they happen.</Empty>
+          <NoneFound title="No recent changes">New changes appear here as they happen.</NoneFound>
         ) : (
           <table class="table feed">
             <thead>

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { NoneFound } from '../../auth/no-permission.tsx';
 import { problems, status } from '../../cluster/status.ts';
 import { Callout, Empty, Failure } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
@@ -30,9 +31,9 @@ export function InboxPage(): JSX.Element {
       {error !== null || items.some(({ section }) => section !== 'open') ? null : (
         <section class="panel">
           {isLoaded ? (
-            <Empty title="Nothing is waiting for you">
+            <NoneFound title="Nothing is waiting for you">
               Releases that you can approve appear here, and so do releases and jobs that have failed.
-            </Empty>
+            </NoneFound>
           ) : (
             <Empty title="Loading…" />
           )}

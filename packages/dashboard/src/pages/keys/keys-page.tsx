@@ -152,7 +152,7 @@ function NoKeys({ isLoaded, isSearch, prefix }: NoKeysProps): JSX.Element {
   const seesAll = may.value.readPrefix(prefix);
   if (isSearch) return <NoneFound title="No matching keys" seesAll={seesAll} />;
   if (!may.value.writeUnder(prefix)) return <NoneFound title="No keys to show" seesAll={seesAll} />;
-  return <Empty title="No keys yet">Select “New key” to create one.</Empty>;
+  return <NoneFound title="No keys yet">Select “New key” to create one.</NoneFound>;
 }
 
 function Breadcrumbs({ prefix }: { readonly prefix: string }): JSX.Element {

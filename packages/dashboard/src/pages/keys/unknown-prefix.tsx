@@ -2,6 +2,7 @@ import { suggestName } from '@conclave/client/internal';
 import type { JSX } from 'preact';
 import { may } from '../../auth/user.ts';
 import { useScan } from '../../cluster/polling.ts';
+import { useOutage } from '../../connection-status.tsx';
 import { Callout } from '../../design/feedback.tsx';
 import { FolderListing } from './folder-listing.ts';
 import { formatKey, parseKey } from './key-name.ts';
@@ -27,6 +28,7 @@ export function UnknownPrefix({ mayBeNew = false, prefix }: UnknownPrefixProps):
   }
   const isChecked = prefix !== '' && may.value.readPrefix(prefix);
   const [suggestion] = useScan(isChecked ? prefix : null, findSuggestion, (text) => text !== '' || !mayBeNew).found;
-  if (suggestion === undefined) return null;
+  // The keys come from local reads, which may be stale without a leader.
+  if (useOutage() !== null || suggestion === undefined) return null;
   return <Callout tone="warn">{`No key starts with ${prefix}${suggestion}`}</Callout>;
 }

@@ -1,12 +1,12 @@
 import { type LeaseInfo, listLeases } from '@conclave/client/admin';
 import type { JSX } from 'preact';
 import { useCallback, useState } from 'preact/hooks';
+import { NoneFound } from '../../auth/no-permission.tsx';
 import { client } from '../../cluster/connection.ts';
 import { useScan } from '../../cluster/polling.ts';
 import { formatLabels, SessionClient } from '../../cluster/sessions.tsx';
 import { usePagedList } from '../../cluster/use-paged-list.ts';
 import { SearchBox } from '../../design/controls.tsx';
-import { Empty } from '../../design/feedback.tsx';
 import { formatCount } from '../../design/format.ts';
 import { type Column, type OnViewportChange, VirtualTable } from '../../design/virtual-scroll.tsx';
 import { ListView } from '../../list-view.tsx';
@@ -31,9 +31,9 @@ export function SessionList(): JSX.Element {
   );
   const selected = session === null ? null : Number(session);
   const empty = isSearch ? (
-    <Empty title="No matching sessions" />
+    <NoneFound title="No matching sessions" />
   ) : (
-    <Empty title="No sessions">A client opens a session with its first lock or write.</Empty>
+    <NoneFound title="No sessions">A client opens a session with its first lock or write.</NoneFound>
   );
   return (
     <div class={session === null ? 'stack' : 'split has-selection'}>

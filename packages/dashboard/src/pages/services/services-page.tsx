@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { NoneFound } from '../../auth/no-permission.tsx';
 import { maxMatches, useScan } from '../../cluster/polling.ts';
 import { SessionLink } from '../../cluster/sessions.tsx';
 import { SearchBox } from '../../design/controls.tsx';
@@ -43,9 +44,9 @@ export function ServicesPage(): JSX.Element {
       {found.length > 0 ? null : (
         <section class="panel">
           {isDone ? (
-            <Empty title={needle === '' ? 'No services announced' : 'No matching services'}>
+            <NoneFound title={needle === '' ? 'No services announced' : 'No matching services'}>
               A process appears here after it calls <code>client.announce('services/api/host-1', address)</code>.
-            </Empty>
+            </NoneFound>
           ) : (
             <Empty title="Loading…" />
           )}
