@@ -28,7 +28,11 @@ function densest({ shape }: Schema): unknown {
       return new Uint8Array(shape.min);
     case 'integer':
       return shape.min;
-    default:
-      return { boolean: false, record: {}, string: 'a' }[shape.kind];
+    case 'boolean':
+      return false;
+    case 'record':
+      return {};
+    case 'string':
+      return 'a';
   }
 }

@@ -106,7 +106,7 @@ test('a waiting read releases its frame on the second sweep', async () => {
 });
 
 test('a message with a list is charged for its objects, even among tiny messages', () => {
-  const padding = Array<ClientMessage>(20).fill({ type: 'watchCancel', watch: 1 });
+  const padding = Array.from({ length: 20 }, (): ClientMessage => ({ type: 'watchCancel', watch: 1 }));
   for (const message of densestMessages()) {
     const world = new AdmissionWorld();
     const kept: ClientMessage[] = [];

@@ -120,8 +120,8 @@ export class ConnectionTable {
    * Lowers the limit to `share` of the present connections, or restores it for `null`. Closes the excess: pending
    * connections first, and then the newest of the clients that have the most. Returns how many it has closed.
    *
-   * Until the limit is restored, every connection ends with a reset. After an ordinary close, the kernel keeps the unread
-   * output for minutes, and charges it to the container.
+   * Until the limit is restored, every connection ends with a reset. After an ordinary close, the kernel keeps the
+   * unread output for minutes, and charges it to the container.
    */
   restrict(share: number | null): number {
     this.#isRestricted = share !== null;
