@@ -1,60 +1,130 @@
+// Follows the README from top to bottom, on the cluster that it starts. Only the ports differ, so that the test can
+// run next to a developer's own cluster.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
-import { ProcessCluster } from '@conclave/harness/processes/process-cluster';
+import { test } from 'node:test';
+import { connect } from '@conclave/client';
+import { Child } from '@conclave/harness/processes/child';
+import { conclaveArguments } from '@conclave/harness/processes/conclave-program';
+import { requires } from '@conclave/harness/processes/requires';
+import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { root } from '@conclave/tooling/workspace';
-import { program } from './program.ts';
 
-const examples = join(root, 'docs/examples');
-const runTimeoutMs = 30_000;
+const timeoutMs = 60_000;
+const readme = readFileSync(join(root, 'README.md'), 'utf8').replaceAll(/<!--.*?-->/gs, '');
 
-let cluster: ProcessCluster;
-before(async () => {
-  cluster = await ProcessCluster.start();
-});
-after(async () => cluster[Symbol.asyncDispose]());
+const node = (args: readonly string[]): string => [process.execPath, ...args].map((word) => `'${word}'`).join(' ');
+const conclave = node(conclaveArguments([]));
+const tsx = node(['--import', import.meta.resolve('tsx'), '--conditions=conclave-source']);
 
-/** Runs an example against the test cluster and returns its output lines. */
-async function run(name: string): Promise<string[]> {
-  await using child = program(name, [], { CONCLAVE_ENDPOINTS: cluster.endpoints.join() });
-  const { code } = await child.waitForExit(runTimeoutMs);
-  assert.equal(code, 0, child.output());
-  return child.lines.map(({ text: line }) => line);
+/** What a command must print, by a part of its line in the README. */
+const outputs: Readonly<Record<string, RegExp>> = {
+  'ten-lines.ts': /^release written: true, fence \d+$/,
+  'leader.ts': /^(billing with fence \d+\n?)+$/,
+  '"many"': /at \/perSecond: expected type "integer"/,
+  '--wait': /rolled-back at step 1 of 2.*1 failed/s,
+  'config get': /"perSecond": ?100\b/,
+  curl: /hello/,
+};
+
+const textOf = (child: Child): string => child.lines.map(({ text }) => text).join('\n');
+
+class Reader implements AsyncDisposable {
+  /** Each command that has run, with its process. */
+  readonly commands: (readonly [line: string, child: Child])[] = [];
+  endpoints: string[] = [];
+  readonly #folder = temporaryDirectory();
+  #cluster: Child | null = null;
+  #running: Child[] = [];
+
+  constructor() {
+    symlinkSync(join(root, 'docs'), join(this.#folder.path, 'docs'));
+  }
+
+  /** Runs a line as its comment says, and checks its exit code and the output that the README shows. */
+  async type(line: string, shown: string): Promise<void> {
+    if (line.startsWith('npm start')) return this.#startCluster(line, shown);
+    assert.equal(shown, '', `the test does not compare the output of ${line}`);
+    if (line.includes('until Ctrl-C')) {
+      const child = this.#spawn(`exec ${line}`);
+      this.#running.push(child);
+      await child.line(/./, timeoutMs);
+      return;
+    }
+    const children = [this.#spawn(line), ...(line.includes('in two terminals') ? [this.#spawn(line)] : [])];
+    const expected = line.includes('# exits with 1') ? 1 : 0;
+    for (const child of children)
+      assert.equal((await child.waitForExit(timeoutMs)).code, expected, `${line}\n${child.output()}`);
+  }
+
+  /** Presses Ctrl-C in every terminal but the cluster's. */
+  async stopPrograms(): Promise<void> {
+    for (const child of this.#running.splice(0)) await interrupt(child);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all(this.commands.map(async ([, child]) => child[Symbol.asyncDispose]()));
+    this.#folder[Symbol.dispose]();
+  }
+
+  /** cli/dev.test.ts checks that `npm start` is `conclave dev`. */
+  async #startCluster(line: string, shown: string): Promise<void> {
+    if (this.#cluster !== null) await interrupt(this.#cluster);
+    const cluster = this.#spawn(line.replace(/^npm start( -- )?/, 'exec npx conclave dev --port 0 '));
+    this.#cluster = cluster;
+    await cluster.line(/^Dashboard: /, timeoutMs);
+    this.endpoints = [...textOf(cluster).matchAll(/member \d +(ws:\S+)/g)].map(([, url = '']) => url);
+    const normalize = (text: string): string => text.replaceAll(/:\d+|Member \d/g, 'N');
+    assert.ok(normalize(textOf(cluster)).includes(normalize(shown)), `the README shows\n${shown}\n${cluster.output()}`);
+  }
+
+  #spawn(line: string): Child {
+    const script = line
+      .replace('npx conclave', conclave)
+      .replace('npx tsx', tsx)
+      .replace('127.0.0.1:7401', this.endpoints[0]?.replace('ws://', '') ?? '');
+    const env = { CONCLAVE_ENDPOINTS: this.endpoints.join() };
+    const child = new Child(['-ec', script], { program: 'sh', cwd: this.#folder.path, env });
+    this.commands.push([line, child]);
+    return child;
+  }
 }
 
-test('the README sample matches ten-lines.ts and runs', async () => {
-  const readme = readFileSync(join(root, 'README.md'), 'utf8');
-  const block = /```ts\n(?<code>[^]*?)```/.exec(readme)?.groups?.['code'];
-  const file = readFileSync(join(examples, 'ten-lines.ts'), 'utf8');
-  assert.equal(block, file);
-  assert.ok(file.trimEnd().split('\n').length <= 10);
-  const lines = await run('ten-lines.ts');
-  assert.match(lines.join('\n'), /^release written: true, fence \d+$/, 'a successful run prints nothing else');
-  await using client = await cluster.connect();
+async function interrupt(child: Child): Promise<void> {
+  assert.ok(child.signal('SIGINT'), `a program has ended by itself\n${child.output()}`);
+  assert.equal((await child.waitForExit(timeoutMs)).code, 0, child.output());
+}
+
+/** Returns the commands of a code block, each with the output that the block shows. */
+function commandsOf(language: string, code: string): (readonly [line: string, shown: string])[] {
+  if (language === 'sh') return code.split('\n').map((line) => [line, '']);
+  if (language === 'ts' || language === 'mermaid') return [];
+  assert.equal(language, 'console');
+  const [line = '', ...shown] = code.replace(/^\$ /, '').split('\n');
+  // CI runs that one itself.
+  return line === 'npm test' ? [] : [[line, shown.join('\n')]];
+}
+
+test('every example in the README works, in order', { skip: requires('curl', 'etcdctl') }, async () => {
+  await using reader = new Reader();
+  for (const section of readme.split(/^## /m)) {
+    for (const [, language = '', code = ''] of section.matchAll(/^```(\w*)\n(.*?)\n```$/gms))
+      for (const [line, shown] of commandsOf(language, code)) await reader.type(line, shown);
+    await reader.stopPrograms();
+  }
+
+  for (const [part, expected] of Object.entries(outputs)) {
+    const [, child] = reader.commands.find(([line]) => line.includes(part)) ?? assert.fail(`no command has ${part}`);
+    assert.match(textOf(child), expected);
+  }
+  const shownPrograms = [...readme.matchAll(/^```ts\n(.*?)^```$/gms)].map(([, code]) => code);
+  const files = reader.commands.flatMap(([line]) => /(?<=npx tsx )\S+/.exec(line) ?? []);
+  assert.deepEqual(
+    shownPrograms,
+    files.map((file) => readFileSync(join(root, file), 'utf8')),
+  );
+  await using client = await connect({ endpoints: reader.endpoints });
   assert.equal((await client.get('release'))?.text(), '1.0.7');
-});
-
-test('the second README sample matches leader.ts, and hands over on a signal', async () => {
-  const file = readFileSync(join(examples, 'leader.ts'), 'utf8');
-  assert.ok(readFileSync(join(root, 'README.md'), 'utf8').includes(`\`\`\`ts\n${file}\`\`\``), 'the README differs');
-  await using client = await cluster.connect();
-  await using child = program('leader.ts', [], cluster.environment);
-  await child.line(/^billing with fence \d+$/, runTimeoutMs);
-  child.signal('SIGINT');
-  assert.equal((await child.waitForExit(runTimeoutMs)).code, 0, child.output());
-  assert.equal(await client.election('billing').leader(), null);
-  assert.doesNotMatch(child.output(), /error/i);
-});
-
-test('thirty lines use a document, a lock, an election and a watch', async () => {
-  const file = readFileSync(join(examples, 'thirty-lines.ts'), 'utf8');
-  assert.ok(file.trimEnd().split('\n').length <= 30);
-  const [limit, ...lines] = await run('thirty-lines.ts');
-  assert.equal(limit, '10 per second');
-  assert.match(lines[0] ?? '', /^host-a:8080 leads, fence \d+$/);
-  assert.match(lines[1] ?? '', /^orders\/42: paid, fence \d+$/);
-  assert.deepEqual(lines.slice(2), []);
-  await using client = await cluster.connect();
-  assert.equal(await client.election('scheduler').leader(), null, 'it resigned when it ended');
+  assert.equal(await client.election('billing').leader(), null, 'the leader hands over on Ctrl-C');
 });

@@ -1,0 +1,30 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { ProcessCluster, waitTimeoutMs } from '@conclave/harness/processes/process-cluster';
+import { root } from '@conclave/tooling/workspace';
+import { program } from './program.ts';
+
+const countLines = (name: string): number =>
+  readFileSync(join(root, 'docs/examples', name), 'utf8')
+    .trimEnd()
+    .split('\n').length;
+
+test('the programs are as short as their names say', () => {
+  assert.ok(countLines('ten-lines.ts') <= 10, 'ten-lines.ts is too long');
+  assert.ok(countLines('thirty-lines.ts') <= 30, 'thirty-lines.ts is too long');
+});
+
+test('thirty lines use a document, a lock, an election and a watch', async () => {
+  await using cluster = await ProcessCluster.start({ members: 1 });
+  await using child = program('thirty-lines.ts', [], cluster.environment);
+  assert.equal((await child.waitForExit(waitTimeoutMs)).code, 0, child.output());
+  const [limit, ...lines] = child.lines.map(({ text }) => text);
+  assert.equal(limit, '10 per second');
+  assert.match(lines[0] ?? '', /^host-a:8080 leads, fence \d+$/);
+  assert.match(lines[1] ?? '', /^orders\/42: paid, fence \d+$/);
+  assert.deepEqual(lines.slice(2), []);
+  await using client = await cluster.connect();
+  assert.equal(await client.election('scheduler').leader(), null, 'it resigned when it ended');
+});
