@@ -8,6 +8,10 @@ const clusterRules: Rules<TestClusterOptions> = {
   members: integer(1, maxMembers),
   seed: { expected: 'an integer', accepts: Number.isSafeInteger },
   time: oneOf('virtual', 'real'),
+  startTime: {
+    expected: 'a Date in the years 1970 to 9999',
+    accepts: (value) => value instanceof Date && value.getTime() >= 0 && value.getUTCFullYear() <= 9_999,
+  },
   tick: callback,
   limitMs: milliseconds,
 };

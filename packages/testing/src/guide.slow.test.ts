@@ -57,3 +57,9 @@ test("the guide's health check rolls a release back, and without it the value sp
   const spread = await run('rollout.test.ts', check.replace(', health })', ' })'));
   assert.match(spread.output, /\+ 'completed'/);
 });
+
+test("the guide's nightly job runs within seconds of the start time", async () => {
+  const [check = ''] = versionsOf('nightly.test.ts');
+  const { exitCode, output } = await run('nightly.test.ts', check);
+  assert.equal(exitCode, 0, output);
+});

@@ -12,7 +12,7 @@ import { TestProcessHandle } from './test-process-handle.ts';
 type Review = NonNullable<Environment['review']>;
 
 /** A fixed start time makes timestamps the same in every run. */
-const wallBaseMs = Date.UTC(2026, 0, 1);
+const defaultStartMs = Date.UTC(2026, 0, 1);
 const defaultLimitMs = 3_600_000;
 const heartbeatMs = 250;
 const electionMs = 1_000;
@@ -28,10 +28,11 @@ export class TestClusterHandle implements TestCluster {
   /** `reviewWrite` lets our own tests delay or skip the review of a write. */
   constructor(options: TestClusterOptions, reviewWrite: Review = async (request) => review(request, validate)) {
     const { limitMs = defaultLimitMs, members = 3, seed = 1, tick = null, time = 'virtual' } = options;
+    const wallMs = options.startTime?.getTime() ?? defaultStartMs;
     const fail = (error: Error): void => {
       throw error;
     };
-    this.#timeline = new Timeline({ host: realEnvironment, seed, time, tick, limitMs, wallMs: wallBaseMs, fail });
+    this.#timeline = new Timeline({ host: realEnvironment, seed, time, tick, limitMs, wallMs, fail });
     const world = this.#timeline.world();
     const random = this.#timeline.random.fork('controller').source();
     this.hosts = new MemberCluster(world, {

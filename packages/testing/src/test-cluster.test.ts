@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { mock, type TestContext, test } from 'node:test';
 import { ConclaveError } from '@conclave/client';
+import { cron } from '@conclave/client/jobs';
 import { createTestCluster, type TestCluster, type TestClusterOptions } from './index.ts';
 
 async function start(context: TestContext, options: TestClusterOptions = {}): Promise<TestCluster> {
@@ -22,6 +23,19 @@ test('a paused process loses its lock after the TTL, and finds out when it resum
   one.resume();
   await cluster.until(() => lock.signal.aborted);
   assert.throws(() => lock.assertHeld(), { code: 'LOCK_LOST' });
+});
+
+test('jobs follow the start time, which can be in the past or the future', async (context) => {
+  for (const year of [1970, 2024, 9999]) {
+    const cluster = await start(context, { members: 1, startTime: new Date(`${year}-06-30T23:59:50Z`) });
+    const firings: string[] = [];
+    cron(await cluster.connect(), 'monthly', '@monthly', ({ firing }) => void firings.push(firing.toISOString()));
+    await cluster.sleep(15_000);
+    assert.deepEqual(firings, [`${year}-07-01T00:00:00.000Z`]);
+    await cluster.close();
+  }
+  for (const startTime of ['2026-01-01', 0, new Date(Number.NaN), new Date(-1)] as Date[])
+    await assert.rejects(createTestCluster({ startTime }), /startTime must be a Date in the years 1970 to 9999, got /);
 });
 
 test('a killed process settles no promises, and its lock goes to the next waiter', async (context) => {

@@ -14,6 +14,8 @@ export interface TestClusterOptions {
    * the code under test also waits for real I/O.
    */
   readonly time?: 'virtual' | 'real';
+  /** The date and time at which the clocks of all members and clients start. Default: 2026-01-01 at 00:00 UTC. */
+  readonly startTime?: Date;
   /**
    * Called for every 10 ms of virtual time. Use it to drive mock timers: `(ms) => mock.timers.tick(ms)`. Default: none.
    */
