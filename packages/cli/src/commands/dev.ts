@@ -17,7 +17,14 @@ const maxMembers = 9;
 const maxBasePort = 65_535 - 100 - maxMembers;
 
 /** Settings that are passed on to every member. */
-const memberFlags = settingFlags(['etcd', 'allowHosts', 'allowOrigins', 'heartbeatInterval', 'electionTimeout']);
+const memberFlags = settingFlags([
+  'etcd',
+  'allowHosts',
+  'allowOrigins',
+  'webhooks',
+  'heartbeatInterval',
+  'electionTimeout',
+]);
 
 const devFlags = {
   members: withDefault(integer('N', 'number of members', 1, maxMembers), 3),
@@ -62,10 +69,10 @@ interface MemberPlan {
 }
 
 async function planMembers(flags: DevFlags, data: string, security: DevSecurity | null): Promise<MemberPlan[]> {
-  const { electionTimeout, heartbeatInterval, members: count, port } = flags;
+  const { electionTimeout, heartbeatInterval, members: count, port, webhook: webhooks } = flags;
   checkMemberCount(data, count);
   // Reports a bad combination once, instead of once per member.
-  mergeConfiguration([{ data, id: 1, cluster: 'dev', heartbeatInterval, electionTimeout }]);
+  mergeConfiguration([{ data, id: 1, cluster: 'dev', heartbeatInterval, electionTimeout, webhooks }]);
   const ports = port === 0 ? await freePorts(2 * count) : null;
   const members = Array.from({ length: count }, (_, i) => ({
     id: i + 1,
@@ -78,17 +85,18 @@ async function planMembers(flags: DevFlags, data: string, security: DevSecurity 
     members.flatMap(({ clientUrl, id, peerUrl }) => ['--member', `${id}=${clientUrl},${peerUrl}`]),
     (await security?.prepareMembers()) ?? [],
     ['--log-level', flags.logLevel, '--log-format', flags.json ? 'json' : 'text'],
-    Object.keys(memberFlags).flatMap((key) =>
-      [flags[key] ?? []]
-        .flat()
-        .flatMap((value) => (typeof value === 'string' ? [flagName(key), value] : flagName(key))),
-    ),
+    Object.keys(memberFlags).flatMap((key) => [flags[key] ?? []].flat().flatMap((value) => toArguments(key, value))),
     localOrigins.flatMap((origin) => ['--allow-origin', origin]),
   ].flat();
   return members.map((member) => ({
     ...member,
     arguments: ['server', '--data', member.directory, '--id', `${member.id}`, ...shared],
   }));
+}
+
+function toArguments(key: string, value: unknown): string[] {
+  if (value === true) return [flagName(key)];
+  return [flagName(key), typeof value === 'string' ? value : JSON.stringify(value)];
 }
 
 /** The first start decides who the founders are. */

@@ -5,11 +5,13 @@ import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { type Client, connect } from '@conclave/client';
 import { Child } from '@conclave/harness/processes/child';
-import { conclave, conclaveArguments, readOutput } from '@conclave/harness/processes/conclave-program';
+import { conclave, conclaveArguments, conclaveScript, readOutput } from '@conclave/harness/processes/conclave-program';
 import { requires } from '@conclave/harness/processes/requires';
 import { temporaryDirectory } from '@conclave/harness/processes/temporary-directory';
 import { waitFor } from '@conclave/harness/processes/wait-for';
+import { WebhookReceiver } from '@conclave/harness/processes/webhook-receiver';
 import { root } from '@conclave/tooling/workspace';
+import { shellBlocks } from '../operations/shell-blocks.ts';
 
 const waitTimeoutMs = 30_000;
 const timeout = 120_000;
@@ -122,6 +124,21 @@ test('conclave dev announces the successor of a killed leader', { timeout }, asy
   await using client = await connect({ endpoints });
   const leader = await killLeader(client);
   await dev.line(new RegExp(`^Member [^${leader}] is now the leader`), waitTimeoutMs);
+});
+
+test('conclave dev sends events to a receiver on localhost, as the docs show', { timeout }, async () => {
+  using folder = temporaryDirectory();
+  await using receiver = await WebhookReceiver.start();
+  const [start = '', change = ''] = shellBlocks('notifications.md', 'Try it on your machine');
+  const script = start
+    .replace('http://localhost:3000/events', receiver.url.replace('127.0.0.1', 'localhost'))
+    .replace('"urlFile"', `"secretFile":${JSON.stringify(receiver.webhook.secretFile)},$&`);
+  const launch = (flags: readonly string[]): Child =>
+    conclaveScript(`${script.trimEnd()} --members 1 ${flags.join(' ')}`, { cwd: folder.path });
+  await using dev = await Dev.start('data', launch);
+  await using shell = conclaveScript(change, { env: { CONCLAVE_ENDPOINTS: dev.endpoints.join() } });
+  assert.equal((await shell.waitForExit(waitTimeoutMs)).code, 0, shell.output());
+  assert.deepEqual((await receiver.next('policy.changed')).data['documents'], ['config/limits']);
 });
 
 test('npm start keeps its data, and leaves no process after Ctrl-C or after TERM or KILL of npm', {
