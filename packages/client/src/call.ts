@@ -1,7 +1,7 @@
 // The options that every call accepts, and helpers for waiting with a deadline and an abort signal.
 
-import { limits, type Outcome } from '@conclave/protocol';
-import { abortSignal, check, milliseconds, type Rules, shortText } from './argument.ts';
+import { type Emergency, limits, type Outcome } from '@conclave/protocol';
+import { abortSignal, check, milliseconds, oneOf, type Rules, shortText } from './argument.ts';
 import { bounds } from './bounds.ts';
 import type { Cancel, Environment } from './environment.ts';
 import { type ConclaveError, canceledError, timeoutError } from './error.ts';
@@ -26,11 +26,17 @@ export interface WriteOptions extends CallOptions {
    * Why the change was made. Stored with the revision and shown in watches and history. Up to 512 bytes. Default: none.
    */
   readonly reason?: string;
+  /** @hidden Not public API. Set by `@conclave/config`. */
+  readonly emergency?: Emergency;
 }
 
 export const callRules: Rules<CallOptions> = { signal: abortSignal, timeoutMs: milliseconds };
 export const signalRules: Rules<Pick<CallOptions, 'signal'>> = { signal: abortSignal };
-export const writeRules: Rules<WriteOptions> = { ...callRules, reason: shortText(limits.maxReasonBytes) };
+export const writeRules: Rules<WriteOptions> = {
+  ...callRules,
+  reason: shortText(limits.maxReasonBytes),
+  emergency: oneOf('rollback', 'forced', 'kill-switch'),
+};
 
 /** When a caller stops waiting: at a point in time, or earlier if its signal aborts. */
 export interface Deadline {

@@ -223,10 +223,11 @@ export class ClientCore {
     const mutation = encode(operation, encoder);
     this.checkDeadlines();
     if (this.isClosed) throw clientClosedError();
-    const request = { label, deadline: toDeadline(this.environment, options), reason: options.reason };
+    const { emergency, reason } = options;
+    const request = { label, deadline: toDeadline(this.environment, options), reason, emergency };
     if (session !== undefined) return (await session.mutate(mutation, request)).result;
     // A rollback must work when no session can be opened.
-    if (!this.#usesImplicitSession || isEmergencyWrite(options.reason, operation))
+    if (!this.#usesImplicitSession || isEmergencyWrite(emergency, operation))
       return (await this.exchange.mutate(mutation, request)).result;
     for (;;) {
       const implicit = this.sessions.getImplicit();

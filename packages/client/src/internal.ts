@@ -8,8 +8,6 @@ export {
   type ClientDetails,
   describeAlarm,
   electionKey,
-  emergencyOf,
-  emergencyReason,
   findRepeatedField,
   foldSubject,
   limits,

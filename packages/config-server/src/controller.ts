@@ -14,7 +14,6 @@ import {
   transition,
 } from '@conclave/config/internal';
 import type { LeaderDuty, Logger, Member } from '@conclave/member';
-import { emergencyOf, emergencyReason } from '@conclave/protocol';
 import { decide, type Observed } from './decide.ts';
 import { connectInMemory } from './memory-socket.ts';
 import type { ReleaseCensus } from './release-census.ts';
@@ -165,12 +164,14 @@ export class Controller implements LeaderDuty {
     change: ReleaseChange,
     options: CallOptions,
   ): Promise<void> {
-    const isRollback = change.state === 'rolled-back' || emergencyOf(release.reason) === 'rollback';
+    const isRollback = change.state === 'rolled-back' || release.emergency === 'rollback';
     // The write would be retried until its deadline, and hold up the rollbacks of all releases.
     if (!isRollback && this.#options.member().isOutOfSpace) return;
-    const description = toReason(describe(release, change));
-    const reason = isRollback ? emergencyReason('rollback', description) : description;
-    const { ok, revision } = await client.txn(transition(documents, change), { ...options, reason });
+    const write = { ...options, reason: toReason(describe(release, change)) };
+    const { ok, revision } = await client.txn(
+      transition(documents, change),
+      isRollback ? { ...write, emergency: 'rollback' } : write,
+    );
     const fields = {
       documents: release.documents,
       state: change.state ?? release.state,

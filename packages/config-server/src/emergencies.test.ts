@@ -58,7 +58,7 @@ for (const [name, begin] of Object.entries(troubles)) {
     for (const item of ['open', 'completed']) await rollbackConfig(ana, item);
     await rollbackConfig(ana, 'plain', { to });
     await setConfigs(ana, [{ name: 'forced', text: good }], { force: true });
-    await setConfigs(ana, [{ name: 'older', text: good }], { reason: `rollback to revision ${to}` });
+    await setConfigs(ana, [{ name: 'older', text: good }], { emergency: 'rollback' });
     isHealthy = false;
     await cluster.sleep(3_000);
     assert.equal((await ana.get('config/plain'))?.text(), good);
@@ -80,7 +80,7 @@ for (const [name, begin] of Object.entries(troubles)) {
     await cluster.sleep(1_000);
     await begin(cluster, cluster.admin);
     const write = async (key: string): Promise<unknown> =>
-      eve.put(key, new Uint8Array(262_144), { reason: 'rollback', timeoutMs: 1_000 });
+      eve.put(key, new Uint8Array(262_144), { emergency: 'rollback', timeoutMs: 1_000 });
     const full = { code: /NO_SPACE|LIMIT_EXCEEDED/ };
     await assert.rejects(write('elsewhere'), full);
     await assert.rejects(async () => {
@@ -101,7 +101,7 @@ test('a writer that takes every byte of its overdraft cannot block the rollback 
   await cluster.sleep(2_000);
   await setQuota(cluster.admin, { prefix: 'config/', bytes: 1 });
   const write = async (key: string, bytes: number): Promise<unknown> =>
-    eve.put(key, new Uint8Array(bytes), { reason: 'rollback' });
+    eve.put(key, new Uint8Array(bytes), { emergency: 'rollback' });
   for (const key of ['config/a', 'config/b', 'config/c', 'config/d']) await write(key, 1_048_576 - key.length);
   await assert.rejects(write('config/e', 0), { code: 'LIMIT_EXCEEDED' });
   await rollbackConfig(ana, 'limits');

@@ -73,6 +73,7 @@ const policyShape = z.strictObject({
     .max(maxRecipients, `must have at most ${maxRecipients} recipients`)
     .pipe(z.array(z.string().refine(isRecipient, 'must be an age public key of the form age1…')))
     .optional(),
+  killSwitch: z.boolean().optional(),
 });
 
 /** The first field of each pair would silently have no effect without the second. */
@@ -88,6 +89,8 @@ const releaseShape = z.strictObject({
   author: principal.nullable(),
   authorSub: principal.optional(),
   reason: reason.nullable(),
+  emergency: z.enum(['rollback', 'kill-switch']).optional(),
+  switchedOff: text(configLimits.maxFlagNameBytes).optional(),
   approver: principal.optional(),
   id: integer(1).optional(),
   step: z

@@ -1,10 +1,11 @@
-// The rules for writes to managed documents, policies and releases. R1 to R7 are listed in
+// The rules for writes to managed documents, policies and releases. R1 to R8 are listed in
 // docs/internals/configuration.md.
 import type { Schema } from '@conclave/config';
 import { isOpen, requiresRelease } from '@conclave/config/internal';
 import type { ReviewRequest } from '@conclave/member';
 import { describeGrant, findPlaintext, limits, marksOf, ProtocolError } from '@conclave/protocol';
 import { bytesOf, changesOf, type DocumentChanges } from './changes.ts';
+import { checkKillSwitch, type Switched } from './kill-switch.ts';
 import { checkTransition, type Transition } from './transitions.ts';
 import { violation } from './violation.ts';
 
@@ -15,12 +16,14 @@ export interface Validation {
   readonly recipients?: readonly string[] | undefined;
   /** The value that `value` replaces. Its secrets may stay, even if they are for other recipients. */
   readonly previous?: Uint8Array | null;
+  /** If set, `value` must be exactly `before` with this flag switched off. */
+  readonly switched?: Omit<Switched, 'value'>;
 }
 
 /** The result of a failed validation. */
 export interface Problem {
   readonly in: 'schema' | 'value';
-  readonly rule: 'json' | 'schema' | 'plaintext' | 'secret';
+  readonly rule: 'json' | 'schema' | 'plaintext' | 'secret' | 'kill-switch';
   /** A JSON Pointer. */
   readonly path: string;
   /** Completes a sentence whose subject is the schema or the value. It never quotes the value. */
@@ -29,6 +32,13 @@ export interface Problem {
 
 /** Rejects with LIMIT_EXCEEDED if the validation takes too much, and with other errors if it could not be tried. */
 export type Validate = (validation: Validation, request: ReviewRequest) => Promise<Problem | null>;
+
+interface Checked {
+  readonly changes: DocumentChanges;
+  readonly transition: Transition | null;
+  /** `null` unless the write is a kill switch. */
+  readonly switched: readonly Switched[] | null;
+}
 
 /** Errors that another attempt with the same state would get again. */
 const refusalCodes: ReadonlySet<string> = new Set(['POLICY_VIOLATION', 'PERMISSION_DENIED', 'LIMIT_EXCEEDED']);
@@ -39,16 +49,18 @@ export async function review(request: ReviewRequest, validate: Validate): Promis
     const documents = await changesOf(request, (key) => authorize(request.sender, key));
     for (const changes of documents.values())
       if (changes.policy.after?.recipients !== undefined) await request.inTurn(() => checkPlaintext(changes));
-    const check = (changes: DocumentChanges): { changes: DocumentChanges; transition: Transition | null } => {
+    const check = (changes: DocumentChanges): Checked => {
       checkLifetime(changes);
       checkSize(changes);
-      const transition = checkTransition(changes, documents, request.sender);
+      const transition = checkTransition(changes, documents, request);
+      if (request.isKillSwitch) return { changes, transition, switched: checkKillSwitch(changes) };
       checkPath(changes, transition);
-      return { changes, transition };
+      return { changes, transition, switched: null };
     };
     const checked = await request.inTurn(() => [...documents.values()].map(check));
-    for (const { changes, transition } of checked)
-      await checkValue(changes, transition, request, async (validation) => validate(validation, request));
+    const run = async (validation: Validation): Promise<Problem | null> => validate(validation, request);
+    for (const { changes, switched, transition } of checked)
+      await (switched === null ? checkValue(changes, transition, request, run) : checkSwitched(changes, switched, run));
     return null;
   } catch (error) {
     if (error instanceof ProtocolError && refusalCodes.has(error.code)) return error;
@@ -113,6 +125,19 @@ function checkPath({ document, key, policy, release }: DocumentChanges, transiti
 
 function openRelease(key: string): ProtocolError {
   return violation('open-release', key, `${key} has an open release: wait for its end, or roll it back`);
+}
+
+/** R1 and R8. The wrapped rules of a flag are a little larger, so they could exceed a limit of the schema. */
+async function checkSwitched(
+  { key }: DocumentChanges,
+  values: readonly Switched[],
+  validate: (validation: Validation) => Promise<Problem | null>,
+): Promise<void> {
+  for (const { value, ...switched } of values) {
+    const problem = await validate({ schema: 'flagd', value, switched });
+    if (problem !== null)
+      throw violation(problem.rule, key, `the new value of ${key} ${problem.message}`, problem.path);
+  }
 }
 
 /** R1. A value that this policy has accepted before skips it, so that a rollback does not wait for the validator. */

@@ -71,9 +71,18 @@ test('a second rollback does not withdraw the proposal of the first, but one to 
   assert.equal((await inspectConfig(client, 'twice')).release?.text, '"good"');
   await rollbackConfig(client, 'twice', { to: bad });
   assert.equal((await inspectConfig(client, 'twice')).release?.state, 'rolled-back');
-  // A reason alone does not protect a release.
-  await setConfigs(client, [{ name: 'twice', text: '"worse"' }], { reason: 'rollback' });
+  // The field alone does not protect a release.
+  await setConfigs(client, [{ name: 'twice', text: '"worse"' }], { emergency: 'rollback' });
   assert.equal((await rollbackConfig(client, 'twice')).ok, true);
+});
+
+test('a reason is only words', async () => {
+  await write('worded', '1');
+  for (const reason of ['forced: by legal', 'rollback']) {
+    await setConfigs(client, [{ name: 'worded', text: '2' }], { reason });
+    await rollbackConfig(client, 'worded');
+    assert.equal(await stored('worded'), '1');
+  }
 });
 
 test('a forced change is undone only by naming a revision', async () => {
@@ -136,7 +145,7 @@ test('a rollback skips writes that changed nothing, undoes a deletion, and recor
   assert.deepEqual(await rollbackConfig(client, 'plain', { ifRevision: first }), { ok: false });
   const result = await rollbackConfig(client, 'plain', { reason: 'slow' });
   const [latest] = (await listConfigHistory(client, 'plain')).revisions;
-  assert.deepEqual([latest?.author, latest?.reason], ['ann', `rollback to revision ${first}: slow`]);
+  assert.deepEqual([latest?.author, latest?.reason, latest?.emergency], ['ann', 'slow', 'rollback']);
   const expected = { ok: true, revision: latest?.revision, documents: ['config/plain'], restored: first };
   assert.deepEqual(result, { ...expected, changed: true, proposed: false, previous: null });
   assert.deepEqual(await rollbackConfig(client, 'plain', { to: first }), { ...result, changed: false });

@@ -13,7 +13,7 @@ import { limits, type ProtocolError, utf8Length } from '@conclave/protocol';
 import { type DocumentChanges, documentText } from './changes.ts';
 import { violation } from './violation.ts';
 
-export type Transition = 'propose' | 'approve' | 'advance' | 'complete' | 'withdraw' | 'undo';
+export type Transition = 'propose' | 'approve' | 'advance' | 'complete' | 'withdraw' | 'undo' | 'switch-off' | 'amend';
 
 type Sender = ReviewRequest['sender'];
 type Field = keyof ReleaseRecord;
@@ -25,20 +25,24 @@ const fields: readonly Field[] = [
   'author',
   'authorSub',
   'reason',
+  'emergency',
+  'switchedOff',
   'approver',
   'id',
   'step',
   'outcome',
 ];
 
-/** The fields that each transition may change. A proposal starts from an empty record. */
+/** The fields that each transition may change. A new release starts from an empty record. */
 const changeable: Readonly<Record<Transition, readonly Field[]>> = {
-  propose: ['state', 'documents', 'text', 'author', 'authorSub', 'reason'],
+  propose: ['state', 'documents', 'text', 'author', 'authorSub', 'reason', 'emergency'],
   approve: ['approver'],
   advance: ['state', 'id', 'step'],
   complete: ['state', 'id', 'text'],
   withdraw: ['state', 'outcome'],
   undo: ['state', 'outcome', 'text'],
+  'switch-off': ['state', 'documents', 'text', 'author', 'reason', 'emergency', 'switchedOff'],
+  amend: ['state', 'id', 'step', 'text', 'switchedOff'],
 };
 
 /** Room for the fields that a record gains after its proposal, even if every character needs an escape. */
@@ -48,16 +52,19 @@ const recordGrowthBytes = 16_384;
 export function checkTransition(
   changes: DocumentChanges,
   all: ReadonlyMap<string, DocumentChanges>,
-  sender: Sender,
+  { isKillSwitch, sender }: Pick<ReviewRequest, 'isKillSwitch' | 'sender'>,
 ): Transition | null {
   const { key, policy, release } = changes;
   const { after, before } = release;
   if (!release.isWritten || after === null) return null;
-  const transition = classify(key, before, after);
-  const changed = firstDifference(transition === 'propose' ? {} : (before ?? {}), after, changeable[transition]);
+  const transition = isKillSwitch ? (isOpen(before) ? 'amend' : 'switch-off') : classify(key, before, after);
+  const isNew = transition === 'propose' || transition === 'switch-off';
+  const changed = firstDifference(isNew ? {} : (before ?? {}), after, changeable[transition]);
   if (changed !== undefined) throw refusal(key, `must not set ${changed} in this transition`, `/${changed}`);
   const siblings = siblingsOf(changes, after, all, transition);
   if (transition === 'propose') checkProposal(changes, after, siblings, sender);
+  else if (transition === 'switch-off') checkSwitchOff(changes, after, sender);
+  else if (transition === 'amend') checkAmendment(changes, after, all);
   else if (transition === 'approve') checkApproval(key, after, policy.after, sender);
   else if (transition === 'advance' || transition === 'complete') checkAdvance(key, after, policy.before, sender);
   else if (after.outcome === undefined) throw refusal(key, 'needs an outcome to be rolled back', '/outcome');
@@ -103,7 +110,7 @@ function siblingsOf(
     const sibling = all.get(other);
     const isAlike =
       sibling?.release.isWritten === true &&
-      firstDifference(sibling.release.after ?? {}, after, ['text', 'step']) === undefined &&
+      firstDifference(sibling.release.after ?? {}, after, ['text', 'step', 'switchedOff']) === undefined &&
       (transition === 'propose' || sibling.release.revision === release.revision);
     if (isAlike) return sibling;
     throw refusal(key, `must change together with the release of ${other}`, '/documents');
@@ -120,6 +127,7 @@ function checkProposal(
     throw refusal(key, 'needs a document that exists and has a policy');
   if (after.author !== sender.author)
     throw refusal(key, `must have the author ${JSON.stringify(sender.author)}`, '/author');
+  if (after.emergency === 'kill-switch') throw refusal(key, 'cannot be proposed as a kill switch', '/emergency');
   const problem = whyNotAuthor(policy.after, sender);
   if (problem !== null) throw violation('approval', key, `${key} requires approval, so ${problem}`);
   const person = personOf(policy.after, sender);
@@ -143,6 +151,30 @@ function checkSize(key: string, siblings: readonly DocumentChanges[]): void {
   throw refusal(key, `needs ${total} bytes for its old and new values, the limit is ${limits.maxValueBytes}`, '/text');
 }
 
+/** A kill switch without an open release leaves a completed one. R8 checks the document. */
+function checkSwitchOff({ document, key }: DocumentChanges, after: ReleaseRecord, sender: Sender): void {
+  if (after.state !== 'completed' || after.emergency !== 'kill-switch' || after.documents.length > 1)
+    throw refusal(key, 'must be a completed kill switch of this document alone', '/state');
+  if (after.author !== sender.author)
+    throw refusal(key, `must have the author ${JSON.stringify(sender.author)}`, '/author');
+  if (!document.isWritten || after.text !== documentText(document.before))
+    throw refusal(key, 'must keep the value that the kill switch replaces', '/text');
+}
+
+/** A kill switch sends an open release back to its start. R8 checks the candidate of each document that it writes. */
+function checkAmendment(
+  { document, key, release }: DocumentChanges,
+  after: ReleaseRecord,
+  all: ReadonlyMap<string, DocumentChanges>,
+): void {
+  if (after.state !== 'proposed' || after.id !== undefined || after.step !== undefined)
+    throw refusal(key, 'must start again after a kill switch', '/state');
+  if (document.isWritten) return;
+  const isBystander = after.documents.some((other) => all.get(other)?.document.isWritten === true);
+  if (!isBystander || after.text !== release.before?.text || after.switchedOff !== undefined)
+    throw refusal(key, 'can be amended only together with the document whose flag is switched off', '/text');
+}
+
 function checkApproval(key: string, after: ReleaseRecord, policy: Policy | null, sender: Sender): void {
   const refuse = (problem: string): ProtocolError =>
     violation('approval', key, `cannot approve the release of ${key}: ${problem}`);
@@ -160,6 +192,7 @@ function checkAdvance(key: string, after: ReleaseRecord, policy: Policy | null, 
 }
 
 function checkSwap({ document, key, release }: DocumentChanges, transition: Transition): void {
+  if (release.before?.emergency === 'kill-switch') throw refusal(key, 'is a kill switch, and cannot be undone');
   if (transition === 'undo' && document.revision !== release.revision)
     throw refusal(key, 'cannot be undone, because the document has changed since');
   const isSwapped =

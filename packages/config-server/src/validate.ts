@@ -1,6 +1,8 @@
 // Runs schemas, which may be hostile. A member calls this only in a child process (`validator.ts`).
 import { validate as evaluate, type Schema } from '@cfworker/json-schema';
 import { findShapeProblem } from '@conclave/client/internal';
+import { withFlagOff } from '@conclave/config/internal';
+import { compareBytes } from '@conclave/protocol';
 import { explain } from './explain.ts';
 import { validateFlags } from './flagd.ts';
 import { parseStrictJson } from './json.ts';
@@ -14,7 +16,12 @@ import { limitUniqueItems } from './unique-items.ts';
  * calls, and the library has no registry or cache, so the result depends only on the argument.
  */
 export async function validate(validation: Validation): Promise<Problem | null> {
-  const { schema, value } = validation;
+  const { schema, switched, value } = validation;
+  if (switched !== undefined) {
+    const { before, flag } = switched;
+    if (value === null || compareBytes(value, new TextEncoder().encode(withFlagOff(before, flag) ?? before)) !== 0)
+      return { in: 'value', rule: 'kill-switch', path: '', message: 'must differ only in that the flag is off' };
+  }
   let json: unknown;
   try {
     json = value === null ? undefined : parseStrictJson(value);

@@ -13,7 +13,8 @@ export type Rule =
   | 'open-release'
   | 'release-required'
   | 'transition'
-  | 'approval';
+  | 'approval'
+  | 'kill-switch';
 
 /** `key` is the document's, and `path` is a JSON Pointer into the value or record that breaks the rule. */
 export function violation(rule: Rule, key: string, message: string, path = ''): ProtocolError {

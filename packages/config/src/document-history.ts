@@ -4,7 +4,7 @@ import { whoami } from '@conclave/client/admin';
 import { type HistoryOptions, type KeyHistory, type KeyRevision, listKeyHistory } from '@conclave/client/history';
 import { isOpen, type ReleaseRecord, releaseKey } from './records.ts';
 
-/** A release that was rolled back before it completed. `author` and `reason` are those of its proposal. */
+/** A release that was rolled back before it completed. Its origin, such as `author`, is that of its proposal. */
 export interface FailedRelease extends Omit<KeyRevision, 'entry'> {
   readonly release: ReleaseRecord;
 }
@@ -45,7 +45,8 @@ export async function listDocumentHistory(
     // Undoing a completed release writes the document, so its history already has that change.
     const hasFailed =
       previous === null ? written.revisions.every((item) => item.revision !== revision) : isOpen(toRelease(previous));
-    if (hasFailed) failed.push({ revision, time, author: release.author, reason: release.reason, release });
+    const { author, emergency = null, reason } = release;
+    if (hasFailed) failed.push({ revision, time, author, reason, emergency, release });
   }
   const all = [...written.revisions, ...failed].toSorted((a, b) => b.revision - a.revision);
   const last = all[limit - 1]?.revision ?? 0;

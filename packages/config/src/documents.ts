@@ -17,7 +17,6 @@ import {
   checkedLater,
   checkPart,
   documentKey,
-  emergencyReason,
   type Rules,
   revisionNumber,
   toExactText,
@@ -94,7 +93,7 @@ export async function setConfigs(
   check('changes', changes, array);
   check('force', force, boolean);
   for (const [i, change] of changes.entries()) checkPart(`changes[${i}]`, change, changeRules);
-  const write = force ? { ...given, reason: emergencyReason('forced', given.reason) } : given;
+  const write: WriteOptions = force ? { emergency: 'forced', ...given } : given;
   const { author, root } = unwrap(client);
   const conditions = changes.flatMap(({ ifRevision, name }) =>
     ifRevision === undefined ? [] : isAt(keyOf(client, name), ifRevision),
@@ -111,7 +110,11 @@ export async function setConfigs(
     if (rule !== 'release-required' && !(force && rule === 'open-release')) throw error;
   }
   const user = await whoami(root, write);
-  const proposer = { author: user.principal ?? author, reason: write.reason ?? null };
+  const proposer = {
+    author: user.principal ?? author,
+    reason: write.reason ?? null,
+    ...(write.emergency === 'rollback' && { emergency: write.emergency }),
+  };
   return untilCommitted(client, write, async (options): Promise<SetResult | null> => {
     const planned = await Promise.all(
       changes.map(async (change) => ({
@@ -151,7 +154,7 @@ export async function replaceDocument(
 
 function planReleases(
   planned: readonly Planned[],
-  proposer: Pick<ReleaseRecord, 'author' | 'reason'>,
+  proposer: Pick<ReleaseRecord, 'author' | 'reason' | 'emergency'>,
   user: AccessInfo,
 ): Plan {
   const released = planned.filter(({ stored }) => requiresRelease(stored.policy));

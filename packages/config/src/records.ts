@@ -21,6 +21,8 @@ export interface Policy {
   readonly rollout?: RolloutPolicy;
   /** Up to 16 age public keys. Secrets, which the schema marks with `writeOnly: true`, are encrypted for them. */
   readonly recipients?: readonly string[];
+  /** `false` forbids `switchOffFlag`, so that switching a flag off needs a release too. Default: `true`. */
+  readonly killSwitch?: boolean;
 }
 
 /** How a release reaches the instances. */
@@ -48,6 +50,10 @@ export interface Release {
   /** The `sub` claim of an author who is one of the policy's `people`. */
   readonly authorSub?: string;
   readonly reason: string | null;
+  /** `rollback` if it restores an older value. `kill-switch` if it only switched a flag off, and completed at once. */
+  readonly emergency?: 'rollback' | 'kill-switch';
+  /** The flag of this document that the latest kill switch during the release has switched off. */
+  readonly switchedOff?: string;
   /** The principal that approved it. */
   readonly approver?: string;
   /** Names the release in the keys of its reports. Set when it starts. */
@@ -104,6 +110,7 @@ export const configLimits = {
   maxAllowedAuthors: 16,
   maxSteps: 10,
   maxStepBytes: 128,
+  maxFlagNameBytes: 1_024,
   maxBakeMs: 604_800_000,
   maxBucket: 0xffff_ffff,
   maxInstanceIdBytes: 128,

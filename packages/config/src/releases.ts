@@ -1,7 +1,7 @@
 // Approving, rolling back and following releases.
 import { type CallOptions, type Client, ConclaveError, type Revision, type WriteOptions } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
-import { check, emergencyOf, emergencyReason, revisionNumber, unwrap } from '@conclave/client/internal';
+import { check, revisionNumber, unwrap } from '@conclave/client/internal';
 import { describeApprover } from './approval.ts';
 import { untilCommitted } from './conflicts.ts';
 import { type Fleet, lacksLabel, type Progress, progressOf, readFleet, vacanciesOf } from './fleet.ts';
@@ -11,7 +11,10 @@ import { endedBy, type ReleaseChange, transition } from './transition.ts';
 
 /** Options for `approveRelease`. */
 export interface ApproveOptions extends WriteOptions {
-  /** The `revision` of the `ReleaseStatus` that the approver has read. It ties the approval to those exact values. */
+  /**
+   * The `revision` of the `ReleaseStatus` that the approver has read. It ties the approval to those exact values, so
+   * it no longer matches once a kill switch has changed one.
+   */
   readonly ifRevision: Revision;
 }
 
@@ -55,8 +58,10 @@ export async function undoRelease(
     const [{ key, release, revisions }] = documents;
     if (release === null || release.state === 'rolled-back')
       throw new ConclaveError('NOT_FOUND', `${key} has no release to roll back`);
-    if (!isOpen(release) && emergencyOf(release.reason) === 'rollback')
+    if (!isOpen(release) && release.emergency === 'rollback')
       throw new ConclaveError('NOT_FOUND', `${key} is already rolled back`);
+    if (release.emergency === 'kill-switch')
+      throw new ConclaveError('NOT_FOUND', `the latest change of ${key} is a kill switch, which no rollback undoes`);
     const isIntact = (other: StoredDocument): boolean =>
       other.revisions.text === revisions.release && other.revisions.release === revisions.release;
     const changed = isOpen(release) ? undefined : documents.find((other) => !isIntact(other));
@@ -81,9 +86,9 @@ async function changeRelease(
       return { ok: false };
     const all = await readReleased(root, first, options);
     const change = decide([first, ...all], principal);
-    const { documents, reason, state } = first.release as ReleaseRecord;
-    const isRollback = change.state === 'rolled-back' || emergencyOf(reason) === 'rollback';
-    const write = isRollback ? { ...options, reason: emergencyReason('rollback', options.reason) } : options;
+    const { documents, emergency, state } = first.release as ReleaseRecord;
+    const isRollback = change.state === 'rolled-back' || emergency === 'rollback';
+    const write: WriteOptions = isRollback ? { ...options, emergency: 'rollback' } : options;
     const { ok, revision } = await root.txn(transition(all, change), write);
     return ok ? { ok, revision, previous: state, documents } : null;
   });

@@ -4,8 +4,6 @@ import {
   boolean,
   checkOptions,
   documentKey,
-  emergencyOf,
-  emergencyReason,
   needsValue,
   type Rules,
   revisionNumber,
@@ -48,6 +46,12 @@ export type RollbackResult =
     }
   | { readonly ok: false };
 
+const emergencyPhrases = {
+  rollback: 'was already rolled back',
+  forced: 'was forced',
+  'kill-switch': 'had a flag switched off',
+} as const;
+
 const rollbackRules: Rules<RollbackOptions> = {
   ...writeRules,
   force: boolean,
@@ -58,7 +62,8 @@ const rollbackRules: Rules<RollbackOptions> = {
 /**
  * Undoes the latest change of a document. A release is withdrawn or undone in all its documents, without approval or
  * steps. Any other value is restored as `setConfigs` would write it. This works when disks or quotas are full.
- * @throws `NOT_FOUND` if there is nothing to undo. Without `to`, that includes a rollback and a forced change.
+ * @throws `NOT_FOUND` if there is nothing to undo. Without `to`, that includes a rollback, a forced change and a
+ * kill switch.
  * @throws `COMPACTED` if the revision `to` is no longer available.
  * @throws `POLICY_VIOLATION` if a newer schema rejects the old value.
  */
@@ -100,8 +105,13 @@ export async function rollbackConfig(
       return undo(stored.revisions.release);
     return { ok: true, revision: current.modRevision, changed: false, proposed: false, ...restoration };
   }
-  const reason = emergencyReason(`rollback to revision ${old.modRevision}`, call.reason);
-  const result = await replaceDocument(client, name, current, old.value, { ...call, force, reason });
+  const reason = call.reason ?? `rollback to revision ${old.modRevision}`;
+  const result = await replaceDocument(client, name, current, old.value, {
+    ...call,
+    force,
+    reason,
+    emergency: 'rollback',
+  });
   return result.ok ? { ...result, changed: true, proposed: result.proposed.length > 0, ...restoration } : result;
 }
 
@@ -120,7 +130,7 @@ async function isUnderWay(
   stored: StoredDocument,
   options: CallOptions,
 ): Promise<boolean> {
-  if (!isOpen(stored.release) || emergencyOf(stored.release?.reason) !== 'rollback') return false;
+  if (!isOpen(stored.release) || stored.release?.emergency !== 'rollback') return false;
   const previous = await findPrevious(client, name, options);
   return typeof previous !== 'string' && previous.text() === stored.release?.text;
 }
@@ -128,11 +138,9 @@ async function isUnderWay(
 /** Returns the value before the latest change, or why there is none to restore. Skips writes that changed nothing. */
 async function findPrevious(client: Client, name: string, options: CallOptions): Promise<Entry | string> {
   const { revisions } = await listConfigHistory(client, name, options);
-  for (const { entry, reason, revision } of revisions) {
+  for (const { emergency, entry, revision } of revisions) {
     if (!isSame(entry, revisions[0]?.entry ?? null)) return entry ?? `did not exist at revision ${revision}`;
-    const emergency = emergencyOf(reason);
-    if (emergency !== null)
-      return `was ${emergency === 'forced' ? 'forced' : 'already rolled back'} at revision ${revision}`;
+    if (emergency !== null) return `${emergencyPhrases[emergency]} at revision ${revision}`;
   }
   return 'has no earlier value in its recent history';
 }

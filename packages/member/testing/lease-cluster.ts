@@ -140,7 +140,9 @@ export class LeaseCluster {
 
   #command(operation: Uint8Array, identity: Identity = { by: 'none' }): Uint8Array {
     this.#clusterTimeMs = Math.floor(this.nowMs);
-    const commands = [{ identity, author: null, reason: null, flow: null, rulesIndex: null, review: null, operation }];
+    const commands = [
+      { identity, author: null, reason: null, emergency: null, flow: null, rulesIndex: null, review: null, operation },
+    ];
     return encodeEntryPayload({ version: 1, clusterTimeMs: this.#clusterTimeMs, wallTimeMs: 0, commands });
   }
 

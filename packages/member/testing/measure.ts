@@ -92,7 +92,7 @@ async function throughFollower(): Promise<void> {
   for (const leases of chunks()) {
     for (const id of leases) {
       const identity = { by: 'key', key: new TextEncoder().encode(`${id}`) } as const;
-      client.send({ type: 'mutate', id, identity, reason: null, deadlineMs: null, operation });
+      client.send({ type: 'mutate', id, identity, reason: null, emergency: null, deadlineMs: null, operation });
     }
     await client.wait('result', ({ id }) => id === leases.at(-1));
     client.received.length = 0;

@@ -143,7 +143,15 @@ export class RawClient {
         identity === 'none'
           ? ({ by: 'key', key: someSecret() } as const)
           : ({ by: 'session', acknowledgedBelow: 1, epoch: 0, ...identity } as const);
-      this.send({ type: 'mutate', id, identity: by, reason: null, deadlineMs: null, operation: encoded });
+      this.send({
+        type: 'mutate',
+        id,
+        identity: by,
+        reason: null,
+        emergency: null,
+        deadlineMs: null,
+        operation: encoded,
+      });
     }
     return decodeResult((await this.response('result', id)).result);
   }

@@ -32,6 +32,7 @@ function entryOf(operation: Operation, reason: string | null = null): EntryPaylo
     identity: { by: 'none' },
     author: null,
     reason,
+    emergency: null,
     flow: null,
     rulesIndex: null,
     review: null,

@@ -1,6 +1,6 @@
 // The payload of a log entry: the leader's timestamps and one or more commands.
 
-import { author, reason, wallTimeMs } from './fields.ts';
+import { author, emergency, reason, wallTimeMs } from './fields.ts';
 import { supportedLevels } from './level.ts';
 import { limits } from './limits.ts';
 import { Identity } from './messages/requests.ts';
@@ -28,6 +28,7 @@ export const Command = struct({
   identity: Identity,
   author,
   reason,
+  emergency,
   /** The client whose quota is charged. `null` for the leader's commands and for sessions, which store their client. */
   flow: nullable(Flow),
   /** The access rules under which the command was authorized. `null` if the client was not authenticated. */
@@ -40,6 +41,7 @@ export const Command = struct({
   identity: fields.identity.read(reader),
   author: fields.author.read(reader),
   reason: fields.reason.read(reader),
+  emergency: fields.emergency.read(reader),
   flow: fields.flow.read(reader),
   rulesIndex: fields.rulesIndex.read(reader),
   review: fields.review.read(reader),

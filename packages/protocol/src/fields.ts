@@ -2,7 +2,7 @@
 
 import { limits, wireLimits } from './limits.ts';
 import { nullable } from './schema/composites.ts';
-import { bytes, integer, string } from './schema/primitives.ts';
+import { bytes, choice, integer, string } from './schema/primitives.ts';
 import type { Infer } from './schema/schema.ts';
 
 /** The cluster's logical clock. It starts at 1, and each mutation that changes keys or grants a lock adds one. */
@@ -35,6 +35,9 @@ export const valueBytes = bytes(0, limits.maxRaisedValueBytes);
 export const principal = string(limits.maxPrincipalBytes);
 export const author = nullable(principal);
 export const reason = nullable(string(limits.maxReasonBytes));
+/** A way back from a bad configuration value. */
+export type Emergency = 'rollback' | 'forced' | 'kill-switch';
+export const emergency = nullable(choice<Emergency>({ rollback: 1, forced: 2, 'kill-switch': 3 }));
 /** Page size of a list query. 0 requests as many entries as fit in one result. */
 export const pageLimit = integer(0, limits.maxListEntries);
 export const shortString = string(wireLimits.maxNameBytes);

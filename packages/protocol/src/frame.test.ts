@@ -57,6 +57,7 @@ test('joining encoded messages gives the same frame as encoding them together', 
 test('encoding an invalid message reports the field and the limit', () => {
   const mutate = {
     type: 'mutate',
+    emergency: null,
     id: 1,
     identity: { by: 'none' },
     deadlineMs: null,
@@ -136,7 +137,7 @@ test('the largest operation fits in a client frame', () => {
   const operation = new Uint8Array(2_031_616);
   const reason = 'r'.repeat(512);
   const identity = { by: 'key', key: new Uint8Array(128) } as const;
-  const mutate = { type: 'mutate', id: 1, identity, reason, deadlineMs: null, operation } as const;
+  const mutate = { type: 'mutate', id: 1, identity, reason, emergency: null, deadlineMs: null, operation } as const;
   const frame = encodeClientFrame([mutate]);
   assert.ok(frame.length - operation.length <= wireLimits.maxRequestOverheadBytes);
 });

@@ -33,9 +33,10 @@ export {
 export type * from './command.ts';
 export { maxEntryCommands, noConnection } from './command.ts';
 export { configKeys } from './config-keys.ts';
-export { emergencyOf, emergencyReason, isEmergencyWrite } from './emergency.ts';
+export { isEmergencyWrite } from './emergency.ts';
 export * from './error.ts';
 export * from './fair-share.ts';
+export type { Emergency } from './fields.ts';
 export { type Fence, initialRevision, type LeaseId, type Revision } from './fields.ts';
 export * from './frame.ts';
 export * from './id-map.ts';

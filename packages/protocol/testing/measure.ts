@@ -37,7 +37,7 @@ const operation = encodeOperation(put);
 for (const size of [16, 64]) {
   const messages = Array.from({ length: size }, (_, i): Mutate => {
     const identity = { by: 'session', session: 31, sequence: 1_000 + i, acknowledgedBelow: 990, epoch: 1 } as const;
-    return { type: 'mutate', id: i + 1, identity, reason: null, deadlineMs: 5_000, operation };
+    return { type: 'mutate', id: i + 1, identity, reason: null, emergency: null, deadlineMs: 5_000, operation };
   });
   const frame = encodeClientFrame(messages);
   console.log(`\n${size} mutations in a frame of ${frame.length} bytes; time per mutation`);
@@ -56,6 +56,7 @@ const command = {
   identity: { by: 'session', session: 31, sequence: 1_000, acknowledgedBelow: 990, epoch: 1 },
   author: 'host-a',
   reason: null,
+  emergency: null,
   flow: null,
   rulesIndex: null,
   review: null,

@@ -139,7 +139,7 @@ async function assertStillServing(): Promise<void> {
   await client.until('welcome');
   const operation = encodeOperation({ type: 'put', key: bytes, value: bytes, lease: null, returnPrevious: false });
   const identity = { by: 'key', key: crypto.getRandomValues(new Uint8Array(16)) } as const;
-  client.send({ type: 'mutate', id: 1, identity, reason: null, deadlineMs: null, operation });
+  client.send({ type: 'mutate', id: 1, identity, reason: null, emergency: null, deadlineMs: null, operation });
   assert.equal(decodeResult((await client.until('result')).result).type, 'put');
   client.close();
 }
@@ -245,7 +245,15 @@ async function assertRejected(operation: Uint8Array, code: string, message: RegE
   const client = await new RawClient().open();
   client.send(hello);
   await client.until('welcome');
-  client.send({ type: 'mutate', id: 5, identity: { by: 'none' }, reason: null, deadlineMs: null, operation });
+  client.send({
+    type: 'mutate',
+    id: 5,
+    identity: { by: 'none' },
+    reason: null,
+    emergency: null,
+    deadlineMs: null,
+    operation,
+  });
   const { error } = await client.until('error');
   assert.match(error.message, message);
   assert.deepEqual([error.outcome, error.code], ['not-applied', code]);

@@ -1,5 +1,6 @@
 import {
   type AuditRecord,
+  type Emergency,
   type Fence,
   type Flow,
   type LeaseId,
@@ -84,6 +85,7 @@ export class ApplyContext {
   readonly flow: Flow;
   /** `null` if the client was not authenticated. */
   principal: string | null = null;
+  emergency: Emergency | null = null;
 
   /** Set by operations that recognize their own duplicates, such as `sessionOpen`. */
   isDuplicate = false;

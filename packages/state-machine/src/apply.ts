@@ -107,6 +107,7 @@ export function applyCommand(state: State, entry: CommandEntry, command: Command
   if (!state.prefixQuotas.isEmpty) state.prefixQuotas.count(keysCountedPerCommand);
   const context = createContext(state, entry, command, session, sequence);
   context.principal = principalOf(command);
+  context.emergency = command.emergency;
   const response = execute(state, context, operation, command.review);
   const events = commitRevision(state, context);
   if (response !== null) {

@@ -67,6 +67,7 @@ export function commandOf(operation: Operation | Uint8Array, sender: Sender = {}
     identity: { by: 'none' },
     author: null,
     reason: null,
+    emergency: null,
     flow: null,
     rulesIndex: null,
     review: null,

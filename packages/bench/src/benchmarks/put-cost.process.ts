@@ -27,6 +27,7 @@ const workloads: Readonly<Record<Workload, (tree: string) => Promise<Turn>>> = {
       identity: { by: 'none' },
       author: 'bench',
       reason: null,
+      emergency: null,
       flow: null,
       rulesIndex: null,
       review: null,

@@ -9,6 +9,7 @@ import { render } from './config/render.ts';
 import { roles } from './config/roles.ts';
 import { rollback } from './config/rollback.ts';
 import { rekey, secret } from './config/secrets.ts';
+import { switchOff } from './config/switch-off.ts';
 import { get, remove, set } from './config/values.ts';
 
 export const config: Command = {
@@ -28,6 +29,7 @@ export const config: Command = {
     history,
     diff,
     rollback,
+    'switch-off': switchOff,
     schema,
     policy,
     roles,

@@ -3,6 +3,7 @@ import {
   type ClientMutation,
   type Consistency,
   decodeResult,
+  type Emergency,
   type ErrorBody,
   encodeApplicationOperation,
   encodeClientMessage,
@@ -78,6 +79,7 @@ interface QueryOptions extends RequestOptions {
 
 export interface MutateOptions extends RequestOptions {
   readonly reason?: string | undefined;
+  readonly emergency?: Emergency | undefined;
   /**
    * Marks a cleanup mutation, such as a lock release. It is exempt from the queue limit, and while this returns true
    * it is retried after any error that did not come from the log.
@@ -181,7 +183,7 @@ export class Exchange implements LinkListener {
    */
   mutate<T extends string>(
     { bytes: operation, type }: Encoded<T>,
-    { deadline, label, reason, retryWhile }: MutateOptions,
+    { deadline, emergency, label, reason, retryWhile }: MutateOptions,
     session?: MutationSession,
     slot: SequenceSlot = { sequence: null },
   ): Promise<Reply<ResultOf<T>>> {
@@ -200,7 +202,15 @@ export class Exchange implements LinkListener {
       resultType: type === 'sessionClose' ? 'leaseRevoke' : type,
       toMessage: (id, deadlineMs) => {
         const identity = session?.identify(slot) ?? { by: 'key', key: (key ??= random.bytes(idempotencyKeyBytes)) };
-        return { type: 'mutate', id, identity, reason: reason ?? null, deadlineMs, operation };
+        return {
+          type: 'mutate',
+          id,
+          identity,
+          reason: reason ?? null,
+          deadlineMs,
+          operation,
+          emergency: emergency ?? null,
+        };
       },
       hasSequence: slot.sequence !== null,
       isUnnumbered: slot.isUnnumbered === true,

@@ -1,4 +1,4 @@
-import { type KeyChange, limits, type Revision } from '@conclave/protocol';
+import { type Emergency, type KeyChange, limits, type Revision } from '@conclave/protocol';
 import { checkOptions, integer, needsValue, type Rules, revisionNumber } from '../argument.ts';
 import { type CallOptions, callRules, toCallOptions, toDeadline } from '../call.ts';
 import type { Client } from '../client.ts';
@@ -15,6 +15,8 @@ export interface KeyRevision {
   readonly author: string | null;
   readonly reason: string | null;
   readonly time: Date | null;
+  /** How a configuration document was changed in an emergency. `null` for any other write, or if compacted. */
+  readonly emergency: Emergency | null;
 }
 
 /** One page of a key's history. */
@@ -63,7 +65,10 @@ export async function listKeyHistory(client: Client, key: Key, options: HistoryO
   }
 }
 
-function toKeyRevision({ author, entry, reason, revision, wallTimeMs }: KeyChange, space: KeySpace): KeyRevision {
+function toKeyRevision(
+  { author, emergency, entry, reason, revision, wallTimeMs }: KeyChange,
+  space: KeySpace,
+): KeyRevision {
   const time = wallTimeMs === null ? null : new Date(wallTimeMs);
-  return { revision, entry: toEntryOrNull(entry, space), author, reason, time };
+  return { revision, entry: toEntryOrNull(entry, space), author, reason, time, emergency };
 }

@@ -3,8 +3,16 @@
 import { type CallOptions, type Client, ConclaveError, type Revision } from '@conclave/client';
 import { listKeyHistory } from '@conclave/client/history';
 import type { Policy } from '@conclave/config';
-import { configKeys, policyKey, readChanges, toRelease } from '@conclave/config/internal';
-import { type DatedChange, type EventType, expiryGap, policyEvent, releaseEvent, type WebhookEvent } from './events.ts';
+import { configKeys, isOpen, policyKey, readChanges, toRelease } from '@conclave/config/internal';
+import {
+  type DatedChange,
+  type EventType,
+  expiryGap,
+  killSwitchEvent,
+  policyEvent,
+  releaseEvent,
+  type WebhookEvent,
+} from './events.ts';
 
 /** The events that a webhook receives. */
 export interface Subscription {
@@ -57,7 +65,7 @@ export async function readBacklog(
   };
   let lostUpTo = 0;
   for (const kind of ['release', 'policy'] as const) {
-    if (!events.some((type) => type.startsWith(kind))) continue;
+    if (!events.some((type) => (type === 'flag.switched-off' ? 'release' : type).startsWith(kind))) continue;
     for (const key of await listChanged(client, configKeys[kind] + prefix, after.revision, revision, options)) {
       const document = key.slice(configKeys[kind].length);
       for await (const change of readChanges(client, key, { ...options, before: revision + 1 })) {
@@ -129,6 +137,10 @@ async function readReleaseEvent(
   options: CallOptions,
 ): Promise<WebhookEvent | null> {
   const release = toRelease(change.entry);
+  if (change.emergency === 'kill-switch') {
+    const flag = release?.switchedOff;
+    return flag === undefined ? null : killSwitchEvent(document, change, flag, isOpen(release));
+  }
   if (release === null || release.documents.find((key) => key.startsWith(prefix)) !== document) return null;
   // The policy cannot change while the release is open.
   const policy = release.state === 'proposed' ? await client.get(policyKey(document), options) : null;

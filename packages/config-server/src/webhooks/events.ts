@@ -3,13 +3,14 @@ import type { Revision } from '@conclave/client';
 import { describeAlarm, type Problem } from '@conclave/client/internal';
 import type { Policy } from '@conclave/config';
 import { type Change, endingOf, type ReleaseRecord, requiresRelease } from '@conclave/config/internal';
-import { emergencyOf, truncateUtf8 } from '@conclave/protocol';
+import { truncateUtf8 } from '@conclave/protocol';
 
 export type EventType =
   | 'release.proposed'
   | 'release.approved'
   | 'release.completed'
   | 'release.rolled-back'
+  | 'flag.switched-off'
   | 'policy.changed'
   | 'alarm.raised'
   | 'alarm.cleared'
@@ -63,14 +64,29 @@ export function releaseEvent(
     const summary = `${whose} failed${step === null ? '' : ` in step ${step} of its rollout`}, and was rolled back.`;
     return event('release.rolled-back', summary, { cause, step, by: null, comment: null });
   }
-  const [by, comment] = [change.author, withoutLabel(change.reason)];
+  const [by, comment] = [change.author, change.reason || null];
   const ending = cause === 'failed' ? 'rolled back' : cause;
   const summary = `${whose} was ${ending} by ${nameOf(by)}${comment === null ? '.' : `: ${comment}`}`;
   return event('release.rolled-back', summary, { cause: ending, step, by, comment });
 }
 
+/** `key` is the document whose `flag` a kill switch has switched off. */
+export function killSwitchEvent(key: string, change: DatedChange, flag: string, amended: boolean): WebhookEvent {
+  const { author, reason, revision, time } = change;
+  const action = `switched off the flag ${truncateUtf8(flag, maxNameBytes)} in ${nameAll([key])}`;
+  const release = amended ? ' The open release now has it off too.' : '';
+  return {
+    type: 'flag.switched-off',
+    identity: `${revision} ${key}`,
+    time,
+    summary: `${nameOf(author)} ${action}${quoted(reason)}.${release}`,
+    page: documentPage(key, 'history'),
+    data: { revision, documents: [key], author, reason, flag, amended },
+  };
+}
+
 /**
- * The writer chooses the reason. So a change counts as forced also if it `writesDocument` without the release that was
+ * The writer chooses the emergency. So a change counts as forced also if it `writesDocument` without the release that was
  * required, and a forced change also names the fields of the policy that differ.
  */
 export function policyEvent(key: string, change: DatedChange, writesDocument: boolean): WebhookEvent {
@@ -79,8 +95,8 @@ export function policyEvent(key: string, change: DatedChange, writesDocument: bo
   const fields = (Object.keys({ ...before, ...after }) as (keyof Policy)[]).filter(
     (field) => JSON.stringify(before[field]) !== JSON.stringify(after[field]),
   );
-  const forced = emergencyOf(change.reason) === 'forced' || (writesDocument && requiresRelease(before));
-  const reason = withoutLabel(change.reason);
+  const forced = change.emergency === 'forced' || (writesDocument && requiresRelease(before));
+  const reason = change.reason || null;
   const verb = entry === null ? 'removed' : entry.version === 1 ? 'created' : 'changed';
   const action = forced ? 'forced a change to' : `${verb} the policy of`;
   const settings = fields.length === 0 ? '' : ` Changed settings: ${fields.join(', ')}.`;
@@ -157,9 +173,4 @@ function nameOf(author: string | null): string {
 
 function quoted(reason: string | null): string {
   return reason ? ` (“${reason}”)` : '';
-}
-
-/** Returns the writer's own part of a reason, which may start with the label of an emergency. */
-function withoutLabel(reason: string | null): string | null {
-  return (emergencyOf(reason) === null ? reason : reason?.replace(/^[^:]*:? ?/, '')) || null;
 }

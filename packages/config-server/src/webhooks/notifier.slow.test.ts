@@ -86,7 +86,7 @@ test('every way around a policy is announced, including its removal', async () =
   await using world = await start(1, receiver);
   const { client, cluster } = world;
   await setConfigs(client, [{ name: 'limits', text: '2' }], { force: true, reason: 'outage' });
-  await updatePolicy(client, 'limits', () => ({ schema: true }), { reason: 'forced: nothing to see' });
+  await updatePolicy(client, 'limits', () => ({ schema: true }), { emergency: 'forced', reason: 'nothing to see' });
   await cluster.sleep(5_000);
   await deleteConfig(client, 'limits');
   await cluster.sleep(5_000);

@@ -1,13 +1,5 @@
 import { type Client, type Revision, type Session, type TxnCompare, type WriteOptions } from '@conclave/client';
-import {
-  type Environment,
-  emergencyOf,
-  emergencyReason,
-  onAbort,
-  sleep,
-  toDeadline,
-  waitFor,
-} from '@conclave/client/internal';
+import { type Environment, onAbort, sleep, toDeadline, waitFor } from '@conclave/client/internal';
 import { parseReport } from '../fleet.ts';
 import {
   livePrefix,
@@ -150,7 +142,7 @@ export class Trial {
     // A report that no longer exists belongs to an old release, and is not written again.
     const exists = (key: string): TxnCompare => ({ key: this.#reportKey(key), target: 'mod', op: '!=', value: 0 });
     if (this.#failure !== null) {
-      const emergency = { ...options, reason: emergencyReason('rollback') };
+      const emergency = { ...options, emergency: 'rollback' } as const;
       await this.#report(keys, { result: 'failed', reason: this.#failure }, keys.map(exists), emergency);
     } else if (this.#isLeaving && this.#endRevision === null) {
       // An instance that has lost its live key has already failed.
@@ -251,8 +243,7 @@ export class Trial {
   /** A release that restores an older value needs its reports in an emergency too. */
   get #writeOptions(): WriteOptions {
     const options = { signal: this.#over.signal, timeoutMs: Number.POSITIVE_INFINITY };
-    const isRollback = emergencyOf(this.#rolling.release.reason) === 'rollback';
-    return isRollback ? { ...options, reason: emergencyReason('rollback') } : options;
+    return this.#rolling.release.emergency === 'rollback' ? { ...options, emergency: 'rollback' } : options;
   }
 
   /** Gives the candidates to every `Config` that lacks them, or to none. */

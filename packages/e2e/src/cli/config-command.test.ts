@@ -94,7 +94,7 @@ test('config history, diff and rollback work across a member restart', {
     ],
   );
   assert.deepEqual(rows, [
-    [revision, '{"perSecond":5}', `rollback to revision ${first}: as before`, true, true],
+    [revision, '{"perSecond":5}', 'as before', true, true],
     [second, '{"perSecond":"many","x":1}', 'a mistake', false, true],
     [first, '{"perSecond":5}', 'begin', false, true],
   ]);

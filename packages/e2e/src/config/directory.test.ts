@@ -205,13 +205,21 @@ test('neither apply nor a second rollback undoes an emergency change (argo-cd#95
   await setConfigs(app, [{ name: 'managed', text: '{"a":0}' }], { force: true, reason: 'incident' });
   writeFiles('urgent', { 'documents/managed.json': '{"a":1,"b":1}' });
   const { stderr } = await apply('urgent', 1);
-  assert.match(
-    stderr,
-    /^managed: it undoes .*\(forced: incident\).*\nplain: it undoes .*\(rollback to revision \d+: slow\)/,
-  );
+  assert.match(stderr, /^managed: it undoes .*\(forced: incident\).*\nplain: it undoes .*\(rollback: slow\)/);
   assert.match((await apply('urgent', 0, ' --reapply --dry-run')).stdout, /would change 2 documents$/);
   await perform(client, { type: 'compact', revision: (await client.put('later', '')).revision, keepExtended: true });
   assert.match((await apply('urgent', 1)).stderr, /^managed: it replaces .*\(forced: incident\)/);
+});
+
+test('`config switch-off` outlasts a file that has the flag on, and a policy can forbid it', async () => {
+  const flag = { state: 'ENABLED', variants: { on: true, off: false }, defaultVariant: 'on' };
+  const policy = { schema: 'flagd', rollout } as const;
+  writeFiles('killed', { 'documents/f.json': JSON.stringify({ flags: { a: flag } }), 'policies/f.json': policy });
+  await apply('killed');
+  assert.match((await run('switch-off f a --namespace killed/')).stdout, /^switched off a in f at revision \d+$/);
+  assert.match((await apply('killed', 1)).stderr, /^f: it switches the flag a on again/);
+  assert.match((await run('policy f --kill-switch forbid --namespace killed/')).stdout, /kill switch +forbidden/);
+  assert.match((await run('switch-off f a --namespace killed/', 1)).stderr, /forbids the kill switch/);
 });
 
 test('a commit message does not make a change a rollback, and a rollback to the stable value stops a release', async () => {

@@ -279,7 +279,7 @@ async function assertAllowed(
 function wrap(operation: ClientOperation, id: number): ClientMessage {
   const request = { id, deadlineMs: null, operation: encodeOperation(operation) };
   if (isReadOnly(operation)) return { type: 'query', consistency: 'local', minRevision: 0, ...request };
-  return { type: 'mutate', identity: { by: 'none' }, reason: null, ...request };
+  return { type: 'mutate', identity: { by: 'none' }, reason: null, emergency: null, ...request };
 }
 
 for (const [type, cases] of Object.entries<Case<object>[]>({ ...operations, ...messages })) {

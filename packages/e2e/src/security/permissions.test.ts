@@ -122,6 +122,7 @@ async function grantOnce(client: RawClient): Promise<Result> {
     id,
     identity,
     reason: null,
+    emergency: null,
     deadlineMs: null,
     operation,
   }));
@@ -194,7 +195,15 @@ test('shares of a lock queue go by principal, so a flood does not shut out other
       for (let sequence = 1; sequence <= 1_000; sequence++) {
         const identity = { by: 'session', session, sequence, acknowledgedBelow: 1, epoch: 0 } as const;
         const operation = encodeOperation(acquire('lock', 'busy'));
-        client.send({ type: 'mutate', id: 1e6 + sequence, identity, reason: null, deadlineMs: null, operation });
+        client.send({
+          type: 'mutate',
+          id: 1e6 + sequence,
+          identity,
+          reason: null,
+          emergency: null,
+          deadlineMs: null,
+          operation,
+        });
       }
       await client.call(acquire('lock', 'busy'), { session, sequence: 1_001 });
     }

@@ -79,7 +79,7 @@ export class NativeConnection {
       operations.map((operation, i) => {
         const common = { id: distinct(), deadlineMs: null, operation: encodeOperation(operation) };
         if (isQuery(operation)) return { ...common, type: 'query', consistency: 'local', minRevision: 0 };
-        return { ...common, type: 'mutate', identity: identities[i] ?? { by: 'none' }, reason: null };
+        return { ...common, type: 'mutate', identity: identities[i] ?? { by: 'none' }, reason: null, emergency: null };
       }),
     );
   }

@@ -30,6 +30,7 @@ const waiting: Readonly<Record<string, ClientMessage>> = {
     type: 'mutate',
     identity: { by: 'key', key: bytes('once') },
     reason: null,
+    emergency: null,
     operation: encodeOperation(put('k', 'v')),
   },
   'a read': {

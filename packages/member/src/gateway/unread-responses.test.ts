@@ -42,7 +42,15 @@ function commands(): ClientMessage[] {
   return Array.from({ length: requests }, (_, i) => {
     const then = [put('changed', `${i}`), everything] as Extract<Operation, { type: 'txn' }>['then'];
     const operation = encodeOperation({ type: 'txn', compares: [], then, else: [] });
-    return { type: 'mutate', id: idOf(i), identity: { by: 'none' }, reason: null, deadlineMs: null, operation };
+    return {
+      type: 'mutate',
+      id: idOf(i),
+      identity: { by: 'none' },
+      reason: null,
+      emergency: null,
+      deadlineMs: null,
+      operation,
+    };
   });
 }
 

@@ -99,7 +99,7 @@ test('no encoding of the request gets a level past the leader that would stop ev
   const client = await (await Fixture.found(context, newer)).connect();
   // MessagePack has wider forms of the array header and of the tag.
   for (const hex of ['9212cdffff', 'dc000212cdffff', '92cc12cdffff']) {
-    const request = { identity: { by: 'none' }, reason: null, deadlineMs: null } as const;
+    const request = { identity: { by: 'none' }, reason: null, emergency: null, deadlineMs: null } as const;
     const response = await client.request((id) => ({
       type: 'mutate',
       id,

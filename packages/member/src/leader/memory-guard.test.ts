@@ -47,7 +47,7 @@ async function setUp(context: TestContext, count = 1, settings: ClusterSettings 
 async function write(
   client: RawClient,
   operation: Operation,
-  reason: string | null = null,
+  emergency: 'rollback' | null = null,
   session = 0,
   sequence = 0,
 ): Promise<void> {
@@ -55,7 +55,7 @@ async function write(
     session === 0
       ? ({ by: 'none' } as const)
       : ({ by: 'session', session, sequence, acknowledgedBelow: 1, epoch: 0 } as const);
-  const rest = { identity, reason, deadlineMs: null, operation: encodeOperation(operation) } as const;
+  const rest = { identity, reason: null, emergency, deadlineMs: null, operation: encodeOperation(operation) } as const;
   const response = await client.request((id) => ({ type: 'mutate', id, ...rest }));
   if (response.type === 'error') throw new Error(`${response.error.code} ${response.error.message}`);
 }

@@ -116,7 +116,7 @@ export class MemoryGuard {
     // Keys belong to no client, so a put needs a share only for its response.
     if (!isStoppedForAll && (isWithinShare || (addsKeys && responseBytes === 0))) return null;
 
-    const isWayOut = addsKeys ? !isExhausted && isEmergencyWrite(command.reason, operation) : !growsState(operation);
+    const isWayOut = addsKeys ? !isExhausted && isEmergencyWrite(command.emergency, operation) : !growsState(operation);
     const needed = { responseBytes, keyBytes: estimateKeyMemory(operation) };
     const reserveBytes = Math.max(minReserveBytes, this.#capacityBytes * reserveShare);
     if (isWayOut && this.#reserve.take(payer, needed, reserveBytes)) return null;

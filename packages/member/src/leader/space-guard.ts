@@ -56,7 +56,7 @@ export class SpaceGuard {
     return this.#fitsOnDisk(command) ? this.memory.refusal(command) : diskShortage;
   }
 
-  #fitsOnDisk({ flow, operation, reason }: Command): boolean {
+  #fitsOnDisk({ emergency, flow, operation }: Command): boolean {
     if (this.#reserve === null) return true;
     const decoded = decodeKnown(operation);
     if (decoded === null) return false;
@@ -64,7 +64,7 @@ export class SpaceGuard {
     // The SDK sends emergency writes without a session. Those with one have no flow, and share one account.
     const payer = flow ?? { client: '', connection: noConnection };
     const bytes = operation.length + writeOverheadBytes;
-    if (!isEmergencyWrite(reason, decoded) || !this.#reserve.hasRoom(payer, bytes)) return false;
+    if (!isEmergencyWrite(emergency, decoded) || !this.#reserve.hasRoom(payer, bytes)) return false;
     this.#reserve.take(payer, bytes);
     return true;
   }

@@ -45,7 +45,15 @@ class DirectClient {
 
 function mutate(operation: Operation, deadlineMs: number | null = null): Call {
   const identity = { by: 'none' } as const;
-  return { type: 'mutate', id: 1, identity, reason: null, deadlineMs, operation: encodeOperation(operation) };
+  return {
+    type: 'mutate',
+    id: 1,
+    identity,
+    reason: null,
+    emergency: null,
+    deadlineMs,
+    operation: encodeOperation(operation),
+  };
 }
 
 function query(operation: Operation, consistency: 'linearizable' | 'local' = 'linearizable'): Call {

@@ -2,7 +2,7 @@
 // without encoding them again.
 
 import { type ErrorCode, errorCodes, type Outcome, ProtocolError } from '../error.ts';
-import { LeaseId, Revision, reason, requestId, sequence } from '../fields.ts';
+import { emergency, LeaseId, Revision, reason, requestId, sequence } from '../fields.ts';
 import { limits, wireLimits } from '../limits.ts';
 import { nullable, struct, union, variant, variantBy } from '../schema/composites.ts';
 import { bytes, choice, integer, record, recordIntegerBytes, string } from '../schema/primitives.ts';
@@ -53,6 +53,8 @@ export const Mutate = variant('mutate', 2, {
   /** Remaining timeout at send time. A mutation that is not proposed in time fails with `DEADLINE_EXCEEDED`. */
   deadlineMs,
   operation: encodedOperation,
+  /** Lets a write of configuration use the reserves of a full cluster. It is stored with the revision. */
+  emergency,
 })
   .unroll((fields, reader) => ({
     type: 'mutate',
@@ -61,8 +63,9 @@ export const Mutate = variant('mutate', 2, {
     reason: fields.reason.read(reader),
     deadlineMs: fields.deadlineMs.read(reader),
     operation: fields.operation.read(reader),
+    emergency: fields.emergency.read(reader),
   }))
-  .reserve(2);
+  .reserve(1);
 
 /**
  * A `linearizable` read sees every write acknowledged before it was sent. A `local` read may be stale, but works

@@ -1,6 +1,6 @@
 // The history of keys: reading it, compacting it, and the retention policy.
 
-import { author, count, pageLimit, Revision, reason, wallTimeMs } from '../fields.ts';
+import { author, count, emergency, pageLimit, Revision, reason, wallTimeMs } from '../fields.ts';
 import { limits } from '../limits.ts';
 import { list, nullable, struct, variant } from '../schema/composites.ts';
 import { boolean, bytes, integer } from '../schema/primitives.ts';
@@ -77,7 +77,7 @@ export const HistoryQuery = variant('history', 40, {
   limit: pageLimit,
 });
 
-/** One put or delete. Its author, reason and time are `null` once its revision has been compacted. */
+/** One put or delete. Its author, reason, emergency and time are `null` once its revision has been compacted. */
 export interface KeyChange extends Infer<typeof KeyChange> {}
 export const KeyChange = struct({
   revision: Revision,
@@ -85,6 +85,7 @@ export const KeyChange = struct({
   entry: nullable(KeyValue),
   author,
   reason,
+  emergency,
   wallTimeMs: nullable(wallTimeMs),
 });
 

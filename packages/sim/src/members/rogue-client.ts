@@ -300,6 +300,7 @@ export class RogueClient {
       id,
       identity,
       reason: null,
+      emergency: null,
       deadlineMs: null,
       operation: sent.encoded,
     });

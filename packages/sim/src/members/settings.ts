@@ -158,6 +158,8 @@ export interface ConfigSettings {
   readonly documents: readonly string[];
   /** Without enforcement, one editor has no credentials and claims the name of an approver. */
   readonly isEnforced: boolean;
+  /** Whether the documents hold feature flags, which editors switch off. */
+  readonly hasFlags: boolean;
   /** Mean duration of a validation. A slow one lets other writes outdate its verdict. */
   readonly meanValidationMs: number;
   /** Fraction of validations that hit the time limit, so that two attempts of one write can get different verdicts. */

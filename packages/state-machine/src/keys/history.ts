@@ -186,7 +186,7 @@ function* readableVersions({ keys }: State, key: Uint8Array, oldest: Revision, b
 function readChange({ keys }: State, version: Version, oldest: Revision): KeyChange {
   const revision = keys.revision(version);
   const entry = keys.isPut(version) ? keys.entry(version) : null;
-  if (revision < oldest) return { revision, entry, author: null, reason: null, wallTimeMs: null };
-  const { author, reason, wallTimeMs } = keys.origin(version);
-  return { revision, entry, author, reason, wallTimeMs };
+  if (revision < oldest) return { revision, entry, author: null, reason: null, emergency: null, wallTimeMs: null };
+  const { author, emergency, reason, wallTimeMs } = keys.origin(version);
+  return { revision, entry, author, reason, emergency, wallTimeMs };
 }

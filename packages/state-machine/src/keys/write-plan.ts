@@ -94,10 +94,10 @@ export class WritePlan {
   }
 
   /** Call this after the last write, because a later delete can make room for an earlier put. */
-  checkQuotas({ principal, reason }: ApplyContext, operation: Operation): void {
+  checkQuotas({ emergency, principal }: ApplyContext, operation: Operation): void {
     if (this.#writes === null) return;
     let overdrafts = 0;
-    if (isEmergencyWrite(reason, operation)) {
+    if (isEmergencyWrite(emergency, operation)) {
       // Any writer can use up the first overdraft, and any editor of releases the second.
       const putsRecord = this.#writes.some(({ key, keys }) => keys >= 0 && isRecord(key));
       overdrafts = isHostAdmin(principal) ? 3 : putsRecord ? 2 : 1;

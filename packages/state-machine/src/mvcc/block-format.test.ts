@@ -11,7 +11,7 @@ test('any changed byte, truncation or wrong key of a block is detected', () => {
   const writer = new BlockWriter(new SlabPool());
   writer.begin();
   const checksums = [1, 1, 2].map((revision, slot) => {
-    const origin = { revision, wallTimeMs: 5, author: 'ann', reason: null };
+    const origin = { revision, wallTimeMs: 5, author: 'ann', reason: null, emergency: null };
     const value = bytes('v'.repeat(40 * slot));
     return writer.add(slot, origin, { kind: 'put', key: bytes('k'), value, createRevision: 1, putCount: 1, lease: 0 });
   });

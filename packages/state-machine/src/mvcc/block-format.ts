@@ -1,14 +1,14 @@
 // A history block is one record that holds consecutive versions (docs/internals/state-format.md):
 //
 //     block     format u8 | origin | version | version | origin | version | ... | record checksum
-//     origin    0xff u8 | length u24 | revision | wall time | author | reason
+//     origin    0xff u8 | length u24 | revision | wall time | author | reason | emergency u8, if any
 //     version   slot u8 | length u24 | kind | create revision | put count | lease | key | value
 //
 // An origin applies to the versions that follow it. A version keeps its slot when the block is rewritten. Its checksum
 // covers its origin and its fields, but not its slot, so it is the same on members that cut their blocks differently.
 // The record checksum combines the record key with each version's slot and checksum, so no value is hashed twice.
 
-import type { Revision } from '@conclave/protocol';
+import type { Emergency, Revision } from '@conclave/protocol';
 import { BinaryReader, BinaryWriter, read32, withoutChecksum } from '../encoding/binary.ts';
 import { combineInto, type Hash64, hashInto } from '../encoding/hash.ts';
 import { recordFormat, verifyRecord } from '../encoding/record.ts';
@@ -17,6 +17,9 @@ import { type Origin, type VersionFields, versionKinds } from './version.ts';
 
 /** A set of slots fits in a 32-bit mask. */
 export const slotsPerBlock = 32;
+
+/** An emergency is stored as its position in this list. Never reorder. */
+const emergencies: readonly Emergency[] = ['rollback', 'forced', 'kill-switch'];
 
 const originTag = 0xff;
 const itemHeaderBytes = 4;
@@ -67,9 +70,10 @@ export class BlockWriter {
     return this.#writer.finish(this.#checksum);
   }
 
-  #addOrigin({ author, reason, revision, wallTimeMs }: Origin): void {
+  #addOrigin({ author, emergency, reason, revision, wallTimeMs }: Origin): void {
     const start = this.#beginItem();
     this.#writer.varint(revision).u64(wallTimeMs).nullableText(author).nullableText(reason);
+    if (emergency !== null) this.#writer.u8(emergencies.indexOf(emergency));
     this.#revision = revision;
     this.#originChecksum.high = 0;
     this.#originChecksum.low = 0;
@@ -165,6 +169,8 @@ export class BlockReader {
       wallTimeMs: reader.u64(),
       author: reader.nullableText(),
       reason: reader.nullableText(),
+      emergency:
+        reader.offset < this.#originEnd ? (emergencies[reader.u8()] ?? reader.fail('unknown emergency')) : null,
     };
   }
 

@@ -278,7 +278,7 @@ function bareStore() {
   const keys = new VersionStore(blocks, new RunningDigest());
   let revision = 0;
   const append = (name: string, kind: VersionKind): Version => {
-    const origin = { revision: ++revision, wallTimeMs: 0, author: null, reason: null };
+    const origin = { revision: ++revision, wallTimeMs: 0, author: null, reason: null, emergency: null };
     const fields = { kind, key: bytes(name), value: bytes(''), createRevision: 0, putCount: 0, lease: 0 };
     return keys.append(origin, fields, keys.get(fields.key));
   };

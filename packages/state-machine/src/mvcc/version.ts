@@ -1,4 +1,4 @@
-import type { DeleteCause, LeaseId, Revision } from '@conclave/protocol';
+import type { DeleteCause, Emergency, LeaseId, Revision } from '@conclave/protocol';
 
 /**
  * One put or deletion of a key, as a row number in the `VersionStore`. The number is local to this member, and it is
@@ -18,6 +18,7 @@ export interface Origin {
   readonly wallTimeMs: number;
   readonly author: string | null;
   readonly reason: string | null;
+  readonly emergency: Emergency | null;
 }
 
 /** The contents of a version. In a deletion, the value is empty and all numbers are 0. */

@@ -101,8 +101,8 @@ test('operator commands use a reserved quota when the client has used up its sha
     assert.equal(isAccepted(member.do(command, withKey(command.type, { flow }))), true, command.type);
     assert.equal(member.do(command, withKey(command.type, { flow })).repeated, true, command.type);
   }
-  assert.equal(isAccepted(member.do(write, withKey('no document', { flow, reason: 'rollback' }))), false);
-  assert.equal(isAccepted(member.do(put('config/a', '1'), withKey('document', { flow, reason: 'rollback' }))), true);
+  assert.equal(isAccepted(member.do(write, withKey('no document', { flow, emergency: 'rollback' }))), false);
+  assert.equal(isAccepted(member.do(put('config/a', '1'), withKey('document', { flow, emergency: 'rollback' }))), true);
   // One client cannot use up the reserved quota either.
   let more = 0;
   while (

@@ -27,7 +27,7 @@ import { itemBytes } from '../item-bytes.ts';
 import { type CachedResponse, cachedResponse, prepareForKey, replayResponse } from './cached-response.ts';
 
 type KeyIdentity = Extract<Identity, { by: 'key' }>;
-type Sender = Pick<Command, 'author' | 'flow' | 'reason' | 'rulesIndex'>;
+type Sender = Pick<Command, 'author' | 'emergency' | 'flow' | 'rulesIndex'>;
 
 /** The cached response to a command with an idempotency key. */
 interface IdempotencyRecord extends StoredRecord {
@@ -117,7 +117,7 @@ export class IdempotencyKeys {
     // An intruder with the admin role can fill the reserved quota too.
     if (isHostAdmin(principalOf(sender))) return true;
     const decoded = decodeOperation(operation);
-    const isAdministrative = administrative.has(decoded.type) || isEmergencyWrite(sender.reason, decoded);
+    const isAdministrative = administrative.has(decoded.type) || isEmergencyWrite(sender.emergency, decoded);
     checkShare(isAdministrative ? this.#reserved : this.#shared, flow, 'idempotency keys');
     return true;
   }

@@ -1,6 +1,6 @@
-import { emergencyOf, unwrap } from '@conclave/client/internal';
+import { unwrap } from '@conclave/client/internal';
 import { type DocumentChange, inspectRelease, type ReleaseStatus, rollbackConfig, setConfigs } from '@conclave/config';
-import { isAt, policyKey, recordsUnchanged, toReason } from '@conclave/config/internal';
+import { isAt, policyKey, recordsUnchanged } from '@conclave/config/internal';
 import { type Connection, reason, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
 import { toggle } from '../../command-line/flag.ts';
@@ -39,15 +39,13 @@ export const apply: Command = command({
       ...toggle('wait for the end of the releases, and exit with 1 if one is rolled back'),
       conflicts: ['dryRun'],
     },
-    reapply: toggle('apply values even if that undoes a rollback or a forced change'),
+    reapply: toggle('apply values even if that undoes a rollback, a forced change or a kill switch'),
     reason,
     ...documentFlags,
   },
   async run(flags, directory) {
     const { makePlan } = await import('./plan.ts');
-    // The reason is often a commit message. If it marked the change as a rollback, the change could not be rolled back.
-    const plain = emergencyOf(flags.reason) === null ? flags.reason : toReason(`apply: ${flags.reason}`);
-    return withClient({ ...flags, reason: plain }, async (connection) => {
+    return withClient(flags, async (connection) => {
       const { changes, names } = await makePlan(connection, directory, flags.reapply);
       const missing = await findMissing(flags, connection, directory, names);
       if (!flags.json) printPlan(changes, missing);

@@ -8,6 +8,7 @@ import { NegativeResult } from '../../exit.ts';
 import { type Cell, formatValue, jsonValue, printError, printJson, printLine, printTable } from '../../output.ts';
 import { formatDifference, jsonDifference } from './differences.ts';
 import { documentFlags, notFound, withDocument } from './document.ts';
+import { formatReason } from './reversals.ts';
 
 const maxLimit = 1_000;
 const defaultLimit = 20;
@@ -17,7 +18,8 @@ export const history: Command = command({
   summary: 'List the revisions and failed releases of a document, newest first.',
   details: ['For the next page, pass next to --before.'],
   json: [
-    '{name,revisions:[{revision,type,value?,encoding?,version?,author,reason,time,approver?,outcome?}],next,compacted}',
+    '{name,revisions:[{revision,type,value?,encoding?,version?,author,reason,emergency,time,approver?,outcome?}],',
+    'next,compacted}',
     'type is put, delete or rolled-back. The value of a release that was rolled back never became the stable one.',
   ].join('\n'),
   arguments: ['NAME'],
@@ -62,8 +64,8 @@ export const diff: Command = command({
 });
 
 function jsonRevision(item: KeyRevision | FailedRelease): Readonly<Record<string, unknown>> {
-  const { author, reason, revision, time } = item;
-  return { revision, ...jsonChange(item), author, reason, time: time?.toISOString() ?? null };
+  const { author, emergency, reason, revision, time } = item;
+  return { revision, ...jsonChange(item), author, reason, emergency, time: time?.toISOString() ?? null };
 }
 
 function jsonChange(item: KeyRevision | FailedRelease): object {
@@ -76,7 +78,8 @@ function jsonChange(item: KeyRevision | FailedRelease): object {
 }
 
 function formatRow(item: KeyRevision | FailedRelease): Cell[] {
-  const { author, reason, revision, time } = item;
+  const { author, revision, time } = item;
+  const reason = formatReason(item);
   const origin = [revision, time?.toISOString() ?? null, author];
   if (!('release' in item))
     return [...origin, reason, item.entry === null ? '(deleted)' : truncate(formatValue(item.entry.value))];

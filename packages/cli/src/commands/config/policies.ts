@@ -11,7 +11,7 @@ import {
 import { formatDuration } from '@conclave/server/units';
 import { reason } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
-import { duration, given, integer, parsed, repeatable, text, toggle } from '../../command-line/flag.ts';
+import { choice, duration, given, integer, parsed, repeatable, text, toggle } from '../../command-line/flag.ts';
 import { NegativeResult, UsageError } from '../../exit.ts';
 import { type Cell, formatError, printJson, printLine, report, warnOnce } from '../../output.ts';
 import { type DocumentFlags, documentFlags, parseJson, withDocument } from './document.ts';
@@ -52,7 +52,7 @@ export const policy: Command = command({
     'Settings that you leave out stay as they are, unless you pass --clear. A repeatable flag replaces its whole list.',
   ],
   json: [
-    '{name,policy:{schema?,approval?,people?,allowedAuthors?,rollout?,recipients?},revision?}',
+    '{name,policy:{schema?,approval?,people?,allowedAuthors?,rollout?,recipients?,killSwitch?},revision?}',
     'rollout is {steps,bakeMs,maxFailedPercent}.',
   ].join('\n'),
   arguments: ['NAME'],
@@ -70,6 +70,10 @@ export const policy: Command = command({
       defaultHelp: `${rolloutDefaults.maxFailedPercent}`,
     },
     recipient: repeatable(parsed('AGE_KEY', 'encrypt secret fields for this public key', parseRecipient)),
+    killSwitch: choice('MODE', 'allow or forbid `config switch-off`, which skips approval and steps', [
+      'allow',
+      'forbid',
+    ]),
     clear: toggle('remove all settings but the schema, and the recipients that it needs'),
     reason,
     ...documentFlags,
@@ -77,7 +81,8 @@ export const policy: Command = command({
   async run(flags, name) {
     const { allowAuthor, approval, bakeMs, clear, maxFailedPercent, people, recipient, steps } = flags;
     const [allowedAuthors, recipients] = [allowAuthor, recipient].map((list) => (list.length === 0 ? undefined : list));
-    const replaced = given({ approval, people, allowedAuthors, recipients });
+    const killSwitch = flags.killSwitch === undefined ? undefined : flags.killSwitch === 'allow';
+    const replaced = given({ approval, people, allowedAuthors, recipients, killSwitch });
     const settings = given({ steps, bakeMs, maxFailedPercent });
     const changesRollout = Object.keys(settings).length > 0;
     if (!changesRollout && Object.keys(replaced).length === 0 && !clear) {
@@ -148,6 +153,7 @@ function policyRows(shown: Policy): Cell[][] {
     ['steps', rollout?.steps.join(',') ?? 'none'],
     ...(rollout === undefined ? [] : [['bake time', `${rollout.bakeMs} ms`]]),
     ...(rollout === undefined ? [] : [['max failed', `${rollout.maxFailedPercent}%`]]),
+    ...(shown.killSwitch === false ? [['kill switch', 'forbidden']] : []),
     ...secretPaths(stored).map((path) => ['secret field', path || '/']),
     ...recipients.map((recipient) => ['recipient', recipient]),
   ];

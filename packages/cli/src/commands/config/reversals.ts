@@ -1,12 +1,12 @@
 // A directory lags behind what people do in an emergency. Applying it must not bring the bad value back.
-import { listKeyHistory } from '@conclave/client/history';
-import { emergencyOf, unwrap } from '@conclave/client/internal';
+import { type KeyRevision, listKeyHistory } from '@conclave/client/history';
+import { unwrap } from '@conclave/client/internal';
 import { type Difference, listConfigHistory, type StoredDocument } from '@conclave/config';
-import { differences, isOpen, policyKey, readReleased } from '@conclave/config/internal';
+import { differences, isOpen, policyKey, readReleased, withFlagOff } from '@conclave/config/internal';
 import type { Connection } from '../../client.ts';
 
 /**
- * Returns how the directory would undo a rollback or a forced change of a document, or `null` if it would not. `texts`
+ * Returns how the directory would undo an emergency change of a document, or `null` if it would not. `texts`
  * has the directory's values by their whole keys.
  */
 export async function findReversal(
@@ -18,7 +18,11 @@ export async function findReversal(
   const { key, release } = stored;
   const text = texts.get(key) ?? null;
   if (text === null || (isOpen(release) && text === release?.text)) return null;
-  if (isOpen(release) && emergencyOf(release?.reason) === 'rollback') return `a ${release?.reason} is under way`;
+  if (isOpen(release) && release?.emergency === 'rollback') return 'a rollback is under way';
+  const flag = release?.switchedOff;
+  // An amended release completes as an ordinary change, so only its record remembers the kill switch.
+  if (flag !== undefined && isOn(text, flag) && !isOn(stored.text ?? text, flag))
+    return `it switches the flag ${flag} on again after its kill switch`;
   if (stored.text === null || isSame(text, stored.text)) return null;
   if (release?.state === 'rolled-back' && isSame(text, release.text)) {
     // The fix for a release of several documents may be in just one of them.
@@ -34,7 +38,7 @@ export async function findReversal(
   return findInHistory(connection, name, stored, text);
 }
 
-/** Looks at the rollbacks and forced changes since the last ordinary change. */
+/** Looks at the emergency changes since the last ordinary change. */
 async function findInHistory(
   { call, client }: Connection,
   name: string,
@@ -42,28 +46,37 @@ async function findInHistory(
   text: string,
 ): Promise<string | null> {
   const { revisions } = await listConfigHistory(client, name, call);
-  for (const [index, { entry, reason, revision, time }] of revisions.entries()) {
+  for (const [index, change] of revisions.entries()) {
+    const { emergency, entry, revision, time } = change;
     const [after, before] = [entry?.text() ?? null, revisions[index + 1]?.entry?.text() ?? null];
     if (time === null && revision === stored.revisions.policy) {
       // The document's history is compacted. A forced change also writes the policy, whose history is kept longer.
       const [policy] = (await listKeyHistory(unwrap(client).root, policyKey(stored.key), { ...call, limit: 1 }))
         .revisions;
-      if (emergencyOf(policy?.reason) !== null)
-        return `it replaces the value of revision ${revision} (${policy?.reason})`;
+      if (policy !== undefined && policy.emergency !== null)
+        return `it replaces the value of revision ${revision} (${formatReason(policy)})`;
     }
-    const emergency = emergencyOf(reason);
     if (emergency === null && after !== before) break;
     // The release that this change has rolled back, if any.
     const candidate =
       revision === stored.revisions.release && stored.release?.state === 'rolled-back' ? stored.release.text : null;
     // A fix may keep parts of a value that was rolled back, but every field of a forced change was deliberate.
     const undoes =
-      emergency === 'forced'
+      emergency === 'forced' || emergency === 'kill-switch'
         ? [before, candidate].some((replaced) => replaced !== null && sharesChange(after, replaced, text))
         : emergency === 'rollback' && isSame(text, before) && (candidate === null || !isSame(candidate, before));
-    if (undoes) return `it undoes the change of revision ${revision} (${reason})`;
+    if (undoes) return `it undoes the change of revision ${revision} (${formatReason(change)})`;
   }
   return null;
+}
+
+/** Returns the reason of a change behind its emergency, such as `forced: outage`. */
+export function formatReason({ emergency, reason }: Pick<KeyRevision, 'emergency' | 'reason'>): string | null {
+  return emergency === null || !reason ? (emergency ?? reason) : `${emergency}: ${reason}`;
+}
+
+function isOn(text: string, flag: string): boolean {
+  return (withFlagOff(text, flag) ?? text) !== text;
 }
 
 function isSame(a: string | null, b: string | null): boolean {

@@ -12,8 +12,8 @@ export const rollback: Command = command({
   summary: 'Undo the latest change of the document.',
   details: [
     'If that is a release, this withdraws or undoes it, at once and in all of its documents. Otherwise it acts like',
-    '`config set` with the previous value, or with that of --to. Without --to, it never undoes a rollback or a forced',
-    'change.',
+    '`config set` with the previous value, or with that of --to. Without --to, it never undoes a rollback, a forced',
+    'change or a kill switch.',
   ],
   json: [
     '{name,revision,changed,proposed,documents,restored,previous}',

@@ -9,7 +9,7 @@ import { findNamespaces } from '../keys/queries.ts';
 import { type Document, documentAt } from './document.ts';
 
 /** The latest change to a document or its release. */
-export interface LatestChange extends Omit<KeyRevision, 'entry'> {
+export interface LatestChange extends Omit<KeyRevision, 'entry' | 'emergency'> {
   readonly document: Document;
   /** `null` if the change was not part of a release. */
   readonly release: Release | null;

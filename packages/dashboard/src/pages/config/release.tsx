@@ -1,5 +1,4 @@
 import type { Entry, WriteOptions } from '@conclave/client';
-import { emergencyOf } from '@conclave/client/internal';
 import { approveRelease, inspectRelease, type Release, type ReleaseStatus, rollbackConfig } from '@conclave/config';
 import { isOpen, type ReleasedDocument, whyNotApprover } from '@conclave/config/internal';
 import type { JSX } from 'preact';
@@ -137,7 +136,7 @@ function Actions({ document: { key, name, namespace }, entry, status }: ActionsP
   const { documents, policy, release, revision } = status;
   const principal = user.value?.principal;
   const isApprover = user.value !== null && whyNotApprover(policy, release, user.value) === null;
-  const canUndo = entry?.modRevision === revision && emergencyOf(release.reason) !== 'rollback';
+  const canUndo = entry?.modRevision === revision && release.emergency === undefined;
   const canRollBack = release.state === 'rolling' || (release.state === 'completed' && canUndo);
   const candidate = documents.find((item) => item.key === key)?.candidate;
   // Starting from the candidate would silently undo a later change to the document.

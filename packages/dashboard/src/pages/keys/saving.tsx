@@ -1,5 +1,4 @@
 import type { Entry, WriteOptions } from '@conclave/client';
-import { emergencyReason } from '@conclave/client/internal';
 import type { Policy, SetResult } from '@conclave/config';
 import { describeApprover, replaceDocument, requiresRelease } from '@conclave/config/internal';
 import type { ComponentChildren, JSX } from 'preact';
@@ -95,7 +94,7 @@ export function SaveDialog(props: SaveDialogProps): JSX.Element {
   const { action, notice, save } = useSaving(name, dialog.action);
   const change: ChangeDialogProps['change'] = async (options) => {
     if (restores === undefined) return save(entry, value, options);
-    return save(entry, value, { reason: emergencyReason(`rollback to revision ${restores}`, options.reason) });
+    return save(entry, value, { reason: options.reason ?? `rollback to revision ${restores}`, emergency: 'rollback' });
   };
   const diff = <Diff before={entry?.value ?? null} after={value} />;
   return (

@@ -3,5 +3,13 @@ import type { Request } from '../raw-connection.ts';
 
 /** Returns the request for a mutation, without a reason and without a deadline. */
 export function mutate(id: number, identity: Identity, operation: Mutation): Request {
-  return { type: 'mutate', id, identity, reason: null, deadlineMs: null, operation: encodeOperation(operation) };
+  return {
+    type: 'mutate',
+    id,
+    identity,
+    reason: null,
+    emergency: null,
+    deadlineMs: null,
+    operation: encodeOperation(operation),
+  };
 }

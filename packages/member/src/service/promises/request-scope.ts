@@ -98,7 +98,13 @@ export class RequestScope {
     { identity, reason }: Pick<Mutate, 'identity' | 'reason'> = anonymous,
     render?: Render<Mutation, T>,
   ): Promise<NoInfer<T>> {
-    const fields = { identity, reason, deadlineMs: this.timeoutMs('linearizable'), operation: encode(mutation) };
+    const fields = {
+      identity,
+      reason,
+      deadlineMs: this.timeoutMs('linearizable'),
+      operation: encode(mutation),
+      emergency: null,
+    };
     return this.#request('mutate', fields, (reply) => this.#accept(reply, render));
   }
 

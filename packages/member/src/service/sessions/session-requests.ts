@@ -23,7 +23,7 @@ import { expiredError } from './client-sessions.ts';
 import { type KeepaliveResult, Keepalives } from './keepalives.ts';
 import { Renewals } from './renewals.ts';
 
-const anonymous = { identity: { by: 'none' }, reason: null } as const;
+const anonymous = { identity: { by: 'none' }, reason: null, emergency: null } as const;
 
 /** Opens sessions, resumes them, and keeps them and plain leases alive. */
 export class SessionRequests {

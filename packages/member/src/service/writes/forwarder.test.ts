@@ -93,6 +93,7 @@ class World {
       identity,
       author: null,
       reason: null,
+      emergency: null,
       flow: null,
       rulesIndex: null,
       review: null,

@@ -60,7 +60,7 @@ export class Reviews {
     const client = caller.shareName;
     const { pools, scheduler } = this.#admission;
     const flow = { client, connection: noConnection };
-    const isEmergency = isEmergencyWrite(intent.reason, operation);
+    const isEmergency = isEmergencyWrite(intent.emergency, operation);
     const account = pools[isEmergency ? 'emergencyReviews' : 'reviews'].open(flow);
     const heldBytes = bytes + storedBytes(subject);
     if (!account.take(Math.max(admissionLimits.minReviewBytes, heldBytes)))
@@ -71,7 +71,17 @@ export class Reviews {
       const inTurn = async <Result>(work: () => Result): Promise<Result> => scheduler.inTurn(flow, heldBytes, work);
       const { basis, ...changes } = subject;
       const storedValue = (key: Uint8Array): Uint8Array | null => machine.storedValue(key);
-      const refusal = await review({ ...changes, sender, client, isEmergency, isWanted, inTurn, storedValue });
+      const isKillSwitch = intent.emergency === 'kill-switch';
+      const refusal = await review({
+        ...changes,
+        sender,
+        client,
+        isEmergency,
+        isKillSwitch,
+        isWanted,
+        inTurn,
+        storedValue,
+      });
       return { basis, refusal: refusal === null ? null : toErrorBody(refusal) };
     } finally {
       account.close();

@@ -50,6 +50,7 @@ const internalIntent: Intent = {
   identity: { by: 'none' },
   author: null,
   reason: null,
+  emergency: null,
   flow: null,
   rulesIndex: null,
   review: null,

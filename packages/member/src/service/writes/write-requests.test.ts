@@ -9,7 +9,7 @@ const large = 'x'.repeat(1_000_000);
 const count = 50;
 
 function mutate(id: number, operation: Operation): ClientMessage {
-  const fields = { identity: { by: 'none' }, reason: null, deadlineMs: null } as const;
+  const fields = { identity: { by: 'none' }, reason: null, emergency: null, deadlineMs: null } as const;
   return { type: 'mutate', id, ...fields, operation: encodeOperation(operation) };
 }
 

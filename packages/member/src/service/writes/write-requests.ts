@@ -31,7 +31,7 @@ export class WriteRequests {
     this.#policy = policy;
   }
 
-  mutate(request: Request, { identity, operation, reason }: Mutate, decoded: ClientOperation): Job {
+  mutate(request: Request, { emergency, identity, operation, reason }: Mutate, decoded: ClientOperation): Job {
     const { machine } = this.#context;
     const { client } = request;
     if (isReadOnly(decoded))
@@ -41,7 +41,7 @@ export class WriteRequests {
     if (identity.by === 'session') client.sessions.assertAttached(identity);
     refusePlaintext(machine, decoded);
     // A session's commands count against the client that opened it.
-    const write = { identity, reason, flow: identity.by === 'session' ? null : client.flow, operation };
+    const write = { identity, reason, emergency, flow: identity.by === 'session' ? null : client.flow, operation };
     return this.job(
       request,
       write,
@@ -62,7 +62,7 @@ export class WriteRequests {
    */
   job(
     request: Request,
-    { flow, identity, isIdempotent = false, operation, reason }: Write,
+    { emergency, flow, identity, isIdempotent = false, operation, reason }: Write,
     steps: number,
     onResult: ((result: MutationResult) => void) | null,
     responseBytes = 0,
@@ -74,6 +74,7 @@ export class WriteRequests {
       identity,
       author,
       reason,
+      emergency,
       flow,
       rulesIndex: caller.rulesIndex,
       review: null,

@@ -58,7 +58,7 @@ export class WireClient {
 
   mutate(mutation: ClientMutation, identity: Identity = { by: 'none' }): void {
     const operation = encodeOperation(mutation);
-    this.send((id) => ({ type: 'mutate', id, identity, reason: null, deadlineMs: 3_000, operation }));
+    this.send((id) => ({ type: 'mutate', id, identity, reason: null, emergency: null, deadlineMs: 3_000, operation }));
   }
 
   #receive(frame: Uint8Array): void {

@@ -56,6 +56,8 @@ export interface LoggedRevision {
   /** The authenticated writer. */
   readonly principal: string | null;
   readonly reason: string | null;
+  /** Whether the writer called it a kill switch. */
+  readonly isKillSwitch: boolean;
   /** All keys that were put or deleted. */
   readonly keys: ReadonlySet<string>;
   readonly documents: readonly DocumentChange[];
@@ -69,6 +71,8 @@ export interface LoggedCandidate {
   readonly proposedAt: number;
   /** The latest version of the release's record. */
   record: ReleaseRecord;
+  /** The record before each kill switch, which starts the rollout again under a new ID. */
+  readonly interrupted: readonly ReleaseRecord[];
 }
 
 const missing: DocumentState = { text: null, policy: null, record: null, hasLease: false };
@@ -148,14 +152,15 @@ export class ConfigHistory implements MemberObserver {
           revision: event.entry.modRevision,
         });
     }
-    const documents = this.#names.flatMap((name) => this.#update(name, keys, revision) ?? []);
+    const isKillSwitch = command?.emergency === 'kill-switch';
+    const documents = this.#names.flatMap((name) => this.#update(name, keys, revision, isKillSwitch) ?? []);
     if (documents.some(({ writes }) => writes.text))
       this.stableStates.push(new Map(this.#names.map((name) => [name, this.document(name).text ?? ''])));
     const [principal, reason] = command === null ? [null, null] : [principalOf(command), command.reason];
-    this.#listener({ revision, atMs, principal, reason, keys, documents });
+    this.#listener({ revision, atMs, principal, reason, isKillSwitch, keys, documents });
   }
 
-  #update(name: string, keys: ReadonlySet<string>, revision: number): DocumentChange | null {
+  #update(name: string, keys: ReadonlySet<string>, revision: number, isKillSwitch: boolean): DocumentChange | null {
     const parts = [documentKey(name), policyKey(name), releaseKey(name)];
     const [writesText = false, writesPolicy = false, writesRecord = false] = parts.map((key) => keys.has(key));
     if (!writesText && !writesPolicy && !writesRecord) return null;
@@ -169,17 +174,27 @@ export class ConfigHistory implements MemberObserver {
     };
     this.#documents.set(name, after);
     if (text !== undefined) this.#stableTexts.add(text);
-    if (after.record !== null) this.#trackCandidate(name, before.record, after.record, revision);
+    if (after.record !== null && isKillSwitch) this.#trackAmendment(name, after.record);
+    else if (after.record !== null) this.#trackCandidate(name, before.record, after.record, revision);
     return { name, before, after, writes: { text: writesText, policy: writesPolicy, record: writesRecord } };
+  }
+
+  #trackAmendment(name: string, record: ReleaseRecord): void {
+    const latest = this.#latest.get(name);
+    if (latest === undefined || !isOpen(record)) return;
+    const candidate = { ...latest, text: record.text, record, interrupted: [...latest.interrupted, latest.record] };
+    this.#latest.set(name, candidate);
+    this.#candidates.set(record.text, candidate);
   }
 
   #trackCandidate(name: string, before: ReleaseRecord | null, record: ReleaseRecord, revision: number): void {
     const latest = this.#latest.get(name);
+    if (record.emergency === 'kill-switch') return;
     if (latest !== undefined && (isOpen(before) || !isOpen(record))) {
       latest.record = record;
       return;
     }
-    const candidate = { name, text: record.text, proposedAt: revision, record };
+    const candidate = { name, text: record.text, proposedAt: revision, record, interrupted: [] };
     this.#latest.set(name, candidate);
     this.#candidates.set(record.text, candidate);
   }

@@ -3,7 +3,7 @@ import type { AppliedCommand } from '../../oracle.ts';
 import type { LoggedRevision } from '../history.ts';
 import type { ConfigObserver } from '../observer.ts';
 
-/** The reasons that people give are unique, and start with this. A rollback or a forced change adds a label. */
+/** The reasons that people give are unique, and start with this. */
 export const callPrefix = 'call ';
 
 /** A call changes configuration at most once: exactly once if it succeeded, and never if it was refused. */
@@ -21,8 +21,7 @@ export class ReviewedWrites implements ConfigObserver {
     );
   }
 
-  onRevision({ documents, reason: logged, revision }: LoggedRevision): void {
-    const reason = logged?.replace(/^(?:rollback|forced): /, '');
+  onRevision({ documents, reason, revision }: LoggedRevision): void {
     if (documents.length === 0 || reason?.startsWith(callPrefix) !== true) return;
     const first = this.#revisions.get(reason);
     assertInvariant(first === undefined, this.name, () => `${reason} was applied at ${first} and at ${revision}`);

@@ -1,0 +1,24 @@
+import { switchOffFlag } from '@conclave/config';
+import { reason } from '../../client.ts';
+import { type Command, command } from '../../command-line/command.ts';
+import { printLine, report } from '../../output.ts';
+import { documentFlags, withDocument } from './document.ts';
+
+export const switchOff: Command = command({
+  summary: 'Switch a feature flag off at once, without approval or steps.',
+  details: [
+    'A flag with the variants true and false then gives everyone false, and keeps its rules. Any other flag is disabled.',
+    'An open release stays open, but has the flag off too. Switching the flag on again is an ordinary change.',
+  ],
+  json: '{name,flag,revision,changed,amended}, where amended says that a release is open',
+  arguments: ['NAME', 'FLAG'],
+  flags: { reason, ...documentFlags },
+  async run(flags, name, flag) {
+    const result = await withDocument(flags, name, async ({ call, client }) => switchOffFlag(client, name, flag, call));
+    const line = result.changed
+      ? `switched off ${flag} in ${name} at revision ${result.revision}`
+      : `${flag} is already off or disabled in ${name}`;
+    report(flags, { name, flag, ...result }, line);
+    if (result.amended && !flags.json) printLine('the open release now has it off too');
+  },
+});
