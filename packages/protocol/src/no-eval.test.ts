@@ -12,7 +12,9 @@ test('the codec works where code generation from strings is forbidden', () => {
     const operation = encodeOperation({ type: 'put', key, value: key, lease: null, returnPrevious: false });
     for (let id = 1; id < 10; id++) {
       const message = new ClientFrameReader(
-        encodeClientFrame([{ type: 'mutate', id, identity: { by: 'none' }, reason: 'r', emergency: null, deadlineMs: 1, operation }]),
+        encodeClientFrame([
+          { type: 'mutate', id, identity: { by: 'none' }, reason: 'r', emergency: null, deadlineMs: 1, operation },
+        ]),
       ).next();
       decodeOperation(message.operation);
     }

@@ -86,8 +86,8 @@ export function killSwitchEvent(key: string, change: DatedChange, flag: string, 
 }
 
 /**
- * The writer chooses the emergency. So a change counts as forced also if it `writesDocument` without the release that was
- * required, and a forced change also names the fields of the policy that differ.
+ * The writer chooses the emergency. So a change counts as forced also if it `writesDocument` without the release that
+ * was required, and a forced change also names the fields of the policy that differ.
  */
 export function policyEvent(key: string, change: DatedChange, writesDocument: boolean): WebhookEvent {
   const { author, entry, previous, revision, time } = change;

@@ -7,7 +7,7 @@ import { documentFlags, withDocument } from './document.ts';
 export const switchOff: Command = command({
   summary: 'Switch a feature flag off at once, without approval or steps.',
   details: [
-    'A flag with the variants true and false then gives everyone false, and keeps its rules. Any other flag is disabled.',
+    'A flag with the variants true and false then gives everyone false, and keeps its rules. Others are disabled.',
     'An open release stays open, but has the flag off too. Switching the flag on again is an ordinary change.',
   ],
   json: '{name,flag,revision,changed,amended}, where amended says that a release is open',
