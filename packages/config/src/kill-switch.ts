@@ -1,10 +1,10 @@
 import { type Client, ConclaveError, type Revision, type TxnStep, type WriteOptions } from '@conclave/client';
 import { whoami } from '@conclave/client/admin';
-import { check, checkOptions, shortText, unwrap, writeRules } from '@conclave/client/internal';
+import { check, checkOptions, shortText, suggestName, unwrap, writeRules } from '@conclave/client/internal';
 import { untilCommitted } from './conflicts.ts';
 import { configLimits, isOpen, type Policy, type ReleaseRecord, releaseKey } from './records.ts';
 import { isAt, keyOf, readReleased, readStored, recordsUnchanged, type StoredDocument } from './stored-document.ts';
-import { withFlagOff } from './switch-off.ts';
+import { flagsOf, withFlagOff } from './switch-off.ts';
 
 /** The result of `switchOffFlag`. */
 export interface SwitchOffResult {
@@ -45,8 +45,10 @@ export async function switchOffFlag(
       throw new ConclaveError('POLICY_VIOLATION', problem, { details: { rule: 'kill-switch', path: '', key } });
     const candidate = isOpen(release) ? release?.text : undefined;
     const [value, amendment] = [withFlagOff(text, flag), candidate === undefined ? null : withFlagOff(candidate, flag)];
-    if (value === null && amendment === null)
-      throw new ConclaveError('NOT_FOUND', `${key} has no flag ${JSON.stringify(flag)}`);
+    if (value === null && amendment === null) {
+      const suggestion = suggestName(flag, [...flagsOf(text).keys()]);
+      throw new ConclaveError('NOT_FOUND', `${key} has no flag ${flag}${suggestion}`);
+    }
     if ((value ?? text) === text && (amendment ?? candidate) === candidate)
       return { revision: revisions.text, changed: false, amended: false };
     const amended = candidate !== undefined;

@@ -10,7 +10,7 @@ import { childrenOf, compactText, type JsonNode, locateJson, textOf } from './js
  * are wrapped in `{"if": [true, "off", RULES]}`. Any other flag is disabled, and yields the application's default.
  */
 export function withFlagOff(text: string, name: string): string | null {
-  const flag = fieldsOf(fieldsOf(locateJson(text)).get('flags')).get(name);
+  const flag = flagsOf(text).get(name);
   if (flag?.kind !== 'object') return null;
   const fields = fieldsOf(flag);
   const set = (field: string, json: string): string => {
@@ -31,6 +31,10 @@ export function withFlagOff(text: string, name: string): string | null {
   const [condition, result] = branches?.kind === 'array' ? branches.items : [];
   if (condition !== undefined && textOf(condition) === 'true' && isOff(result)) return text;
   return set('targeting', `{"if": [true, ${offJson}, ${textOf(targeting)}]}`);
+}
+
+export function flagsOf(text: string): ReadonlyMap<string, JsonNode> {
+  return fieldsOf(fieldsOf(locateJson(text)).get('flags'));
 }
 
 function fieldsOf(node: JsonNode | undefined): ReadonlyMap<string, JsonNode> {
