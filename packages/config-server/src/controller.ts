@@ -16,6 +16,7 @@ import {
 import type { LeaderDuty, Logger, Member } from '@conclave/member';
 import { decide, type Observed } from './decide.ts';
 import { connectInMemory } from './memory-socket.ts';
+import { recordId } from './record-id.ts';
 import type { ReleaseCensus } from './release-census.ts';
 
 export interface ControllerOptions extends Pick<Environment, 'clock' | 'timers' | 'random'> {
@@ -48,10 +49,11 @@ const maxFleetsBytes = 67_108_864;
  */
 export class Controller implements LeaderDuty {
   readonly #options: ControllerOptions;
-  /** The `modRevision` of each record whose release has ended or waits for approval, which saves reading it again. */
-  #idle = new Map<string, number>();
+  /** The ID of each record whose release has ended or waits for approval, which saves reading it again. */
+  #idle = new Set<string>();
   /** When each document of a rolling release was first read with its current departures. */
-  readonly #departures = new Map<string, { readonly tally: string; readonly atMs: number }>();
+  readonly #departures = new Map<string, { readonly tally: number; readonly atMs: number; readonly round: number }>();
+  #rounds = 0;
   #running: AbortController | null = null;
   #census: ReleaseCensus | undefined;
   #isWoken = false;
@@ -98,29 +100,31 @@ export class Controller implements LeaderDuty {
 
   /** Returns whether another round is needed. An approval wakes the controller. */
   async #round(client: Client, options: CallOptions): Promise<boolean> {
-    const idle = new Map<string, number>();
+    const round = ++this.#rounds;
+    const idle = new Set<string>();
     const active = new Set<string>();
     for await (const { key: record, modRevision } of client.list(configKeys.release, { ...options, keysOnly: true })) {
       this.#keysRead++;
       const key = record.slice(configKeys.release.length);
-      if (active.has(key)) continue;
+      const id = recordId(modRevision, key);
+      if (active.has(id)) continue;
       try {
-        const first = this.#idle.get(key) === modRevision ? null : await readWithoutSchema(client, key, options);
-        if (first === null || !canAdvance(first)) idle.set(key, modRevision);
+        const first = this.#idle.has(id) ? null : await readWithoutSchema(client, key, options);
+        if (first === null || !canAdvance(first)) idle.add(id);
         else {
           const [keys, at] = [first.release?.documents ?? [], { ...options, revision: first.revision }];
-          for (const document of keys) active.add(document);
+          for (const document of keys) active.add(recordId(modRevision, document));
           const documents = keys.map(async (other) => (other === key ? first : readWithoutSchema(client, other, at)));
           await this.#advance(client, await Promise.all(documents), options);
         }
       } catch (error) {
         options.signal?.throwIfAborted();
-        active.add(key);
+        active.add(id);
         this.#warn(error, key);
       }
     }
     this.#idle = idle;
-    for (const key of this.#departures.keys()) if (!active.has(key)) this.#departures.delete(key);
+    for (const [id, known] of this.#departures) if (known.round < round) this.#departures.delete(id);
     return active.size > 0;
   }
 
@@ -136,7 +140,7 @@ export class Controller implements LeaderDuty {
         const fleet = steps ? await readFleet(client, key, id, { ...options, revision }, steps) : noInstances;
         if ((heapBytes += fleet.heapBytes) > maxFleetsBytes) throw tooManyInstances();
         this.#keysRead += fleet.live.size + fleet.reports.size;
-        const sinceDepartureMs = this.#sinceDepartureMs(key, id, fleet);
+        const sinceDepartureMs = this.#sinceDepartureMs(recordId(id, key), fleet);
         observed.push({ key, step: record?.step, started: id, began: revisions.release, fleet, sinceDepartureMs });
       }
       const change = decide(policy?.rollout, observed);
@@ -147,14 +151,14 @@ export class Controller implements LeaderDuty {
     }
   }
 
-  /** A new leader starts from zero, which only prolongs the wait for a replacement. */
-  #sinceDepartureMs(key: string, release: number, { reports }: Fleet): number {
+  /** A new leader or a failed read starts from zero, which only prolongs the wait for a replacement. */
+  #sinceDepartureMs(id: string, { reports }: Fleet): number {
     const nowMs = this.#options.clock.nowMs();
-    const tally = `${release} ${[...reports.values()].reduce((sum, { departures }) => sum + departures, 0)}`;
-    const known = this.#departures.get(key);
-    if (known?.tally === tally) return nowMs - known.atMs;
-    this.#departures.set(key, { tally, atMs: nowMs });
-    return 0;
+    const tally = [...reports.values()].reduce((sum, { departures }) => sum + departures, 0);
+    const known = this.#departures.get(id);
+    const atMs = known?.tally === tally ? known.atMs : nowMs;
+    this.#departures.set(id, { tally, atMs, round: this.#rounds });
+    return nowMs - atMs;
   }
 
   async #commit(

@@ -1,13 +1,14 @@
 import type { CallOptions, Client, Revision } from '@conclave/client';
 import { type Change, configKeys, readChanges, toRelease } from '@conclave/config/internal';
 import type { Member, OpenRelease } from '@conclave/member';
+import { recordId } from './record-id.ts';
 
 type Ended = 'completed' | 'rolled-back';
 
 /** Keeps the metrics of releases up to date during one term. A release is counted at its first document. */
 export class ReleaseCensus {
   readonly #meters: Member['stats']['meters'];
-  /** The open release of each record at `#revision`, or `null` if it had none. */
+  /** The open release of each record at `#revision` by its ID, or `null` if it had none. */
   #open = new Map<string, OpenRelease | null>();
   /** Endings up to this revision have been counted, or came before this term. */
   #revision: Revision;
@@ -23,13 +24,15 @@ export class ReleaseCensus {
   }
 
   async update(client: Client, options: CallOptions): Promise<void> {
-    const { entries, revision } = await client.list(configKeys.release, { ...options, keysOnly: true });
+    const { revision } = await client.list({ key: configKeys.release }, { ...options, countOnly: true });
+    const records = client.list(configKeys.release, { ...options, keysOnly: true, revision });
     const open = new Map<string, OpenRelease | null>();
     const endings: Ended[] = [];
-    for (const { key, modRevision } of entries) {
-      const known = modRevision <= this.#revision ? this.#open.get(key) : undefined;
+    for await (const { key, modRevision } of records) {
+      const id = recordId(modRevision, key);
+      const known = this.#open.get(id);
       const changes = readChanges(client, key, { ...options, before: revision + 1 });
-      open.set(key, known === undefined ? await this.#read(key, changes, endings) : known);
+      open.set(id, known === undefined ? await this.#read(key, changes, endings) : known);
     }
     [this.#open, this.#revision] = [open, revision];
     this.#meters.openReleases = [...open.values()].filter((release) => release !== null);

@@ -1,9 +1,10 @@
 // Events are not stored. They are derived from the history of policies and releases, which every member keeps. A watch
 // could not do that, because it reaches back only as far as the history of ordinary keys, which may be seconds.
-import { type CallOptions, type Client, ConclaveError, type Revision } from '@conclave/client';
+import { type CallOptions, type Client, ConclaveError, type KeyEntry, type Revision } from '@conclave/client';
 import { listKeyHistory } from '@conclave/client/history';
 import type { Policy } from '@conclave/config';
 import { configKeys, isOpen, policyKey, readChanges, toRelease } from '@conclave/config/internal';
+import { compareBytes } from '@conclave/protocol';
 import {
   type DatedChange,
   type EventType,
@@ -41,6 +42,8 @@ export interface Backlog {
 }
 
 const maxPending = 100;
+/** Bounds the keys that the pending events name. Those of one release can have 120,000 characters. */
+const maxPendingCharacters = 262_144;
 const maxEventAgeMs = 86_400_000;
 
 export function isExpired(time: Date, nowMs: number): boolean {
@@ -56,17 +59,24 @@ export async function readBacklog(
   options: CallOptions,
 ): Promise<Backlog> {
   const { revision } = await client.list({ key: configKeys.release }, { ...options, countOnly: true });
-  const pending: Pending[] = [];
-  let isCut = false;
+  const pending: (Pending & { readonly characters: number })[] = [];
+  /** The oldest event that did not fit. No later one may pass it, however small it is. */
+  let cut = null as Position | null;
   const add = (position: Position, event: WebhookEvent): void => {
-    pending.push({ position, event });
+    if (cut !== null && compare(position, cut) > 0) return;
+    pending.push({ position, event, characters: JSON.stringify(event.data).length });
     pending.sort((a, b) => compare(a.position, b.position));
-    if (pending.splice(maxPending).length > 0) isCut = true;
+    let total = 0;
+    const excess = pending.findIndex(({ characters }, i) => {
+      total += characters;
+      return i === maxPending || (i > 0 && total > maxPendingCharacters);
+    });
+    if (excess !== -1) cut = pending.splice(excess)[0]?.position ?? cut;
   };
   let lostUpTo = 0;
   for (const kind of ['release', 'policy'] as const) {
     if (!events.some((type) => (type === 'flag.switched-off' ? 'release' : type).startsWith(kind))) continue;
-    for (const key of await listChanged(client, configKeys[kind] + prefix, after.revision, revision, options)) {
+    for await (const key of listChanged(client, configKeys[kind] + prefix, after.revision, revision, options)) {
       const document = key.slice(configKeys[kind].length);
       for await (const change of readChanges(client, key, { ...options, before: revision + 1 })) {
         const { entry, previous, time } = change;
@@ -92,29 +102,37 @@ export async function readBacklog(
     }
   }
   if (lostUpTo > 0) add({ revision: lostUpTo + 1, key: '' }, expiryGap(lostUpTo, new Date(nowMs)));
-  return { pending, end: isCut ? null : { revision: revision + 1, key: '' } };
+  return { pending, end: cut !== null ? null : { revision: revision + 1, key: '' } };
 }
 
-/** Returns the keys that were written or deleted from `from` to `to`, except those that existed only in between. */
-async function listChanged(
+/**
+ * Yields the keys that were written or deleted from `from` to `to`, except those that existed only in between. It holds
+ * only a page of each list, because every webhook would otherwise copy all keys several times.
+ */
+async function* listChanged(
   client: Client,
   prefix: string,
   from: Revision,
   to: Revision,
   options: CallOptions,
-): Promise<Set<string>> {
-  const listAt = async (revision: Revision) =>
-    (await client.list(prefix, { ...options, keysOnly: true, revision })).entries;
-  const earlier = await listAt(Math.max(1, from - 1)).catch(async (error: unknown) => {
+): AsyncGenerator<string, void, void> {
+  const listAt = (revision: Revision): AsyncIterable<KeyEntry> =>
+    client.list(prefix, { ...options, keysOnly: true, revision });
+  let earlier = listAt(Math.max(1, from - 1))[Symbol.asyncIterator]();
+  let old = await earlier.next().catch(async (error: unknown) => {
     if (!ConclaveError.is(error, 'COMPACTED')) throw error;
-    return listAt(Number(error.details['oldest']));
+    earlier = listAt(Number(error.details['oldest']))[Symbol.asyncIterator]();
+    return earlier.next();
   });
-  const changed = new Set(earlier.map(({ key }) => key));
-  for (const { key, modRevision } of await listAt(to)) {
-    if (modRevision >= from) changed.add(key);
-    else changed.delete(key);
+  for await (const { key, keyBytes, modRevision } of listAt(to)) {
+    for (; old.done !== true; old = await earlier.next()) {
+      const order = compareBytes(old.value.keyBytes, keyBytes);
+      if (order > 0) break;
+      if (order < 0) yield old.value.key;
+    }
+    if (modRevision >= from) yield key;
   }
-  return changed;
+  for (; old.done !== true; old = await earlier.next()) yield old.value.key;
 }
 
 async function readPolicyEvent(
