@@ -11,6 +11,7 @@ export { whyNoKillSwitch } from './kill-switch.ts';
 export { checkApprovers, checkLabels, type NameProblem } from './policy-names.ts';
 export * from './records.ts';
 export { type ReleasedDocument, undoRelease } from './releases.ts';
+export { setNamespaceRoles } from './roles.ts';
 export * from './secrets/encryption.ts';
 export * from './secrets/secret-text.ts';
 export { isAt, keyOf, readReleased, readStored, recordsUnchanged } from './stored-document.ts';

@@ -7,3 +7,9 @@ export const configKeys = {
   release: 'conclave/release/',
   instances: 'conclave/instances/',
 } as const;
+
+/** Returns whether a prefix can be a namespace. Its keys then include whole sets of documents, but no records. */
+export function isNamespace(prefix: string): boolean {
+  const records = 'conclave/';
+  return !prefix.includes(configKeys.document) && !prefix.startsWith(records) && !records.startsWith(prefix);
+}

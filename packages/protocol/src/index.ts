@@ -32,7 +32,7 @@ export {
 } from './codec.ts';
 export type * from './command.ts';
 export { maxEntryCommands, noConnection } from './command.ts';
-export { configKeys } from './config-keys.ts';
+export { configKeys, isNamespace } from './config-keys.ts';
 export { isEmergencyWrite } from './emergency.ts';
 export * from './error.ts';
 export * from './fair-share.ts';
@@ -61,7 +61,7 @@ export type * from './operations/cluster.ts';
 export type * from './operations/history.ts';
 export type * from './operations/internal.ts';
 export type * from './operations/keys.ts';
-export { compareBytes, electionKey, electionOf, isReservedKey, rangeQuery } from './operations/keys.ts';
+export { compareBytes, electionKey, electionOf, endOfPrefix, isReservedKey, rangeQuery } from './operations/keys.ts';
 export type * from './operations/leases.ts';
 export type * from './operations/locks.ts';
 export type * from './operations/operation.ts';

@@ -1,4 +1,4 @@
-import { isBytes, type KeyRange, limits } from '@conclave/protocol';
+import { endOfPrefix, isBytes, type KeyRange, limits } from '@conclave/protocol';
 import { checkSize, invalidArgument } from '../argument.ts';
 import { ConclaveError } from '../error.ts';
 import { concatBytes, toBytes, toText } from '../text.ts';
@@ -119,15 +119,6 @@ export function toListSelector(selector: Selector): Selector {
 
 function isKey(selector: Selector): selector is Key {
   return typeof selector === 'string' || isBytes(selector);
-}
-
-/** Returns the exclusive end of a prefix range, or an empty key if the range has no upper bound. */
-function endOfPrefix(prefix: Uint8Array): Uint8Array {
-  let length = prefix.length;
-  while (length > 0 && prefix[length - 1] === 0xff) length--;
-  const end = prefix.slice(0, length);
-  if (length > 0) end[length - 1] = (end[length - 1] as number) + 1;
-  return end;
 }
 
 export function formatKey(key: Key): string {

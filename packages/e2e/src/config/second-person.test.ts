@@ -37,12 +37,13 @@ async function approve(client: Client): Promise<unknown> {
 
 test('config roles can run twice, and never replaces the roles of another namespace', async () => {
   for (const _ of [1, 2]) assert.match((await config('roles')).stdout, /^roles editor and reviewer set for config/);
+  const { stdout } = await config('roles --namespace a,b/ --json');
+  assert.deepEqual(JSON.parse(stdout), { app: 'a-b-app', editor: 'a-b-editor', reviewer: 'a-b-reviewer' });
   const before = await listRoles(admin);
-  const { code, stderr } = await config('roles --namespace shop/ --editor shop-editor');
-  assert.deepEqual([code, await listRoles(admin)], [1, before]);
-  assert.match(stderr, /role reviewer exists with other grants: choose another name with --reviewer/);
-  const { stdout } = await config('roles --namespace a,b/ --editor e --reviewer r --json');
-  assert.equal((JSON.parse(stdout) as { grants: string[] }).grants[0], String.raw`keys read,write a\x2cb/config/`);
+  const { code, stderr } = await config('roles --namespace a/b/');
+  assert.deepEqual([code, await listRoles(admin)], [2, before]);
+  assert.match(stderr, /role a-b-\w+ exists with other grants: choose another name/);
+  assert.match((await config('roles --namespace a/b/ --name ab')).stdout, /^roles ab-app, ab-editor and ab-reviewer /);
 });
 
 test('a policy cannot have a setting that would have no effect, or too many authors', async () => {

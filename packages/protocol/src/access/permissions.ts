@@ -1,4 +1,5 @@
-import { compareBytes, type KeyRange } from '../operations/keys.ts';
+import { configKeys, isNamespace } from '../config-keys.ts';
+import { compareBytes, endOfPrefix, type KeyRange } from '../operations/keys.ts';
 import type { Grant, Permission, Role } from '../operations/rules.ts';
 
 const viewing: readonly Permission[] = [
@@ -37,6 +38,28 @@ const implied: Readonly<Partial<Record<Permission, Permission>>> = {
   'elections hold': 'elections read',
 };
 
+/**
+ * The records of documents that a grant on their whole namespace covers. That is enough to take part in rollouts, but
+ * not to write a policy or a release. A grant on documents alone covers none, because visitors get such grants and
+ * must not see a value before it is approved.
+ */
+const namespaceRecords: Readonly<Partial<Record<Permission, readonly string[]>>> = {
+  'keys read': [configKeys.policy, configKeys.release, configKeys.instances],
+  'keys write': [configKeys.instances],
+};
+
+function withRecords(grant: Grant): Grant[] {
+  const { permission, range } = grant;
+  if (range === null || range.end === null) return [grant];
+  const { end, key } = range;
+  if (compareBytes(end, endOfPrefix(key)) !== 0 || !isNamespace(String.fromCharCode(...key))) return [grant];
+  const records = (namespaceRecords[permission] ?? []).map((prefix) => {
+    const start = Uint8Array.of(...Array.from(prefix, (letter) => letter.charCodeAt(0)), ...key);
+    return { permission, range: { key: start, end: endOfPrefix(start) } };
+  });
+  return [grant, ...records];
+}
+
 /** A half-open interval. An empty `end` means no upper bound. */
 interface Interval {
   readonly key: Uint8Array;
@@ -57,7 +80,7 @@ export class Permissions {
     this.grants = grants;
     this.isAdmin = grants.some(({ permission }) => permission === 'admin');
     this.mayChange = grants.some(({ permission }) => !permission.endsWith(' read'));
-    const sorted = grants.toSorted((a, b) => compareBytes(a.range?.key ?? unbounded, b.range?.key ?? unbounded));
+    const sorted = grants.flatMap(withRecords).toSorted((a, b) => compareBytes(a.range?.key ?? unbounded, b.range?.key ?? unbounded));
     for (const { permission, range } of sorted) {
       this.#append(permission, toInterval(range));
       const weaker = implied[permission];
@@ -77,6 +100,11 @@ export class Permissions {
   allows(permission: Permission, range: KeyRange | null = null): boolean {
     if (range === null) return this.covers(permission, unbounded, unbounded);
     return this.covers(permission, range.key, range.end);
+  }
+
+  /** Returns whether these permissions allow everything that `grants` allow. */
+  includes(grants: readonly Grant[]): boolean {
+    return grants.flatMap(withRecords).every(({ permission, range }) => this.allows(permission, range));
   }
 
   /** Returns the sorted and disjoint intervals in which the permission applies. */

@@ -192,3 +192,12 @@ export function electionsIn({ end, key }: KeyRange): KeyRange | null {
   const isWithin = end[0] === reservedByte && end[1] === (end.length === 2 ? electionByte + 1 : electionByte);
   return isWithin ? { key: key.subarray(2), end: end.subarray(2) } : null;
 }
+
+/** Returns the exclusive end of a prefix range, or an empty key if the range has no upper bound. */
+export function endOfPrefix(prefix: Uint8Array): Uint8Array {
+  let length = prefix.length;
+  while (length > 0 && prefix[length - 1] === 0xff) length--;
+  const end = prefix.slice(0, length);
+  if (length > 0) end[length - 1] = (end[length - 1] as number) + 1;
+  return end;
+}

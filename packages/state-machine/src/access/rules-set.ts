@@ -117,7 +117,7 @@ class RulesBuilder {
       case 'roleSet': {
         const after = new Permissions(change.role.grants);
         const before = this.#roles.get(change.role.name)?.grants ?? [];
-        return before.some(({ permission, range }) => !after.allows(permission, range));
+        return !after.includes(before);
       }
       case 'principalSet': {
         const { name, roles } = change.principal;

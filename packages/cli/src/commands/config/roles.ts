@@ -1,48 +1,35 @@
-import { listRoles, setRole } from '@conclave/client/admin';
-import { escapeScope } from '@conclave/client/internal';
-import { configKeys } from '@conclave/config/internal';
+import { setNamespaceRoles } from '@conclave/config/internal';
 import { reason, withClient } from '../../client.ts';
 import { type Command, command } from '../../command-line/command.ts';
-import { text, withDefault } from '../../command-line/flag.ts';
-import { NegativeResult, UsageError } from '../../exit.ts';
+import { text } from '../../command-line/flag.ts';
 import { printLine, report } from '../../output.ts';
 import { documentFlags, formatCommand } from './document.ts';
 
 export const roles: Command = command({
-  summary: 'Create the roles of an editor and a reviewer of all documents in the namespace.',
+  summary: 'Set up a namespace: create the roles of its application, its editors and its reviewers.',
   details: [
-    'Both can propose and roll back releases, and neither can change a policy. A reviewer can also approve where the',
-    'policy names that role. A role that exists with other grants is never replaced.',
+    'For the namespace shop/, they are shop-app, shop-editor and shop-reviewer. The application uses the keys, locks',
+    'and jobs of the namespace, and takes part in rollouts. Editors and reviewers see all that, change documents, and',
+    'propose and roll back releases. A reviewer can also approve where the policy names that role. None of them can',
+    'change a policy. A role that exists with other grants is never replaced.',
+    'Without a namespace, the command creates only the roles editor and reviewer, for the documents under config/.',
   ],
-  json: '{editor,reviewer,grants}',
+  json: '{app,editor,reviewer}',
   flags: {
-    editor: withDefault(text('ROLE', "name of the editors' role"), 'editor'),
-    reviewer: withDefault(text('ROLE', "name of the reviewers' role"), 'reviewer'),
+    name: { ...text('NAME', 'start of the names of the roles'), defaultHelp: 'the words of the namespace' },
     reason,
     ...documentFlags,
   },
   async run(flags) {
-    const { editor, namespace = '', reviewer } = flags;
-    if (editor === reviewer) throw new UsageError(`--editor and --reviewer must differ, got ${editor} twice`);
-    const documents = escapeScope(Buffer.from(namespace + configKeys.document));
-    const grants = [
-      `keys read,write ${documents}`,
-      `keys read,write ${configKeys.release}${documents}`,
-      `keys read ${configKeys.policy}${documents}`,
-      `keys read ${configKeys.instances}${documents}`,
-    ];
-    await withClient(flags, async ({ call, client }) => {
-      const taken = (await listRoles(client, { timeoutMs: call.timeoutMs })).find(
-        (role) => [editor, reviewer].includes(role.name) && role.grants.join() !== grants.join(),
-      );
-      if (taken !== undefined) {
-        const flag = taken.name === editor ? '--editor' : '--reviewer';
-        throw new NegativeResult(`role ${taken.name} exists with other grants: choose another name with ${flag}`);
-      }
-      for (const name of [editor, reviewer]) await setRole(client, name, grants, call);
-    });
-    report(flags, { editor, reviewer, grants }, `roles ${editor} and ${reviewer} set for ${documents}`);
-    if (!flags.json)
-      printLine(`to require approval: ${formatCommand(flags, 'policy', 'NAME', '--approval', reviewer)}`);
+    const { name, namespace = '' } = flags;
+    const names = await withClient(flags, async ({ call, client }) =>
+      setNamespaceRoles(client, namespace, { ...call, name }),
+    );
+    const { app, editor, reviewer } = names;
+    const all = `${app === null ? '' : `${app}, `}${editor} and ${reviewer}`;
+    report(flags, names, `roles ${all} set for ${namespace || 'config/'}`);
+    if (flags.json) return;
+    if (app !== null) printLine(`to connect the application: conclave token create ${app} --role ${app} --out FILE`);
+    printLine(`to require approval: ${formatCommand(flags, 'policy', 'NAME', '--approval', reviewer)}`);
   },
 });
